@@ -50,8 +50,20 @@ export {
   senderOfLong,
 } from './codec.ts';
 export { type ErrorCode, errorCodes } from './codes.ts';
+export { type ControlReason, controlReasonText } from './control-reasons.ts';
 export { protocolLimits, protocolVersions } from './limits.ts';
 export { negotiate, type VersionRange } from './negotiate.ts';
+export { type NoticeCode, type NoticeCodeEntry, noticeCodes } from './notice-codes.ts';
+export {
+  type NoticeOptions,
+  notice,
+  noticeAt,
+  noticeFromSentence,
+  noticeLine,
+  noticesOf,
+  noticeText,
+  withServerNotices,
+} from './notices.ts';
 export {
   adminAnswerSchema,
   borrowedMessageSchema,
@@ -85,8 +97,12 @@ export {
   endReasonSchema,
   grantSchema,
   id128Schema,
+  type Notice,
+  type NoticeSeverity,
   nameSchema,
   nonceSchema,
+  noticeSchema,
+  noticeSeverities,
   queuePlaceSchema,
   type ServerState,
   type StatusReport,

@@ -112,6 +112,25 @@ export const denialSchema = z.object({
   earliestMs: z.number().optional(),
 });
 
+/** From the least severe on. `info` needs nobody; `critical`: users are affected, or soon will be. */
+export const noticeSeverities = ['info', 'warning', 'critical'] as const;
+
+/** Something that an administrator should know. */
+export const noticeSchema = z.object({
+  /** Unique in a report, and the same for as long as the cause lasts. */
+  id: z.string(),
+  /** One of `noticeCodes`. A newer server may have others. */
+  code: z.string(),
+  severity: z.enum(noticeSeverities),
+  /** The name of the server that it is about. The text does not repeat it. */
+  server: z.string().optional(),
+  /** Set if it is about exactly one feature. */
+  feature: z.string().optional(),
+  text: z.string(),
+  /** What to do. Commands and keys stand in backticks. */
+  advice: z.string(),
+});
+
 /** The output of `lic status --json` (docs/protocol.md, Every field of a report). */
 export const statusReportSchema = z.object({
   quorum: z.boolean(),
@@ -121,6 +140,8 @@ export const statusReportSchema = z.object({
   degraded: z.boolean(),
   /** Rank of the server in control, or null. */
   inControl: z.int().nullable(),
+  /** Since when (ISO time) and why that server is in control, and the name of the one before. `reason`: a `ControlReason`; a newer server may have others. */
+  control: z.object({ since: z.string(), reason: z.string(), from: z.string().optional() }).optional(),
   term: z.int(),
   licenseHash: z.string().nullable(),
   licenseTime: z.string().nullable(),
@@ -207,10 +228,14 @@ export const statusReportSchema = z.object({
   /** More grants exist than the report lists. */
   grantsCut: z.boolean(),
   sessions: z.int(),
-  /** Warnings for the administrator, such as a clock alarm or a lost stand-by. */
+  /** Notices as sentences, without those that `quorum` and `servers` show. */
   notices: z.array(z.string()),
+  /** All notices, the most severe first. Earlier releases have none: read them with `noticesOf`. */
+  noticeDetails: z.array(noticeSchema).optional(),
 });
 
+export type Notice = z.infer<typeof noticeSchema>;
+export type NoticeSeverity = Notice['severity'];
 export type ServerState = z.infer<typeof serverStateSchema>;
 export type ControlHint = z.infer<typeof controlHintSchema>;
 export type WireGrant = z.infer<typeof grantSchema>;

@@ -1,0 +1,21 @@
+import type { StatusReport } from './values.ts';
+
+/** Why a server has control, each with its text. `from` is the server that had it before. */
+const controlReasons = {
+  election: () => 'it was elected while no server was in control',
+  failover: (from) => `${from} was lost`,
+  failback: (from) => `${from} gave control back to the better rank`,
+  transfer: (from) => `an administrator moved control from ${from}`,
+  drain: (from) => `${from} was drained`,
+  alarm: (from) => `${from} had trouble with its clock or disk`,
+  stop: (from) => `${from} was stopped`,
+  handover: (from) => `${from} handed control over`,
+} satisfies Record<string, (from: string) => string>;
+
+export type ControlReason = keyof typeof controlReasons;
+
+/** Why a server has control, as a clause that can follow "because". */
+export function controlReasonText({ reason, from = 'another server' }: NonNullable<StatusReport['control']>): string {
+  const known = Object.entries(controlReasons).find(([name]) => name === reason)?.[1];
+  return (known ?? controlReasons.handover)(from);
+}

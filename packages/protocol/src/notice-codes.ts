@@ -1,0 +1,152 @@
+import type { NoticeSeverity } from './values.ts';
+
+/** What all notices of one code have in common. A notice may have another severity, or more exact advice. */
+export interface NoticeCodeEntry {
+  readonly severity: NoticeSeverity;
+  readonly meaning: string;
+  readonly advice: string;
+}
+
+const renew = 'Load a new license with `lic reload`.';
+
+/** Every notice of a report. The table in docs/operations.md is generated from it. */
+export const noticeCodes = {
+  NO_QUORUM: {
+    severity: 'critical',
+    meaning: 'The asked server knows of no server in control. It grants nothing new.',
+    advice: 'Start the missing servers, or repair the network between them.',
+  },
+  SERVER_LOST: {
+    severity: 'warning',
+    meaning: 'A server does not answer the others.',
+    advice: 'Start it, or repair the network to it. It catches up by itself.',
+  },
+  SERVER_TROUBLE: {
+    severity: 'warning',
+    meaning: 'A server runs but takes no part. The text says why.',
+    advice: 'Read the log of that server, and see "When something fails" in the manual.',
+  },
+  SERVER_JOINING: {
+    severity: 'info',
+    meaning: 'A new or emptied server has no vote yet.',
+    advice: 'Wait until it has caught up, and stop no other server meanwhile.',
+  },
+  ADDRESS_UNREACHABLE: {
+    severity: 'warning',
+    meaning: 'A server runs, but nothing listens at an address that clients are given for it.',
+    advice: 'Correct `listen` in its configuration, or its addresses in `servers` on all servers, and restart them.',
+  },
+  LINK_REFUSED: {
+    severity: 'warning',
+    meaning: 'Two servers reach each other, and one refuses the other.',
+    advice: 'Check that both have the same license, and data folders of the same triad.',
+  },
+  CLIENTS_RELAYED: {
+    severity: 'warning',
+    meaning: 'For 3 minutes or more, clients have reached the server in control only through a stand-by.',
+    advice: 'Open the ports of all servers to all clients.',
+  },
+  STATE_DIFFERS: {
+    severity: 'critical',
+    meaning: 'Servers have different states at the same log index.',
+    advice: 'Make sure that all servers run. The one that differs is then refilled by itself.',
+  },
+  IDENTITY_IN_USE: {
+    severity: 'critical',
+    meaning: 'Two processes use the identity key of one server.',
+    advice: 'Name the one that goes on with `lic recover --keep`, and stop the other.',
+  },
+  DISK_LOW: {
+    severity: 'warning',
+    meaning: 'The disk of a data folder has less free space than `alerts.diskFreeMiB`.',
+    advice: 'Make space, or limit the usage record with `usage.keepDays`.',
+  },
+  DISK_FULL: {
+    severity: 'critical',
+    meaning: 'A server has no space for its log, so it neither votes nor acknowledges.',
+    advice: 'Make space, but delete nothing in the folder `log`. The server goes on by itself.',
+  },
+  USAGE_NOT_WRITTEN: {
+    severity: 'warning',
+    meaning: "A server can't write its usage record. Seats are granted all the same.",
+    advice: 'Check the space and the rights of the folder `usage` in its data folder.',
+  },
+  USAGE_INCOMPLETE: {
+    severity: 'info',
+    meaning: 'A server fetches a part of the usage record from the others.',
+    advice: 'Keep the other servers running until it is complete.',
+  },
+  CLOCK_OFF: {
+    severity: 'warning',
+    meaning: "A server's clock is more than 60 s off the agreed time. It takes control only if no other server can.",
+    advice: 'Set its clock, and check its time service (NTP). `lic time` shows all clocks.',
+  },
+  TIME_LEAP: {
+    severity: 'warning',
+    meaning: 'The clocks have leapt more than an hour ahead, and license time has not followed.',
+    advice: 'Check them with `lic time`. If they are right, run `lic time accept`.',
+  },
+  FEATURE_ENDING: {
+    severity: 'warning',
+    meaning: 'Features end within 30 days, 7 days or one day. It is critical on the last day.',
+    advice: renew,
+  },
+  FEATURE_IN_GRACE: {
+    severity: 'critical',
+    meaning: 'Features have ended, and are granted only in their days of grace.',
+    advice: renew,
+  },
+  FEATURE_ENDED: { severity: 'critical', meaning: 'Features have ended, and are no longer granted.', advice: renew },
+  LICENSE_NOT_LOADED: {
+    severity: 'warning',
+    meaning: "A server's license file has another license than the one in force.",
+    advice: 'Load it with `lic reload`, or remove it.',
+  },
+  LICENSE_FILE_INVALID: {
+    severity: 'warning',
+    meaning: "A server's license file can't be read or verified. The license in the log stays in force.",
+    advice: 'Replace the file with that of another server, and check its rights and `vendorKey`.',
+  },
+  POOL_FULL: {
+    severity: 'warning',
+    meaning: 'A feature has had nothing free for `alerts.poolFullFor`. Only on servers that send alerts.',
+    advice: '`lic status` shows who holds it, and `lic report` whether more is needed.',
+  },
+  MANY_DENIALS: {
+    severity: 'warning',
+    meaning: 'More requests were denied than `alerts.denials` allows. Only on servers that send alerts.',
+    advice: '`lic explain CODE` says what helps, and `lic report` what was denied.',
+  },
+  NO_TLS: {
+    severity: 'warning',
+    meaning: 'A server listens without TLS on an address that other machines reach.',
+    advice: 'Write `tls` and `wss` into `listen`, add `plain: accept`, and restart it.',
+  },
+  CERTIFICATE_ENDING: {
+    severity: 'warning',
+    meaning: 'The certificate in `tls.cert` expires within 30 days. It is critical once it has expired.',
+    advice: 'Replace the file, and send the server SIGHUP.',
+  },
+  WRONG_SECRETS: {
+    severity: 'warning',
+    meaning: 'Many administrative requests from one address had a wrong key or token.',
+    advice: 'Correct the secret that is used there, or block the address.',
+  },
+  SECRET_SENT: {
+    severity: 'info',
+    meaning: "An older `lic` has sent an administrator's secret instead of a signature.",
+    advice: 'Update lic there, so that it signs its requests instead.',
+  },
+  ALERTS_FAILING: {
+    severity: 'warning',
+    meaning: 'A webhook or the mail server does not take alerts. They are tried again.',
+    advice: 'Check `alerts` in its configuration, and run `lic alerts test` on that machine.',
+  },
+  OTHER: {
+    severity: 'warning',
+    meaning: 'A notice of a server of an earlier release, which has no codes.',
+    advice: 'The log of the server has details.',
+  },
+} as const satisfies Record<string, NoticeCodeEntry>;
+
+export type NoticeCode = keyof typeof noticeCodes;

@@ -1,0 +1,74 @@
+import { type NoticeCode, noticeCodes } from './notice-codes.ts';
+import { type Notice, noticeSeverities, type StatusReport } from './values.ts';
+
+/** What a notice has besides its code and text. */
+export interface NoticeOptions extends Partial<Pick<Notice, 'severity' | 'advice' | 'feature'>> {
+  /** Tells notices of one code and server apart. It must not change while the cause lasts. */
+  readonly about?: string;
+}
+
+/** Makes a notice, by default with the severity and advice of its code. */
+export function notice(code: NoticeCode, text: string, { about, ...given }: NoticeOptions = {}): Notice {
+  const { severity, advice } = noticeCodes[code];
+  return { id: about === undefined ? code : `${code}/${about}`, code, severity, text, advice, ...given };
+}
+
+/** The same notice, about the server of this name. */
+export function noticeAt(server: string, one: Notice): Notice {
+  return { ...one, id: `${one.id}@${server}`, server };
+}
+
+/** A notice of an earlier release, which has only sentences. Their numbers change while the cause lasts. */
+export function noticeFromSentence(sentence: string): Notice {
+  return notice('OTHER', sentence, { about: sentence.replaceAll(/\b(?<!-)\d+\b/g, '#') });
+}
+
+/** The text of a notice, after the name of its server. */
+export function noticeText({ server, text }: Pick<Notice, 'server' | 'text'>): string {
+  return server === undefined ? text : `${server}: ${text}`;
+}
+
+/** A notice with its advice in one line, as in `notices` of a report. */
+export function noticeLine(one: Notice): string {
+  return one.code === 'OTHER' ? noticeText(one) : `${noticeText(one)} ${one.advice}`;
+}
+
+/** All notices of a report of any release, the most severe first. */
+export function noticesOf(report: StatusReport): readonly Notice[] {
+  return report.noticeDetails ?? withServerNotices(report, report.notices.map(noticeFromSentence));
+}
+
+/** Adds the notices that follow from the states of the servers. Each id is kept once, and the most severe come first. */
+export function withServerNotices(
+  { quorum, servers }: Pick<StatusReport, 'quorum' | 'servers'>,
+  others: readonly Notice[],
+): Notice[] {
+  const ofServers = servers.flatMap((server) =>
+    [...stateNotices(server, quorum), ...clockNotices(server)].map((one) => noticeAt(server.name, one)),
+  );
+  const all = [...(quorum ? [] : [quorumNotice(servers)]), ...ofServers, ...others];
+  return [...new Map(all.map((one) => [one.id, one])).values()].sort(
+    (a, b) => noticeSeverities.indexOf(b.severity) - noticeSeverities.indexOf(a.severity),
+  );
+}
+
+type Server = StatusReport['servers'][number];
+
+function quorumNotice(servers: readonly Server[]): Notice {
+  const states = servers.map(({ name, state }) => `${name} is ${state}`).join(', ');
+  return notice('NO_QUORUM', `No server is known to be in control: ${states}.`);
+}
+
+function stateNotices({ state, trouble, member = 'voter' }: Server, hasQuorum: boolean): readonly Notice[] {
+  if (state === 'unreachable') return [notice('SERVER_LOST', 'The server does not answer.')];
+  // Servers of all releases report trouble as a sentence, which has the system's error.
+  if (trouble !== undefined) return [notice(/no space left/i.test(trouble) ? 'DISK_FULL' : 'SERVER_TROUBLE', trouble)];
+  if (!hasQuorum) return [];
+  if (state === 'forming' || state === 'learner' || member !== 'voter')
+    return [notice('SERVER_JOINING', 'The server has no vote yet.')];
+  return state === 'standby' || state === 'in-control' ? [] : [notice('SERVER_TROUBLE', `Its state is ${state}.`)];
+}
+
+function clockNotices({ clockAlarm }: Server): readonly Notice[] {
+  return clockAlarm === true ? [notice('CLOCK_OFF', 'Its clock is more than 60 s off the agreed time.')] : [];
+}
