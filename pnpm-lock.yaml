@@ -357,6 +357,25 @@ importers:
         specifier: 'catalog:'
         version: 1.4.3
 
+  packages/http-api:
+    dependencies:
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../core
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../interfaces
+      '@lic/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/interfaces: {}
 
   packages/protocol:

@@ -1,3 +1,6 @@
 import { preset } from '../../tooling/tsup.ts';
 
-export default preset({ entry: ['src/index.ts', 'src/compile/node.ts', 'src/compile/web.ts'], platform: 'neutral' });
+export default preset({
+  entry: ['src/index.ts', 'src/api.ts', 'src/compile/node.ts', 'src/compile/web.ts'],
+  platform: 'neutral',
+});

@@ -18,6 +18,7 @@ export const mayImport = {
   'packages/protocol': ['packages/interfaces', 'packages/core'],
   'packages/client': ['packages/interfaces', 'packages/protocol', 'packages/core', 'packages/runtime'],
   'packages/server-app': ['packages/interfaces', 'packages/protocol', 'packages/core'],
+  'packages/http-api': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/simulator': 'everything',
   'apps/server': 'everything',
   'examples/browser-compare': ['packages/client', 'packages/transport-ws'],

@@ -29,6 +29,7 @@ export { type ErrorCode, errorCodes, type KnownErrorCode } from './error-codes.t
 export { errorCode, errorMessage, isLicError, LicError, type LicErrorOptions } from './errors.ts';
 export { FairLine } from './fair-line.ts';
 export type { FileSystem, OpenFile, OpenMode } from './file-system.ts';
+export type { HttpExchange, HttpHandler } from './http-exchange.ts';
 export type { LogEntry, LogStore, LogWrite, SnapshotMeta, StoreContents, StoreDamage, Vote } from './log-store.ts';
 export { type LogFields, type Logger, silentLogger } from './logger.ts';
 export type { PeerChannel, PeerId, PeerLink, PeerNetwork } from './peer-network.ts';

@@ -1,3 +1,4 @@
+import type { HttpHandler } from './http-exchange.ts';
 import type { Logger } from './logger.ts';
 import type { Runtime } from './runtime.ts';
 
@@ -105,6 +106,8 @@ export interface DialOptions {
 export interface ListenOptions {
   /** Called once for each accepted connection. */
   readonly onConnection: (connection: Connection) => void;
+  /** Answers HTTP requests that open no connection. A transport that does not speak HTTP ignores it. Their sockets end with the listener. */
+  readonly onRequest?: HttpHandler;
   /** Largest number of open connections; further ones are closed at once. Default: the transport's `connectionsMax`. */
   readonly connectionsMax?: number;
   /**

@@ -64,6 +64,7 @@ export {
   noticeText,
   withServerNotices,
 } from './notices.ts';
+export { isPublicVerb, isQuery, type Query, type QueryRequest, queryLimits, querySchema } from './query-verbs.ts';
 export {
   adminAnswerSchema,
   borrowedMessageSchema,

@@ -181,6 +181,8 @@ export const statusReportSchema = z.object({
       inUse: z.int(),
       free: z.int().nullable(),
       queued: z.int(),
+      /** Seats in `inUse` that are borrowed. */
+      borrowed: z.int().optional(),
       /** For metered features: the period of the counter. `inUse` units are used and `free` are left until `resetsAt`. */
       metered: z.enum(['day', 'month', 'year', 'once']).optional(),
       resetsAt: z.string().optional(),

@@ -1,0 +1,34 @@
+import { serverStateSchema, statusReportSchema } from '@lic/protocol';
+import { callerSchema } from '@lic/protocol/api';
+import * as z from 'zod';
+
+/** The answer of `/health` and `/ready`. */
+export const probeSchema = z.object({ ok: z.boolean(), server: z.string(), state: serverStateSchema });
+
+/** The answer of `/api/v1/me`. */
+export const meSchema = callerSchema.extend({
+  maySendToken: z.boolean().describe('the connection has TLS, or comes from the machine of the server'),
+  origins: z.array(z.string()).describe('where the servers of the triad answer HTTP'),
+});
+
+/** The report without its grants. The event `status` has all pools, and `change` only those that have changed. */
+export const statusEventSchema = statusReportSchema.omit({ grants: true, grantsCut: true });
+
+/** The answer to an administrative verb. */
+export const outcomeSchema = z.object({
+  message: z.string().describe('a sentence for people'),
+  result: z.record(z.string(), z.unknown()),
+});
+
+/** The body of every refusal, and the event `error`, which ends a stream. */
+export const failureSchema = z.object({
+  code: z.string(),
+  message: z.string(),
+  retryable: z.boolean(),
+  details: z.record(z.string(), z.unknown()),
+});
+
+export type Me = z.infer<typeof meSchema>;
+export type StatusEvent = z.infer<typeof statusEventSchema>;
+export type Outcome = z.infer<typeof outcomeSchema>;
+export type Failure = z.infer<typeof failureSchema>;

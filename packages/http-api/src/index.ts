@@ -1,0 +1,7 @@
+/**
+ * The HTTP plug-in of a license server: probes, metrics, the JSON API with its event stream, and the files of a web page.
+ *
+ * @packageDocumentation
+ */
+export type { ActPage, DenialPage, GrantPage, History, Licenses, QueuePage, Usage } from '@lic/protocol/api';
+export type { Failure, Me, Outcome, StatusEvent } from './answers.ts';

@@ -1,0 +1,44 @@
+import type { HttpHandler, Logger, Runtime } from '@lic/interfaces';
+import type { AdminRequest } from '../client-messages.ts';
+import type { ServerState, StatusReport } from '../values.ts';
+import type { Caller } from './rows.ts';
+
+/** What a server knows of itself without asking another one. */
+export interface ServerHealth {
+  readonly server: string;
+  readonly state: ServerState;
+  /** False while it stops, and while it takes no part until an operator acts. */
+  readonly isHealthy: boolean;
+  /** It serves clients, or knows the server that does. */
+  readonly isReady: boolean;
+}
+
+/** What one caller may ask and do. Its methods reject with `LicError`s whose codes are those of the protocol. */
+export interface ApiAccess {
+  readonly caller: Caller;
+  /** False once the right has ended, or the server has. */
+  isValid(): boolean;
+  /** Callers who ask at the same time, and see the same, get the same object. */
+  status(): Promise<StatusReport>;
+  run(request: AdminRequest): Promise<{ readonly message: string; readonly result: Readonly<Record<string, unknown>> }>;
+}
+
+/** What an HTTP plug-in gets of a server. */
+export interface ApiBackend {
+  health(): Promise<ServerHealth>;
+  /** The addresses of all servers of the triad. */
+  addresses(): readonly string[];
+  /** What a web page of this origin may do. */
+  rightOfPage(origin: string): 'none' | 'read' | 'administer';
+  /** Recognises a caller from this IP address. Rejects with `UNAUTHORIZED` for a wrong secret, and with `BUSY` after many of them. */
+  access(address: string, secret: string | undefined): Promise<ApiAccess>;
+  /** Counts an answer as unread until the returned function is called. Calls `abort` if the client has to be disconnected for it. */
+  countUnread(bytes: number, abort: () => void): () => void;
+}
+
+/** Makes the handler of the HTTP requests that come to a server's addresses. */
+export type HttpApiFactory = (context: {
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly backend: ApiBackend;
+}) => HttpHandler;

@@ -1,0 +1,82 @@
+import { adminRoles } from '@lic/core';
+import * as z from 'zod';
+import { denialSchema, statusReportSchema } from '../values.ts';
+
+// Results of the queries. Times are in ISO 8601, UTC.
+
+const pageOf = <Row extends z.ZodType>(row: Row) =>
+  z.object({ rows: z.array(row), total: z.int().describe('matching rows on all pages') });
+
+export const callerSchema = z.object({
+  name: z.string().nullable().describe('the administrator; null without a right'),
+  role: z.enum(adminRoles).nullable(),
+  seesNames: z.boolean().describe('otherwise users and hosts are `***`'),
+  server: z.string().describe('the name of the server that answers'),
+});
+
+export const licensesSchema = z.object({
+  licenses: z.array(z.object({ id: z.string(), vendor: z.string(), licensee: z.string(), issuedAt: z.string() })),
+});
+
+export const grantPageSchema = pageOf(statusReportSchema.shape.grants.element).extend({
+  next: z.string().optional().describe('the `after` of the next page; absent on the last one'),
+});
+
+export const queuePageSchema = pageOf(
+  z.object({
+    id: z.string(),
+    feature: z.string(),
+    version: z.string().optional(),
+    count: z.int(),
+    user: z.string(),
+    host: z.string(),
+    position: z.int().describe('from 1'),
+    until: z.string().describe('when the checkout stops waiting'),
+  }),
+);
+
+export const denialPageSchema = pageOf(
+  z.object({
+    at: z.string().describe('when it was last recorded'),
+    times: z.int().describe('equal denials'),
+    feature: z.string(),
+    count: z.int(),
+    user: z.string(),
+    host: z.string(),
+    code: z.string(),
+    advice: z.string().describe('what would have helped'),
+    message: z.string().optional().describe('what the user was told; absent if names are masked'),
+    rule: denialSchema.shape.rule.describe('what decided; the text of a policy rule is masked like names'),
+  }),
+);
+
+export const actPageSchema = pageOf(
+  z.object({
+    n: z.int().describe('its number in the usage record'),
+    at: z.string(),
+    by: z.string(),
+    verb: z.string(),
+    about: z.string(),
+    done: z.string().optional().describe('when it was done, if it was recorded later'),
+  }),
+);
+
+export const historySchema = z.object({
+  from: z.string().describe('the start of the first step'),
+  stepMs: z.int(),
+  pools: z.array(
+    z.object({
+      feature: z.string(),
+      version: z.string(),
+      peaks: z.array(z.int()).describe('the most seats in use in each step; the last step is the current one'),
+    }),
+  ),
+});
+
+export type Caller = z.infer<typeof callerSchema>;
+export type Licenses = z.infer<typeof licensesSchema>;
+export type GrantPage = z.infer<typeof grantPageSchema>;
+export type QueuePage = z.infer<typeof queuePageSchema>;
+export type DenialPage = z.infer<typeof denialPageSchema>;
+export type ActPage = z.infer<typeof actPageSchema>;
+export type History = z.infer<typeof historySchema>;

@@ -1,0 +1,104 @@
+import * as z from 'zod';
+import { nameSchema } from './values.ts';
+
+/** Limits of what a query may ask for. */
+export const queryLimits = {
+  /** Rows of a page. */
+  rowsMax: 1_000,
+  rowsDefault: 100,
+  /** Features whose history is asked for at once. */
+  historiesMax: 200,
+} as const;
+
+const page = {
+  q: z.string().max(256).optional().describe('words that all occur in a row, in any case'),
+  offset: z.int().min(0).optional().describe('rows to skip'),
+  limit: z
+    .int()
+    .min(0)
+    .max(queryLimits.rowsMax)
+    .optional()
+    .describe(`rows to list, by default ${queryLimits.rowsDefault}, at most ${queryLimits.rowsMax}`),
+};
+const feature = nameSchema.optional().describe('this feature only');
+const dayOrMoment = z.union(
+  [z.iso.date(), z.iso.datetime({ offset: true }), z.iso.datetime({ offset: true, precision: -1 })],
+  'expected a day such as 2026-12-17, or a moment such as 2026-12-17T08:00Z',
+);
+
+// Descriptions and roles are as in admin-verbs.ts. With `isPublic` a verb is also answered without a right, and names are masked then.
+
+/** Verbs that only read. The asked server answers from what it has applied, with or without a quorum. `@lic/protocol/api` has their results. */
+export const querySchema = z.discriminatedUnion('verb', [
+  z
+    .strictObject({ verb: z.literal('me') })
+    .describe('Who asks, and which server answers. Result: `name`, `role`, `seesNames`, `server`')
+    .meta({ role: 'viewer', isPublic: true }),
+  z
+    .strictObject({ verb: z.literal('licenses') })
+    .describe('The licenses in force. Result: `licenses` (`id`, `vendor`, `licensee`, `issuedAt`)')
+    .meta({ role: 'viewer', isPublic: true }),
+  z
+    .strictObject({
+      verb: z.literal('grants'),
+      ...page,
+      feature,
+      after: z
+        .string()
+        .regex(/^\d-\d{1,15}$/, 'expected the `next` of an earlier page')
+        .optional()
+        .describe('the `next` of the page before, so that no grant is missed while others end'),
+    })
+    .describe('Searches grants and borrows, oldest first. Result: `rows`, `total`, `next`')
+    .meta({ role: 'viewer', isPublic: true }),
+  z
+    .strictObject({ verb: z.literal('queue'), ...page, feature })
+    .describe('Searches waiting checkouts, each queue from its head. Result: `rows`, `total`')
+    .meta({ role: 'viewer', isPublic: true }),
+  z
+    .strictObject({ verb: z.literal('denials'), ...page, feature })
+    .describe('Searches the latest denials, newest first, each with its rule. Result: `rows`, `total`')
+    .meta({ role: 'viewer', isPublic: true }),
+  z
+    .strictObject({
+      verb: z.literal('history'),
+      feature: z
+        .array(nameSchema)
+        .max(queryLimits.historiesMax)
+        .optional()
+        .describe(`up to ${queryLimits.historiesMax} features, by default the first of the license`),
+    })
+    .describe('Seats in use during the last eight hours. Result: `from`, `stepMs`, `pools`')
+    .meta({ role: 'viewer', isPublic: true }),
+  z
+    .strictObject({
+      verb: z.literal('usageSummary'),
+      from: dayOrMoment.optional().describe('the first day, or a moment'),
+      to: dayOrMoment.optional().describe('the last day, or a moment'),
+      feature: nameSchema.optional().describe('this feature only, with its periods and its heat map'),
+      zone: nameSchema.optional().describe('the time zone of days and hours, such as `Europe/Berlin`, by default UTC'),
+      per: z.enum(['day', 'month']).optional().describe('`day`, the default, or `month`'),
+      fewer: z.int().min(1).optional().describe('estimates who would have waited with so many seats fewer'),
+    })
+    .describe(
+      'Sums up the usage record. Result: `from`, `to`, `zone`, `pools`, `users`, `projects`, `denials`, `waits`, `units`, `cut`, `skipped`',
+    )
+    .meta({ role: 'viewer' }),
+  z
+    .strictObject({ verb: z.literal('acts'), ...page })
+    .describe('Searches what administrators did, newest first. Result: `rows`, `total`')
+    .meta({ role: 'viewer' }),
+]);
+
+export type QueryRequest = z.infer<typeof querySchema>;
+/** The request of one query. */
+export type Query<Verb extends QueryRequest['verb']> = Extract<QueryRequest, { verb: Verb }>;
+
+const queries = new Map<string, { readonly isPublic: boolean }>(
+  querySchema.options.map((schema) => [schema.shape.verb.value, { isPublic: schema.meta()?.['isPublic'] === true }]),
+);
+
+export const isQuery = (request: { readonly verb: string }): request is QueryRequest => queries.has(request.verb);
+
+/** Whether a verb is also answered without a right. */
+export const isPublicVerb = (verb: string): boolean => queries.get(verb)?.isPublic === true;
