@@ -14,7 +14,7 @@ export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
-    globalSetup: 'apps/server/src/testing/global-setup.ts',
+    globalSetup: 'tooling/vitest/global-setup.ts',
     passWithNoTests: true,
     // Tests keep nothing from one file to the next, so files share a process and what it has imported: half of their time is imports.
     isolate: false,

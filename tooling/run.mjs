@@ -14,6 +14,7 @@ const bundle = async () => {
   console.error('Building');
   const { ok, output } = await capture('turbo', ['run', 'build', '--output-logs=errors-only']);
   if (!ok) console.error(output.trimEnd());
+  else await (await import('./bundle-command.mjs')).bundleCommand();
   return ok ? 0 : 1;
 };
 

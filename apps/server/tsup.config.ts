@@ -9,7 +9,6 @@ export default [
     ...common,
     external,
     entry: {
-      main: 'src/main.ts',
       'bench/main': 'bench/main.ts',
       'bench/ledger': 'bench/ledger/main.ts',
       'bench/collect-on-signal': 'bench/crowd/collect-on-signal.ts',

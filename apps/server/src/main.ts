@@ -31,3 +31,13 @@ export async function run(args: readonly string[]): Promise<number> {
     return usageErrorCodes.has(code) ? 2 : 1;
   }
 }
+
+/** Loads the modules of a short job, so that the code cache has them compiled. */
+export async function preload(): Promise<void> {
+  buildProgram(() => {});
+  await Promise.all([
+    import('./commands/run.ts'),
+    import('./seats/client-seats.ts'),
+    import('./servers/server-list.ts'),
+  ]);
+}

@@ -1,10 +1,4 @@
-import { readFileSync } from 'node:fs';
+import manifest from '../package.json' with { type: 'json' };
 
-interface Manifest {
-  readonly version: string;
-}
-
-/** The version in this package's manifest. */
-export const productVersion: string = (
-  JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as Manifest
-).version;
+/** The version in this package's manifest, at the time of the build. */
+export const productVersion: string = manifest.version;

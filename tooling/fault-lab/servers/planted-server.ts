@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { plantedBugs } from '../../../packages/simulator/src/planted/planted-bugs.ts';
 import { bundleWith } from '../../../packages/simulator/src/planted/planted-bundle.ts';
@@ -10,7 +10,5 @@ export async function licWith(bugName: string, folder: string): Promise<readonly
     throw new Error(`No bug ${bugName}: there are ${plantedBugs.map(({ name }) => name).join(', ')}`);
   const programs = join(folder, 'programs');
   mkdirSync(programs, { recursive: true });
-  // The command looks for its version above the folder that it runs from.
-  writeFileSync(join(folder, 'package.json'), JSON.stringify({ version: '0.0.0' }));
   return [process.execPath, await bundleWith(bug, programs, 'tooling/fault-lab/servers/lic.ts')];
 }

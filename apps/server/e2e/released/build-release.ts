@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { bundleCommand } from '../../src/testing/bundle-command.ts';
+import { bundleCommand } from './bundle-command.ts';
 
 const run = promisify(execFile);
 const here = import.meta.dirname;
@@ -23,7 +23,7 @@ export function whyNotBuilt(commit: string): string | undefined {
  * `node_modules/.cache`.
  */
 export async function builtRelease(commit: string): Promise<{ readonly lic: string; readonly library: string }> {
-  const names = ['build-release.ts', 'library.ts', '../../src/testing/bundle-command.ts'];
+  const names = ['build-release.ts', 'library.ts', './bundle-command.ts'];
   const recipe = await Promise.all(names.map((name) => readFile(join(here, name))));
   const hash = createHash('sha256').update(Buffer.concat(recipe)).digest('hex').slice(0, 8);
   const folder = join(root, 'node_modules/.cache/lic-releases', `${commit.slice(0, 12)}-${hash}`);

@@ -5,6 +5,7 @@ import type { ServerConfigFile } from '../config/server-config.ts';
 import { whenParentIsGone } from '../host/parent.ts';
 import { readableLogEnd } from '../logging/readable-log.ts';
 import { print, printError, style } from '../output/print.ts';
+import { typedCommand } from '../own-command.ts';
 import { askStatus, bestReport, StatusWatch } from '../servers/ask.ts';
 import { type KnownServer, transportsWith } from '../servers/server-list.ts';
 import { parseOverrides } from '../triad/overrides.ts';
@@ -74,7 +75,7 @@ async function watch(running: TriadProcess, stopping: AbortSignal, warn: (line: 
   const how = await running.ended;
   if (stopping.aborted) return;
   const { name, configPath } = running.server;
-  warn(`${name} (pid ${running.pid}) ${how}. To start it again:  npx --no lic serve -c ${typed(configPath)}`);
+  warn(`${name} (pid ${running.pid}) ${how}. To start it again:  ${typedCommand()} serve -c ${typed(configPath)}`);
 }
 
 function known({ servers }: TriadFolder): readonly KnownServer[] {
@@ -146,10 +147,13 @@ function showReady(folder: TriadFolder, processes: readonly TriadProcess[], inCo
   const dir = typed(folder.directory);
   const pid = processes.find(({ server }) => server.rank === inControl)?.pid ?? 0;
   const commands = [
-    [`npx --no lic status --dir ${dir}`, 'who is in control, which seats are taken'],
-    [`npx --no lic checkout ${[...featureNames(license.features)][0] ?? ''} --dir ${dir}`, 'take a seat and hold it'],
+    [`${typedCommand()} status --dir ${dir}`, 'who is in control, which seats are taken'],
+    [
+      `${typedCommand()} checkout ${[...featureNames(license.features)][0] ?? ''} --dir ${dir}`,
+      'take a seat and hold it',
+    ],
     [`kill -9 ${pid}`, 'kill the one in control: the seat stays, another takes over'],
-    [`npx --no lic transfer --dir ${dir}`, 'or hand control over'],
+    [`${typedCommand()} transfer --dir ${dir}`, 'or hand control over'],
   ] as const;
   const commandWidth = Math.max(...commands.map(([text]) => text.length));
   print('');

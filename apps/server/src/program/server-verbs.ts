@@ -14,7 +14,10 @@ export function addServerVerbs({ verb, runs }: CommandLine): void {
     .addOption(new Option('--exit-with-parent', 'end when standard input closes').hideHelp())
     .action(runs(() => import('../commands/serve.ts'), 'serve'));
   verb('triad', 'run the servers of a license on this machine, each as a process')
-    .option('--terms <file>', 'terms to sign on first use, with a vendor key made in the folder')
+    .option(
+      '--terms <file>',
+      'terms to sign on first use, with a vendor key made in the folder (default: a sample with the features compare and merge)',
+    )
     .option(
       '--license <file>',
       'a license signed elsewhere (repeatable); its identity keys must be at DIR/<name>/identity.key',

@@ -18,8 +18,10 @@ import { makeFolder } from '../files/make-folder.ts';
 import { readText } from '../files/read-file.ts';
 import { loadOrMakeIdentity, makeVendorKey, readIdentity, readVendorKey } from '../keys/key-files.ts';
 import { readSigningKey } from '../keys/signing-key.ts';
+import { typedCommand } from '../own-command.ts';
 import { replaceFile } from '../serve/license-file.ts';
 import { usageError } from '../usage-error.ts';
+import { sampleTerms } from './sample-terms.ts';
 import { parseJsonText, type TermsDraft, termsDraft } from './terms-draft.ts';
 import { typed } from './typed-path.ts';
 
@@ -160,7 +162,7 @@ async function compare(
 ): Promise<string | undefined> {
   const { directory, terms, license } = choice;
   const load = (...paths: readonly string[]): string =>
-    `npx --no lic reload ${paths.map(typed).join(' ')} --dir ${typed(directory)}`;
+    `${typedCommand()} reload ${paths.map(typed).join(' ')} --dir ${typed(directory)}`;
   if (license !== undefined) {
     if (areSame(await readLicenses(license), text)) return undefined;
     return `${license.join(', ')} is not the license in ${typed(directory)}, which stays in force. To load it:  ${load(...license)}`;
@@ -195,12 +197,7 @@ function withServersOf(current: License, draft: TermsDraft, { addressOf }: Licen
 
 async function signTerms({ directory, terms, addressOf }: LicenseChoice): Promise<void> {
   const paths = folderPaths(directory);
-  if (terms === undefined) {
-    throw usageError(
-      `${typed(directory)} has no license yet. Use --terms FILE (to sign one here) or --license FILE (signed elsewhere).`,
-    );
-  }
-  const draft = termsDraft(await readTermsFile(terms), terms);
+  const draft = termsDraft(terms === undefined ? sampleTerms : await readTermsFile(terms), terms ?? 'of the sample');
   if (!(await exists(paths.vendorKey))) await makeVendorKey(paths.vendor, 'Ed25519');
   const vendor = await readSigningKey(paths.vendorKey);
   await replaceFile(paths.vendorPub, `${vendor.publicKey}\n`);

@@ -113,8 +113,16 @@ it('takes a license from elsewhere once all its identities are in place, and wri
   expect(await prepareTriadFolder(options)).toMatchObject({ isNew: false, license: { servers: [server] } });
 });
 
+it('signs a sample without terms, which is that of the examples', async () => {
+  await using folder = await TemporaryFolder.make();
+  const options = { directory: folder.at('t'), basePort: 28_311, overrides: {} };
+  const { license } = await prepareTriadFolder(options);
+  expect(license.servers).toHaveLength(3);
+  const terms = `${import.meta.dirname}/../../../../examples/acme.terms.json`;
+  expect(await prepareTriadFolder({ ...options, terms })).toMatchObject({ license, remarks: [] });
+});
+
 it.each([
-  ['no terms and no license', [], 'Use --terms FILE'],
   ['both', ['--terms', 'a', '--license', 'b'], 'not both'],
   ['a key that is none', ['--terms', 'a', '--set', 'leese=1'], 'unknown key'],
   ['a file that is missing', ['--terms', 'missing.json'], "can't be read"],

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { runtime } from '@lic/runtime';
+import { ownCommand } from '../own-command.ts';
 import type { TriadServer } from './triad-folder.ts';
 
 /** A server's process. */
@@ -15,7 +15,6 @@ export interface TriadProcess {
   stop(): Promise<void>;
 }
 
-const binary = fileURLToPath(new URL('../bin/lic.js', import.meta.url));
 /** A server that has not stopped after this time is killed, ms. */
 const stopMsMax = 15_000;
 
@@ -25,8 +24,8 @@ const stopMsMax = 15_000;
  */
 export function startServer(server: TriadServer, isNew: boolean): TriadProcess {
   const log = openSync(server.logPath, 'a', 0o640);
-  const args = [binary, 'serve', '-c', server.configPath, '--exit-with-parent', ...(isNew ? ['--new'] : [])];
-  const child = spawn(process.execPath, args, { detached: true, stdio: ['pipe', log, log] });
+  const args = ['serve', '-c', server.configPath, '--exit-with-parent', ...(isNew ? ['--new'] : [])];
+  const child = spawn(...ownCommand(...args), { detached: true, stdio: ['pipe', log, log] });
   closeSync(log);
   child.stdin?.on('error', () => {});
   const ended = new Promise<string>((resolve) => {

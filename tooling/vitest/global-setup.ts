@@ -1,14 +1,14 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bundleCommand } from './bundle-command.ts';
+import { bundleCommand } from '../bundle-command.mjs';
 
 let folder: string | undefined;
 
 /** Bundles the `lic` command from the sources, once for all tests that start it. */
 export async function setup(): Promise<void> {
   folder = await mkdtemp(join(tmpdir(), 'lic-command-'));
-  await bundleCommand(join(import.meta.dirname, '../..'), folder);
+  await bundleCommand(folder);
   process.env.LIC_COMMAND = join(folder, 'bin/lic.js');
 }
 

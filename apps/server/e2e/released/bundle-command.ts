@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 
 /**
- * Bundles `lic` with all that it depends on, laid out as the package `@lic/server`: a process that reads a few files starts in half of the time of
+ * Bundles a release's `lic` with all that it depends on, laid out as the package `@lic/server`: a process that reads a few files starts in half of the time of
  * one that reads hundreds.
  *
  * @param server The folder of the package whose sources are bundled.

@@ -1,0 +1,54 @@
+// Bundles `lic` with all that it depends on into one script: loading some hundred modules would be most of a short command's time.
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { build } from 'esbuild';
+import { root } from './process.mjs';
+
+/** The folder of the package `@lic/server`. */
+export const serverFolder = join(root, 'apps/server');
+
+/** The script's path in that package. `bin/lic.js` runs it. */
+export const commandScript = 'dist/command/lic.cjs';
+
+/**
+ * Writes the script and its code cache from the sources, unless they are up to date.
+ *
+ * @param {string} [folder] Another folder than the package's gets a copy of `bin`, too.
+ */
+export const bundleCommand = async (folder = serverFolder) => {
+  const { outputFiles } = await build({
+    absWorkingDir: root,
+    entryPoints: [join(serverFolder, 'src/main.ts')],
+    bundle: true,
+    write: false,
+    platform: 'node',
+    format: 'cjs',
+    target: 'node20',
+    conditions: ['@lic/source', 'module'],
+    // A script from a code cache has no `import()`.
+    supported: { 'dynamic-import': false },
+    // Optional native parts of ws.
+    define: { 'process.env.WS_NO_BUFFER_UTIL': 'true', 'process.env.WS_NO_UTF_8_VALIDATE': 'true' },
+    logOverride: { 'empty-import-meta': 'error' },
+    logLevel: 'error',
+  });
+  const code = asAscii(outputFiles.map(({ text }) => text).join(''));
+  const hash = createHash('sha256').update(code).digest('hex').slice(0, 16);
+  const script = `// ${hash}\n(function (module, require) {'use strict';\n${code}})\n`;
+  const path = join(folder, commandScript);
+  if (existsSync(path) && readFileSync(path, 'latin1') === script) return;
+  rmSync(dirname(path), { recursive: true, force: true });
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, script);
+  if (folder !== serverFolder) cpSync(join(serverFolder, 'bin'), join(folder, 'bin'), { recursive: true });
+  // The first start writes the code cache.
+  execFileSync(process.execPath, [join(folder, 'bin/lic.js'), '--version'], {
+    env: { ...process.env, NODE_OPTIONS: '' },
+  });
+};
+
+/** ASCII needs no decoding, and half of the memory. esbuild leaves other characters in comments and regular expressions. @param {string} code */
+const asAscii = (code) =>
+  code.replaceAll(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
