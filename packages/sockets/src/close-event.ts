@@ -16,7 +16,7 @@ export class CloseEvent {
     const reason = this.#reason;
     // `push` and spread would reserve memory for 16 more, in each of many thousand connections.
     if (reason === undefined) this.#listeners = this.#listeners.concat(listener);
-    else queueMicrotask(() => listener(reason));
+    else void Promise.resolve().then(() => listener(reason));
   }
 
   /** Only the first call counts. */
@@ -24,7 +24,8 @@ export class CloseEvent {
     if (this.#reason !== undefined) return;
     this.#reason = reason;
     // One microtask each, so that a listener that throws does not affect the others.
-    for (const listener of this.#listeners) queueMicrotask(() => listener(reason));
+    // Not `queueMicrotask`, which the tests of a product may fake.
+    for (const listener of this.#listeners) void Promise.resolve().then(() => listener(reason));
     this.#listeners = [];
   }
 }

@@ -8,6 +8,7 @@ export { type DialBounds, dialWithin } from './node/dial-within.ts';
 export { type ConnectionEnds, endsOf } from './node/ends.ts';
 export { type HandshakeLineOptions, handshakeLimits, lineUpHandshakes, peerProtocol } from './node/handshake-line.ts';
 export type { ProtocolServer } from './node/listen-on-socket.ts';
+export { nextTick } from './node/next-tick.ts';
 export { type OpenSocketOptions, openSocket, type SecureOptions } from './node/open-socket.ts';
 export type { SocketOptions, TlsSettings } from './node/options.ts';
 export { RenewableTls } from './node/renewable-tls.ts';

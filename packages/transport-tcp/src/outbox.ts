@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
 import type { Frame } from '@lic/interfaces';
+import { nextTick } from '@lic/sockets/node';
 import { frameHeaderBytes, frameKind } from './frame-format.ts';
 
 /** Binary frames from this size on are written without a copy. */
@@ -49,7 +50,7 @@ export class Outbox {
     if (this.#bytes >= writeBytesMax) this.flush();
     else if (!this.#isScheduled) {
       this.#isScheduled = true;
-      process.nextTick(this.#flushScheduled);
+      nextTick(this.#flushScheduled);
       this.flush();
     }
   }

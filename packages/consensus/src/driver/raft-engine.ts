@@ -345,7 +345,8 @@ export class RaftEngine<Result> implements Engine {
     this.#context.logger.error('consensus broke an invariant and takes no more part', { err: error, report });
     this.#troubles.set('fenced', errorMessage(error));
     this.#end();
-    queueMicrotask(() => this.#events.onChange());
+    // Not `queueMicrotask`, which a test with a server in its process may fake.
+    void Promise.resolve().then(() => this.#events.onChange());
   }
 
   #flush(): void {

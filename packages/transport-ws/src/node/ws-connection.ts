@@ -20,6 +20,7 @@ import {
   type Watched,
 } from '@lic/sockets';
 import type { ConnectedSocket } from '@lic/sockets/node';
+import { nextTick } from '@lic/sockets/node';
 import { WebSocket } from 'ws';
 import { endByCode } from '../close-codes.ts';
 
@@ -182,7 +183,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   #holdBack(): void {
     if (this.#isHoldingBack) return;
     this.#isHoldingBack = true;
-    process.nextTick(this.#endTurn);
+    nextTick(this.#endTurn);
   }
 
   #cork(): void {
