@@ -155,6 +155,9 @@ importers:
       '@lic/sockets':
         specifier: workspace:*
         version: link:../../packages/sockets
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../packages/testkit
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp
@@ -177,9 +180,6 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
-      '@lic/testkit':
-        specifier: workspace:*
-        version: link:../../packages/testkit
       '@types/node-forge':
         specifier: 'catalog:'
         version: 1.3.14
@@ -210,6 +210,10 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+    devDependencies:
+      '@lic/server':
+        specifier: workspace:*
+        version: link:../../apps/server
 
   examples/compare-service:
     dependencies:
@@ -240,6 +244,10 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+    devDependencies:
+      '@lic/server':
+        specifier: workspace:*
+        version: link:../../apps/server
 
   examples/unix-transport:
     dependencies:

@@ -9,6 +9,7 @@ export default [
     ...common,
     external,
     entry: {
+      testing: 'src/test-server/index.ts',
       'bench/main': 'bench/main.ts',
       'bench/ledger': 'bench/ledger/main.ts',
       'bench/collect-on-signal': 'bench/crowd/collect-on-signal.ts',

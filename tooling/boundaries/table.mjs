@@ -31,7 +31,7 @@ export const testsMayImport = ['packages/testkit', 'packages/runtime'];
 
 /** What the tests of an example may import: all that its reader may install. */
 export const testsOfExamplesMayImport = Object.keys(mayImport).filter(
-  (folder) => folder.startsWith('packages/') && folder !== 'packages/simulator',
+  (folder) => !folder.startsWith('examples/') && folder !== 'packages/simulator',
 );
 
 /** Packages that also run in a browser: only a file named `node.ts` or a folder `node/` in them may import `node:`. */

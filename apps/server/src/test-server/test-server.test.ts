@@ -1,0 +1,76 @@
+import type { Grant, GrantEvents } from '@lic/client';
+import { ws } from '@lic/transport-ws';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { startTestServer } from './index.ts';
+
+const features = [{ name: 'compare', count: 2 }, { name: 'merge' }];
+const next = (grant: Grant, event: keyof GrantEvents) => new Promise((resolve) => grant.on(event, resolve));
+
+describe('a test server, while the test fakes clocks and timers', () => {
+  beforeEach(() => void vi.useFakeTimers({ now: 0 }));
+  afterEach(() => void vi.useRealTimers());
+
+  it('grants seats over both transports, and ignores the faked time', async () => {
+    await using server = await startTestServer({ features });
+    const grant = await server.client().checkout('compare', { count: 2 });
+    await server.client({ servers: server.webServers, transports: [ws()] }).checkout('merge');
+    vi.advanceTimersByTime(86_400_000);
+    expect(grant.holds).toBe(true);
+    expect(grant.since.getTime()).toBeGreaterThan(Date.now());
+    expect(server.grants()).toMatchObject([
+      { feature: 'compare', count: 2, user: 'tester' },
+      { feature: 'merge', count: 1, version: '1.0' },
+    ]);
+  });
+
+  it('denies and allows each feature by itself', async () => {
+    await using server = await startTestServer({ features });
+    const client = server.client();
+    await Promise.all([server.deny('compare'), server.deny('merge'), server.allow('merge')]);
+    await expect(client.checkout('compare')).rejects.toMatchObject({ code: 'EXCLUDED' });
+    await client.checkout('merge');
+    await server.allow('compare');
+    await client.checkout('compare');
+  });
+
+  it('occupies the free seats until they are checked in', async () => {
+    await using server = await startTestServer({ features });
+    const client = server.client();
+    const occupied = await server.occupy('compare');
+    await expect(client.checkout('compare')).rejects.toMatchObject({ code: 'NO_SEATS' });
+    await client.checkout('compare', { wait: 60_000, onQueued: () => void occupied.checkin() });
+  });
+
+  it('revokes, expires and renews', async () => {
+    await using server = await startTestServer({ features });
+    const client = server.client();
+    const revoked = next(await client.checkout('compare'), 'ended');
+    const expired = next(await client.checkout('merge'), 'ended');
+    await server.revoke('compare', 'needed elsewhere');
+    await server.expire('merge');
+    expect(await revoked).toMatchObject({ code: 'revoked', note: 'needed elsewhere' });
+    expect(await expired).toMatchObject({ code: 'expired' });
+    await expect(client.checkout('merge')).rejects.toMatchObject({ code: 'EXPIRED' });
+    await server.reload(features);
+    await client.checkout('merge');
+  });
+
+  it('is killed, and restarts with its grants', async () => {
+    await using server = await startTestServer({ features });
+    const grant = await server.client().checkout('compare');
+    await Promise.all([next(grant, 'reconnecting'), server.kill()]);
+    await expect(server.deny('compare')).rejects.toMatchObject({ code: 'NO_SERVER' });
+    await Promise.all([next(grant, 'resumed'), server.restart()]);
+    expect(server.grants()).toMatchObject([{ id: grant.id }]);
+  });
+
+  it('names what is wrong', async () => {
+    // @ts-expect-error As from JavaScript.
+    await expect(startTestServer()).rejects.toThrow('"features" must be a list');
+    await expect(startTestServer({ features: [{ name: 'compare', count: 0 }] })).rejects.toThrow('features[0].count');
+    const server = await startTestServer({ features });
+    await expect(server.expire('compair')).rejects.toThrow('no feature "compair". It has compare, merge.');
+    await server.stop();
+    await expect(server.restart()).rejects.toMatchObject({ code: 'CLOSED' });
+  });
+});
