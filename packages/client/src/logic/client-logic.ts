@@ -1,22 +1,20 @@
 import type { EndReason } from '@lic/core';
 import type { WelcomeMessage } from '@lic/protocol';
 import type { Identity } from '../options.ts';
+import { CallDeadlines } from './call-deadlines.ts';
 import { Checkins } from './checkins.ts';
 import { Checkouts } from './checkouts.ts';
 import { type Conversation, takeMessage } from './conversation.ts';
 import { Entropy } from './entropy.ts';
-import { hopelessFailure, noControlFailure } from './failures.ts';
 import type { GrantState, Holding } from './holding.ts';
 import type { CallId, Clocks, Input, LinkId } from './inputs.ts';
-import type { Failure, Output } from './outputs.ts';
+import type { Output } from './outputs.ts';
 import { Questions } from './questions.ts';
-import type { Request } from './request-queue.ts';
 import { ReturnTime } from './return-time.ts';
 import { ServerLinks } from './server-links.ts';
 import { Session } from './session.ts';
 import { isHealthy, nextSteerMs, type SteeringView, searchPace, steer } from './steering.ts';
 import {
-  busyWaitFactor,
   closeWaitMs,
   idleSessionFraction,
   type LogicTiming,
@@ -49,15 +47,13 @@ export class ClientLogic {
   readonly #conversation: Conversation;
   #outputs: Output[] = [];
   readonly #checkins: Checkins;
+  readonly #deadlines: CallDeadlines;
   #session: Session;
   #clocks: Clocks = { monotonicMs: 0, wallMs: 0 };
   #settings = { repeatAfterMs: repeatAfterMsDefault, leaseMs: leaseMsDefault };
   #nextId = 1;
   /** An announced handover of control, until it happens or expires. */
   #moving: { readonly from: LinkId | undefined; readonly untilMs: number } | null = null;
-  /** A server makes progress with a connection of this client. */
-  #isAnswering = false;
-  #unhealthySinceMs: number | null = null;
   #isKeptAlive = true;
   #closing: { readonly call: CallId; readonly untilMs: number } | null = null;
   #isClosed = false;
@@ -72,6 +68,13 @@ export class ClientLogic {
     this.#checkouts = new Checkouts(emit);
     this.#checkins = new Checkins(emit);
     this.#questions = new Questions(emit, () => this.#nextId++);
+    this.#deadlines = new CallDeadlines({
+      links: this.#links,
+      checkouts: this.#checkouts,
+      checkins: this.#checkins,
+      questions: this.#questions,
+      controlWaitMs: options.timing.controlWaitMs,
+    });
     this.#session = this.#newSession();
     this.#conversation = this.#newConversation();
   }
@@ -101,15 +104,11 @@ export class ClientLogic {
   nextWakeMs(): number {
     if (this.#isClosed) return Infinity;
     const nowMs = this.#clocks.monotonicMs;
-    const controlWaitMs = this.#controlWaitMs;
     const session = this.#session;
     return Math.min(
       nextSteerMs(this.#view(), nowMs),
       session.holdings.nextLookMs(nowMs),
-      this.#checkouts.nextDeadlineMs,
-      this.#isAnswering ? this.#answeringUntilMs : Infinity,
-      this.#questions.nextDeadlineMs(controlWaitMs),
-      this.#checkins.nextDeadlineMs(controlWaitMs),
+      this.#deadlines.nextMs,
       session.bound === null && session.binding?.isOpening !== true ? Infinity : session.requests.nextRepeatMs(),
       this.#beatDueMs(),
       this.#moving?.untilMs ?? Infinity,
@@ -226,7 +225,10 @@ export class ClientLogic {
     this.#closing = { call, untilMs: this.#clocks.monotonicMs + closeWaitMs };
     const isKnown =
       !session.requests.isUnused && (session.bound !== null || session.holdings.size > 0 || !session.requests.isEmpty);
-    this.#failAll({ code: 'CLOSED', message: 'The client was closed before the call was answered.' });
+    this.#deadlines.failAll(
+      { code: 'CLOSED', message: 'The client was closed before the call was answered.' },
+      session,
+    );
     for (const holding of session.holdings.all()) session.holdings.end(holding, 'checkedIn');
     if (isKnown) session.requests.add({ t: 'goodbye' }, null);
     else this.#finishClose();
@@ -260,60 +262,18 @@ export class ClientLogic {
   }
 
   #expire(nowMs: number): void {
-    const isAnswering = nowMs < this.#answeringUntilMs;
-    if (this.#isAnswering && !isAnswering) this.#checkouts.lookAgain();
-    this.#isAnswering = isAnswering;
-    const controlWaitMs = this.#controlWaitMs;
-    const hopeless = hopelessFailure(this.#links);
-    if (hopeless !== undefined) this.#failAll(hopeless);
-    this.#checkouts.expire(nowMs, controlWaitMs, this.#unhealthySinceMs, this.#session, (request) =>
-      this.#failureOf(request),
-    );
-    const noControl = (): Failure => noControlFailure(this.#links, controlWaitMs);
-    this.#questions.expire(nowMs, controlWaitMs, noControl);
-    // The requests continue in the background.
-    this.#checkins.expire(nowMs, controlWaitMs, noControl);
+    this.#deadlines.expire(nowMs, this.#session);
     if (nowMs >= this.#uselessFromMs()) {
       // The checkins were not confirmed: the seats become free when their hold has passed.
-      this.#checkins.failAll(noControl());
+      this.#checkins.failAll(this.#deadlines.noControl());
       this.#sessionOver('reclaimed');
     }
     if (this.#closing !== null && nowMs >= this.#closing.untilMs) this.#finishClose();
   }
 
-  #failureOf({ refusal }: Request): Failure {
-    const { controlWaitMs } = this.#options.timing;
-    if (this.#session.bound === null || refusal?.code !== 'BUSY') return noControlFailure(this.#links, controlWaitMs);
-    return {
-      code: 'BUSY',
-      message: `The server in control was overloaded for ${controlWaitMs / 1000} s: ${refusal.message} Try again later.`,
-    };
-  }
-
-  get #answeringUntilMs(): number {
-    return this.#checkouts.wantedCount > 0
-      ? this.#links.answeringUntilMs(this.#options.timing.controlWaitMs)
-      : -Infinity;
-  }
-
-  /** How long a call looks for a server in control, ms. */
-  get #controlWaitMs(): number {
-    return this.#options.timing.controlWaitMs * (this.#isAnswering ? busyWaitFactor : 1);
-  }
-
-  #failAll(failure: Failure): void {
-    this.#checkouts.failAll(failure, this.#session);
-    this.#questions.failAll(failure);
-  }
-
   #noteHealth(nowMs: number): void {
     const isWanted = this.#isWanted();
-    const isUnhealthy = isWanted && !isHealthy(this.#view(), nowMs);
-    if (!isUnhealthy) this.#unhealthySinceMs = null;
-    else if (this.#unhealthySinceMs === null) {
-      this.#unhealthySinceMs = nowMs;
-      this.#checkouts.lookAgain();
-    }
+    this.#deadlines.noteHealth(isWanted && !isHealthy(this.#view(), nowMs), nowMs);
     const isLeftover = !isWanted && !this.#session.requests.isEmpty && this.#session.bound === null;
     this.#leftoverSinceMs = isLeftover ? (this.#leftoverSinceMs ?? nowMs) : null;
   }
