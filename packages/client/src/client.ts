@@ -52,7 +52,10 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
    * Takes seats of several features, all or none, without waiting in a queue. Resolves to the grants in the order of `wanted`; each is checked in on
    * its own. Rejects like {@link Client.checkout}, with the denial of the first feature that was denied.
    */
-  checkoutAll(wanted: readonly FeatureRequest[], options?: Pick<CheckoutOptions, 'signal'>): Promise<readonly Grant[]>;
+  checkoutAll(
+    wanted: readonly FeatureRequest[],
+    options?: Pick<CheckoutOptions, 'signal' | 'failFast'>,
+  ): Promise<readonly Grant[]>;
   /** Runs `operation` under a seat: checks out before it, and checks in after it, also if it throws. */
   withLicense<Result>(
     feature: string,
@@ -163,9 +166,9 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
   }
 
   async checkout(feature: string, options: CheckoutOptions = {}): Promise<Grant> {
-    const { wait = 0, signal, onQueued } = options;
+    const { wait = 0, failFast, signal, onQueued } = options;
     // Keep this order: adding a field to a spread object would take longer than the rest of the call.
-    const wanted = { waitMs: wait, ...checkedRequest(feature, options) };
+    const wanted = { waitMs: wait, failFast, ...checkedRequest(feature, options) };
     checkNumber(wait, 'wait', 0, protocolLimits.waitMsMax);
     signal?.throwIfAborted();
     return this.#call<Grant>((call) => this.#driver.input({ kind: 'checkout', call, wanted }), { signal, onQueued });
@@ -173,15 +176,15 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
 
   async checkoutAll(
     wanted: readonly FeatureRequest[],
-    { signal }: Pick<CheckoutOptions, 'signal'> = {},
+    { signal, failFast }: Pick<CheckoutOptions, 'signal' | 'failFast'> = {},
   ): Promise<readonly Grant[]> {
     const [first, ...more] = wanted.map((one) => checkedRequest(one.feature, one));
     checkSeveral(wanted);
     if (first === undefined) return [];
     signal?.throwIfAborted();
-    if (more.length === 0) return [await this.checkout(first.feature, { ...wanted[0], ...(signal && { signal }) })];
+    if (more.length === 0) return [await this.checkout(first.feature, { ...wanted[0], signal, failFast })];
     return this.#call<readonly Grant[]>(
-      (call) => this.#driver.input({ kind: 'checkout', call, wanted: { ...first, more, waitMs: 0 } }),
+      (call) => this.#driver.input({ kind: 'checkout', call, wanted: { ...first, more, waitMs: 0, failFast } }),
       { signal },
     );
   }

@@ -76,6 +76,11 @@ export interface FeatureRequest extends SeatOptions {
 export interface CheckoutOptions extends SeatOptions {
   /** How long to wait in the queue if no seat is free, ms, at most a day. Default 0: denied at once. */
   readonly wait?: number;
+  /**
+   * Rejects with `NO_SERVER` as soon as every address has been dialled in vain, as a start-up screen needs it. Default false: the call tries for
+   * `controlWaitMs`, which hides a restart of the servers.
+   */
+  readonly failFast?: boolean;
   /** Aborts the checkout: it leaves the queue, returns seats granted meanwhile, and rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /** Called while the checkout waits, with its position in the queue, from 1. */

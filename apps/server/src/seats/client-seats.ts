@@ -1,4 +1,11 @@
-import { type Client, type Grant, type GrantEvents, isDenialError, type Listenable } from '@lic/client';
+import {
+  type CheckoutOptions,
+  type Client,
+  type Grant,
+  type GrantEvents,
+  isDenialError,
+  type Listenable,
+} from '@lic/client';
 import { isLicError } from '@lic/interfaces';
 import { usageErrorCodes } from '../usage-error.ts';
 import type { GrantFacts, HeldSeats, Refusal, SeatEvent, TakeOptions } from './held-seats.ts';
@@ -17,6 +24,8 @@ export interface SeatClient extends Pick<Client, 'close'> {
   checkoutAll(...parameters: Parameters<Client['checkoutAll']>): Promise<readonly SeatGrant[]>;
 }
 
+type ClientTakeOptions = TakeOptions & Pick<CheckoutOptions, 'failFast'>;
+
 /**
  * Takes seats with a client of the servers. Rejects with the signal's reason, and with errors that are not an answer of the servers, such as an
  * invalid argument.
@@ -24,7 +33,7 @@ export interface SeatClient extends Pick<Client, 'close'> {
 export async function takeSeats(
   client: SeatClient,
   wanted: SeatRequest,
-  options: TakeOptions,
+  options: ClientTakeOptions,
 ): Promise<HeldSeats | Refusal> {
   try {
     return new ClientSeats(await take(client, wanted, options));
@@ -38,17 +47,23 @@ export async function takeSeats(
 async function take(
   client: SeatClient,
   { features, waitMs, ...seats }: SeatRequest,
-  { signal, onQueued }: TakeOptions,
+  { signal, onQueued, failFast }: ClientTakeOptions,
 ): Promise<readonly SeatGrant[]> {
   const [feature = '', ...others] = features;
   if (others.length > 0)
     return client.checkoutAll(
       features.map((name) => ({ feature: name, ...seats })),
-      { signal },
+      { signal, failFast },
     );
   const wait = waitMs === undefined ? {} : { wait: waitMs };
   return [
-    await client.checkout(feature, { ...seats, ...wait, signal, onQueued: ({ position }) => onQueued(position) }),
+    await client.checkout(feature, {
+      ...seats,
+      ...wait,
+      signal,
+      failFast,
+      onQueued: ({ position }) => onQueued(position),
+    }),
   ];
 }
 

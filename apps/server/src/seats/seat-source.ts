@@ -39,7 +39,8 @@ export function seatSource(options: SeatSourceOptions, say: (line: string) => vo
       // Loaded only if needed: it costs more than the rest of a short job.
       const { takeSeats } = await import('./client-seats.ts');
       client ??= dial(options);
-      return takeSeats(await client, wanted, how);
+      // A command that may wait for a seat also waits for servers that are starting.
+      return takeSeats(await client, wanted, { ...how, failFast: (wanted.waitMs ?? 0) === 0 });
     },
     async [Symbol.asyncDispose]() {
       await (await client?.catch(() => undefined))?.close();

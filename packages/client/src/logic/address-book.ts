@@ -28,6 +28,8 @@ export interface Endpoint {
   timeouts: number;
   nextDialMs: number;
   failure: LinkFailure | null;
+  /** When a dial last failed in the network, monotonic ms; -Infinity if the server was reached since. */
+  unreachableMs: number;
   /** The last dial, monotonic ms. */
   dialledMs: number;
   /** When the machine accepted the pending dial, monotonic ms; null if it has not. */
@@ -78,6 +80,11 @@ export class AddressBook {
   /** The last failure of each address that has no connection. */
   failures(): { readonly address: string; readonly code: string; readonly message: string }[] {
     return this.#endpoints.flatMap(({ address, failure }) => (failure === null ? [] : [{ address, ...failure }]));
+  }
+
+  /** A dial of every address has failed at or after this time, monotonic ms. */
+  get unreachableSinceMs(): number {
+    return Math.min(...this.#endpoints.map(({ unreachableMs }) => unreachableMs));
   }
 
   /** Whether every address failed with `code`. */
@@ -209,6 +216,7 @@ const newEndpoint = (address: string, isConfigured: boolean): Endpoint => ({
   timeouts: 0,
   nextDialMs: -Infinity,
   failure: null,
+  unreachableMs: -Infinity,
   dialledMs: -Infinity,
   acceptedMs: null,
   isUrgent: false,

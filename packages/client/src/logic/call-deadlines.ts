@@ -1,6 +1,6 @@
 import type { Checkins } from './checkins.ts';
 import type { Checkouts } from './checkouts.ts';
-import { hopelessFailure, noControlFailure } from './failures.ts';
+import { hopelessFailure, noControlFailure, noServerFailure } from './failures.ts';
 import type { Failure } from './outputs.ts';
 import type { Questions } from './questions.ts';
 import type { Request } from './request-queue.ts';
@@ -54,6 +54,12 @@ export class CallDeadlines {
     questions.expire(nowMs, waitMs, noControl);
     // The requests continue in the background.
     checkins.expire(nowMs, waitMs, noControl);
+  }
+
+  /** After a failed dial: ends the checkouts with `failFast` for which every address has been tried. */
+  dialFailed(session: Session): void {
+    const { links, checkouts } = this.#parts;
+    checkouts.failFast(links.unreachableSinceMs, session, () => noServerFailure(links));
   }
 
   /** Queued checkouts look for a server only while none in control answers. */

@@ -192,6 +192,15 @@ export class Checkouts {
     this.#nextDeadlineMs = nextMs;
   }
 
+  /** Fails the checkouts with `failFast` that began by `untilMs`. One that has a queue place waits for its servers. */
+  failFast(untilMs: number, session: Session, failure: () => Failure): void {
+    for (const checkout of this.#byCall.values()) {
+      if (checkout.wanted.failFast !== true || checkout.isQueued || checkout.startedMs > untilMs) continue;
+      this.#fail(checkout, failure());
+      this.abandon(checkout.call, session);
+    }
+  }
+
   /** Deadlines are other ones than before. */
   lookAgain(): void {
     if (this.#byCall.size > 0) this.#nextDeadlineMs = -Infinity;

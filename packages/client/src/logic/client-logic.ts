@@ -143,6 +143,7 @@ export class ClientLogic {
         break;
       case 'linkFailed':
         this.#links.failed(input.link, input.failure, nowMs);
+        this.#deadlines.dialFailed(this.#session);
         break;
       case 'linkDown':
         this.#linkDown(input.link, input.reason.kind === 'local', input.reason.message);

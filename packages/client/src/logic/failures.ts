@@ -17,7 +17,6 @@ export function noControlFailure(links: ServerLinks, waitedMs: number): Failure 
   const hopelessOne = hopelessFailure(links);
   if (hopelessOne !== undefined) return hopelessOne;
   const reached = links.all().map(({ server, state }) => `${server.name} is ${state}`);
-  const servers = links.failures();
   if (reached.length > 0) {
     return {
       code: 'NO_QUORUM',
@@ -27,11 +26,17 @@ export function noControlFailure(links: ServerLinks, waitedMs: number): Failure 
       details: { servers: links.all().map(({ server, state }) => ({ name: server.name, state })) },
     };
   }
+  return noServerFailure(links, ` within ${waitedMs / 1000} s`);
+}
+
+/** Why no server was reached, for each address. */
+export function noServerFailure(links: ServerLinks, within = ''): Failure {
+  const servers = links.failures();
   const tried = servers.map(({ address, message }) => `${address}: ${message}`);
   return {
     code: 'NO_SERVER',
     message:
-      `No license server could be reached within ${waitedMs / 1000} s. Check the addresses and the network, then try again.` +
+      `No license server could be reached${within}. Check the addresses and the network, then try again.` +
       (tried.length === 0 ? '' : ` Tried ${tried.join('; ')}`),
     details: { servers },
   };

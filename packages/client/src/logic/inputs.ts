@@ -36,6 +36,8 @@ export interface Wanted extends WantedFeature {
   readonly more?: readonly WantedFeature[] | undefined;
   /** How long it may wait in the queue, ms; 0: not at all. */
   readonly waitMs: number;
+  /** It fails once every address has been dialled in vain. */
+  readonly failFast?: boolean | undefined;
   /** Set for a borrow. */
   readonly borrow?: Pick<BorrowMessage, 'borrow' | 'ends'> | undefined;
   /** Set for a consumption: the client's id for it. */

@@ -100,6 +100,11 @@ export class ServerLinks {
     return this.#addresses.failures();
   }
 
+  /** A dial of every address has failed at or after this time, monotonic ms; -Infinity while a server is connected. */
+  get unreachableSinceMs(): number {
+    return this.hasOpen ? -Infinity : this.#addresses.unreachableSinceMs;
+  }
+
   /** Whether every address failed with `code`. */
   haveAllFailedWith(code: string): boolean {
     return !this.hasOpen && this.#addresses.haveAllFailedWith(code);
@@ -203,6 +208,7 @@ export class ServerLinks {
     const { server, state, term, control } = welcome;
     endpoint.key = server.key;
     endpoint.failure = null;
+    endpoint.unreachableMs = -Infinity;
     endpoint.timeouts = 0;
     endpoint.roundTripMs = nowMs - endpoint.dialledMs;
     endpoint.isAvoided = welcome.avoid === true;
@@ -239,6 +245,7 @@ export class ServerLinks {
     if (endpoint === undefined) return;
     this.#dialling.delete(id);
     this.#addresses.backOff(endpoint, failure, nowMs);
+    endpoint.unreachableMs = isOfNetwork(failure) ? nowMs : -Infinity;
     if (!isOfNetwork(failure))
       this.#emit({ kind: 'clientEvent', event: { type: 'serverRefused', address: endpoint.address, ...failure } });
   }
