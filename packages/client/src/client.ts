@@ -1,12 +1,22 @@
-import { type LicError, type Runtime, silentLogger } from '@lic/interfaces';
-import { type AdminRequest, protocolLimits, type StatusReport } from '@lic/protocol';
+import type { LicError, Runtime } from '@lic/interfaces';
+import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { runtime as platformRuntime } from '@lic/runtime';
-import { checkedEnd, checkedRequest, checkName, checkNumber, checkSeveral, invalid } from './arguments.ts';
+import {
+  checkCall,
+  checkClientOptions,
+  checkedEnd,
+  checkedRequest,
+  checkedSeveral,
+  checkOperation,
+  checkStore,
+  invalid,
+} from './arguments.ts';
 import { Borrowing } from './borrowing.ts';
+import { checkedLogger } from './client-logger.ts';
 import { type Consumed, describeConsumed } from './consumed.ts';
 import { Driver, entropyBytes } from './driver.ts';
 import { Emitter, type Listenable } from './emitter.ts';
-import { ClientError, errorOf } from './errors.ts';
+import { ClientError } from './errors.ts';
 import { type Grant, type GrantParts, HeldGrant } from './grant.ts';
 import type { BorrowStore } from './kept-borrow.ts';
 import { ClientLogic } from './logic/client-logic.ts';
@@ -26,6 +36,7 @@ import {
   connectTimeoutMsDefault,
   type FeatureRequest,
 } from './options.ts';
+import { type Call, type CallOptions, PendingCalls } from './pending-calls.ts';
 import { chooseTransports } from './transport-choice.ts';
 import { trustIn } from './trust.ts';
 import { checkedTrust } from './vendor-keys.ts';
@@ -95,38 +106,27 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
 
 /** Makes a client. It connects at the first call. Throws `INVALID_ARGUMENT`, or `ADDRESS_INVALID` if no transport serves an address. */
 export function createClient(options: ClientOptions): Client {
+  checkClientOptions(options);
   return new LicenseClient(options);
-}
-
-interface Call {
-  resolve(value: unknown): void;
-  reject(error: Error): void;
-  readonly onQueued: CheckoutOptions['onQueued'];
-  /** Removes the listener from the signal. */
-  readonly unlisten: (() => void) | undefined;
 }
 
 class LicenseClient extends Emitter<ClientEvents> implements Client {
   readonly #runtime: Runtime;
   readonly #logic: ClientLogic;
   readonly #driver: Driver;
-  readonly #calls = new Map<CallId, Call>();
+  readonly #calls: PendingCalls;
   readonly #borrowing: Borrowing;
   readonly #trustsAnyServer: boolean;
   readonly #grants = new Map<Holding, HeldGrant>();
   readonly #grantParts: GrantParts;
-  #nextCall = 1;
   #closed: Promise<void> | undefined;
 
   constructor(options: ClientOptions) {
-    const { servers, identity, logger = silentLogger, runtime = platformRuntime } = options;
+    const { servers, identity, runtime = platformRuntime } = options;
+    const logger = checkedLogger(options.logger);
     super(logger);
     this.#runtime = runtime;
-    if (servers.length === 0) throw invalid('servers', 'No server address was given.');
-    checkName(identity.user, 'identity.user');
-    checkName(identity.host, 'identity.host');
-    if (identity.project !== undefined) checkName(identity.project, 'identity.project');
-    if (identity.product !== undefined) checkName(identity.product, 'identity.product');
+    this.#calls = new PendingCalls(runtime, (call) => this.#driver.input({ kind: 'abandon', call }));
     const vendorKey = checkedTrust(options);
     const { schemes, transportFor } = chooseTransports(options.transports, { runtime, logger });
     for (const address of servers) transportFor(address);
@@ -166,22 +166,21 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
   }
 
   async checkout(feature: string, options: CheckoutOptions = {}): Promise<Grant> {
-    const { wait = 0, failFast, signal, onQueued } = options;
+    checkCall('checkout', options);
+    const { wait = 0, failFast } = options;
     // Keep this order: adding a field to a spread object would take longer than the rest of the call.
     const wanted = { waitMs: wait, failFast, ...checkedRequest(feature, options) };
-    checkNumber(wait, 'wait', 0, protocolLimits.waitMsMax);
-    signal?.throwIfAborted();
-    return this.#call<Grant>((call) => this.#driver.input({ kind: 'checkout', call, wanted }), { signal, onQueued });
+    return this.#call<Grant>((call) => this.#driver.input({ kind: 'checkout', call, wanted }), options);
   }
 
   async checkoutAll(
     wanted: readonly FeatureRequest[],
-    { signal, failFast }: Pick<CheckoutOptions, 'signal' | 'failFast'> = {},
+    options: Pick<CheckoutOptions, 'signal' | 'failFast'> = {},
   ): Promise<readonly Grant[]> {
-    const [first, ...more] = wanted.map((one) => checkedRequest(one.feature, one));
-    checkSeveral(wanted);
+    checkCall('checkoutAll', options);
+    const { signal, failFast } = options;
+    const [first, ...more] = checkedSeveral(wanted);
     if (first === undefined) return [];
-    signal?.throwIfAborted();
     if (more.length === 0) return [await this.checkout(first.feature, { ...wanted[0], signal, failFast })];
     return this.#call<readonly Grant[]>(
       (call) => this.#driver.input({ kind: 'checkout', call, wanted: { ...first, more, waitMs: 0, failFast } }),
@@ -190,24 +189,26 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
   }
 
   async borrow(feature: string, options: BorrowOptions): Promise<Borrowed> {
+    checkCall('borrow', options);
     const { store, signal } = options;
+    checkStore(store);
     const wanted = checkedRequest(feature, options);
     const ends = checkedEnd(options);
     this.#requireVendorKey();
-    signal?.throwIfAborted();
     return this.#borrowing.borrow({ store, wanted, ends, signal });
   }
 
   async consume(feature: string, options: ConsumeOptions = {}): Promise<Consumed> {
+    checkCall('consume', options);
     const { signal } = options;
     const consumption = base64url(this.#runtime.random(16));
     const wanted = { waitMs: 0, consumption, ...checkedRequest(feature, options) };
-    signal?.throwIfAborted();
     return this.#call<Consumed>((call) => this.#driver.input({ kind: 'checkout', call, wanted }), { signal });
   }
 
   async returnBorrow(store: BorrowStore): Promise<void> {
     this.#requireVendorKey();
+    checkStore(store);
     await this.#borrowing.giveBack(store);
   }
 
@@ -220,6 +221,7 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
     operation: (grant: Grant) => Promise<Result> | Result,
     options?: CheckoutOptions,
   ): Promise<Result> {
+    checkOperation(operation);
     await using grant = await this.checkout(feature, options);
     return await operation(grant);
   }
@@ -255,31 +257,10 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
   }
 
   /** Starts a call that the logic settles by its number. */
-  #call<Value>(
-    begin: (call: CallId) => void,
-    options: { readonly signal?: AbortSignal | undefined; readonly onQueued?: CheckoutOptions['onQueued'] } = {},
-  ): Promise<Value> {
-    const { signal, onQueued } = options;
-    const call = this.#nextCall++;
+  #call<Value>(begin: (call: CallId) => void, options: CallOptions = {}): Promise<Value> {
     if (this.#closed !== undefined)
       return Promise.reject(new ClientError('CLOSED', 'The client is closed. Make a new one with createClient.'));
-    return new Promise<Value>((resolve, reject) => {
-      const unlisten = signal && this.#giveUpOn(signal, call);
-      this.#calls.set(call, { resolve, reject, onQueued, unlisten });
-      begin(call);
-    });
-  }
-
-  /** Rejects the call when the signal is aborted. Returns a function that stops this. */
-  #giveUpOn(signal: AbortSignal, call: CallId): () => void {
-    const giveUp = (): void => {
-      const waiting = this.#settle(call);
-      if (waiting === undefined) return;
-      waiting.reject(signal.reason as Error);
-      this.#driver.input({ kind: 'abandon', call });
-    };
-    signal.addEventListener('abort', giveUp);
-    return () => signal.removeEventListener('abort', giveUp);
+    return this.#calls.start(begin, options);
   }
 
   #take(output: CallOutput): void {
@@ -293,10 +274,10 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
         );
         break;
       case 'borrowed':
-        this.#settle(output.call)?.resolve(output.token);
+        this.#calls.take(output.call)?.resolve(output.token);
         break;
       case 'consumed': {
-        const waiting = this.#settle(output.call);
+        const waiting = this.#calls.take(output.call);
         waiting?.resolve(describeConsumed(output.consumption));
         // It was aborted in the same step.
         if (waiting === undefined) void this.#ask({ t: 'return', borrow: output.id }).catch(() => undefined);
@@ -306,13 +287,13 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
         this.#calls.get(output.call)?.onQueued?.(output.news);
         break;
       case 'answered':
-        this.#settle(output.call)?.resolve(output.message);
+        this.#calls.take(output.call)?.resolve(output.message);
         break;
       case 'done':
-        this.#settle(output.call)?.resolve(undefined);
+        this.#calls.take(output.call)?.resolve(undefined);
         break;
       case 'failed':
-        this.#settle(output.call)?.reject(errorOf(output.failure));
+        this.#calls.fail(output.call, output.failure);
         break;
       case 'grantEvent':
         this.#grants.get(output.holding)?.take(output.event);
@@ -326,7 +307,7 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
 
   /** The call that waits for the grants. Undefined if it was aborted in the same step. */
   #granted(call: CallId, holdings: readonly Holding[]): Call | undefined {
-    const waiting = this.#settle(call);
+    const waiting = this.#calls.take(call);
     for (const holding of holdings) {
       if (waiting === undefined) void this.#checkin(holding.id).catch(() => undefined);
       else this.#grants.set(holding, new HeldGrant(holding, this.#grantParts));
@@ -338,13 +319,6 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
     // close() ends all grants, and their seats are given back or reclaimed.
     if (this.#closed !== undefined) return this.#closed;
     return this.#call<void>((call) => this.#driver.input({ kind: 'checkin', call, grant }));
-  }
-
-  #settle(call: CallId): Call | undefined {
-    const waiting = this.#calls.get(call);
-    this.#calls.delete(call);
-    waiting?.unlisten?.();
-    return waiting;
   }
 
   #atMost(promise: Promise<void>, limitMs: number): Promise<void> {

@@ -1,4 +1,4 @@
-import { type Logger, type Runtime, silentLogger, type TransportFactory } from '@lic/interfaces';
+import type { Runtime, TransportFactory } from '@lic/interfaces';
 import type {
   AdminRequest,
   ClientMessage,
@@ -9,9 +9,10 @@ import type {
 } from '@lic/protocol';
 import { runtime as platformRuntime } from '@lic/runtime';
 import type { AdminResult } from './client.ts';
+import { checkedLogger } from './client-logger.ts';
 import { ClientError } from './errors.ts';
 import { openConnection } from './handshake.ts';
-import { agentDefault, connectTimeoutMsDefault, type TrustOptions } from './options.ts';
+import { agentDefault, type ClientLogger, connectTimeoutMsDefault, type TrustOptions } from './options.ts';
 import { chooseTransports } from './transport-choice.ts';
 import { trustIn } from './trust.ts';
 import { checkedTrust } from './vendor-keys.ts';
@@ -19,7 +20,7 @@ import { checkedTrust } from './vendor-keys.ts';
 /** Options of {@link connectTo}. */
 export type ConnectOptions = TrustOptions & {
   readonly transports: readonly TransportFactory[];
-  readonly logger?: Logger;
+  readonly logger?: ClientLogger;
   readonly runtime?: Runtime;
   /** For dial and welcome together, ms. Default 5 000. */
   readonly connectTimeoutMs?: number;
@@ -54,7 +55,8 @@ interface Waiting {
  * Its requests reject with `REFUSED` (the server's code is in `details.code`), `TIMEOUT` or `UNKNOWN`.
  */
 export async function connectTo(address: string, options: ConnectOptions): Promise<ServerConnection> {
-  const { logger = silentLogger, runtime = platformRuntime } = options;
+  const { runtime = platformRuntime } = options;
+  const logger = checkedLogger(options.logger);
   const { transportFor } = chooseTransports(options.transports, { runtime, logger });
   const opened = await openConnection(address, {
     runtime,

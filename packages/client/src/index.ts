@@ -1,3 +1,4 @@
+/// <reference lib="esnext.disposable" preserve="true" />
 /**
  * The license client for products. Its grants survive the loss of a server.
  *
@@ -18,6 +19,7 @@ export { type Borrowed, type OpenBorrow, type OpenBorrowOptions, openBorrow } fr
 export type {
   BorrowOptions,
   CheckoutOptions,
+  ClientLogger,
   ClientOptions,
   ConsumeOptions,
   FeatureRequest,

@@ -1,6 +1,7 @@
 import { type BorrowToken, borrowTimeMs, type VendorKeys, verifyBorrowToken } from '@lic/core';
 import { LicError, type Runtime, type Timer } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
+import { checkStore } from './arguments.ts';
 import { type BorrowStore, type KeptBorrow, keepBorrow, loadBorrow } from './kept-borrow.ts';
 import { checkedKeys } from './vendor-keys.ts';
 
@@ -56,6 +57,7 @@ export async function stopUsing(store: BorrowStore): Promise<void> {
  */
 export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow> {
   const { store, host, runtime = platformRuntime } = options;
+  checkStore(store);
   const vendorKey = checkedKeys(options.vendorKey);
   const { token: text, markMs } = await tokenIn(store);
   const token = await verifyBorrowToken(text, { vendorPublicKey: vendorKey, host });

@@ -25,6 +25,9 @@ export interface Identity {
   readonly product?: string;
 }
 
+/** Where the client logs. `console` will do. */
+export type ClientLogger = Omit<Logger, 'child'> & Partial<Pick<Logger, 'child'>>;
+
 /** Options of {@link createClient}. */
 export type ClientOptions = TrustOptions & {
   /** Addresses of the servers (`tls://lic1.example.com:7411`), best first. The client learns further ones from them. */
@@ -34,7 +37,7 @@ export type ClientOptions = TrustOptions & {
   /** Shown in reports and denials. At most 128 characters each. */
   readonly identity: Identity;
   /** Default: silent. */
-  readonly logger?: Logger;
+  readonly logger?: ClientLogger;
   /** Default: the platform's, of `@lic/runtime`. */
   readonly runtime?: Runtime;
   /** How long a call looks for a server in control, ms. Three times as long while a server that is busy with many clients has accepted the connection. Default 10 000. */

@@ -1,5 +1,5 @@
 import { LicError, type Logger, type Runtime, type Transport, type TransportFactory } from '@lic/interfaces';
-import { ClientError } from './errors.ts';
+import { invalid, mustBe } from './arguments.ts';
 
 /** The transports of a client, by URL scheme. */
 export interface TransportChoice {
@@ -13,14 +13,12 @@ export function chooseTransports(
   factories: readonly TransportFactory[],
   context: { runtime: Runtime; logger: Logger },
 ): TransportChoice {
-  if (factories.length === 0) {
-    throw new ClientError('INVALID_ARGUMENT', 'No transport was given. Pass at least one, e.g. transports: [tcp()].', {
-      argument: 'transports',
-    });
-  }
+  if (!isListOfFunctions(factories)) throw mustBe('transports', 'a list such as [tcp()]', factories);
   const byScheme = new Map<string, Transport>();
   for (const factory of factories) {
     const transport = factory(context);
+    if (transport?.schemes === undefined)
+      throw invalid('transports', '"transports" has a function that was not called: write [tcp()], not [tcp].');
     for (const scheme of transport.schemes) if (!byScheme.has(scheme)) byScheme.set(scheme, transport);
   }
   const schemes = [...byScheme.keys()];
@@ -36,4 +34,8 @@ export function chooseTransports(
       );
     },
   };
+}
+
+function isListOfFunctions(value: unknown): boolean {
+  return Array.isArray(value) && value.length > 0 && value.every((one) => typeof one === 'function');
 }

@@ -1,0 +1,38 @@
+import type { BorrowOptions, CheckoutOptions, ClientOptions, ConsumeOptions, FeatureRequest } from './options.ts';
+
+/** The names of all options of a type. The compiler refuses a list that lacks one. */
+export function namesOf<Options>(names: Record<keyof Options, true>): ReadonlySet<string> {
+  return new Set(Object.keys(names));
+}
+
+/** Products spread one `FeatureRequest` into the options of any call, so each accepts all of its fields. */
+const request = {
+  feature: true,
+  version: true,
+  releasedAt: true,
+  display: true,
+  shareKey: true,
+  count: true,
+  countMin: true,
+} as const;
+
+/** The options that each call knows. */
+export const optionNames = {
+  createClient: namesOf<ClientOptions>({
+    servers: true,
+    transports: true,
+    vendorKey: true,
+    insecure: true,
+    identity: true,
+    logger: true,
+    runtime: true,
+    controlWaitMs: true,
+    connectTimeoutMs: true,
+    agent: true,
+  }),
+  request: namesOf<FeatureRequest>(request),
+  checkout: namesOf<CheckoutOptions>({ ...request, wait: true, failFast: true, signal: true, onQueued: true }),
+  checkoutAll: new Set(['signal', 'failFast']),
+  consume: namesOf<ConsumeOptions>({ ...request, signal: true }),
+  borrow: namesOf<BorrowOptions>({ ...request, store: true, for: true, until: true, signal: true }),
+};

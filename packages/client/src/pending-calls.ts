@@ -1,0 +1,105 @@
+import type { Runtime } from '@lic/interfaces';
+import { errorOf } from './errors.ts';
+import type { CallId } from './logic/inputs.ts';
+import type { Failure } from './logic/outputs.ts';
+import type { CheckoutOptions } from './options.ts';
+
+/** A stack takes as long to capture as the rest of a checkout, so a client captures only so many in a second. */
+export const stacksPerSecondMax = 20;
+
+export type CallOptions = Pick<CheckoutOptions, 'signal' | 'onQueued'>;
+
+/** A promise that the product waits for. */
+export interface Call {
+  resolve(value: unknown): void;
+  reject(error: unknown): void;
+  readonly onQueued: CheckoutOptions['onQueued'];
+  /** Removes the listener from the signal. */
+  readonly unlisten: (() => void) | undefined;
+  /** Has the stack of the product's call. */
+  readonly site: Error | undefined;
+}
+
+/** The promises of calls that the logic settles by their numbers. The stack of a rejection shows the product's line that asked. */
+export class PendingCalls {
+  readonly #runtime: Runtime;
+  readonly #onAborted: (call: CallId) => void;
+  readonly #calls = new Map<CallId, Call>();
+  #nextCall = 1;
+  #stacksLeft = 0;
+  #refillMs = -Infinity;
+
+  constructor(runtime: Runtime, onAborted: (call: CallId) => void) {
+    this.#runtime = runtime;
+    this.#onAborted = onAborted;
+  }
+
+  start<Value>(begin: (call: CallId) => void, { signal, onQueued }: CallOptions): Promise<Value> {
+    const call = this.#nextCall++;
+    const site = this.#mayCaptureStack() ? new Error() : undefined;
+    return new Promise<Value>((resolve, reject) => {
+      const unlisten = signal && this.#giveUpOn(signal, call);
+      this.#calls.set(call, { resolve, reject, onQueued, unlisten, site });
+      begin(call);
+    });
+  }
+
+  get(call: CallId): Call | undefined {
+    return this.#calls.get(call);
+  }
+
+  /** Removes a call in order to settle it. Undefined if it was aborted. */
+  take(call: CallId): Call | undefined {
+    const waiting = this.#calls.get(call);
+    this.#calls.delete(call);
+    waiting?.unlisten?.();
+    return waiting;
+  }
+
+  fail(call: CallId, failure: Failure): void {
+    const waiting = this.take(call);
+    if (waiting?.site === undefined) waiting?.resolve(throwBelowAwaiters(failure));
+    else waiting.reject(withStackOf(waiting.site, errorOf(failure)));
+  }
+
+  /** Rejects the call when the signal is aborted. Returns a function that stops this. */
+  #giveUpOn(signal: AbortSignal, call: CallId): () => void {
+    const giveUp = (): void => {
+      const waiting = this.take(call);
+      if (waiting === undefined) return;
+      waiting.reject(signal.reason);
+      this.#onAborted(call);
+    };
+    signal.addEventListener('abort', giveUp);
+    return () => signal.removeEventListener('abort', giveUp);
+  }
+
+  #mayCaptureStack(): boolean {
+    const nowMs = this.#runtime.monotonic();
+    if (nowMs >= this.#refillMs) {
+      this.#refillMs = nowMs + 1_000;
+      this.#stacksLeft = stacksPerSecondMax;
+    }
+    return this.#stacksLeft-- > 0;
+  }
+}
+
+/** The stack is formatted only if somebody reads it. */
+function withStackOf(site: Error, error: Error): Error {
+  let stack: string | undefined;
+  return Object.defineProperty(error, 'stack', {
+    configurable: true,
+    get: () => (stack ??= `${error.name}: ${error.message}\n${site.stack?.replace(/^Error.*\n/, '') ?? ''}`),
+    set: (text: string) => {
+      stack = text;
+    },
+  });
+}
+
+/** The engine adds the functions that await a promise to the stack of an error that is made for it. This costs a successful call nothing. */
+async function throwBelowAwaiters(failure: Failure): Promise<never> {
+  // The call's promise follows this one only after the first step.
+  await Promise.resolve();
+  await Promise.resolve();
+  throw errorOf(failure);
+}
