@@ -159,6 +159,7 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
       logger,
       stateOf: (held) => this.#logic.stateOf(held, this.#driver.clocks()),
       holds: (held) => this.#logic.holds(held, this.#driver.clocks()),
+      wake: () => this.#driver.input({ kind: 'wake' }),
       active: (held) => this.#logic.active(held, this.#driver.clocks()),
       checkin: (id) => this.#checkin(id),
       atMost: (promise, limitMs) => this.#atMost(promise, limitMs),

@@ -1,5 +1,6 @@
 import type { EndReason, SeatsTaken } from '@lic/core';
 import type { Logger } from '@lic/interfaces';
+import { clockedAbort } from './clocked-abort.ts';
 import { Emitter, type Listenable } from './emitter.ts';
 import type { GrantState, Holding } from './logic/holding.ts';
 import type { GrantEvent } from './logic/outputs.ts';
@@ -49,7 +50,7 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
   readonly holds: boolean;
   /** The reason, once the grant has ended. */
   readonly ended: { readonly code: EndReason; readonly note?: string } | undefined;
-  /** Aborted by `lost` and `ended`; a new one replaces it after `resumed`. */
+  /** Aborted from the moment at which `holds` is false, also if the event loop is blocked. A new one replaces it when the grant is held again. */
   readonly signal: AbortSignal;
   /**
    * Reports activity of the user, as often as you like. The administrator's policy may end idle grants (`ended` with `idle`). A grant without
@@ -70,6 +71,8 @@ export interface GrantParts {
   readonly logger: Logger;
   stateOf(holding: Holding): GrantState;
   holds(holding: Holding): boolean;
+  /** A signal was aborted by the clocks, so an event may be overdue. */
+  wake(): void;
   active(holding: Holding): void;
   checkin(grant: string): Promise<void>;
   /** Resolves with the promise or after `limitMs`; never rejects. */
@@ -85,8 +88,7 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   readonly #parts: GrantParts;
   /** Made at the first use of `signal`: most grants end before. */
   #abort: AbortController | undefined;
-  /** Why the signal is aborted. */
-  #over: GrantEvent | undefined;
+  #isAborted = false;
   #checkin: Promise<void> | undefined;
 
   constructor(holding: Holding, parts: GrantParts) {
@@ -144,7 +146,9 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   }
 
   get holds(): boolean {
-    return this.#parts.holds(this.#holding);
+    const holds = this.#parts.holds(this.#holding);
+    if (!holds && this.#abortSignal() && this.#holding.end === null) this.#parts.wake();
+    return holds;
   }
 
   get ended(): { readonly code: EndReason; readonly note?: string } | undefined {
@@ -152,9 +156,11 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   }
 
   get signal(): AbortSignal {
-    if (this.#abort === undefined) {
-      this.#abort = new AbortController();
-      if (this.#over !== undefined) this.#abort.abort(this.#over);
+    const { holds } = this;
+    if (this.#abort === undefined || (holds && this.#isAborted)) {
+      this.#abort = clockedAbort(() => this.holds);
+      this.#isAborted = false;
+      if (!holds) this.#abortSignal();
     }
     return this.#abort.signal;
   }
@@ -174,14 +180,16 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
 
   /** Applies and emits an event of the logic. */
   take(event: GrantEvent): void {
-    if (event.type === 'lost' || event.type === 'ended') {
-      this.#over ??= event;
-      this.#abort?.abort(event);
-    }
-    if (event.type === 'resumed' && this.#over !== undefined) {
-      this.#over = undefined;
-      this.#abort = undefined;
-    }
+    if (this.#abort !== undefined && !this.#parts.holds(this.#holding)) this.#abortSignal();
     this.emit(event.type, event);
+  }
+
+  /** Returns whether there was a signal to abort. */
+  #abortSignal(): boolean {
+    if (this.#abort === undefined || this.#isAborted) return false;
+    this.#isAborted = true;
+    const { end } = this.#holding;
+    this.#abort.abort((end === null ? { type: 'lost' } : { type: 'ended', ...end }) satisfies GrantEvent);
+    return true;
   }
 }

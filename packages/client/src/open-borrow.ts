@@ -2,6 +2,7 @@ import { type BorrowToken, borrowTimeMs, type VendorKeys, verifyBorrowToken } fr
 import { LicError, type Runtime, type Timer } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { checkStore } from './arguments.ts';
+import { clockedAbort } from './clocked-abort.ts';
 import { type BorrowStore, type KeptBorrow, keepBorrow, loadBorrow } from './kept-borrow.ts';
 import { checkedKeys } from './vendor-keys.ts';
 
@@ -65,16 +66,21 @@ export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow
   const openedMs = runtime.monotonic();
   const nowMs = () =>
     borrowTimeMs({ wallMs: runtime.now(), markMs: startMs, elapsedMs: runtime.monotonic() - openedMs });
-  const over = new AbortController();
+  const over = clockedAbort(() => look());
+  let isOver = false;
   let timer: Timer | undefined;
   // The end is final, even if the wall clock is set back.
   const look = (): boolean => {
-    if (!over.signal.aborted && nowMs() >= token.untilMs) over.abort(overError(token));
-    return over.signal.aborted;
+    if (!isOver && nowMs() >= token.untilMs) abort(overError(token));
+    return isOver;
+  };
+  const abort = (error: LicError): void => {
+    isOver = true;
+    over.abort(error);
   };
   const end = (error: LicError): void => {
     timer?.cancel();
-    if (!over.signal.aborted) over.abort(error);
+    abort(error);
   };
   let isReturned = false;
   let noted: Promise<void> = Promise.resolve();
