@@ -43,6 +43,8 @@ export class Driver {
   #isLettingGo = false;
   #timer: Timer | undefined;
   #timerAtMs = Infinity;
+  /** Set while the client may hold seats. */
+  #cancelExit: (() => void) | undefined;
 
   constructor(parts: DriverParts) {
     this.#parts = parts;
@@ -64,6 +66,7 @@ export class Driver {
       for (const output of logic.step(next, this.clocks())) this.#carryOut(output);
     }
     this.#isBusy = false;
+    if (this.#links.size === 0) this.#unwatchExit();
     this.#arm();
   }
 
@@ -129,6 +132,7 @@ export class Driver {
   #send(link: LinkId, message: ClientMessage): void {
     const opened = this.#links.get(link);
     if (opened === undefined || !('send' in opened)) return;
+    if (this.#keepAlive) this.#watchExit();
     // No check of the high-water mark: requests are small, and a session has a limited number in flight.
     opened.send(message)?.catch((error: unknown) => {
       const { id } = message as Extract<ClientMessage, { id: number }>;
@@ -146,6 +150,23 @@ export class Driver {
     else opened.connection.abort();
   }
 
+  #watchExit(): void {
+    this.#cancelExit ??= this.#parts.runtime.onExit?.(() => this.#sayGoodbye());
+  }
+
+  #unwatchExit(): void {
+    this.#cancelExit?.();
+    this.#cancelExit = undefined;
+  }
+
+  /** Ends the session as the process exits, without waiting for the answer. No listener of the product is called: it could change the exit code. */
+  #sayGoodbye(): void {
+    for (const output of this.#parts.logic.step({ kind: 'close', call: 0 }, this.clocks()))
+      if (output.kind === 'send') this.#send(output.link, output.message);
+    // Closing writes what a transport has gathered.
+    for (const link of this.#links.keys()) this.#hangUp(link, true);
+  }
+
   /** A checkin is often followed by the next checkout, so the process is released only after a timer. */
   #letGoSoon(): void {
     if (this.#isLettingGo) return;
@@ -160,6 +181,8 @@ export class Driver {
   #setKeepAlive(on: boolean): void {
     if (on === this.#keepAlive) return;
     this.#keepAlive = on;
+    if (on) this.#watchExit();
+    else this.#unwatchExit();
     for (const opened of this.#links.values()) if ('connection' in opened) opened.connection.setKeepAlive(on);
     this.#timer?.cancel();
     this.#timerAtMs = Infinity;

@@ -27,4 +27,6 @@ export interface Runtime {
   setTimer(delayMs: number, callback: () => void, options?: TimerOptions): Timer;
   /** Returns `byteCount` (0 – 65 536) random bytes: fit for keys and nonces in the real runtime, from the seed in a virtual one. */
   random(byteCount: number): Uint8Array;
+  /** Calls `callback` when the process exits; only what it does synchronously happens. Returns a function that cancels this. Absent where an exit is not announced. */
+  onExit?(callback: () => void): () => void;
 }

@@ -14,6 +14,13 @@ const afterThisTurn: (callback: () => void, options?: TimerOptions) => Timer = (
   return { cancel: () => clearImmediate(immediate) };
 };
 
+/** They share one listener: Node warns of more than ten. */
+const exitCallbacks = new Set<() => void>();
+
+function runExitCallbacks(): void {
+  for (const callback of exitCallbacks) callback();
+}
+
 /** The real {@link Runtime} of this Node process. */
 export const runtime: Runtime = {
   now: clockNow,
@@ -25,4 +32,12 @@ export const runtime: Runtime = {
     return { cancel: () => clearTimeout(timer) };
   },
   random: (byteCount) => randomFillSync(new Uint8Array(byteCount)),
+  onExit(callback) {
+    if (exitCallbacks.size === 0) process.on('exit', runExitCallbacks);
+    exitCallbacks.add(callback);
+    return () => {
+      exitCallbacks.delete(callback);
+      if (exitCallbacks.size === 0) process.off('exit', runExitCallbacks);
+    };
+  },
 };

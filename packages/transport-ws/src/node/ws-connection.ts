@@ -163,7 +163,8 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     this.#watch.cancel();
-    this.#writePlain();
+    // The process may exit before the end of this turn.
+    this.#endTurn();
     // ws ends it after its `closeTimeout`, our linger, should the other side not answer.
     this.#webSocket.close(1000);
     this.#webSocket.resume();
