@@ -2,6 +2,7 @@ import './no-eval.ts';
 import { createClient, type Grant } from '@lic/client';
 import { ws } from '@lic/transport-ws';
 import { differingLines } from './differing-lines.ts';
+import { renewalReminder } from './renewal-reminder.ts';
 
 const element = <Type extends HTMLElement>(id: string): Type => document.getElementById(id) as Type;
 const toggle = element<HTMLButtonElement>('toggle');
@@ -44,6 +45,8 @@ function show(): void {
 async function takeSeat(): Promise<void> {
   grant = await client.checkout('compare');
   tell('granted', `${grant.feature} ${grant.version}, seat ${grant.id}`);
+  const reminder = renewalReminder(grant);
+  if (reminder !== undefined) tell('renew', reminder);
   grant.on('reconnecting', () => tell('reconnecting', 'the server in control is gone; go on working'));
   grant.on('resumed', () => tell('resumed', 'the same seat, at another server'));
   grant.on('moving', () => tell('moving', 'an administrator moves control'));

@@ -11,6 +11,7 @@ import {
   checkStore,
   invalid,
 } from './arguments.ts';
+import { BorrowedGrants } from './borrowed-grants.ts';
 import { Borrowing } from './borrowing.ts';
 import { checkedLogger } from './client-logger.ts';
 import { type Consumed, describeConsumed } from './consumed.ts';
@@ -22,7 +23,7 @@ import type { BorrowStore } from './kept-borrow.ts';
 import { ClientLogic } from './logic/client-logic.ts';
 import { base64url } from './logic/entropy.ts';
 import type { Holding } from './logic/holding.ts';
-import type { CallId, Question } from './logic/inputs.ts';
+import type { CallId, Question, Wanted } from './logic/inputs.ts';
 import type { CallOutput, ClientEvent } from './logic/outputs.ts';
 import { defaultTiming } from './logic/timing.ts';
 import type { Borrowed } from './open-borrow.ts';
@@ -116,6 +117,7 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
   readonly #driver: Driver;
   readonly #calls: PendingCalls;
   readonly #borrowing: Borrowing;
+  readonly #borrowedGrants: BorrowedGrants;
   readonly #trustsAnyServer: boolean;
   readonly #grants = new Map<Holding, HeldGrant>();
   readonly #grantParts: GrantParts;
@@ -143,6 +145,7 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
         this.#call<string>((call) => this.#driver.input({ kind: 'checkout', call, wanted }), { signal }),
       tell: (question) => this.#ask(question),
     });
+    this.#borrowedGrants = new BorrowedGrants({ runtime, logger, vendorKey: vendorKey ?? [], host: identity.host });
     this.#logic = new ClientLogic({ addresses: servers, schemes, identity, timing }, runtime.random(entropyBytes));
     this.#driver = new Driver({
       runtime,
@@ -157,20 +160,30 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
     });
     this.#grantParts = {
       logger,
+      runtime,
       stateOf: (held) => this.#logic.stateOf(held, this.#driver.clocks()),
       holds: (held) => this.#logic.holds(held, this.#driver.clocks()),
       wake: () => this.#driver.input({ kind: 'wake' }),
       active: (held) => this.#logic.active(held, this.#driver.clocks()),
       checkin: (id) => this.#checkin(id),
-      atMost: (promise, limitMs) => this.#atMost(promise, limitMs),
     };
   }
 
   async checkout(feature: string, options: CheckoutOptions = {}): Promise<Grant> {
     checkCall('checkout', options);
-    const { wait = 0, failFast } = options;
+    const { wait = 0, failFast, orBorrowed } = options;
     // Keep this order: adding a field to a spread object would take longer than the rest of the call.
     const wanted = { waitMs: wait, failFast, ...checkedRequest(feature, options) };
+    if (orBorrowed === undefined) return this.#checkout(wanted, options);
+    checkStore(orBorrowed, 'orBorrowed');
+    this.#requireVendorKey();
+    return this.#borrowedGrants.checkout(orBorrowed, wanted, (hasBorrow) => {
+      options.signal?.throwIfAborted();
+      return this.#checkout({ ...wanted, failFast: failFast ?? hasBorrow }, options);
+    });
+  }
+
+  #checkout(wanted: Wanted, options: CallOptions): Promise<Grant> {
     return this.#call<Grant>((call) => this.#driver.input({ kind: 'checkout', call, wanted }), options);
   }
 
@@ -238,7 +251,10 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
   }
 
   close(): Promise<void> {
-    this.#closed ??= this.#call<void>((call) => this.#driver.input({ kind: 'close', call }));
+    this.#closed ??= Promise.all([
+      this.#call<void>((call) => this.#driver.input({ kind: 'close', call })),
+      this.#borrowedGrants.close(),
+    ]).then(() => undefined);
     return this.#closed;
   }
 
@@ -320,17 +336,6 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
     // close() ends all grants, and their seats are given back or reclaimed.
     if (this.#closed !== undefined) return this.#closed;
     return this.#call<void>((call) => this.#driver.input({ kind: 'checkin', call, grant }));
-  }
-
-  #atMost(promise: Promise<void>, limitMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#runtime.setTimer(limitMs, resolve);
-      const done = (): void => {
-        timer.cancel();
-        resolve();
-      };
-      promise.then(done, done);
-    });
   }
 }
 

@@ -1,5 +1,5 @@
 import type { EndReason, SeatsTaken } from '@lic/core';
-import type { Logger } from '@lic/interfaces';
+import type { Logger, Runtime } from '@lic/interfaces';
 import { clockedAbort } from './clocked-abort.ts';
 import { Emitter, type Listenable } from './emitter.ts';
 import type { GrantState, Holding } from './logic/holding.ts';
@@ -29,6 +29,10 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
   readonly count: number;
   /** In license time. */
   readonly since: Date;
+  /** The end of the licensed period, without days of grace, as of the checkout. Undefined if it has none, and with servers that are too old to say it. */
+  readonly expiresAt: Date | undefined;
+  /** The end of the borrow, if `orBorrowed` took the seats from one. */
+  readonly borrowedUntil: Date | undefined;
   /** Granted after the licensed period, in its days of grace: ask the user to renew. */
   readonly inGrace: boolean;
   /** The grant exceeds the licensed count, as the license allows. */
@@ -69,14 +73,13 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
 /** What a grant needs from its client. */
 export interface GrantParts {
   readonly logger: Logger;
+  readonly runtime: Runtime;
   stateOf(holding: Holding): GrantState;
   holds(holding: Holding): boolean;
   /** A signal was aborted by the clocks, so an event may be overdue. */
-  wake(): void;
-  active(holding: Holding): void;
+  wake?(): void;
+  active?(holding: Holding): void;
   checkin(grant: string): Promise<void>;
-  /** Resolves with the promise or after `limitMs`; never rejects. */
-  atMost(promise: Promise<void>, limitMs: number): Promise<void>;
 }
 
 /** How long disposal waits, ms. */
@@ -117,6 +120,14 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
     return new Date(this.#holding.sinceMs);
   }
 
+  get expiresAt(): Date | undefined {
+    return dateOf(this.#holding.expiresAtMs);
+  }
+
+  get borrowedUntil(): Date | undefined {
+    return dateOf(this.#holding.borrowedUntilMs);
+  }
+
   get inGrace(): boolean {
     return this.#holding.inGrace;
   }
@@ -147,7 +158,7 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
 
   get holds(): boolean {
     const holds = this.#parts.holds(this.#holding);
-    if (!holds && this.#abortSignal() && this.#holding.end === null) this.#parts.wake();
+    if (!holds && this.#abortSignal() && this.#holding.end === null) this.#parts.wake?.();
     return holds;
   }
 
@@ -166,7 +177,7 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   }
 
   active(): void {
-    this.#parts.active(this.#holding);
+    this.#parts.active?.(this.#holding);
   }
 
   checkin(): Promise<void> {
@@ -175,7 +186,15 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.#parts.atMost(this.checkin(), disposeWaitMs);
+    const checkin = this.checkin();
+    return new Promise((resolve) => {
+      const timer = this.#parts.runtime.setTimer(disposeWaitMs, resolve);
+      const done = (): void => {
+        timer.cancel();
+        resolve();
+      };
+      checkin.then(done, done);
+    });
   }
 
   /** Applies and emits an event of the logic. */
@@ -192,4 +211,9 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
     this.#abort.abort((end === null ? { type: 'lost' } : { type: 'ended', ...end }) satisfies GrantEvent);
     return true;
   }
+}
+
+/** Undefined for a time that is absent or infinite. */
+export function dateOf(atMs: number | undefined): Date | undefined {
+  return atMs !== undefined && Number.isFinite(atMs) ? new Date(atMs) : undefined;
 }

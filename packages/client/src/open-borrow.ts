@@ -138,7 +138,8 @@ export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow
   };
 }
 
-async function tokenIn(store: BorrowStore): Promise<Extract<KeptBorrow, { token: string }>> {
+/** Throws `BORROW_UNKNOWN` unless the store has a token. */
+export async function tokenIn(store: BorrowStore): Promise<Extract<KeptBorrow, { token: string }>> {
   const kept = await loadBorrow(store);
   if (kept !== undefined && 'token' in kept) return kept;
   const what =

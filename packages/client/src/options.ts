@@ -84,6 +84,11 @@ export interface CheckoutOptions extends SeatOptions {
    * `controlWaitMs`, which hides a restart of the servers.
    */
   readonly failFast?: boolean;
+  /**
+   * If no server can decide (`NO_SERVER`, `NO_QUORUM`), takes the seats from the borrow in this store. It must be valid and cover the request. With such a
+   * borrow `failFast` is the default.
+   */
+  readonly orBorrowed?: BorrowStore;
   /** Aborts the checkout: it leaves the queue, returns seats granted meanwhile, and rejects with the signal's reason. */
   readonly signal?: AbortSignal;
   /** Called while the checkout waits, with its position in the queue, from 1. */

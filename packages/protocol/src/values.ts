@@ -43,6 +43,8 @@ export const grantSchema = z.object({
   leaseMs: ms,
   reclaim: z.enum(['lease', 'disconnect']),
   state: z.enum(['active', 'ending']),
+  /** License time at which the licensed period is over, without days of grace. Absent if it has no end. */
+  expiresAtMs: z.number().optional(),
   /** Granted in the days of grace, after the licensed period. */
   inGrace: z.boolean().optional(),
   /** The grant exceeded the licensed count. */

@@ -1,4 +1,5 @@
 import type { EndReason, SeatsTaken } from '@lic/core';
+import type { WireGrant } from '@lic/protocol';
 
 /** A grant, as the logic keeps it. */
 export interface Holding {
@@ -9,6 +10,10 @@ export interface Holding {
   readonly sinceMs: number;
   readonly leaseMs: number;
   readonly reclaim: 'lease' | 'disconnect';
+  /** The end of the licensed period; undefined if it has none. */
+  readonly expiresAtMs: number | undefined;
+  /** The end of the borrow that the seats are from. */
+  readonly borrowedUntilMs?: number;
   /** Granted in the days of grace. */
   readonly inGrace: boolean;
   /** The grant exceeds the licensed count. */
@@ -29,3 +34,24 @@ export interface Holding {
 
 /** The state of a grant. It certainly holds a seat in `holding`, and in `reconnecting` while `holds` is true. */
 export type GrantState = 'holding' | 'reconnecting' | 'lost' | 'ended';
+
+export function newHolding(grant: Omit<WireGrant, 'state' | 'checkoutSeq'>): Holding {
+  return {
+    id: grant.id,
+    feature: grant.feature,
+    version: grant.version,
+    count: grant.count,
+    sinceMs: grant.sinceMs,
+    leaseMs: grant.leaseMs,
+    reclaim: grant.reclaim,
+    expiresAtMs: grant.expiresAtMs,
+    inGrace: grant.inGrace ?? false,
+    overdraft: grant.overdraft ?? false,
+    share: grant.share,
+    takes: grant.takes,
+    vendorData: grant.vendorData,
+    activeMs: null,
+    isLost: false,
+    end: null,
+  };
+}

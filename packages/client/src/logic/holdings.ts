@@ -1,6 +1,6 @@
 import type { EndReason } from '@lic/core';
 import type { WireGrant } from '@lic/protocol';
-import type { GrantState, Holding } from './holding.ts';
+import { type GrantState, type Holding, newHolding } from './holding.ts';
 import type { Clocks } from './inputs.ts';
 import type { Emit, GrantEvent } from './outputs.ts';
 import { clockPartingGraceMs, clockPartingMsMax } from './timing.ts';
@@ -70,37 +70,8 @@ export class Holdings {
   }
 
   add(grant: WireGrant): Holding {
-    const {
-      id,
-      feature,
-      version,
-      count,
-      sinceMs,
-      leaseMs,
-      reclaim,
-      inGrace = false,
-      overdraft = false,
-      share,
-      takes,
-      vendorData,
-    } = grant;
-    const holding: Holding = {
-      id,
-      feature,
-      version,
-      count,
-      sinceMs,
-      leaseMs,
-      reclaim,
-      inGrace,
-      overdraft,
-      share,
-      takes,
-      vendorData,
-      activeMs: null,
-      isLost: false,
-      end: null,
-    };
+    const { id, leaseMs } = grant;
+    const holding = newHolding(grant);
     this.#standing.set(id, holding);
     if (this.#shortestLeaseMs !== undefined) this.#shortestLeaseMs = Math.min(this.#shortestLeaseMs, leaseMs);
     return holding;

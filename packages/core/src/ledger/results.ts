@@ -39,6 +39,8 @@ export interface GrantView {
   /** lease × (1 + drift) + margin, fixed at checkout. */
   readonly holdMs: number;
   readonly reclaim: 'lease' | 'disconnect';
+  /** License time at which the licensed period is over, without days of grace. Absent: never, or no session holds it. */
+  readonly expiresAtMs?: number;
   /** Taken after the licensed period was over, in its days of grace. */
   readonly inGrace?: true;
   /** With it more seats were taken than are licensed. */

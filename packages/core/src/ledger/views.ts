@@ -31,7 +31,7 @@ export function positionOf(entry: QueuedCheckout): number {
 
 export function viewGrant(grant: Grant): GrantView {
   const { session, pool, covered, endingReason: reason, endingNote: note = '' } = grant;
-  const view: GrantView = {
+  const view: { -readonly [Field in keyof GrantView]: GrantView[Field] } = {
     id: grantId(grant.serial),
     session: session.id,
     feature: covered?.feature ?? pool.featureName,
@@ -46,6 +46,7 @@ export function viewGrant(grant: Grant): GrantView {
     reclaim: grant.endsOnDisconnect ? 'disconnect' : 'lease',
     checkoutSeq: grant.checkoutSeq,
   };
+  if (pool.expiresAtMs !== Number.POSITIVE_INFINITY) view.expiresAtMs = pool.expiresAtMs;
   // Rare, so that a view of the common grant is one object.
   const shown =
     grant.sinceMs < pool.expiresAtMs &&

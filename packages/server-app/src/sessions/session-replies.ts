@@ -96,6 +96,7 @@ export function wireGrant(grant: GrantView): WireGrant {
     leaseMs,
     reclaim,
     checkoutSeq,
+    expiresAtMs,
     inGrace,
     overdraft,
     share,
@@ -106,6 +107,7 @@ export function wireGrant(grant: GrantView): WireGrant {
   // Clients are only told of these two states.
   const state = grant.state === 'ending' ? 'ending' : 'active';
   const shown: WireGrant = { id, feature, version, count, sinceMs, leaseMs, reclaim, state, checkoutSeq };
+  if (expiresAtMs !== undefined) shown.expiresAtMs = expiresAtMs;
   if (inGrace !== undefined) shown.inGrace = inGrace;
   if (overdraft !== undefined) shown.overdraft = overdraft;
   if (share !== undefined) shown.share = share;

@@ -19,6 +19,7 @@ export function viewHeld(grant: Held, { user, host }: Client, pool: ModelPool | 
     holdMs: grant.holdMs,
     reclaim: grant.reclaim,
     checkoutSeq: grant.seq,
+    ...(pool !== undefined && Number.isFinite(licensedEndMs(pool)) ? { expiresAtMs: licensedEndMs(pool) } : {}),
     ...(pool !== undefined && grant.sinceMs >= licensedEndMs(pool) ? { inGrace: true as const } : {}),
     ...(grant.isOverdraft ? { overdraft: true as const } : {}),
     ...vendorDataOf(pool),

@@ -1,0 +1,142 @@
+import {
+  type BorrowToken,
+  combineLicenses,
+  compareVersions,
+  type EndReason,
+  featureEndMs,
+  featureSupportEndMs,
+  parseLicense,
+  releaseMs,
+  type SuppliedFeature,
+  unpackFeatures,
+  type VendorKeys,
+  verifyBorrowToken,
+} from '@lic/core';
+import { errorMessage, isLicError, type Logger, type Runtime } from '@lic/interfaces';
+import { type Grant, HeldGrant } from './grant.ts';
+import type { BorrowStore } from './kept-borrow.ts';
+import { type Holding, newHolding } from './logic/holding.ts';
+import type { WantedFeature } from './logic/inputs.ts';
+import { type OpenBorrow, openBorrow, tokenIn } from './open-borrow.ts';
+
+/** What grants from borrows need from their client. */
+export interface BorrowedGrantsParts {
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly vendorKey: VendorKeys;
+  readonly host: string;
+}
+
+/** Grants that a client takes from borrows while no server can decide. Together they have at most the borrowed seats. */
+export class BorrowedGrants {
+  readonly #parts: BorrowedGrantsParts;
+  /** Each with the id of its borrow. */
+  readonly #grants = new Map<Grant, string>();
+  #nextId = 1;
+  #isClosed = false;
+
+  constructor(parts: BorrowedGrantsParts) {
+    this.#parts = parts;
+  }
+
+  /** Asks the servers first. If the borrow can't be used, the error is theirs. */
+  async checkout(
+    store: BorrowStore,
+    wanted: WantedFeature,
+    askServers: (hasBorrow: boolean) => Promise<Grant>,
+  ): Promise<Grant> {
+    const unusable = (error: unknown): undefined => {
+      this.#parts.logger.debug('the borrow can not be used', { reason: errorMessage(error) });
+    };
+    const token = await this.#tokenFor(store, wanted).catch(unusable);
+    try {
+      return await askServers(token !== undefined);
+    } catch (error) {
+      if (token === undefined || !(isLicError(error, 'NO_SERVER') || isLicError(error, 'NO_QUORUM'))) throw error;
+      const grant = await this.#take(store, token, wanted).catch(unusable);
+      if (grant === undefined) throw error;
+      return grant;
+    }
+  }
+
+  /** Ends all grants. The borrows stay. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([...this.#grants.keys()].map((grant) => grant[Symbol.asyncDispose]()));
+  }
+
+  /** The token in the store, if it covers the request. */
+  async #tokenFor(store: BorrowStore, wanted: WantedFeature): Promise<BorrowToken | undefined> {
+    const { vendorKey, host, runtime } = this.#parts;
+    const kept = await tokenIn(store);
+    const token = await verifyBorrowToken(kept.token, { vendorPublicKey: vendorKey, host });
+    const isOver = Math.max(kept.markMs, runtime.now()) >= token.untilMs;
+    return !isOver && covers(token, wanted) && this.#seatsFor(token, wanted) > 0 ? token : undefined;
+  }
+
+  /** How many seats the request would get; 0 if too few are left. */
+  #seatsFor(token: BorrowToken, { count, countMin = count }: WantedFeature): number {
+    let free = token.count;
+    for (const [grant, borrow] of this.#grants) if (borrow === token.borrow) free -= grant.count;
+    return free < countMin ? 0 : Math.min(count, free);
+  }
+
+  async #take(store: BorrowStore, token: BorrowToken, wanted: WantedFeature): Promise<Grant | undefined> {
+    const open = await openBorrow({ ...this.#parts, store });
+    const count = this.#seatsFor(token, wanted);
+    // The store may have got another borrow while the servers were asked.
+    if (count > 0 && open.holds && open.borrow.sinceMs === token.sinceMs && !this.#isClosed)
+      return this.#grant(open, token, count);
+    await open.close();
+    return undefined;
+  }
+
+  #grant(open: OpenBorrow, token: BorrowToken, count: number): Grant {
+    const { runtime, logger } = this.#parts;
+    const sinceMs = Math.max(token.sinceMs, runtime.now());
+    const expiresAtMs = Math.max(...termsOf(token).map(featureEndMs));
+    const period = { sinceMs, expiresAtMs, inGrace: sinceMs >= expiresAtMs, leaseMs: token.untilMs - sinceMs };
+    const holding: Holding = {
+      ...newHolding({ ...open.borrow, ...period, id: `borrowed-${this.#nextId++}`, count, reclaim: 'lease' }),
+      borrowedUntilMs: token.untilMs,
+    };
+    const end = async (code: EndReason): Promise<void> => {
+      if (holding.end !== null) return;
+      holding.end = { code };
+      this.#grants.delete(grant);
+      grant.take({ type: 'ended', code });
+      // It only saves the time.
+      await open.close().catch(() => undefined);
+    };
+    const holds = (): boolean => holding.end === null && open.holds;
+    const grant = new HeldGrant(holding, {
+      logger,
+      runtime,
+      holds,
+      stateOf: () => (holds() ? 'holding' : 'ended'),
+      checkin: () => end('checkedIn'),
+    });
+    const { signal } = open;
+    signal.addEventListener(
+      'abort',
+      () => void end(isLicError(signal.reason, 'BORROW_OVER') ? 'expired' : 'checkedIn'),
+    );
+    this.#grants.set(grant, token.borrow);
+    return grant;
+  }
+}
+
+function covers(token: BorrowToken, { feature, version, releasedAt }: WantedFeature): boolean {
+  if (token.feature !== feature || (version !== undefined && compareVersions(token.version, version) < 0)) return false;
+  const releasedMs = releasedAt === undefined ? undefined : releaseMs(releasedAt);
+  return releasedMs === undefined || termsOf(token).some((terms) => releasedMs < featureSupportEndMs(terms));
+}
+
+/** The entries of the token's licenses that have seats for what was borrowed. */
+function termsOf({ licenses, feature, version }: BorrowToken): readonly SuppliedFeature[] {
+  return unpackFeatures(combineLicenses(licenses.map(parseLicense)).features).filter((terms) =>
+    [terms, ...(terms.suite ?? terms.tokens ?? [])].some(
+      (one) => one.name === feature && compareVersions(one.version, version) === 0,
+    ),
+  );
+}
