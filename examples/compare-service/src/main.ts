@@ -1,6 +1,7 @@
 import { hostname, userInfo } from 'node:os';
 import { serve } from '@hono/node-server';
 import { createClient } from '@lic/client';
+import { serversFrom } from '@lic/client/node';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 import { createCompareService } from './service.ts';
@@ -9,9 +10,10 @@ import { createCompareService } from './service.ts';
  * Where the license servers are, and who signs for them. A real product compiles the vendor's key in; an example is
  * started against a triad whose vendor key was made a minute ago.
  */
-const servers = (process.env['LIC_SERVERS'] ?? 'tcp://127.0.0.1:7411,tcp://127.0.0.1:7421,tcp://127.0.0.1:7431').split(
-  ',',
-);
+const servers = serversFrom({
+  vendor: 'acme',
+  fallback: ['tcp://127.0.0.1:7411', 'tcp://127.0.0.1:7421', 'tcp://127.0.0.1:7431'],
+});
 const vendorKey = process.env['LIC_VENDOR_KEY'];
 if (vendorKey === undefined) {
   process.stderr.write('compare-service: set LIC_VENDOR_KEY to the text in vendor.pub\n');

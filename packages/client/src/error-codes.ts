@@ -15,6 +15,8 @@ export const clientErrorCodes = {
   CRYPTO_UNSUPPORTED: { retryable: false },
   /** No address can be dialled from here. A page loaded over https may only dial `wss:`. */
   ADDRESS_INVALID: { retryable: false },
+  /** `serversFrom` found no list of servers that it can read. */
+  SERVERS_NOT_CONFIGURED: { retryable: false },
   /** The server in control is overloaded. */
   BUSY: { retryable: true },
   /** The client was closed. */

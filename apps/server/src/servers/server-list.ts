@@ -2,7 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { hostname, userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { ClientOptions, TrustOptions } from '@lic/client';
-import { errorCode, type TransportFactory } from '@lic/interfaces';
+import { parseServers } from '@lic/client/node';
+import { errorCode, errorMessage, type TransportFactory } from '@lic/interfaces';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 import { addressExpected, isDialable } from '../config/address.ts';
@@ -46,7 +47,7 @@ const defaultServers = ['tcp://127.0.0.1:7411', 'tcp://127.0.0.1:7421', 'tcp://1
 export async function resolveServers(options: ServerListOptions): Promise<readonly KnownServer[]> {
   const { dir, servers, tokenFile } = options;
   const inFolder = dir === undefined ? [] : await triadServers(dir);
-  const given = servers ?? (dir === undefined ? process.env['LIC_SERVERS'] : undefined);
+  const given = servers ?? (dir === undefined ? serversOfSite() : undefined);
   const said = tokenFile === undefined ? undefined : await readToken(tokenFile);
   const otherwise = process.env['LIC_ADMIN_TOKEN'];
   if (given === undefined && dir !== undefined)
@@ -60,6 +61,16 @@ export async function resolveServers(options: ServerListOptions): Promise<readon
     const known = inFolder.find((server) => server.address === address);
     return { address, name: '', rank: undefined, token: said ?? known?.token ?? otherwise };
   });
+}
+
+/** Products read the same variable, so it has the same short forms. */
+function serversOfSite(): string | undefined {
+  const text = process.env['LIC_SERVERS'];
+  try {
+    return text && parseServers(text, 'LIC_SERVERS').join(',');
+  } catch (error) {
+    throw usageError(errorMessage(error));
+  }
 }
 
 async function readToken(path: string): Promise<string> {

@@ -1,0 +1,37 @@
+import { ClientError } from '../errors.ts';
+
+const defaultPorts: Readonly<Record<string, number>> = { tls: 7411, tcp: 7411, wss: 7412, ws: 7412 };
+const portMax = 65_535;
+
+const entryPattern = /^(?:([a-z]+):\/\/)?(?:(\d*)@)?(\w[\w.-]*|\[[\da-f:.]+\])(?::(\d+))?\/?$/i;
+/** Also a colon before `port@`, as in FlexNet's lists on Unix. */
+const separator = /[\s,;]+|:(?=\d*@)/;
+
+/**
+ * Reads a list of servers as administrators write it: `host`, `host:port` or `port@host`, with `tls` unless a scheme is written. `#` begins a comment.
+ * Throws `ADDRESS_INVALID`.
+ *
+ * @param source Where the text is from, for the message.
+ */
+export function parseServers(text: string, source = 'the list of servers'): readonly string[] {
+  const entries = text
+    .replace(/#.*/g, '')
+    .split(separator)
+    .filter((entry) => entry !== '');
+  return [...new Set(entries.map((entry) => addressOf(entry, source)))];
+}
+
+function addressOf(entry: string, source: string): string {
+  const [, written = 'tls', portBefore, host, portAfter] = entryPattern.exec(entry) ?? [];
+  const scheme = written.toLowerCase();
+  const port = Number(portBefore || portAfter || defaultPorts[scheme]);
+  // A number alone is a port whose host is missing.
+  const isHost = host !== undefined && !/^\d+$/.test(host);
+  if (isHost && Object.hasOwn(defaultPorts, scheme) && !(portBefore && portAfter) && port >= 1 && port <= portMax)
+    return `${scheme}://${host}:${port}`;
+  throw new ClientError(
+    'ADDRESS_INVALID',
+    `${JSON.stringify(entry.slice(0, 80))} in ${source} is not a server address. Write host, host:port or port@host, an IPv6 address in brackets, and tcp:// before a server without TLS.`,
+    { source },
+  );
+}

@@ -1,0 +1,78 @@
+import { readFileSync, statSync } from 'node:fs';
+import { posix, win32 } from 'node:path';
+import { errorCode, errorMessage } from '@lic/interfaces';
+import { checkOptions, mustBe } from '../arguments.ts';
+import { ClientError } from '../errors.ts';
+import { namesOf } from '../option-names.ts';
+import { parseServers } from './parse-servers.ts';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Options of {@link serversFrom}. */
+export interface ServersFromOptions {
+  /** The vendor's name, as in its licenses. */
+  readonly vendor: string;
+  /** Returned if the site names no servers. Default: that is an error. */
+  readonly fallback?: readonly string[];
+  /** Default: `process.env`. */
+  readonly env?: Environment;
+}
+
+const optionNames = namesOf<ServersFromOptions>({ vendor: true, fallback: true, env: true });
+
+export const serverFileBytesMax = 65_536;
+
+/**
+ * The license servers of this site, for `createClient`: from `ACME_LICENSE_SERVERS` for the vendor `acme`, else from `LIC_SERVERS`, else from the first
+ * file in the usual places that names any. Throws `SERVERS_NOT_CONFIGURED`, `ADDRESS_INVALID` or `INVALID_ARGUMENT`.
+ */
+export function serversFrom(options: ServersFromOptions): readonly string[] {
+  checkOptions(options, 'serversFrom', optionNames);
+  const { vendor, fallback, env = process.env } = options;
+  if (typeof vendor !== 'string' || !/^[a-z\d][\w.-]*$/i.test(vendor))
+    throw mustBe('vendor', "the vendor's name as in its licenses, such as 'acme'", vendor);
+  const variables = [`${vendor.toUpperCase().replace(/\W/g, '_')}_LICENSE_SERVERS`, 'LIC_SERVERS'];
+  const files = serverFiles(vendor, process.platform, env);
+  for (const source of [...variables, ...files]) {
+    const servers = parseServers(variables.includes(source) ? (env[source] ?? '') : readList(source), source);
+    if (servers.length > 0) return servers;
+  }
+  if (fallback !== undefined) return fallback;
+  throw new ClientError(
+    'SERVERS_NOT_CONFIGURED',
+    `No license servers are configured. Set ${variables[0]} to their names, separated by commas, or write them into one of these files: ${files.join(', ')}.`,
+    { variables, files },
+  );
+}
+
+/** The vendor's files before those for all vendors, and the user's before the machine's. */
+export function serverFiles(vendor: string, platform: string, env: Environment): readonly string[] {
+  const path = platform === 'win32' ? win32 : posix;
+  const folders = settingsFolders(platform, env).flatMap((folder) => folder || []);
+  return [vendor, 'lic'].flatMap((name) => folders.map((folder) => path.join(folder, name, 'license-servers.conf')));
+}
+
+function settingsFolders(platform: string, env: Environment): readonly (string | undefined)[] {
+  const home = env['HOME'];
+  if (platform === 'win32') return [env['APPDATA'], env['ProgramData'] || 'C:\\ProgramData'];
+  if (platform === 'darwin') return [home && `${home}/Library/Application Support`, '/Library/Application Support'];
+  return [env['XDG_CONFIG_HOME'] || (home && `${home}/.config`), '/etc'];
+}
+
+/** Empty if the file is missing, or in a folder that this user may not enter, such as that of a license server. */
+function readList(file: string): string {
+  let isFound = false;
+  try {
+    const stats = statSync(file);
+    isFound = true;
+    if (!stats.isFile() || stats.size > serverFileBytesMax)
+      throw new Error(`it is not a file of at most ${serverFileBytesMax} bytes`);
+    const bytes = readFileSync(file);
+    // Windows PowerShell writes UTF-16.
+    return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
+  } catch (cause) {
+    if (!isFound && ['ENOENT', 'ENOTDIR', 'EACCES'].includes(errorCode(cause))) return '';
+    const message = `The list of license servers in ${file} can't be read: ${errorMessage(cause)}.`;
+    throw new ClientError('SERVERS_NOT_CONFIGURED', message, { files: [file] }, cause);
+  }
+}
