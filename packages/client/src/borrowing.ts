@@ -2,6 +2,7 @@ import { type BorrowToken, type VendorKeys, verifyBorrowToken } from '@lic/core'
 import { isLicError, LicError, type Runtime } from '@lic/interfaces';
 import { encodeClientMessage, isLongerThan, protocolLimits } from '@lic/protocol';
 import { ClientError, isDenialError } from './errors.ts';
+import { inTurn } from './in-turn.ts';
 import { type BorrowStore, type KeptBorrow, keepBorrow, loadBorrow } from './kept-borrow.ts';
 import { base64url } from './logic/entropy.ts';
 import type { Question, Wanted, WantedFeature } from './logic/inputs.ts';
@@ -39,6 +40,7 @@ export class Borrowing {
   }
 
   borrow(wanted: BorrowRequest): Promise<Borrowed> {
+    // Two at once would both find the store empty, and borrow twice.
     return inTurn(wanted.store, () => this.#borrow(wanted));
   }
 
@@ -144,16 +146,6 @@ export class Borrowing {
     if ('pending' in kept) return kept.pending;
     return 'returning' in kept ? kept.returning : (await this.#verify(kept.token)).borrow;
   }
-}
-
-/** The last operation on each store. */
-const turns = new WeakMap<BorrowStore, Promise<unknown>>();
-
-/** Runs the operations on a store one after the other. Two at once would both find it empty, and borrow twice. */
-function inTurn<Result>(store: BorrowStore, deed: () => Promise<Result>): Promise<Result> {
-  const turn = (turns.get(store) ?? Promise.resolve()).then(deed, deed);
-  turns.set(store, turn);
-  return turn;
 }
 
 function existsError({ feature, host, untilMs }: BorrowToken): LicError {

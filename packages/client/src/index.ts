@@ -27,6 +27,9 @@ export type {
   SeatOptions,
   TrustOptions,
 } from './options.ts';
+export type { LicenseStore, Machine } from './standalone/license-store.ts';
+export type { Seats } from './standalone/local-calls.ts';
+export { type OpenLicense, type OpenLicenseOptions, openLicense } from './standalone/open-license.ts';
 
 /** @deprecated Use {@link FeatureRequest}. */
 export type FeatureWish = FeatureRequest;

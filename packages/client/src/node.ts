@@ -4,6 +4,8 @@
  *
  * @packageDocumentation
  */
-export { fileBorrowStore } from './node/file-stores.ts';
+export { fileBorrowStore, fileLicenseStore } from './node/file-stores.ts';
+export { hostHere } from './node/host-facts.ts';
 export { parseServers } from './node/parse-servers.ts';
 export { type ServersFromOptions, serversFrom } from './node/servers-from.ts';
+export { thisMachine } from './node/this-machine.ts';

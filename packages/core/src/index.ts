@@ -77,6 +77,7 @@ export {
   type UnsignedLicense,
   verifyLicense,
 } from './license/sign-license.ts';
+export { withFirstUse } from './license/standalone.ts';
 export {
   endText,
   featureEndMs,

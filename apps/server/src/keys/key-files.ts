@@ -1,11 +1,11 @@
 import { chmod, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { hostHere } from '@lic/client/node';
 import { ed25519Scheme, type HostFacts, readVendorKeys, rsaPssScheme, schemeForPrivateKey } from '@lic/core';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { fileKinds } from '../files/file-kinds.ts';
 import { makeFolder } from '../files/make-folder.ts';
 import { readText } from '../files/read-file.ts';
-import { hostHere } from '../host/host-facts.ts';
 import { usageError } from '../usage-error.ts';
 import { isKeyText } from './key-text.ts';
 import { protectKey } from './protected-key.ts';

@@ -1,10 +1,10 @@
-import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
+import { runtime } from '@lic/runtime';
+import { inTurn } from '../in-turn.ts';
 import type { BorrowStore } from '../kept-borrow.ts';
-
-/** Only its owner may use or return a borrow. */
-const fileMode = 0o600;
-const folderMode = 0o700;
+import type { LicenseStore } from '../standalone/license-store.ts';
+import { type Modes, SharedFile } from './shared-file.ts';
+import { thisMachine } from './this-machine.ts';
 
 /** One store for each path, so that a return finds all users of the borrow. */
 const stores = new Map<string, WeakRef<BorrowStore>>();
@@ -20,64 +20,25 @@ export function fileBorrowStore(path: string): BorrowStore {
   const whole = resolve(path);
   const known = stores.get(whole)?.deref();
   if (known !== undefined) return known;
-  const store = newStore(whole);
+  // Only its owner may use or return a borrow.
+  const store = newStore(whole, { file: 0o600, folder: 0o700 });
   stores.set(whole, new WeakRef(store));
   forgotten.register(store, whole);
   return store;
 }
 
-function newStore(path: string): BorrowStore {
-  const folder = dirname(path);
-  // Other processes may write the same file: a product notes the time while `lic borrow` reads.
-  const draft = join(folder, `.${basename(path)}.${process.pid}.draft`);
-  // Writes run one after the other, since they share a draft file.
-  let last: Promise<void> = Promise.resolve();
-  const inOrder = (write: () => Promise<void>): Promise<void> => {
-    last = last.then(write, write);
-    return last;
-  };
+/** The store of `openLicense` in a file, which processes may share. All their users must be able to read it, and to write its folder. */
+export function fileLicenseStore(path: string): LicenseStore {
+  return newStore(resolve(path), { file: 0o666, folder: 0o777 });
+}
+
+function newStore(path: string, modes: Modes): BorrowStore & LicenseStore {
+  const file = new SharedFile(path, modes, runtime);
   return {
-    async load() {
-      await last.catch(() => undefined);
-      return readFile(path, 'utf8').catch((error: unknown) => {
-        if (isMissing(error)) return undefined;
-        throw error;
-      });
-    },
-    save: (text) =>
-      inOrder(async () => {
-        await mkdir(folder, { recursive: true, mode: folderMode });
-        const file = await open(draft, 'w', fileMode);
-        try {
-          await file.writeFile(text);
-          await file.sync();
-        } finally {
-          await file.close();
-        }
-        await rename(draft, path);
-        await syncFolder(folder);
-      }),
-    remove: () =>
-      inOrder(async () => {
-        await rm(path, { force: true });
-        await syncFolder(folder).catch((error: unknown) => {
-          if (!isMissing(error)) throw error;
-        });
-      }),
+    machine: thisMachine,
+    load: () => inTurn(file, () => file.read()),
+    save: (text) => inTurn(file, () => file.update(() => Promise.resolve(text))),
+    update: (change) => inTurn(file, () => file.update(change)),
+    remove: () => inTurn(file, () => file.remove()),
   };
-}
-
-/** A rename is durable once its folder is synced. Windows needs no sync and has none. */
-async function syncFolder(folder: string): Promise<void> {
-  if (process.platform === 'win32') return;
-  const handle = await open(folder, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
-}
-
-function isMissing(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
 }

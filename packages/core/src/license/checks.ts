@@ -5,6 +5,7 @@ import { type LicenseIssue, show } from './issues.ts';
 import type { License, LicenseFeature, LicenseServer, Terms } from './license.ts';
 import { meterIssues } from './meter-checks.ts';
 import { packageIssues } from './package-checks.ts';
+import { standaloneIssues } from './standalone.ts';
 import { featureEndMs, featureStartMs } from './validity.ts';
 import { parseVersion } from './versions.ts';
 
@@ -78,12 +79,12 @@ const fieldsExcludedByNamed = ['overdraft', 'sharedBy', 'lingerSeconds', 'minimu
 
 /** Fields that need another field, which the vendor has probably forgotten, or that contradict another field. */
 const dependencyIssues = (feature: LicenseFeature, i: number): LicenseIssue[] => {
-  const { count, overdraft, expiresAt, graceDays, sharedBy, sharersMax, named } = feature;
+  const { count, overdraft, expiresAt, days, graceDays, sharedBy, sharersMax, named } = feature;
   const issues: LicenseIssue[] = [];
   const add = (field: keyof LicenseFeature, problem: string, expected: string): void => {
     issues.push({ path: `features[${i}].${field}`, problem, expected, got: show(feature[field]) });
   };
-  if (graceDays !== undefined && expiresAt === undefined)
+  if (graceDays !== undefined && expiresAt === undefined && days === undefined)
     add('graceDays', 'days of grace for what never ends', 'expiresAt beside it');
   if (overdraft !== undefined && count === 'uncounted')
     add('overdraft', 'seats above a count that there is not', 'a count that is a number');
@@ -129,9 +130,10 @@ const featureIssues = (features: readonly LicenseFeature[]): LicenseIssue[] => [
 ];
 
 /** Issues of terms that the schema can't express: rules that involve several fields, servers or features. */
-export const termsIssues = ({ servers, features }: Terms): readonly LicenseIssue[] => [
-  ...serverIssues(servers),
-  ...featureIssues(features),
+export const termsIssues = (terms: Terms): readonly LicenseIssue[] => [
+  ...serverIssues(terms.servers),
+  ...featureIssues(terms.features),
+  ...standaloneIssues(terms),
 ];
 
 const supersedesIssues = ({ id, supersedes = [] }: License): LicenseIssue[] =>

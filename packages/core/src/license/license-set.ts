@@ -14,6 +14,7 @@ const variableFields: ReadonlySet<string> = new Set([
   'overdraft',
   'startsAt',
   'expiresAt',
+  'days',
   'graceDays',
   'fromPackage',
 ] satisfies (keyof SuppliedFeature)[]);

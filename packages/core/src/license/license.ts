@@ -22,6 +22,8 @@ export const licenseLimits = {
   /** The ledger raises shorter leases to this unless every server runs with `allowShortLeases` (docs/guarantees.md, L1 Lease). */
   leaseSecondsMin: 10,
   leaseSecondsMax: 86_400,
+  /** Most `days` from the first use: ten years. */
+  daysMax: 3660,
   graceDaysMax: 366,
   vendorDataCharsMax: 4096,
   /** Features in the list of one package, suite or token pool. */
@@ -147,6 +149,13 @@ export const licenseFeatureSchema = z.strictObject({
   startsAt: dateOrInstant('from its beginning').optional(),
   /** A date (to the end of that day, UTC) or an instant. Absent: permanent. */
   expiresAt: dateOrInstant('to the end of that day').optional(),
+  /** The feature ends so many days after the first use of a license without servers, or at `expiresAt` if that is earlier. */
+  days: z
+    .int()
+    .min(1)
+    .max(licenseLimits.daysMax)
+    .describe(`a whole number of days, from 1 to ${licenseLimits.daysMax}`)
+    .optional(),
   /** Days after `expiresAt` in which checkouts are still granted. Grants and reports mention it. */
   graceDays: z
     .int()
@@ -245,11 +254,13 @@ const termsShape = {
     .max(licenseLimits.supersedesMax)
     .describe(`a list of 1 to ${licenseLimits.supersedesMax} ids of licenses`)
     .optional(),
+  /** Empty: products open the license themselves, as a trial or single seat. */
   servers: z
     .array(licenseServerSchema)
-    .min(1)
     .max(licenseLimits.serversMax)
-    .describe(`1 to ${licenseLimits.serversMax} servers`),
+    .describe(`1 to ${licenseLimits.serversMax} servers, or [] for a license without servers`),
+  /** Binds a license without servers to a machine. */
+  hostId: text.optional(),
   features: z
     .array(licenseFeatureSchema)
     .min(1)

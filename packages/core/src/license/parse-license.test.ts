@@ -55,8 +55,16 @@ describe('parseLicense', () => {
     [['issuedAt'], '2026-11-24T00:00:00+01:00', { path: 'issuedAt', problem: 'not acceptable' }],
     [['supersedes'], [], { path: 'supersedes', problem: 'too short', got: 'a list of 0' }],
     [['supersedes'], ['ACME-2026-0042'], { path: 'supersedes', problem: 'the license itself' }],
-    [['servers'], {}, { path: 'servers', problem: 'wrong type', expected: '1 to 9 servers', got: 'an object' }],
-    [['servers'], [], { path: 'servers', problem: 'too short', got: 'a list of 0' }],
+    [
+      ['servers'],
+      {},
+      {
+        path: 'servers',
+        problem: 'wrong type',
+        expected: '1 to 9 servers, or [] for a license without servers',
+        got: 'an object',
+      },
+    ],
     [['servers', 1], 'x', { path: 'servers[1]', problem: 'wrong type', expected: 'an object', got: '"x"' }],
     [['servers', 0, 'rank'], 0, { path: 'servers[0].rank', problem: 'too small', got: '0' }],
     [['servers', 0, 'rank'], 1.5, { path: 'servers[0].rank', problem: 'wrong type', got: '1.5' }],
@@ -220,7 +228,11 @@ describe('parseTerms', () => {
     for (const count of [1, 2, 3]) expect(termsWith({ servers: servers.slice(0, count) })).toEqual([]);
     const tooMany = Array.from({ length: 10 }, () => servers[0]!);
     expect(termsWith({ servers: tooMany })).toContainEqual(
-      expect.objectContaining({ path: 'servers', expected: '1 to 9 servers', got: 'a list of 10' }),
+      expect.objectContaining({
+        path: 'servers',
+        expected: '1 to 9 servers, or [] for a license without servers',
+        got: 'a list of 10',
+      }),
     );
   });
 

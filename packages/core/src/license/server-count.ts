@@ -8,7 +8,7 @@ import type { License } from './license.ts';
  */
 export function needsSharedLog({ servers }: Pick<License, 'servers'>): string | null {
   const { length } = servers;
-  if (length === 1 || length === 3) return null;
+  if (length <= 1 || length === 3) return null;
   return (
     `The license names ${length} servers. Servers with logs of their own are one or three; ${length === 2 ? 'two' : 'so many'} need a log ` +
     'that lies in an etcd cluster (consensus: {kind: etcd, …} in their configuration).'

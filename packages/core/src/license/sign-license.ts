@@ -58,10 +58,22 @@ export const signLicense = async (options: SignLicenseOptions): Promise<string> 
 export const signLicenseWith = async (signer: LicenseSigner, license: UnsignedLicense): Promise<string> => {
   const { publicKey } = signer;
   const { id, issuedAt } = license;
-  const { vendor, licensee, supersedes, servers, features } = parseTerms(license.terms);
+  const { vendor, licensee, supersedes, servers, hostId, features } = parseTerms(license.terms);
   const signature = { alg: algOf(publicKey), keyId: keyIdOf(publicKey) };
   const replaced = supersedes === undefined ? {} : { supersedes };
-  const unsigned = { lic: 1 as const, id, vendor, licensee, issuedAt, ...replaced, servers, features, signature };
+  const bound = hostId === undefined ? {} : { hostId };
+  const unsigned = {
+    lic: 1 as const,
+    id,
+    vendor,
+    licensee,
+    issuedAt,
+    ...replaced,
+    servers,
+    ...bound,
+    features,
+    signature,
+  };
   const value = encodeBase64url(await signer.sign(signedBytes(unsigned)));
   const text = `${JSON.stringify({ ...unsigned, signature: { ...signature, value } }, null, 2)}\n`;
   // Nothing leaves here that would be refused elsewhere: not a text that is too large, nor a signature spoilt by a fault.

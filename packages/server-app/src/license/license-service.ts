@@ -7,7 +7,7 @@ import {
   type VerifiedLicenses,
   verifyLoggedLicenses,
 } from '@lic/core';
-import { errorCode, errorMessage, isLicError, isPassing, type Logger } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError, isPassing, LicError, type Logger } from '@lic/interfaces';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 import type { ServerOptions } from '../server-options.ts';
 
@@ -183,6 +183,11 @@ export class LicenseService {
     if (known !== undefined) return known;
     const pause = text.length < longTextChars ? undefined : () => this.#pause();
     const found = await verifyLoggedLicenses(text, this.#options.vendorKey, pause);
+    if (found.license.servers.length === 0)
+      throw new LicError(
+        'LICENSE_INVALID',
+        `License ${found.license.id} names no servers: it is a trial or single-seat license, which the product opens itself. Ask the vendor for a license for these servers.`,
+      );
     for (const license of found.licenses)
       try {
         this.checkNamed(license);

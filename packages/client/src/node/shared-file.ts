@@ -1,0 +1,113 @@
+import { type FileHandle, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { encodeBase64url } from '@lic/core';
+import { errorCode, LicError, type Runtime } from '@lic/interfaces';
+import { thisMachine } from './this-machine.ts';
+
+/** A draft that blocks others for this long is removed, ms. */
+export const draftMsMax = 5_000;
+/** How long an update tries to get its turn, ms. */
+export const updateMsMax = 60_000;
+const pauseMsMax = 200;
+
+/** Permissions of what is created, before the umask. */
+export interface Modes {
+  readonly file: number;
+  readonly folder: number;
+}
+
+/**
+ * A file that processes replace atomically and durably, one at a time.
+ *
+ * A writer creates a draft beside the file, and has its turn if it then sees no other draft. Renaming the draft replaces the file and ends the turn in one
+ * step. So the draft of a dead or stalled writer can be removed safely: its rename fails, and it begins again.
+ */
+export class SharedFile {
+  readonly #path: string;
+  readonly #folder: string;
+  readonly #draftPrefix: string;
+  readonly #modes: Modes;
+  readonly #runtime: Runtime;
+
+  constructor(path: string, modes: Modes, runtime: Runtime) {
+    this.#path = path;
+    this.#folder = dirname(path);
+    this.#draftPrefix = `.${basename(path)}.draft.`;
+    this.#modes = modes;
+    this.#runtime = runtime;
+  }
+
+  read(): Promise<string | undefined> {
+    return readFile(this.#path, 'utf8').catch(ignoreMissing);
+  }
+
+  /** Makes missing folders. Throws `STORE_IN_USE`, errors of the file system, and those of `change`. */
+  async update(change: (text: string | undefined) => Promise<string>): Promise<void> {
+    const runtime = this.#runtime;
+    const untilMs = runtime.monotonic() + updateMsMax;
+    const firstSeenMs = new Map<string, number>();
+    await mkdir(this.#folder, { recursive: true, mode: this.#modes.folder });
+    for (let attempt = 1; !(await this.#attempt(change, firstSeenMs)); attempt++) {
+      if (runtime.monotonic() >= untilMs)
+        throw new LicError(
+          'STORE_IN_USE',
+          `Other processes kept ${this.#path} busy for ${updateMsMax / 1000} s. Try again.`,
+          { retryable: true },
+        );
+      const [jitter = 0] = runtime.random(1);
+      const pauseMs = (Math.min(pauseMsMax, 2 ** attempt) * jitter) / 255;
+      await new Promise<void>((resolve) => runtime.setTimer(pauseMs, resolve));
+    }
+    await syncFolder(this.#folder);
+  }
+
+  async remove(): Promise<void> {
+    await rm(this.#path, { force: true });
+    await syncFolder(this.#folder).catch(ignoreMissing);
+  }
+
+  /** Returns whether the file was replaced. */
+  async #attempt(change: Parameters<SharedFile['update']>[0], firstSeenMs: Map<string, number>): Promise<boolean> {
+    if (await this.#hasRival(firstSeenMs)) return false;
+    const name = `${this.#draftPrefix}${thisMachine.processId()}.${encodeBase64url(this.#runtime.random(9))}`;
+    const draft = join(this.#folder, name);
+    const file = await open(draft, 'wx', this.#modes.file);
+    try {
+      if (await this.#hasRival(firstSeenMs, name)) return false;
+      await file.writeFile(await change(await this.read()));
+      await syncAndClose(file);
+      return (await rename(draft, this.#path).then(() => true, ignoreMissing)) ?? false;
+    } finally {
+      await file.close();
+      await rm(draft, { force: true });
+    }
+  }
+
+  /** Whether another writer has a draft. Removes those of dead and stalled writers. */
+  async #hasRival(firstSeenMs: Map<string, number>, own?: string): Promise<boolean> {
+    let hasRival = false;
+    for (const name of await readdir(this.#folder)) {
+      if (name === own || !name.startsWith(this.#draftPrefix)) continue;
+      const [processId = ''] = name.slice(this.#draftPrefix.length).split('.');
+      const nowMs = this.#runtime.monotonic();
+      const sinceMs = firstSeenMs.get(name) ?? nowMs;
+      firstSeenMs.set(name, sinceMs);
+      if (nowMs - sinceMs < draftMsMax && !thisMachine.hasEnded(processId)) hasRival = true;
+      else await rm(join(this.#folder, name), { force: true });
+    }
+    return hasRival;
+  }
+}
+
+/** A rename is durable once its folder is synced. Windows needs no sync and has none. */
+async function syncFolder(folder: string): Promise<void> {
+  if (process.platform !== 'win32') await syncAndClose(await open(folder, 'r'));
+}
+
+function syncAndClose(file: FileHandle): Promise<void> {
+  return file.sync().finally(() => file.close());
+}
+
+function ignoreMissing(error: unknown): undefined {
+  if (errorCode(error) !== 'ENOENT') throw error;
+}

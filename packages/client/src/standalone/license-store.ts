@@ -1,0 +1,74 @@
+import { type HostFacts, sha256Hex } from '@lic/core';
+import { LicError } from '@lic/interfaces';
+import { inTurn } from '../in-turn.ts';
+import type { BorrowStore } from '../kept-borrow.ts';
+import type { Identity } from '../options.ts';
+
+/** The machine that a store is on: `thisMachine` of `@lic/client/node`. */
+export interface Machine {
+  /** For licenses that are bound to a host. */
+  hostFacts(): Promise<HostFacts>;
+  /** The user of this process, and the machine's name. */
+  identity(): Identity;
+  /** Names this process to others. */
+  processId(): string;
+  /** Whether that process has certainly ended, so that its seats are free at once. */
+  hasEnded(processId: string): boolean;
+}
+
+/** Keeps the first use, the latest time and the seats of licenses without servers: `fileLicenseStore` of `@lic/client/node`, or your own. */
+export interface LicenseStore extends Pick<BorrowStore, 'load' | 'save'> {
+  /**
+   * Replaces the text durably by the result of `change`, with no change by another process in between. It may call `change` again after a conflict. A
+   * store that processes share needs it.
+   */
+  update?(change: (text: string | undefined) => Promise<string>): Promise<void>;
+  readonly machine?: Machine;
+}
+
+/** A session in a stored ledger. */
+export interface StoredSession {
+  readonly id: string;
+  readonly processId: string | undefined;
+  /** The last sequence number that it has used. */
+  seq: number;
+  /** When it last renewed its leases, license time. */
+  seenMs: number;
+}
+
+/** What a store has of one license. Times are UTC milliseconds. */
+export interface StoredLicense {
+  readonly firstUseMs: number;
+  /** The latest time that was observed. */
+  readonly markMs: number;
+  /** A snapshot of the ledger, as chunks in base64url. */
+  readonly snapshot: readonly string[];
+  /** By a random id for each call of `openLicense`. */
+  readonly sessions: Readonly<Record<string, StoredSession>>;
+}
+
+/** The first line of a store's text: the format, and a checksum of the JSON that follows. */
+const headerOf = (json: string): string => `lic-license-store 1 ${sha256Hex(json)}\n`;
+
+/** Changes what a store has of one license. Throws `LICENSE_STORE_INVALID`, and errors of the store. */
+export function updateLicense(
+  store: LicenseStore,
+  key: string,
+  change: (stored: StoredLicense | undefined) => Promise<StoredLicense>,
+): Promise<void> {
+  const changeText = async (text: string | undefined): Promise<string> => {
+    const licenses = text ? licensesIn(text) : {};
+    const json = JSON.stringify({ ...licenses, [key]: await change(licenses[key]) });
+    return headerOf(json) + json;
+  };
+  return inTurn(store, async () => store.update?.(changeText) ?? store.save(await changeText(await store.load())));
+}
+
+function licensesIn(text: string): Readonly<Record<string, StoredLicense>> {
+  const json = text.slice(text.indexOf('\n') + 1);
+  if (text.startsWith(headerOf(json))) return JSON.parse(json) as Record<string, StoredLicense>;
+  throw new LicError(
+    'LICENSE_STORE_INVALID',
+    'The license store was changed or damaged, or has other data, such as a borrow. Restore it from a backup, or ask the vendor.',
+  );
+}

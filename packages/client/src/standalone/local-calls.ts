@@ -1,0 +1,87 @@
+import { type Denial, encodeBase64url } from '@lic/core';
+import { LicError, type Runtime } from '@lic/interfaces';
+import { checkCall, checkedRequest, checkedSeveral, checkOperation } from '../arguments.ts';
+import type { Client } from '../client.ts';
+import { describeConsumed } from '../consumed.ts';
+import { DenialError } from '../errors.ts';
+import type { Grant } from '../grant.ts';
+import type { LocalGrants, Outcome } from './local-grants.ts';
+
+/** The calls that a client and a license without servers have in common. A product that takes this type works with both. */
+export type Seats = Pick<
+  Client,
+  'checkout' | 'checkoutAll' | 'withLicense' | 'consume' | 'close' | typeof Symbol.asyncDispose
+>;
+
+/** A waiting checkout tries again after this time, ms. */
+const retryMs = 500;
+
+/** The calls of a license without servers. */
+export function localCalls(local: LocalGrants, runtime: Runtime): Seats {
+  const checkout: Seats['checkout'] = async (feature, options = {}) => {
+    checkCall('checkout', options);
+    const { wait = 0, signal, onQueued } = options;
+    const wanted = checkedRequest(feature, options);
+    const untilMs = runtime.monotonic() + wait;
+    for (let isFirst = true; ; isFirst = false) {
+      const { reply, grants } = await local.request({ kind: 'checkout', ...wanted });
+      await giveBackIfAborted(grants, signal);
+      if (grants[0] !== undefined) return grants[0];
+      const denial = denialIn(reply);
+      if (wait === 0 || denial.code !== 'NO_SEATS') throw denialError(denial);
+      const leftMs = untilMs - runtime.monotonic();
+      if (leftMs <= 0) {
+        const message = `No seat of "${feature}" became free within ${wait / 1000} s. End another use of it, or wait longer.`;
+        throw denialError({ ...denial, code: 'WAIT_OVER', message });
+      }
+      if (isFirst) onQueued?.({ position: 1 });
+      await new Promise<void>((resolve) => runtime.setTimer(Math.min(retryMs, leftMs), resolve));
+      signal?.throwIfAborted();
+    }
+  };
+  return {
+    checkout,
+    async checkoutAll(wanted, options = {}) {
+      checkCall('checkoutAll', options);
+      const [first, ...more] = checkedSeveral(wanted);
+      if (first === undefined) return [];
+      const { reply, grants } = await local.request({ kind: 'checkout', ...first, ...(more.length > 0 && { more }) });
+      await giveBackIfAborted(grants, options.signal);
+      if (grants.length === 0) throw denialError(denialIn(reply));
+      return grants;
+    },
+    async withLicense(feature, operation, options) {
+      checkOperation(operation);
+      await using grant = await checkout(feature, options);
+      return await operation(grant);
+    },
+    async consume(feature, options = {}) {
+      checkCall('consume', options);
+      const consumption = encodeBase64url(runtime.random(16));
+      const { reply } = await local.request({ kind: 'consume', consumption, ...checkedRequest(feature, options) });
+      if (reply?.kind !== 'consumed') throw denialError(denialIn(reply));
+      return describeConsumed(reply.consumption);
+    },
+    close: () => local.close(),
+    [Symbol.asyncDispose]: () => local.close(),
+  };
+}
+
+async function giveBackIfAborted(grants: readonly Grant[], signal: AbortSignal | undefined): Promise<void> {
+  if (signal?.aborted !== true) return;
+  await Promise.all(grants.map((grant) => grant[Symbol.asyncDispose]()));
+  signal.throwIfAborted();
+}
+
+function denialIn(reply: Outcome['reply']): Denial {
+  if (reply?.kind === 'denied') return reply.denial;
+  throw new LicError('INTERNAL', `The ledger answered a request with "${reply?.kind}".`);
+}
+
+function denialError({ holders, versions, ...facts }: Denial): DenialError {
+  return new DenialError({
+    ...facts,
+    ...(holders && { holders: [...holders] }),
+    ...(versions && { versions: [...versions] }),
+  });
+}

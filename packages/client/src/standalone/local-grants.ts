@@ -1,0 +1,164 @@
+import type { EndReason, GrantView, LedgerReply } from '@lic/core';
+import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { ClientError } from '../errors.ts';
+import { type Grant, type GrantParts, HeldGrant } from '../grant.ts';
+import { inTurn } from '../in-turn.ts';
+import { type Holding, newHolding } from '../logic/holding.ts';
+import type { LedgerTurn, SeatRequest } from './ledger-turn.ts';
+import type { StoredLedger } from './stored-ledger.ts';
+
+/** Interval in which the time is saved while no lease needs it more often, ms. */
+const markEveryMs = 60_000;
+
+interface LocalGrant {
+  readonly holding: Holding;
+  readonly grant: HeldGrant;
+  /** When its licensed period and its days of grace are over, license time. */
+  readonly endMs: number;
+}
+
+/** The reply to a request, and the grants that it made. */
+export interface Outcome {
+  readonly reply: LedgerReply | undefined;
+  readonly grants: readonly Grant[];
+}
+
+/** The grants of one opened license. They have leases like those of a server (docs/guarantees.md, L1 Lease), which each turn in the store renews. */
+export class LocalGrants {
+  readonly #stored: StoredLedger;
+  readonly #parts: GrantParts;
+  readonly #held = new Map<string, LocalGrant>();
+  /** License time of the last turn that was saved. */
+  #renewedMs = -Infinity;
+  #timer: Timer | undefined;
+  #isRenewing = false;
+  #closed: Promise<void> | undefined;
+
+  constructor(stored: StoredLedger, runtime: Runtime, logger: Logger) {
+    this.#stored = stored;
+    this.#parts = {
+      runtime,
+      logger,
+      holds: (holding) => this.#holds(holding),
+      stateOf: (holding) => (holding.end !== null ? 'ended' : this.#holds(holding) ? 'holding' : 'lost'),
+      wake: () => this.#wake(),
+      checkin: async (id) => {
+        if (this.#end(id, 'checkedIn') && this.#closed === undefined) await this.#turn();
+      },
+    };
+    this.#arm();
+  }
+
+  /** Rejects with `CLOSED`, and with errors of the store. */
+  async request(request: SeatRequest): Promise<Outcome> {
+    const outcome = this.#closed === undefined ? await this.#turn(request) : undefined;
+    // Units that were used up are reported even then.
+    if (outcome !== undefined && (this.#closed === undefined || request.kind === 'consume')) return outcome;
+    throw new ClientError('CLOSED', 'The license is closed. Open it again with openLicense.');
+  }
+
+  close(): Promise<void> {
+    this.#timer?.cancel();
+    this.#closed ??= inTurn(this, () => {
+      for (const id of this.#held.keys()) this.#end(id, 'checkedIn');
+      return this.#stored.turn((turn) => turn.leave());
+    }).catch((error: unknown) => this.#warn(error));
+    return this.#closed;
+  }
+
+  #turn(request?: SeatRequest): Promise<Outcome> {
+    return inTurn(this, async () => {
+      const { turn, gone, reply } = await this.#stored.turn((turn) => ({
+        turn,
+        gone: this.#reconcile(turn),
+        reply: request && turn.request(request),
+      }));
+      this.#look();
+      for (const [id, reason] of gone) this.#end(id, reason);
+      this.#renewedMs = turn.atMs;
+      this.#look();
+      const views = reply?.kind === 'granted' ? [reply.grant, ...(reply.more ?? [])] : [];
+      const grants = views.map((view) => this.#add(view, turn));
+      this.#arm();
+      return { reply, grants };
+    });
+  }
+
+  /** Checks in what the product holds no more. Returns the product's grants that the ledger has ended. */
+  #reconcile(turn: LedgerTurn): ReadonlyMap<string, EndReason> {
+    const gone = new Map<string, EndReason>([...this.#held.keys()].map((id) => [id, 'reclaimed']));
+    for (const { id, ending } of turn.grants()) {
+      if (!this.#held.has(id)) turn.request({ kind: 'checkin', grant: id });
+      else if (ending === undefined) gone.delete(id);
+      else gone.set(id, ending.reason);
+    }
+    return gone;
+  }
+
+  #add(view: GrantView, { ledger }: LedgerTurn): Grant {
+    const { feature, version } = view.takes ?? view;
+    const pool = ledger.pools().find((one) => one.feature === feature && one.version === version);
+    const holding = newHolding(view);
+    const grant = new HeldGrant(holding, this.#parts);
+    this.#held.set(view.id, { holding, grant, endMs: pool?.graceUntilMs ?? view.expiresAtMs ?? Infinity });
+    return grant;
+  }
+
+  /** Returns whether the grant was held. */
+  #end(id: string, code: EndReason): boolean {
+    const held = this.#held.get(id);
+    if (held === undefined) return false;
+    this.#held.delete(id);
+    held.holding.end = { code };
+    held.grant.take({ type: 'ended', code });
+    return true;
+  }
+
+  #holds(holding: Holding): boolean {
+    const held = this.#held.get(holding.id);
+    return held?.holding === holding && this.#stored.nowMs() < this.#heldUntilMs(held);
+  }
+
+  #heldUntilMs({ holding, endMs }: LocalGrant): number {
+    return Math.min(endMs, this.#renewedMs + holding.leaseMs);
+  }
+
+  /** Emits the events that are due by the clocks. */
+  #look(): void {
+    for (const { holding, grant, endMs } of this.#held.values()) {
+      if (this.#stored.nowMs() >= endMs) this.#end(holding.id, 'expired');
+      else if (holding.isLost === this.#holds(holding)) {
+        holding.isLost = !holding.isLost;
+        grant.take({ type: holding.isLost ? 'lost' : 'resumed' });
+      }
+    }
+  }
+
+  #wake(): void {
+    this.#look();
+    this.#arm();
+    if (this.#isRenewing || this.#closed !== undefined) return;
+    this.#isRenewing = true;
+    void this.#turn()
+      .catch((error: unknown) => this.#warn(error))
+      .finally(() => {
+        this.#isRenewing = false;
+      });
+  }
+
+  #arm(): void {
+    this.#timer?.cancel();
+    if (this.#closed !== undefined) return;
+    const nowMs = this.#stored.nowMs();
+    let waitMs = markEveryMs;
+    for (const held of this.#held.values()) {
+      const eventMs = held.holding.isLost ? held.endMs : this.#heldUntilMs(held);
+      waitMs = Math.min(waitMs, held.holding.leaseMs / 4, eventMs - nowMs);
+    }
+    this.#timer = this.#parts.runtime.setTimer(Math.max(1, waitMs), () => this.#wake(), { keepAlive: false });
+  }
+
+  #warn(error: unknown): void {
+    this.#parts.logger.warn('the license store could not be written', { reason: errorMessage(error) });
+  }
+}

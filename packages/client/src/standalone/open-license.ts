@@ -1,0 +1,135 @@
+import {
+  encodeBase64url,
+  featureEndMs,
+  featureGraceEndMs,
+  isHost,
+  type License,
+  type LicenseFeature,
+  unpackFeatures,
+  type VendorKeys,
+  verifyLicense,
+} from '@lic/core';
+import { LicError, type Runtime } from '@lic/interfaces';
+import { runtime as platformRuntime } from '@lic/runtime';
+import { checkIdentity, checkMethods, checkOptions, mustBe } from '../arguments.ts';
+import { checkedLogger } from '../client-logger.ts';
+import { dateOf } from '../grant.ts';
+import { namesOf } from '../option-names.ts';
+import type { ClientLogger, Identity } from '../options.ts';
+import { checkedKeys } from '../vendor-keys.ts';
+import type { LicenseStore, Machine } from './license-store.ts';
+import { localCalls, type Seats } from './local-calls.ts';
+import { LocalGrants } from './local-grants.ts';
+import { StoredLedger } from './stored-ledger.ts';
+
+/** Options of {@link openLicense}. */
+export interface OpenLicenseOptions {
+  /** The content of the license file. */
+  readonly text: string | Uint8Array;
+  /** The vendor's public key, compiled into the product, or a list of keys. */
+  readonly vendorKey: VendorKeys;
+  /** `count` holds for all who share it. Several licenses may have the same store. */
+  readonly store: LicenseStore;
+  /** For denials, `sharedBy` and `named`. Default: that of the store's machine. */
+  readonly identity?: Identity;
+  /** Default: silent. */
+  readonly logger?: ClientLogger;
+  /** Default: the platform's, of `@lic/runtime`. */
+  readonly runtime?: Runtime;
+}
+
+const optionNames = namesOf<OpenLicenseOptions>({
+  text: true,
+  vendorKey: true,
+  store: true,
+  identity: true,
+  logger: true,
+  runtime: true,
+});
+
+/** A license without servers, in use. */
+export interface OpenLicense extends Seats {
+  readonly id: string;
+  readonly licensee: string;
+  /** As in the license. Those with `days` have the `expiresAt` that follows from the first use. */
+  readonly features: readonly LicenseFeature[];
+  /** When it was first opened with this store. */
+  readonly firstUsedAt: Date;
+  /** When its last feature ends, without days of grace. Undefined if one is permanent. */
+  readonly expiresAt: Date | undefined;
+}
+
+/** A wrong time zone puts a clock off by less than this, ms. */
+export const clockBehindMsMax = 86_400_000;
+
+/**
+ * Opens a trial or single-seat license: one with `"servers": []`. An expired license opens, and denies checkouts. Throws `INVALID_ARGUMENT`,
+ * `LICENSE_INVALID`, `LICENSE_SIGNATURE`, `LICENSE_NEEDS_SERVERS`, `HOST_ID_MISMATCH`, `HOST_ID_UNKNOWN`, `CLOCK_SET_BACK`, `LICENSE_STORE_INVALID`, and
+ * errors of the store.
+ */
+export async function openLicense(options: OpenLicenseOptions): Promise<OpenLicense> {
+  checkOptions(options, 'openLicense', optionNames);
+  const { text, store, runtime = platformRuntime } = options;
+  if (typeof text === 'string' ? !text.includes('{') : !ArrayBuffer.isView(text))
+    throw mustBe('text', 'the content of a license file', text);
+  checkMethods(store, 'store', ['load', 'save'], 'fileLicenseStore(path)');
+  const { machine } = store;
+  const { identity = machine?.identity() ?? { user: 'user', host: 'localhost' } } = options;
+  checkIdentity(identity);
+  const logger = checkedLogger(options.logger);
+
+  const license = await verifyLicense(text, checkedKeys(options.vendorKey));
+  await checkUsableHere(license, machine);
+  const stored = new StoredLedger(license, store, {
+    id: encodeBase64url(runtime.random(16)),
+    identity,
+    machine,
+    runtime,
+  });
+  const features = await stored.turn(({ ledger, atMs }) => {
+    const inForce = ledger.license()?.features ?? [];
+    checkClock(inForce, atMs, runtime.now());
+    return inForce;
+  });
+  return {
+    id: license.id,
+    licensee: license.licensee,
+    features,
+    firstUsedAt: new Date(stored.firstUseMs),
+    expiresAt: dateOf(unpackFeatures(features).reduce((lastMs, feature) => Math.max(lastMs, featureEndMs(feature)), 0)),
+    ...localCalls(new LocalGrants(stored, runtime, logger), runtime),
+  };
+}
+
+async function checkUsableHere({ id, servers, hostId }: License, machine: Machine | undefined): Promise<void> {
+  if (servers.length > 0)
+    throw new LicError(
+      'LICENSE_NEEDS_SERVERS',
+      `License ${id} is for license servers. Install it there, and connect to them.`,
+      { details: { servers: servers.map(({ address }) => address) } },
+    );
+  if (hostId === undefined) return;
+  if (machine === undefined)
+    throw new LicError(
+      'HOST_ID_UNKNOWN',
+      `License ${id} is bound to a host, and the store does not know its machine. Use fileLicenseStore of @lic/client/node, or add "machine: thisMachine" to your store.`,
+    );
+  if (!isHost(hostId, await machine.hostFacts()))
+    throw new LicError(
+      'HOST_ID_MISMATCH',
+      `License ${id} is for another machine. Use it there, or ask the vendor for a license for this one.`,
+      { details: { licensed: hostId } },
+    );
+}
+
+/** With a clock that stays behind, only the hours in which the product runs would count. */
+function checkClock(features: readonly LicenseFeature[], latestMs: number, wallMs: number): void {
+  const hasEndAhead = features.map(featureGraceEndMs).some((endMs) => endMs > latestMs && endMs < Infinity);
+  if (!hasEndAhead || latestMs - wallMs <= clockBehindMsMax) return;
+  const [now, latest] = [wallMs, latestMs].map((atMs) => new Date(atMs).toISOString().slice(0, 10));
+  throw new LicError(
+    'CLOCK_SET_BACK',
+    `This machine's date is ${now}, but the license was issued or used on ${latest}. Correct the clock, or ask the vendor for a new license.`,
+    { details: { wallMs, latestMs } },
+  );
+}

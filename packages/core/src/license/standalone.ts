@@ -1,0 +1,25 @@
+import { type LicenseIssue, show } from './issues.ts';
+import type { License, LicenseFeature, Terms } from './license.ts';
+import { featureEndMs } from './validity.ts';
+
+const dayMs = 86_400_000;
+
+/** Fields that only a license without servers may have. */
+export function standaloneIssues({ servers, hostId, features }: Terms): readonly LicenseIssue[] {
+  if (servers.length === 0) return [];
+  const issue = (path: string, value: unknown, expected: string): LicenseIssue[] =>
+    value === undefined ? [] : [{ path, problem: 'only for a license without servers', expected, got: show(value) }];
+  return [
+    ...issue('hostId', hostId, 'a hostId in the entry of each server'),
+    ...features.flatMap(({ days }, i) => issue(`features[${i}].days`, days, 'expiresAt')),
+  ];
+}
+
+/** The license with the `expiresAt` that `days` come to. Of a feature with both, the earlier end counts. */
+export function withFirstUse(license: License, firstUseMs: number): License {
+  const dated = (feature: LicenseFeature): LicenseFeature => {
+    const endMs = firstUseMs + (feature.days ?? Infinity) * dayMs;
+    return endMs < featureEndMs(feature) ? { ...feature, expiresAt: new Date(endMs).toISOString() } : feature;
+  };
+  return { ...license, features: license.features.map(dated) };
+}
