@@ -1,20 +1,20 @@
 import { mkdir, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { TemporaryFolder } from '../testing/temporary-folder.ts';
+import { testFolder } from '../testing/test-folder.ts';
 import { machineIdPrograms, readLinuxFacts } from './host-facts.ts';
 
-async function machineWith(files: Readonly<Record<string, string>>): Promise<TemporaryFolder> {
-  const folder = await TemporaryFolder.make();
+async function machineWith(files: Readonly<Record<string, string>>): Promise<string> {
+  const folder = testFolder();
   for (const [name, text] of Object.entries(files)) {
-    await mkdir(dirname(folder.at(name)), { recursive: true });
-    await writeFile(folder.at(name), `${text}\n`);
+    await mkdir(dirname(join(folder, name)), { recursive: true });
+    await writeFile(join(folder, name), `${text}\n`);
   }
   return folder;
 }
 
 it('reads the facts of a Linux machine: built-in cards also when they are down, and no bridges or sticks', async () => {
-  await using folder = await machineWith({
+  const folder = await machineWith({
     'etc/machine-id': '',
     'var/lib/dbus/machine-id': 'b08dfa6083e7567a1921a715000001fb',
     'sys/class/net/eno1/device/vendor': '0x8086',
@@ -34,7 +34,7 @@ it('reads the facts of a Linux machine: built-in cards also when they are down, 
     'sys/block/sda/removable': '1',
     'sys/block/sda/device/wwid': 'naa.5000000000000001',
   });
-  expect(await readLinuxFacts(folder.path)).toEqual({
+  expect(await readLinuxFacts(folder)).toEqual({
     machineId: 'b08dfa6083e7567a1921a715000001fb',
     cards: ['3c:fd:fe:00:00:01', '3c:fd:fe:00:00:02'],
     disks: ['S3Z9NB0K123456A'],
@@ -42,8 +42,8 @@ it('reads the facts of a Linux machine: built-in cards also when they are down, 
 });
 
 it('reads nothing where nothing is', async () => {
-  await using folder = await TemporaryFolder.make();
-  expect(await readLinuxFacts(folder.path)).toEqual({ cards: [], disks: [] });
+  const folder = testFolder();
+  expect(await readLinuxFacts(folder)).toEqual({ cards: [], disks: [] });
 });
 
 it("finds macOS's platform UUID and Windows' machine GUID in what their programs print", () => {

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { expect, test } from 'vitest';
+import { testFolder } from '../testing/test-folder.ts';
 import { parseServers } from './parse-servers.ts';
 import { serverFileBytesMax, serverFiles, serversFrom } from './servers-from.ts';
 
@@ -22,8 +22,7 @@ test.each(['a:0', 'a:65536', '1@a:2', '7411', '::1', 'http://a:80', '/opt/licens
 });
 
 test("the vendor's variable goes before the common one, and both before files", () => {
-  const home = mkdtempSync(join(tmpdir(), 'lic-home-'));
-  onTestFinished(() => rmSync(home, { recursive: true }));
+  const home = testFolder();
   const [vendor, env] = ['acme-labs', { HOME: home, APPDATA: home }];
   const [own = '', , common = ''] = serverFiles(vendor, process.platform, env);
   const find = (more = {}) => serversFrom({ vendor, env: { ...env, ...more } });

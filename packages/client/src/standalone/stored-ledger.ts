@@ -4,7 +4,6 @@ import {
   decodeBase64url,
   encodeBase64url,
   type License,
-  ledgerVersions,
   licenseHash,
   parseLicense,
   withFirstUse,
@@ -15,6 +14,9 @@ import { type LicenseStore, type StoredLicense, updateLicense } from './license-
 
 /** As a server has them by default. */
 const settings = { leaseMs: leaseMsDefault, drift: 0.2, marginMs: 1_000, allowShortLeases: false };
+
+/** Not the newest one: an older release of the product may share the store. */
+const ledgerVersion = 7;
 
 /** The ledger of a license without servers, kept in a store. It is the ledger of the servers, so all terms mean the same. */
 export class StoredLedger {
@@ -81,8 +83,7 @@ export class StoredLedger {
     if (stored !== undefined) await ledger.restore(decoded(stored.snapshot));
     const turn = new LedgerTurn(ledger, this.#opener, { markMs, sessions: stored?.sessions ?? {} });
     const license = { license: this.#text, licenseHash: this.#hash };
-    if (stored === undefined)
-      turn.apply({ kind: 'open', ...license, settings, isNew: true, ledgerVersion: ledgerVersions.current });
+    if (stored === undefined) turn.apply({ kind: 'open', ...license, settings, isNew: true, ledgerVersion });
     else if (ledger.licenseTexts().join() !== this.#text) turn.apply({ kind: 'install', ...license });
     return turn;
   }
