@@ -1,7 +1,7 @@
 import { LicError } from './errors.ts';
 import type { PeerId } from './peer-network.ts';
 
-/** The errors of {@link Consensus}, the same for every engine. `why` is half a sentence. */
+/** The errors of {@link Consensus}, the same for every engine. `why` is a clause that completes the message. */
 export const consensusErrors = {
   /** `REJECTED`: surely not applied, and a retry here can't help. */
   rejected: (why: string): LicError => new LicError('REJECTED', `The command was not taken: ${why}.`),

@@ -3,7 +3,7 @@ import type { CaseContext } from './case-context.ts';
 import { closedGate, command } from './recording-machine.ts';
 import { begin, numbered, outcomeOf } from './triad.ts';
 
-/** Reads that are as good as a command. */
+/** Cases for read barriers, which make reads linearizable. */
 export function barrierCases({ cases: { describe, it }, capabilities, inTriad }: CaseContext): void {
   describe('a read barrier', () => {
     it(
@@ -31,7 +31,7 @@ export function barrierCases({ cases: { describe, it }, capabilities, inTriad }:
         'is not confirmed by what was said before it was called',
         'a peer round that *began after* this call',
         inTriad(async (triad, old) => {
-          // Answers to these are under way when the process stops, and are the first that it hears afterwards.
+          // The responses to these are in flight when the process is paused, and arrive first when it resumes.
           void outcomeOf(old.consensus.readBarrier());
           void outcomeOf(old.consensus.propose(command('under way')));
           await triad.world.pass(0);

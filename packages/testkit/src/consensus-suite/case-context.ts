@@ -2,12 +2,12 @@ import type { Cases } from '../suite/promise.ts';
 import type { CapableWorld, ConsensusCapabilities } from './consensus-world.ts';
 import type { Life, Triad } from './triad.ts';
 
-/** What the cases get. */
+/** The context of every group of cases. */
 export interface CaseContext {
   readonly cases: Cases;
   readonly capabilities: ConsensusCapabilities;
   /** Runs `body` in a new world and disposes of it. */
   readonly inWorld: <Value>(body: (world: CapableWorld) => Promise<Value>) => () => Promise<Value>;
-  /** Runs `body` with a triad whose three servers run, and the one in control of it. */
+  /** Runs `body` with a triad of three running servers, and passes the one in control. */
   readonly inTriad: <Value>(body: (triad: Triad, inControl: Life) => Promise<Value>) => () => Promise<Value>;
 }

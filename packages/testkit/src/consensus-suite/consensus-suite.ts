@@ -15,7 +15,7 @@ import { consensusProbes } from './probes.ts';
 import { sharedCases } from './shared-cases.ts';
 import { Triad } from './triad.ts';
 
-/** What {@link testConsensus} tests. */
+/** Options of {@link testConsensus}. */
 export interface ConsensusSuiteOptions {
   /** Shown in the cases' names. */
   readonly name: string;
@@ -25,8 +25,8 @@ export interface ConsensusSuiteOptions {
 }
 
 /**
- * Proves the contract of `Consensus` promise by promise, and that of `SharedConsensus` where the log is shared. Every engine passes it,
- * on virtual time or real.
+ * Proves the contract of `Consensus` promise by promise, and that of `SharedConsensus` if the log is shared. Every
+ * engine passes it, on virtual or real time.
  */
 export function testConsensus(runner: SuiteRunner, { name, capabilities, makeWorld }: ConsensusSuiteOptions): void {
   const inWorld: CaseContext['inWorld'] = (body) => async () => {

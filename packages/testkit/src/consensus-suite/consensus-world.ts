@@ -2,58 +2,61 @@ import type { Consensus, ConsensusTiming, PeerId, SharedJoin } from '@lic/interf
 import type { CapabilityManifest } from '../suite/manifest.ts';
 
 /**
- * - `isShared`: the log lies in a service that the servers share (`SharedConsensus`), else on the disks of the servers
- *   (`ConsensusFactory`). Needs {@link ConsensusServer.join}.
+ * - `isShared`: the log is in a shared service (`SharedConsensus`), not on the servers' disks (`ConsensusFactory`).
+ *   Needs {@link ConsensusServer.join}.
  * - `canCutOff`: a server can be cut off. Needs {@link ConsensusServer.cutOff}.
- * - `canPause`: a process can stand still. Needs {@link ConsensusServer.pause}.
+ * - `canPause`: a process can be paused. Needs {@link ConsensusServer.pause}.
  */
 export type ConsensusCapability = 'isShared' | 'canCutOff' | 'canPause';
 
-/** What an engine is, and what its world can do to a server, each a {@link ConsensusCapability}. */
+/** Declares each {@link ConsensusCapability} of an engine and its world. */
 export type ConsensusCapabilities = CapabilityManifest<ConsensusCapability>;
 
 /** One server in a {@link ConsensusWorld}. */
 export interface ConsensusServer {
   readonly id: PeerId;
-  /** A new process on what this server's disk holds; answers its engine, not started. Called while none runs. */
+  /** Creates a process on this server's disk and returns its engine, not started. Called only while no process runs. */
   boot(): Promise<Consensus<string>>;
-  /** The process is gone without a word, and what it had not synced with it. From now on nothing of it reaches anybody. */
+  /** Kills the process. Its unsynced writes are lost, and none of its messages is delivered any more. */
   kill(): Promise<void>;
   /**
-   * Capability `canCutOff`: nothing that others say (the servers, the shared service) reaches it any more, and nobody is told. With
-   * `everything`, nothing that it says reaches them either.
+   * Capability `canCutOff`: silently drops messages from the other servers and the shared service to this server. With
+   * `everything`, drops its outgoing messages too.
    */
   cutOff?(from: 'everything' | 'answers'): void;
-  /** Capability `canCutOff`: undoes it. */
+  /** Capability `canCutOff`: undoes `cutOff`. */
   heal?(): void;
-  /** Capability `canPause`: the process stands still (SIGSTOP). Its clocks go on; what arrives waits. */
+  /** Capability `canPause`: pauses the process (SIGSTOP). Its clocks keep running, and incoming messages are queued. */
   pause?(): void;
-  /** Capability `canPause`: it goes on, and takes what has arrived meanwhile. */
+  /** Capability `canPause`: resumes the process, which then handles the queued messages. */
   resume?(): void;
   /** Capability `isShared`: `SharedConsensus.join` of this server, with its own runtime and logger. */
   join?(join: Pick<SharedJoin, 'proposal' | 'signal' | 'onWaiting'>): Promise<Uint8Array>;
 }
 
-/** Where one test happens: three servers of one triad that was formed with all of them. None runs yet. */
+/** The environment of one test: three servers that have formed a triad. None runs yet. */
 export interface ConsensusWorld {
   /** In order of rank. */
   readonly servers: readonly ConsensusServer[];
-  /** What their engines are given. Slow enough that control does not move by itself, also where the machine is busy. */
+  /** The engines' timeouts. Long enough that a busy machine causes no election. */
   readonly timing: ConsensusTiming;
-  /** A server that lacks so many entries or more is brought up to date by a snapshot. Small: the suite proposes twice as many. */
+  /**
+   * A server that lacks at least this many entries is brought up to date by a snapshot. Small: the suite proposes twice
+   * as many.
+   */
   readonly snapshotEntries: number;
-  /** What their engines are given as the bound of `BUSY`: at least 1 MiB, at most a few. */
+  /** The engines' limit above which proposals fail with `BUSY`: from 1 MiB to a few MiB. */
   readonly inFlightBytesMax: number;
-  /** Settles as `promise` does, letting time go by meanwhile; rejects where it stays pending beyond reason. */
+  /** Advances time until `promise` settles, and settles like it. Rejects after a timeout. */
   run<Value>(promise: Promise<Value>): Promise<Value>;
-  /** Lets time go by until `condition` holds; rejects where it does not within reason. */
+  /** Advances time until `condition` holds. Rejects after a timeout. */
   until(condition: () => boolean): Promise<void>;
-  /** Lets so much time go by, ms. */
+  /** Advances time by `ms`. */
   pass(ms: number): Promise<void>;
   dispose?(): Promise<void>;
 }
 
-/** A world as the cases see it: they ask its servers only for what the capabilities promise. */
+/** A world typed with all optional methods. Cases call only those that the capabilities declare. */
 export interface CapableWorld extends ConsensusWorld {
   readonly servers: readonly Required<ConsensusServer>[];
 }

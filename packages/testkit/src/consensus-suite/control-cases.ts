@@ -3,7 +3,7 @@ import type { CaseContext } from './case-context.ts';
 import { closedGate, command } from './recording-machine.ts';
 import { numbered, outcomeOf, summaryOf } from './triad.ts';
 
-/** One server in control per term, and what that is worth. */
+/** Cases for leadership: at most one server is in control of a term. */
 export function controlCases({ cases: { describe, it }, capabilities, inTriad }: CaseContext): void {
   describe('control', () => {
     it(
@@ -130,7 +130,7 @@ export function controlCases({ cases: { describe, it }, capabilities, inTriad }:
           const next = await triad.decided(triad.without(old));
           await triad.propose(next, 'of the new');
           old.server.resume();
-          // It believes that it is in control: nothing has reached it yet.
+          // The old leader has received nothing yet, so it believes that it is still in control.
           const proposal = outcomeOf(old.consensus.propose(command('of the old')));
           expect(['UNKNOWN', 'NOT_IN_CONTROL', 'NO_QUORUM'].includes(await triad.world.run(proposal))).toBe(true);
           expect(await triad.agreed()).toEqual(['of the new']);

@@ -3,7 +3,7 @@ import type { CaseContext } from './case-context.ts';
 import { command, type RecordingMachine } from './recording-machine.ts';
 import { numbered, outcomeOf, Triad } from './triad.ts';
 
-/** What was acknowledged stays, whoever is lost. */
+/** Cases for durability: acknowledged commands survive the loss of any server. */
 export function durabilityCases({ cases: { describe, it }, inTriad, inWorld }: CaseContext): void {
   describe('an acknowledged command', () => {
     it(
@@ -56,7 +56,7 @@ export function durabilityCases({ cases: { describe, it }, inTriad, inWorld }: C
         await triad.boot(inControl.server);
         const texts = await triad.agreed();
         expect(texts.filter((text) => !unknown.includes(text))).toEqual(['known', 'after']);
-        // In order, none twice, none but these: a part of the list from its beginning.
+        // The surviving commands must be a prefix of the list.
         const kept = texts.filter((text) => unknown.includes(text));
         expect(kept).toEqual(unknown.slice(0, kept.length));
       }),

@@ -29,7 +29,7 @@ export function errorCases({ cases: { describe, it }, inTriad }: CaseContext): v
         expect(await triad.outcome(consensus.propose(new Uint8Array(commandBytesMax + 1)))).toBe('REJECTED');
         const largest = new Uint8Array(commandBytesMax);
         let outcome = await triad.outcome(consensus.propose(largest));
-        // So much may take a real engine on a busy machine longer than control holds.
+        // On a busy machine, a real engine may lose control while it commits this much data.
         for (let again = 1; again <= 3 && outcome === 'UNKNOWN'; again++)
           outcome = await triad.outcome((await triad.decided()).consensus.propose(largest));
         expect(outcome).toBe('done');

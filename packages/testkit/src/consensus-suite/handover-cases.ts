@@ -3,7 +3,7 @@ import type { CaseContext } from './case-context.ts';
 import { command } from './recording-machine.ts';
 import { begin, numbered, outcomeOf } from './triad.ts';
 
-/** Control that moves on purpose. */
+/** Cases for leadership transfer. */
 export function handoverCases({ cases: { describe, it }, inTriad }: CaseContext): void {
   describe('handing control over', () => {
     it(

@@ -3,7 +3,7 @@ import type { CaseContext } from './case-context.ts';
 import { command } from './recording-machine.ts';
 import { outcomeOf, Triad } from './triad.ts';
 
-/** Beginning and end of a server's part. */
+/** Cases for starting and stopping an engine. */
 export function lifeCases({ cases: { describe, it }, capabilities, inTriad, inWorld }: CaseContext): void {
   describe('an engine', () => {
     it(

@@ -3,7 +3,7 @@ import type { CaseContext } from './case-context.ts';
 import { closedGate } from './recording-machine.ts';
 import { begin, numbered } from './triad.ts';
 
-/** What is proposed is applied: everywhere, in order, once. */
+/** Cases for replication: every server applies each command once, in order. */
 export function logCases({ cases: { describe, it }, capabilities, inTriad }: CaseContext): void {
   describe('the log', () => {
     it(
@@ -50,7 +50,7 @@ export function logCases({ cases: { describe, it }, capabilities, inTriad }: Cas
       'is told of entry by entry: onApplied, on every server',
       'After each applied command, on every server, in log order.',
       inTriad(async (triad, inControl) => {
-        // Few: none is brought there by a snapshot.
+        // Few enough that no server catches up by a snapshot.
         await triad.proposeAll(inControl, numbered('command', 5));
         await triad.agreed();
         for (const { events, machine } of triad.up)
@@ -69,7 +69,7 @@ export function logCases({ cases: { describe, it }, capabilities, inTriad }: Cas
           for (let turn = 1; turn <= 3; turn++) {
             inControl.server.cutOff('answers');
             const answers = begin(inControl, numbered(`turn ${turn}, command`, 5));
-            // Long enough that it says so again, too short to lose control.
+            // Long enough for the leader to resend, too short for it to lose control.
             await triad.world.pass(timing.electionTimeoutMinMs * 0.8);
             inControl.server.heal();
             await triad.world.run(answers);

@@ -3,7 +3,7 @@ import { expect } from '../suite/expect.ts';
 import type { CaseContext } from './case-context.ts';
 import type { Life } from './triad.ts';
 
-/** Who belongs to the triad. */
+/** Cases for membership changes. */
 export function memberCases({ cases: { describe, it }, capabilities, inTriad }: CaseContext): void {
   const membersOf = ({ consensus }: Life): readonly ConfiguredMember[] =>
     [...consensus.status().members].sort((a, b) => (a.id < b.id ? -1 : 1));
@@ -33,13 +33,13 @@ export function memberCases({ cases: { describe, it }, capabilities, inTriad }: 
         const change = (members: readonly ConfiguredMember[]): Promise<string> =>
           triad.outcome(inControl.consensus.changeMembers(members));
         expect(await change(others)).toBe('MEMBERS_REFUSED');
-        // Where servers have votes: two quorums, one of each configuration, must have a server in common.
+        // If servers vote on the log, any quorums of the old and the new configuration must overlap.
         if (!capabilities.isShared) expect(await change(all.filter(isOwn))).toBe('MEMBERS_REFUSED');
         const reduced = all.map((member) => (member === others[0] ? { ...member, voter: false } : member));
         expect(await change(reduced)).toBe('done');
         await triad.world.until(() => triad.up.every((life) => sameMembers(membersOf(life), reduced)));
         expect(inControl.consensus.status().isChangingMembers).toBe(false);
-        // Of two voters both must agree, also the one that goes.
+        // With two voters both must agree, including the one that is removed.
         expect(await change(all.filter(isOwn))).toBe('done');
       }),
     );

@@ -3,7 +3,7 @@ import type { CaseContext } from './case-context.ts';
 import type { ConsensusCapability } from './consensus-world.ts';
 import type { Triad } from './triad.ts';
 
-/** Finds out for each capability whether it is there. */
+/** Probes that detect each capability. */
 export function consensusProbes(inTriad: CaseContext['inTriad']): CapabilityProbes<ConsensusCapability> {
   return {
     isShared: inTriad((_triad, { server }) => Promise.resolve((server.join as unknown) !== undefined)),
@@ -12,7 +12,7 @@ export function consensusProbes(inTriad: CaseContext['inTriad']): CapabilityProb
   };
 }
 
-/** Whether another takes control because of what was done to the one that has it. */
+/** Whether another server takes control after `deed` has disturbed the leader. */
 async function movesControl(triad: Triad, deed: () => void): Promise<boolean> {
   deed();
   await triad.world.pass(3 * triad.world.timing.electionTimeoutMaxMs);

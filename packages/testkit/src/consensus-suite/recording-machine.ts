@@ -1,6 +1,6 @@
 import type { StateMachine } from '@lic/interfaces';
 
-/** Holds machines up: see {@link RecordingMachine.gate}. */
+/** Blocks state machines: see {@link RecordingMachine.gate}. */
 export interface Gate {
   readonly opened: Promise<void>;
   readonly open: () => void;
@@ -12,19 +12,19 @@ export interface Recorded {
   readonly text: string;
 }
 
-/** A machine whose state is all that it was told. It answers a command's place and text. */
+/** A state machine that records all commands. The result of a command is its position and text. */
 export class RecordingMachine implements StateMachine<string> {
   applied: Recorded[] = [];
   restores = 0;
-  /** What an engine did to it that it must not. */
+  /** Violations of the `StateMachine` contract by the engine. */
   readonly faults: string[] = [];
   /** Commands that this server can't prepare. */
   refuses: string | undefined;
-  /** Where set, preparing waits until it is open. */
+  /** If set, `prepare` waits until the gate is open. */
   gate: Gate | undefined;
   #prepared: string | undefined;
 
-  /** The commands alone. */
+  /** The texts of the applied commands. */
   get texts(): readonly string[] {
     return this.applied.map(({ text }) => text);
   }
@@ -62,7 +62,6 @@ export class RecordingMachine implements StateMachine<string> {
   }
 }
 
-/** Makes a closed gate. */
 export function closedGate(): Gate {
   let open!: () => void;
   const opened = new Promise<void>((resolve) => {
@@ -71,12 +70,12 @@ export function closedGate(): Gate {
   return { opened, open };
 }
 
-/** A command that says so much. */
+/** Encodes `text` as a command. */
 export function command(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-/** Large commands count by their size. */
+/** Decodes a command. A large one is represented by its size. */
 function textOf(bytes: Uint8Array): string {
   return bytes.length > 1_000 ? `${bytes.length} bytes` : new TextDecoder().decode(bytes);
 }

@@ -9,13 +9,13 @@ export interface Life {
   readonly server: CapableServer;
   readonly consensus: Consensus<string>;
   readonly machine: RecordingMachine;
-  /** What the engine told, in order: `applied 3`, `gained 1`, `lost 1`, `transferring ID`. */
+  /** The engine's events, in order: `applied 3`, `gained 1`, `lost 1`, `transferring ID`. */
   readonly events: string[];
-  /** The states, leaders and numbers of members that `onChange` told, in order. */
+  /** The states, leaders and numbers of members that `onChange` reported, in order. */
   readonly changes: string[];
 }
 
-/** When control was gained: which term, by whom, and how much that server had applied. */
+/** One gain of control: the term, the server, and how much it had applied. */
 export interface Gain {
   readonly id: PeerId;
   readonly term: number;
@@ -25,7 +25,7 @@ export interface Gain {
 /** The servers of a {@link CapableWorld} as the cases see them. */
 export class Triad {
   readonly world: CapableWorld;
-  /** Those that run, in order of their start. */
+  /** The running processes, in start order. */
   up: readonly Life[] = [];
   readonly gains: Gain[] = [];
 
@@ -40,7 +40,7 @@ export class Triad {
     return life;
   }
 
-  /** Starts a process whose engine has not begun yet. */
+  /** Creates a process without starting its engine. */
   async prepare(server: CapableServer): Promise<Life> {
     const consensus = await this.world.run(server.boot());
     const machine = new RecordingMachine();
@@ -61,13 +61,13 @@ export class Triad {
     return life;
   }
 
-  /** The processes are gone, all at once. */
+  /** Kills the processes simultaneously. */
   async kill(...lives: readonly Life[]): Promise<void> {
     this.up = this.up.filter((life) => !lives.includes(life));
     await this.world.run(Promise.all(lives.map(({ server }) => server.kill())));
   }
 
-  /** The others that run. */
+  /** The running processes other than `lives`. */
   without(...lives: readonly Life[]): readonly Life[] {
     return this.up.filter((life) => !lives.includes(life));
   }
@@ -83,7 +83,7 @@ export class Triad {
     return found as Life;
   }
 
-  /** Waits until all that run have applied the same, and all that there is; answers the texts. */
+  /** Waits until all running servers have applied the same, complete log. Returns the commands' texts. */
   async agreed(): Promise<readonly string[]> {
     const inControl = await this.decided();
     await this.world.run(inControl.consensus.readBarrier());
@@ -101,22 +101,22 @@ export class Triad {
     return this.world.run(begin(life, texts));
   }
 
-  /** What becomes of a call: its error's code, or `done`. */
+  /** Waits for a call. Returns its error code, or `done`. */
   outcome(call: Promise<unknown>): Promise<string> {
     return this.world.run(outcomeOf(call));
   }
 }
 
-/** What `onChange` is about, in a line. */
+/** One line with the parts of the status that `onChange` reports. */
 export function summaryOf({ state, leader, members, isChangingMembers }: ConsensusStatus): string {
   const voters = members.filter(({ voter }) => voter).length;
   return `${state} under ${leader ?? 'nobody'}, ${voters} voters${isChangingMembers ? ' perhaps' : ''}`;
 }
 
-/** Proposes commands one behind the other. What follows lets time go by for them. */
+/** Proposes commands in order without advancing time, which is left to the caller. */
 export function begin(life: Life, texts: readonly string[]): Promise<readonly Applied<string>[]> {
   const answers = Promise.all(texts.map((text) => life.consensus.propose(command(text))));
-  // Whoever waits for them learns of it; they may fail before that.
+  // Avoids an unhandled rejection if they fail before the caller awaits them.
   answers.catch(() => {});
   return answers;
 }

@@ -1,29 +1,29 @@
-/** Which way: what this transport's connections send, or what they receive. */
+/** The direction of frames, seen from this transport's connections. */
 export type Direction = 'outbound' | 'inbound';
 
-/** Steers the faults of one `faultyTransport` while it runs. None is on at first. */
+/** Controls the faults of a running `faultyTransport`. All are off at first. */
 export interface FaultControls {
-  /** From now on every frame, and every end, is this much later, ms. Order is kept. Default 0. */
+  /** Delays every later frame and close by `delayMs`, in order. Default 0. */
   setDelay(direction: Direction, delayMs: number): void;
-  /** Holds all frames of that direction back. The transport's own probes go on below: it will not see a silence. */
+  /** Holds back all frames in that direction. The wrapped transport's probes continue, so it does not time out. */
   hold(direction: Direction): void;
-  /** Lets what was held go, and all that follows. */
+  /** Delivers the held frames and stops holding. */
   release(direction: Direction): void;
-  /** Resets every connection now open: both sides see `reset`. Answers how many there were. */
+  /** Resets every open connection: both sides see `reset`. Returns their number. */
   dropConnections(): number;
   /** How many connections are open. */
   readonly connectionCount: number;
 }
 
-/** What controls do to one connection. */
+/** One connection, as the controls use it. */
 export interface FaultyLink {
-  /** Lets go what may go now. */
+  /** Delivers the items that are due and not held. */
   update(direction: Direction): void;
-  /** The network takes it away. */
+  /** Resets the connection. */
   drop(): void;
 }
 
-/** What a link asks about its faults. */
+/** The current faults, which the links read. */
 export interface FaultState {
   readonly delayMs: Record<Direction, number>;
   readonly isHeld: Record<Direction, boolean>;
@@ -32,7 +32,7 @@ export interface FaultState {
 
 const states = new WeakMap<FaultControls, FaultState>();
 
-/** The state behind controls. Throws where `createFaultControls` did not make them. */
+/** Returns the state of `controls`. Throws if they are not from `createFaultControls`. */
 export function faultStateOf(controls: FaultControls): FaultState {
   const state = states.get(controls);
   if (state === undefined) throw new TypeError('controls come from createFaultControls');

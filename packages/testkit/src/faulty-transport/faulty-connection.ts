@@ -2,13 +2,13 @@ import type { CloseReason, Connection, Frame, RemoteEnd, Runtime } from '@lic/in
 import { CloseEvent } from '../memory-transport/close-event.ts';
 import type { Direction, FaultState, FaultyLink } from './fault-controls.ts';
 
-/** Something that waits for its time, or for its direction to be released. */
+/** A delayed or held item. */
 interface Waiting {
   readonly atMs: number;
   readonly run: () => void;
 }
 
-/** A connection with faults in between. Without any it hands everything through at once. */
+/** Wraps a connection to inject faults. Without faults it passes everything through at once. */
 export class FaultyConnection implements Connection, FaultyLink {
   readonly remote: RemoteEnd;
   readonly certificateSha256: string | undefined;
@@ -28,7 +28,7 @@ export class FaultyConnection implements Connection, FaultyLink {
     this.#runtime = runtime;
     state.connections.add(this);
     inner.onClose((reason) => {
-      // Its own end is no news from the network.
+      // A local close does not cross the network, so it is not delayed.
       if (reason.kind === 'local') this.#finish(reason);
       else this.#pass('inbound', () => this.#finish(reason));
     });

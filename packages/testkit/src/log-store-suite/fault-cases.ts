@@ -4,7 +4,7 @@ import type { Cases } from '../suite/promise.ts';
 import type { WithSubject } from './log-store-subject.ts';
 import { chunks, collect, entries, entry, meta, outcome, reopen, shape } from './samples.ts';
 
-/** Death of the process. */
+/** Cases for process crashes. */
 export function crashCases({ describe, it }: Cases, withSubject: WithSubject): void {
   describe('crash', () => {
     it(
@@ -56,7 +56,7 @@ export function crashCases({ describe, it }: Cases, withSubject: WithSubject): v
   });
 }
 
-/** Errors of a disk. */
+/** Cases for disk errors. */
 export function faultCases({ describe, it }: Cases, withSubject: WithSubject): void {
   describe('faults', () => {
     for (const code of ['STORE_FULL', 'STORE_BLOCKED'] as const) {
@@ -156,7 +156,7 @@ export function faultCases({ describe, it }: Cases, withSubject: WithSubject): v
   });
 }
 
-/** Bit rot. */
+/** Cases for bit rot. */
 export function damageCases({ describe, it }: Cases, withSubject: WithSubject): void {
   describe('damage', () => {
     it(
@@ -299,7 +299,7 @@ export function damageCases({ describe, it }: Cases, withSubject: WithSubject): 
   });
 }
 
-/** Death of the process in the middle of a salvage. */
+/** Cases for a crash during a salvage. */
 export function salvageCrashCases({ describe, it }: Cases, withSubject: WithSubject): void {
   describe('crash and damage', () => {
     it(

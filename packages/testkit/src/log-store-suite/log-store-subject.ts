@@ -3,11 +3,11 @@ import type { CapabilityManifest } from '../suite/manifest.ts';
 
 /** One disk or folder under test, new and empty. */
 export interface LogStoreSubject {
-  /** A store on it, not opened. Called again for each further store on the same data. */
+  /** Creates an unopened store. All stores of one subject share its data. */
   makeStore(): LogStore;
   /** Capability `crash`: the process that has the store open dies at once; what it had not synced may be lost. */
   crash?(): Promise<void>;
-  /** Capability `faults`: the next write that reaches the disk fails so. */
+  /** Capability `faults`: the next write that reaches the disk fails with `fault`. */
   failNext?(fault: 'STORE_FULL' | 'STORE_BLOCKED' | 'STORE_FAILED'): void;
   /** Capability `damage`: bit rot in an entry that was synced, which is not the last write. Called while no store is open. */
   damageLog?(): Promise<void>;
@@ -17,16 +17,17 @@ export interface LogStoreSubject {
 }
 
 /**
- * - `crash`: the subject can let the process die. Needs {@link LogStoreSubject.crash}.
- * - `faults`: it can let the disk refuse or fail a write. Needs {@link LogStoreSubject.failNext}.
- * - `damage`: it can let what was synced rot. Needs {@link LogStoreSubject.damageLog} and {@link LogStoreSubject.damageSnapshot}.
+ * - `crash`: the subject can crash the process. Needs {@link LogStoreSubject.crash}.
+ * - `faults`: it can make the disk refuse or fail a write. Needs {@link LogStoreSubject.failNext}.
+ * - `damage`: it can corrupt synced data. Needs {@link LogStoreSubject.damageLog} and
+ *   {@link LogStoreSubject.damageSnapshot}.
  */
 export type LogStoreCapability = 'crash' | 'faults' | 'damage';
 
-/** What a subject can do to the disk, each a {@link LogStoreCapability}. */
+/** Declares each {@link LogStoreCapability} of a subject. */
 export type LogStoreCapabilities = CapabilityManifest<LogStoreCapability>;
 
-/** What {@link testLogStore} tests. */
+/** Options of {@link testLogStore}. */
 export interface LogStoreSuiteOptions {
   /** Shown in the cases' names. */
   readonly name: string;

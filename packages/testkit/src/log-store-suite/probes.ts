@@ -2,14 +2,14 @@ import type { CapabilityProbes } from '../suite/manifest.ts';
 import type { LogStoreCapability, LogStoreSubject, WithSubject } from './log-store-subject.ts';
 import { chunks, entry, meta, outcome } from './samples.ts';
 
-/** Finds out for each capability whether it is there: the subject has the function, and it does what it says. */
+/** Probes that detect each capability: the subject has the function, and the function works. */
 export function logStoreProbes(withSubject: WithSubject): CapabilityProbes<LogStoreCapability> {
   return {
     crash: withSubject(async ({ makeStore, crash }: LogStoreSubject) => {
       if (crash === undefined) return false;
       await makeStore().open();
       await crash();
-      // A store whose process lives on still has the data.
+      // If the process were still alive, its store would still hold the lock.
       return (await outcome(makeStore().open())) === 'resolved';
     }),
     faults: withSubject(async ({ makeStore, failNext }: LogStoreSubject) => {

@@ -1,6 +1,6 @@
 import { errorCode, type LogEntry, type LogStore, type SnapshotMeta } from '@lic/interfaces';
 
-/** A command whose bytes tell which entry it is. */
+/** A command whose bytes identify its entry. */
 export function entry(index: number, term = 1, dataBytes = 40): LogEntry {
   const data = new Uint8Array(dataBytes).fill((index * 31 + term * 7) & 0xff);
   return { index, term, kind: 'command', data };
@@ -11,7 +11,7 @@ export function entries(from: number, to: number, term = 1): LogEntry[] {
   return Array.from({ length: to - from + 1 }, (_, at) => entry(from + at, term));
 }
 
-/** What a snapshot at `index` stands for. */
+/** The metadata of a snapshot at `index`. */
 export function meta(index: number, term = 1): SnapshotMeta {
   return { index, term, config: Uint8Array.of(1, 2, index & 0xff) };
 }
@@ -54,7 +54,7 @@ export function shape(list: readonly LogEntry[]): string[] {
   return list.map(({ index, term, kind, data }) => `${index}@${term}:${kind}:${data.byteLength}:${data[0] ?? '-'}`);
 }
 
-/** Closes `store`, opens `next` on the same data and answers what it holds. */
+/** Closes `store`, opens `next` on the same data and returns its contents. */
 export async function reopen(store: LogStore, next: LogStore): Promise<Awaited<ReturnType<LogStore['open']>>> {
   await store.close();
   return next.open();

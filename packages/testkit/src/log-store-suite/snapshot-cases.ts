@@ -3,7 +3,7 @@ import type { Cases } from '../suite/promise.ts';
 import type { WithSubject } from './log-store-subject.ts';
 import { chunks, collect, entries, entry, meta, outcome, reopen, shape } from './samples.ts';
 
-/** Snapshots, and how the log begins behind them. */
+/** Cases for snapshots and log compaction. */
 export function snapshotCases({ describe, it }: Cases, withSubject: WithSubject): void {
   describe('snapshots', () => {
     it(

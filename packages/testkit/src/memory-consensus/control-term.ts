@@ -11,7 +11,7 @@ interface Proposal<Result> extends Caller<Applied<Result>> {
 }
 
 interface Barrier extends Caller<void> {
-  /** What has to be applied first; undefined until a transaction that began after the call has said so. */
+  /** The index that must be applied first. Undefined until a transaction that began after the call has returned it. */
   throughIndex: number | undefined;
 }
 
@@ -25,14 +25,14 @@ interface MemberChange extends Caller<void> {
   readonly members: readonly ConfiguredMember[];
 }
 
-/** One term of a server in control: what it has to say to the service, and whom it owes an answer. */
+/** A leader's state for one term: its pending writes to the service, and the callers that wait for results. */
 export class ControlTerm<Result> {
   readonly term: number;
   /** The term's first entry: once that is applied everything before it is. */
   readonly firstIndex: number;
-  /** The first entry is applied: it may grant. */
+  /** The first entry is applied, so the server may grant. */
   isGained = false;
-  /** Of the commands under way. */
+  /** The size of the commands in flight. */
   bytes = 0;
   #lastIndex: number;
   #appliedIndex = 0;
@@ -44,7 +44,7 @@ export class ControlTerm<Result> {
   #barriers: Barrier[] = [];
   #transfer: Transfer | undefined;
   #memberChange: MemberChange | undefined;
-  /** How much of the above the transaction under way speaks for. */
+  /** How much of the pending work the transaction in flight covers. */
   #said = { entries: 0, barriers: 0, isTransferOver: false, members: false };
 
   constructor(term: number, firstIndex: number) {
@@ -53,12 +53,12 @@ export class ControlTerm<Result> {
     this.#lastIndex = firstIndex;
   }
 
-  /** Other members were asked for, and are not confirmed. */
+  /** Whether a membership change awaits confirmation. */
   get isChangingMembers(): boolean {
     return this.#memberChange !== undefined;
   }
 
-  /** Whom control is being handed to. */
+  /** The target of the current transfer. */
   get movesTo(): PeerId | null {
     return this.#transfer?.to ?? null;
   }
@@ -89,7 +89,7 @@ export class ControlTerm<Result> {
     });
   }
 
-  /** What the next transaction is to say. */
+  /** Returns the writes for the next transaction. */
   orders(nowMs: number): Orders {
     const transfer = this.#transfer;
     if (transfer !== undefined && nowMs >= transfer.untilMs) transfer.isOver = true;
@@ -99,7 +99,7 @@ export class ControlTerm<Result> {
       isTransferOver: transfer?.isOver ?? false,
       members: this.isChangingMembers,
     };
-    // Whoever takes control leaves no proposal in doubt.
+    // Control is offered only when no proposal is pending, so that no outcome becomes unknown.
     const isReady = transfer?.isOver === false && this.#proposals.size === 0;
     return {
       term: this.term,
@@ -110,7 +110,7 @@ export class ControlTerm<Result> {
     };
   }
 
-  /** The transaction was done while this term lasted, and the log went up to `lastIndex` then. */
+  /** Called when the transaction has succeeded in this term. `lastIndex` was the end of the log then. */
   confirmed(lastIndex: number): void {
     this.#unconfirmed.splice(0, this.#said.entries);
     for (const barrier of this.#barriers.slice(0, this.#said.barriers)) barrier.throughIndex ??= lastIndex;
@@ -127,7 +127,7 @@ export class ControlTerm<Result> {
     for (const proposal of this.#held.splice(0)) this.#append(proposal);
   }
 
-  /** The machine is at `index`. `result` where that was a command. */
+  /** Called when the entry at `index` is applied. `result` is set if it was a command. */
   applied(index: number, result: Result | undefined): void {
     this.#appliedIndex = index;
     const proposal = this.#proposals.get(index);
@@ -139,7 +139,7 @@ export class ControlTerm<Result> {
     this.#answerBarriers();
   }
 
-  /** Control is gone. What was said may yet be applied, or is already; what was held surely is not. */
+  /** Ends the term. Proposals that were sent have an unknown outcome. Held ones are certainly not applied. */
   end(why: string, error: LicError, leader: PeerId | null): void {
     for (const { reject } of this.#proposals.values()) reject(consensusErrors.unknown(why));
     for (const { reject } of this.#held) reject(consensusErrors.notInControl(leader));

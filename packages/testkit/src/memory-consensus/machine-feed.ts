@@ -1,17 +1,17 @@
 import { errorMessage, type StateMachine } from '@lic/interfaces';
 import type { SharedEntry, SharedSnapshot } from './shared-log.ts';
 
-/** What a {@link MachineFeed} tells. */
+/** Callbacks of a {@link MachineFeed}. */
 export interface MachineFeedEvents<Result> {
-  /** An entry's turn has come and gone; `result` where it was a command. */
+  /** An entry was applied. `result` is set if it was a command. */
   onApplied(entry: SharedEntry, result: Result | undefined): void;
-  /** The machine can't go on: a command that it can't prepare, or a snapshot that it refuses. */
+  /** The state machine has failed to prepare a command or to restore a snapshot, and can't continue. */
   onRefused(why: string): void;
 }
 
-/** Brings a machine through the log, one entry after the other. */
+/** Applies the log to a state machine, in order. */
 export class MachineFeed<Result> {
-  /** Everything up to here is in the machine. */
+  /** The last applied index. */
   index = 0;
   readonly #machine: StateMachine<Result>;
   readonly #events: MachineFeedEvents<Result>;
@@ -25,7 +25,7 @@ export class MachineFeed<Result> {
     this.#events = events;
   }
 
-  /** What comes next in the log. */
+  /** Queues the next items of the log. */
   add(items: readonly (SharedEntry | SharedSnapshot)[]): void {
     this.#queue.push(...items);
     void this.#run();
@@ -37,12 +37,12 @@ export class MachineFeed<Result> {
     void this.#run();
   }
 
-  /** Nothing is applied or told any more. */
+  /** Stops applying and reporting. */
   stop(): void {
     this.#isStopped = true;
   }
 
-  /** The state as of now, collected. */
+  /** Collects a snapshot of the current state. */
   async snapshot(): Promise<SharedSnapshot> {
     const { index } = this;
     const chunks: Uint8Array[] = [];
@@ -79,7 +79,7 @@ export class MachineFeed<Result> {
     // Servers share no memory.
     const command = entry.command?.slice();
     if (command !== undefined) await this.#machine.prepare(command);
-    // Held meanwhile: it is prepared again when its turn comes.
+    // If the feed was held meanwhile, the command is prepared again later.
     if (this.#isIdle) return;
     const result = command === undefined ? undefined : this.#machine.apply(entry.index, command);
     this.#queue.shift();

@@ -2,22 +2,19 @@ import type { Runtime, SharedConsensus } from '@lic/interfaces';
 import { MemoryConsensus, type MemoryConsensusLimits, type ServiceLink } from './memory-consensus.ts';
 import { SharedLog } from './shared-log.ts';
 
-/** What {@link createMemoryConsensusService} takes. */
+/** Options of {@link createMemoryConsensusService}. */
 export interface MemoryConsensusServiceOptions extends Partial<MemoryConsensusLimits> {
-  /** The service's own clock and life: while it is paused nobody is answered, and nothing is forgotten. */
+  /** The service's own runtime. While it is paused, the service keeps its data and does not respond. */
   readonly runtime: Runtime;
-  /** One way between a server and the service, ms. Default 1. */
+  /** One-way latency between a server and the service. Default 1. */
   readonly latencyMs?: number;
 }
 
-/** A shared service in memory: what etcd is to servers whose log lies there. It outlives them all. */
+/** An in-memory counterpart of etcd: a service that holds the shared log and outlives the servers. */
 export interface MemoryConsensusService {
-  /** The engine of the server on `host`: any name, by which it can be cut off. */
+  /** Returns the engine for a server. `host` is any name, and identifies it for `cutOff`. */
   engine(host: string): SharedConsensus;
-  /**
-   * Nothing that the service says reaches that host any more, and nobody is told; with `everything` (the default), nothing that the host
-   * says reaches the service either.
-   */
+  /** Silently drops messages from the service to `host`. With `everything` (the default), drops both directions. */
   cutOff(host: string, from?: 'everything' | 'answers'): void;
   /** Undoes {@link MemoryConsensusService.cutOff}. */
   heal(host: string): void;
@@ -27,14 +24,14 @@ export interface MemoryConsensusService {
 const joinAgainMs = 200;
 
 /**
- * Makes a shared service with an empty log. The engines on it are the executable reference of the `Consensus` contract: small, and right
- * before fast. They run on any {@link Runtime}, virtual or real.
+ * Makes a shared service with an empty log. The engines on it are the executable reference of the `Consensus` contract:
+ * small, and written for correctness rather than speed. They run on any {@link Runtime}, virtual or real.
  */
 export function createMemoryConsensusService(options: MemoryConsensusServiceOptions): MemoryConsensusService {
   return serve(new SharedLog(), options);
 }
 
-/** Makes a service of `log`. */
+/** Creates a service around `log`. */
 export function serve(log: SharedLog, options: MemoryConsensusServiceOptions): MemoryConsensusService {
   const { runtime, latencyMs = 1, inFlightBytesMax = 16 * 1024 * 1024, snapshotEntries = 1_000 } = options;
   const cuts = new Map<string, 'everything' | 'answers'>();
@@ -45,7 +42,7 @@ export function serve(log: SharedLog, options: MemoryConsensusServiceOptions): M
       if (cuts.get(host) !== 'everything') arrive();
     });
   };
-  /** Arriving is the client's own work: a process that stands still does it later, a dead one never. */
+  /** Delivery runs on the client's runtime: later if the process is paused, never if it is dead. */
   const toClient = (host: string, client: Runtime, arrive: () => void): void => {
     runtime.setTimer(latencyMs, () => {
       if (!cuts.has(host)) client.setTimer(0, arrive);

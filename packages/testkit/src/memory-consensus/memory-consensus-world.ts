@@ -5,23 +5,26 @@ import { createVirtualWorld } from '../virtual/virtual-world.ts';
 import { serve } from './memory-consensus-service.ts';
 import { SharedLog } from './shared-log.ts';
 
-/** How much virtual time a test may wait for one thing, ms. */
+/** The timeout of each wait, in virtual time. */
 const waitMsMax = 60_000;
 const timing = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 };
 const bounds = { snapshotEntries: 8, inFlightBytesMax: 2 * 1_048_576 };
 const ids = ['primary', 'secondary', 'tertiary'];
 
-/** What {@link memoryConsensusWorld} takes. */
+/** Options of {@link memoryConsensusWorld}. */
 export interface MemoryConsensusWorldOptions {
-  /** What the service keeps. */
+  /** The service's data. */
   readonly log?: SharedLog;
-  /** What stands before each engine. */
+  /** Wraps each engine. */
   readonly wrap?: (consensus: Consensus<string>) => Consensus<string>;
-  /** What stands before each server's way to join. */
+  /** Wraps each server's `join`. */
   readonly join?: (join: SharedConsensus['join']) => SharedConsensus['join'];
 }
 
-/** The world in which the memory engine, bare or wrapped, takes the consensus suite: three servers and their service, on virtual time. */
+/**
+ * The consensus suite's world for the memory engine or a wrapper of it: three servers and their service, on virtual
+ * time.
+ */
 export function memoryConsensusWorld({
   log = new SharedLog(),
   wrap = (consensus) => consensus,

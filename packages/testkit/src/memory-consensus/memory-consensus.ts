@@ -18,47 +18,47 @@ import { ControlTerm } from './control-term.ts';
 import { MachineFeed } from './machine-feed.ts';
 import type { SharedEntry, SharedLog, Turn, TurnAnswer } from './shared-log.ts';
 
-/** One server's way to the service. */
+/** One server's connection to the service. */
 export interface ServiceLink {
   /**
-   * Runs `deed` at the service, as one transaction. Answers undefined where no answer came within `limitMs`: it may have been
-   * done all the same.
+   * Runs `deed` at the service as one transaction. Returns undefined if no response came within `limitMs`; the
+   * transaction may still have run.
    */
   ask<Answer>(deed: (log: SharedLog, nowMs: number) => Answer, limitMs: number): Promise<Answer | undefined>;
-  /** Sets who is called when something in the service has changed. */
+  /** Sets the listener for changes in the service. */
   onNews(listener: () => void): void;
 }
 
 /** The bounds of a {@link MemoryConsensus}. */
 export interface MemoryConsensusLimits {
-  /** Commands under way at most, in bytes; more is refused as `BUSY`. */
+  /** The limit for commands in flight. Further proposals fail with `BUSY`. */
   readonly inFlightBytesMax: number;
-  /** The one in control leaves a snapshot after so many entries. */
+  /** The number of entries between the leader's snapshots. */
   readonly snapshotEntries: number;
 }
 
 /**
- * A server's engine. In each round, and at once where there is something to say, it makes one transaction with the service: that
- * appends what was proposed, keeps control, confirms read barriers, and brings back what is new.
+ * A server's engine. It runs one transaction with the service in each round, and at once if it has pending work. The
+ * transaction appends proposals, renews the lease, confirms read barriers and fetches changes.
  */
 export class MemoryConsensus<Result> implements Consensus<Result> {
   readonly #context: ConsensusContext;
   readonly #service: ServiceLink;
   readonly #limits: MemoryConsensusLimits;
   readonly #listeners: ConsensusEvents[] = [];
-  /** Control holds so long after a transaction that confirmed it. */
+  /** How long control lasts after a transaction has confirmed it. */
   readonly #leaseMs: number;
   #feed: MachineFeed<Result> | undefined;
   #control: ControlTerm<Result> | undefined;
   /** A term to give up at the service as well. */
   #givenUp: number | undefined;
-  /** The newest; undefined while the service is silent. */
+  /** The latest response. Undefined while the service does not respond. */
   #answer: TurnAnswer | undefined;
-  /** Those that formed the triad, until there are others. */
+  /** Null as long as the members are those that formed the triad. */
   #changedMembers: readonly ConfiguredMember[] | null = null;
   #knownIndex = 0;
   #term = 0;
-  /** When the transaction that was answered last began. */
+  /** The start time of the last answered transaction. */
   #answeredMs: number;
   /** Since when nobody has been in control. */
   #vacantSinceMs: number | undefined;
@@ -203,7 +203,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
     const { id } = this.#context.self;
     if (this.#control !== undefined) return id;
     const holder = this.#answer?.control?.holder ?? null;
-    // An earlier life of this server.
+    // If the holder has this server's id, it is an earlier process of this server.
     return holder === id ? null : holder;
   }
 
@@ -224,7 +224,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
       this.#isCalled = false;
       const nowMs = runtime.monotonic();
       const turn = this.#turn(nowMs);
-      // Who is in control must know in time that it can't be sure of that any more.
+      // A leader must notice in time that its lease has run out.
       const leftMs = this.#control === undefined ? Infinity : this.#answeredMs + this.#leaseMs - nowMs;
       const limitMs = Math.min(2 * timing.roundMs, Math.max(0, leftMs));
       const answer = await this.#service.ask((log, serviceMs) => log.take(turn, serviceMs), limitMs);
@@ -252,7 +252,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
     };
   }
 
-  /** The better its rank, the sooner it asks. One that is not to be elected asks when nobody else has for long enough. */
+  /** A server with a better rank asks sooner. An unelectable one asks only after control has long been vacant. */
   #wantsControl(nowMs: number): boolean {
     const { rankOf, self, timing } = this.#context;
     if (this.#trouble !== null || !this.#isVoter) return false;
@@ -278,7 +278,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
       else this.#loseControl('another server has taken it');
     } else if (turn.wantsControl && isOwn) {
       this.#control = new ControlTerm(control.term, lastIndex);
-      // Suspended while it asked.
+      // The server was suspended during the transaction.
       if (this.#trouble !== null) this.#standDown(this.#trouble);
     }
     const isVacant = control === null || (isOwn && this.#control === undefined);
@@ -314,7 +314,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
     await this.#service.ask((log) => log.keep(snapshot), this.#leaseMs);
   }
 
-  /** Takes no part from now on; control, if it has it, is free for others at once. */
+  /** Stops taking part. A leader releases control at once. */
   #standDown(why: string): void {
     if (this.#control !== undefined) this.#givenUp = this.#control.term;
     this.#loseControl(why);
@@ -330,7 +330,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
     if (control.isGained) for (const listener of this.#listeners) listener.onControlLost?.(control.term);
   }
 
-  /** Tells listeners what they were not told yet. */
+  /** Notifies listeners if the status has changed. */
   #tell(): void {
     const status = this.status();
     const { state, leader, trouble, members, isChangingMembers } = status;
@@ -340,7 +340,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
     for (const listener of this.#listeners) listener.onChange?.(status);
   }
 
-  /** Until the next round, or until there is something to say or to fetch. */
+  /** Waits for the next round, or until there is something to send or fetch. */
   #rest(): Promise<void> {
     return new Promise((resolve) => {
       const { runtime, timing } = this.#context;
@@ -366,7 +366,7 @@ function noService(): LicError {
   return consensusErrors.noQuorum('The shared service does not answer');
 }
 
-/** Settles as `promise` does, unless the caller gives up first. */
+/** Settles as `promise` does, unless the caller aborts first. */
 function unlessAborted<Value>(promise: Promise<Value>, signal: AbortSignal | undefined): Promise<Value> {
   if (signal === undefined) return promise;
   return new Promise((resolve, reject) => {

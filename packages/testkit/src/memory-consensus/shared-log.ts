@@ -4,78 +4,75 @@ import type { ConfiguredMember, PeerId } from '@lic/interfaces';
 export interface SharedEntry {
   readonly index: number;
   readonly term: number;
-  /** `null`: the first entry of its term, which is nobody's command. */
+  /** `null` for the no-op entry that begins a term. */
   readonly command: Uint8Array | null;
 }
 
-/** The state that all entries up to `index` have led to. */
+/** The state after all entries up to `index`. */
 export interface SharedSnapshot {
   readonly index: number;
   readonly chunks: readonly Uint8Array[];
 }
 
-/** What a server says to the service in one transaction. */
+/** A server's request: one transaction. */
 export interface Turn {
   readonly server: PeerId;
-  /** What it has of the log: it is answered what follows. */
+  /** The server's last log index. The response has the entries after it. */
   readonly knownIndex: number;
-  /** How far its machine is; `null`: it takes no part now. */
+  /** The server's applied index, or `null` while it takes no part. */
   readonly appliedIndex: number | null;
-  /** What it says as the one in control: obeyed if it still is. */
+  /** A leader's writes. Executed only if it is still in control. */
   readonly orders: Orders | null;
-  /** It would take control, if that is free or offered to it. */
+  /** Whether the server takes control if control is vacant or offered to it. */
   readonly wantsControl: boolean;
   /** How long control holds after this transaction, ms. */
   readonly leaseMs: number;
 }
 
-/** What the one in control of `term` wants done. */
+/** The writes of the leader of `term`. */
 export interface Orders {
   readonly term: number;
-  /** Entries to append. Those that are there already, from a transaction whose answer was lost, count once. */
+  /** Entries to append. Duplicates from a transaction whose response was lost are skipped. */
   readonly entries: readonly SharedEntry[];
-  /** Who the members are from now on; `null`: as before. */
+  /** The new members, or `null` for no change. */
   readonly members: readonly ConfiguredMember[] | null;
-  /** Who may take control from it. */
+  /** The server that control is offered to. */
   readonly offersTo: PeerId | null;
   readonly givesUp: boolean;
 }
 
-/** Who is in control. */
+/** The current leader. */
 export interface SharedControl {
   readonly term: number;
   readonly holder: PeerId;
   readonly offeredTo: PeerId | null;
 }
 
-/** A server as the service heard of it last. */
+/** A server's last report to the service. */
 export interface HeardServer {
   readonly appliedIndex: number;
   readonly heardMs: number;
 }
 
-/** What the service answers: all of it as of one instant. */
+/** The service's response: a consistent view of one instant. */
 export interface TurnAnswer {
   readonly control: SharedControl | null;
-  /** The newest term, whoever had it. */
+  /** The highest term so far. */
   readonly term: number;
   readonly lastIndex: number;
   /** `null`: those that formed the triad. */
   readonly members: readonly ConfiguredMember[] | null;
-  /** Where the log begins only behind what the server knows. */
+  /** Set if entries that the server lacks are compacted. */
   readonly snapshot: SharedSnapshot | null;
   readonly entries: readonly SharedEntry[];
-  /** When the service answered, by its clock, and when it heard of whom. */
+  /** The time of the response on the service's clock, which also dates the servers' reports. */
   readonly nowMs: number;
   readonly heard: ReadonlyMap<PeerId, HeardServer>;
 }
 
-/**
- * What the service keeps. Each method is one atomic transaction, durable when it answers: what a replicated store
- * such as etcd is to its users.
- */
+/** The service's data. As in etcd, each method is one atomic transaction that is durable when it returns. */
 export class SharedLog {
-  /** Counts what others may want to know of: entries, members, and who is in control. */
+  /** Counts changes of entries, members and control, of which the servers are notified. */
   changes = 0;
   #record: Uint8Array | undefined;
   #entries: SharedEntry[] = [];
@@ -92,13 +89,13 @@ export class SharedLog {
     return this.#record.slice();
   }
 
-  /** Does what a server wants, as far as it may, and tells it what is new. */
+  /** Executes the permitted parts of a server's request, and returns what is new to that server. */
   take(turn: Turn, nowMs: number): TurnAnswer {
     const { server, knownIndex, appliedIndex, orders, leaseMs } = turn;
     if (appliedIndex === null) this.#heard.delete(server);
     else this.#heard.set(server, { appliedIndex, heardMs: nowMs });
     if (nowMs >= this.#controlUntilMs) this.#control = null;
-    // The fence: whoever is not in control of this very term, at this instant, changes nothing.
+    // Fencing: only the current leader of this term may write.
     if (orders !== null && orders.term === this.#control?.term) this.#obey(server, orders, nowMs + leaseMs);
     else if (turn.wantsControl && this.#isFreeFor(turn)) this.#give(server, nowMs + leaseMs);
     const beginsBehind = this.#baseIndex > knownIndex;
@@ -114,7 +111,7 @@ export class SharedLog {
     };
   }
 
-  /** Keeps a snapshot, unless it has a newer one, and the entries behind it only. */
+  /** Stores a snapshot and drops the entries that it covers, unless a newer snapshot exists. */
   keep(snapshot: SharedSnapshot): void {
     if (snapshot.index <= this.#baseIndex) return;
     this.#snapshot = snapshot;
@@ -137,7 +134,7 @@ export class SharedLog {
     this.#controlUntilMs = untilMs;
   }
 
-  /** Its holder may take it anew: that is another life of the same server. Who is offered control must have everything. */
+  /** The holder may take control again after a restart. The target of a transfer must have applied the whole log. */
   #isFreeFor({ server, appliedIndex }: Turn): boolean {
     if (this.#control === null || this.#control.holder === server) return true;
     return this.#control.offeredTo === server && appliedIndex === this.#lastIndex;

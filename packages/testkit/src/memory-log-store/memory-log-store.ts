@@ -23,9 +23,12 @@ import {
   storeMisuse,
 } from './store-refusals.ts';
 
-/** How long the disk takes. */
+/** The disk's latency. */
 export interface MemoryLogStoreOptions {
-  /** Drives the latency; without one a sync takes one turn of the microtask queue. The process's own: killing it stops the store. */
+  /**
+   * The process's runtime, which times the latency. Killing it stops the store. Without a runtime, a sync takes one
+   * microtask.
+   */
   readonly runtime?: Runtime;
   /** Milliseconds that a sync takes, or a function that draws them. Default 0, which with a runtime is a timer of 0 ms. */
   readonly syncMs?: number | (() => number);
@@ -42,11 +45,11 @@ const chunkBytesMax = 256 * 1_024;
 interface Operation {
   /** Writes that wait together share a sync. */
   readonly isWrite: boolean;
-  /** Whether a store that was found damaged does it too. */
+  /** Whether the operation is allowed on a damaged store. */
   readonly despiteDamage: boolean;
-  /** Snapshots whose saving was called before. */
+  /** Settles when all earlier calls of `saveSnapshot` are done. */
   readonly after: Promise<unknown> | undefined;
-  /** The steps to sync, asked for when its turn has come. Throws where it is refused. */
+  /** Called when the operation starts. Returns the steps to sync, or throws to refuse it. */
   begin(): ImageStep[];
   resolve(): void;
   reject(error: Error): void;
@@ -55,13 +58,13 @@ interface Operation {
 class MemoryLogStore implements LogStore {
   readonly #disk: MemoryDisk;
   readonly #options: MemoryLogStoreOptions;
-  /** Of the disk when this store was made. */
+  /** The disk's crash count when this store was created. */
   readonly #crashes: number;
-  /** `dead`: the process crashed, so that nothing it waits for ever settles. */
+  /** `dead`: the process has crashed, and its promises never settle. */
   #state: 'closed' | 'open' | 'closing' | 'failed' | 'dead' = 'closed';
   #queue: Operation[] = [];
   #isPumping = false;
-  /** Where the log begins and ends once all that has begun is done. */
+  /** The bounds of the log once all started operations are done. */
   #baseIndex = 0;
   #lastIndex = 0;
   #inFlight: ImageStep[] = [];
@@ -78,7 +81,7 @@ class MemoryLogStore implements LogStore {
 
   async open(): Promise<StoreContents> {
     await Promise.resolve();
-    // The process may have died before it came to open its store.
+    // The process may have died before it opened its store.
     if (this.#disk.crashes !== this.#crashes) return never();
     if (this.#state !== 'closed') throw storeMisuse('The store on the memory disk is open already.');
     if (this.#disk.holder !== undefined) throw storeInUse();
@@ -87,7 +90,7 @@ class MemoryLogStore implements LogStore {
     return this.#load();
   }
 
-  /** Reads what the disk holds, and brings it in order. */
+  /** Reads the disk's contents and repairs what a crash has left. */
   #load(): StoreContents {
     const { image } = this.#disk;
     const contents = openImage(image);
@@ -201,7 +204,7 @@ class MemoryLogStore implements LogStore {
     return this.#disk.image.snapshots[0]?.meta.index ?? 0;
   }
 
-  /** Why an operation whose turn has come is refused. What was called before `close` is still done. */
+  /** The error that refuses the next operation, if any. Operations called before `close` still run. */
   #refusal(despiteDamage = false): LicError | undefined {
     if (this.#state === 'failed') return storeFailed();
     if (this.#state === 'closed') return storeClosed();
@@ -250,7 +253,7 @@ class MemoryLogStore implements LogStore {
       this.#inFlight = [];
       this.#baseIndex = baseIndex;
       this.#lastIndex = lastIndex;
-      // The writes that wait were called by someone who did not know of the failure: they share it.
+      // Queued writes fail too, because their callers did not know of the failure.
       const waiting = this.#queue.filter((operation) => operation.isWrite);
       this.#queue = this.#queue.filter((operation) => !operation.isWrite);
       for (const operation of [...begun, ...waiting]) operation.reject(error as Error);
@@ -303,7 +306,7 @@ class MemoryLogStore implements LogStore {
     }
   }
 
-  /** Makes the steps durable, or throws what the disk answers instead. After a crash it never settles. */
+  /** Makes the steps durable, or throws the disk's error. After a crash it never settles. */
   async #sync(steps: readonly ImageStep[]): Promise<void> {
     const { runtime, syncMs = 0 } = this.#options;
     if (runtime === undefined) await Promise.resolve();
@@ -344,7 +347,7 @@ class MemoryLogStore implements LogStore {
   }
 }
 
-/** What a dead process waits for. */
+/** A promise that never settles, for the calls of a dead process. */
 function never(): Promise<never> {
   return new Promise(() => {});
 }

@@ -1,6 +1,5 @@
 import type { LogEntry, LogWrite, SnapshotMeta, StoreContents, StoreDamage, Vote } from '@lic/interfaces';
 
-/** A snapshot as it lies on the disk. */
 export interface StoredSnapshot {
   readonly meta: SnapshotMeta;
   readonly chunks: readonly Uint8Array[];
@@ -8,7 +7,7 @@ export interface StoredSnapshot {
   isDamaged: boolean;
 }
 
-/** What is durable on a {@link MemoryDisk}. Entries and chunks in it are never changed, so a shallow copy is a copy. */
+/** The durable contents of a {@link MemoryDisk}. Entries and chunks are immutable, so a shallow copy is enough. */
 export interface StoreImage {
   vote: Vote;
   /** The entry before the first of `entries`. */
@@ -17,14 +16,13 @@ export interface StoreImage {
   /** Newest first; the second is the reserve. */
   snapshots: StoredSnapshot[];
   owner: Uint8Array | undefined;
-  /** What was lost of it: all entries from an index on. */
+  /** Set after damage: all entries from `lostFromIndex` on are lost. */
   damage: (StoreDamage & { readonly lostFromIndex: number }) | undefined;
 }
 
-/** An indivisible change of the image: a crash keeps or loses it as a whole. */
+/** An atomic change of the image: a crash keeps or loses it as a whole. */
 export type ImageStep = (image: StoreImage) => void;
 
-/** What a new disk holds. */
 export function emptyImage(): StoreImage {
   return {
     vote: { term: 0, votedFor: null },
@@ -36,7 +34,7 @@ export function emptyImage(): StoreImage {
   };
 }
 
-/** A copy that later changes of `image` don't reach. */
+/** A copy that later changes of `image` don't affect. */
 export function copyImage(image: StoreImage): StoreImage {
   return {
     ...image,
@@ -45,7 +43,7 @@ export function copyImage(image: StoreImage): StoreImage {
   };
 }
 
-/** The index of the last entry, or of the one that the log begins behind. */
+/** The index of the last entry, or the base index of an empty log. */
 export function lastIndexOf(image: StoreImage): number {
   return image.base.index + image.entries.length;
 }
@@ -80,14 +78,14 @@ export function compactImage(image: StoreImage, throughIndex: number): void {
   image.entries.splice(0, dropped);
 }
 
-/** Begins the log anew behind `meta`. A reserve is worth nothing from then on: no log leads from it to here. */
+/** Restarts the log after `meta`. The reserve snapshot becomes useless, because the entries after it are gone. */
 export function resetImage(image: StoreImage, meta: SnapshotMeta): void {
   image.base = { index: meta.index, term: meta.term };
   image.entries = [];
   image.snapshots.length = Math.min(image.snapshots.length, 1);
 }
 
-/** What `open` gives; brings the image in order first where a crash came between `saveSnapshot` and `resetTo`. */
+/** Returns the contents for `open`. First repairs the image if a crash came between `saveSnapshot` and `resetTo`. */
 export function openImage(image: StoreImage): StoreContents {
   const valid = image.snapshots.findIndex((snapshot) => !snapshot.isDamaged);
   const snapshot = image.snapshots[valid];
@@ -113,7 +111,7 @@ export function openImage(image: StoreImage): StoreContents {
   };
 }
 
-/** Keeps of a damaged image what {@link openImage} gives. */
+/** Reduces a damaged image to the contents that {@link openImage} returns. */
 export function salvageImage(image: StoreImage): void {
   const { entries, snapshot } = openImage(image);
   image.damage = undefined;
@@ -123,7 +121,7 @@ export function salvageImage(image: StoreImage): void {
   if (image.base.index > newest.index) image.base = newest;
 }
 
-/** Raft paper, figure 13, step 6: what follows the snapshot's last entry stays only where that entry is the log's own. */
+/** Raft paper, figure 13, step 6: entries after a snapshot are kept only if the log has the snapshot's last entry. */
 function containsEntry(image: StoreImage, meta: SnapshotMeta): boolean {
   if (meta.index === image.base.index) return meta.term === image.base.term;
   return image.entries[meta.index - image.base.index - 1]?.term === meta.term;

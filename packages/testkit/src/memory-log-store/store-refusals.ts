@@ -20,7 +20,7 @@ export function storeBlocked(): LicError {
   );
 }
 
-/** I/O error or failed sync: final until the store is opened anew. */
+/** I/O error or failed sync: final until the store is opened again. */
 export function storeFailed(): LicError {
   return new LicError(
     'STORE_FAILED',
@@ -49,7 +49,7 @@ export function storeInUse(): LicError {
   );
 }
 
-/** An append that would leave a gap, within itself or behind the log, or that would replace what was compacted. */
+/** An append that would leave a gap, within itself or after the log's end, or would replace compacted entries. */
 export function storeGap(index: number, firstIndex: number, nextIndex: number): LicError {
   return new LicError(
     'STORE_GAP',

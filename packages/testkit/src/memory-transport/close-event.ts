@@ -1,6 +1,6 @@
 import type { CloseReason } from '@lic/interfaces';
 
-/** The one close event of a connection. Each listener is called exactly once, and never within a call of the owner's. */
+/** A connection's close event. Each listener is called exactly once, and always asynchronously. */
 export class CloseEvent {
   #reason: CloseReason | undefined;
   #listeners: ((reason: CloseReason) => void)[] = [];
@@ -19,7 +19,7 @@ export class CloseEvent {
   happen(reason: CloseReason): void {
     if (this.#reason !== undefined) return;
     this.#reason = reason;
-    // One microtask each: a listener that throws does not take the event from the others.
+    // One microtask each, so that a listener that throws does not affect the others.
     for (const listener of this.#listeners) queueMicrotask(() => listener(reason));
     this.#listeners = [];
   }

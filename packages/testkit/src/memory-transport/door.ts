@@ -2,17 +2,19 @@ import type { Runtime } from '@lic/interfaces';
 import { deliver, work } from './memory-connection.ts';
 import type { MemoryLink } from './memory-link.ts';
 
-/** What a {@link Door} is made with. */
+/** Dependencies of a {@link Door}. */
 export interface DoorParts {
   readonly runtime: Runtime;
-  /** What a handshake takes the process, ms. */
+  /** The processor time of one handshake. */
   readonly acceptMs: number;
-  /** Whether it is let in before others: a host that listens itself. */
+  /** Whether the link comes from a host that listens itself. Such links are accepted first. */
   readonly isPeer: (link: MemoryLink) => boolean;
   readonly accept: (link: MemoryLink) => void;
 }
 
-/** Where connections wait for their handshake. Between two of these the process looks after all else that has come. */
+/**
+ * The queue of connections that wait for their handshake. The process handles its other events between two handshakes.
+ */
 export class Door {
   readonly #parts: DoorParts;
   readonly #waiting: MemoryLink[] = [];
@@ -36,7 +38,7 @@ export class Door {
       this.#letIn();
       this.#open();
     };
-    // Behind what has come during the handshake before.
+    // Runs after the events that arrived during the previous handshake.
     deliver(runtime, () => deliver(runtime, letIn));
   }
 
@@ -44,7 +46,7 @@ export class Door {
     const { runtime, acceptMs, isPeer, accept } = this.#parts;
     const [link] = this.#waiting.splice(Math.max(0, this.#waiting.findIndex(isPeer)), 1);
     if (link === undefined) return;
-    // Whoever has left costs nothing.
+    // An abandoned dial needs no handshake.
     if (link.isGivenUp) link.down.push({ kind: 'refused' });
     else {
       work(runtime, acceptMs);

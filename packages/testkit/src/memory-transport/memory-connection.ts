@@ -13,17 +13,17 @@ import { CloseEvent } from './close-event.ts';
 import type { Item, Pipe, Sender } from './pipe.ts';
 import { watchSilence } from './silence-watch.ts';
 
-/** For how long a process works at what a transport does for it, ms. */
+/** The processor time that a transport costs its process. */
 export interface TransportCosts {
-  /** For each connection that it accepts, before the other side hears that it is open: TLS's handshake. They are done one at a time. */
+  /** For each accepted connection, before the dialer sees it open: the TLS handshake. Handshakes run one at a time. */
   readonly acceptMs: number;
-  /** For each frame that it sends: what it took to come to an answer. To receive one costs next to nothing. */
+  /** For each frame sent: the work of producing a response. Receiving a frame is almost free. */
   readonly frameMs: number;
   /** For each KiB, sent or received. */
   readonly kibibyteMs: number;
 }
 
-/** What one end of a memory connection is made from. */
+/** Options of one end of a memory connection. */
 export interface MemoryConnectionOptions {
   readonly remote: RemoteEnd;
   readonly runtime: Runtime;
@@ -31,27 +31,27 @@ export interface MemoryConnectionOptions {
   readonly costs: TransportCosts;
   readonly out: Pipe;
   readonly into: Pipe;
-  /** Asked at each frame: whether chance takes the whole connection with it. */
+  /** Called for each frame. Returns whether the connection is lost at random. */
   readonly isTaken: () => boolean;
-  /** Called once when this end is no more. */
+  /** Called once when this end is gone. */
   readonly onGone: () => void;
 }
 
-/** The runtime of a process that may be a virtual one, which may be paused or killed, and has work to do. */
+/** A process's runtime. A virtual one can also be paused, killed or busy. */
 type ProcessRuntime = Runtime & Partial<Pick<VirtualRuntime, 'deliver' | 'work' | 'workLeftMs'>>;
 
-/** Runs `callback` as the work of the process whose runtime it is. */
+/** Runs `callback` on the process's event loop. */
 export function deliver(runtime: ProcessRuntime, callback: () => void): void {
   if (runtime.deliver === undefined) callback();
   else runtime.deliver(callback);
 }
 
-/** The process works for so long at what it does now. */
+/** Charges the process `forMs` of processor time. */
 export function work(runtime: ProcessRuntime, forMs: number): void {
   runtime.work?.(forMs);
 }
 
-/** How long it is until the process has done what it does now, ms. */
+/** The time until the process has finished its current work. */
 export function workLeftMs(runtime: ProcessRuntime): number {
   return runtime.workLeftMs ?? 0;
 }
@@ -70,7 +70,7 @@ export class MemoryConnection implements Connection, Sender {
   /** Arrived, and waiting for the receiver or for a paused process. */
   #inbox: Item[] = [];
   #receiver: ((frame: Frame) => void) | undefined;
-  /** Sends are taken. */
+  /** Whether `send` accepts frames. */
   #isOpen = true;
   /** `close` was called and the other side has not answered yet. */
   #isClosing = false;
@@ -132,7 +132,7 @@ export class MemoryConnection implements Connection, Sender {
 
   onFrame(receiver: (frame: Frame) => void): void {
     this.#receiver = receiver;
-    // Not within this call: its caller may not be ready for frames yet.
+    // Deferred, because the caller may not be ready for frames yet.
     queueMicrotask(() => deliver(this.#runtime, () => this.#drain()));
   }
 
@@ -160,27 +160,26 @@ export class MemoryConnection implements Connection, Sender {
     // Nothing here keeps a process alive.
   }
 
-  /** Takes what has arrived. */
   receive(item: Item): void {
     if (this.#isGone) return;
     this.#inbox.push(item);
     deliver(this.#runtime, () => this.#drain());
   }
 
-  /** The other side has read so much of what this one sent. */
+  /** Frees `byteCount` of the send buffer, which the other side has read. */
   release(byteCount: number): void {
     this.#bufferedBytes -= byteCount;
     if (this.#drainWaiters.length > 0) deliver(this.#runtime, () => this.#wakeDrained());
   }
 
-  /** This end is no more, and nobody is told: its process was killed. */
+  /** Removes this end without any event, because its process was killed. */
   vanish(): void {
     this.#closeEvent = new CloseEvent();
     this.#drainWaiters = [];
     this.#finish('local', closedHere);
   }
 
-  /** Leaves once the process has done what it does now. */
+  /** Sends `item` once the process has finished its current work. */
   #push(item: Item): void {
     this.#out.push(item, workLeftMs(this.#runtime));
   }
@@ -190,14 +189,14 @@ export class MemoryConnection implements Connection, Sender {
   }
 
   #drain(): void {
-    // A receiver may, by way of the network, come back here.
+    // A receiver may re-enter this method through the network.
     if (this.#isDraining) return;
     this.#isDraining = true;
     let readBytes = 0;
     try {
-      // Until a receiver is set nothing is read, also no end.
+      // Nothing is read until a receiver is set, not even a close.
       while (this.#receiver !== undefined || this.#isClosing) {
-        // One that works reads on when it has looked after the others.
+        // A busy process serves its other connections before it reads on.
         if (readBytes >= readBytesMax && workLeftMs(this.#runtime) > 0) {
           deliver(this.#runtime, () => this.#drain());
           break;
@@ -235,7 +234,7 @@ export class MemoryConnection implements Connection, Sender {
     this.#drainWaiters = [];
   }
 
-  /** Ends it at once and tells the other side by a reset. */
+  /** Closes at once and sends a reset to the other side. */
   #fail(kind: CloseKind, message: string): void {
     this.#out.dropTail();
     this.#push({ kind: 'reset' });
@@ -256,6 +255,6 @@ export class MemoryConnection implements Connection, Sender {
 }
 
 const encoder = new TextEncoder();
-/** An event loop reads so much of one connection, then looks at the others. */
+/** How much an event loop reads from one connection before it serves the others. */
 const readBytesMax = 65_536;
 const closedHere = 'closed by this side';

@@ -8,13 +8,13 @@ export interface MemoryLink {
   readonly down: Pipe;
   /** The dial has neither been accepted nor refused yet. */
   isDialing: boolean;
-  /** The dialer does not want it any more, and did not hear whether it is accepted. */
+  /** The dialer aborted before it learned whether the dial was accepted. */
   isGivenUp: boolean;
   dialed: MemoryConnection | undefined;
   accepted: MemoryConnection | undefined;
 }
 
-/** One life of a process on a host. */
+/** One process on a host, from its start to its death. */
 export interface MemoryProcess {
   readonly host: string;
   isAlive: boolean;
@@ -23,24 +23,24 @@ export interface MemoryProcess {
 /** What transports see of the network. */
 export interface NetworkCore {
   readonly listeners: Map<string, MemoryListener>;
-  /** The next port that nobody has had. */
+  /** Returns a port that has never been used. */
   freePort(): number;
-  /** How the others see the host, in an address. */
+  /** The host's address as other hosts see it. */
   seenAs(host: string): string;
   openLink(dialer: string, acceptor: string): MemoryLink;
   /** Called when an end is gone; a link without ends is forgotten. */
   release(link: MemoryLink): void;
-  /** Whether chance takes the connection of a frame. */
+  /** Draws whether a frame causes the loss of its connection. */
   takesConnection(): boolean;
 }
 
-/** What a listening process has bound. */
+/** A listening socket. */
 export interface MemoryListener {
   readonly host: string;
   accept(link: MemoryLink): void;
 }
 
-/** Both ends see a reset now. */
+/** Resets both ends at once. */
 export function breakLink({ dialed, accepted, up, down }: MemoryLink): void {
   if (dialed === undefined && accepted === undefined) return;
   up.cut();

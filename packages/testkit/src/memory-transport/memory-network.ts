@@ -13,26 +13,26 @@ import {
 import { memoryTransport } from './memory-transport.ts';
 import { Pipe, type PipeWorld } from './pipe.ts';
 
-/** How long an item is under way: drawn anew for each, from `min` to `max`, ms. */
+/** The range from which each item's latency is drawn. */
 export interface Latency {
   readonly minMs: number;
   readonly maxMs: number;
 }
 
-/** How the others see the death of a host's process. */
+/** How other hosts see the death of a process. */
 export type SeenAs = 'reset' | 'orderly' | 'silence';
 
-/** What {@link createMemoryNetwork} takes. */
+/** Options of {@link createMemoryNetwork}. */
 export interface MemoryNetworkOptions {
-  /** Time and chance. The network draws from a stream of its own, so that one seed gives one run. */
+  /** Provides time and randomness. The network draws from a stream of its own, so that one seed gives one run. */
   readonly world: VirtualWorld;
   /** Between different hosts. Default 1 – 5 ms; on one host there is none. */
   readonly latency?: Latency;
   /** How the other end of a connection from this host sees its address (IPv6 as it is, without brackets). Default: its name. */
   readonly addressOf?: (host: string) => string | undefined;
   /**
-   * Looks on: a frame has arrived. `isLate`: it is the first of its connection to arrive after one of a newer connection between the two
-   * hosts, in the same direction.
+   * Called for each frame that arrives. `isLate`: it is the first of its connection to arrive after one of a newer
+   * connection between the two hosts, in the same direction.
    */
   readonly onArrival?: (from: string, to: string, isLate: boolean) => void;
 }
@@ -43,36 +43,37 @@ export interface MemoryNetworkOptions {
  */
 export interface MemoryNetwork {
   /**
-   * A transport of the process that runs on `host`: what `killHost` ends. Defaults: {@link memoryLimits}, and no costs. Costs are
-   * {@link VirtualRuntime.work} of the runtime that the transport is given.
+   * A transport of the process that runs on `host`, until `killHost` ends it. Defaults: {@link memoryLimits}, and no
+   * costs. Costs are {@link VirtualRuntime.work} of the runtime that the transport is given.
    */
   transport(host: string, limits?: Partial<TransportLimits>, costs?: TransportCosts): TransportFactory;
-  /** From now on, for one direction or, without `link`, wherever none was set. */
+  /** Sets the latency of one direction. Without `link`, sets the default. */
   setLatency(latency: Latency, link?: { readonly from: string; readonly to: string }): void;
-  /** The chance (0 – 1) with which each frame takes its whole connection with it: both ends see a reset. Default 0. */
+  /** Sets the probability (0 – 1) that a frame resets its connection at both ends. Default 0. */
   setConnectionLoss(chance: number): void;
   /**
-   * Holds all that goes from one host to the other; `*` stands for every host. Connections live on until their silence
-   * limit, dials hang. What is held arrives after `heal`, if its connection still lives.
+   * Holds all traffic from one host to the other; `*` means every host. Dials hang, and connections last until their
+   * silence limit. Held frames arrive after `heal` if their connection is still open.
    */
   block(from: string, to: string): void;
-  /** Blocks both directions between each host of the one and each of the other group. */
+  /** Blocks all traffic between the two groups. */
   partition(hosts: readonly string[], others: readonly string[]): void;
-  /** Takes back `block(from, to)`; without arguments, every block. */
+  /** Undoes `block(from, to)`; without arguments, every block. */
   heal(from?: string, to?: string): void;
-  /** Every connection now open between the two goes dead without a word: each end must find out by the silence. */
+  /** Makes all open connections between the two hosts half-open. Each end finds out only by its silence limit. */
   halfOpen(host: string, other: string): void;
   /**
-   * What is sent from `from` to `to` on the connections now open between them takes `byMs` longer from now on. The returned function
-   * resets them at `from` alone, which may dial anew at once: what it had sent arrives at `to` after the first frames of a newer connection.
+   * Delays frames from `from` to `to` by `byMs` on the connections that are open now. The returned function resets
+   * these at `from` only. If `from` dials again at once, its old frames arrive after the first frames of the new
+   * connection.
    */
   lag(from: string, to: string, byMs: number): () => void;
   /** Resets every connection of the host, or of the two, at both ends at once, also over blocked links. */
   resetAll(host: string, other?: string): void;
   /**
-   * The process on `host` is gone: nothing of its connections is called any more, its listeners refuse. The others see
-   * its connections end after the latency: as `reset` (default), as `orderly` (an operating system that closes a
-   * killed process's sockets), or as `silence` (power loss). `transport(host)` starts the next process.
+   * Kills the process on `host`: its callbacks are no longer called, and dials to it are refused. The others see its
+   * connections end after the latency: as `reset` (default), as `orderly` (an operating system that closes a killed
+   * process's sockets), or as `silence` (power loss). `transport(host)` starts the next process.
    */
   killHost(host: string, options?: { readonly seenAs?: SeenAs }): void;
   /** How many connections are open, of one host or of all. */
@@ -88,7 +89,7 @@ export const memoryLimits: TransportLimits = {
   connectionsMax: 10_000,
   dialMsMax: 5_000,
   lingerMsMax: 1_000,
-  // Longer than clients' heartbeats are apart at the default lease: they need no probes besides.
+  // Longer than the heartbeat interval at the default lease, so that clients need no extra probes.
   pingAfterMs: 20_000,
   silenceMsMax: 60_000,
 };
@@ -250,7 +251,7 @@ export function createMemoryNetwork(options: MemoryNetworkOptions): MemoryNetwor
   };
 }
 
-/** One end goes with its process. */
+/** Removes the end that belongs to a killed process. */
 function die(end: MemoryConnection | undefined, out: Pipe, into: Pipe, seenAs: SeenAs): void {
   if (seenAs === 'silence') {
     into.cut();

@@ -18,7 +18,6 @@ import {
   type NetworkCore,
 } from './memory-link.ts';
 
-/** What one transport is made from. */
 export interface MemoryTransportOptions {
   readonly core: NetworkCore;
   readonly process: MemoryProcess;
@@ -84,7 +83,7 @@ async function dial(
             : fail('DIAL_FAILED', 'the connection was reset'),
         );
       }
-      // Given up meanwhile, or its process was killed.
+      // The dial was aborted meanwhile, or its process was killed.
       if (!isPending || !process.isAlive) return link.up.push({ kind: 'reset' });
       onAccepted?.();
       const connection = openEnd({ ...options, limits: silentFor(limits, silenceMsMax) }, link, 'dialed', address);
@@ -132,7 +131,7 @@ async function listen(
   const listener: MemoryListener = {
     host,
     accept(link) {
-      // The kernel accepts for a process that stands still; a handshake is the process's own work.
+      // The kernel accepts connections even for a paused process. A handshake needs the process itself.
       if (costs.acceptMs === 0) accept(link);
       else door.add(link);
     },
@@ -153,13 +152,13 @@ function listenProblem({ core, process }: MemoryTransportOptions, host: string, 
   return core.listeners.has(bound) ? 'the address is in use' : undefined;
 }
 
-/** The limits of a connection that may be silent for at most so long, where that is less than else. */
+/** Returns `limits` with the silence limit capped at `silenceMsMax`. */
 function silentFor(limits: TransportLimits, silenceMsMax: number): TransportLimits {
   if (silenceMsMax >= limits.silenceMsMax) return limits;
   return { ...limits, silenceMsMax, pingAfterMs: Math.min(limits.pingAfterMs, silenceMsMax / 3) };
 }
 
-/** Makes one end of a link and keeps it there for as long as it lives. */
+/** Creates one end of a link, and registers it there until it is gone. */
 function openEnd(
   { core, context, limits, costs }: MemoryTransportOptions,
   link: MemoryLink,

@@ -3,16 +3,16 @@ import type { TransportLimits, TransportWorld } from '../transport-suite/transpo
 import { createVirtualWorld } from '../virtual/virtual-world.ts';
 import { createMemoryNetwork } from './memory-network.ts';
 
-/** How much virtual time a test may wait for one thing, ms. */
+/** The timeout of each wait, in virtual time. */
 const waitMsMax = 60_000;
 
-/** What {@link memoryWorld} takes. */
+/** Options of {@link memoryWorld}. */
 export interface MemoryWorldOptions {
-  /** What stands before the transport of the dialing and of the listening host. */
+  /** Wraps the transports of the dialing and the listening host. */
   readonly wrap?: (factory: TransportFactory, limits: Partial<TransportLimits>) => TransportFactory;
 }
 
-/** The world in which the memory transport, bare or wrapped, takes the transport suite: two hosts and a silent third. */
+/** The transport suite's world for the memory transport or a wrapper of it: two hosts, and a third that is silent. */
 export function memoryWorld({ wrap = (factory) => factory }: MemoryWorldOptions = {}): TransportWorld {
   const world = createVirtualWorld({ seed: 1 });
   const network = createMemoryNetwork({ world });

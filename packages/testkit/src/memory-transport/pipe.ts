@@ -1,12 +1,12 @@
 import type { Frame, Timer } from '@lic/interfaces';
 import type { SeededRandom } from '../virtual/random.ts';
 
-/** Whose send buffer a frame fills until the other side has read it. */
+/** The owner of a send buffer. A frame occupies the buffer until the other side has read it. */
 export interface Sender {
   release(byteCount: number): void;
 }
 
-/** What travels: a frame, or what TCP would say with its flags. */
+/** A frame, or a control signal like TCP's flags. */
 export type Item =
   | { readonly kind: 'frame'; readonly frame: Frame; readonly byteCount: number; readonly sender: Sender }
   | { readonly kind: 'open' | 'accepted' | 'refused' | 'ping' | 'pong' | 'end' | 'reset' };
@@ -47,7 +47,7 @@ export class Pipe {
     this.#onFrame = onFrame;
   }
 
-  /** `leavesInMs`: its sender has so much to do before. */
+  /** `leavesInMs`: the time until the sender has finished its current work. */
   push(item: Item, leavesInMs = 0): void {
     if (this.#isCut) return;
     const earliestMs = this.#world.nowMs + leavesInMs + this.#world.latencyMs(this.from, this.to) + this.#lagMs;
@@ -55,25 +55,25 @@ export class Pipe {
     if (this.#travelling.length === 1) this.#arm();
   }
 
-  /** Looks again whether the direction is blocked. What was held sets out anew. */
+  /** Checks again whether the direction is blocked. Held items get a new latency. */
   update(): void {
     const earliestMs = this.#world.nowMs + this.#world.latencyMs(this.from, this.to);
     for (const travelling of this.#travelling) travelling.atMs = Math.max(travelling.atMs, earliestMs);
     this.#arm();
   }
 
-  /** Everything that enters from now on takes so much longer. */
+  /** Delays all later items by `byMs`. */
   lag(byMs: number): void {
     this.#lagMs = byMs;
   }
 
-  /** Drops a random tail of what is under way, as a reset does. */
+  /** Drops a random tail of the items in flight, as a reset does. */
   dropTail(): void {
     this.#travelling.length = this.#world.random.between(0, this.#travelling.length);
     this.#arm();
   }
 
-  /** From now on whatever enters is lost without a trace. */
+  /** Silently drops all later items. */
   cut(): void {
     this.#isCut = true;
     this.#travelling = [];

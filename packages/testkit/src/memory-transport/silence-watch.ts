@@ -1,13 +1,13 @@
 import type { Runtime, Timer } from '@lic/interfaces';
 
-/** What {@link watchSilence} needs. */
+/** Options of {@link watchSilence}. */
 export interface SilenceWatchOptions {
   readonly runtime: Runtime;
   readonly pingAfterMs: number;
   readonly silenceMsMax: number;
-  /** Differs from its last answer if something was heard since. */
+  /** Returns a value that changes whenever something is received. */
   readonly heard: () => number;
-  /** Whether the connection is being read: what is not read can't be heard. */
+  /** Whether the connection is being read. If not, silence proves nothing. */
   readonly isReading: () => boolean;
   readonly ping: () => void;
   /** Called once, when the silence has lasted `silenceMsMax` (and at most `pingAfterMs` longer). */
@@ -15,8 +15,8 @@ export interface SilenceWatchOptions {
 }
 
 /**
- * Probes a silent connection and finds one that is half-open. It counts turns of `pingAfterMs` without traffic, not
- * time, so that a stall of this process is never taken for the other side's silence.
+ * Probes a silent connection to detect that it is half-open. It counts idle intervals of `pingAfterMs` instead of
+ * elapsed time, so that a stall of this process is not mistaken for silence of the other side.
  */
 export function watchSilence(options: SilenceWatchOptions): Timer {
   const { runtime, pingAfterMs, heard } = options;
@@ -32,7 +32,7 @@ export function watchSilence(options: SilenceWatchOptions): Timer {
     if (quietTurns >= quietTurnsMax) options.onSilent();
     else {
       timer = runtime.setTimer(pingAfterMs, turn, { keepAlive: false });
-      // A side that does not read answers no probes either: it says by itself that it is there.
+      // A side that does not read can't answer probes, so it sends its own to show that it is alive.
       if (isQuiet || !isReading) options.ping();
     }
   };

@@ -11,12 +11,12 @@ export interface RateLimits
   readonly bytesPerSecond: number;
 }
 
-/** The line may be so far ahead of its rate, ms: timers are no finer, and a wait for each small frame would add up. */
+/** How far sending may run ahead of the rate. Timers are no finer, and a wait for each small frame would add up. */
 const aheadMsMax = 2;
 
 const encoder = new TextEncoder();
 
-/** A connection behind a line that takes its time for each frame. */
+/** A connection with limited bandwidth. */
 export class RateLimitedConnection implements Connection {
   readonly remote: RemoteEnd;
   readonly certificateSha256: string | undefined;
@@ -26,7 +26,7 @@ export class RateLimitedConnection implements Connection {
   readonly #closeEvent = new CloseEvent();
   #queue: { readonly frame: Frame; readonly byteCount: number }[] = [];
   #queuedBytes = 0;
-  /** When the line has carried all that it was given. */
+  /** When all frames sent so far have been transmitted. */
   #freeAtMs = 0;
   #isPumping = false;
   #isOpen = true;
@@ -95,7 +95,7 @@ export class RateLimitedConnection implements Connection {
     this.#inner.setKeepAlive(on);
   }
 
-  /** Gives the line one frame after the other, each when it has carried those before. */
+  /** Sends each queued frame once the previous ones have been transmitted. */
   async #pump(): Promise<void> {
     this.#isPumping = true;
     for (let next = this.#queue[0]; next !== undefined; next = this.#queue[0]) {

@@ -2,15 +2,15 @@ import type { Connection, TransportFactory } from '@lic/interfaces';
 import { memoryLimits } from '../memory-transport/memory-network.ts';
 import { RateLimitedConnection, type RateLimits } from './rate-limited-connection.ts';
 
-/** What {@link rateLimitedTransport} takes. Limits have the defaults of the memory transport. */
+/** Options of {@link rateLimitedTransport}. Limits have the defaults of the memory transport. */
 export interface RateLimitOptions extends Partial<Omit<RateLimits, 'bytesPerSecond'>> {
-  /** What one connection sends in a second at most: the payload of its frames, in bytes. */
+  /** The bandwidth of each connection. Only the payload of frames counts. */
   readonly bytesPerSecond: number;
 }
 
 /**
- * Wraps a transport, real or not, as if its connections went over a thin line. What does not fit waits on this side, and
- * `send` and `drained` say so. Only what is sent is slowed: wrap both sides for a line that is thin both ways.
+ * Limits the bandwidth of any transport's connections. Excess frames are buffered, with backpressure through `send` and
+ * `drained`. Only sending is limited: wrap both sides to limit both directions.
  */
 export function rateLimitedTransport(factory: TransportFactory, options: RateLimitOptions): TransportFactory {
   const limits: RateLimits = { ...memoryLimits, ...options };

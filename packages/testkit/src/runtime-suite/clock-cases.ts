@@ -1,7 +1,7 @@
 import { expect } from '../suite/expect.ts';
 import { type RuntimeCaseContext, wait } from './runtime-world.ts';
 
-/** Both clocks. */
+/** Cases for the monotonic clock and the wall clock. */
 export function clockCases({ cases: { describe, it }, capabilities, makeWorld }: RuntimeCaseContext): void {
   describe('clocks', () => {
     it('tell the time in milliseconds since 1970', 'Wall clock: milliseconds since 1970-01-01 UTC.', async () => {
@@ -43,7 +43,6 @@ export function clockCases({ cases: { describe, it }, capabilities, makeWorld }:
   });
 }
 
-/** Randomness. */
 export function randomCases({ cases: { describe, it }, makeWorld }: RuntimeCaseContext): void {
   const promise = '`byteCount` (0 – 65 536) random bytes';
   describe('random bytes', () => {
@@ -62,7 +61,7 @@ export function randomCases({ cases: { describe, it }, makeWorld }: RuntimeCaseC
       expect(new Set(drawn).size).toBe(drawn.length);
       const counts = new Uint32Array(256);
       for (const byte of runtime.random(65_536)) counts[byte] = (counts[byte] ?? 0) + 1;
-      // 256 on average, with a deviation of 16: ten of those away is no chance.
+      // The mean is 256 and the standard deviation 16. Ten deviations do not happen by chance.
       expect(Math.min(...counts)).toBeGreaterThanOrEqual(96);
       expect(Math.max(...counts)).toBeLessThanOrEqual(416);
     });

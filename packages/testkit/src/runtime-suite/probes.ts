@@ -1,7 +1,7 @@
 import type { CapabilityProbes } from '../suite/manifest.ts';
 import type { RuntimeCapability, RuntimeCaseContext } from './runtime-world.ts';
 
-/** Finds out for each capability whether it is there. */
+/** Probes that detect each capability. */
 export function runtimeProbes({ makeWorld }: RuntimeCaseContext): CapabilityProbes<RuntimeCapability> {
   return {
     async canKeepAlive() {

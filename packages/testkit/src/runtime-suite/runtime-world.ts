@@ -9,21 +9,21 @@ import type { Cases } from '../suite/promise.ts';
  */
 export type RuntimeCapability = 'canKeepAlive' | 'canStepWall' | 'isRepeatable';
 
-/** What a runtime and its world can do, each a {@link RuntimeCapability}. */
+/** Declares each {@link RuntimeCapability} of a runtime and its world. */
 export type RuntimeCapabilities = CapabilityManifest<RuntimeCapability>;
 
-/** Where one case happens. */
+/** The environment of one case. */
 export interface RuntimeWorld {
   readonly runtime: Runtime;
-  /** Settles as `promise` does, letting time go by meanwhile. With real time that is `(promise) => promise`. */
+  /** Advances time until `promise` settles, and settles like it. With real time that is `(promise) => promise`. */
   run<Value>(promise: Promise<Value>): Promise<Value>;
   /** Capability `canKeepAlive`: how many pending timers keep the process alive now. */
   timersKeepingAlive?(): number;
-  /** Capability `canStepWall`: sets the wall clock forward, or back where `byMs` is negative. */
+  /** Capability `canStepWall`: sets the wall clock forward, or back if `byMs` is negative. */
   stepWall?(byMs: number): void;
 }
 
-/** What {@link testRuntime} tests. */
+/** Options of {@link testRuntime}. */
 export interface RuntimeSuiteOptions {
   /** Shown in the cases' names. */
   readonly name: string;
@@ -32,14 +32,14 @@ export interface RuntimeSuiteOptions {
   makeWorld(): Promise<RuntimeWorld>;
 }
 
-/** What the cases get. */
+/** The context of every group of cases. */
 export interface RuntimeCaseContext {
   readonly cases: Cases;
   readonly capabilities: RuntimeCapabilities;
   readonly makeWorld: () => Promise<RuntimeWorld>;
 }
 
-/** Lets so much of the monotonic clock go by. */
+/** Waits for `delayMs` on the monotonic clock. */
 export function wait({ runtime, run }: RuntimeWorld, delayMs: number): Promise<void> {
   return run(new Promise((resolve) => void runtime.setTimer(delayMs, resolve)));
 }

@@ -5,7 +5,6 @@ const timerPromise =
   'Calls `callback` once, not before `delayMs` milliseconds by Runtime.monotonic, and never within this call.';
 const delayPromise = 'A delay above 2^31-1 ms counts as that, a negative one or NaN as 0.';
 
-/** Timers. */
 export function timerCases({ cases: { describe, it }, capabilities, makeWorld }: RuntimeCaseContext): void {
   describe('timers', () => {
     it('fire once, never early by the monotonic clock', timerPromise, async () => {

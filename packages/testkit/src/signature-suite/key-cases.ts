@@ -11,7 +11,7 @@ const expectKeyInvalid = async (attempt: Promise<unknown>): Promise<void> => {
   expect(outcome).toBe('KEY_INVALID');
 };
 
-/** Making keys, and reading them. */
+/** Cases for generating and parsing keys. */
 export function keyCases({ cases: { describe, it }, scheme, keyPairs }: SchemeCaseContext): void {
   const isEd25519 = scheme.alg === 'Ed25519';
 

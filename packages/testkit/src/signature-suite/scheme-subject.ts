@@ -7,15 +7,15 @@ import type { Cases } from '../suite/promise.ts';
  */
 export type SignatureCapability = 'settlesAtOnce';
 
-/** What a scheme can do, each a {@link SignatureCapability}. */
+/** Declares each {@link SignatureCapability} of a scheme. */
 export type SignatureCapabilities = CapabilityManifest<SignatureCapability>;
 
-/** What {@link testSignatureScheme} tests, and a second opinion about it. */
+/** Options of {@link testSignatureScheme}. */
 export interface SignatureSuiteOptions {
   /** Shown in the cases' names. */
   readonly name: string;
   readonly capabilities: SignatureCapabilities;
-  /** Called once: an RSA key takes its time, so that all cases share a few. */
+  /** Called once. Generating an RSA key is slow, so all cases share a few keys. */
   makeScheme(): SignatureScheme;
   /** Another implementation of the same algorithm: each must accept what the other signs. */
   makeReference?(): SignatureScheme;
@@ -24,7 +24,7 @@ export interface SignatureSuiteOptions {
 /** A key pair as {@link SignatureScheme.generate} makes it. */
 export type KeyPair = Awaited<ReturnType<SignatureScheme['generate']>>;
 
-/** What the cases get. */
+/** The context of every group of cases. */
 export interface SchemeCaseContext {
   readonly cases: Cases;
   readonly scheme: SignatureScheme;

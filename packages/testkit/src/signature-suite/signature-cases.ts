@@ -2,7 +2,7 @@ import { expect } from '../suite/expect.ts';
 import { hex, message } from './samples.ts';
 import type { SchemeCaseContext } from './scheme-subject.ts';
 
-/** Text forms that no implementation may take for a key. */
+/** Text forms that no implementation may accept as a key. */
 const malformedKeys = (publicKey: string): Record<string, string> => {
   const [kind = '', encoded = ''] = publicKey.split(':');
   return {
@@ -19,7 +19,7 @@ const malformedKeys = (publicKey: string): Record<string, string> => {
   };
 };
 
-/** What is accepted as a signature, and what is not. */
+/** Cases for valid and invalid signatures. */
 export function signatureCases({ cases: { describe, it }, scheme, keyPairs }: SchemeCaseContext): void {
   describe('signatures', () => {
     it(

@@ -1,40 +1,40 @@
 import type { SectorLoss } from './simulated-file.ts';
 
-/** What a process asks of a file system. */
+/** The kinds of file system call. */
 export type CallKind = 'list' | 'open' | 'read' | 'write' | 'sync' | 'rename' | 'remove' | 'syncFolder';
 
-/** One call, before it is done. */
+/** A call that is about to run. */
 export interface DiskCall {
   readonly kind: CallKind;
   /** The file's name without its folder. */
   readonly name: string;
-  /** Bytes asked for: reads and writes. */
+  /** The requested size of a read or write. */
   readonly bytes: number;
-  /** Whether the disk would be another after it. */
+  /** Whether the call modifies the disk. */
   readonly isChange: boolean;
 }
 
-/** What a call comes to instead. Without `code`, a write or read that is only short. */
+/** The faulty outcome of a call. Without `code`, a short read or write. */
 export interface CallFault {
   readonly code?: string;
-  /** Of a write: how many bytes are written all the same, in front. Default: none with a code, else half. */
+  /** For a write: how many leading bytes are still written. Default: none with a code, else half. */
   readonly writtenBytes?: number;
-  /** Of a failed sync: which sectors it lost. Default: all. */
+  /** For a failed sync: which sectors are lost. Default: all. */
   readonly isLost?: SectorLoss;
 }
 
-/** A fault that waits for its call. */
+/** A fault for future calls. */
 export interface InjectedCallFault extends CallFault {
-  /** Whether it meets this call; asked for each one in turn. */
+  /** Whether the fault applies to this call. Asked for each call in turn. */
   readonly meets: (call: DiskCall) => boolean;
-  /** How many calls it meets. Default 1. */
+  /** How many calls the fault applies to. Default 1. */
   readonly times?: number;
 }
 
-/** What opens a file or a folder. */
+/** The calls that need a file descriptor. */
 const takesHandle = new Set<CallKind>(['open', 'list', 'syncFolder']);
 
-/** The faults of one disk that are waiting for their calls, and what is wrong with it all the time. */
+/** The pending and the permanent faults of one disk. */
 export class DiskFaults {
   /** Nothing can be written or renamed: mounted read-only. */
   isReadOnly = false;
@@ -42,7 +42,7 @@ export class DiskFaults {
   hasNoHandles = false;
   #waiting: { readonly fault: InjectedCallFault; left: number }[] = [];
 
-  /** Answers how it is taken back. */
+  /** Returns a function that cancels the fault. */
   inject(fault: InjectedCallFault): () => void {
     const waiting = { fault, left: fault.times ?? 1 };
     this.#waiting.push(waiting);
@@ -51,12 +51,12 @@ export class DiskFaults {
     };
   }
 
-  /** Takes back what waits. */
+  /** Cancels all pending faults. */
   forget(): void {
     this.#waiting = [];
   }
 
-  /** What meets a call now. */
+  /** Takes the fault that applies to this call, if any. */
   take(call: DiskCall): CallFault | undefined {
     if (this.isReadOnly && call.isChange) return { code: 'EROFS' };
     if (this.hasNoHandles && takesHandle.has(call.kind)) return { code: 'EMFILE' };

@@ -6,51 +6,51 @@ import { type SectorLoss, SimulatedFile } from './simulated-file.ts';
 
 /** How long calls take. */
 export interface DiskTiming {
-  /** Drives the latency; without one a call takes one turn of the microtask queue. The process's own. */
+  /** The process's runtime, which times the latency. Without a runtime, a call takes one microtask. */
   readonly runtime?: Runtime;
   /** Milliseconds that a sync takes, or a function that draws them; any other call takes a tenth. Default 0. */
   readonly syncMs?: number | (() => number);
 }
 
-/** A file that comes, goes or changes its name: processes see it at once, the platter has it after a sync of the folder. */
+/** The creation, removal or renaming of a file. It is visible at once, and durable after a sync of the folder. */
 interface FolderChange {
   readonly order: number;
   apply(entries: Map<string, SimulatedFile>): void;
 }
 
-/** A segment in preparation: nobody waits for what happens to it. */
+/** A segment that is preallocated in the background. No write waits for it. */
 const preparingName = 'log-next.tmp';
 
 /**
- * A file system in memory that does what a disk may do: a power cut keeps any subset of the sectors and folder entries that were not synced, some of them
- * torn or older; a failed sync leaves what looks written and is not; bits rot, space and handles run out, calls hang. It outlives the processes
- * that use it.
+ * An in-memory file system with the faults of a real disk. A power cut keeps any subset of the unsynced sectors and
+ * folder entries, some torn or in older versions. A failed sync leaves data that is readable but not durable. Bits rot,
+ * space and handles run out, and calls hang. The disk outlives its processes.
  */
 export class SimulatedDisk {
   readonly faults = new DiskFaults();
-  /** What the files may have together. */
+  /** The limit for the total size of all files. */
   capacityBytes = Number.POSITIVE_INFINITY;
-  /** Syncs of files that were finished so far. */
+  /** The number of completed file syncs. */
   syncs = 0;
   protected readonly random: SeededRandom;
   #entries = new Map<string, SimulatedFile>();
   #durableEntries = new Map<string, SimulatedFile>();
   #changes: FolderChange[] = [];
   #changesMade = 0;
-  /** Processes so far: calls of dead ones never settle. */
+  /** The number of the current process. Calls of earlier, dead ones never settle. */
   #life = 1;
   #handles = 0;
   /** Calls in progress that change the log, a snapshot or the owner's record. */
   #changing = 0;
   #stall: Promise<void> | undefined;
-  /** Where files were opened last. */
+  /** The folder in which a file was opened last. */
   #folder = '/';
 
   constructor(random: SeededRandom = seededRandom('disk')) {
     this.random = random;
   }
 
-  /** The file system as the process sees it that lives now. */
+  /** Returns the file system for the current process. */
   fileSystem(timing: DiskTiming = {}): FileSystem {
     const perform = this.#performer(timing);
     return {
@@ -85,19 +85,19 @@ export class SimulatedDisk {
     };
   }
 
-  /** The process that lives now, as the lock of a log's folder sees it. */
+  /** Describes the current process for the lock of a log's folder. */
   process() {
     const pid = this.#life;
     const isAlive = (other: { readonly pid: number }) => Promise.resolve(other.pid === this.#life);
     return { pid, startedAt: '1', bootId: 'simulated', isAlive };
   }
 
-  /** Whether something is being written: what a crash may take. */
+  /** Whether a write is in progress, which a crash may lose. */
   get isWriting(): boolean {
     return this.#changing > 0;
   }
 
-  /** Open files of the process that lives now. */
+  /** The number of files that the current process has open. */
   get handles(): number {
     return this.#handles;
   }
@@ -117,17 +117,17 @@ export class SimulatedDisk {
     this.capacityBytes = isFull ? this.usedBytes : Number.POSITIVE_INFINITY;
   }
 
-  /** The files on the platter by path: what a process would find after a power cut. */
+  /** The durable files by path, which a process would find after a power cut. */
   protected get platter(): ReadonlyMap<string, SimulatedFile> {
     return this.#durableEntries;
   }
 
-  /** Called when the platter has changed in another way than by writes and syncs. */
+  /** Called when durable data has changed other than by writes and syncs. */
   protected onPlatterChanged(): void {}
 
   /**
-   * The process is gone without a word. `nothing`: what it wrote is in the page cache. Else power is cut, and of what was not synced so much
-   * stays as `lose` leaves. Default: all is lost.
+   * Kills the process. With `lose: 'nothing'` its writes stay in the page cache. Otherwise power is cut, and `lose`
+   * selects the unsynced writes that are lost, by default all.
    */
   crash(options: { readonly lose?: CrashLoss } = {}): void {
     const { lose = 'all-unsynced' } = options;
@@ -139,11 +139,11 @@ export class SimulatedDisk {
     this.cutPower(typeof lose === 'function' ? () => lose(sectors++) : () => true);
   }
 
-  /** Power is cut; the process is gone as well. */
+  /** Cuts the power, which also kills the process. */
   cutPower(isLost: SectorLoss): void {
     this.#life++;
     this.#handles = this.#changing = 0;
-    // A journal keeps the order of changes; some file systems write those of different files on their own.
+    // A journal keeps changes in order, but some file systems persist those of different files independently.
     const isOrdered = this.random.chance(0.7);
     for (const change of this.#changes) {
       if (!isLost()) change.apply(this.#durableEntries);
@@ -158,7 +158,7 @@ export class SimulatedDisk {
     this.onPlatterChanged();
   }
 
-  /** The next write, or sync, that is not of a segment in preparation fails. `lose`: what a failed sync loses. */
+  /** Fails the next write or sync, ignoring the preallocated segment. `lose` selects what a failed sync loses. */
   failNext(fault: InjectedFault, lose: CrashLoss = 'all-unsynced'): void {
     let sectors = 0;
     const isLost = typeof lose === 'function' ? () => lose(sectors++) : () => lose === 'all-unsynced';
@@ -169,12 +169,12 @@ export class SimulatedDisk {
     }
   }
 
-  /** Takes back what was announced and has not happened yet. */
+  /** Cancels all pending faults. */
   forgetFailures(): void {
     this.faults.forget();
   }
 
-  /** From now on nothing finishes (a hanging disk) until the returned function is called. */
+  /** Makes the disk hang until the returned function is called. */
   stall(): EndStall {
     let end: EndStall = () => {};
     const stall = new Promise<void>((resolve) => {
@@ -187,18 +187,18 @@ export class SimulatedDisk {
     return end;
   }
 
-  /** Turns over one bit of a file's byte. */
+  /** Flips one bit of a file's byte. */
   flip(name: string, offset: number): void {
     this.fileOf(name).flip(offset, this.random.between(0, 7));
     this.onPlatterChanged();
   }
 
-  /** What processes see of a file. */
+  /** Returns a file's contents, including unsynced writes. */
   read(name: string): Uint8Array {
     return this.fileOf(name).seen.slice();
   }
 
-  /** Replaces a file's bytes behind everyone's back, or brings a lost file back. */
+  /** Replaces a file's bytes or recreates a lost file, bypassing the process. */
   restore(name: string, bytes: Uint8Array): void {
     const path = [...this.#entries.keys()].find((each) => nameOf(each) === name) ?? `${this.#folder}/${name}`;
     const file = SimulatedFile.holding(path, bytes);
@@ -207,7 +207,7 @@ export class SimulatedDisk {
     this.onPlatterChanged();
   }
 
-  /** Removes a file behind everyone's back. */
+  /** Removes a file, bypassing the process. */
   lose(name: string): void {
     const { path } = this.fileOf(name);
     this.#entries.delete(path);
@@ -215,12 +215,12 @@ export class SimulatedDisk {
     this.onPlatterChanged();
   }
 
-  /** An empty disk was put in. Only while no store has it open. */
+  /** Empties the disk. No store may have it open. */
   wipe(): void {
     this.#replace(new Map(), 'wipe');
   }
 
-  /** A copy of what is on the platter of another disk now was restored. Only while no store has this one open. */
+  /** Replaces the contents with the durable data of another disk. No store may have this one open. */
   rollback(to: SimulatedDisk): void {
     this.#replace(copyOf(to.#durableEntries), 'roll back');
   }
@@ -239,7 +239,7 @@ export class SimulatedDisk {
     this.onPlatterChanged();
   }
 
-  /** Does `effect` at one instant at which the process lives and the disk answers, or never settles. */
+  /** Runs `effect` atomically once the disk responds. Never settles if the process has died. */
   #performer({ runtime, syncMs = 0 }: DiskTiming): Perform {
     const life = this.#life;
     const draw = typeof syncMs === 'number' ? () => syncMs : syncMs;
@@ -257,7 +257,7 @@ export class SimulatedDisk {
       if (life !== this.#life) return never();
       if (isChanging) this.#changing--;
       const fault = this.faults.take({ kind, name, bytes, isChange });
-      // Writes and syncs leave something behind also where they fail.
+      // Failed writes and syncs can still have a partial effect.
       if (fault?.code !== undefined && kind !== 'write' && kind !== 'sync') throw failure(fault.code, path);
       return effect(fault);
     };
@@ -280,7 +280,7 @@ export class SimulatedDisk {
           const bytes = Math.min(length, writtenBytes, this.#roomFor(file, position));
           file.write(buffer.subarray(from, from + bytes), position);
           if (bytes === 0 && length > 0) throw failure(code ?? 'ENOSPC', file.path);
-          // A system says of a call that it failed only where nothing of it was done.
+          // The operating system reports an error only if nothing was written, so the error goes to the next write.
           if (code !== undefined) this.faults.inject({ meets: meets('write', file.path), code });
           return bytes;
         }),
@@ -338,7 +338,7 @@ export class SimulatedDisk {
   }
 }
 
-/** The next call of this kind that is not of a segment in preparation. */
+/** Matches calls of this kind, except those on the preallocated segment. */
 function isOfLog(kind: CallKind): (call: DiskCall) => boolean {
   return (call) => call.kind === kind && call.name !== preparingName;
 }
@@ -354,14 +354,14 @@ type Perform = <Result>(
   effect: (fault: CallFault | undefined) => Result,
 ) => Promise<Result>;
 
-/** Files on the platter, but not the locks of the processes that had them. */
+/** Copies durable files, except lock files. */
 function copyOf(entries: ReadonlyMap<string, SimulatedFile>): Map<string, SimulatedFile> {
   const copy = new Map<string, SimulatedFile>();
   for (const [path, file] of entries) if (!nameOf(path).startsWith('lock.')) copy.set(path, file.clone());
   return copy;
 }
 
-/** What a dead process waits for. */
+/** A promise that never settles, for the calls of a dead process. */
 function never(): Promise<never> {
   return new Promise(() => {});
 }

@@ -1,15 +1,15 @@
 import type { SeededRandom } from '../virtual/random.ts';
 
-/** What a disk writes at once. */
+/** The unit in which a disk writes. */
 export const sectorBytes = 512;
-/** Older contents of a sector that are kept while none of them is synced: any of them may be what a crash leaves. */
+/** How many older versions of an unsynced sector are kept. A crash may leave any of them. */
 const versionsMax = 8;
 
 /** A sector that was written and is not synced yet. */
 interface UnsyncedSector {
-  /** Number of the write that it was changed by last. */
+  /** The number of the last write to the sector. */
   write: number;
-  /** What it held between earlier writes, oldest first. */
+  /** The sector's earlier versions, oldest first. */
   readonly older: { readonly write: number; readonly bytes: Uint8Array }[];
 }
 
@@ -23,11 +23,11 @@ export interface SyncPoint {
 }
 
 /**
- * A file as processes see it, as it is on the platter, and the sectors in between. A sync carries over what was written before
- * it began; a crash keeps any subset of the rest.
+ * A file with its visible contents, its durable contents, and the sectors in which they differ. A sync persists the
+ * writes made before it began. A crash keeps any subset of the rest.
  */
 export class SimulatedFile {
-  /** Where processes find it: it may be renamed while it is open. */
+  /** The current path. A file may be renamed while it is open. */
   path: string;
   #seen = new Uint8Array(0);
   #durable = new Uint8Array(0);
@@ -35,7 +35,7 @@ export class SimulatedFile {
   #durableSizeBytes = 0;
   #writes = 0;
   readonly #unsynced = new Map<number, UnsyncedSector>();
-  /** Sectors that a failed sync took for clean: processes see what was written, the platter has it not. */
+  /** Sectors that a failed sync has marked clean: visible to processes, but not durable. */
   readonly #phantoms = new Set<number>();
 
   constructor(path: string) {
@@ -46,17 +46,17 @@ export class SimulatedFile {
     return this.#sizeBytes;
   }
 
-  /** What is on the platter: a view that later syncs change. */
+  /** The durable contents: a view that later syncs change. */
   get durable(): Uint8Array {
     return this.#durable.subarray(0, this.#durableSizeBytes);
   }
 
-  /** What processes see: a view that later writes change. */
+  /** The visible contents: a view that later writes change. */
   get seen(): Uint8Array {
     return this.#seen.subarray(0, this.#sizeBytes);
   }
 
-  /** Whether anything that processes see is not on the platter. */
+  /** Whether any visible data is not durable. */
   get isUnsynced(): boolean {
     return this.#unsynced.size > 0 || this.#phantoms.size > 0;
   }
@@ -81,24 +81,24 @@ export class SimulatedFile {
     return { write: this.#writes, sizeBytes: this.#sizeBytes };
   }
 
-  /** Everything up to `point` is on the platter from now on. */
+  /** Makes all writes up to `point` durable. */
   endSync(point: SyncPoint): void {
     this.#endSync(point, () => false);
   }
 
-  /** The system reports an error once, and takes for clean what it could not write. */
+  /** The operating system reports an error once, and marks the sectors that it could not write as clean. */
   failSync(point: SyncPoint, isLost: SectorLoss): void {
     this.#endSync(point, isLost);
   }
 
-  /** Power is cut: what is on the platter is all there is. A sector that is not lost may be an older version of itself, or torn. */
+  /** Cuts the power: only durable data remains. An unsynced sector that survives may be torn, or an older version. */
   cutPower(isLost: SectorLoss, random: SeededRandom): void {
     for (const [sector, unsynced] of this.#unsynced) {
       if (isLost()) continue;
       const [from, to] = this.#rangeOf(sector);
       const older = unsynced.older.length > 0 && random.chance(0.3) ? random.pick(unsynced.older).bytes : undefined;
       const bytes = older ?? this.#seen.subarray(from, to);
-      // Byte by byte in order: nothing that was synced before changes under it.
+      // A sector is written byte by byte in order, so a torn write does not change bytes that were synced before.
       const torn = random.chance(0.2) ? random.between(0, bytes.byteLength) : bytes.byteLength;
       this.#keep(from, bytes.subarray(0, torn));
     }
@@ -108,13 +108,13 @@ export class SimulatedFile {
     this.#sizeBytes = this.#durableSizeBytes;
   }
 
-  /** Bit rot on the platter. */
+  /** Flips a bit in the durable and the visible contents. */
   flip(offset: number, bit: number): void {
     for (const bytes of [this.#durable, this.#seen])
       if (offset < bytes.byteLength) bytes[offset] = (bytes[offset] ?? 0) ^ (1 << bit);
   }
 
-  /** A file whose bytes are on the platter. */
+  /** Creates a file with durable contents. */
   static holding(path: string, bytes: Uint8Array): SimulatedFile {
     const file = new SimulatedFile(path);
     file.#durable = Uint8Array.from(bytes);
@@ -123,7 +123,7 @@ export class SimulatedFile {
     return file;
   }
 
-  /** A copy of what is on the platter. */
+  /** Copies the durable contents. */
   clone(): SimulatedFile {
     return SimulatedFile.holding(this.path, this.durable);
   }

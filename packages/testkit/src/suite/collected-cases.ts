@@ -7,7 +7,7 @@ export interface CollectedCase {
   readonly name: string;
   /** The sentence of the contract that it proves. */
   readonly promise: string;
-  /** Resolves with what it fails with, or with nothing where it passes. */
+  /** Resolves with the case's error, or with undefined if it passes. */
   run(): Promise<Error | undefined>;
 }
 

@@ -1,8 +1,8 @@
-/** The assertions of the compliance suites: their own, so that they run under any test runner. */
+/** The suites' own assertions, which work under any test runner. */
 export interface Expectation {
-  /** The same value, as `Object.is` has it. */
+  /** Equality by `Object.is`. */
   toBe(expected: unknown): void;
-  /** Alike in all that they contain. A property that is `undefined` counts as absent. */
+  /** Deep equality. A property that is `undefined` counts as absent. */
   toEqual(expected: unknown): void;
   toBeUndefined(): void;
   toBeDefined(): void;
@@ -25,7 +25,7 @@ export function expect(actual: unknown): Expectation {
   };
 }
 
-/** How many calls of this file lie between a case and the error: the assertion, and its check. */
+/** The stack frames of this file between a case and the error: the assertion and its check. */
 const ownFrames = 2;
 
 class ExpectationError extends Error {
@@ -53,7 +53,7 @@ function isAlike(one: unknown, other: unknown): boolean {
   return [...new Set([...left.keys(), ...right.keys()])].every((key) => isAlike(left.get(key), right.get(key)));
 }
 
-/** As much of a value as a line of a failure has room for. */
+/** Formats a value, shortened for one line of a failure message. */
 function show(value: unknown): string {
   const text = JSON.stringify(value, (_key, part: unknown) => {
     if (part instanceof Uint8Array) return `${part.length} bytes: ${part.subarray(0, 32).join(' ')}`;

@@ -2,12 +2,12 @@ import { expect } from './expect.ts';
 import type { Cases } from './promise.ts';
 
 /**
- * What an implementation can do beyond what all do: `true` brings the cases that need it, `false` leaves them out.
- * The manifest says what is there, no more and no less.
+ * An implementation's optional capabilities: `true` enables the cases that need one, `false` omits them. The manifest
+ * must match the implementation exactly.
  */
 export type CapabilityManifest<Capability extends string = string> = Readonly<Record<Capability, boolean>>;
 
-/** Finds out for each capability whether it is there, whatever the manifest says. */
+/** Probes that detect each capability, independently of the manifest. */
 export type CapabilityProbes<Capability extends string> = Readonly<Record<Capability, () => Promise<boolean>>>;
 
 const manifestPromise = 'The manifest says what is there, no more and no less.';

@@ -1,16 +1,18 @@
 import type { CollectedCase } from './collected-cases.ts';
 
-/** A deliberately broken implementation: a suite is worth what it notices. */
+/** A deliberately broken implementation, to prove that a suite detects its bug. */
 export interface Mutant<Broken> {
   /** What is wrong with it, as in "notices one that …". */
   readonly deed: string;
-  /** What makes it so. */
+  /** The change that causes the bug. */
   readonly broken: Broken;
-  /** Parts of names of cases: each case in whose name one of them stands must fail. */
+  /** Substrings of case names. Every matching case must fail. */
   readonly noticedBy: readonly string[];
 }
 
-/** The cases that ought to notice the mutant and pass, and parts of names that no case has. Empty where all is well. */
+/**
+ * Returns the cases that should detect the mutant but pass, and the substrings that match no case. Empty on success.
+ */
 export async function missedBy({ noticedBy }: Mutant<unknown>, cases: readonly CollectedCase[]): Promise<string[]> {
   const missed: string[] = [];
   for (const part of noticedBy) {
@@ -21,7 +23,7 @@ export async function missedBy({ noticedBy }: Mutant<unknown>, cases: readonly C
   return missed;
 }
 
-/** The cases that no mutant breaks: perhaps they can't fail. Those of the manifest are proved by wrong manifests. */
+/** Returns the cases that no mutant fails, which may be unable to fail. Wrong manifests test the manifest's cases. */
 export function casesWithoutMutant(mutants: readonly Mutant<unknown>[], cases: readonly CollectedCase[]): string[] {
   const parts = mutants.flatMap(({ noticedBy }) => noticedBy);
   return cases

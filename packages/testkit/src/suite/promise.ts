@@ -5,8 +5,8 @@ import type { SuiteRunner } from './suite-runner.ts';
 export interface Cases {
   readonly describe: (name: string, body: () => void) => void;
   /**
-   * @param promise The sentence of the contract that is broken where the case fails, word for word as it stands there.
-   * It stands in the case's name and in its failure.
+   * @param promise The sentence of the contract that the case proves, verbatim. It appears in the case's name and in
+   * its failure message.
    */
   readonly it: (name: string, promise: string, body: () => Promise<void>) => void;
 }
@@ -29,7 +29,9 @@ export function casesOn(runner: SuiteRunner): Cases {
   };
 }
 
-/** A case has failed: which promise is broken, then what was found. Carries what runners show a difference from. */
+/**
+ * The error of a failed case: the broken promise, then the finding. It has the fields that runners show a diff from.
+ */
 class BrokenPromise extends Error {
   readonly actual: unknown;
   readonly expected: unknown;
@@ -40,7 +42,7 @@ class BrokenPromise extends Error {
     if (!(cause instanceof Error)) return;
     if ('expected' in cause && 'actual' in cause)
       Object.assign(this, { actual: cause.actual, expected: cause.expected });
-    // The place that matters is the one in the case, not this one.
+    // Use the stack of the failure in the case, not that of this constructor.
     const frames = cause.stack?.split('\n').filter((line) => /^\s+at /.test(line)) ?? [];
     this.stack = [`${this.name}: ${this.message}`, ...frames].join('\n');
   }

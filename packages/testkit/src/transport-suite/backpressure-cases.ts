@@ -3,11 +3,11 @@ import { connect } from './pair.ts';
 import { show, someBytes } from './recorder.ts';
 import type { CaseContext } from './transport-world.ts';
 
-/** Above what any system buffers for one connection, in frames of `frameBytes`. */
+/** More frames of `frameBytes` than any operating system buffers for one connection. */
 const framesMax = 512;
 const frameBytes = 131_072;
 
-/** Sends that outrun the other side. */
+/** Cases for a sender that is faster than its receiver. */
 export function backpressureCases({ cases: { describe, it }, withWorld }: CaseContext): void {
   const limits = { highWaterBytes: 100_000, lowWaterBytes: 50_000, sendBufferBytesMax: 2 ** 28 };
 
@@ -25,7 +25,7 @@ export function backpressureCases({ cases: { describe, it }, withWorld }: CaseCo
           void connection.drained().then(() => {
             mayGoOn = true;
           });
-          // The system takes what it will meanwhile, until it takes no more.
+          // Gives the operating system time to fill its buffers.
           await connect(world);
         }
         expect(sent).toBeLessThanOrEqual(framesMax - 1);

@@ -3,7 +3,7 @@ import { accept, connect, refusal } from './pair.ts';
 import { record } from './recorder.ts';
 import type { CaseContext } from './transport-world.ts';
 
-/** Dials: what is refused, and how; how one gives up. */
+/** Cases for refused and aborted dials. */
 export function dialCases({ cases: { describe, it }, capabilities, withWorld }: CaseContext): void {
   describe('dial', () => {
     it(

@@ -119,7 +119,7 @@ export function endCases({ cases: { describe, it }, capabilities, withWorld }: C
       'does not wait for what was sent',
       'Closes it at once and drops what is buffered. The other side sees a reset.',
       withWorld(async (world) => {
-        // Were the linger waited for, the run would take longer than any world allows.
+        // If the transport waited for this linger time, the case would time out.
         const { dialed } = await connect(world, {
           dial: { lingerMsMax: 2 ** 30, sendBufferBytesMax: 2 ** 28 },
           deaf: 'accepted',

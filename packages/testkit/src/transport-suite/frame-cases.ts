@@ -125,7 +125,7 @@ export function frameCases({ cases: { describe, it }, capabilities, withWorld }:
           const [deafEnd, other] = deaf === 'accepted' ? [pair.accepted, pair.dialed] : [pair.dialed, pair.accepted];
           const sent = ['one', someBytes(2), 'three'];
           for (const frame of sent) other.connection.send(frame);
-          // An answer on the same connection shows that time for the frames to arrive has gone by.
+          // A frame in the other direction shows that the earlier frames have had time to arrive.
           deafEnd.connection.send('answer');
           await world.run(other.received(1));
           expect(deafEnd.frames.length).toBe(0);
@@ -192,7 +192,7 @@ export function frameCases({ cases: { describe, it }, capabilities, withWorld }:
         const { dialer, dialed, accepted, listener } = await connect(world);
         expect(dialed.connection.remote.certificateSha256).toBe(accepted.connection.certificateSha256);
         expect(accepted.connection.remote.certificateSha256).toBe(dialed.connection.certificateSha256);
-        // Above all to a caller who relies on it.
+        // A caller that accepts any certificate depends most on seeing it.
         const trusting = await world.run(dialer.dial(listener.address, { takesAnyCertificate: true }));
         expect(trusting.remote.certificateSha256).toBe(accepted.connection.certificateSha256);
       }),

@@ -4,9 +4,9 @@ import { accept, connect, refusal } from './pair.ts';
 import { record } from './recorder.ts';
 import type { CaseContext, TransportWorld } from './transport-world.ts';
 
-/** Listeners: addresses, bounds, and that their end is not the end of connections. */
+/** Cases for listeners: addresses, limits, and connections that outlive their listener. */
 export function listenCases({ cases: { describe, it }, capabilities, withWorld }: CaseContext): void {
-  /** A dial beyond the bound is refused, or what it opened ends at once. */
+  /** A dial beyond the limit is refused, or its connection closes at once. */
   const isTurnedAway = async (world: TransportWorld, address: string): Promise<boolean> => {
     const dial = world.dialer({}).dial(address);
     const turnedAway = dial.then(

@@ -2,7 +2,7 @@ import { type Connection, isLicError, type Listener, type Transport } from '@lic
 import { type Recorder, record } from './recorder.ts';
 import type { TransportLimits, TransportWorld } from './transport-world.ts';
 
-/** Two ends of one connection, and what they came from. */
+/** Both ends of one connection, with their transports. */
 export interface Pair {
   readonly dialer: Transport;
   readonly listener: Listener;
@@ -74,10 +74,7 @@ export async function connect(world: TransportWorld, options: PairOptions = {}):
   };
 }
 
-/**
- * Lets all that is under way arrive: a frame goes to and fro on a new connection, so whatever was to happen at about
- * the same time has happened.
- */
+/** Lets frames in flight arrive, by waiting for round trips on a new connection. */
 export async function letPass(world: TransportWorld): Promise<void> {
   const { dialed, accepted, listener } = await connect(world);
   for (let turn = 1; turn <= 3; turn++) {
@@ -91,7 +88,7 @@ export async function letPass(world: TransportWorld): Promise<void> {
   await world.run(listener.close());
 }
 
-/** The code with which `promise` rejects, or what became of it instead; then whether a retry can help. */
+/** Describes the outcome of `promise`: for a rejection, its code and whether it is retryable. */
 export async function refusal(promise: Promise<unknown>): Promise<string> {
   try {
     await promise;

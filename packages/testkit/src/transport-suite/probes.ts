@@ -6,7 +6,7 @@ import type { TransportCapability, WithWorld } from './transport-world.ts';
 /** Small, so that probing silence and hanging takes no time. */
 const limits = { lingerMsMax: 50, pingAfterMs: 20, silenceMsMax: 60 };
 
-/** Finds out for each capability whether it is there. */
+/** Probes that detect each capability. */
 export function transportProbes(withWorld: WithWorld): CapabilityProbes<TransportCapability> {
   return {
     canAbort: withWorld(async (world) => {

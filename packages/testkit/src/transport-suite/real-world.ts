@@ -8,9 +8,9 @@ import {
 } from '@lic/interfaces';
 import type { TransportLimits, TransportWorld } from './transport-world.ts';
 
-/** What {@link realTransportWorld} takes. */
+/** Options of {@link realTransportWorld}. */
 export interface RealTransportWorldOptions {
-  /** The real one. */
+  /** A runtime on real time. */
   readonly runtime: Runtime;
   readonly freeAddress: () => string;
   readonly make: (limits: Partial<TransportLimits>) => TransportFactory;
@@ -20,10 +20,10 @@ export interface RealTransportWorldOptions {
   readonly dispose?: () => Promise<void>;
 }
 
-/** How long a test waits for one thing before it fails, ms of real time. */
+/** The timeout of each wait, in real time. */
 const waitMsMax = 10_000;
 
-/** The world of a transport over a real network: it waits for events with a bound, and leaves nothing open behind. */
+/** The world of a transport over a real network. Its waits have a timeout, and disposing of it closes everything. */
 export function realTransportWorld({ runtime, make, dispose, ...rest }: RealTransportWorldOptions): TransportWorld {
   const connections: Connection[] = [];
   const listeners: Listener[] = [];

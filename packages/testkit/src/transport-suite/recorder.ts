@@ -1,6 +1,6 @@
 import type { CloseReason, Connection, Frame } from '@lic/interfaces';
 
-/** Notes all that happens to one connection, and lets a test wait for it. */
+/** Records the events of one connection, and lets a test wait for them. */
 export interface Recorder {
   readonly connection: Connection;
   readonly frames: readonly Frame[];
@@ -8,11 +8,11 @@ export interface Recorder {
   readonly reasons: readonly CloseReason[];
   /** Frames that came after the close event: a broken promise. */
   readonly lateFrames: number;
-  /** Resolves once so many frames are there, with all of them. */
+  /** Resolves with all frames once `count` have arrived. */
   received(count: number): Promise<readonly Frame[]>;
   /** Resolves at the close event. */
   readonly ended: Promise<CloseReason>;
-  /** Sets the receiver, where {@link record} was asked not to. */
+  /** Sets the receiver, if {@link record} was asked not to. */
   listen(): void;
 }
 
@@ -55,7 +55,7 @@ export function record(connection: Connection, { isDeaf = false } = {}): Recorde
   };
 }
 
-/** A text that says all of a frame, and in what two unlike frames differ; short for long frames. */
+/** Formats a frame so that different frames give different texts. Long frames are abbreviated. */
 export function show(frame: Frame): string {
   if (typeof frame === 'string')
     return frame.length <= 100 ? `text ${frame}` : `text ${frame.length} ${checksum(frame)}`;

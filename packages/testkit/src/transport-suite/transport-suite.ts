@@ -11,7 +11,7 @@ import { transportProbes } from './probes.ts';
 import { silenceCases } from './silence-cases.ts';
 import type { CaseContext, TransportCapabilities, TransportWorld, WithWorld } from './transport-world.ts';
 
-/** What {@link testTransport} tests. */
+/** Options of {@link testTransport}. */
 export interface TransportSuiteOptions {
   /** Shown in the cases' names. */
   readonly name: string;

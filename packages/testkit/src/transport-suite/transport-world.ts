@@ -6,13 +6,13 @@ import type { Cases } from '../suite/promise.ts';
 export interface TransportLimits {
   /** One frame's payload; a text frame counts in UTF-8. */
   readonly frameBytesMax: number;
-  /** `send` answers `false` above it. */
+  /** `send` returns `false` above it. */
   readonly highWaterBytes: number;
   /** `drained` resolves at or below it. */
   readonly lowWaterBytes: number;
   /** More in the send buffer ends the connection: `overrun`. */
   readonly sendBufferBytesMax: number;
-  /** Connections accepted at once, where `listen` names no other bound. */
+  /** The limit for open accepted connections, unless `listen` sets another. */
   readonly connectionsMax: number;
   /** `DIAL_TIMEOUT` after it, ms. */
   readonly dialMsMax: number;
@@ -29,9 +29,10 @@ export interface TransportLimits {
  * - `seesOrderlyEnd`: `close` reaches the other side as `orderly`.
  * - `hasPorts`: addresses are `scheme://host:port`, and port 0 means any free one.
  * - `canHalfOpen`: silence of the other side ends a connection. Needs {@link TransportWorld.silentAddress}.
- * - `seesRefusal`: a dial to where nobody listens is `DIAL_REFUSED`; a browser tells no page, so there it is `DIAL_FAILED`.
+ * - `seesRefusal`: a dial to an address without a listener is `DIAL_REFUSED`. Browsers hide the cause from pages, so
+ *   there it is `DIAL_FAILED`.
  * - `canHangDial`: a dial may hang. Needs {@link TransportWorld.hangingAddress}.
- * - `showsCertificate`: the side that listens shows a certificate.
+ * - `showsCertificate`: the listener presents a certificate.
  */
 export type TransportCapability =
   | 'canAbort'
@@ -42,20 +43,20 @@ export type TransportCapability =
   | 'canHangDial'
   | 'showsCertificate';
 
-/** What a transport can do, each a {@link TransportCapability}. */
+/** Declares each {@link TransportCapability} of a transport. */
 export type TransportCapabilities = CapabilityManifest<TransportCapability>;
 
-/** Where one test happens. */
+/** The environment of one test. */
 export interface TransportWorld {
   /** A transport for the side that dials. */
   dialer(limits: Partial<TransportLimits>): Transport;
   /** A transport for the side that listens. */
   acceptor(limits: Partial<TransportLimits>): Transport;
-  /** An address to listen on that nobody has: `tcp://127.0.0.1:0`, or a path that is another one each time. */
+  /** Returns an unused address to listen on: `tcp://127.0.0.1:0`, or a new path each time. */
   freeAddress(): string;
-  /** Settles as `promise` does, letting time go by meanwhile; rejects where it stays pending beyond reason. */
+  /** Advances time until `promise` settles, and settles like it. Rejects after a timeout. */
   run<Value>(promise: Promise<Value>): Promise<Value>;
-  /** Capability `canHalfOpen`: an address that accepts a dial, and from then on says nothing and answers no probe. */
+  /** Capability `canHalfOpen`: an address that accepts a dial, and from then on sends nothing and answers no probe. */
   silentAddress?(): Promise<string>;
   /** Capability `canHangDial`: an address at which a dial is neither accepted nor refused. */
   hangingAddress?(): Promise<string>;
@@ -65,7 +66,7 @@ export interface TransportWorld {
 /** Runs `body` in a new world and disposes of it. */
 export type WithWorld = <Value>(body: (world: TransportWorld) => Promise<Value>) => () => Promise<Value>;
 
-/** What the cases get. */
+/** The context of every group of cases. */
 export interface CaseContext {
   readonly cases: Cases;
   readonly capabilities: TransportCapabilities;

@@ -1,7 +1,7 @@
 /** Something that happens at an instant of true (virtual) time. */
 export interface VirtualEvent {
   readonly atMs: number;
-  /** Order among events of one instant: that of their making. */
+  /** Events of the same instant run in the order of their creation. */
   readonly order: number;
   readonly run: () => void;
   cancelled: boolean;

@@ -8,7 +8,7 @@ export interface SeededRandom {
   between(min: number, max: number): number;
   /** True with the given probability (0 – 1). */
   chance(probability: number): boolean;
-  /** One of the items. Throws where there is none. */
+  /** One of the items. Throws if there is none. */
   pick<Item>(items: readonly Item[]): Item;
   bytes(byteCount: number): Uint8Array;
   /** An independent stream that depends on this one's seed and `name` only, not on what was drawn. */

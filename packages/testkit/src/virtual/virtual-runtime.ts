@@ -9,37 +9,37 @@ export interface VirtualClockOptions {
   readonly drift?: number;
 }
 
-/** The runtime of one process on virtual time, with the faults that its clocks and its life may have. */
+/** The runtime of one process on virtual time. It can inject clock faults, pauses and crashes. */
 export interface VirtualRuntime extends Runtime {
   readonly name: string;
   /** Moves the wall clock; the monotonic one stays. */
   stepWall(byMs: number): void;
   /** From now on both clocks run at 1 + drift. */
   setDrift(drift: number): void;
-  /** The process stands still (SIGSTOP, garbage collection): due timers wait, clocks go on. */
+  /** Pauses the process (SIGSTOP, garbage collection). Due timers wait, and clocks keep running. */
   pause(): void;
   resume(): void;
-  /** The process is gone: no timer of it fires any more. A new process is a new runtime. */
+  /** Kills the process: its timers no longer fire. A new process needs a new runtime. */
   kill(): void;
   readonly isAlive: boolean;
   readonly isPaused: boolean;
   /**
-   * Runs `callback` as the process's own work: at once where it has nothing to do, after what it works at, after `resume` where it is
-   * paused, never once killed.
+   * Runs `callback` on the process's event loop: at once if it is idle, after its current work if it is busy, after
+   * `resume` if it is paused, and never if it was killed.
    */
   deliver(callback: () => void): void;
   /**
-   * What runs now takes the process so much longer, ms of true time. Its own clocks show that at once. Its timers, and whatever else reaches
-   * it, wait in order, as they do for an event loop.
+   * Charges the current callback `forMs` of true time. The process's own clocks advance at once. Its timers and other
+   * events wait in order, as in a busy event loop.
    */
   work(forMs: number): void;
-  /** How much of its work is left, ms of true time: what it sends now leaves as much later. */
+  /** The remaining work, in true time. Frames sent now are delayed by this much. */
   readonly workLeftMs: number;
 }
 
 /** 2026-01-01T00:00:00Z: what a wall clock without offset says at the world's beginning. */
 export const virtualEpochMs = Date.UTC(2026, 0, 1);
-/** A timer that is still due after rounding waits so long: an instant that is later for sure. */
+/** The least wait for a timer that rounding has woken early. It is enough to advance the time. */
 const leastWaitMs = 1e-6;
 
 interface VirtualRuntimeParts {
@@ -59,13 +59,13 @@ export function virtualRuntime({ name, clock, random, schedule, trueMs }: Virtua
   let isPaused = false;
   let isAlive = true;
   let waiting: (() => void)[] = [];
-  /** When its work is done, and what waits for that. */
+  /** The end of the current work, and the callbacks that wait for it. */
   let doneAtMs = 0;
   let backlog: (() => void)[] = [];
   let isTurnSet = false;
 
   const workLeftMs = (): number => Math.max(0, doneAtMs - trueMs());
-  /** Where the process is in time: ahead of the world by the work that it has begun. */
+  /** The process's present, which is ahead of the world's by its unfinished work. */
   const presentMs = (): number => Math.max(trueMs(), doneAtMs);
   const monotonic = (): number => anchorMonotonicMs + (presentMs() - anchorTrueMs) * (1 + drift);
   const setTurn = (): void => {
@@ -104,7 +104,7 @@ export function virtualRuntime({ name, clock, random, schedule, trueMs }: Virtua
       };
       const fire = (): void => {
         if (isCancelled) return;
-        // By rounding, or since the clock runs slower now: too early is never, as the contract has it.
+        // Rounding or a slowed clock can wake a timer early, but the contract forbids firing early.
         if (monotonic() < dueMs) wait(leastWaitMs);
         else callback();
       };

@@ -3,11 +3,11 @@ import { EventQueue, type VirtualEvent } from './event-queue.ts';
 import { type SeededRandom, seededRandom } from './random.ts';
 import { type VirtualClockOptions, type VirtualRuntime, virtualRuntime } from './virtual-runtime.ts';
 
-/** When {@link VirtualWorld.run} stops. The first that comes true. */
+/** {@link VirtualWorld.run} stops at the first of these limits. */
 export interface RunLimits {
   /** True time, ms since the beginning. */
   readonly untilMs?: number;
-  /** For so much longer, ms. */
+  /** A duration from now. */
   readonly forMs?: number;
   /** Asked after every event. */
   readonly until?: () => boolean;
@@ -15,7 +15,7 @@ export interface RunLimits {
   readonly eventsMax?: number;
 }
 
-/** One process-wide virtual time with all that happens in it, from one seed. */
+/** A virtual timeline with all its events, determined by one seed. */
 export interface VirtualWorld {
   readonly seed: number | string;
   readonly random: SeededRandom;
@@ -25,16 +25,19 @@ export interface VirtualWorld {
   readonly events: number;
   /** A process's runtime. Its randomness depends on the seed and its name. */
   runtime(name: string, options?: VirtualClockOptions): VirtualRuntime;
-  /** Something of nobody's process (the network, a fault) after `delayMs` of true time. */
+  /** Schedules an event that belongs to no process (the network, a fault) after `delayMs` of true time. */
   schedule(delayMs: number, run: () => void): Timer;
   /**
-   * Runs events in order of time until a limit is reached or nothing is left. All that an event sets off in promises
-   * has settled before the next event begins. Answers whether `until` came true (true where there is none).
+   * Runs events in time order until a limit is reached or none is left. The promises of one event settle before the
+   * next event begins. Returns whether `until` came true, or true without `until`.
    */
   run(limits?: RunLimits): Promise<boolean>;
   /** Lets promises settle without running an event. */
   settle(): Promise<void>;
-  /** Called after every event, when promises have settled: a checker of invariants. What it throws ends `run`. */
+  /**
+   * Adds a listener, such as an invariant checker, that runs after each event's promises have settled. If it throws,
+   * `run` ends.
+   */
   onEvent(listener: () => void): void;
 }
 

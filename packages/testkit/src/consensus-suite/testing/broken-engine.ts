@@ -1,10 +1,10 @@
 import type { Consensus, ConsensusEvents, StateMachine } from '@lic/interfaces';
 import type { MemoryConsensusWorldOptions } from '../../memory-consensus/memory-consensus-world.ts';
 
-/** What makes a world's engines break a promise. Called for each world. */
+/** Returns options that make a world's engines break a promise. Called for each world. */
 export type Breakage = () => MemoryConsensusWorldOptions;
 
-/** An engine of which some methods are replaced. */
+/** Overrides methods of the engine. */
 export function engine(change: (inner: Consensus<string>) => Partial<Consensus<string>>): Breakage {
   const wrap = (inner: Consensus<string>): Consensus<string> => ({
     start: (machine) => inner.start(machine),
@@ -22,7 +22,7 @@ export function engine(change: (inner: Consensus<string>) => Partial<Consensus<s
   return () => ({ wrap });
 }
 
-/** An engine that does something else to its machine. */
+/** Intercepts the engine's calls to its state machine. */
 export function machine(change: (inner: StateMachine<string>) => Partial<StateMachine<string>>): Breakage {
   return engine((consensus) => ({
     start: (inner) =>
@@ -37,7 +37,7 @@ export function machine(change: (inner: StateMachine<string>) => Partial<StateMa
   }));
 }
 
-/** An engine that tells its listeners something else. */
+/** Intercepts the engine's events. */
 export function events(change: (inner: ConsensusEvents) => ConsensusEvents): Breakage {
   return engine((inner) => ({ on: (listener) => inner.on({ ...listener, ...change(listener) }) }));
 }

@@ -6,7 +6,7 @@ import {
   type TurnAnswer,
 } from '../../memory-consensus/shared-log.ts';
 
-/** Whoever was in control of any term is still obeyed. */
+/** Accepts writes from the leaders of old terms. */
 export class UnfencedLog extends SharedLog {
   #newest = { term: 0, lastIndex: 0 };
 
@@ -21,7 +21,7 @@ export class UnfencedLog extends SharedLog {
   }
 }
 
-/** Every term is the first. */
+/** Reports every term as term 1. */
 export class ForgetfulLog extends SharedLog {
   #term = 0;
 
@@ -34,7 +34,7 @@ export class ForgetfulLog extends SharedLog {
   }
 }
 
-/** Appends whatever comes, also again. */
+/** Appends duplicates of entries. */
 export class RepeatingLog extends SharedLog {
   #lastIndex = 0;
 
@@ -46,7 +46,7 @@ export class RepeatingLog extends SharedLog {
   }
 }
 
-/** At each change of control it appends again what was said last, to be on the safe side. */
+/** Appends the last write again at each change of control. */
 export class EagerLog extends SharedLog {
   #term = 0;
   #said: readonly SharedEntry[] = [];
@@ -62,7 +62,7 @@ export class EagerLog extends SharedLog {
   }
 }
 
-/** Tells stand-bys the news first. */
+/** Sends entries to stand-bys in reverse order. */
 export class ReversedLog extends SharedLog {
   override take(turn: Turn, nowMs: number): TurnAnswer {
     const answer = super.take(turn, nowMs);
@@ -70,7 +70,7 @@ export class ReversedLog extends SharedLog {
   }
 }
 
-/** With each change of control the newest entry is gone. */
+/** Loses the newest entry at each change of control. */
 export class LossyLog extends SharedLog {
   #term = 0;
   #lastIndex = 0;
@@ -90,7 +90,7 @@ export class EndlessLog extends SharedLog {
   override keep(_snapshot: SharedSnapshot): void {}
 }
 
-/** Believes whoever comes last. */
+/** Accepts the latest proposal as the triad's record, instead of the first. */
 export class ObligingLog extends SharedLog {
   override found(proposal: Uint8Array): Uint8Array {
     return proposal;

@@ -12,13 +12,13 @@ import {
   UnfencedLog,
 } from './broken-logs.ts';
 
-/** Each breaks one promise, and says which cases must notice. */
+/** Each mutant breaks one promise and lists the cases that must detect it. */
 export const consensusMutants: readonly Mutant<Breakage>[] = [
   {
     deed: 'answers before anything is durable',
     broken: engine((inner) => ({
       propose(command) {
-        // It says so in the next round only.
+        // The command is proposed only after the next round.
         void inner
           .readBarrier()
           .then(() => inner.propose(command))

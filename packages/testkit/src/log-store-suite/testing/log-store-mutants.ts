@@ -3,10 +3,10 @@ import type { MemoryDisk } from '../../memory-log-store/memory-disk.ts';
 import type { Mutant } from '../../suite/mutants.ts';
 import { collect } from '../samples.ts';
 
-/** What replaces methods of a store on `disk`. */
+/** Returns overrides for methods of a store on `disk`. */
 export type BreakStore = (inner: LogStore, disk: MemoryDisk) => Partial<LogStore>;
 
-/** A store of which a part is replaced. */
+/** Wraps `inner` with the overrides of `breakStore`. */
 export function storeBrokenBy(breakStore: BreakStore, inner: LogStore, disk: MemoryDisk): LogStore {
   return {
     open: () => inner.open(),
@@ -24,14 +24,14 @@ export function storeBrokenBy(breakStore: BreakStore, inner: LogStore, disk: Mem
   };
 }
 
-/** Takes errors of these codes for success. */
+/** Ignores errors with these codes. */
 const swallow =
   (...codes: readonly string[]) =>
   (error: unknown): void => {
     if (!codes.includes(errorCode(error))) throw error;
   };
 
-/** Each breaks one promise, and says which cases must notice. */
+/** Each mutant breaks one promise and lists the cases that must detect it. */
 export const logStoreMutants: readonly Mutant<BreakStore>[] = [
   {
     deed: 'answers before it is durable',

@@ -2,7 +2,7 @@ import type { LogStoreSubject } from '../../log-store-suite/log-store-subject.ts
 import type { CrashLoss, MemoryDisk } from '../memory-disk.ts';
 import { createMemoryLogStore } from '../memory-log-store.ts';
 
-/** A memory disk as the log store's suite wants it, whose crashes lose so much. */
+/** Adapts a memory disk to the log store suite. `lose` selects what its crashes lose. */
 export function memoryDiskSubject(disk: MemoryDisk, lose: CrashLoss = 'all-unsynced'): Required<LogStoreSubject> {
   return {
     makeStore: () => createMemoryLogStore(disk),

@@ -3,7 +3,7 @@ import type { Mutant } from '../../suite/mutants.ts';
 
 type Wrap = (inner: Runtime) => Runtime;
 
-/** A runtime of which a part is replaced. */
+/** Overrides methods of a runtime. */
 function broken(breakage: (inner: Runtime) => Partial<Runtime>): Wrap {
   return (inner) => ({ ...inner, ...breakage(inner) });
 }
@@ -20,7 +20,7 @@ function otherTimers(
   }));
 }
 
-/** Each breaks one promise, and says which cases must notice. */
+/** Each mutant breaks one promise and lists the cases that must detect it. */
 export const runtimeMutants: readonly Mutant<Wrap>[] = [
   {
     deed: 'counts seconds',

@@ -2,7 +2,7 @@ import type { Runtime } from '@lic/interfaces';
 import { createVirtualWorld } from '../../virtual/virtual-world.ts';
 import type { RuntimeWorld } from '../runtime-world.ts';
 
-/** How much virtual time a case may wait for one thing, ms. */
+/** The timeout of each wait, in virtual time. */
 const waitMsMax = 60_000;
 
 /** A process on virtual time. It counts the timers that would keep a real process alive. */

@@ -2,13 +2,13 @@ import type { Connection, Runtime, Transport, TransportFactory } from '@lic/inte
 
 /** What is wrong with a transport. */
 export interface Breakage {
-  /** What replaces methods of each connection. */
+  /** Overrides methods of each connection. */
   readonly connection?: (inner: Connection, runtime: Runtime) => Partial<Connection>;
-  /** What replaces methods of the transport. */
+  /** Overrides methods of the transport. */
   readonly transport?: (inner: Transport) => Partial<Transport>;
 }
 
-/** Puts something between a transport and who uses it. */
+/** Wraps a transport. */
 export type Wrap = (factory: TransportFactory) => TransportFactory;
 
 /** A transport whose connections, or whose own methods, are replaced in part. */
@@ -26,7 +26,7 @@ export function broken({ connection = () => ({}), transport = () => ({}) }: Brea
   };
 }
 
-/** Methods that work when called on a wrapper. */
+/** Delegates every method to `inner`, so that a wrapper can copy the methods. */
 function passOn(inner: Connection): Connection {
   return {
     remote: inner.remote,

@@ -11,7 +11,7 @@ import {
 import type { Mutant } from '../../suite/mutants.ts';
 import { broken, type Wrap } from './broken-transport.ts';
 
-/** Each breaks one promise, and says which cases must notice. */
+/** Each mutant breaks one promise and lists the cases that must detect it. */
 export const transportMutants: readonly Mutant<Wrap>[] = [
   {
     deed: 'turns text into bytes',
@@ -348,7 +348,7 @@ export const transportMutants: readonly Mutant<Wrap>[] = [
   },
 ];
 
-/** Small frames overtake the one behind them. */
+/** Reorders small frames. */
 function swapped(inner: Connection): Partial<Connection> {
   let kept: Frame | undefined;
   return {
@@ -380,7 +380,7 @@ function toAll(factory: TransportFactory): TransportFactory {
   })(factory);
 }
 
-/** Calls one way of ending by the name of another. */
+/** Reports the close kind `from` as `to`. */
 function renamed(from: CloseKind, to: CloseKind): Wrap {
   return broken({
     connection: (inner) => ({
@@ -390,7 +390,7 @@ function renamed(from: CloseKind, to: CloseKind): Wrap {
   });
 }
 
-/** What listeners get that are added after the end. */
+/** Changes what happens to listeners that are added after the close. */
 function lateListeners(
   inner: Connection,
   tell: (listener: (reason: CloseReason) => void, reason: CloseReason) => void,
@@ -407,7 +407,7 @@ function lateListeners(
   };
 }
 
-/** Errors of `dial` and `listen` in other words. */
+/** Translates the errors of `dial` and `listen`. */
 function rethrown(translate: (error: LicError) => LicError): Wrap {
   const rethrow = (error: unknown): never => {
     throw isLicError(error) ? translate(error) : error;
