@@ -27,7 +27,7 @@ const sides = [1, 16, 64];
 await using cluster = await startLocalCluster({ runtime, heartbeatMs: 100, electionMs: 1_000 });
 const { endpoints } = cluster;
 
-/** Repeats something from so many sides at once. */
+/** Calls `once` repeatedly from `producers` concurrent loops. */
 async function measure(name: string, producers: number, once: () => Promise<unknown>): Promise<void> {
   const latencies: number[] = [];
   const began = performance.now();

@@ -29,9 +29,9 @@ export interface EtcdLimits {
   readonly attemptMs: number;
   /** How long the server in control may take to answer a challenge. */
   readonly challengeMs: number;
-  /** A snapshot is written after so many entries, once the log is as large as the previous snapshot. */
+  /** A snapshot is written after this many entries, once the log is as large as the previous snapshot. */
   readonly snapshotEntries: number;
-  /** … or after so many bytes of commands. */
+  /** … or after this many bytes of commands. */
   readonly snapshotBytes: number;
   /** Entries before a snapshot that stay in the log, so that a server that was away for a moment needs no snapshot. */
   readonly keepEntries: number;

@@ -29,7 +29,7 @@ function lineOf(name: string, latenciesMs: number[], seconds: number): Line {
   return { name, perSecond: Math.round(latenciesMs.length / seconds), p50Us: at(0.5), p99Us: at(0.99) };
 }
 
-/** The floor: one write and one fdatasync at a time, with nothing around them. */
+/** The baseline: one write and one fdatasync at a time, with nothing around them. */
 async function measureDisk(folder: string): Promise<Line> {
   const file = await open(`${folder}/bare`, 'w+');
   const bytes = Buffer.alloc(recordBytes, 'x');

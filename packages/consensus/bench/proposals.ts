@@ -17,7 +17,7 @@ const secondsPerLine = 3;
 const commandBytes = 1024;
 const members = ['a', 'b', 'c'].map((id) => ({ id, incarnation: `${id}-1` }));
 
-/** Counts. The bench is about consensus, not about what it replicates. */
+/** Only counts commands, so that the benchmark measures consensus and not the state machine. */
 class CountingMachine implements StateMachine<number> {
   count = 0;
 

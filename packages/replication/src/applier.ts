@@ -16,7 +16,7 @@ export interface ApplierEvents<Result> {
   onBatchEnd?(entries: readonly LogEntry[]): void;
   /** The machine can't go on: it can't prepare or apply a command, or refuses a snapshot. */
   onRefused(why: string): void;
-  /** An entry is missing in what was added. */
+  /** The queued entries have a gap. */
   onGap(what: string): void;
 }
 
@@ -72,7 +72,7 @@ export class Applier<Result> {
   /** Applies what is queued, as far as that needs no waiting. */
   run(): void {
     if (this.#isBusy || this.#queue.length === 0) return;
-    // What listeners do may lead here again.
+    // Listeners may re-enter this method.
     this.#isBusy = true;
     const began = this.#runtime.monotonic();
     const before = this.index;

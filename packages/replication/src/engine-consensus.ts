@@ -179,7 +179,7 @@ export class EngineConsensus<Result> implements Consensus<Result> {
     proposal.reject(this.#whereControlIs());
   }
 
-  /** Why a command of so many bytes can't be taken. */
+  /** The error that refuses a command of size `bytes`, if any. */
   #refusal(bytes: number, signal: AbortSignal | undefined): LicError | undefined {
     if (this.#isStopped) return consensusErrors.rejected(stopping);
     if (bytes > commandBytesMax)
@@ -193,7 +193,7 @@ export class EngineConsensus<Result> implements Consensus<Result> {
     return undefined;
   }
 
-  /** The engine, if it is in control. Throws where control is, if not. */
+  /** Returns the engine if it is in control. Otherwise throws an error with a hint at the leader. */
   #engineInControl(): Engine {
     if (this.#isStopped) throw consensusErrors.rejected(stopping);
     if (this.#engine === undefined || this.#engine.controlTerm === 0) throw this.#whereControlIs();
@@ -216,7 +216,7 @@ export class EngineConsensus<Result> implements Consensus<Result> {
     for (const proposal of this.#proposals.takeHeld()) this.#append(proposal);
   }
 
-  /** Tells listeners what differs from what they were told last. */
+  /** Notifies listeners of changes since the last report. */
   #onChange(): void {
     const engine = this.#engine;
     if (engine === undefined || this.#isStopped) return;
@@ -257,7 +257,7 @@ export class EngineConsensus<Result> implements Consensus<Result> {
     for (const listener of this.#listeners) listener.onControlGained?.(controlTerm);
   }
 
-  /** `notTaken` is for all that surely has no effect. */
+  /** `notTaken` is the error for calls that certainly had no effect. */
   #loseControl(why: string, notTaken: LicError): void {
     const term = this.#controlTerm;
     this.#controlTerm = 0;
@@ -271,7 +271,7 @@ export class EngineConsensus<Result> implements Consensus<Result> {
   }
 }
 
-/** Calls `onAbort` when `signal` aborts. Returns what to call once it does not matter any more. */
+/** Calls `onAbort` when `signal` aborts. Returns a function that removes the listener. */
 function whenAborted(signal: AbortSignal, onAbort: () => void): () => void {
   signal.addEventListener('abort', onAbort, { once: true });
   return () => signal.removeEventListener('abort', onAbort);

@@ -55,12 +55,12 @@ export interface EngineEvents<Result> {
 /** How {@link EngineConsensus} gets its engine. */
 export interface EngineSetup<Result> {
   readonly context: ConsensusContext;
-  /** Commands under way at most, and their bytes; more are refused as `BUSY`. */
+  /** The limits for the number and the size of commands in flight. Further proposals fail with `BUSY`. */
   readonly inFlightMax: number;
   readonly inFlightBytesMax: number;
   /** The term that is known before the engine runs. Default 0. */
   readonly term?: number;
-  /** Prepares the engine. What it resolves to makes the engine at once. */
+  /** Prepares the engine. Resolves with a function that creates it synchronously. */
   open(machine: StateMachine<Result>, events: EngineEvents<Result>): Promise<() => Engine>;
   /** Called at the end, even if there never was an engine. */
   close?(): Promise<void>;

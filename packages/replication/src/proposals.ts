@@ -21,16 +21,16 @@ interface Place {
 /** Pending proposals: in the log, on their way there, or held back while control is being handed over. */
 export class Proposals<Result> {
   /**
-   * In the order in which they were proposed, which is the log's and that of the answers. Not a map: one that grows and shrinks with each burst keeps
-   * large tables, and through them the answers, from the garbage collector.
+   * In proposal order, which is also the order of the log and of the results. Not a map: a map that grows and shrinks
+   * with each burst retains large tables, and through them the results.
    */
   #pending: (Proposal<Result> | undefined)[] = [];
-  /** Of those that were sent, parallel to `#pending`. */
+  /** The log positions of the sent proposals, parallel to `#pending`. */
   #places: Place[] = [];
-  /** The first that is not answered yet. */
+  /** The index of the first unanswered proposal. */
   #next = 0;
   #held: Proposal<Result>[] = [];
-  /** Bytes of all their commands. */
+  /** The total size of the pending commands. */
   bytes = 0;
 
   get count(): number {
@@ -43,7 +43,7 @@ export class Proposals<Result> {
     this.bytes += proposal.command.length;
   }
 
-  /** Takes the newest back, which was not appended. */
+  /** Removes the newest proposal, which could not be appended. */
   takeBack(): void {
     const newest = this.#pending.pop();
     this.bytes -= newest?.command.length ?? 0;

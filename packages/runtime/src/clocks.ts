@@ -7,7 +7,8 @@ export const clockNow = (): number => Date.now();
 export const clockMonotonic = (): number => performance.now();
 
 /**
- * Platforms compute timers in whole milliseconds, by a clock that may lag one more. By the monotonic clock a timer may fire so much too early.
+ * Platforms compute timers in whole milliseconds, by a clock that may lag one more. By the monotonic clock a timer may
+ * fire this much too early.
  */
 const platformErrorMs = 2;
 

@@ -48,7 +48,10 @@ export interface ControlConfig {
 
 /** Each rank waits longer than the one before by this fraction of a peer round, which suffices for one transaction. */
 const rankStepsPerRound = 4;
-/** An answer may take so many times as long as etcd needed for the challenge, since etcd is as slow for the other side. */
+/**
+ * An answer may take this many times as long as etcd needed for the challenge, since etcd is as slow for the other
+ * side.
+ */
 const patienceFactor = 4;
 
 /**
@@ -105,7 +108,7 @@ export class ControlCore {
         this.#alsoLost.set(input.peer, { term: input.term, at: now });
         return;
       case 'fit':
-        // What this server missed meanwhile is no silence of others.
+        // Messages that this server missed meanwhile do not count as silence of the others.
         if (input.on && !this.#isFit) {
           this.#silentSince = now;
           this.#vacantSince = now;

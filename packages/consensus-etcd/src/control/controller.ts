@@ -6,9 +6,9 @@ import type { Keys } from '../keys.ts';
 import { type ControlConfig, ControlCore, type ControlInput, type ControlStep } from './control-core.ts';
 import { type ControlView, challengeValue, holderValue, viewOf } from './control-view.ts';
 
-/** A transaction that etcd has not answered for so long is given up, and the decision made again. Milliseconds. */
+/** The timeout of a transaction. After it, the decision is made again. */
 const stepMsMax = 1_000;
-/** A timer that is so late shows that this process was stalled. Milliseconds. */
+/** A timer that is this late shows that this process was stalled. Milliseconds. */
 const stallMs = 50;
 /** Time for the event loop to handle what arrived meanwhile. Milliseconds. */
 const catchUpMs = 10;

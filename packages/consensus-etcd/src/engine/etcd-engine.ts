@@ -226,7 +226,7 @@ export class EtcdEngine<Result> implements Engine {
       () => {
         if (isHere()) this.#events.onTransferFailed();
       },
-      // If it was taken before the answer came, who has it is known in a moment.
+      // If the offer was accepted before the response came, the new leader will be known shortly.
       (error: unknown) => {
         if (isHere()) this.#events.onTransferFailed(errorMessage(error));
       },

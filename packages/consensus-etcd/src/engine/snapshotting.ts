@@ -30,14 +30,17 @@ export class Snapshotting<Result> {
     this.#bytes += bytes;
   }
 
-  /** Counts from a snapshot of so many bytes. */
+  /** Restarts the counters after a snapshot of size `bytes`. */
   begun(bytes: number): void {
     this.#sizeBefore = bytes;
     this.#entries = 0;
     this.#bytes = 0;
   }
 
-  /** Begins one if it is due. The machine is at the end of these entries, a batch, and this server is in control of `term`. */
+  /**
+   * Begins a snapshot if it is due. The machine is at the end of these entries, a batch, and this server is in control
+   * of `term`.
+   */
   maybe(batch: readonly LogEntry[], term: number, signal: AbortSignal): void {
     const { machine, place, logger, limits, life, members } = this.#parts;
     // So snapshots never take much more writing than the log.

@@ -19,7 +19,7 @@ export interface TermWriterParts {
   readonly runtime: Runtime;
   readonly logger: Logger;
   readonly term: number;
-  /** Read rounds alone cost one transaction in so many milliseconds at most. */
+  /** The minimum interval between transactions that serve only read rounds. */
   readonly roundMs: number;
   /** The next command is being sent, as the entry at this index: from now on it may take effect. */
   onSent(index: number): void;
@@ -41,7 +41,7 @@ export class TermWriter {
   readonly #parts: TermWriterParts;
   readonly #ending = new AbortController();
   #queue: NewEntry[] = [];
-  /** Of the newest transaction that began. */
+  /** The number of the latest transaction that was started. */
   #round = 0;
   #isRoundWanted = false;
   #confirmedAt = Number.NEGATIVE_INFINITY;

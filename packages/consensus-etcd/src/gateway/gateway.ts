@@ -17,7 +17,7 @@ export interface CallOptions {
   readonly signal?: AbortSignal;
   /** Ends the repetition. A request that is under way may continue. */
   readonly enough?: AbortSignal;
-  /** Gives up after so many milliseconds. Default: never. */
+  /** Gives up after this many milliseconds. Default: never. */
   readonly forMs?: number;
   /** Least wait for the first member, for calls that take longer than most. */
   readonly attemptMs?: number;
@@ -67,7 +67,7 @@ export class Gateway {
     return this.#settings.endpoints[this.#at]!;
   }
 
-  /** Calls `listener` whenever the next member is chosen. Returns how to end that. */
+  /** Calls `listener` whenever the next member is chosen. Returns a function that removes it. */
   onMoved(listener: () => void): () => void {
     this.#onMoved.add(listener);
     return () => this.#onMoved.delete(listener);

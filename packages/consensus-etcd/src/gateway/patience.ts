@@ -1,8 +1,8 @@
 /** Weights of one answer in the average and in the average deviation (RFC 6298, 2.3). */
 const weights = { time: 1 / 8, deviation: 1 / 4 };
-/** An answer is late so many deviations above the average. */
+/** An answer is late if it takes this many deviations longer than the average. */
 const deviationsAwaited = 4;
-/** Large requests take longer: one millisecond for so many bytes. */
+/** Large requests take longer: one millisecond for this many bytes. */
 const bytesPerMs = 10_000;
 
 /**
@@ -18,13 +18,13 @@ export class Patience {
     this.#leastMs = leastMs;
   }
 
-  /** An answer arrived after so long, or had not arrived by then. */
+  /** Records that an answer took `ms`, or had not arrived by then. */
   took(ms: number): void {
     this.#deviationMs += weights.deviation * (Math.abs(ms - this.#timeMs) - this.#deviationMs);
     this.#timeMs += weights.time * (ms - this.#timeMs);
   }
 
-  /** Milliseconds for a request of so many bytes. */
+  /** The timeout in milliseconds for a request of size `bytes`. */
   for(bytes: number): number {
     return Math.max(this.#leastMs, this.#timeMs + deviationsAwaited * this.#deviationMs) + bytes / bytesPerMs;
   }

@@ -1,7 +1,10 @@
 import type { Answer } from './exchange.ts';
 import type { Remedy } from './refusal.ts';
 
-/** What etcd answered to the same requests, byte for byte, and what is to be done about it. Version 3.5.16 answers as 3.5.30 does. */
+/**
+ * Recorded responses of etcd to the same requests, byte for byte, each with its remedy. Versions 3.5.16 and 3.5.30
+ * respond alike.
+ */
 export const recorded: readonly {
   readonly to: string;
   readonly remedy: Remedy;

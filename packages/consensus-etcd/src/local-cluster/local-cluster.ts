@@ -13,12 +13,15 @@ import { LocalMember } from './local-member.ts';
 
 export type { LocalMember };
 
-/** How {@link startLocalCluster} sets it up. */
+/** Options of {@link startLocalCluster}. */
 export interface LocalClusterOptions {
   readonly runtime: Runtime;
   /** Default 3. */
   readonly members?: number;
-  /** etcd's own pace in milliseconds. Default 50 and 500: small enough to see failovers, large enough for a busy machine. */
+  /**
+   * etcd's heartbeat interval and election timeout in milliseconds. Default 50 and 500: small enough to see failovers,
+   * large enough for a busy machine.
+   */
   readonly heartbeatMs?: number;
   readonly electionMs?: number;
   /** For the client ports, as files. With `--client-cert-auth` the same certificate is shown to the members. */
@@ -37,19 +40,19 @@ export interface LocalCluster extends AsyncDisposable {
   stop(): Promise<void>;
 }
 
-/** Members take so long to find each other at most. Milliseconds. */
+/** The time limit for the members to find each other. */
 const startMsMax = 20_000;
 const portsTriedMax = 5;
 
-/** Why no cluster can be started here, as the reason of a skipped test; undefined where one can. */
+/** Why no cluster can be started here, as the reason of a skipped test; undefined if one can. */
 export function whyNoLocalCluster(): string | undefined {
   const { status } = spawnSync('etcd', ['--version'], { stdio: 'ignore' });
   return status === 0 ? undefined : 'needs etcd-server';
 }
 
 /**
- * Starts a cluster and waits until it has a leader. The members end with this process, however it ends.
- * Throws `ETCD_MISSING` where this machine has no etcd, and `ETCD_SILENT` where the members find no leader.
+ * Starts a cluster and waits until it has a leader. The members end with this process, however it ends. Throws
+ * `ETCD_MISSING` if this machine has no etcd, and `ETCD_SILENT` if the members find no leader.
  */
 export async function startLocalCluster(options: LocalClusterOptions): Promise<LocalCluster> {
   if (whyNoLocalCluster() !== undefined)

@@ -4,18 +4,20 @@ import { readFileSync } from 'node:fs';
 import { LicError, type Runtime } from '@lic/interfaces';
 import { Exchange } from '../gateway/exchange.ts';
 
-/** Prints the member's process id, and kills it when the pipe from this process closes: also where this one was killed. */
+/**
+ * Prints the member's process id, and kills it when the pipe from this process closes, even if this process was killed.
+ */
 const keeper = 'etcd "$@" >&2 & echo $!; cat >/dev/null; kill -9 $!; wait $!';
-/** What is kept of the newest output, for the message of an error. Characters. */
+/** How much of the latest output is kept for error messages. */
 const outputCharsMax = 4_000;
 const askMs = 1_000;
 const retryMs = 20;
 
-/** What a {@link LocalMember} is made from. */
+/** The configuration of a {@link LocalMember}. */
 interface MemberPlan {
   readonly runtime: Runtime;
   readonly endpoint: string;
-  /** Files, where it speaks TLS. */
+  /** File paths, if the member uses TLS. */
   readonly tls: { readonly cert: string; readonly key: string; readonly ca: string } | undefined;
   readonly args: readonly string[];
 }
@@ -27,7 +29,7 @@ export class LocalMember {
   readonly #exchange: Exchange;
   #keeper: ChildProcessWithoutNullStreams | undefined;
   #pid: Promise<number> | undefined;
-  /** The newest of what it printed. */
+  /** The end of the member's output. */
   output = '';
 
   constructor(plan: MemberPlan) {
@@ -38,7 +40,7 @@ export class LocalMember {
     this.#exchange = new Exchange(runtime, tls && { ca: read(tls.ca), cert: read(tls.cert), key: read(tls.key) });
   }
 
-  /** Starts it with the data that it has. */
+  /** Starts the member on its existing data. */
   start(): void {
     const child = spawn('sh', ['-c', keeper, 'sh', ...this.#plan.args]);
     this.#keeper = child;
@@ -54,18 +56,18 @@ export class LocalMember {
     if (child === undefined) return;
     this.#keeper = undefined;
     const gone = once(child, 'close');
-    // At once, where it runs: the keeper takes its time.
+    // Kill a running member directly, because the wrapper shell is slower.
     const pid = await this.#running();
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
-      // It had ended before.
+      // The process had already exited.
     }
     child.stdin.end();
     await gone;
   }
 
-  /** SIGSTOP: it stands still, its connections stay open. */
+  /** SIGSTOP: the process is paused, and its connections stay open. */
   async pause(): Promise<void> {
     process.kill(await this.#running(), 'SIGSTOP');
   }
@@ -89,7 +91,7 @@ export class LocalMember {
     }
   }
 
-  /** Its own id and the leader's; undefined where it knows none. */
+  /** Its own id and the leader's; undefined if it knows none. */
   async status(): Promise<{ readonly id: string; readonly leader: string | undefined }> {
     const question = { endpoint: new URL(this.endpoint), path: '/v3/maintenance/status', body: '{}', token: undefined };
     const { text } = await this.#exchange.ask(question, askMs, undefined);

@@ -12,7 +12,9 @@ const pageBytes = { min: 1024 * 1024, max: 4 * 1024 * 1024 };
 const pageBatches = { first: 64, max: 1024 };
 /** Pause after a failure. Milliseconds. */
 const retryMs = 50;
-/** etcd 3.4 may return an old state after a member was paused. So many in a row mean that the cluster itself is older. */
+/**
+ * etcd 3.4 may return an old state after a member was paused. This many in a row mean that the cluster itself is older.
+ */
 const staleReadsMax = 100;
 
 export interface LogFeedParts {

@@ -1,15 +1,15 @@
 import { errorMessage } from '@lic/interfaces';
 import type { Gateway } from '../gateway/gateway.ts';
 
-/** Who may use the namespace `ours`, and nothing else. */
+/** A user with access to the namespace `ours` only. */
 export const user = { name: 'lic', password: 'secret' };
-/** Who may do everything. */
+/** A user with all rights. */
 export const root = { name: 'root', password: 'rooted' };
 
-/** What etcd says to a change that took effect before: its answer was late, and the gateway has asked again. */
+/** etcd's errors for a change that has already taken effect: its response was late, and the gateway has retried. */
 const done = /already|not granted|user name is empty/;
 
-/** Changes users, roles or authentication, `path` as behind `/v3/auth/`. */
+/** Changes users, roles or authentication. `path` is relative to `/v3/auth/`. */
 export async function change(gateway: Gateway, path: string, body: object): Promise<void> {
   await gateway.call(`/v3/auth/${path}`, body).catch((error: unknown) => {
     if (!done.test(errorMessage(error))) throw error;

@@ -1,20 +1,20 @@
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
-/** What passes on a {@link CuttableLine}. */
+/** The directions in which a {@link CuttableLine} forwards data. */
 export interface LineState {
   readonly toEtcd: boolean;
   readonly toServer: boolean;
 }
 
-/** The way from one server to one member of etcd. What does not pass waits, as TCP makes it wait behind a broken network. */
+/** A TCP proxy from one server to one etcd member. Blocked data is buffered, as TCP does during a network outage. */
 export interface CuttableLine {
   readonly endpoint: string;
   set(state: LineState): void;
-  /** All connections break, and no new one is made. */
+  /** Breaks all connections and accepts no new ones. */
   end(): void;
 }
 
-/** Lays one to `endpoint`. */
+/** Starts a proxy to `endpoint`. */
 export async function layLine(endpoint: string): Promise<CuttableLine> {
   const { hostname, port } = new URL(endpoint);
   const ways = new Set<readonly [near: Socket, far: Socket]>();

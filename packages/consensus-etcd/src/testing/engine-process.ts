@@ -19,7 +19,7 @@ export interface EngineStart {
   readonly options: EtcdOptions;
 }
 
-/** What a process is told. Frames are base64. */
+/** Messages to the process. Frames are base64. */
 export type ToEngine =
   | { readonly kind: 'link'; readonly peer: PeerId }
   | { readonly kind: 'lost'; readonly peer: PeerId }
@@ -28,7 +28,7 @@ export type ToEngine =
   | { readonly kind: 'count'; readonly request: number }
   | { readonly kind: 'list'; readonly request: number };
 
-/** What it says. */
+/** Messages from the process. */
 export type FromEngine =
   | { readonly kind: 'frame'; readonly peer: PeerId; readonly frame: string }
   | { readonly kind: 'gained'; readonly term: number }

@@ -17,13 +17,13 @@ interface Engine {
   readonly id: PeerId;
   readonly child: ChildProcess;
   state: string;
-  /** The last in which it was in control. */
+  /** The last term in which the engine was in control. */
   term: number;
   isLive: boolean;
   readonly onGone: Set<() => void>;
 }
 
-/** What became of a command. */
+/** The outcome of a command. */
 export type Fate = 'applied' | 'unknown';
 
 /** Engines of one triad, each a process of its own. */
@@ -33,9 +33,9 @@ export class EngineProcesses implements AsyncDisposable {
   readonly #engines = new Map<PeerId, Engine>();
   readonly #requests = new Map<number, (message: FromEngine) => void>();
   #request = 0;
-  /** Who was in control, by term. */
+  /** The leaders of each term. */
   readonly terms = new Map<number, PeerId[]>();
-  /** What became of each command that was proposed. */
+  /** The outcome of each proposed command. */
   readonly fates = new Map<string, Fate>();
 
   constructor(program: string, options: EtcdOptions) {
@@ -43,7 +43,7 @@ export class EngineProcesses implements AsyncDisposable {
     this.#options = options;
   }
 
-  /** Those that run and are in control as they said last, the newest term first. */
+  /** The running servers that last reported being in control, highest term first. */
   get inControl(): readonly PeerId[] {
     const found = this.#live().filter(({ state }) => state === 'in-control');
     return found.sort((one, other) => other.term - one.term).map(({ id }) => id);
@@ -82,7 +82,7 @@ export class EngineProcesses implements AsyncDisposable {
     this.#engines.get(id)!.child.kill('SIGCONT');
   }
 
-  /** Who is in control, once somebody is that runs and is not `except`. */
+  /** Waits until a running server other than `except` is in control, and returns it. */
   async decided(except?: PeerId): Promise<PeerId> {
     const others = () => this.inControl.filter((id) => id !== except);
     await until('a server is in control', () => others().length > 0);
@@ -90,8 +90,8 @@ export class EngineProcesses implements AsyncDisposable {
   }
 
   /**
-   * Proposes a command as a client does: where it surely was not applied it goes to whoever is in control next. What may have been applied
-   * is not repeated.
+   * Proposes a command as a client does: if it was certainly not applied, it is sent to the next leader. A command with
+   * an unknown outcome is not repeated.
    */
   async propose(text: string, except?: PeerId): Promise<Fate> {
     for (;;) {
@@ -103,7 +103,7 @@ export class EngineProcesses implements AsyncDisposable {
     }
   }
 
-  /** Reads behind a barrier, wherever that can be had. Everything that was acknowledged before has to be there. */
+  /** Reads after a barrier on any server that grants one. The read must include every command acknowledged before. */
   async read(): Promise<void> {
     const known = [...this.fates.values()].filter((fate) => fate === 'applied').length;
     const [id] = this.inControl;
@@ -114,7 +114,7 @@ export class EngineProcesses implements AsyncDisposable {
       );
   }
 
-  /** Asks one server; `UNKNOWN` where it is gone before it answers. */
+  /** Sends a request to one server. The outcome is `UNKNOWN` if the server dies before it responds. */
   ask(
     id: PeerId,
     question: { readonly kind: 'propose'; readonly text: string } | { readonly kind: 'count' | 'list' },
@@ -133,7 +133,7 @@ export class EngineProcesses implements AsyncDisposable {
     });
   }
 
-  /** What each running server has applied, once that is the same everywhere and has `text`. */
+  /** Waits until all running servers have applied the same commands, including `text`, and returns them. */
   async agreeOn(text: string): Promise<readonly string[]> {
     let lists: (readonly string[])[] = [];
     const ask = async () => {
@@ -158,7 +158,7 @@ export class EngineProcesses implements AsyncDisposable {
   }
 
   #tell({ child, isLive }: Engine, message: ToEngine): void {
-    // One that has just been killed takes nothing more.
+    // Sending to a process that was just killed fails.
     if (isLive && child.connected) child.send(message, () => {});
   }
 
@@ -185,7 +185,7 @@ export class EngineProcesses implements AsyncDisposable {
   }
 }
 
-/** The program that {@link EngineProcesses} starts, from its source in `sources`; removed with its folder. */
+/** Builds the program for {@link EngineProcesses} from `sources`. Disposing of the result removes its folder. */
 export async function buildEngineProcess(
   sources = import.meta.dirname,
 ): Promise<{ readonly program: string } & AsyncDisposable> {

@@ -3,12 +3,12 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
 /**
- * What becomes of one request: it is passed on with its answer; it takes effect, but the connection breaks before the answer, or the answer
- * never comes; or it hangs.
+ * What the proxy does with a request. `pass`: forwards it and its response. `loseAnswer`: forwards it, then breaks the
+ * connection. `swallowAnswer`: forwards it and never responds. `hang`: holds it.
  */
 export type Fate = 'pass' | 'loseAnswer' | 'swallowAnswer' | 'hang';
 
-/** Stands between an engine and one member of etcd. */
+/** A proxy between an engine and one etcd member. */
 export interface EtcdProxy extends AsyncDisposable {
   readonly endpoint: string;
   /** Asked for each request, before it is passed on. */
@@ -17,7 +17,7 @@ export interface EtcdProxy extends AsyncDisposable {
   cut(): void;
 }
 
-/** Starts one in front of `endpoint`. */
+/** Starts a proxy in front of `endpoint`. */
 export async function startEtcdProxy(endpoint: string): Promise<EtcdProxy> {
   const server = createServer((incoming, outgoing) => void pass(incoming, outgoing));
   const pass = async (incoming: IncomingMessage, outgoing: ServerResponse) => {

@@ -11,7 +11,7 @@ const bounds = { snapshotEntries: 8, inFlightBytesMax: 2 * 1_048_576 };
 const ids = ['a', 'b', 'c'];
 const open = { toEtcd: true, toServer: true };
 
-/** The world in which the engine takes the consensus suite: real time, a real cluster, and a namespace for each test. */
+/** The consensus suite's world for this engine: real time, a real cluster, and a namespace for each test. */
 export async function etcdWorld(endpoints: readonly string[], namespace: string): Promise<ConsensusWorld> {
   const hub = new MemoryPeerHub({ schedule: (deliver) => void setImmediate(deliver) });
   const running = new Map<PeerId, { readonly consensus: Consensus<string>; readonly runtime: MortalRuntime }>();

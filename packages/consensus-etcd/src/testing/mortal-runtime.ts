@@ -1,7 +1,10 @@
 import type { Runtime, Timer } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 
-/** The real runtime of something that can stand still or die as a process can: its clocks go on, its timers wait or never fire. */
+/**
+ * A real runtime that can be paused or killed like a process. Its clocks keep running, and its timers wait or never
+ * fire.
+ */
 export class MortalRuntime implements Runtime {
   #state: 'runs' | 'stands' | 'dead' = 'runs';
   #due: (() => void)[] = [];

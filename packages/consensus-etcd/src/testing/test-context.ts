@@ -1,9 +1,9 @@
 import { type Logger, silentLogger } from '@lic/interfaces';
 
-/** What engines of tests are given: short, so that failovers are. */
+/** Short timeouts, so that failovers in tests are quick. */
 export const testTiming = { roundMs: 50, electionTimeoutMinMs: 400, electionTimeoutMaxMs: 800 };
 
-/** Prints what engines say where `LIC_TEST_LOG` is set. */
+/** Prints the engine's log if `LIC_TEST_LOG` is set. */
 export function testLogger(id: string): Logger {
   if (process.env['LIC_TEST_LOG'] === undefined) return silentLogger;
   const say = (text: string, fields: object = {}) => {

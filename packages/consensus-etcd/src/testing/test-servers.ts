@@ -7,7 +7,7 @@ import { ListMachine } from './list-machine.ts';
 import { testLogger, testTiming } from './test-context.ts';
 import { until, wait } from './until.ts';
 
-/** One engine with its machine, and what it told. */
+/** One engine with its state machine and its recorded events. */
 export interface TestServer {
   readonly id: string;
   readonly consensus: Consensus<string>;
@@ -25,7 +25,7 @@ export class TestServers implements AsyncDisposable {
     this.#options = options;
   }
 
-  /** Those that run. */
+  /** The running servers. */
   get all(): readonly TestServer[] {
     return this.#servers;
   }
@@ -84,14 +84,16 @@ export class TestServers implements AsyncDisposable {
     );
   }
 
-  /** The server goes in order. */
+  /** Stops the server gracefully. */
   async stop(server: TestServer): Promise<void> {
     this.#servers = this.#servers.filter((each) => each !== server);
     this.hub.kill(server.id);
     await server.consensus.stop();
   }
 
-  /** Proposes to whoever is in control until the command is surely applied, as clients do: each text is one request. */
+  /**
+   * Proposes to the server in control until the command is certainly applied, as clients do: each text is one request.
+   */
   async propose(text: string): Promise<string> {
     for (;;) {
       const leader = this.#servers.find(({ consensus }) => consensus.status().state === 'in-control');

@@ -1,4 +1,4 @@
-/** Waits for a condition, with a bound; says what it saw where it does not come about. */
+/** Waits for a condition. On timeout, throws with the last observed state. */
 export async function until(
   what: string,
   condition: () => boolean | Promise<boolean>,
@@ -13,5 +13,4 @@ export async function until(
   }
 }
 
-/** Lets other work go on for a moment. */
 export const wait = (forMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, forMs));

@@ -9,7 +9,10 @@ import { becomeFollower, becomeLeader, endUrgency, isMuted, setLeader } from './
 import type { Raft, RaftState } from './state.ts';
 import { askWitnesses, noteAcknowledged, prove } from './witness.ts';
 
-/** A stand-by that lost its link to the leader repeats a refused pre-vote after so long. Milliseconds (docs/guarantees.md, F3 Detecting a loss). */
+/**
+ * The interval at which a stand-by that lost its link to the leader repeats a refused pre-vote (docs/guarantees.md, F3
+ * Detecting a loss).
+ */
 export const askAgainMs = 20;
 
 /** Whether one write has taken longer than the greatest election timeout. */

@@ -62,6 +62,6 @@ export function noteAnswer(progress: Progress, incarnation: string, now: number,
   progress.heardRound = round;
   progress.match = 0;
   progress.round = 0;
-  // The entries were sent to the old incarnation, so it is unknown where the logs part.
+  // The entries were sent to the old incarnation, so it is unknown where the logs diverge.
   if (progress.mode === 'replicate') restartProbe(progress, progress.next, now);
 }

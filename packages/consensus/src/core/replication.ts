@@ -19,7 +19,7 @@ import { askAlso, noteAcknowledged } from './witness.ts';
 
 /** Default limits of appends. */
 export const appendLimits: AppendLimits = { bytesMax: 256 * 1024, entriesMax: 16_384, inFlightMax: 8 };
-/** Data under way to one peer at most, in bytes. */
+/** The limit for data in flight to one peer. */
 export const appendBytesInFlightMax = 4 * 1024 * 1024;
 
 /** Raises the commit index, which never falls. */

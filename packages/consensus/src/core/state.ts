@@ -81,7 +81,10 @@ export interface InFlightAppend {
 
 /** A leader's view of one other member. */
 export interface Progress {
-  /** `probe`: one append at a time, until it is known where the logs part. `replicate`: pipelined appends. `snapshot`: one is being sent. */
+  /**
+   * `probe`: one append at a time, until it is known where the logs diverge. `replicate`: pipelined appends.
+   * `snapshot`: one is being sent.
+   */
   mode: 'probe' | 'replicate' | 'snapshot';
   /** Its log on disk equals the leader's up to here. */
   match: number;
@@ -148,7 +151,10 @@ export interface RaftState {
   mutes: Set<MuteReason>;
   /** Enough peers have answered that the disk is no older copy: this server may vote and acknowledge. */
   isProved: boolean;
-  /** The term in which that was; Infinity before. Acknowledgements of earlier terms are from before the start. */
+  /**
+   * The term in which `isProved` became true; Infinity before. Acknowledgements of earlier terms are from before the
+   * start.
+   */
   provedTerm: number;
   /** What was on disk when the server started. */
   stored: StoredLog;
@@ -184,12 +190,12 @@ export interface RaftState {
   /** The leader asked for the current campaign. */
   transferCampaign: boolean;
 
-  /** Of a follower: up to where its log equals the leader's, what it last acknowledged, and whether a reply is due. */
+  /** Follower state: up to where its log equals the leader's, what it last acknowledged, and whether a reply is due. */
   match: number;
   acked: number;
   ackOwed: boolean;
 
-  /** Of a leader. */
+  /** Leader state. */
   peers: Map<PeerId, Progress>;
   /** The index of the first entry of its term. */
   termStart: number;

@@ -62,7 +62,7 @@ function isForgotten(raft: Raft, known: Acknowledged): boolean {
   return known.term > state.term || (known.term === state.term && known.index > onDisk);
 }
 
-/** Whether `known` can't have been said about the stored log. */
+/** Whether `known` contradicts the stored log. */
 function isMissing(stored: StoredLog, known: Acknowledged): boolean {
   if (known.term !== stored.term) return known.term > stored.term;
   if (known.index > stored.last) return true;

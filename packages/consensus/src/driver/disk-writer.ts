@@ -2,7 +2,7 @@ import { errorMessage, isLicError, type LogStore, type Runtime } from '@lic/inte
 import type { WriteRequest } from '../core/inputs.ts';
 import { invariant } from '../core/invariant.ts';
 
-/** A write is tried again after so long if the disk is full or can't be written for now. Milliseconds. */
+/** The retry interval for a write while the disk is full or temporarily unwritable. */
 export const fullDiskRetryMs = 1_000;
 
 export interface DiskWriterEvents {

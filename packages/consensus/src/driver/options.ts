@@ -2,9 +2,9 @@ import { appendLimits } from '../core/replication.ts';
 
 /** Options of {@link raft}. */
 export interface RaftOptions {
-  /** A snapshot is taken after so many applied entries. Default 16 384. */
+  /** A snapshot is taken after this many applied entries. Default 16 384. */
   readonly snapshotEntries?: number;
-  /** … or after so many bytes of commands. Default 64 MiB. */
+  /** … or after this many bytes of commands. Default 64 MiB. */
   readonly snapshotBytes?: number;
   /** Entries kept in memory before a snapshot, so that a peer that was away for a moment needs no snapshot. Default 2 000. */
   readonly keepEntries?: number;

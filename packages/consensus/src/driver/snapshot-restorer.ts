@@ -3,10 +3,10 @@ import { paced } from './pace.ts';
 
 /** Pause before a snapshot that can't be read for now is restored from its beginning. Milliseconds. */
 const retryMs = 1_000;
-/** A stand-by that restores a snapshot rests so many times as long as it works. */
+/** The ratio of pause to work while a stand-by restores a snapshot. */
 const standbyRests = 3;
 
-/** What a {@link SnapshotRestorer} works with, and whom it tells. */
+/** Dependencies and callbacks of a {@link SnapshotRestorer}. */
 export interface SnapshotRestorerParts<Result> {
   readonly machine: StateMachine<Result>;
   readonly store: LogStore;
@@ -15,7 +15,7 @@ export interface SnapshotRestorerParts<Result> {
   isStandby(): boolean;
   /** The newest snapshot can't be read for now, and is tried again; null: it was read. */
   onWaiting(why: string | null): void;
-  /** The machine is as the snapshot at `index`, of so many bytes. */
+  /** The machine was restored from the snapshot at `index`, whose size is `bytes`. */
   onRestored(index: number, bytes: number): void;
 }
 

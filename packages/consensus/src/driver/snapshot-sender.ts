@@ -5,9 +5,9 @@ import { encodeMessage } from '../wire/codec.ts';
 
 /** Pieces under way to one peer. Each has at most 256 KiB, and is kept until the peer has it on disk. */
 export const snapshotChunksInFlightMax = 4;
-/** A transfer without progress ends after so long. Milliseconds. */
+/** The timeout of a transfer that makes no progress. */
 export const snapshotSilenceMsMax = 10_000;
-/** Unacknowledged pieces are sent again after so long. Milliseconds. */
+/** The time after which unacknowledged pieces are sent again. */
 export const snapshotResendMs = 2_000;
 
 export interface SnapshotSenderParts {

@@ -9,7 +9,7 @@ import {
 } from '@lic/interfaces';
 import { paced } from './pace.ts';
 
-/** Compaction waits for a snapshot that is being sent until the log has so many times `snapshotEntries`. */
+/** Compaction waits for a snapshot that is being sent until the log has this many times `snapshotEntries`. */
 const growthMax = 8;
 
 /** Larger snapshots are taken less often: once the log after the last one has at least {@link logShare} of its bytes. */
@@ -57,7 +57,10 @@ export class Snapshotting<Result> {
     this.#bytes += bytes;
   }
 
-  /** The machine was replaced by a snapshot of so many bytes. Others may start from the same one, so large snapshots are shifted from here on. */
+  /**
+   * The machine was replaced by a snapshot of size `bytes`. Others may start from the same one, so large snapshots are
+   * shifted from here on.
+   */
   restored(index: number, bytes: number): void {
     this.#lastIndex = index;
     this.#snapshotBytes = bytes;

@@ -1,6 +1,9 @@
 import type { Runtime, Timer } from '@lic/interfaces';
 
-/** A timer that is so late shows that the process was stalled. Messages that arrived meanwhile are handled before the deadline. Milliseconds. */
+/**
+ * A timer that is this late shows that the process was stalled. Messages that arrived meanwhile are handled before the
+ * deadline. Milliseconds.
+ */
 const stallMs = 50;
 /** Time for the event loop to handle them. Milliseconds. */
 const catchUpMs = 10;

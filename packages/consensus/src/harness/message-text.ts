@@ -3,7 +3,7 @@ import type { WriteRequest } from '../core/inputs.ts';
 import type { Message } from '../core/messages.ts';
 import { decodeConfiguration } from '../wire/configuration.ts';
 
-/** A configuration as text: `a b c-2 (d)`. An incarnation is left out where it is `<id>-1`; learners are in brackets. */
+/** A configuration as text: `a b c-2 (d)`. An incarnation is left out if it is `<id>-1`; learners are in brackets. */
 export function membersText(members: readonly ConfiguredMember[]): string {
   return members
     .map(({ id, incarnation, voter }) => {

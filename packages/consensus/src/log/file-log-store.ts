@@ -9,7 +9,7 @@ import { readParts } from './snapshot-files.ts';
 import { FinalFailure, storeClosed, storeDamaged, storeError, storeMisuse } from './store-errors.ts';
 import { StoreFolder } from './store-folder.ts';
 
-/** What {@link fileLogStore} takes. */
+/** Options of {@link fileLogStore}. */
 export interface FileLogStoreOptions {
   /** The folder of one server. It is made if it does not exist. */
   readonly directory: string;
@@ -17,9 +17,9 @@ export interface FileLogStoreOptions {
   readonly runtime?: Runtime;
   /** Size of a segment file. Default 16 MiB; at least 8 KiB. */
   readonly segmentBytes?: number;
-  /** What it lies on. Default: Node's. */
+  /** Default: Node's file system. */
   readonly fileSystem?: FileSystem;
-  /** Who takes the folder. Default: this process. */
+  /** The process that locks the folder. Default: this process. */
   readonly process?: ProcessIdentity;
 }
 
@@ -35,7 +35,7 @@ const segmentBytesDefault = 16 * 1_024 * 1_024;
 const segmentBytesMin = 8 * 1_024;
 /** Writes are batched for one sync up to this size; a single write may be larger. */
 const batchBytesMax = 8 * 1_024 * 1_024;
-/** The last batch is sealed after the log was idle for so long. Milliseconds. */
+/** The idle time after which the last batch is sealed. */
 const sealAfterMs = 50;
 
 interface Operation {

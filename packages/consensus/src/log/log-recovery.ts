@@ -43,7 +43,7 @@ export interface RecoveredLog {
   readonly tail: LogTail | undefined;
   /** A segment after the tail that was prepared but never used. */
   readonly preparedSegment: number | undefined;
-  /** Segments that nothing counts of. */
+  /** Segments without live records. */
   readonly obsolete: readonly number[];
 }
 

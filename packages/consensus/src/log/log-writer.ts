@@ -38,7 +38,7 @@ interface CurrentSegment {
   /** No batch was synced in it yet: the next one is written together with the header. */
   isFresh: boolean;
   isSealed: boolean;
-  /** A sync failed: what counts of it is copied into another file before the next write. */
+  /** A sync failed. The segment's valid part is copied into another file before the next write. */
   isInDoubt: boolean;
 }
 

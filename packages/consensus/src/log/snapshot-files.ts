@@ -7,7 +7,10 @@ import { getInteger, putInteger } from './record-format.ts';
 import { DiskError, storeVersion } from './store-errors.ts';
 
 const chunkBytesMax = 256 * 1_024;
-/** A snapshot is synced after so many bytes: the log's syncs would otherwise wait for all that the system has not written yet. */
+/**
+ * A snapshot is synced each time this many bytes are written. Otherwise the log's syncs would wait for all its dirty
+ * pages.
+ */
 const unsyncedBytesMax = 128 * 1_024;
 const version = 1;
 const temporaryName = 'snapshot.tmp';

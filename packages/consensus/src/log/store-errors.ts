@@ -1,6 +1,6 @@
 import { errorCode, errorMessage, isLicError, LicError, type StoreDamage, systemErrorKind } from '@lic/interfaces';
 
-/** Translates what a disk did into the errors of the `LogStore` contract. */
+/** Translates disk errors into the errors of the `LogStore` contract. */
 export function storeError(directory: string, error: unknown): LicError {
   if (isLicError(error) && !(error instanceof DiskError)) return error;
   if (error instanceof FinalFailure) return storeFailed(directory, error.cause);
@@ -14,8 +14,8 @@ export function storeError(directory: string, error: unknown): LicError {
 export class DiskError extends LicError {}
 
 /**
- * A sync of a file failed. What processes read from it may be in memory only, and later syncs of that file prove nothing. The file is final; what counts of it
- * is copied into another one.
+ * A sync of a file failed. What processes read from it may be in memory only, and later syncs of that file prove
+ * nothing. The file is not written again, and its valid part is copied into another one.
  */
 export class FileInDoubt extends DiskError {
   constructor(cause: unknown) {
@@ -48,7 +48,7 @@ function storeBlocked(directory: string, cause: unknown): LicError {
   );
 }
 
-/** It is unknown whether the write is on disk, and what refused it is temporary. */
+/** It is unknown whether the write is on disk, and the cause is temporary. */
 function storeInDoubt(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_FAILED',

@@ -1,18 +1,19 @@
 import type { ConfiguredMember, PeerId } from '@lic/interfaces';
 
-/** What {@link nextMembers} goes by. */
+/** The input of {@link nextMembers}. */
 export interface MembersPlan {
   /** The server in control: it is never removed. */
   readonly self: PeerId;
-  /** How many voters there are at rest. */
+  /** The number of voters when no change is in progress. */
   readonly voters: number;
-  /** Null: only who lost its disk is admitted again. */
+  /** With null, the only change is to readmit a server that lost its disk. */
   readonly random: (() => number) | null;
 }
 
 /**
- * The next step from a configuration, one voter at a time: who lost its disk is admitted again; else the server that is no member joins as a
- * learner, then as a voter, then another one goes. Null where there is nothing to do. `living` is each server's incarnation.
+ * Returns the next configuration, changing one voter at a time, or null if there is nothing to do. A server that lost
+ * its disk is readmitted first. Otherwise the spare server joins as a learner and becomes a voter, and then another
+ * server leaves. `living` gives each server's current incarnation.
  */
 export function nextMembers(
   members: readonly ConfiguredMember[],

@@ -19,7 +19,7 @@ export interface ClusterServer {
   readonly speed: number;
   /** How often its disk was emptied. */
   lives: number;
-  /** Reads that wait: the round, and the highest index that anybody had committed when they were asked for. */
+  /** Pending reads, each with its round and the highest commit index of any server when it was requested. */
   reads: { readonly round: number; readonly term: number; readonly committed: number }[];
 }
 
@@ -38,15 +38,15 @@ export interface ClusterFaults {
   readonly crash: number;
   readonly partition: number;
   readonly slowDisk: number;
-  /** Disks are emptied, as far as can be recovered: never a second one before the first counts again. */
+  /** Wipes a disk, but never a second one before the first server is readmitted. */
   readonly wipe: number;
-  /** Members come and go. */
+  /** Changes the membership. */
   readonly change: number;
-  /** Milliseconds that go by between two ticks at most: with many, elections overtake each other. */
+  /** The maximum time between two ticks, in milliseconds. Large values make elections overlap. */
   readonly pace: number;
 }
 
-/** What differs from cluster to cluster. */
+/** Options of a {@link CoreCluster}. */
 export interface ClusterOptions {
   /** Servers that are voters from the start; one more waits to join. */
   readonly count: number;
@@ -54,20 +54,20 @@ export interface ClusterOptions {
   readonly appends?: AppendLimits;
 }
 
-/** Much faster than in life, beside what messages and disks take here: elections are what goes wrong. */
+/** Unrealistically short compared with message and disk latency, because most bugs are in elections. */
 const clusterTiming: ConsensusTiming = { roundMs: 3, electionTimeoutMinMs: 12, electionTimeoutMaxMs: 24 };
 
 /** How likely a partition ends, per step. */
 const partitionEndChance = 0.004;
 
 /**
- * Cores with a network and disks that do everything that networks and disks do, step by step from one source of
- * randomness. After each step the invariants of Raft are checked on all of them.
+ * Raft cores with a faulty network and faulty disks, driven step by step from one source of randomness. Raft's
+ * invariants are checked on all cores after each step.
  */
 export class CoreCluster {
   readonly servers: ClusterServer[];
   readonly invariants: CoreInvariants;
-  /** How often what is rare came about: faults that never hurt prove nothing. */
+  /** Counts rare events, so that tests can check that the faults had an effect. */
   readonly reached = { wipes: 0, admissions: 0, changes: 0, restores: 0, reads: 0 };
   readonly #random: () => number;
   readonly #voters: number;
@@ -107,7 +107,7 @@ export class CoreCluster {
     }
   }
 
-  /** One thing happens. */
+  /** Runs one random event. */
   step(faults: ClusterFaults): void {
     if (this.#random() < partitionEndChance) this.#cut.clear();
     const chance = this.#random();
@@ -122,13 +122,13 @@ export class CoreCluster {
     this.#check();
   }
 
-  /** Ends all faults: everybody is up, everything gets through. */
+  /** Ends all faults: every server runs, and every message is delivered. */
   heal(): void {
     this.#cut.clear();
     for (const server of this.servers) if (!server.isUp) this.#boot(server);
   }
 
-  /** Lets `ms` go by without faults. Servers whose disk was emptied are admitted again. */
+  /** Runs for `ms` without faults. Servers whose disk was emptied are admitted again. */
   calm(ms: number): void {
     const end = this.#now + ms;
     while (this.#now < end) {
@@ -140,7 +140,7 @@ export class CoreCluster {
         this.#store(server);
       }
       for (const each of this.#transit.splice(0)) this.#arrive(each);
-      // A leader that is not in control yet may need the receiver of a snapshot in order to be.
+      // A new leader may need the receiver of a snapshot to gain control.
       for (const server of this.servers) if (server.core.state.role === 'leader') this.#retrySnapshots(server);
       const { leader } = this;
       if (leader !== undefined) this.#changeMembers(leader, false);
@@ -148,7 +148,7 @@ export class CoreCluster {
     }
   }
 
-  /** Who is in control in the highest term. */
+  /** The server in control in the highest term. */
   get leader(): ClusterServer | undefined {
     return this.#inControl.sort((a, b) => b.core.state.term - a.core.state.term)[0];
   }
@@ -158,7 +158,7 @@ export class CoreCluster {
     return this.servers.filter(({ id }) => this.invariants.configuration.members.some((member) => member.id === id));
   }
 
-  /** Proposes to `server`; answers the index, 0 where it was refused. */
+  /** Proposes to `server`. Returns the index, or 0 if it was refused. */
   propose(server: ClusterServer): number {
     this.#proposals += 1;
     const index = server.core.propose(`${this.#proposals}`);
@@ -193,7 +193,7 @@ export class CoreCluster {
     }
     const server = this.#pick(this.servers.filter((each) => each.isUp));
     if (server === undefined) return;
-    // Of the write that was under way the disk may have a part: the vote, then entries in order.
+    // The disk may keep a prefix of the unfinished write: the vote, then entries in order.
     const kept = this.#random();
     const { write, disk } = server.core;
     if (kept > 0.3 && write !== null) {
@@ -204,14 +204,17 @@ export class CoreCluster {
     server.isUp = false;
   }
 
-  /** Empties a disk, where the others can do without: all of them are of the committed configuration, under the lives that it names. */
+  /**
+   * Wipes a disk if the cluster can recover: all other servers are in the committed configuration with their current
+   * incarnations.
+   */
   #wipe(): void {
     const { members, index } = this.invariants.configuration;
     const isWhole = members.every(
       ({ id, incarnation }) => this.#server(id).core.config.self.incarnation === incarnation,
     );
     const isSettled = this.servers.every(({ core }) => configuration(core.state).index <= index);
-    // What matters most is a vote that is forgotten, while the leader of an older term knows nothing of it.
+    // The most dangerous case is a forgotten vote that the leader of an older term does not know of.
     const voters = this.servers.filter(({ id, core }) => core.state.votedFor !== null && core.state.votedFor !== id);
     const server = (this.#random() < 0.7 ? this.#pick(voters) : undefined) ?? this.#pick(this.servers)!;
     if (!isWhole || !isSettled || members.filter(({ voter }) => voter).length < 3) return;
@@ -272,7 +275,7 @@ export class CoreCluster {
     if (this.#random() >= faults.slowDisk) this.#store(server);
   }
 
-  /** Brings the write under way onto the disk. */
+  /** Completes the pending write. */
   #store(server: ClusterServer): void {
     const { write } = server.core;
     if (!server.isUp || write === null) return;
@@ -289,7 +292,7 @@ export class CoreCluster {
     this.#collect(server);
   }
 
-  /** A client or the server's owner wants something. */
+  /** Makes a random request of a client or an operator. */
   #ask(faults: ClusterFaults): void {
     if (this.#random() < faults.wipe) {
       this.#wipe();
@@ -316,7 +319,7 @@ export class CoreCluster {
     if (round > 0) server.reads.push({ round, term: server.core.state.term, committed });
   }
 
-  /** The next step of members coming, going, and being admitted again; without `isRandom` only the last. */
+  /** Makes the next membership change. Without `isRandom`, only readmits servers. */
   #changeMembers(server: ClusterServer, isRandom: boolean): void {
     const { core } = server;
     if (core.state.controlTerm === 0 || isChanging(core.state)) return;
@@ -353,7 +356,7 @@ export class CoreCluster {
     if (entry !== undefined) this.invariants.asked(entry);
   }
 
-  /** Takes what the core sent and wanted, and looks at it before anybody else does. */
+  /** Collects the core's messages and requests, and checks them before delivery. */
   #collect(server: ClusterServer): void {
     const { core } = server;
     for (const { to, message } of core.takeAll()) {

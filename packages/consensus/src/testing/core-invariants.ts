@@ -6,15 +6,18 @@ import type { Configuration, RaftState } from '../core/state.ts';
 import type { HarnessDisk } from '../harness/harness-disk.ts';
 import { entryText } from '../harness/message-text.ts';
 
-/** What Raft promises (paper, figure 3), and what else must hold, watched over the life of a {@link CoreCluster}. A breach throws. */
+/**
+ * Checks Raft's safety properties (paper, figure 3) and further invariants throughout a run of a {@link CoreCluster}.
+ * Throws on a violation.
+ */
 export class CoreInvariants {
-  /** Who led each term, as `id/incarnation`. */
+  /** The leader of each term, as `id/incarnation`. */
   readonly #leaders = new Map<number, string>();
   /** For each entry ever seen, by index and term: what it is, and the term before it. */
   readonly #entries = new Map<string, string>();
-  /** Commands and configurations that somebody asked for, by index and term. */
+  /** The proposed commands and configurations, by index and term. */
   readonly #asked = new Map<string, string>();
-  /** Who has had each entry on disk, as `id/incarnation`. */
+  /** The servers that have had each entry on disk, as `id/incarnation`. */
   readonly #copies = new Map<string, Set<string>>();
   /** What was committed at each index. */
   readonly #committed = new Map<number, LogEntry>();
@@ -31,7 +34,7 @@ export class CoreInvariants {
     this.configuration = founded;
   }
 
-  /** A server begins with what its snapshot includes; a term that was not on its disk it has forgotten. */
+  /** A restarted server begins at its snapshot, and has forgotten any term that was not on its disk. */
   restarted(id: PeerId, index: number): void {
     this.#applied.set(id, index);
     this.#commits.delete(id);
@@ -39,13 +42,12 @@ export class CoreInvariants {
     this.#seen.delete(id);
   }
 
-  /** A snapshot was restored. */
   restored(id: PeerId, index: number): void {
     this.#demand(index >= this.#applied.get(id)!, `${id} was set back to ${index}`);
     this.#applied.set(id, index);
   }
 
-  /** An entry was asked for: no log may have a command or configuration that nobody asked for (no phantom entries). */
+  /** Records a proposal. No log may have a command or configuration that was not proposed (no phantom entries). */
   asked(entry: LogEntry): void {
     this.#asked.set(keyOf(entry), entryText(entry));
   }
@@ -85,7 +87,7 @@ export class CoreInvariants {
     if (entry.kind === 'config' && inForce !== undefined) this.configuration = inForce;
   }
 
-  /** A confirmed read sees all that anybody had committed when it was asked for. */
+  /** A confirmed read must see everything that any server had committed when the read was requested. */
   read(id: PeerId, applied: number, committedThen: number): void {
     this.#demand(
       applied >= committedThen,
@@ -93,7 +95,7 @@ export class CoreInvariants {
     );
   }
 
-  /** Nothing is promised before the disk has it. */
+  /** A message may promise only what is on disk. */
   sent(id: PeerId, message: Message, disk: HarnessDisk): void {
     const { vote, entries, snapshot } = disk;
     if (message.type === 'appendReply') {
@@ -114,7 +116,7 @@ export class CoreInvariants {
     }
   }
 
-  /** Looks at one server after a step. */
+  /** Checks one server after a step. */
   check(id: PeerId, incarnation: string, state: RaftState, last: number): void {
     this.#demand(state.term >= (this.#terms.get(id) ?? 0), `the term of ${id} fell to ${state.term}`);
     this.#terms.set(id, state.term);
@@ -135,7 +137,7 @@ export class CoreInvariants {
     this.#leaders.set(state.term, who);
   }
 
-  /** After healing: every machine is the list of all committed commands, however it came by them. */
+  /** After healing, every machine must hold all committed commands, whether from the log or from a snapshot. */
   checkMachine(id: PeerId, commands: readonly string[]): void {
     const all = [...this.#committed].sort(([a], [b]) => a - b).filter(([, entry]) => entry.kind === 'command');
     const expected = all.map(([, entry]) => Buffer.from(entry.data).toString());
@@ -146,7 +148,10 @@ export class CoreInvariants {
     );
   }
 
-  /** Log matching, and the chain of predecessors: entries of one index and term are one entry with one history. No phantoms. */
+  /**
+   * Log matching: entries with the same index and term are equal and have the same predecessor. Also checks for phantom
+   * entries.
+   */
   #checkLog(id: PeerId, { log }: RaftState): void {
     let termBefore = log.baseTerm;
     for (const entry of log.entries) {
@@ -167,7 +172,10 @@ export class CoreInvariants {
     }
   }
 
-  /** Configuration safety: each differs from the one before by one voter at most, so majorities overlap (or a lost disk counts anew). */
+  /**
+   * Configuration safety: consecutive configurations differ by at most one voter, so majorities overlap. Readmitting a
+   * server after a lost disk is allowed too.
+   */
   #checkConfigurations(id: PeerId, { configurations }: RaftState): void {
     configurations.slice(1).forEach((next, at) => {
       const before = votersOf(configurations[at]!);

@@ -3,7 +3,7 @@ import { TestTriad, timing } from './test-triad.ts';
 
 const bounds = { snapshotEntries: 8, inFlightBytesMax: 2 * 1_048_576 };
 
-/** The world in which Raft takes the consensus suite: three servers with their own disks, on virtual time. */
+/** The consensus suite's world for Raft: three servers with their own disks, on virtual time. */
 export function raftWorld(seed: string): ConsensusWorld {
   const triad = new TestTriad(seed, { ...bounds, keepEntries: 0 });
   const { hub, servers } = triad;

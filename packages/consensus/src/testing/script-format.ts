@@ -1,11 +1,11 @@
 import type { MemberLike } from '../harness/core-harness-options.ts';
 
-/** One command of a script, taken apart: `name word word key=value key=true`. */
+/** One parsed command of a script: `name word word key=value key=true`. */
 export interface ScriptCommand {
   readonly name: string;
   readonly words: readonly string[];
   readonly options: Readonly<Record<string, string>>;
-  /** The options that say `true` or `false`. */
+  /** The options whose value is `true` or `false`. */
   readonly flags: Readonly<Record<string, boolean>>;
 }
 
@@ -26,7 +26,6 @@ export function parseScript(script: string): ScriptBlock[] {
     });
 }
 
-/** Takes a command apart. */
 export function parseCommand(line: string): ScriptCommand {
   const [name = '', ...rest] = line.match(/(?:[^\s[\]]|\[[^\]]*\])+/g) ?? [];
   const options: Record<string, string> = {};
@@ -40,7 +39,10 @@ export function parseCommand(line: string): ScriptCommand {
   return { name, words, options, flags: Object.fromEntries(truths.map(([key, value]) => [key, value === 'true'])) };
 }
 
-/** Members as traces write them: `[a b c-2 (d)]`, a name with an incarnation where it is not the first, learners in brackets. */
+/**
+ * Parses members in the notation of traces: `[a b c-2 (d)]`. The first incarnation is omitted, and learners are in
+ * parentheses.
+ */
 export function membersOf(text: string): MemberLike[] {
   return text
     .replace(/[[\]]/g, '')

@@ -5,18 +5,18 @@ import { CoreNetwork, type CoreNetworkOptions } from '../harness/core-network.ts
 import { entryText, transitText } from '../harness/message-text.ts';
 import { membersOf, parseCommand, parseScript, type ScriptCommand } from './script-format.ts';
 
-/** Does what a command says, and answers what it was asked for. */
+/** Executes a command and returns its result. */
 type Verb = (command: ScriptCommand) => unknown;
 
 /**
- * Runs scripts on a {@link CoreNetwork}: text files of commands, each with the output that is expected of it. What a command prints is
- * everything that the servers did, then what it was asked for. `testing/scripts/README.md` lists the commands.
+ * Runs scripts on a {@link CoreNetwork}: text files of commands, each with the output that is expected of it. A command
+ * prints everything that the servers did, then its result. `testing/scripts/README.md` lists the commands.
  */
 export class ScriptRunner {
   #network = new CoreNetwork({ servers: {} });
   #trace: string[] = [];
 
-  /** Runs a whole script; answers it with the outputs as they are. */
+  /** Runs a script and returns it with the actual outputs. */
   run(script: string): string {
     return parseScript(script)
       .map((block) => ('comment' in block ? block.comment : `${block.command}\n----\n${this.#output(block.command)}`))
@@ -34,7 +34,7 @@ export class ScriptRunner {
     try {
       const answer = verb(command);
       asked = Array.isArray(answer) ? (answer as string[]) : [];
-      // What the servers sent is under way from now on.
+      // Reading `messages` puts the servers' outgoing messages in transit.
       void this.#network.messages;
     } catch (error) {
       asked = [`error: ${(error as Error).message}`];
@@ -126,7 +126,7 @@ export class ScriptRunner {
       const incarnation = options['incarnation'];
       this.#network.restart(words[0]!, { ...(incarnation === undefined ? {} : { incarnation }) });
     },
-    // The data folder is lost: the next life begins empty, under another incarnation.
+    // The data folder is lost: the server restarts empty, under another incarnation.
     wipe: ({ words, options }) => {
       const id = words[0]!;
       this.#network.restart(id, { isEmptied: true, incarnation: options['incarnation'] ?? `${id}-2` });
@@ -156,7 +156,7 @@ export class ScriptRunner {
   };
 }
 
-/** The state that options such as `term=2 log=1,2 commit=1`, or for one server `a.term=2`, put a server in. */
+/** Parses a server's initial state from options such as `term=2 log=1,2 commit=1`, or `a.term=2` for one server. */
 function stateOf(options: Record<string, string>, prefix = ''): CoreHarnessOptions {
   const [term, log, commit] = ['term', 'log', 'commit'].map((name) => options[`${prefix}${name}`]);
   return {

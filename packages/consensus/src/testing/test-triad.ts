@@ -25,13 +25,13 @@ import { ListMachine } from './list-machine.ts';
 /** Profile `lan`. */
 export const timing: ConsensusTiming = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1000 };
 
-/** What may be said about a {@link TestTriad}. */
+/** Options of a {@link TestTriad}. */
 export interface TestTriadOptions extends RaftOptions {
   /** Servers: a, b, c … in order of rank. Default 3. */
   readonly count?: number;
   /** How long a server takes to notice that a peer is lost, in milliseconds. Default 0. */
   readonly noticesAfterMs?: (id: PeerId) => number;
-  /** Told what servers log as errors. */
+  /** Called for each error that a server logs. */
   readonly onError?: (text: string, fields: object | undefined) => void;
 }
 
@@ -66,7 +66,7 @@ export class TestTriad {
     });
     this.#options = options;
     this.#founders = [...'abcde'].slice(0, options.count ?? 3);
-    // The rest of a server comes with its boot, before anybody can ask for it.
+    // A server's other fields are set when it boots, before anything reads them.
     for (const id of this.#founders) this.add(id);
   }
 
@@ -77,7 +77,6 @@ export class TestTriad {
     return triad;
   }
 
-  /** The server of that name. */
   server(id: PeerId): TestServer {
     return this.servers.find((server) => server.id === id)!;
   }
@@ -87,14 +86,14 @@ export class TestTriad {
     return this.#founders.map((id) => ({ id, incarnation: `${id}-1` }));
   }
 
-  /** Adds a server that was not there when the others formed; it is to be booted. */
+  /** Adds a server that is not a founder. The caller boots it. */
   add(id: PeerId): TestServer {
     const server = { id, member: { id, incarnation: `${id}-1` }, disk: new MemoryDisk(), events: [], isUp: false };
     this.servers.push(server as unknown as TestServer);
     return this.server(id);
   }
 
-  /** The disk of `server`, which is down, is gone: it has an empty one, and a new life. */
+  /** Gives `server`, which must be down, an empty disk and a new incarnation. */
   empty(server: TestServer): void {
     const life = Number(server.member.incarnation.split('-')[1]) + 1;
     server.member = { id: server.id, incarnation: `${server.id}-${life}` };
@@ -108,7 +107,7 @@ export class TestTriad {
     await this.settled(server.consensus.start(machine));
   }
 
-  /** Starts the process of `server`, whose engine has not begun yet. */
+  /** Creates the process of `server` without starting its engine. */
   async prepare(server: TestServer, more: Partial<DiskConsensusContext> = {}): Promise<void> {
     this.#boots += 1;
     const runtime = this.world.runtime(`${server.id}#${this.#boots}`);
@@ -155,7 +154,7 @@ export class TestTriad {
     this.hub.kill(server.id);
   }
 
-  /** Who is in control. */
+  /** The server in control. */
   get leader(): TestServer | undefined {
     return this.servers.find((server) => server.isUp && server.consensus.status().state === 'in-control');
   }
@@ -171,7 +170,7 @@ export class TestTriad {
     return this.leader!;
   }
 
-  /** Runs until it holds; throws with all states where it does not. */
+  /** Runs until `condition` holds. On timeout, throws with the states of all servers. */
   async until(condition: () => boolean, withinMs = 5_000): Promise<void> {
     if (!(await this.world.run({ until: condition, forMs: withinMs }))) {
       const states = this.servers.map((each) => JSON.stringify(each.consensus.status()));
@@ -179,12 +178,11 @@ export class TestTriad {
     }
   }
 
-  /** Lets time pass. */
   async run(forMs: number): Promise<void> {
     await this.world.run({ forMs });
   }
 
-  /** Asks the server in control for other members until it takes the change, as server-app does with its rounds. */
+  /** Retries a membership change until the server in control accepts it, as server-app does. */
   async changeMembers(members: readonly ConfiguredMember[], withinMs = 15_000): Promise<void> {
     const end = this.world.nowMs + withinMs;
     for (;;) {
@@ -197,7 +195,7 @@ export class TestTriad {
     }
   }
 
-  /** Runs until `promise` settles; answers its value or throws its error. */
+  /** Runs until `promise` settles; returns its value or throws its error. */
   async settled<Value>(promise: Promise<Value>, withinMs = 5_000): Promise<Value> {
     let isSettled = false;
     const watched = promise.finally(() => {
@@ -208,7 +206,7 @@ export class TestTriad {
     return watched;
   }
 
-  /** Proposes a command and answers its result. */
+  /** Proposes a command and returns its result. */
   async propose(server: TestServer, text: string): Promise<string> {
     return (await this.settled(server.consensus.propose(Buffer.from(text)))).result;
   }

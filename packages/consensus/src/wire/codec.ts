@@ -246,7 +246,7 @@ function readSnapshot(reader: Reader, term: number): SnapshotChunk {
   return { type: 'snapshot', term, meta, sequence, checksum, data: reader.bytes() };
 }
 
-/** Whether `error` says that a frame was no message. */
+/** Whether `error` reports a malformed frame. */
 export function isBadMessage(error: unknown): error is LicError {
   return error instanceof LicError && error.code === 'BAD_PEER_MESSAGE';
 }

@@ -2,8 +2,8 @@ import { stdout } from 'node:process';
 import { fileLogStore } from '../file-log-store.ts';
 
 /**
- * A process that writes until it is killed: `node endless-writer.js FOLDER`. It prints `opened N`, then the index of each entry that was
- * acknowledged, one a line. A pipe is written to synchronously, so what it printed it had.
+ * A process that writes until it is killed: `node endless-writer.js FOLDER`. It prints `opened N`, then the index of
+ * each entry that was acknowledged, one a line. Writes to a pipe are synchronous, so the kill loses no printed line.
  */
 const [folder = '.'] = process.argv.slice(2);
 const store = fileLogStore({ directory: folder, segmentBytes: 256 * 1_024 });

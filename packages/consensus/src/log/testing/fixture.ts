@@ -30,8 +30,9 @@ async function* chunks(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
 }
 
 /**
- * Everything that a format can say: votes, all kinds of entries, replaced ones, several segments, compaction, two snapshots, an owner. What the code
- * of a format's time made of it, in segments of 8 KiB and closed in order, lies in `fixtures/format-<version>` and is never made again.
+ * Uses every feature of the format: votes, all kinds of entries, replaced entries, several segments, compaction, two
+ * snapshots and an owner. `fixtures/format-<version>` holds the output of each format's original code, with 8 KiB
+ * segments and after a clean close. It is never regenerated.
  */
 export async function fillFixture(store: LogStore): Promise<void> {
   await store.saveOwner(fixtureOwner);
@@ -45,7 +46,7 @@ export async function fillFixture(store: LogStore): Promise<void> {
   await store.write({ entries: [entry(61, 3)] });
 }
 
-/** What must be found in the fixture, whatever the format; of the entries those behind the reserve. */
+/** The expected contents of every format's fixture. Lists only the entries after the reserve snapshot. */
 export const fixtureContents: StoreContents = {
   vote: { term: 3, votedFor: 'ed25519:b' },
   snapshot: meta(30, 1),

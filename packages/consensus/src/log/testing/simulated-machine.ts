@@ -11,7 +11,7 @@ export class SimulatedMachine {
     this.#segmentBytes = segmentBytes;
   }
 
-  /** A store as the process makes it that lives now. */
+  /** Creates a store for the current process. */
   makeStore(): LogStore {
     return fileLogStore({
       directory: '/store',
