@@ -117,7 +117,10 @@ export function applyDrain(state: LedgerState, { server, on }: DrainCommand): Le
   return ok;
 }
 
-/** Clients may hold seats for so much longer. The server in control lowers it only after every longer lease has ended. */
+/**
+ * Lets clients hold seats for `byMs` longer. The server in control lowers the extension only after every longer lease
+ * has ended.
+ */
 export function applyExtendLeases(state: LedgerState, { byMs }: ExtendLeasesCommand): LedgerReply {
   if (state.version < leaseExtensionVersion)
     return rejected(

@@ -4,7 +4,7 @@ export const adminRoles = ['viewer', 'operator', 'admin'] as const;
 /** What an administrator may do (docs/operations.md, Administrators). */
 export type AdminRole = (typeof adminRoles)[number];
 
-/** Whether one role may do what needs another. */
+/** Whether `role` has the rights of `needed`. */
 export function mayActAs(role: AdminRole, needed: AdminRole): boolean {
   return adminRoles.indexOf(role) >= adminRoles.indexOf(needed);
 }

@@ -14,7 +14,7 @@ export function applyAdmin(state: LedgerState, { name, right }: AdminCommand): L
     return rejected('UNKNOWN_ADMINISTRATOR', `There is no administrator ${name}. "lic admin list" shows all.`);
   const others = [...administrators.values()].filter((one) => one.name !== name);
   const [before, after] = [administrators.get(name), right && { name, ...right }];
-  // There must always be an admin who can act, and one who does not lose the right by the passing of time.
+  // There must always be an admin who can act, and one whose right does not expire.
   const isAble = (one: Administrator | undefined) => one?.role === 'admin' && isInForce(state, one);
   for (const [isCounted, what] of [
     [isAble, 'whose right is in force'],
@@ -74,7 +74,7 @@ function isInForce({ timeMs }: LedgerState, { untilMs }: Administrator): boolean
   return untilMs === undefined || timeMs < untilMs;
 }
 
-/** An `admin` who can't lose the right by the passing of time. */
+/** Whether this is an `admin` whose right does not expire. */
 function isLasting(one: Administrator | undefined): boolean {
   return one?.role === 'admin' && one.untilMs === undefined;
 }

@@ -27,7 +27,7 @@ export function newBorrow(fields: FieldsOf<'borrow'>): Borrow {
   };
 }
 
-/** Puts a borrow, the newest, into the bookkeeping. */
+/** Adds a borrow, which must be the newest, to the indexes. */
 export function linkBorrow(state: LedgerState, borrow: Borrow): void {
   const { pool } = borrow;
   pool.borrows++;

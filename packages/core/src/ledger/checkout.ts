@@ -136,7 +136,7 @@ function decide(
   return denied(deny('NO_SEATS', command, what, facts));
 }
 
-/** The first reservation that keeps seats of any of the sources from somebody. */
+/** The first reservation that keeps seats of any of the sources from the claimant. */
 export function keeperOf(state: LedgerState, sources: readonly Source[], claimant: Claimant): RuleView | undefined {
   for (const name of new Set(sources.map(({ pool }) => pool.featureName))) {
     const rule = keeperFrom(state, name, claimant);
@@ -145,7 +145,10 @@ export function keeperOf(state: LedgerState, sources: readonly Source[], claiman
   return undefined;
 }
 
-/** Rules on a suite or on tokens may exclude a user who may have the feature. Denies if no other source could serve so many seats. */
+/**
+ * Rules on a suite or on tokens may exclude a user who may have the feature. Denies if no other source could serve the
+ * requested count.
+ */
 export function denyBarred(
   state: LedgerState,
   request: Pick<CheckoutCommand, 'feature' | 'count' | 'countMin'>,

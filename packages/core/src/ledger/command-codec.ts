@@ -11,7 +11,7 @@ const smallBytesMax = blockBytes / 4;
 let block = new Uint8Array(blockBytes);
 let blockUsed = 0;
 
-/** A command as it stands in the log: JSON in UTF-8. */
+/** Encodes a command for the log, as JSON in UTF-8. */
 export function encodeCommand(command: LedgerCommand): Uint8Array {
   const json = JSON.stringify(command);
   // A UTF-16 unit becomes at most three bytes.
@@ -26,12 +26,15 @@ export function encodeCommand(command: LedgerCommand): Uint8Array {
   return block.subarray(from, blockUsed);
 }
 
-/** By the kind of a command: names its first bad field. */
+/** For each kind of command, a function that names its first invalid field. */
 const badFieldOf = new Map(
   Object.entries(commandFields).map(([kind, fields]) => [kind, findBad({ at: ms, ...fields })]),
 );
 
-/** Reads a command of the log. Throws `BAD_COMMAND` naming the field where it is none. Fields of later versions are passed over. */
+/**
+ * Decodes a command of the log. Throws `BAD_COMMAND` with the name of the invalid field. Fields of later versions are
+ * ignored.
+ */
 export function decodeCommand(bytes: Uint8Array): LedgerCommand {
   let value: unknown;
   try {

@@ -56,33 +56,33 @@ const request = {
   /** The lowest sequence number whose answer the client still awaits: results below are dropped. */
   awaited: countable,
   /**
-   * From 1, rising with each repeat of this request. Tells a delayed first copy from the repeat that overtook it. It counts only where no epoch
-   * does so: with sequence 1 on epoch 0.
+   * From 1, rising with each repeat of this request. Tells a delayed first copy from the repeat that overtook it. It
+   * matters only while no epoch does that: with sequence 1 on epoch 0.
    */
   attempt: countable,
   /** The epoch of the connection that it came on; 0 for a new session's sequence 1. */
   epoch,
 };
 
-/** Who is asking, as the client says. */
+/** The client's identity, as the client reports it. */
 const opening = {
   /** SHA-256 (hex) of the session's secret. */
   secretHash: hash,
   user: name,
   host: name,
-  /** What the client works for and is: for rules of the policy. From ledger version 5 on. */
+  /** The client's project and product, for rules of the policy. From ledger version 5 on. */
   project: optional(name),
   product: optional(name),
 };
 
-// What a person may have typed is checked at apply, and denied `INVALID_REQUEST` in words.
+// Values that a person may have typed are checked in `apply`, which denies `INVALID_REQUEST` with an explanation.
 const wanted = {
   feature: name,
-  /** The least version that will do; absent: any. */
+  /** The minimum version; absent: any. */
   version: optional(name),
   /** When the product was released, a date or an instant: for features with `supportedUntil`. */
   releasedAt: optional(name),
-  /** From where the request came, stamped by the server in control: for rules of the policy. From ledger version 5 on. */
+  /** The client's address, stamped by the server in control: for rules of the policy. From ledger version 5 on. */
   address: optional(name),
   /** Seats or units, from 1. */
   count: number,
@@ -104,7 +104,7 @@ const first = {
 
 const halted = {
   /**
-   * Said by the server in control where the states of servers differ and nobody knows which is right: the request is denied
+   * Set by the server in control if the servers' states differ and it is unknown which is right: the request is denied
    * `STATE_DIFFERS` (docs/guarantees.md, M7 States that differ). From ledger version 2 on.
    */
   isHalted: optional(boolean),
@@ -112,8 +112,8 @@ const halted = {
 
 const pastQueue = {
   /**
-   * Said by the server in control where no entry of the queue is bound to it and the new term's second is over: the request may be served past
-   * the queue. Otherwise a pool with a queue serves nobody but the queue.
+   * Set by the server in control if no queued session is bound to it and the term's first second is over: the request
+   * may skip the queue. Otherwise a pool with a queue serves only the queue.
    */
   pastQueue: optional(boolean),
 };
@@ -123,7 +123,7 @@ const pastQueue = {
  * its JSON text in UTF-8. The types of commands follow from this table. All times are milliseconds.
  */
 export const commandFields = {
-  /** The first entry of a triad's life. */
+  /** The first entry of a triad's log. */
   open: {
     ...licenses,
     settings: object(settings),
@@ -142,16 +142,19 @@ export const commandFields = {
    */
   recover: {},
 
-  /** A reload: other licenses take the place of those in force. What is left out is not in force any more. */
+  /** A reload: replaces all licenses in force, including those that it leaves out. */
   install: {
     ...licenses,
-    /** Any servers may take the place of any others: their log lies in a service, so no vote is at stake. Else one at most. */
+    /**
+     * Allows replacing any number of servers, because their log is in a shared service and they have no votes.
+     * Otherwise at most one may be replaced.
+     */
     anyServers: optional(boolean),
   },
 
   /**
-   * Takes seats. It takes the sequence numbers from `seq` on, one for each feature that it names: it is one request, yet each of its
-   * grants is known by a number of its own.
+   * Takes seats. It takes the sequence numbers from `seq` on, one for each feature that it names: it is one request,
+   * yet each of its grants is known by a number of its own.
    */
   checkout: {
     ...request,
@@ -159,13 +162,16 @@ export const commandFields = {
     ...first,
     /** Other features, all or nothing: no queue, and none twice. From ledger version 5 on; not to be proposed before. */
     more: optional(list(object(item), ledgerLimits.featuresPerCheckoutMax - 1)),
-    /** How long it may wait in the queue; absent or 0: denied at once where the pool is full. */
+    /** How long it may wait in the queue; absent or 0: denied at once if the pool is full. */
     waitMs: optional(number),
     ...pastQueue,
     ...halted,
   },
 
-  /** Takes a queue place back (abort, or the client's own time limit). Where the seat was granted meanwhile, the answer says so. */
+  /**
+   * Takes a queue place back (abort, or the client's own time limit). If the seat was granted meanwhile, the answer
+   * says so.
+   */
   cancel: {
     ...request,
     /** The sequence number of the checkout that waits. */
@@ -180,17 +186,22 @@ export const commandFields = {
     entry: name,
     /** The session's epoch when it was chosen: another epoch at apply means unbound meanwhile, and the command does nothing. */
     epoch,
-    /** The serial of the pool whose seats are not kept for somebody before it; absent: any. Said from ledger version 5 on, where features share pools. */
+    /**
+     * The serial of a pool whose seats are not kept for an earlier entry; absent: any. Set from ledger version 5 on, if
+     * features share pools.
+     */
     pool: optional(countable),
   },
 
   checkin: { ...request, grant: name },
 
   /**
-   * Binds a session to the asking connection (I6): takes no seat, raises the epoch. Accepted with the secret and either an
-   * epoch that the session's newest raise gave (in any of its attempts; 0 while only sequence 1 was answered), or the newest
-   * resume's `request` with no lower an attempt (the same attempt is the same copy: answered again, nothing raised). Else it is a
-   * copy of the client that was left behind: `SUPERSEDED`.
+   * Binds a session to the requesting connection (I6). Takes no seat and raises the epoch. Needs the secret and one of:
+   * - an epoch from any attempt of the session's latest raise (0 while only sequence 1 was answered);
+   * - the latest resume's `request`, with the same or a higher attempt. The same attempt is a duplicate, and is
+   *   answered again without a raise.
+   *
+   * Anything else comes from a stale copy of the client, and is `SUPERSEDED`.
    */
   resume: {
     session: id,
@@ -206,13 +217,16 @@ export const commandFields = {
   /** The client ends its session; its grants and queue places end with it. */
   goodbye: request,
 
-  /** The client has stopped holding these *ending* grants: they end. Active ones and those of others are passed over. */
+  /**
+   * The client has stopped holding these *ending* grants: they end. Active grants and those of other sessions are
+   * ignored.
+   */
   acknowledge: { ...request, grants: list(name, ledgerLimits.grantsPerCommandMax) },
 
   /**
-   * A session was silent for `silentMs`: all its grants and queue places whose hold is not longer end (ending ones for the
-   * reason that they were ending for), and with the longest hold the session. A session that has neither has the hold of
-   * the default lease.
+   * A session was silent for `silentMs`. Its grants and queue places end if their hold has passed; *ending* grants keep
+   * their reason. The session ends after its longest hold, which is that of the default lease if it has no grants or
+   * queue places.
    */
   reclaim: { session: id, silentMs: ms },
 
@@ -227,35 +241,37 @@ export const commandFields = {
     grants: list(name, ledgerLimits.grantsPerCommandMax),
     /** For people; may be empty. */
     reason: text(ledgerLimits.noteCharsMax),
-    /** What they end as; absent, and before ledger version 5: `revoked`. */
+    /** The end reason; absent, and before ledger version 5: `revoked`. */
     as: optional(check<'removed' | 'idle'>((value) => value === 'removed' || value === 'idle')),
   },
 
-  /** Another policy takes the place of the one in force, on all servers at this index. From ledger version 5 on. */
+  /** Replaces the policy in force, on all servers at this index. From ledger version 5 on. */
   policy: {
     /** The file, for people. */
     text: text(policyLimits.charsMax),
-    /** What it says; the ledger goes by it alone. */
+    /** The parsed policy. The ledger uses only this. */
     document: isPolicyDocument,
   },
 
   /**
-   * An administrator says whose a seat of a feature with named users is. Answered `ok`, also where it is so already, or `rejected`: `UNKNOWN_FEATURE`,
-   * `VERSION_NEEDED`, `NOT_NAMED`, `SEAT_BORROWED`, `SEATS_TAKEN`, `SEAT_IN_USE`, `CHANGES_USED`. From ledger version 5 on.
+   * Assigns or frees a named user's seat. Answered `ok`, even if nothing changes, or `rejected`: `UNKNOWN_FEATURE`,
+   * `VERSION_NEEDED`, `NOT_NAMED`, `SEAT_BORROWED`, `SEATS_TAKEN`, `SEAT_IN_USE`, `CHANGES_USED`. From ledger version 5
+   * on.
    */
   name: {
     feature: name,
     /** Which of several licensed versions. */
     version: optional(name),
-    /** Whose seat is freed; what they hold of it becomes *ending*. */
+    /** The user whose seat is freed. Their grants of it become *ending*. */
     free: optional(check<string>((value) => name(value) && value !== '')),
-    /** Who gets a seat: the freed one, unless another can be had without a change. */
+    /** The user who gets a seat: the freed one, unless another is available without counting as a change. */
     user: optional(check<string>((value) => name(value) && value !== '')),
   },
 
   /**
-   * Takes seats until a certain time, which no heartbeats hold: they outlast the session that asks (docs/guarantees.md, L7 Borrowed seats). Answered `borrowed`,
-   * or `denied` as a checkout is. It never waits. From ledger version 5 on: rejected before, and then it takes no sequence number.
+   * Takes seats until a fixed time. They need no heartbeats, and outlast the requesting session (docs/guarantees.md, L7
+   * Borrowed seats). Answered `borrowed`, or `denied` as a checkout is. It never waits. From ledger version 5 on:
+   * rejected before, and then it takes no sequence number.
    */
   borrow: {
     ...request,
@@ -283,8 +299,8 @@ export const commandFields = {
   },
 
   /**
-   * Gives borrowed seats back early, or units whose client gave up before it heard that they were used. `ok` also where there is nothing under this
-   * id (any more). From ledger version 5 on.
+   * Returns borrowed seats early, or units whose client gave up before it received the reply. Answered `ok` even if the
+   * id is unknown. From ledger version 5 on.
    */
   return: {
     /** The client's id of the borrow or consumption, or an administrator's of a borrow: the one in reports (`b12`). */
@@ -292,9 +308,10 @@ export const commandFields = {
   },
 
   /**
-   * A borrow that the ledger lost when it was recovered, as its token says. The proposer has verified that the token is of the triad before. Its seats are
-   * taken even if they are missing (docs/guarantees.md, M5 Recovery). `ok`, also where it stands already or is over; else `rejected`: `BORROW_NOT_LOST`,
-   * `BORROW_RETURNED`, `BORROW_ID_IN_USE`, `UNKNOWN_FEATURE`. From ledger version 5 on.
+   * Restores a borrow that was lost in a recovery, from its token. The proposer has verified that the previous triad
+   * issued the token. Its seats are taken even if they are missing (docs/guarantees.md, M5 Recovery). `ok`, even if the
+   * borrow exists or has expired; else `rejected`: `BORROW_NOT_LOST`, `BORROW_RETURNED`, `BORROW_ID_IN_USE`,
+   * `UNKNOWN_FEATURE`. From ledger version 5 on.
    */
   acceptBorrow: {
     borrow: id,
@@ -321,8 +338,8 @@ export const commandFields = {
   raiseVersion: { ledgerVersion: countable },
 
   /**
-   * The server in control has signed the usage record up to one of its records, the newest when it did. Rejected where that is signed already.
-   * From ledger version 5 on.
+   * The server in control has signed the usage record up to the record that was then the newest. Rejected if that
+   * record is already signed. From ledger version 5 on.
    */
   sign: {
     /** The number of that record, and its hash. */
@@ -335,12 +352,12 @@ export const commandFields = {
   },
 
   /**
-   * Gives an administrator a right, or takes it. Answered `ok`, or `rejected`: `UNKNOWN_ADMINISTRATOR`, `LAST_ADMINISTRATOR`, `KEY_IN_USE`,
-   * `TOO_MANY_ADMINISTRATORS`. From ledger version 7 on.
+   * Grants or revokes an administrator's right. Answered `ok`, or `rejected`: `UNKNOWN_ADMINISTRATOR`,
+   * `LAST_ADMINISTRATOR`, `KEY_IN_USE`, `TOO_MANY_ADMINISTRATORS`. From ledger version 7 on.
    */
   admin: {
     name: adminName,
-    /** Replaces the one that the administrator has; absent: takes it. */
+    /** Replaces the administrator's current right; absent: revokes it. */
     right: optional(
       object({
         /** Public key: requests are signed with the private one. */
@@ -359,13 +376,16 @@ export const commandFields = {
     /** The public key of the administrator, or the identity key of the server whose `admin.token` was used. */
     by: name,
     verb: name,
-    /** What the verb needs. */
+    /** The role that the verb requires. */
     role,
     /** The request in short, for people. */
     about: text(ledgerLimits.noteCharsMax),
     /** For an act that a server carries out itself, which may be proposed several times: it is recorded once. Each server proposes one after the other. */
     own: optional(object({ server: name, id: name })),
-    /** UTC milliseconds at which it was carried out without a quorum; absent: it was not yet. Then it can't be refused any more. */
+    /**
+     * When the act was carried out without a quorum, in UTC milliseconds. Such an act can't be refused. Absent: it was
+     * not carried out yet.
+     */
     doneMs: optional(countable),
   },
 
@@ -401,15 +421,16 @@ export interface CheckoutItem extends Checked<typeof item> {}
 /**
  * A request of a session that is safe to repeat (I5). What `apply` does with it, in this order:
  *
- * - Unknown session: `ENDED` while its end is remembered, or after a `recover` (a goodbye is `done` then); begun by a checkout with sequence 1,
- *   epoch 0 and an opening; else `UNKNOWN_SESSION`, never run.
- * - Sequence 1 with epoch 0 on a session that exists: a repeat by a client that has heard no answer. A higher attempt raises
- *   the epoch; the same attempt is the same copy; a lower one is `SUPERSEDED`, and so is any once the session has been
- *   heard with an epoch (a second request or a resume): late copies unbind nobody.
+ * - Unknown session: `ENDED` while its end is remembered, or after a `recover` (a goodbye is `done` then); begun by a
+ *   checkout with sequence 1, epoch 0 and an opening; else `UNKNOWN_SESSION`, never run.
+ * - Sequence 1 with epoch 0 on a session that exists: a repeat by a client that has heard no answer. A higher attempt
+ *   raises the epoch; the same attempt is the same copy; a lower one is `SUPERSEDED`, and so is any once the session
+ *   has been heard with an epoch (a second request or a resume): a delayed copy never unbinds a connection.
  * - Any other epoch than the session's: `SUPERSEDED`.
- * - A sequence number that skips one: `REFUSED`. The next one is run. A lower one is answered by what became of it: the
- *   grant while it is *active*, `ENDED` with the reason once it ended or is *ending*, the place in the queue, the same denial.
- *   Below the highest `awaited` heard, or past `ledgerLimits.resultsPerSessionMax`: `REFUSED`, never run again.
+ * - A sequence number that skips one: `REFUSED`. The next one is run. A lower one is answered with its current outcome:
+ *   the grant while it is *active*, `ENDED` with the reason once it ended or is *ending*, the place in the queue, the
+ *   same denial. Below the highest `awaited` heard, or past `ledgerLimits.resultsPerSessionMax`: `REFUSED`, never run
+ *   again.
  */
 export interface SessionRequest extends Stamped, Checked<typeof request> {}
 

@@ -143,12 +143,12 @@ function decide(
   return choose(state, pools, command) ?? denyUsedUp(state, pools, command);
 }
 
-/** Whether version and maintenance are such that the request can have units of the pool. */
+/** Whether the pool's version and maintenance period satisfy the request. */
 function isFor(pool: Pool, { version, releasedAtMs }: Need): boolean {
   return (version === undefined || compareRead(pool.version, version) >= 0) && covers(pool, releasedAtMs);
 }
 
-/** The lowest version that has the units: within its count or, where none has, with its overdraft. */
+/** The lowest version that has the units: within its count or, if none has, with its overdraft. */
 function choose(
   state: LedgerState,
   pools: readonly Pool[],

@@ -41,9 +41,11 @@ import {
 
 const nobody: readonly string[] = [];
 
-/** What a ledger is given. */
+/** Options of {@link createLedger}. */
 export interface LedgerOptions {
-  /** Verifies a license text (signature by the vendor, format). Rejects where it can't: the server is fenced before that entry. */
+  /**
+   * Verifies a license text (signature by the vendor, format). If it rejects, the server is fenced before that entry.
+   */
   verifyLicense(text: string): Promise<void> | void;
   /** The hash of a license text, to check the one that the command names; absent: not checked. */
   licenseHashOf?(text: string): Promise<string> | string;

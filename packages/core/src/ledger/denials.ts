@@ -53,7 +53,7 @@ function holder({ user, host }: Pick<Borrow, 'user' | 'host'>, held: Pick<Grant,
   return { user, host, count: seatsAsked(held), sinceMs: held.sinceMs };
 }
 
-/** The oldest of all pools, from the first in each. */
+/** The oldest records of all pools, given the first of each. */
 function oldest<R extends { readonly serial: number; readonly next: R | undefined }>(
   pools: readonly Pool[],
   firstOf: (pool: Pool) => R | undefined,
@@ -73,7 +73,7 @@ function sum(sources: readonly Source[], of: (source: Source) => number): number
   return sources.reduce((total, source) => total + of(source), 0);
 }
 
-/** A rule of the policy, as denials name what decided. */
+/** Converts a rule of the policy to the form that denials have. */
 export function policyRule({ line, text }: RuleView): DenialRule {
   return { source: 'policy', where: `line ${line}`, text };
 }

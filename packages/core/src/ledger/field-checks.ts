@@ -5,9 +5,9 @@ import { ledgerLimits } from './limits.ts';
 
 /** Whether a value of a command is a `T`. */
 export type Check<T> = (value: unknown) => value is T;
-/** The checks of an object by the names of its fields. Fields without a check are passed over. */
+/** The checks of an object by the names of its fields. Fields without a check are ignored. */
 export type Fields = Readonly<Record<string, Check<unknown>>>;
-/** What an object is that passes the checks. */
+/** The type of an object that passes the checks. */
 export type Checked<F extends Fields> = {
   readonly [K in keyof F as undefined extends CheckedBy<F[K]> ? never : K]: CheckedBy<F[K]>;
 } & {
@@ -58,7 +58,7 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === 'object' && value !== null;
 }
 
-/** Gives a function that names the first field that does not pass its check. */
+/** Returns a function that names the first field that does not pass its check. */
 export function findBad(fields: Fields): (value: Readonly<Record<string, unknown>>) => string | undefined {
   const checks = Object.entries(fields);
   return (value) => {

@@ -1,8 +1,9 @@
 import type { Pool, Session, Share } from './records.ts';
 
 /**
- * Passes on the stored fields of the ledger, in their order. A hash or a snapshot's writer takes each value and returns it. A snapshot's reader
- * ignores the value, and returns the one that it reads: it throws where the bytes end or make no sense.
+ * Passes on the stored fields of the ledger, in their order. A hash or a snapshot's writer takes each value and returns
+ * it. A snapshot's reader ignores the value, and returns the one that it reads: it throws if the bytes are truncated or
+ * invalid.
  */
 export interface FieldStream {
   /** A safe integer from 0. */
@@ -10,11 +11,11 @@ export interface FieldStream {
   /** A text that occurs in many records. */
   name(value: string): string;
   text(value: string): string;
-  /** Of a reader: the records that were read before, to which others refer. */
+  /** For a reader: the records read so far, to which later ones refer. */
   readonly known?: KnownRecords;
 }
 
-/** Finds records by their serial. Throws where there is none. */
+/** Finds records by their serial. Throws if there is none. */
 export interface KnownRecords {
   session(serial: number): Session;
   pool(serial: number): Pool;

@@ -12,7 +12,7 @@ import { versionOf } from './sources.ts';
 export type SupposedCheckout = CheckoutItem &
   Omit<SessionOpening, 'secretHash'> &
   Pick<CheckoutCommand, 'more' | 'pastQueue' | 'isHalted'> & {
-    /** It is no checkout: units of a metered feature are to be used up. */
+    /** Forecasts a consumption of metered units instead of a checkout. */
     readonly isConsumption?: boolean;
   };
 
@@ -25,7 +25,7 @@ export interface ForeseenSeats {
   readonly takes?: SeatsTaken;
 }
 
-/** What a checkout would come to: seats of each feature that it names, or none. */
+/** The predicted outcome of a checkout: seats of each feature that it names, or none. */
 export type Forecast =
   | { readonly granted: true; readonly seats: readonly ForeseenSeats[] }
   | { readonly granted: false; readonly denial: Denial };
@@ -63,7 +63,6 @@ export function forecast(state: LedgerState, supposed: SupposedCheckout): Foreca
   // Seats that were taken for the decision have been given back, so the hash is unchanged.
   state.offers.clear();
   state.settle();
-  // Without a wait nobody waits.
   if (decision.kind === 'wait') throw new LicError('INTERNAL', 'A checkout that does not wait was queued.');
   if (decision.kind === 'deny') return { granted: false, denial: decision.denial };
   const features = itemsOf(command);

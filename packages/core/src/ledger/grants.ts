@@ -20,7 +20,7 @@ export interface GrantOptions {
   readonly address: string;
   readonly checkoutSeq: number;
   readonly fromQueue: boolean;
-  /** The id of the queue place that it was. */
+  /** The id of the queue place that the grant replaces. */
   readonly place?: string;
 }
 
@@ -58,7 +58,7 @@ export function takeGrant(state: LedgerState, taking: GrantOptions): Grant {
   return grant;
 }
 
-/** Creates objects of two shapes only, because property access is slower where there are more. */
+/** Creates objects of two shapes only, because property access is slower if there are more. */
 export function newGrant(fields: Omit<Grant, 'kind' | 'isDirty' | 'isLive' | 'previous' | 'next'>): Grant {
   const { serial, session, pool, checkoutSeq, count, sinceMs, leaseMs, holdMs, display, address } = fields;
   const { covered, share, endsOnDisconnect, isOverdraft, endingReason, endingNote } = fields;
@@ -107,7 +107,7 @@ export function newGrant(fields: Omit<Grant, 'kind' | 'isDirty' | 'isLive' | 'pr
   };
 }
 
-/** Puts a grant, the newest, into the bookkeeping of its session and its pool. */
+/** Adds a grant, which must be the newest, to the indexes of its session and its pool. */
 export function linkGrant(state: LedgerState, grant: Grant): void {
   const { session, pool } = grant;
   session.outcomes.set(grant);

@@ -35,7 +35,7 @@ export function seatsHad(pool: Pool, claim: Claim): number {
   return holder === undefined ? 0 : (holder.open.first()?.seats ?? 0) + holder.lingering;
 }
 
-/** The holder under this key; a new one where there is none. */
+/** The holder under this key; a new one if there is none. */
 export function holderOf(pool: Pool, key: string): Holder {
   let holder = pool.holders.get(key);
   if (holder === undefined) {
@@ -103,7 +103,6 @@ function resize(share: Share): number {
   return share.seats - before;
 }
 
-/** A holder without seats. */
 function newHolder(): Holder {
   return {
     open: new IndexedHeap<Share>((a, b) => a.serial < b.serial),

@@ -1,6 +1,6 @@
-/** What can stand in an {@link IndexedHeap}. */
+/** An item of an {@link IndexedHeap}. */
 export interface HeapItem {
-  /** Where it stands in the heap; kept by the heap. */
+  /** The item's position, maintained by the heap. */
   heapIndex: number;
 }
 

@@ -29,16 +29,16 @@ export interface Ledger extends StateMachine<LedgerResult> {
    * effect and must go through the log.
    */
   replyWithoutEffect(command: LedgerCommand): LedgerReply | undefined;
-  /** Where the usage record stands. */
+  /** The head of the usage record. */
   usage(): UsageHead;
   /**
-   * The license in force, or null before `open`; of several files, the first with the features of all (a feature and version may
-   * then stand there more than once).
+   * The license in force, or null before `open`. For several files, the first one with the features of all, so a
+   * feature and version may occur more than once.
    */
   license(): License | null;
   /** The (first) license's text as it was signed, or null. */
   licenseText(): string | null;
-  /** The texts of all license files in force, the first first; none before `open`. */
+  /** The texts of all license files in force, in order; none before `open`. */
   licenseTexts(): readonly string[];
   /** In the license's order, then removed ones that still have grants (count 0). O(pools). */
   pools(): readonly PoolView[];
@@ -52,17 +52,21 @@ export interface Ledger extends StateMachine<LedgerResult> {
   grantsOf(session: string): readonly GrantView[];
   /** All grants, oldest first, and after those of sessions the *lingering* and then the *borrowed* ones; walked lazily. */
   grants(): IterableIterator<GrantView>;
-  /** Seats that have, or had, a user of their own, in the order in which they had one first; also of features that are not licensed now. */
+  /**
+   * All seats that have or had a named user, in the order of their first assignment. Includes features that are no
+   * longer licensed.
+   */
   namedSeats(): IterableIterator<NamedSeatView>;
   queueOf(session: string): readonly QueueView[];
   /**
-   * For each queue the first entry whose session `isBound`, where it fits into the free seats now. Where it does not, nobody
-   * behind it gets a seat that would do for it (a large request must not starve); an entry that is content with a lower
-   * version may. Entries of sessions that are not bound keep their place and are passed over: O(1) for a queue without free
-   * seats, else O(entries passed over). None while checkouts are not open. The caller decides when a queue may be served at all (docs/guarantees.md, Q3 Queue order).
+   * For each queue, the first entry whose session `isBound`, if the free seats suffice for it. If they don't, no later
+   * entry gets a seat that it could use, so that a large request does not starve. An entry that accepts a lower version
+   * may still be served. Entries of unbound sessions keep their place and are skipped. O(1) for a queue without free
+   * seats, else O(entries skipped). Empty while checkouts are not open. The caller decides when a queue may be served
+   * at all (docs/guarantees.md, Q3 Queue order).
    */
   assignable(isBound: (session: string) => boolean): readonly AssignableView[];
-  /** The queue in which one waits for a feature, from its head, with those who wait for others that share pools with it; walked lazily. */
+  /** Iterates lazily over a feature's queue from its head. Includes entries for features that share pools with it. */
   queue(feature: string): IterableIterator<QueueView>;
   /** The name of that queue: the same for all features that share pools, under the license in force. */
   queueNameOf(feature: string): string;
@@ -75,24 +79,24 @@ export interface Ledger extends StateMachine<LedgerResult> {
    * most `ledgerLimits.endsPerCommandMax` things that are due, and what is left ends with the next.
    */
   nextDeadlineMs(): number | null;
-  /** What a checkout by a client that holds nothing yet would come to as of the last command. Changes nothing. */
+  /** Predicts the outcome of a checkout by a client that holds nothing yet, as of the last command. Changes nothing. */
   forecast(supposed: SupposedCheckout): Forecast;
   /** In the order of their names, also those whose right has ended. */
   administrators(): readonly Administrator[];
-  /** The administrator with this public key; undefined also where the right has ended. O(administrators). */
+  /** The administrator with this public key; undefined also if the right has ended. O(administrators). */
   administratorBy(key: string): Administrator | undefined;
-  /** The policy in force as it was written, and what it says; null where there never was one. */
+  /** The policy in force, as text and parsed. Null if none was ever set. */
   policy(): { readonly text: string; readonly document: PolicyDocument } | null;
   /**
-   * What a policy would change, and who would be denied, as of the first step. O(grants + queue places), in steps of less than a
-   * millisecond: the caller lets others run between them, commands are applied meanwhile, and it ends what it leaves (`return`).
+   * What a policy would change, and who would be denied, as of the first step. O(grants + queue places), in steps of
+   * less than a millisecond. The caller may apply commands between the steps, and must call `return` if it stops early.
    */
   previewPolicy(document: PolicyDocument): Generator<void, PolicyPreview>;
   /** Why a reload of these licenses would be rejected as of the last command; null: it would not be. */
   installRefusal(
     texts: Pick<InstallCommand, 'license' | 'others' | 'anyServers'>,
   ): Pick<LicError, 'code' | 'message'> | null;
-  /** What the policy in force comes to for somebody. */
+  /** Explains how the policy in force applies to `asker`. */
   explainPolicy(feature: string, asker: Asker): PolicyExplanation;
   /** How long a grant may be idle before it is made *ending*, ms; undefined: any time, or no such grant. */
   idleMsFor(grant: string): number | undefined;

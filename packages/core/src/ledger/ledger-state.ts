@@ -40,7 +40,7 @@ import type { Administrator, LedgerEvent } from './results.ts';
 import type { Consumption, DeniedCheckout, EndedSession, Meter } from './standalone-records.ts';
 import { MultisetHash, RecordHash } from './state-hash.ts';
 
-/** What the license and the settings say of leases, whole ms. */
+/** Lease and hold times from the license and the settings, in whole milliseconds. */
 export interface LeaseBounds {
   /** Of sessions that have neither grants nor queue places. */
   readonly baseLeaseMs: number;
@@ -56,14 +56,12 @@ export interface LeaseBounds {
 /** Changed records after which the hash is updated: a few milliseconds of work. */
 const dirtyMax = 4_096;
 
-/** Told of every record before it changes, so that a frozen view can keep what it was. */
+/** Notified before each record changes, so that a frozen view can copy it. */
 export interface StateObserver {
   beforeChange(record: LedgerRecord): void;
 }
 
-/**
- * What is true of the ledger as a whole. Everything but the maps and flags under "derived" is in the hash and in snapshots.
- */
+/** The whole state of the ledger. Everything but the maps and flags under "derived" is in the hash and in snapshots. */
 export class LedgerState {
   /** The ledger rules that the code knows. */
   readonly known: LedgerVersionRange;
@@ -86,10 +84,10 @@ export class LedgerState {
   /** More license files, in the order in which they were loaded. */
   otherTexts: readonly string[] = [];
   licenseHash = '';
-  /** The policy's text and document; '' where there never was one. */
+  /** The policy's text and document; '' if there never was one. */
   policyText = '';
   policyJson = '';
-  /** Undefined where it has no rules. */
+  /** Undefined if it has no rules. */
   policy: PolicyIndex | undefined;
   /** Identity keys of drained servers. */
   readonly drained = new Set<string>();
@@ -129,7 +127,7 @@ export class LedgerState {
 
   // Derived.
   readonly features = new Map<string, Feature>();
-  /** Queues in which somebody waits. */
+  /** The queues that are not empty. */
   readonly queued = new Set<Queue>();
   /** Pools as the license lists them. */
   licensed: readonly Pool[] = [];
@@ -157,7 +155,7 @@ export class LedgerState {
   );
   readonly borrowsById = new IdIndex<Borrow>();
   readonly deniedByKey = new Map<string, DeniedCheckout>();
-  /** How many of them there are of each address. */
+  /** The number of entries in `deniedByKey` for each address. */
   readonly deniedByAddress = new Map<string, number>();
   /** Borrows by when their seats are free. */
   readonly borrowEnds = new IndexedHeap<Borrow>(
@@ -165,14 +163,14 @@ export class LedgerState {
   );
   /** Meters by `meterKey`. */
   readonly metersByKey = new Map<string, Meter>();
-  /** Those whose period ends, by its end. */
+  /** Meters with a finite period, ordered by its end. */
   readonly meterEnds = new IndexedHeap<Meter>(
     (a, b) => a.endMs < b.endMs || (a.endMs === b.endMs && a.serial < b.serial),
   );
   readonly consumptionsById = new IdIndex<Consumption>();
-  /** Holders with seats that some who wait could use now; empty between commands. */
+  /** Holders with seats that queued checkouts could use now. Empty between commands. */
   readonly offers = new Set<Holder>();
-  /** Terms or time have changed: any who wait might use the seats of others now. */
+  /** License terms or time have changed, so any queued checkout might now share seats. */
   areOffersOpen = false;
   /** License time at which the next pool begins or ends; Infinity: none does. */
   boundaryMs = Number.POSITIVE_INFINITY;
@@ -190,7 +188,7 @@ export class LedgerState {
   #licenseDigest = '';
   #policyDigest = '';
 
-  /** `readLicense`: as `LedgerOptions` has it. */
+  /** `readLicense`: see `LedgerOptions`. */
   constructor(known: LedgerVersionRange = ledgerVersions, readLicense: (text: string) => License = parseLicense) {
     this.known = known;
     this.readLicense = readLicense;
@@ -217,7 +215,9 @@ export class LedgerState {
     this.table(record.kind).add(record);
   }
 
-  /** Puts a record of a snapshot into its table. The hash takes it up at once: nothing of it changes before the next command. */
+  /**
+   * Puts a record of a snapshot into its table. It is hashed at once, since it can't change before the next command.
+   */
   restore(record: LedgerRecord): void {
     record.isDirty = false;
     this.#hash.add(this.#hashOf(record));
@@ -237,7 +237,7 @@ export class LedgerState {
     this.table(record.kind).delete(record.serial);
   }
 
-  /** Ends a command. Gives its events. */
+  /** Ends a command and returns its events. */
   settle(): readonly LedgerEvent[] {
     if (this.#dirty.length >= dirtyMax) this.updateHash();
     const events = this.events;
@@ -254,7 +254,7 @@ export class LedgerState {
     this.#dirty.length = 0;
   }
 
-  /** It is told of each record's next change, whether or not it has changed before. */
+  /** Notifies `observer` of each record's next change, even if the record has changed before. */
   observe(observer: StateObserver): void {
     this.updateHash();
     this.#observers = [...this.#observers, observer];
@@ -264,7 +264,7 @@ export class LedgerState {
     this.#observers = this.#observers.filter((one) => one !== observer);
   }
 
-  /** `license` is what the texts say together. */
+  /** `license` is the combination of all the texts. */
   setLicense(license: License, texts: Pick<InstallCommand, 'license' | 'others' | 'licenseHash'>): void {
     this.license = license;
     this.licenseText = texts.license;
@@ -314,7 +314,10 @@ export class LedgerState {
   }
 }
 
-/** Passes on what is in no table, but for the license's text and the policy. The hash covers it, and a snapshot begins with it. */
+/**
+ * Streams the state outside the record tables, except the license's text and the policy. The hash covers it, and a
+ * snapshot begins with it.
+ */
 export function passGlobals(stream: FieldStream, state: LedgerState): void {
   state.version = stream.uint(state.version);
   const { version, known } = state;
@@ -345,7 +348,7 @@ export function passGlobals(stream: FieldStream, state: LedgerState): void {
   if (state.version >= leaseExtensionVersion) state.leaseExtensionMs = stream.uint(state.leaseExtensionMs);
 }
 
-/** A snapshot that a newer server has written. */
+/** The error for a snapshot that a newer server has written. */
 export function unknownSnapshot(what: string): LicError {
   return new LicError('LEDGER_VERSION', `The snapshot is of ${what}, which this server does not know: update it.`);
 }

@@ -5,7 +5,10 @@ import { ledgerLimits } from './limits.ts';
 
 type Texts = Pick<InstallCommand, 'license' | 'others'>;
 
-/** What a feature may have under every ledger version. Servers that know none from {@link termsVersion} on refuse a license with more. */
+/**
+ * The feature fields that every ledger version allows. Servers from before {@link termsVersion} refuse a license with
+ * others.
+ */
 const firstTerms: ReadonlySet<string> = new Set([
   'name',
   'version',

@@ -14,17 +14,17 @@ export function coveredKey(feature: string, version: Version): string {
   return `${feature} ${version.key}`;
 }
 
-/** The seats that one license file has of a pool, and when. */
+/** One license file's seats of a pool, with their period. */
 export interface PoolPart {
   /** The package that they are from; undefined: they are licensed by themselves. */
   readonly fromPackage: string | undefined;
-  /** Infinity where uncounted. */
+  /** Infinity if uncounted. */
   readonly count: number;
   readonly overdraft: number;
   readonly startsAtMs: number;
   /** Infinity: permanent. */
   readonly expiresAtMs: number;
-  /** Where the days of grace are over, too. */
+  /** The end of the grace period. */
   readonly endsAtMs: number;
   /** Named seats that may go to another user in a period. */
   readonly changesMax: number;
@@ -38,9 +38,9 @@ export interface Units {
   readonly overdraft: number;
 }
 
-/** What the license says of named users. */
+/** The license's terms for named users. */
 export interface NamedTerms {
-  /** How often a user may have the seat at once. */
+  /** The limit for a user's simultaneous uses of the seat. */
   readonly usesMax: number;
   readonly per: Period;
   /** How many seats may go to another user in a period: of all parts in force together. */

@@ -1,6 +1,6 @@
 import { licenseLimits } from '../license/license.ts';
 
-/** Bounds of the ledger. What goes past one is refused, denied or dropped as said here; never silently run. */
+/** Limits of the ledger. Whatever exceeds one is refused, denied or dropped as documented here, never silently run. */
 export const ledgerLimits = {
   /** Sessions at one time; one more is denied `TOO_MANY_SESSIONS`. */
   sessionsMax: 1_000_000,
@@ -17,13 +17,18 @@ export const ledgerLimits = {
    * dropped first: a repeat of it is refused, and never run again.
    */
   resultsPerSessionMax: 4096,
-  /** Ended sessions that are remembered; the oldest is dropped first, and before it those whose first request obtained nothing. */
+  /**
+   * Ended sessions that are remembered. Those whose first request obtained nothing are dropped first, then the oldest.
+   */
   endedSessionsMax: 100_000,
-  /** Denials that are the same count in one record for so long, license time, ms. */
+  /** For how long equal denials are counted in one record, in license time. */
   denialsJoinedMs: 60_000,
-  /** Different denials that are counted at one time. What is more is counted together; before ledger version 6 it ends the count of the oldest. */
+  /**
+   * Distinct denials that are counted at one time. Further ones are counted together. Before ledger version 6, a
+   * further one ends the oldest count.
+   */
   denialsJoinedMax: 10_000,
-  /** As many of one address, which may be that of a terminal server or a build farm. */
+  /** The same limit for one address, which may be a terminal server or a build farm. */
   denialsPerAddressMax: 1000,
   /** Grants that one command may name. */
   grantsPerCommandMax: 10_000,
@@ -32,19 +37,19 @@ export const ledgerLimits = {
    * left stays due (`nextDeadlineMs`) and ends with the next commands.
    */
   endsPerCommandMax: 1000,
-  /** Snapshots that may be under way at one time; beginning one more breaks off the oldest. */
+  /** Snapshots that may be under way at one time; beginning one more aborts the oldest. */
   snapshotsMax: 4,
   /** Seats of one checkout. */
   countMax: 1_000_000,
   /** Borrows at one time; one more is denied `TOO_MANY_BORROWS`. */
   borrowsMax: 100_000,
-  /** How long after its end a borrowed seat stays taken, ms, where the settings do not say: a client's clock may be behind. */
+  /** The default for how long a borrowed seat stays taken after its end, since a client's clock may be behind. */
   borrowMarginMs: 600_000,
   /** Consumptions that are remembered at one time; one more is denied `TOO_MANY_CONSUMPTIONS`. */
   consumptionsMax: 100_000,
   /**
-   * For how long after a consumption its id is remembered, ms: whoever lost the session before the answer asks again in the next one. A client gives
-   * up long before.
+   * How long a consumption's id is remembered. A client that loses its session before the reply repeats the request in
+   * its next session, and gives up long before this time.
    */
   consumptionRememberedMs: 300_000,
   /** Administrators at one time. */
@@ -55,13 +60,13 @@ export const ledgerLimits = {
   waitMsMax: 86_400_000,
   /** Users, hosts, features, versions, grant ids. */
   nameCharsMax: 128,
-  /** An operator's words with a revoke. */
+  /** The operator's note on a revoke. */
   noteCharsMax: 256,
   /** License files besides the first. */
   otherLicensesMax: 31,
   /** The first license text in one command, and all others together. */
   licenseCharsMax: licenseLimits.textBytesMax,
-  /** As much before ledger version 5. */
+  /** The same limit before ledger version 5. */
   smallLicenseCharsMax: 262_144,
   /** Features of one license before ledger version 5. */
   smallLicenseFeaturesMax: 1000,

@@ -7,7 +7,7 @@ import { claimOn, sourcesFor } from './sources.ts';
 // `max` rules on a suite or on tokens apply to all features that take their seats. A queued checkout counts in each pool that could serve it, so that
 // serving it never violates a rule.
 
-/** A `max` rule that a claim would go beyond, with the feature whose rule it is. */
+/** A `max` rule that a claim would exceed, with the feature that the rule is for. */
 export interface Exceeded {
   readonly counted: Counted;
   readonly name: string;

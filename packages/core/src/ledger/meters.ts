@@ -7,14 +7,14 @@ import type { Pool } from './records.ts';
 import type { PoolView } from './results.ts';
 import type { Consumption, Meter } from './standalone-records.ts';
 
-/** A meter as its fields say. It is new, or comes from a snapshot. */
+/** Creates a meter from its stored fields, for a new period or from a snapshot. */
 export function newMeter(fields: FieldsOf<'meter'>): Meter {
   const { per, startMs } = fields;
   const endMs = per === 'once' ? Number.POSITIVE_INFINITY : periodEndMs(per, startMs);
   return { kind: kinds.meter, ...fields, isDirty: true, isLive: true, endMs, heapIndex: -1 };
 }
 
-/** Puts a meter into the bookkeeping. */
+/** Adds a meter to the indexes. */
 export function linkMeter(state: LedgerState, meter: Meter): void {
   state.metersByKey.set(meterKey(meter), meter);
   if (Number.isFinite(meter.endMs)) state.meterEnds.add(meter);
@@ -47,7 +47,7 @@ export function unitsLeft(state: LedgerState, pool: Pool): number {
   return Math.max(0, (pool.units?.count ?? 0) - (meterOf(state, pool)?.used ?? 0));
 }
 
-/** License time at which the pool's counter begins anew, UTC ms; undefined: never. */
+/** License time at which the pool's counter resets, UTC ms; undefined: never. */
 export function resetsAtMs(state: LedgerState, { units }: Pool): number | undefined {
   return units === undefined || units.per === 'once' ? undefined : periodEndMs(units.per, state.timeMs);
 }
@@ -77,7 +77,7 @@ export function forgetConsumption(state: LedgerState, consumption: Consumption):
   state.consumptionsById.delete(consumption.id);
 }
 
-/** What a metered pool has in the place of seats. */
+/** The unit counts that a metered pool shows instead of seats. */
 export function viewUnits(state: LedgerState, pool: Pool): Partial<PoolView> {
   const { units } = pool;
   if (units === undefined) return {};

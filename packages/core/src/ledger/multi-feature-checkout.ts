@@ -10,7 +10,7 @@ import type { Part } from './pool-seats.ts';
 import type { Grant, Linger, Session } from './records.ts';
 import { lingersFor, relinger } from './seats.ts';
 
-/** What a checkout asks for, feature by feature. The sequence number of each is the checkout's and its place in this list. */
+/** The items of a checkout, one for each feature. An item's sequence number is the checkout's plus its index. */
 export function itemsOf(command: CheckoutCommand): readonly CheckoutItem[] {
   return command.more === undefined ? [command] : [command, ...command.more];
 }
@@ -69,7 +69,7 @@ class Trial {
   readonly #session: Session;
   readonly #serial: number;
   readonly #events: number;
-  /** With what lingered for their holder before. */
+  /** Each grant with its holder's lingering seats from before it was taken. */
   readonly #taken: { readonly grant: Grant; readonly lingers: readonly (readonly [Linger, number])[] }[] = [];
 
   constructor(state: LedgerState, session: Session) {
@@ -96,7 +96,7 @@ class Trial {
   }
 }
 
-/** The checkout without what it says of its first feature. */
+/** The checkout without the fields of its first feature. */
 function bare(first: CheckoutCommand): CheckoutCommand {
   const {
     version: _version,

@@ -76,7 +76,7 @@ function namedPoolOf(
   return rejected('VERSION_NEEDED', `"${feature}" has named users in several versions: say which of ${versions}.`);
 }
 
-/** The first of what the user has borrowed. */
+/** The user's first borrow from the pool. */
 function borrowOf({ firstBorrow }: NamedPool, user: string): Borrow | undefined {
   let borrow = firstBorrow;
   while (borrow !== undefined && borrow.user !== user) borrow = borrow.next;

@@ -7,8 +7,8 @@ import type { Claim, Pool, Source } from './records.ts';
 import type { Denial } from './results.ts';
 
 /**
- * Why a claim gets nothing of sources whose seats all have users of their own; undefined where there are others, or one of the seats is the
- * claim's user's: then waiting helps. Of several versions the one in which an administrator could do most is told.
+ * Denies a claim whose sources have only named seats. Undefined if there are other sources or the user has a seat,
+ * since waiting helps then. Of several versions, the denial names the one for which an administrator could do most.
  */
 export function denyUnnamed(
   state: LedgerState,
@@ -39,7 +39,7 @@ export function denyUnnamed(
   }
 }
 
-/** Why the seat of a named user can't be used now; undefined where it is for want of seats. */
+/** Why a named user's seat can't be used now. Undefined if the reason is a lack of seats. */
 export function busySeatText(
   sources: readonly Source[],
   { session: { user } }: Pick<Claim, 'session'>,
@@ -72,7 +72,7 @@ export function nameOf({ featureName, version }: Pool): string {
   return `"${featureName}" ${version.text}`;
 }
 
-/** The first who have a seat, on whatever host. */
+/** The first named users. Their seats are valid on any host. */
 function usersOf({ names }: Pool): NonNullable<Denial['holders']> {
   const holders = [];
   for (const { user, isFree, sinceMs } of names.seats.walk()) {

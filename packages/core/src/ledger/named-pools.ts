@@ -5,15 +5,15 @@ import { kinds } from './record-kinds.ts';
 import { RecordTable } from './record-table.ts';
 import type { Holder, NamedSeat, NamedSeats, Pool, Share } from './records.ts';
 
-/** A pool whose seats have users of their own, by the license in force. */
+/** A pool with named users under the license in force. */
 export type NamedPool = Pool & { readonly names: NamedSeats & { terms: NamedTerms } };
 
-/** Whether each seat of the pool is one user's. Else they are for whoever comes first. */
+/** Whether the pool's seats belong to named users. Otherwise they float. */
 export function isNamed(pool: Pool): pool is NamedPool {
   return pool.names.terms !== undefined;
 }
 
-/** The names of a pool that nobody has a seat of. */
+/** The named seats of a pool before any is assigned. */
 export function newNames(): NamedSeats {
   return {
     terms: undefined,
@@ -31,7 +31,7 @@ export function newNamedSeat(fields: FieldsOf<'namedSeat'>): NamedSeat {
   return { kind: kinds.namedSeat, serial, pool, user, sinceMs, change, isFree, leaving, isDirty: true, isLive: true };
 }
 
-/** Puts a seat into the bookkeeping of its pool. */
+/** Adds a seat to the indexes of its pool. */
 export function linkNamedSeat(seat: NamedSeat): void {
   const { names } = seat.pool;
   names.seats.add(seat);
@@ -41,42 +41,42 @@ export function linkNamedSeat(seat: NamedSeat): void {
   noteChange(seat);
 }
 
-/** The seat with the newest change knows how many there were in its period: nothing else has to. */
+/** The seat with the latest change stores the number of changes in its period, so no other counter is stored. */
 export function noteChange({ pool: { names }, sinceMs, change }: NamedSeat): void {
   if (change === 0 || sinceMs < names.changedMs || (sinceMs === names.changedMs && change < names.changes)) return;
   names.changedMs = sinceMs;
   names.changes = change;
 }
 
-/** The seat that is this user's now. */
+/** The seat that is assigned to this user. */
 export function seatOf({ names }: Pool, user: string): NamedSeat | undefined {
   const seat = names.byUser.get(user);
   return seat?.isFree === true ? undefined : seat;
 }
 
-/** How many seats are somebody's. */
+/** The number of assigned seats. */
 export function namedCount({ names }: Pool): number {
   return names.seats.size - names.freed.size;
 }
 
-/** Changes of the running period. It follows from license time: no command has to begin it. */
+/** The number of changes in the current period. The period follows from license time, without a command. */
 export function changesIn({ names }: Pool, per: Period, timeMs: number): number {
   return names.changedMs >= periodStartMs(per, timeMs) ? names.changes : 0;
 }
 
-/** License time from which on as many changes can be made again as the license lets. */
+/** The license time at which the allowance of changes resets. */
 export function nextChangesMs({ names }: NamedPool, timeMs: number): number {
   return periodEndMs(names.terms.per, timeMs);
 }
 
-/** All that a user has of the pool: whatever a named user checks out and borrows is the same seat. */
+/** The user's share of the pool. All checkouts and borrows of a named user use the same seat. */
 export function useOf(pool: Pool, user: string): Share | undefined {
   return holderOfUser(pool, user)?.open.first();
 }
 
 /**
- * Who holds and waits under a user's name: the key is what `holderKey` makes of it. How often at once is no part of it, so that the seat
- * stays one when a license says something else.
+ * The holder for a named user, under the key that `holderKey` gives. The key omits the limit of simultaneous uses, so
+ * that the seat stays the same if a license changes that limit.
  */
 export function holderOfUser(pool: Pool, user: string): Holder | undefined {
   return pool.holders.get(JSON.stringify([['user'], 0, user]));

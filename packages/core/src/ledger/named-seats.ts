@@ -15,19 +15,19 @@ import type { Claim, NamedSeat, Pool, Source } from './records.ts';
 import { viewNamedSeat } from './views.ts';
 
 /**
- * The first of the sources in which the claim's user has a seat and can use it now. It is taken from nobody: no queue, reservation or
- * overdraft is asked.
+ * The first source in which the claim's user has a seat that is usable now. It takes nothing from others, so queue,
+ * reservations and overdraft are ignored.
  */
 export function ownSeat(state: LedgerState, sources: readonly Source[], claim: Claim): Part | undefined {
   return firstNamed(sources, claim, (pool, user) => {
     const seat = seatOf(pool, user);
     if (seat !== undefined) return isReady(state, pool, user, seat);
-    // They use one already: for another feature of the same checkout, or since before users were named.
+    // The user already uses a seat: for another feature of this checkout, or from before the license named users.
     return useOf(pool, user) !== undefined && canBeNamed(state, pool, user);
   });
 }
 
-/** The first of the sources in which the claim's user has no seat yet, but gets one by asking for it, and can use it now. */
+/** The first source that would assign the claim's user a new seat that is usable now. */
 export function seatToName(state: LedgerState, sources: readonly Source[], claim: Claim): Part | undefined {
   return firstNamed(sources, claim, (pool, user) => seatOf(pool, user) === undefined && canBeNamed(state, pool, user));
 }
@@ -37,7 +37,7 @@ function canBeNamed(state: LedgerState, pool: NamedPool, user: string): boolean 
   return typeof choice !== 'string' && isReady(state, pool, user, choice.seat);
 }
 
-/** A user has one seat, whoever else is content with less gets one, too. */
+/** A named user has one seat, so a claim for more is served only if it accepts one. */
 function firstNamed(
   sources: readonly Source[],
   { countMin, session }: Claim,
@@ -48,36 +48,39 @@ function firstNamed(
   return source && { source, count: 1 };
 }
 
-/** Whether the user can use the seat once more; undefined: one that nobody had. */
+/** Whether the user can use the seat once more. `seat` is undefined for a seat that was never assigned. */
 function isReady(state: LedgerState, pool: NamedPool, user: string, seat: NamedSeat | undefined): boolean {
   const use = useOf(pool, user);
   if (use !== undefined) return use.sharers < pool.names.terms.usesMax;
-  // A license that has become smaller takes nobody's seat, but not all can use theirs at once (I2).
+  // A smaller license removes no assignment, but not all users can use their seats at once (I2).
   return (seat === undefined || !isLeaving(state, seat)) && pool.inUse < pool.count;
 }
 
-/** Whether the user before has not stopped yet (I3). */
+/** Whether the previous user still uses the seat (I3). */
 function isLeaving(state: LedgerState, { leaving }: NamedSeat): boolean {
   return leaving > 0 && state.shares.get(leaving) !== undefined;
 }
 
-/** The seat for a user who has none; undefined: one that nobody had. */
+/** The seat for a user who has none. `seat` is undefined for a seat that was never assigned. */
 export interface SeatChoice {
   readonly seat: NamedSeat | undefined;
   readonly isChange: boolean;
 }
 
-/** Why a user can't have a seat: all are others'; the one who had it has not stopped; it may not go to another user in this period. */
+/**
+ * Why a user can't get a seat. `taken`: all are assigned. `leaving`: the previous user still uses it. `changesUsed`: no
+ * change is left in this period.
+ */
 export type NoSeat = 'taken' | 'leaving' | 'changesUsed';
 
 /**
- * The seat that a user who has none gets: the one that was theirs last, else one that nobody had, else one that was freed. Only that is a
- * change: a seat remembers its user, so freeing it first is no way around them. `given`: the one that is freed for this; otherwise one that can be
- * used at once.
+ * Chooses a seat for a user who has none: their own former seat, else one that was never assigned, else a freed one.
+ * Only the last case counts as a change. A seat remembers its user, so freeing it first does not evade the limit.
+ * `given` is the seat that is freed for this user; without it, a seat that is usable at once is chosen.
  */
 export function chooseSeat(state: LedgerState, pool: NamedPool, user: string, given?: NamedSeat): SeatChoice | NoSeat {
   const { names, count } = pool;
-  // Who has no name can't be told from others.
+  // A user without a name can't be told from others.
   if (user === '' || namedCount(pool) - (given === undefined ? 0 : 1) >= count) return 'taken';
   const own = names.byUser.get(user);
   if (own !== undefined) return { seat: own, isChange: false };
@@ -96,7 +99,7 @@ function firstLeft(state: LedgerState, pool: NamedPool): NamedSeat | undefined {
   return undefined;
 }
 
-/** Makes the seat the user's. */
+/** Assigns the seat to the user. */
 export function nameSeat(state: LedgerState, pool: NamedPool, user: string, { seat, isChange }: SeatChoice): void {
   const named = seat ?? addSeat(state, pool, user);
   if (seat !== undefined) {
@@ -120,7 +123,7 @@ function addSeat(state: LedgerState, pool: NamedPool, user: string): NamedSeat {
 function changeUser(state: LedgerState, pool: NamedPool, seat: NamedSeat, user: string): void {
   const { byUser, terms, leaving } = pool.names;
   const use = useOf(pool, seat.user);
-  // Where the user before never came to use it, the one before that may do so still.
+  // If the previous user never used the seat, the user before may still be using it.
   if (use !== undefined) {
     leaving.delete(seat.leaving);
     seat.leaving = use.serial;
@@ -134,7 +137,7 @@ function changeUser(state: LedgerState, pool: NamedPool, seat: NamedSeat, user: 
   noteChange(seat);
 }
 
-/** Whoever takes seats of the pool without having one gets one, if there is one: nothing needs setting up. */
+/** Assigns an available seat on a user's first use of the pool, so that no setup is needed. */
 export function nameTaker(state: LedgerState, pool: Pool, user: string): void {
   if (!isNamed(pool) || seatOf(pool, user) !== undefined) return;
   const choice = chooseSeat(state, pool, user);

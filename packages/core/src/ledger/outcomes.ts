@@ -2,8 +2,8 @@ import { kinds } from './record-kinds.ts';
 import type { Outcome, Outcomes } from './records.ts';
 
 /**
- * A sorted array and no map: most sessions have few outcomes, of which the newest is asked for, and the smallest map takes more memory than those
- * do.
+ * A sorted array instead of a map: most sessions have few outcomes and look up the newest, and even the smallest map
+ * takes more memory.
  */
 export class SortedOutcomes implements Outcomes {
   readonly #sorted: Outcome[] = [];
@@ -32,7 +32,7 @@ export class SortedOutcomes implements Outcomes {
     return this.#sorted;
   }
 
-  /** Where the number is, or belongs. */
+  /** The index of `seq`, or its insertion point. */
   #find(seq: number): number {
     const sorted = this.#sorted;
     const last = sorted.at(-1);

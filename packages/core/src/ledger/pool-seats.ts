@@ -10,7 +10,10 @@ export function freeSeats(pool: Pool): number {
   return pool.count - pool.inUse;
 }
 
-/** The first of the sources, in the order of use, that has the seats: within its count or, where none has, with its overdraft. */
+/**
+ * The first of the sources, in the order of use, that has the seats: within its count or, if none has, with its
+ * overdraft.
+ */
 export function firstWithSeats(state: LedgerState, sources: readonly Source[], claim: Claim): Source | undefined {
   const unkept = unkeptFor(state, claim);
   const has = (source: Source, seats: number) =>
@@ -33,7 +36,7 @@ export function isOnlyReserved(state: LedgerState, sources: readonly Source[], c
   );
 }
 
-/** Of each pool: the free seats of its whole feature that are not kept for others; Infinity without reservations. */
+/** For each pool: the free seats of its whole feature that are not kept for others; Infinity without reservations. */
 export function unkeptFor(
   state: LedgerState,
   claim: Pick<Claim, 'session' | 'display' | 'address'>,
@@ -63,13 +66,13 @@ export function firstWithOffer(sources: readonly Source[], claim: Claim): Source
   );
 }
 
-/** Where a claim is served from, and with how many seats of the feature that it asks for. */
+/** The source that serves a claim, and the number of seats of the requested feature. */
 export interface Part {
   readonly source: Source;
   readonly count: number;
 }
 
-/** What the claim can have without taking a seat: all of its count or, where fewer will do, as many as its holder has. */
+/** What the claim can have without taking a seat: all of its count or, if fewer will do, as many as its holder has. */
 export function firstOffered(sources: readonly Source[], claim: Claim): Part | undefined {
   const source = firstWithOffer(sources, claim);
   if (source !== undefined) return { source, count: claim.count };
@@ -77,8 +80,8 @@ export function firstOffered(sources: readonly Source[], claim: Claim): Part | u
 }
 
 /**
- * Where fewer seats will do than are asked for: the first of the sources, in the order of use, that has so many, with as many as it has;
- * its overdraft only where none has them within its count.
+ * For a claim that accepts fewer seats: the first source, in the order of use, that has the minimum, with as many seats
+ * as it has. Overdraft is used only if no source has the minimum within its count.
  */
 export function firstWithPart(state: LedgerState, sources: readonly Source[], claim: Claim): Part | undefined {
   if (claim.countMin === claim.count) return undefined;
@@ -104,12 +107,12 @@ export function hasRoom(pools: readonly Pool[]): boolean {
   return pools.some((pool) => isForAll(pool) && roomIn(pool) > 0);
 }
 
-/** Whether whoever comes first has the seats. Those of named users are `ownSeat`'s matter. */
+/** Whether the pool has usable floating seats. `ownSeat` handles those of named users. */
 function isForAll(pool: Pool): boolean {
   return pool.isUsable && !isNamed(pool);
 }
 
-/** Seats that are free, those of the overdraft too. */
+/** Free seats, including the overdraft. */
 export function roomIn(pool: Pool): number {
   return pool.count + pool.overdraft - pool.inUse;
 }

@@ -6,7 +6,7 @@ import type { Grant, Pool, Source } from './records.ts';
 import { versionOf } from './sources.ts';
 import { compareRead, readVersion } from './versions.ts';
 
-/** What the license says that seats of a pool are good for besides its own feature. */
+/** The other features that a pool's seats can serve under the license. */
 export function coveredBy({ suite = [], tokens = [] }: SuppliedFeature): ReadonlyMap<string, CoveredFeature> {
   if (suite.length === 0 && tokens.length === 0) return nothingCovered;
   const all = [...suite.map((one) => ({ ...one, tokens: 1 })), ...tokens].map(({ name, version, tokens: price }) => ({
@@ -45,7 +45,7 @@ function sourcesOf(pool: Pool): readonly Source[] {
   }));
 }
 
-/** Whether the license has nothing any more that the grant could be of. */
+/** Whether the license no longer covers the grant. */
 export function isUnlicensed({ pool, covered }: Pick<Grant, 'pool' | 'covered'>): boolean {
   return pool.isRemoved || (covered !== undefined && !pool.covered.has(coveredKey(covered.feature, covered.version)));
 }

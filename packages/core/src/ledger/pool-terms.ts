@@ -26,8 +26,8 @@ function leaseOf(feature: SuppliedFeature, settings: LedgerSettings): number {
 }
 
 /**
- * Makes the pools what the license says. A pool is the same while feature and version are; one that the license names no
- * longer stays, *removed*, until its grants have ended. Nobody is evicted by a smaller count (I2's exception).
+ * Updates the pools from the license. A pool is identified by feature and version. One that the license no longer names
+ * stays, *removed*, until its grants have ended. A smaller count evicts nobody (I2's exception).
  */
 export function fitPools(state: LedgerState, license: License, settings: LedgerSettings): void {
   const known = new Map<string, Pool>();
@@ -65,7 +65,7 @@ export function findBoundary(state: LedgerState): void {
   state.boundaryMs = Number.POSITIVE_INFINITY;
   for (const pool of state.licensed) {
     for (const { startsAtMs, expiresAtMs, endsAtMs } of pool.parts) {
-      // At the end of the licensed period only reports change: without a command then they would go on as before.
+      // Only reports change at the end of the licensed period, but they need a command then to be updated.
       for (const at of [startsAtMs, expiresAtMs, endsAtMs])
         if (at > state.timeMs && at < state.boundaryMs) state.boundaryMs = at;
       if (endsAtMs <= state.timeMs) featureOf(state, pool.featureName).queue.mayHaveStranded = true;
@@ -76,12 +76,12 @@ export function findBoundary(state: LedgerState): void {
   state.areOffersOpen = true;
 }
 
-/** What the parts come to at this license time. */
+/** Sums the pool's parts at this license time. */
 function countParts(pool: Pool, timeMs: number): void {
   const inForce = pool.parts.filter(({ startsAtMs, endsAtMs }) => startsAtMs <= timeMs && timeMs < endsAtMs);
   pool.isUsable = inForce.length > 0;
   pool.isOver = !pool.isUsable && pool.parts.some(({ endsAtMs }) => endsAtMs <= timeMs);
-  // Reports show what there was or will be.
+  // If no part is in force, reports show the past or future ones.
   const shown = pool.isUsable ? inForce : pool.parts;
   const count = shown.reduce((sum, part) => sum + part.count, 0);
   const overdraft = Math.min(
@@ -95,7 +95,7 @@ function countParts(pool: Pool, timeMs: number): void {
   if (terms !== undefined) terms.changesMax = shown.reduce((sum, { changesMax }) => sum + changesMax, 0);
 }
 
-/** To be called where the license's leases or their extension have changed. */
+/** Must be called after the license's leases or their extension have changed. */
 export function fitLeases(state: LedgerState, settings: LedgerSettings): void {
   const pools = state.licensed;
   const extraHoldMs = Math.ceil(state.leaseExtensionMs * (1 + settings.drift));
@@ -112,12 +112,12 @@ export function fitLeases(state: LedgerState, settings: LedgerSettings): void {
   };
 }
 
-/** Who uses a seat of a suite together, where the license does not say. */
+/** The default `sharedBy` of a suite. */
 const suiteSharedBy = ['user', 'host'] as const satisfies LicenseFeature['sharedBy'];
 
 const namedSharedBy = ['user'] as const satisfies LicenseFeature['sharedBy'];
 
-/** What the license, or all license files together, say of a pool. */
+/** The terms of a pool, from each license file that names it. */
 type PoolTerms = [SuppliedFeature, ...SuppliedFeature[]];
 
 function featuresByPool(license: License): ReadonlyMap<string, PoolTerms> {
@@ -132,20 +132,20 @@ function featuresByPool(license: License): ReadonlyMap<string, PoolTerms> {
 }
 
 function applyTerms(state: LedgerState, pool: Pool, parts: PoolTerms, settings: LedgerSettings): void {
-  // In everything but their seats and times they agree: `combineLicenses` has seen to it.
+  // `combineLicenses` has checked that the parts differ only in seats and times.
   const [feature] = parts;
   pool.parts = parts.map(poolPartOf);
   pool.units = feature.metered === undefined ? undefined : { per: feature.metered, count: 0, overdraft: 0 };
   pool.expiresAtMs = Math.max(...pool.parts.map(({ expiresAtMs }) => expiresAtMs));
   pool.supportEndMs = featureSupportEndMs(feature);
   const { named, sharersMax } = feature;
-  // All that a named user has of the pool is one share, however often it may be used at once.
+  // All uses by a named user are one share, whatever the limit of simultaneous uses.
   const sharedBy = named ? namedSharedBy : (feature.sharedBy ?? (feature.suite === undefined ? [] : suiteSharedBy));
   pool.sharedBy = sharingFields.filter((field) => sharedBy.includes(field));
   pool.sharersMax = named ? 0 : (sharersMax ?? 0);
   pool.names.terms = named && { usesMax: sharersMax ?? Number.POSITIVE_INFINITY, per: named.per, changesMax: 0 };
   pool.vendorData = feature.vendorData;
-  // The policy never widens the license: it only makes seats linger longer, and fewer of them overdrawn.
+  // The policy never widens the license. It can only lengthen lingering and lower the overdraft.
   const { policy } = state;
   const lingerMs = policy?.setting(feature.name, 'linger')?.ms ?? 0;
   pool.overdraftMax = policy?.setting(feature.name, 'overdraft')?.count ?? Number.POSITIVE_INFINITY;
@@ -188,7 +188,7 @@ function removePool(state: LedgerState, pool: Pool): void {
   pool.isUsable = false;
   pool.isOver = false;
   pool.expiresAtMs = Number.POSITIVE_INFINITY;
-  // As on a server that comes by the pool from a snapshot.
+  // Matches the state of a server that restores the pool from a snapshot.
   pool.vendorData = undefined;
   pool.borrow = undefined;
   pool.names.terms = undefined;
@@ -199,7 +199,7 @@ function removePool(state: LedgerState, pool: Pool): void {
   dropUnusedPool(state, pool);
 }
 
-/** Under other terms other holders are waited for. */
+/** Removes queued checkouts from the pool's holders, since new terms may change the holder keys. */
 function forgetWaiting(pool: Pool): void {
   for (const [key, holder] of pool.holders) {
     holder.waiting.length = 0;
@@ -207,7 +207,7 @@ function forgetWaiting(pool: Pool): void {
   }
 }
 
-/** Notes each queue place anew with all that could serve it, and with the rules that count it. */
+/** Registers each queue place again with the pools that could serve it and the rules that count it. */
 function seatQueues(state: LedgerState): void {
   for (const pool of state.licensed) {
     pool.waiting = 0;

@@ -6,7 +6,7 @@ import type { FieldsOf } from './record-fields.ts';
 import { kinds } from './record-kinds.ts';
 import type { Feature, KnownEnd, Pool, Queue } from './records.ts';
 
-/** Of most pools: one map for all of them, since there may be thousands. */
+/** One empty map for all pools that cover nothing, since there may be thousands. */
 export const nothingCovered: ReadonlyMap<string, CoveredFeature> = new Map();
 
 /** A pool as it is before any license or grant has filled in the derived part. */
@@ -63,12 +63,12 @@ export function dropUnusedPool(state: LedgerState, pool: Pool): void {
   if (pool.isRemoved && !isTaken(pool) && pool.names.seats.size === 0) state.delete(pool);
 }
 
-/** Whether there are seats that somebody has. */
+/** Whether the pool has grants, lingering seats or borrows. */
 export function isTaken({ grants, lingers, borrows }: Pool): boolean {
   return grants > 0 || lingers > 0 || borrows > 0;
 }
 
-/** The feature of this name; a new one where there is none. */
+/** The feature of this name; a new one if there is none. */
 export function featureOf(state: LedgerState, name: string): Feature {
   let feature = state.features.get(name);
   if (feature === undefined) {

@@ -23,7 +23,7 @@ import { addLease, dropLease, remember } from './sessions.ts';
 import { claimOn, fittingSources, type Need, sourcesFor } from './sources.ts';
 import { positionOf, viewQueuedCheckout } from './views.ts';
 
-/** Puts a checkout at the end of the queue in which one waits for its feature. */
+/** Appends a checkout to its feature's queue. */
 export function enqueue(
   state: LedgerState,
   session: Session,
@@ -79,7 +79,10 @@ export function newQueuedCheckout(fields: Omit<FieldsOf<'queued'>, 'feature'>, f
   };
 }
 
-/** Puts a queue place, the newest, into the bookkeeping of its session, its feature and the pools that could serve it. */
+/**
+ * Adds a queue place, which must be the newest, to the indexes of its session, its feature and the pools that could
+ * serve it.
+ */
 export function linkQueuedCheckout(state: LedgerState, entry: QueuedCheckout): void {
   const { session, feature } = entry;
   session.outcomes.set(entry);
@@ -93,14 +96,14 @@ export function linkQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
   awaitSeats(state, entry);
 }
 
-/** Notes a queue place with all that could serve it. */
+/** Registers a queue place with all pools that could serve it. */
 export function awaitSeats(state: LedgerState, entry: QueuedCheckout): void {
   const pools = sourcesFor(state, entry).map(({ pool }) => pool);
   for (const pool of pools) pool.waiting++;
   awaitOffers(entry, pools);
 }
 
-/** Most come last. Else it moves at most a queue's length of pointers. */
+/** Most entries go to the end. Otherwise the insertion moves O(queue length) pointers. */
 function insertInOrder(queue: QueuedCheckout[], entry: QueuedCheckout): void {
   let low = 0;
   let high = queue.length;
@@ -116,7 +119,7 @@ function insertInOrder(queue: QueuedCheckout[], entry: QueuedCheckout): void {
 /** How a queue place ends without a grant. */
 export interface Leaving {
   readonly why: Extract<LedgerEvent, { kind: 'unqueued' }>['why'];
-  /** What a repeat of its checkout comes to: this denial, or this result; neither where the session ends with it. */
+  /** The reply to a repeat of the checkout: this denial, or this result. Neither is set if the session ends too. */
   readonly denial?: Denial;
   readonly result?: Omit<Parameters<typeof remember>[2], 'seq'>;
 }
@@ -151,9 +154,9 @@ export function dropQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
 }
 
 /**
- * What can serve the entry now, with all that it asks for or, where fewer will do, with what there is.
+ * Finds seats for the entry: its full count or, if it accepts fewer, those that are free.
  *
- * @param pool The serial of the one pool that may; absent: any.
+ * @param pool The serial of the only pool to consider; absent: any.
  */
 export function seatsFor(state: LedgerState, entry: QueuedCheckout, pool?: number): Part | undefined {
   const sources = sourcesFor(state, entry);
@@ -163,16 +166,16 @@ export function seatsFor(state: LedgerState, entry: QueuedCheckout, pool?: numbe
   return unofferedSeats(state, open, entry);
 }
 
-/** A queue place that can be served, and from which pool without passing anybody. */
+/** A queue place that can be served, and the pool that can serve it without skipping an earlier entry. */
 export interface Assignable {
   readonly entry: QueuedCheckout;
   readonly pool: Pool;
 }
 
 /**
- * The first entry of a queue whose session is bound, where seats are free for it. One that they are too few for keeps back
- * everybody behind it who could take them (a large request must not starve); entries that need other pools pass.
- * O(pools) where no seat is free, else O(entries passed over).
+ * The first entry of a queue whose session is bound and for which seats are free. An entry that needs more seats blocks
+ * all later entries that could take them, so that a large request does not starve. Entries that need other pools pass
+ * it. O(pools) if no seat is free, else O(entries skipped).
  */
 export function assignableIn(
   state: LedgerState,
@@ -181,7 +184,7 @@ export function assignableIn(
 ): Assignable | undefined {
   if (!hasRoom(queue.pools)) return undefined;
   const kept = new Set<Pool>();
-  // Of these features somebody waits for seats that nobody has reserved: passed only by those who take reserved ones of their own.
+  // Features whose unreserved seats an earlier entry waits for. Later entries may take only their own reserved seats.
   const unreservedKept = new Set<string>();
   for (const entry of queue.checkouts) {
     state.visits++;
@@ -194,7 +197,7 @@ export function assignableIn(
     if (part !== undefined && (unawaited.includes(part.source) || isOwnReserved(state, part, entry)))
       return { entry, pool: part.source.pool };
     if (part !== undefined) continue;
-    // What would do for this one is kept for it.
+    // Seats that could serve this entry are kept for it.
     for (const name of new Set(sources.map(({ pool }) => pool.featureName))) {
       const ofName = sources.filter(({ pool }) => pool.featureName === name);
       if (isOnlyReserved(state, ofName, entry)) unreservedKept.add(name);
@@ -205,7 +208,7 @@ export function assignableIn(
   return undefined;
 }
 
-/** Whether what the claim takes of the pool is reserved for it. */
+/** Whether the seats that the claim takes from the pool are reserved for it. */
 export function isOwnReserved(state: LedgerState, { source, count }: Part, claim: Claim): boolean {
   const { pool } = source;
   const taken = claimOn(source, { ...claim, count }).count - seatsHad(pool, claim);

@@ -3,8 +3,9 @@ import { newQueue } from './pools.ts';
 import { compareQueued, type Queue } from './records.ts';
 
 /**
- * Gives each feature its queue: one for all that have a pool in common, be it through others, so that who waits for seats of a pool waits in one line
- * with all who could use them. O(features and what pools cover), and O(n log n) in who waits.
+ * Assigns each feature its queue. Features that share a pool, directly or transitively, share a queue, so that all
+ * competitors for a pool's seats wait in one line. O(features and what pools cover), and O(n log n) in the queued
+ * checkouts.
  */
 export function formQueues(state: LedgerState): void {
   const waiting = [...state.queued].flatMap(({ checkouts: entries }) => entries).sort(compareQueued);
@@ -24,7 +25,10 @@ export function formQueues(state: LedgerState): void {
   }
 }
 
-/** Of the features that have pools in common with one, the first by name: the same on all servers, whatever they began with. */
+/**
+ * Maps a feature to the first name among those that share pools with it. The result is the same on all servers,
+ * whatever state they started from.
+ */
 function firstNames(state: LedgerState): (name: string) => string {
   const towards = new Map<string, string>();
   const firstOf = (name: string): string => {

@@ -19,9 +19,9 @@ import {
 import type { Consumption, DeniedCheckout, EndedSession, Meter } from './standalone-records.ts';
 import { readVersion, type Version } from './versions.ts';
 
-/** Stored in place of a reason where the session never began, since its first request obtained nothing. */
+/** Stored in place of a reason if the session never began, since its first request obtained nothing. */
 const deniedEnd = 255;
-/** What a request came to. Stored as the index in this list: only ever append. */
+/** The outcomes of a request. Stored as the index in this list: only ever append. */
 const resultTypes = [
   'done',
   'denied',
@@ -31,15 +31,22 @@ const resultTypes = [
   'consumed',
 ] as const satisfies readonly Result['type'][];
 
-// Marks say which optional fields follow. A record without them has the bytes, and so the hash, that it had before there were any.
+// Marks say which optional fields follow. A record without marks keeps the bytes and the hash that it had before marks
+// existed.
 
-/** Added to the count of a queue place, which is always below: its optional fields follow. To that of a borrow: what it was borrowed as. */
+/**
+ * Added to a count, which is always smaller. For a queue place, its optional fields follow. For a borrow, the feature
+ * that it was borrowed as follows.
+ */
 const moreFollows = 2 ** 20;
 /** Added to the count of a borrow: its share follows. */
 const shareFollows = 2 ** 21;
-/** At the end of a session's hash of its secret: project and product follow. */
+/** Appended to a session's secret hash: project and product follow. */
 const moreMark = '+';
-/** Flags of a grant. Below them are whether it ends on a disconnect (1), and 2 more than twice the index of the reason for which it is *ending*. */
+/**
+ * Flags of a grant. The lower bits hold 1 if it ends on a disconnect, plus 2 × (index of the reason + 1) if it is
+ * *ending*.
+ */
 const grantFlags = { overdraft: 64, shared: 128, where: 256, covered: 512, end: 1024 } as const;
 
 /**
@@ -100,7 +107,7 @@ export const recordFields = {
     const sinceMs = stream.uint(grant.sinceMs);
     const leaseMs = stream.uint(grant.leaseMs);
     const holdMs = stream.uint(grant.holdMs);
-    // One number for all: a byte per grant in a snapshot.
+    // All flags in one number, so that they take one byte per grant in a snapshot.
     const flags = stream.uint(flagsOf(grant));
     if (flags >= grantFlags.end) throw new RangeError('flags that do not exist');
     const ending = (flags % grantFlags.overdraft) >> 1;
@@ -248,10 +255,10 @@ export function writeRecord(stream: FieldStream, record: LedgerRecord): void {
   (recordFields[record.kind] as (stream: FieldStream, record: LedgerRecord) => unknown)(stream, record);
 }
 
-/** In place of a record where one is read: all its values are ignored. */
+/** A placeholder for the record while reading. Its values are ignored. */
 const unread = { session: {}, pool: {}, feature: {}, version: {} } as never;
 
-/** What {@link FieldsOf} has for the kind. */
+/** Reads the {@link FieldsOf} of a kind of record. */
 export function readRecord(stream: FieldStream, kind: LedgerRecord['kind']): unknown {
   return recordFields[kind](stream, unread);
 }

@@ -74,7 +74,10 @@ export class RecordTable<R extends { readonly serial: number }> {
     for (let record = this.first(); record !== undefined; record = this.after(record.serial)) yield record;
   }
 
-  /** Where the page with this number is, or belongs. New serials are the highest, so the end is looked at first. */
+  /**
+   * The index of the page with this number, or its insertion point. New serials are the highest, so the end is checked
+   * first.
+   */
   #find(number: number): number {
     const last = this.#pages.at(-1);
     if (last === undefined || last.number < number) return this.#pages.length;

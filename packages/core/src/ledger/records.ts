@@ -49,15 +49,15 @@ export interface Pool extends RecordBase {
   /** Not licensed any more, but not all its grants have ended. */
   isRemoved: boolean;
   // Derived.
-  /** Infinity where uncounted; 0 once removed, and of a metered pool, which has no seats. */
+  /** Infinity if uncounted; 0 once removed, and of a metered pool, which has no seats. */
   count: number;
-  /** What may be used up of a metered pool; undefined: it has seats. */
+  /** The units of a metered pool. Undefined for a pool with seats. */
   units: Units | undefined;
   /** Seats above the count that may be taken, too. */
   overdraft: number;
   /** The policy's limit for the overdraft. */
   overdraftMax: number;
-  /** What the license says of seats and periods; one for each file of a set that names the pool. */
+  /** The licensed seats and periods: one part for each file of a set that names the pool. */
   parts: readonly PoolPart[];
   /** Some part is in force, so seats can be taken. */
   isUsable: boolean;
@@ -79,9 +79,9 @@ export interface Pool extends RecordBase {
   readonly names: NamedSeats;
   /** Holders of shared or lingering seats, and those who wait to use them, by `holderKey`. */
   readonly holders: Map<string, Holder>;
-  /** What the license has for the product; undefined: nothing. */
+  /** The license's data for the product, if any. */
   vendorData: string | undefined;
-  /** What may be borrowed; undefined: nothing. */
+  /** The limits for borrowing. Undefined if it is not allowed. */
   borrow: { readonly longestMs: number; readonly countMax: number } | undefined;
   /** Borrow records of the pool, and their seats. */
   borrows: number;
@@ -115,7 +115,7 @@ export interface Pool extends RecordBase {
 
 /** The named seats of a pool. Derived, except for the seats themselves. */
 export interface NamedSeats {
-  /** Undefined: the license does not name users (any more). What seats there were is remembered. */
+  /** Undefined if the license does not name users. Earlier assignments are still remembered. */
   terms: NamedTerms | undefined;
   readonly seats: RecordTable<NamedSeat>;
   readonly byUser: Map<string, NamedSeat>;
@@ -123,7 +123,7 @@ export interface NamedSeats {
   readonly freed: RecordTable<NamedSeat>;
   /** Shares whose seats have gone to other users, and some that have ended since. */
   readonly leaving: Set<number>;
-  /** License time of the newest change, and how many there had been in its period with it. */
+  /** The license time of the latest change, and the number of changes in its period up to and including it. */
   changedMs: number;
   changes: number;
 }
@@ -132,9 +132,9 @@ export interface NamedSeats {
 export interface NamedSeat extends RecordBase {
   readonly kind: typeof kinds.namedSeat;
   readonly pool: Pool;
-  /** Whose it is or, where it is free, whose it was last. */
+  /** The seat's user or, if the seat is free, its last user. */
   user: string;
-  /** License time since when it is this user's. */
+  /** The license time at which the seat was assigned to this user. */
   sinceMs: number;
   /** The number of the change, within its period, that gave it to this user; 0: it had no user before. */
   change: number;
@@ -146,11 +146,11 @@ export interface NamedSeat extends RecordBase {
 /** The client that takes seats or waits for them, as far as shares and rules need to know it. */
 export interface Claimant {
   readonly session: Pick<Session, 'user' | 'host' | 'project' | 'product'>;
-  /** '' where the client did not name it. */
+  /** '' if the client did not name it. */
   readonly display: string;
-  /** What the vendor's product shares by; '' where it named none. */
+  /** What the vendor's product shares by; '' if it named none. */
   readonly shareKey: string;
-  /** From where the checkout came, as the server saw it; '' where it did not. */
+  /** The client's address as the server saw it; '' if unknown. */
   readonly address: string;
 }
 
@@ -161,7 +161,7 @@ export interface Claim extends Claimant {
   readonly countMin: number;
 }
 
-/** All that is under one key of `holderKey` in a pool. Derived. */
+/** The shares, lingering seats and queued checkouts under one `holderKey` of a pool. Derived. */
 export interface Holder {
   /** Shares that have room, the oldest first. */
   readonly open: IndexedHeap<Share>;
@@ -176,7 +176,7 @@ export interface Holder {
 
 /** Seats that several grants use together. Derived from the grants that refer to it. */
 export interface Share {
-  /** That of its first grant. */
+  /** The serial of its first grant. */
   readonly serial: number;
   readonly key: string;
   /** 0: any number. */
@@ -200,7 +200,7 @@ export interface KnownEnd {
 export interface Linger extends RecordBase {
   readonly kind: typeof kinds.linger;
   readonly pool: Pool;
-  /** The serial of the grant that they were. */
+  /** The serial of the grant that held them. */
   readonly grant: number;
   readonly key: string;
   readonly user: string;
@@ -218,9 +218,9 @@ export interface Linger extends RecordBase {
 export interface Borrow extends RecordBase {
   readonly kind: typeof kinds.borrow;
   readonly pool: Pool;
-  /** The client's own, which nobody else is told. */
+  /** The client's own id, which is never shown to others. */
   readonly id: string;
-  /** As its session was, and the request that borrowed: for the rules of the policy. */
+  /** Copied from the session and the borrow request, for the rules of the policy. */
   readonly user: string;
   readonly host: string;
   readonly project: string;
@@ -229,9 +229,9 @@ export interface Borrow extends RecordBase {
   readonly address: string;
   /** Seats of the pool. */
   readonly count: number;
-  /** What they were borrowed as; undefined: as the pool's own feature. */
+  /** The feature that the seats were borrowed as. Undefined for the pool's own feature. */
   readonly covered: CoveredFeature | undefined;
-  /** That of its user, where seats are named; undefined: its seats are its own. */
+  /** The named user's share. Undefined if the seats are not shared. */
   readonly share: Share | undefined;
   readonly sinceMs: number;
   /** License time at which the client stops using it. */
@@ -252,7 +252,7 @@ export interface Session extends RecordBase {
   readonly secretHash: string;
   readonly user: string;
   readonly host: string;
-  /** What the client says that it works for and is; '' where it does not. */
+  /** The project and the product that the client reports; '' if it reports none. */
   readonly project: string;
   readonly product: string;
   /** The epoch of the newest connection. */
@@ -266,7 +266,7 @@ export interface Session extends RecordBase {
   resumeAttempt: number;
   lastSeq: number;
   awaited: number;
-  /** Ends with a serial up to this were told by the newest resume. */
+  /** The latest resume has reported the ends up to this serial. */
   toldSerial: number;
   // Derived.
   /** The outcome of each remembered sequence number. */
@@ -299,18 +299,18 @@ export interface Grant extends RecordBase {
   readonly sinceMs: number;
   readonly leaseMs: number;
   readonly holdMs: number;
-  /** As the checkout had them: for the rules of the policy. */
+  /** Copied from the checkout, for the rules of the policy. */
   readonly display: string;
   readonly address: string;
   // Derived: neighbours in the pool.
   previous: Grant | undefined;
   next: Grant | undefined;
-  /** What its seats were checked out as; undefined: as the pool's own feature. */
+  /** The feature that the seats were checked out as. Undefined for the pool's own feature. */
   readonly covered?: CoveredFeature | undefined;
   /** Undefined: its seats are its own. */
   readonly share?: Share | undefined;
   readonly endsOnDisconnect?: boolean | undefined;
-  /** With it more seats were taken than are licensed. */
+  /** This grant took the pool above its licensed count. */
   readonly isOverdraft?: boolean | undefined;
   /** Undefined while *active*. */
   endingReason?: EndReason | undefined;
@@ -325,7 +325,7 @@ export interface QueuedCheckout extends RecordBase {
   readonly feature: Feature;
   /** Undefined: any. */
   readonly version: Version | undefined;
-  /** As the product said it; '' where it did not. */
+  /** As the product reported it; '' if it did not. */
   readonly releasedAt: string;
   readonly display: string;
   readonly shareKey: string;
@@ -352,9 +352,9 @@ export interface Result extends RecordBase {
   readonly type: 'done' | 'denied' | 'ended' | 'refused' | 'borrowed' | 'consumed';
   /** `ended`: why. */
   readonly reason: EndReason | undefined;
-  /** `ended`: the grant's serial, 0 where it was a queue place; else 0. */
+  /** `ended`: the grant's serial, 0 if it was a queue place; else 0. */
   readonly grant: number;
-  /** `ended` without the client having asked: kept beyond `awaited`, until a resume has told it. */
+  /** `ended` without the client having asked: kept beyond `awaited`, until a resume has reported it. */
   isUntold: boolean;
   /** `denied`: the denial in JSON. `refused`: the message. `borrowed`, `consumed`: the client's id of the borrow or consumption. */
   readonly text: string;
@@ -386,7 +386,7 @@ export type LedgerRecord =
   | Consumption
   | DeniedCheckout;
 
-/** Seats of the feature that was asked for, where `count` are seats of the pool. */
+/** Converts `count` from seats of the pool to seats of the requested feature. */
 export function seatsAsked({ count, covered }: Pick<Grant, 'count' | 'covered'>): number {
   return covered === undefined ? count : count / covered.price;
 }

@@ -7,9 +7,9 @@ import { endOfUnknown, grantsOf, noteTold, queuedCheckoutsOf, rememberedEnds } f
 import { viewGrant, viewQueuedCheckout } from './views.ts';
 
 /**
- * Binds a session to the asking connection (I6): takes no seat, raises the epoch. It is accepted from whoever knows an epoch
- * that the session's last raise gave, in any of its attempts: answers of earlier attempts may have overtaken or been lost.
- * Somebody with an epoch from before that raise is a copy of the client that has been left behind: `SUPERSEDED`.
+ * Binds a session to the requesting connection (I6). Takes no seat and raises the epoch. Accepts the epoch from any
+ * attempt of the session's last raise, because replies may be reordered or lost. An older epoch comes from a stale copy
+ * of the client: `SUPERSEDED`.
  */
 export function applyResume(state: LedgerState, command: ResumeCommand): LedgerReply {
   const session = state.sessionsById.get(command.session);
@@ -17,7 +17,7 @@ export function applyResume(state: LedgerState, command: ResumeCommand): LedgerR
   if (command.secretHash !== session.secretHash) return refused('REFUSED', 'The secret is not that of the session.');
   if (command.request === session.resumeRequest) {
     if (command.attempt < session.resumeAttempt) return superseded;
-    // The same copy again, proposed twice by a server: the epoch that it gave still stands.
+    // An equal attempt is a duplicate proposal, and keeps the epoch that it got.
     if (command.attempt > session.resumeAttempt) raiseEpoch(state, session, command);
     return answer(session);
   }
@@ -28,7 +28,7 @@ export function applyResume(state: LedgerState, command: ResumeCommand): LedgerR
   return answer(session);
 }
 
-/** The answer to a resume of a session that is not there. */
+/** The reply to a resume of an unknown session. */
 export function refuseResume(state: LedgerState, session: string): LedgerReply {
   const reason = endOfUnknown(state, session);
   return reason === undefined

@@ -13,12 +13,12 @@ export function shareFor(state: LedgerState, pool: Pool, claim: Claimant, serial
   return pool.holders.get(key)?.open.first() ?? newShare(state, pool, key, serial);
 }
 
-/** The share of this serial, as a snapshot refers to it; a new one where its first grant is this. */
+/** Returns the share that a snapshot refers to by `serial`. Creates it for its first grant. */
 export function shareOf(state: LedgerState, pool: Pool, key: string, serial: number): Share {
   return state.shares.get(serial) ?? newShare(state, pool, key, serial);
 }
 
-/** Counts the seats of a grant that was not there before. Answers how many more are taken. */
+/** Counts the seats of a new grant. Returns how many more seats are in use. */
 export function occupy(state: LedgerState, { pool, share, count }: Pick<Grant, 'pool' | 'share' | 'count'>): number {
   if (share === undefined) {
     pool.inUse += count;
@@ -36,7 +36,7 @@ export function occupy(state: LedgerState, { pool, share, count }: Pick<Grant, '
   return more;
 }
 
-/** Takes the seats of a grant or borrow that has ended out of the count. Answers how many are free. */
+/** Releases the seats of an ended grant or borrow. Returns how many become free. */
 export function vacate(state: LedgerState, seats: Pick<Grant, 'pool' | 'share' | 'count'>): number {
   if (isNamed(seats.pool)) noteNamedOffers(state, seats.pool, seats.share);
   return subtract(state, seats);
@@ -77,7 +77,7 @@ function subtract(state: LedgerState, { pool, share, count }: Pick<Grant, 'pool'
   return fewer;
 }
 
-/** A checkout by the holder of lingering seats uses them, the oldest first, instead of so many free ones. */
+/** Uses up to `seats` of the holder's lingering seats, oldest first, instead of free ones. */
 export function reuse(state: LedgerState, pool: Pool, claim: Claimant, seats: number): void {
   const key = holderKey(pool, claim);
   let left = seats;
@@ -98,7 +98,7 @@ export function reuse(state: LedgerState, pool: Pool, claim: Claimant, seats: nu
   }
 }
 
-/** What lingers for the claim's holder, the oldest first. */
+/** The lingering seats of the claim's holder, oldest first. */
 export function lingersFor(pool: Pool, claim: Claimant): readonly Linger[] {
   const key = pool.lingers === 0 ? undefined : holderKey(pool, claim);
   return (key === undefined ? undefined : pool.holders.get(key)?.lingers) ?? [];
@@ -145,11 +145,11 @@ export function newLinger(fields: FieldsOf<'linger'>): Linger {
   return { kind: kinds.linger, ...fields, isDirty: true, isLive: true, heapIndex: -1, inPool };
 }
 
-/** Puts lingering seats into the bookkeeping. */
+/** Adds lingering seats to the indexes. */
 export function linkLinger(state: LedgerState, record: Linger): void {
   const { pool } = record;
   const holder = holderOf(pool, record.key);
-  // Mostly the newest.
+  // Usually the record is the newest.
   const at = holder.lingers.findIndex(({ serial }) => serial > record.serial);
   if (at < 0) holder.lingers.push(record);
   else holder.lingers.splice(at, 0, record);

@@ -13,7 +13,7 @@ export function isServable(state: LedgerState, entry: QueuedCheckout): boolean {
   );
 }
 
-/** Seats that the pool has or may have one day, for whoever waits. */
+/** The seats that the pool could give the queued checkout, now or in a future period. */
 function seatsAhead(pool: Pool, { session }: QueuedCheckout, timeMs: number): number {
   if (pool.units !== undefined) return 0;
   const ahead = pool.parts.filter((part) => timeMs < part.endsAtMs);

@@ -5,7 +5,7 @@ import type { Session } from './records.ts';
 import type { EndReason } from './results.ts';
 import { closeSession, grantsOf, queuedCheckoutsOf } from './sessions.ts';
 
-/** Ends a session with its grants and queue places, and remembers its id. O(what it has). */
+/** Ends a session with its grants and queue places, and remembers its id. O(its records). */
 export function endSession(state: LedgerState, session: Session, reason: EndReason): void {
   for (const grant of grantsOf(session)) {
     endGrant(state, grant, { reason, isUntold: false, withSession: true });

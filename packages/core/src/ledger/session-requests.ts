@@ -47,8 +47,8 @@ type Request =
   | ConsumeCommand;
 
 /**
- * A request of a session, exactly once (I5): its sequence number is the next one and it is run, or it is remembered and
- * answered by what became of it, or it is refused and takes no effect.
+ * Runs a session's request exactly once (I5). The next sequence number is run, a remembered one is answered with its
+ * current outcome, and any other is refused without effect.
  */
 export function applyRequest(state: LedgerState, request: Request): LedgerReply {
   const refusal = refuseUnfit(state, request);
@@ -74,7 +74,7 @@ export function applyRequest(state: LedgerState, request: Request): LedgerReply 
   return run(state, session, request);
 }
 
-/** The answer to a request that no session can have. */
+/** Refuses a request that is invalid for any session. */
 function refuseUnfit(state: LedgerState, request: Request): LedgerReply | undefined {
   if (request.kind === 'borrow' && state.version < termsVersion) return rejectBorrowing(state);
   if (request.kind === 'consume' && state.version < termsVersion) return rejectConsuming(state);
@@ -83,13 +83,13 @@ function refuseUnfit(state: LedgerState, request: Request): LedgerReply | undefi
     : undefined;
 }
 
-/** The answer to a request that is not run, whatever its session has: it can't be one, or there is no session and it begins none. */
+/** The reply to a request that is never run: it is invalid, or it has no session and begins none. */
 export function refuseUnrun(state: LedgerState, request: Request): LedgerReply | undefined {
   if (state.sessionsById.get(request.session) !== undefined) return undefined;
   return refuseUnfit(state, request) ?? refuseUnknown(state, request);
 }
 
-/** The answer to a request of a session that is not there, where it does not begin one. */
+/** The reply to a request for an unknown session, unless the request begins one. */
 function refuseUnknown(state: LedgerState, request: Request): LedgerReply | undefined {
   const isFirst = mayOpen(request) && request.seq === 1 && request.epoch === 0;
   const reason = isFirst ? state.endedById.get(request.session)?.reason : endOfUnknown(state, request.session);
@@ -145,7 +145,7 @@ function reopen(state: LedgerState, session: Session, request: Request): LedgerR
   return undefined;
 }
 
-/** Whether it is a request that may be a session's first. */
+/** Whether the request can begin a session. */
 function mayOpen(request: Request): request is CheckoutCommand | BorrowCommand | ConsumeCommand {
   return request.kind === 'checkout' || request.kind === 'borrow' || request.kind === 'consume';
 }
@@ -197,7 +197,7 @@ function runCheckout(state: LedgerState, session: Session, request: CheckoutComm
   switch (decision.kind) {
     case 'take': {
       const { address = '' } = command;
-      // Field by field: to spread an object into another costs as much as all else that a checkout does.
+      // Field by field, because an object spread costs as much as the rest of a checkout.
       const grants = itemsOf(command).map(({ display = '', shareKey = '' }, at) => {
         const { source, count } = decision.parts[at]!;
         nameTaker(state, source.pool, session.user);
@@ -231,7 +231,7 @@ function granted(epoch: number, grants: readonly Grant[], { more }: CheckoutComm
   return { kind: 'granted', epoch, grant: first!, ...(more === undefined ? {} : { more: others }) };
 }
 
-/** A request that was run before: answered by what stands now, and nothing more is taken. */
+/** Answers a repeated request from the current state, and takes nothing more. */
 function repeat(state: LedgerState, session: Session, request: Request): LedgerReply {
   if (request.seq < session.awaited)
     return refused('REFUSED', `Sequence number ${request.seq} is not awaited any more: its result was dropped.`);

@@ -78,7 +78,7 @@ export function newSession(fields: FieldsOf<'session'>): Session {
   };
 }
 
-/** The session's standing grants, oldest first. */
+/** The session's current grants, oldest first. */
 export function grantsOf(session: Session): Grant[] {
   const grants: Grant[] = [];
   for (const outcome of session.outcomes.values()) if (outcome.kind === kinds.grant) grants.push(outcome);
@@ -93,22 +93,23 @@ export function queuedCheckoutsOf(session: Session): QueuedCheckout[] {
   return inOrder(entries);
 }
 
-// The order of `outcomes` depends on whether the state came from a snapshot; what others see must not.
+// Sorts by serial. The order of `outcomes` depends on whether the state came from a snapshot, which must not be
+// visible.
 function inOrder<R extends { readonly serial: number }>(records: R[]): R[] {
   return records.sort((a, b) => a.serial - b.serial);
 }
 
-/** Counts a lease that the session has one more of. */
+/** Counts one more use of a lease. */
 export function addLease(session: Session, leaseMs: number, holdMs: number): void {
   const { leases } = session;
   const at = leaseAt(leases, leaseMs, holdMs);
   if (at >= 0) leases[at]!.users++;
-  // Mostly it is the only one: an array that grows by `push` has room for 17.
+  // Most sessions have one lease, and `push` would allocate room for 17.
   else if (leases.length === 0) session.leases = [{ leaseMs, holdMs, users: 1 }];
   else session.leases = [...leases, { leaseMs, holdMs, users: 1 }];
 }
 
-/** Counts a lease that the session has one less of. */
+/** Counts one use less of a lease. */
 export function dropLease({ leases }: Session, leaseMs: number, holdMs: number): void {
   const at = leaseAt(leases, leaseMs, holdMs);
   const use = leases[at]!;
@@ -116,7 +117,7 @@ export function dropLease({ leases }: Session, leaseMs: number, holdMs: number):
   if (use.users === 0) leases.splice(at, 1);
 }
 
-/** -1: the session has none like it. A loop, since `findIndex` makes a function for each grant. */
+/** Returns -1 if the session has no such lease. A loop, since `findIndex` would allocate a closure for each grant. */
 function leaseAt(leases: readonly LeaseUse[], leaseMs: number, holdMs: number): number {
   for (let at = 0; at < leases.length; at++) {
     const use = leases[at]!;
@@ -125,7 +126,7 @@ function leaseAt(leases: readonly LeaseUse[], leaseMs: number, holdMs: number): 
   return -1;
 }
 
-/** Remembers what a request came to; the session's oldest result makes room where there are too many. */
+/** Remembers a request's outcome. Drops the session's oldest result if there are too many. */
 export function remember(
   state: LedgerState,
   session: Session,
@@ -156,7 +157,7 @@ export function newResult(fields: FieldsOf<'result'>): Result {
   };
 }
 
-/** Puts a result, the newest, into its session's bookkeeping. */
+/** Adds a result, which must be the newest, to its session's indexes. */
 export function linkResult(result: Result): void {
   const { session } = result;
   session.outcomes.set(result);
@@ -168,7 +169,7 @@ export function linkResult(result: Result): void {
   session.lastResult = result;
 }
 
-/** A session's results, the oldest first. The one that was given last may be dropped meanwhile. */
+/** A session's results, the oldest first. The caller may drop the current one while iterating. */
 export function* resultsOf(session: Session): IterableIterator<Result> {
   let next = session.firstResult;
   while (next !== undefined) {
@@ -189,7 +190,8 @@ export function forget(state: LedgerState, result: Result): void {
   else result.previous.next = result.next;
   if (result.next === undefined) session.lastResult = result.previous;
   else result.next.previous = result.previous;
-  // As with grants: one that has grown old would keep those behind it, which are dropped too, until the next full collection.
+  // As with grants: a result in the old generation would keep its dropped neighbours alive until the next full garbage
+  // collection.
   result.previous = undefined;
   result.next = undefined;
 }
@@ -215,8 +217,8 @@ export function raiseAwaited(state: LedgerState, session: Session, awaited: numb
 }
 
 /**
- * The client has shown that it knows the session's newest epoch, so it has the answer of the newest resume: what that
- * told need not be kept for it any more.
+ * The client has used the session's newest epoch, so it has received the reply to the latest resume. The ends reported
+ * there need not be kept any more.
  */
 export function noteTold(state: LedgerState, session: Session): void {
   if (session.toldSerial === 0) return;
@@ -281,7 +283,10 @@ export function newEndedSession(fields: FieldsOf<'endedSession'>): EndedSession 
   return { kind: kinds.endedSession, ...fields, isDirty: true, isLive: true };
 }
 
-/** Forgets an ended session: its id is unknown from now on, unless it was remembered again since (given back as a borrow's, say). */
+/**
+ * Forgets an ended session. Its id becomes unknown, unless it was remembered again meanwhile, for example as a returned
+ * borrow.
+ */
 export function forgetSession(state: LedgerState, ended: EndedSession): void {
   state.delete(ended);
   state.deniedSessions.delete(ended.serial);
@@ -289,14 +294,14 @@ export function forgetSession(state: LedgerState, ended: EndedSession): void {
 }
 
 /**
- * Why a session that is not there has ended, where that is known: its end is remembered, or, after a recovery, it was lost with the
+ * Why a missing session has ended, if that is known: its end is remembered, or, after a recovery, it was lost with the
  * servers that knew it (docs/guarantees.md, M5 Recovery).
  */
 export function endOfUnknown(state: LedgerState, id: string): SessionEnd | undefined {
   return state.endedById.get(id)?.reason ?? (state.recoveredAtMs > 0 ? 'recovered' : undefined);
 }
 
-/** Ends that the client may not know yet, as a resume tells them. */
+/** Ends that the client may not know yet, for the reply to a resume. */
 export function rememberedEnds(session: Session): { readonly grant: string; readonly reason: EndReason }[] {
   const ends: { readonly grant: string; readonly reason: EndReason }[] = [];
   for (const result of resultsOf(session)) {

@@ -24,9 +24,9 @@ import { endTag, kindsOf, snapshotFormats, snapshotMagic } from './snapshot-writ
 const blockBytesMax = 16 * 1024 * 1024;
 
 /**
- * Reads a snapshot into a new state, as its chunks come; how they were cut does not matter. Throws `SNAPSHOT_INVALID` where
- * they are not a whole snapshot whose records have the hash that its head names, and `LEDGER_VERSION` where it is one of
- * rules or a format that this code does not know.
+ * Reads a snapshot into a new state as its chunks arrive, wherever they were split. Throws `SNAPSHOT_INVALID` if it is
+ * incomplete or its records don't match the hash in its head, and `LEDGER_VERSION` if its ledger version or format is
+ * unknown.
  */
 export async function readSnapshot(
   chunks: AsyncIterable<Uint8Array>,
@@ -34,7 +34,7 @@ export async function readSnapshot(
   readLicense?: (text: string) => License,
 ): Promise<LedgerState> {
   const reader = new SnapshotReader(versions, readLicense);
-  // What is left of a chunk goes before the next one, in one buffer for all.
+  // One reused buffer joins the rest of a chunk with the next chunk.
   let buffer = new Uint8Array(0);
   let pending = 0;
   for await (const chunk of chunks) {
@@ -134,7 +134,7 @@ class SnapshotReader {
     if (state.hash() !== this.#hash)
       throw new RangeError('the records have another hash than the one written with them');
     state.isSweepDue = isSweepLeft(state);
-    // The last command before the snapshot has served all that need no seat.
+    // The last command before the snapshot has served all queued checkouts that need no seat.
     state.areOffersOpen = false;
     return state;
   }
@@ -162,7 +162,7 @@ class SnapshotReader {
     this.#hasHead = true;
   }
 
-  /** Once all pools are read, they get what the license says of them. */
+  /** Applies the license's terms once all pools are read. */
   #fitPools(): void {
     const state = this.#state;
     if (this.#hasPools || state.license === null || state.settings === null) return;
@@ -186,7 +186,7 @@ class SnapshotReader {
   }
 }
 
-/** How a kind of record is made of its stored fields, and put into the bookkeeping. */
+/** How a kind of record is created from its stored fields and indexed. */
 interface Restored<Fields, R extends LedgerRecord> {
   create(fields: Fields, state: LedgerState): R;
   link?(state: LedgerState, record: R): void;

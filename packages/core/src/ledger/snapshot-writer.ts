@@ -20,18 +20,18 @@ export const endTag = 255;
 
 /** A block is closed at the first record that ends beyond it: about a millisecond's work. */
 const blockBytes = 48 * 1024;
-/** A chunk, as the contract has it. */
+/** The `StateMachine` contract's limit for a chunk. */
 const chunkBytesMax = 256 * 1024;
 
 /** A snapshot under way. */
 export interface PendingSnapshot extends AsyncIterable<Uint8Array> {
-  /** Frees what it keeps; whoever takes chunks after that gets `SNAPSHOT_BROKEN_OFF`. */
+  /** Frees the snapshot's memory. Reading further chunks throws `SNAPSHOT_BROKEN_OFF`. */
   breakOff(): void;
 }
 
 /**
- * The state as of the call, in chunks. Only the head is made at once; records are written as chunks are taken, each as it
- * was at the call. `onEnd` is told when it is through, left or broken off.
+ * The state as of the call, in chunks. Only the head is made at once; records are written as chunks are taken, each as
+ * it was at the call. `onEnd` is called when the snapshot is complete, abandoned or aborted.
  */
 export function writeSnapshot(state: LedgerState, onEnd: (snapshot: PendingSnapshot) => void): PendingSnapshot {
   const writer = new ByteWriter(2 * blockBytes);
@@ -93,7 +93,7 @@ function writeHead(writer: ByteWriter, state: LedgerState): void {
   writer.text(state.policyJson);
 }
 
-/** Servers of the version in force read it: there is nothing yet that an older format has no place for. */
+/** The format that all servers of the version in force can read. That version has no state that the format lacks. */
 function formatOf({ version }: LedgerState): number {
   return version < termsVersion ? snapshotFormats.first : snapshotFormats.current;
 }

@@ -5,18 +5,18 @@ import { compareRead, type Version } from './versions.ts';
 
 /** What a request asks of a pool besides seats. */
 export interface Need {
-  /** The least version that will do; undefined: any. */
+  /** The minimum version; undefined: any. */
   readonly version: Version | undefined;
-  /** When the product was released; undefined: not said. */
+  /** When the product was released; undefined: unknown. */
   readonly releasedAtMs: number | undefined;
 }
 
-/** The version of the feature that is had from there. */
+/** The version of the feature that the source provides. */
 export function versionOf({ covered, pool }: Source): Version {
   return covered?.version ?? pool.version;
 }
 
-/** What the claim takes of the pool that serves it. */
+/** Converts the claim to seats of the pool that serves it. */
 export function claimOn<C extends Claim>({ covered }: Source, claim: C): C {
   if (covered === undefined || covered.price === 1) return claim;
   const { price } = covered;
@@ -39,12 +39,15 @@ export function covers(pool: Pool, releasedAtMs: number | undefined): boolean {
   return pool.supportEndMs === Number.POSITIVE_INFINITY || (releasedAtMs ?? pool.supportEndMs) < pool.supportEndMs;
 }
 
-/** The sources that will do, in the order of use. */
+/** The sources that satisfy the version and the release date, in the order of use. */
 export function fittingSources(feature: Feature, { version, releasedAtMs }: Need): readonly Source[] {
   return allOrSome(sufficientSources(feature, version), ({ pool }) => covers(pool, releasedAtMs));
 }
 
-/** Those of the sources that are for the claimant: who is kept out of a suite, or of tokens, does not use their seats for another feature either. */
+/**
+ * The sources that the policy allows the claimant. A user who is barred from a suite or from tokens can't use their
+ * seats for another feature either.
+ */
 export function admitting(state: LedgerState, sources: readonly Source[], claimant: Claimant): readonly Source[] {
   if (state.policy === undefined) return sources;
   return allOrSome(sources, ({ covered, pool }) => {
@@ -54,17 +57,17 @@ export function admitting(state: LedgerState, sources: readonly Source[], claima
   });
 }
 
-/** Those of the sources that seats can be taken of now. */
+/** The sources whose seats can be taken now. */
 export function usableOf(sources: readonly Source[]): readonly Source[] {
   return allOrSome(sources, ({ pool }) => pool.isUsable);
 }
 
-/** What could serve a queue place, in the order of use. */
+/** The sources that could serve a queue place, in the order of use. */
 export function sourcesFor(state: LedgerState, entry: QueuedCheckout): readonly Source[] {
   return admitting(state, fittingSources(entry.feature, entry), entry);
 }
 
-/** Mostly it is all of them. */
+/** Filters the sources, without a copy in the usual case that all match. */
 function allOrSome(sources: readonly Source[], isWanted: (source: Source) => boolean): readonly Source[] {
   return sources.every(isWanted) ? sources : sources.filter(isWanted);
 }

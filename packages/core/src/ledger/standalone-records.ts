@@ -36,7 +36,7 @@ export interface DeniedCheckout extends RecordBase {
   readonly kind: typeof kinds.denied;
   /** Who was denied what. */
   readonly key: string;
-  /** License time from which on they are counted. */
+  /** License time at which the count began. */
   readonly sinceMs: number;
   times: number;
 }

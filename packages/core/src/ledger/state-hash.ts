@@ -29,7 +29,7 @@ export class RecordHash implements FieldStream {
 
   uint(value: number): number {
     if (this.#waiting + 2 > wordsMax) this.#take();
-    // Always both halves: with one where the value is small, two sequences of numbers could read the same.
+    // Always both halves. Omitting one for small values could give two sequences of numbers the same words.
     this.#words[this.#waiting] = value;
     this.#words[this.#waiting + 1] = value / 0x1_0000_0000;
     this.#waiting += 2;
@@ -88,7 +88,7 @@ export class RecordHash implements FieldStream {
   }
 }
 
-/** The sum over a set of records, each lane for itself: adding and taking away are exact, and their order does not matter. */
+/** The lane-wise sum of the hashes of a set of records. Addition and subtraction are exact and independent of order. */
 export class MultisetHash {
   #sum0 = 0;
   #sum1 = 0;
@@ -109,7 +109,7 @@ export class MultisetHash {
     this.#sum3 = (this.#sum3 - hash.lane3) | 0;
   }
 
-  /** 32 lower-case hexadecimal digits: the sum with one more hash, which the sum itself does not take up. */
+  /** Returns the sum plus `hash` as 32 lower-case hexadecimal digits, and leaves the sum unchanged. */
   hexWith(hash: RecordHash): string {
     return (
       hex(this.#sum0 + hash.lane0) +

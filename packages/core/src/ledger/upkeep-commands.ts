@@ -16,7 +16,7 @@ import { longestHoldOf, viewGrant } from './views.ts';
 
 const unknownSession = rejected('UNKNOWN_SESSION', 'The session has ended meanwhile.');
 
-/** Gives a freed seat to the queue entry that the server in control chose, where it still fits. */
+/** Gives a freed seat to the queue entry that the server in control chose, if it still fits. */
 export function applyAssign(state: LedgerState, command: AssignCommand): LedgerReply {
   const entry = state.queuedCheckouts.get(serialOf('q', command.entry));
   if (entry === undefined || entry.untilMs <= state.timeMs)
@@ -32,14 +32,15 @@ export function applyAssign(state: LedgerState, command: AssignCommand): LedgerR
 }
 
 /**
- * Serves queue places that need no seat any more: they share one that was taken meanwhile, or use what their holder has
- * lingering; of those that accept fewer seats also with as many as that makes. It takes nothing from anybody, so it waits neither for an order nor for the session to be bound. Only where checkouts
- * are not open it does: who else shares or has used the seats, servers that are gone may have known (docs/guarantees.md, M5 Recovery).
+ * Serves queue places that no longer need a seat, because they can share one or reuse their holder's lingering seats.
+ * Those that accept fewer seats may get a part. This takes nothing from others, so it ignores the queue order and
+ * whether the session is bound. It waits only while checkouts are closed, because lost servers may have known other
+ * users of the seats (docs/guarantees.md, M5 Recovery).
  */
 export function serveOffers(state: LedgerState): void {
   if (!state.areOffersOpen && state.offers.size === 0) return;
   if (!state.isOpen) {
-    // `opened` looks at all of them.
+    // `opened` examines all queue places again.
     state.areOffersOpen = false;
     state.offers.clear();
     return;
@@ -66,7 +67,7 @@ function serve(state: LedgerState, entry: QueuedCheckout, { source, count }: Par
   return takeGrant(state, { session, source, count, display, shareKey, address, checkoutSeq, fromQueue: true, place });
 }
 
-/** Ends what a silent session holds no longer than it was silent, and with its longest hold the session. */
+/** Ends a silent session's grants and queue places whose hold has passed, and the session after its longest hold. */
 export function applyReclaim(state: LedgerState, command: ReclaimCommand): LedgerReply {
   const session = state.sessionsById.get(command.session);
   if (session === undefined) return unknownSession;
@@ -95,7 +96,7 @@ export function applyDisconnect(state: LedgerState, command: DisconnectCommand):
   return ok;
 }
 
-/** Ends *ending* grants whose hold has passed. Others of the list are left alone: they have ended before. */
+/** Ends *ending* grants whose hold has passed. Skips listed grants that have already ended. */
 export function applySettle(state: LedgerState, command: SettleCommand): LedgerReply {
   for (const id of command.grants) {
     const grant = state.grants.get(serialOf('g', id));
@@ -104,7 +105,9 @@ export function applySettle(state: LedgerState, command: SettleCommand): LedgerR
   return ok;
 }
 
-/** Makes grants *ending* on an administrator's word, or because they are idle. Those that stand no longer are passed over. */
+/**
+ * Makes grants *ending* at an administrator's request, or because they are idle. Skips grants that have already ended.
+ */
 export function applyRevoke(state: LedgerState, command: RevokeCommand): LedgerReply {
   const grants = command.grants.flatMap((id) => state.grants.get(serialOf('g', id)) ?? []);
   if (grants.length === 0)

@@ -10,14 +10,14 @@ export interface Version {
   readonly parts: readonly number[];
 }
 
-/** Reads numbers between dots; undefined where it is not that. */
+/** Parses dot-separated numbers. Undefined for any other text. */
 export function readVersion(text: string): Version | undefined {
   if (!versionPattern.test(text)) return undefined;
   const parts = parseVersion(text);
   return { text, key: parts.join('.'), parts };
 }
 
-/** Number by number between dots; a missing part is 0. Negative where `a` is lower. */
+/** Number by number between dots; a missing part is 0. Negative if `a` is lower. */
 export function compareRead(a: Version, b: Version): number {
   const length = Math.max(a.parts.length, b.parts.length);
   for (let i = 0; i < length; i++) {

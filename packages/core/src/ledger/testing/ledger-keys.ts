@@ -3,7 +3,9 @@ import type { LedgerResult } from '../results.ts';
 import { type Key, keyOf } from './model-replies.ts';
 import type { ModelCommand } from './reference-model.ts';
 
-/** Grants and queue places by the ids of a ledger and by the keys of the reference model, as the ledger's results tell them. */
+/**
+ * Maps the ledger's ids of grants and queue places to the reference model's keys, learning from the ledger's results.
+ */
 export class LedgerKeys {
   readonly #keys = new Map<string, Key>();
   readonly #ids = new Map<Key, string>();
@@ -19,10 +21,10 @@ export class LedgerKeys {
     if (reply.kind === 'queued') this.#add(reply.entry.id, keyOf(reply.entry.session, reply.entry.checkoutSeq));
   }
 
-  /** An id of nothing becomes a key of nothing, and the other way round. */
+  /** An unknown id maps to an unknown key, and vice versa. */
   keyOf = (id: string): Key => this.#keys.get(id) ?? keyOf(id, 0);
 
-  /** The command as the ledger is told. */
+  /** Translates a command for the ledger. */
   withIds(command: LedgerCommand): LedgerCommand {
     const idOf = (key: string): string => this.#ids.get(key as Key) ?? 'g999999';
     if ('grants' in command) return { ...command, grants: command.grants.map(idOf) };
@@ -30,7 +32,10 @@ export class LedgerKeys {
     return command.kind === 'assign' ? { ...command, entry: idOf(command.entry) } : command;
   }
 
-  /** The command as the model is told. A ledger names the pool of an `assign` by a number of its own: the seats that were taken say which it is. */
+  /**
+   * Translates a command for the model. The ledger names the pool of an `assign` by its own serial, so the pool is
+   * inferred from the granted seats.
+   */
   withKeys(command: LedgerCommand, { reply }: LedgerResult): ModelCommand {
     if ('grants' in command) return { ...command, grants: command.grants.map(this.keyOf) };
     if (command.kind === 'checkin') return { ...command, grant: this.keyOf(command.grant) };

@@ -14,7 +14,7 @@ import type { Ledger } from '../ledger-contract.ts';
 import { ledgerVersions } from '../ledger-versions.ts';
 import type { LedgerReply, LedgerResult } from '../results.ts';
 
-/** Public keys of three servers of which nobody has the private ones. */
+/** Public keys of three servers, without their private keys. */
 export const serverKeys = [
   'ed25519:9jjZsEmTHyasQpn93so6J7Tr3ZKTr3CVjn8MxfzBLMQ',
   'ed25519:zhP3ce4qcDpu4UR5tpDUvfd8IV_6bM54RUf4KlQLtSQ',
@@ -46,7 +46,7 @@ export interface TestFeature {
   readonly tokens?: readonly { readonly name: string; readonly version: string; readonly tokens: number }[];
 }
 
-/** The text of a license that the ledger takes; its signature is of the right form only. */
+/** A license text that the ledger accepts. Its signature is well-formed but not valid. */
 export function licenseText(features: readonly TestFeature[], changes: Readonly<Record<string, unknown>> = {}): string {
   return JSON.stringify({
     lic: 1,
@@ -61,14 +61,14 @@ export function licenseText(features: readonly TestFeature[], changes: Readonly<
   });
 }
 
-/** A hash as the ledger wants it; which one does not matter where no `licenseHashOf` is given. */
+/** A well-formed hash. Its value is not checked without `licenseHashOf`. */
 export const anyHash = '0'.repeat(64);
 
 /** License time at which rigs begin: 2026-06-01, UTC. */
 export const startMs = Date.UTC(2026, 5, 1);
 
 export const testSettings: LedgerSettings = { leaseMs: 60_000, drift: 0.01, marginMs: 1000, allowShortLeases: false };
-/** `testSettings` make this of a lease of 60 s. */
+/** The hold of a 60 s lease under `testSettings`. */
 export const defaultHoldMs = 61_600;
 
 export function openCommand(features: readonly TestFeature[], changes: Partial<OpenCommand> = {}): OpenCommand {
@@ -89,7 +89,7 @@ export function sessionId(name: string): string {
   return name.padEnd(22, '_');
 }
 
-/** The hash of a secret that nobody looks behind. */
+/** A stand-in for the hash of a secret. */
 export function secretHash(name: string): string {
   return [...name.padEnd(32, ' ')].map((char) => char.charCodeAt(0).toString(16).padStart(2, '0')).join('');
 }
@@ -102,7 +102,7 @@ export class LedgerRig {
   readonly ledger: Ledger = createLedger({ verifyLicense: () => undefined });
   atMs = startMs;
   index = 0;
-  /** What was applied, to apply it elsewhere too. */
+  /** The applied commands, for replay on another ledger. */
   readonly log: Uint8Array[] = [];
 
   constructor(features: readonly TestFeature[], open: Partial<OpenCommand> = {}) {
@@ -125,7 +125,7 @@ export class LedgerRig {
     return new TestClient(this, name, who);
   }
 
-  /** Another license takes the place of the one in force. */
+  /** Replaces the license in force. */
   install(features: readonly TestFeature[]): LedgerReply {
     return this.reply({ kind: 'install', license: licenseText(features), licenseHash: anyHash });
   }
@@ -135,10 +135,9 @@ export class LedgerRig {
   }
 }
 
-/** Who a test's client says that it is. */
+/** The identity that a test client reports. */
 export type Who = Omit<SessionOpening, 'secretHash'>;
 
-/** What a test says of a checkout. */
 export type CheckoutOptions = Partial<
   Pick<
     CheckoutCommand,
@@ -158,15 +157,13 @@ export type CheckoutOptions = Partial<
   >
 >;
 
-/** What a test says of a borrow. */
 export type BorrowOptions = Partial<Omit<BorrowCommand, 'kind' | 'at' | 'session' | 'opening' | 'feature'>>;
 
-/** What a test says of a consumption. */
 export type ConsumeOptions = Partial<Omit<ConsumeCommand, 'kind' | 'at' | 'session' | 'opening' | 'feature'>>;
 
 /**
- * One session as a client drives it; awaits all its answers unless it says otherwise. Where the first request was denied there is none: whatever
- * is asked for next begins another one.
+ * Drives one session as a client does. By default it awaits all its replies. If the first request is denied there is no
+ * session, and the next request begins another one.
  */
 export class TestClient {
   session: string;
@@ -195,7 +192,7 @@ export class TestClient {
     return { session: this.session, seq, awaited, attempt: repeatOf === undefined ? 1 : 2, epoch: this.epoch };
   }
 
-  /** The same for a request that opens the session where it is the first. */
+  /** The same for a request that opens the session if it is the first. */
   #openingEnvelope(repeatOf: number | undefined) {
     if (this.#isDenied && repeatOf === undefined) this.#beginAnother();
     const envelope = this.envelope(repeatOf);
@@ -227,14 +224,14 @@ export class TestClient {
     return this.#heard(this.#rig.reply(this.checkoutCommand(feature, request, repeatOf)));
   }
 
-  /** A checkout that must be granted; the grant's id. */
+  /** Makes a checkout that must be granted, and returns the grant's id. */
   take(feature: string, request: CheckoutOptions = {}): string {
     const reply = this.checkout(feature, request);
     if (reply.kind !== 'granted') throw new Error(`expected granted, got ${JSON.stringify(reply)}`);
     return reply.grant.id;
   }
 
-  /** For an hour, under an id of the session's and the request's own, unless `request` says otherwise. */
+  /** By default borrows for an hour, under an id derived from the session and the request. */
   borrow(feature: string, request: BorrowOptions = {}, repeatOf?: number): LedgerReply {
     const envelope = this.#openingEnvelope(repeatOf);
     return this.#heard(
@@ -250,7 +247,7 @@ export class TestClient {
     );
   }
 
-  /** One unit, under an id of the session's and the request's own, unless `request` says otherwise. */
+  /** By default consumes one unit, under an id derived from the session and the request. */
   consume(feature: string, request: ConsumeOptions = {}, repeatOf?: number): LedgerReply {
     const envelope = this.#openingEnvelope(repeatOf);
     return this.#heard(

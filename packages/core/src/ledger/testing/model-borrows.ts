@@ -19,7 +19,7 @@ import {
   sum,
 } from './model-terms.ts';
 
-/** Seats that are taken until a time, whoever is silent. */
+/** The model's borrows: seats that are taken until a fixed time, without heartbeats. */
 export class ModelBorrows extends ModelCheckouts {
   protected borrow(client: Client, command: BorrowCommand): ModelReply {
     const { borrow: id, count, feature, seq } = command;
@@ -73,7 +73,7 @@ export class ModelBorrows extends ModelCheckouts {
     return { kind: 'ok' };
   }
 
-  /** A named user takes along the seat that is theirs; else it is shared with nobody. */
+  /** A named user borrows their own seat. Other borrows are not shared. */
   #lend(pool: ModelSource, count: number, borrow: Omit<Borrowed, keyof ReturnType<typeof seatsIn> | 'share'>): void {
     this.nameTaker(pool, borrow.user);
     const holder = isNamed(pool) ? { terms: sharingOf(['user'], [borrow.user]), isShared: true } : null;
@@ -86,7 +86,7 @@ export class ModelBorrows extends ModelCheckouts {
     return past?.type === 'borrowed' ? this.#borrowNow(client, past.id) : super.became(client, seq);
   }
 
-  /** Where so many seats can be borrowed for so long, or why nowhere. */
+  /** The source that can lend the requested seats for `durationMs`, or the denial. */
   #lender(ask: Ask & Pick<BorrowCommand, 'pastQueue'>, durationMs: number): ModelSource | ModelDenial {
     const terms = ({ parts }: ModelPool) => parts[0]!.borrow;
     const isLent = (pool: ModelPool) => terms(pool) !== undefined && inForce(pool, this.timeMs).length > 0;
@@ -122,13 +122,13 @@ export class ModelBorrows extends ModelCheckouts {
       : denial('NO_SEATS', ask, this.seats(ask, open));
   }
 
-  /** Borrowed seats are shared with nobody, so that a limit counts all of them; but for what a named user has already. */
+  /** Borrowed seats are not shared, so a limit counts all of them, except a seat that a named user already uses. */
   #denyBeyond(ask: Ask, use: Share | null): ModelDenial | null {
     const line = this.beyond(ask, use);
     return line === undefined ? null : denial('MAX_REACHED', ask, { rule: `policy line ${line}` });
   }
 
-  /** What the policy says of borrowing seats of the pool's feature at all. */
+  /** Applies the policy's rules on borrowing the pool's feature. */
   #ruled(
     source: ModelSource,
     ask: Ask,

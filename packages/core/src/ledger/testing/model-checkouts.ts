@@ -6,7 +6,7 @@ import type { Client } from './model-records.ts';
 import { keyOf, type ModelDenial, type ModelGrant, type ModelReply, refused } from './model-replies.ts';
 import { holdOf, leaseOf, type ModelSource } from './model-terms.ts';
 
-/** What a checkout comes to: seats, a place in the queue, or a denial. */
+/** The model's decision on a checkout: seats, a place in the queue, or a denial. */
 export class ModelCheckouts extends ModelGrants {
   isOpen = true;
   recoveredAtMs: number | null = null;
@@ -40,7 +40,7 @@ export class ModelCheckouts extends ModelGrants {
         taken.push(this.take(client, found.part, { ...ask, seq: seq + taken.length }));
         continue;
       }
-      // All or nothing: what was taken for those before is given back.
+      // All or nothing: the seats taken for the earlier items are given back.
       Object.assign(this, before);
       if ('code' in found) return denied(found);
       wanted = found.wanted;
@@ -68,7 +68,7 @@ export class ModelCheckouts extends ModelGrants {
     return this.became(client, seq);
   }
 
-  /** Where seats of one feature come from; or what is to be waited for, or why there is nothing. */
+  /** Decides one feature: the seats to take, the request to queue, or the denial. */
   #decide(ask: Ask, { pastQueue, waitMs = 0 }: CheckoutCommand): { part: Part } | { wanted: Ask } | ModelDenial {
     if ((ask.countMin ?? 1) > ask.count) return denial('INVALID_REQUEST', ask);
     const unfit = this.unfit(ask);
@@ -95,7 +95,7 @@ export class ModelCheckouts extends ModelGrants {
     const unnamed = this.unnamed(usable, ask);
     if (unnamed !== null) return unnamed;
     if (waitMs === 0) return this.#denySeats(open, wanted, ask);
-    // Who waits may be served from any of them, so no rule on any of them may be reached.
+    // A queued checkout may be served from any of the sources, so it must obey the rules of all.
     const line = this.exceededWaiting(this.admitted(ask), wanted);
     return line === undefined ? { wanted } : denial('MAX_REACHED', ask, { rule: `policy line ${line}` });
   }
@@ -104,7 +104,7 @@ export class ModelCheckouts extends ModelGrants {
     return Math.max(0, (this.recoveredAtMs ?? this.formedAtMs) + this.longestHoldMs() - this.timeMs);
   }
 
-  /** What a request came to, as things stand now. */
+  /** The current outcome of a request. */
   protected became(client: Client, seq: number): ModelReply {
     const { epoch } = client;
     const key = keyOf(client.id, seq);
@@ -124,16 +124,16 @@ export class ModelCheckouts extends ModelGrants {
     return past.type === 'ended' ? refused('ENDED', past.reason) : { kind: 'done', epoch };
   }
 
-  /** Why the policy keeps somebody out. */
+  /** The denial if the policy bars the client. */
   protected barred(ask: Ask): ModelDenial | null {
     const barred = this.barredBy(ask);
     return barred === null ? null : denial(barred.code, ask, { rule: `policy line ${barred.line}` });
   }
 
-  /** Where fewer seats will do: as many as the policy lets. */
+  /** Lowers the count to the policy's limit, if the request accepts fewer seats. */
   #asFarAsLet(ask: Ask): Ask {
     const least = Math.min(ask.count, ...this.lets(ask).map(({ left }) => left));
-    // As many as the rules on one of the pools let, whichever lets most.
+    // The highest count that the rules of any one pool allow.
     const inPools = this.usable(ask).map((pool) => {
       const lets = pool.as === null ? [] : this.lets({ ...ask, feature: pool.name });
       return Math.min(Number.POSITIVE_INFINITY, ...lets.map(({ left }) => Math.floor(left / pool.price)));
@@ -141,12 +141,12 @@ export class ModelCheckouts extends ModelGrants {
     return { ...ask, count: Math.max(ask.countMin ?? ask.count, Math.min(least, Math.max(0, ...inPools))) };
   }
 
-  /** Nobody who waits waits for seats that are reserved for this one. */
+  /** Whether the seats are reserved for this request, so that no queued checkout competes for them. */
   #isOwnReserved(pool: ModelSource, ask: Ask): boolean {
     return this.needed(pool, ask) <= this.reserved(pool.name, ask);
   }
 
-  /** The line of the first reservation that keeps seats from somebody. */
+  /** The line of the first reservation that keeps seats from the client. */
   protected keeper(pools: readonly ModelSource[], ask: Ask): number | undefined {
     const lines = pools.map(({ name }) => {
       const own = this.unusedReservations(name, ask).map(({ line }) => line);
@@ -163,12 +163,12 @@ export class ModelCheckouts extends ModelGrants {
   }
 }
 
-/** What a checkout asks for, feature by feature; the numbers of its grants follow each other in this order. */
+/** The items of a checkout, one for each feature. Their grants have consecutive sequence numbers. */
 export function itemsOf(command: CheckoutCommand): readonly CheckoutItem[] {
   return [command, ...(command.more ?? [])];
 }
 
-/** The answer with all that a checkout took. */
+/** The reply with all grants of a checkout. */
 export function granted(epoch: number, [grant, ...more]: readonly ModelGrant[], command: CheckoutCommand): ModelReply {
   return { kind: 'granted', epoch, grant: grant!, ...(command.more === undefined ? {} : { more }) };
 }

@@ -5,15 +5,15 @@ import { keyOf } from './model-replies.ts';
 import { names, type Step } from './model-steps.ts';
 import type { ReferenceModel } from './reference-model.ts';
 
-/** Where a life has come to. */
+/** The current state of a random run. */
 export interface Whereabouts {
   readonly model: ReferenceModel;
   readonly atMs: number;
-  /** The newest entry's. */
+  /** The index of the newest entry. */
   readonly index: number;
 }
 
-/** The command that a step wants, as things stand; grants and queue places are named by key. */
+/** Builds the command for a step from the current state. Grants and queue places are named by key. */
 export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
   const { model, atMs: at, index } = whereabouts;
   const session = sessionId(names[step.who]!);
@@ -25,7 +25,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
   switch (step.kind) {
     case 'checkout': {
       const { feature, version, releasedAt, display, shareKey, address, count, countMin, more, pastQueue } = step;
-      // Several wait in no queue; now and then one asks all the same.
+      // A checkout of several features can't be queued, but occasionally one asks for it anyway.
       const waitMs = more.length > 0 && step.pick > 2 ? 0 : step.waitMs;
       const request = requestOf(step, whereabouts);
       const opening = openingOf(step);
@@ -157,7 +157,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
     }
     case 'return':
       if (step.pick % 3 === 0) return { kind: 'return', at, borrow: sessionId(`consumption-${step.pick}`) };
-      // Now and then under the id of a session: nothing keeps a client from that.
+      // Occasionally with a session's id, which a client is free to send.
       return { kind: 'return', at, borrow: step.pick % 7 === 6 ? session : sessionId(`borrow-${step.pick % 6}`) };
     case 'acceptBorrow':
       return {
@@ -173,7 +173,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
         untilMs: at + step.silentMs - 10_000,
       };
     case 'extendLeases':
-      // Longer silences come just after the end of some hold then, too.
+      // With these extensions, the longer silences still fall just after the end of some hold.
       return { kind: 'extendLeases', at, byMs: 10_000 * (step.pick % 3) };
     case 'recover':
     case 'opened':

@@ -10,7 +10,7 @@ import { baseLeaseOf, holdOf, inForce, leaseOf, type ModelPool, type ModelSource
 /** Where seats come from, and how many. */
 export interface Part {
   readonly pool: ModelSource;
-  /** Seats of what is asked for. */
+  /** Seats of the requested feature. */
   readonly count: number;
 }
 
@@ -21,7 +21,7 @@ export class ModelGrants extends ModelNames {
   leaseExtensionMs = 0;
   #shares = 0;
 
-  /** All that is asked for, else as much as will do. What takes no seat may come from any of `usable`. */
+  /** Finds the full count, or else an acceptable part. A request that takes no seat may use any of `usable`. */
   protected partFor(open: readonly ModelSource[], ask: Ask, usable = open): Part | undefined {
     const pool = this.firstWithOffer(usable, ask) ?? this.firstWithSeats(open, ask);
     if (pool !== undefined) return { pool, count: ask.count };
@@ -65,7 +65,7 @@ export class ModelGrants extends ModelNames {
     return this.view(grant);
   }
 
-  /** The share that this joins or, where there is none with room, begins; null: its seats are its own. */
+  /** The share that the grant joins, or begins if none has room. Null if its seats are not shared. */
   protected shareFor(pool: ModelPool, holder: SeatHolder | null, first: Key): Share | null {
     if (holder?.isShared !== true) return null;
     return this.openShareOf(pool, holder) ?? { first, terms: holder.terms, serial: this.#shares++ };

@@ -1,12 +1,12 @@
 import type { PolicyDocument, PolicyRule } from '../../policy/document.ts';
 import { licenseText, startMs } from './ledger-rig.ts';
 
-// The licenses and policies that a random life of the ledger goes through.
+// The licenses and policies that a random run of the ledger goes through.
 
 const dayMs = 86_400_000;
 const instant = (ms: number) => new Date(startMs + ms).toISOString();
 
-/** The license that a life begins with. */
+/** The license that a run begins with. */
 export const features = [
   { name: 'a', version: '1.0', count: 2 },
   { name: 'a', version: '2.0', count: 1, overdraft: 1, leaseSeconds: 30 },
@@ -34,10 +34,10 @@ export const features = [
     borrow: { longestSeconds: 3600, countMax: 2 },
     vendorData: 'modules=3d,print',
   },
-  // In its days of grace from the 30th second on, over at the 120th.
+  // In its grace period from second 30 to second 120.
   { name: 'g', version: '1.0', count: 2, expiresAt: instant(30_000 - dayMs), graceDays: 1 },
   { name: 's', version: '1.0', count: 1, supportedUntil: '2026-03-31' },
-  // A higher version whose maintenance ended earlier: what suffices is not a pool and all above it.
+  // A higher version whose maintenance ended earlier, so the sufficient pools are not simply all from some version up.
   { name: 's', version: '2.0', count: 1, supportedUntil: '2025-12-31' },
   {
     name: 'h',
@@ -109,7 +109,7 @@ export const features = [
     named: { changesMax: 1, per: 'day' },
     borrow: { longestSeconds: 60, countMax: 2 },
   },
-  // Named users in one version, seats for all in the other; and a suite with named users.
+  // Named users in one version, floating seats in the other; and a suite with named users.
   { name: 'y', version: '1.0', count: 1, named: { changesMax: 2, per: 'day' }, leaseSeconds: 20 },
   { name: 'y', version: '2.0', count: 1, borrow: { longestSeconds: 60, countMax: 1 } },
   { name: 'z', version: '1.0', count: 1, suite: [{ name: 'y', version: '2.0' }], named: { changesMax: 3, per: 'day' } },
@@ -129,7 +129,7 @@ export const licenses = [
     { ...features[8], sharersMax: 3 },
     { ...features[9], expiresAt: instant(60_000) },
     { ...features[11], count: 4, metered: 'month' },
-    // Another stock, since it begins later.
+    // A new stock of units, since it begins later.
     { name: 'm', version: '2.0', count: 4, metered: 'once', startsAt: instant(0) },
     { ...features[13], suite: [{ name: 'v', version: '1.0' }] },
     { ...features[14], count: 4 },
@@ -144,17 +144,17 @@ export const licenses = [
     { ...features[3], expiresAt: instant(150_000) },
     features[4],
     { ...features[6], supportedUntil: '2026-12-31' },
-    // What had seats is metered from now on.
+    // A feature that had seats becomes metered.
     { name: 'l', version: '1.0', count: 2, metered: 'year' },
     { ...features[11], count: 9 },
     { ...features[14], tokens: [{ name: 'v', version: '1.0', tokens: 1 }] },
     { ...features[15], count: 2 },
-    // Named no more, and more of them.
+    // No longer named, and with more seats.
     { name: 'o', version: '1.0', count: 2, sharedBy: ['user'] },
     { ...features[17], count: 2 },
   ],
 ] as const;
-/** More files, of which the last takes the place of the first. */
+/** More files. The last supersedes the first. */
 export const more = [
   licenseText([{ ...features[0], count: 1, startsAt: instant(30_000), expiresAt: instant(70_000) }], { id: 'second' }),
   licenseText([{ ...features[3], overdraft: 1, startsAt: instant(120_000), expiresAt: instant(200_000) }], {
@@ -170,7 +170,7 @@ const rule = (line: number, feature: string, kind: PolicyRule['kind'], more: Par
 });
 const groups = { d: ['user-0', 'user-1'], e: ['user-2'] };
 const hostGroups = { farm: ['h'] };
-/** What the administrator says, one after the other. */
+/** The policies that the administrator sets in turn. */
 export const policies: readonly PolicyDocument[] = [
   { groups: {}, hostGroups: {}, rules: [] },
   {

@@ -8,20 +8,20 @@ import { features } from './model-licenses.ts';
 import type { ModelReply } from './model-replies.ts';
 import { ReferenceModel } from './reference-model.ts';
 
-/** What a command came to in both. */
+/** The outcome of a command in the ledger and in the model. */
 export interface Lived {
   readonly result: LedgerResult;
   readonly modelReply: ModelReply;
   /** The command as it is in the log. */
   readonly bytes: Uint8Array;
-  /** What the ledger said before that it would come to, where it would change nothing. */
+  /** The reply that the ledger predicted, if the command was to have no effect. */
   readonly foregone: LedgerReply | undefined;
 }
 
-/** So shortly before midnight that most lives see the end of a day, and of a month. */
+/** Just before midnight, so that most runs cross the end of a day and of a month. */
 const beginningMs = startMs - 30_000;
 
-/** A ledger and the model beside it, told the same. */
+/** A ledger and the reference model, which get the same commands. */
 export class ModelLife {
   readonly #open = openCommand(features, {
     at: beginningMs,

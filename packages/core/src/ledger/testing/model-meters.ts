@@ -8,7 +8,7 @@ import type { Client } from './model-records.ts';
 import { type ModelDenial, type ModelReply, refused } from './model-replies.ts';
 import { countOf, inForce, licensedEndMs, type ModelPool, startMsOf, sum } from './model-terms.ts';
 
-/** Units that somebody used: all of them, ever. */
+/** One consumption. The model keeps all of them. */
 interface Used {
   readonly id: string;
   readonly pool: string;
@@ -18,11 +18,11 @@ interface Used {
   readonly view: ConsumptionView;
 }
 
-/** Units that are used up. Nothing is counted along: what was used in a period is found by looking at all that ever was. */
+/** The model's metered units. It has no counters: a period's use is summed from all consumptions. */
 export class ModelMeters extends ModelBorrows {
   used: Used[] = [];
 
-  /** Units of a pool that were used in the period that it is now. */
+  /** Units of a pool that were used in the current period. */
   usedOf(pool: ModelPool): number {
     const counter = counterOf(pool, this.timeMs);
     return sum(
@@ -114,7 +114,7 @@ export class ModelMeters extends ModelBorrows {
   }
 }
 
-/** What a moment's units count with: those of the same day, month or year by the calendar, or of a license that began at the same time. */
+/** The name of the counter for units used at `atMs`: the calendar day, month or year, or the start of the license. */
 function counterOf({ parts }: ModelPool, atMs: number): string {
   const { metered } = parts[0]!;
   if (metered === undefined || metered === 'once') return `once ${startMsOf(parts[0]!)}`;

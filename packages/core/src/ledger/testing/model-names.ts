@@ -9,9 +9,9 @@ import { countOf, inForce, isNamed, type ModelPool, type ModelSource, poolsOf, s
 
 const refusals = { taken: 'SEATS_TAKEN', leaving: 'SEAT_IN_USE', changesUsed: 'CHANGES_USED' } as const;
 
-/** Whose the seats of named users are. Every change there ever was is remembered, and counted anew each time. */
+/** The model's named users. It keeps all changes and recounts them each time. */
 export class ModelNames extends ModelReasons {
-  /** In the order in which each had a user first. */
+  /** In the order of first assignment. */
   names: Name[] = [];
   changes: readonly { readonly pool: string; readonly atMs: number }[] = [];
 
@@ -26,7 +26,7 @@ export class ModelNames extends ModelReasons {
     return pool === undefined || (ask.countMin ?? ask.count) > 1 ? undefined : { pool, count: 1 };
   }
 
-  /** The first of the pools in which the user gets one by asking. */
+  /** The first pool that would assign the user a seat on request. */
   protected seatToName(pools: readonly ModelSource[], ask: Ask) {
     const user = this.userOf(ask);
     const pool = pools
@@ -40,14 +40,14 @@ export class ModelNames extends ModelReasons {
     return !isRefusal(choice) && this.#isReady(pool, user, choice);
   }
 
-  /** Whoever takes a seat without having one gets one, if there is one. */
+  /** Assigns an available seat on a user's first use of the pool. */
   protected nameTaker(pool: ModelPool, user: string): void {
     if (!isNamed(pool) || this.nameOf(pool, user) !== undefined) return;
     const choice = this.#choose(pool, user);
     if (!isRefusal(choice)) this.#give(pool, choice, user);
   }
 
-  /** Why somebody without a seat gets none; null where waiting may help. */
+  /** The denial for a user without a seat. Null if waiting may help. */
   protected unnamed(pools: readonly ModelSource[], ask: Ask): ModelDenial | null {
     const user = this.userOf(ask);
     if (pools.some((pool) => !isNamed(pool) || this.nameOf(pool, user) !== undefined)) return null;
@@ -110,7 +110,7 @@ export class ModelNames extends ModelReasons {
     return this.clients.get(session)!.user;
   }
 
-  /** What a user has of the pool: what is checked out and borrowed is the same seat. */
+  /** The user's share of the pool. Checkouts and borrows use the same seat. */
   protected useOf({ key }: ModelPool, user: string): Share | undefined {
     const held = this.held.filter((grant) => grant.pool === key && this.userOf(grant) === user);
     const borrowed = this.borrowed.filter((borrow) => borrow.pool === key && borrow.user === user);
@@ -130,7 +130,7 @@ export class ModelNames extends ModelReasons {
     return share !== null && [...this.held, ...this.borrowed].some((one) => one.share === share);
   }
 
-  /** The seat that somebody without one gets: their last, a new one, or one that another had. */
+  /** Chooses a seat for a user who has none: their former seat, a new one, or another user's former seat. */
   #choose(pool: ModelPool, user: string, given?: Name): Name | 'new' | keyof typeof refusals {
     const names = this.names.filter((name) => name.pool === pool.key);
     const parts = inForce(pool, this.timeMs);

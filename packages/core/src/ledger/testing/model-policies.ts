@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import type { PolicyDocument, PolicyRule, SelectorKind } from '../../policy/document.ts';
 
-// Policies without much sense, as random as lives are: the ledger takes whatever the log has.
+// Random policies, which need not make sense: the ledger must apply whatever is in the log.
 
 const groups = { d: ['user-0', 'user-1'], e: ['user-2'] };
 const hostGroups = { farm: ['h'], rest: ['h', 'i'] };
-/** Whom rules name; of a group there is no `*`. */
+/** The names that rules select. Groups have no `*`. */
 const names: Readonly<Record<SelectorKind, readonly string[]>> = {
   user: ['user-0', 'user-1', 'user-2', '*'],
   group: ['d', 'e'],
@@ -33,7 +33,7 @@ const limitArbitrary = fc.record({
 
 const saidArbitrary: fc.Arbitrary<Said> = fc.oneof(
   { weight: 10, arbitrary: limitArbitrary.map(({ kind, whom, count }): Said => ({ kind, ...whom, count })) },
-  // Fewer of these: who is kept out does nothing any more.
+  // Rare, because an excluded client does nothing more.
   { weight: 1, arbitrary: whomArbitrary.map((whom): Said => ({ kind: 'exclude', ...whom })) },
   { weight: 1, arbitrary: whomArbitrary.map((whom): Said => ({ kind: 'include', ...whom })) },
   { weight: 1, arbitrary: fc.constantFrom(1000, 6000, 25_000).map((ms): Said => ({ kind: 'linger', ms })) },
@@ -56,7 +56,7 @@ const ruleArbitrary = fc.record({
   said: saidArbitrary,
 });
 
-/** Policies of up to ten rules, no two of a kind for the same: of two, one would have no say, and nobody promises which. */
+/** Policies of up to ten rules. No two of one kind have the same subject, because it is unspecified which would win. */
 export const policyArbitrary: fc.Arbitrary<PolicyDocument> = fc
   .uniqueArray(ruleArbitrary, {
     maxLength: 10,
@@ -66,7 +66,7 @@ export const policyArbitrary: fc.Arbitrary<PolicyDocument> = fc
     groups,
     hostGroups,
     rules: rules.flatMap(({ feature, said }, at) =>
-      // Each one's own reservation is none.
+      // A reservation for `*` is not valid.
       said.kind === 'reserve' && said.name === '*' ? [] : [{ line: at + 5, feature, ...said }],
     ),
   }));

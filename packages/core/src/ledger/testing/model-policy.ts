@@ -4,12 +4,12 @@ import type { GrantView } from '../results.ts';
 import type { Borrowed, Client, Held, Share, Waiting } from './model-records.ts';
 import { sum } from './model-terms.ts';
 
-/** What is asked for: by a checkout, or by a queue place. */
+/** The request of a checkout or a queue place. */
 export type Ask = CheckoutItem & { readonly session: string; readonly address?: string | undefined };
 
 type Counted = Pick<Held, 'count' | 'share'>;
 
-/** The administrator's rules, each of them looked for from end to end, and seats counted by looking at everybody. */
+/** The model's policy. It searches the rules linearly, and counts seats by scanning all holders. */
 export class ModelPolicy {
   policy: PolicyDocument | null = null;
   held: Held[] = [];
@@ -18,7 +18,7 @@ export class ModelPolicy {
   borrowed: Borrowed[] = [];
   readonly clients = new Map<string, Client>();
 
-  /** Lines of rules of a kind that are for the asker: the feature's own, then those of every feature. */
+  /** The rules of a kind that apply to the asker: the feature's own, then those for all features. */
   protected rulesFor(kind: PolicyRule['kind'], feature: string, asker: Asker): readonly PolicyRule[] {
     return [...this.#of(kind, feature, asker), ...this.#of(kind, '*', asker)];
   }
@@ -69,7 +69,7 @@ export class ModelPolicy {
     return isIn ? null : { code: 'NOT_INCLUDED', line: list[0]!.line };
   }
 
-  /** What each `max` rule lets the asker have besides what counts for it already. */
+  /** How many more seats each `max` rule allows the asker. */
   protected lets(ask: Ask): readonly { readonly line: number; readonly left: number }[] {
     const asker = this.askerOf(ask);
     return this.rulesFor('max', ask.feature, asker)
@@ -77,7 +77,7 @@ export class ModelPolicy {
       .sort((a, b) => a.line - b.line);
   }
 
-  /** Whether somebody has more than a `max` rule lets: a policy takes nothing from anybody. */
+  /** Whether a holder exceeds a `max` rule, which can happen because a new policy evicts nobody. */
   isBeyondLimits(): boolean {
     return this.held.some((grant) => {
       const [feature = ''] = (grant.as ?? grant.pool).split(' ');
@@ -85,13 +85,13 @@ export class ModelPolicy {
     });
   }
 
-  /** Whether seats of the feature are reserved for whoever has this grant of it. */
+  /** Whether seats of the feature are reserved for this grant's holder. */
   hasReservation({ session, checkoutSeq, feature }: Pick<GrantView, 'session' | 'checkoutSeq' | 'feature'>): boolean {
     const grant = this.held.find((one) => one.session === session && one.seq === checkoutSeq);
     return grant !== undefined && this.unusedReservations(feature, { ...grant, feature }).length > 0;
   }
 
-  /** The line of the first `max` rule that lets the asker have no so many seats more; `share`: in which it has a part then. */
+  /** The line of the first `max` rule that the request would exceed. `share` is the share that it would join. */
   protected beyond(ask: Ask, share: Share | null): number | undefined {
     return this.lets(ask).find(({ line, left }) => {
       const more = ask.count - this.#partInShare(line, ask, share);
@@ -107,7 +107,7 @@ export class ModelPolicy {
     return share === null ? 0 : Math.max(0, ...parts.map(({ count }) => count));
   }
 
-  /** Reserved seats of the feature that are not taken; `ask`: those that are for it. */
+  /** The feature's unused reserved seats. With `ask`, only those reserved for it. */
   protected reserved(feature: string, ask?: Ask): number {
     return sum(this.unusedReservations(feature, ask).map(({ unused }) => unused));
   }
@@ -128,7 +128,7 @@ export class ModelPolicy {
     return Math.max(0, ...rules.map(({ count }) => count!));
   }
 
-  /** All who wait: priority, then arrival. */
+  /** All queued checkouts, by priority and then arrival. */
   queue(): readonly Waiting[] {
     return [...this.waiting].sort((a, b) => this.priorityOf(b) - this.priorityOf(a));
   }
@@ -139,12 +139,15 @@ export class ModelPolicy {
     return sumOfSeats(this.#counted(rule, feature, whose)) + sum(seats);
   }
 
-  /** The most seats of another feature that somebody who waits may come to take. */
+  /** The most seats of another feature that a queued checkout could take. */
   protected awaitedOf(_feature: string, _entry: Waiting): number {
     return 0;
   }
 
-  /** Seats as a limit counts them: those of the feature's pools, and those that others have as it. */
+  /**
+   * The seats that a limit counts: those of the feature's pools, and those of other pools that were taken as this
+   * feature.
+   */
   #counted(rule: PolicyRule, feature: string, whose: string): readonly Counted[] {
     const asIt = this.#all().filter(
       ({ as, ...taken }) => as?.split(' ')[0] === feature && this.#countsFor(rule, feature, { as, ...taken }, whose),
@@ -176,12 +179,12 @@ function isReserving(name: string): (rule: PolicyRule) => boolean {
   return ({ kind, feature }) => kind === 'reserve' && feature === name;
 }
 
-/** With `*` each one by itself. */
+/** The subject that a rule counts for. With `*`, each subject is counted separately. */
 function subject({ by, name }: PolicyRule, asker: Asker): string {
   return name === '*' ? asker[by as keyof Asker] : '';
 }
 
-/** A share counts once, as its largest. */
+/** A share counts once, with the seats of its largest grant. */
 function sumOfSeats(grants: readonly Counted[]): number {
   const shares = new Set(grants.flatMap(({ share }) => share ?? []));
   const largest = [...shares].map((share) =>
@@ -190,7 +193,7 @@ function sumOfSeats(grants: readonly Counted[]): number {
   return sum([...grants.filter(({ share }) => share === null).map(({ count }) => count), ...largest]);
 }
 
-/** Bit by bit. */
+/** Compares bit by bit. */
 function isInRange(address: string, range: string): boolean {
   const [base = '', length] = range.split('/');
   if (address === '' || address.includes(':') !== base.includes(':')) return false;

@@ -12,7 +12,7 @@ export class ModelReasons extends ModelSeats {
     return this.unfitTerms(ask, false);
   }
 
-  /** Why units of a metered feature, or seats of another, could not be had however many there were. */
+  /** Why the license's terms deny the units or seats, however many are free. */
   protected unfitTerms(ask: Ask, isForUnits: boolean): ModelDenial | null {
     const all = this.sources(ask.feature);
     if (all.length === 0) return denial('UNKNOWN_FEATURE', ask);
@@ -36,7 +36,7 @@ export class ModelReasons extends ModelSeats {
     return (ask.countMin ?? ask.count) > most ? denial('COUNT_TOO_HIGH', ask, { count: most }) : null;
   }
 
-  /** Who is kept out of suites and tokens may be left with too little. */
+  /** Denies a client for whom too few seats remain after the policy bars it from suites and tokens. */
   protected narrowed(ask: Ask, all = this.fitting(ask)): ModelDenial | null {
     const isUsable = (pool: ModelSource) => inForce(pool, this.timeMs).length > 0;
     const open = all.filter((pool) => this.barredFrom(pool, ask) === null);
@@ -46,9 +46,9 @@ export class ModelReasons extends ModelSeats {
     return denial(barring[0]!.code, ask, { rule: `policy line ${barring[0]!.line}` });
   }
 
-  /** The numbers of the pools that would do, and who holds their seats. */
+  /** The counts and the holders of the pools that could serve the request. */
   protected seats(ask: Ask, pools = this.usable(ask)): Partial<ModelDenial> {
-    // Each pool has as many as it is good for.
+    // Converts a pool's seats to seats of the requested feature.
     const good = (pool: ModelSource, seats: number) => Math.floor(seats / pool.price);
     const count = sum(pools.map((pool) => good(pool, countOf(inForce(pool, this.timeMs)))));
     const all = pools.map((pool) => this.capacity(pool, inForce(pool, this.timeMs)));
@@ -75,7 +75,7 @@ export class ModelReasons extends ModelSeats {
     };
   }
 
-  /** When more seats are sure to come. */
+  /** The next known time at which more seats become available. */
   #earliest(ask: Ask): Pick<ModelDenial, 'earliestMs'> {
     const pools = this.fitting(ask);
     const borrows = this.borrowed.map(({ pool, untilMs }) => ({ pool, untilMs: untilMs + this.borrowMarginMs }));
@@ -85,7 +85,10 @@ export class ModelReasons extends ModelSeats {
     return Number.isFinite(earliestMs) ? { earliestMs } : {};
   }
 
-  /** The denial with the place in the license that says so: what covers a feature stands for it where it has no seats of its own. */
+  /**
+   * Adds the place in the license that causes the denial. For a feature without its own seats, that is the suite or the
+   * tokens that cover it.
+   */
   protected placed(why: ModelDenial): ModelDenial {
     const feature = /features\[(\w+)\]/.exec(why.rule)?.[1] ?? '';
     const [first] = this.sources(feature);
@@ -98,7 +101,7 @@ export class ModelReasons extends ModelSeats {
   }
 }
 
-/** Which rule says so. */
+/** The place of the rule for each denial code. */
 const wheres: Partial<Record<DenialCode, (feature: string) => string>> = {
   UNKNOWN_FEATURE: () => 'license features[].name',
   METERED: (name) => `license features[${name}].metered`,
@@ -116,7 +119,7 @@ const wheres: Partial<Record<DenialCode, (feature: string) => string>> = {
   INVALID_REQUEST: () => 'server request',
 };
 
-/** A denial of the model. Whatever it does not say otherwise is for want of seats. */
+/** Builds a denial of the model. The defaults are those for a lack of seats. */
 export function denial(code: DenialCode, { feature, count }: Ask, facts: Partial<ModelDenial> = {}): ModelDenial {
   return {
     code,

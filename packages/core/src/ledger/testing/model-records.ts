@@ -4,9 +4,9 @@ import type { Key, ModelDenial } from './model-replies.ts';
 
 /** Seats that several grants have. */
 export interface Share {
-  /** The grant that was the first to have them. A session that begins anew under its old id may have one of this key again. */
+  /** The share's first grant. A session that begins again under its old id may reuse this key. */
   readonly first: Key;
-  /** What those who have them agree in. */
+  /** The attributes that the sharers have in common. */
   readonly terms: string;
   /** In the order in which they began. */
   readonly serial: number;
@@ -20,7 +20,7 @@ export interface Held {
   readonly pool: string;
   /** Seats of the pool. */
   readonly count: number;
-  /** What it was asked for as, `name version`, where that is not the pool's feature; and the pool's seats for one of it. */
+  /** The requested feature as `name version`, if it is not the pool's own, and its price in seats of the pool. */
   readonly as: string | null;
   readonly price: number;
   readonly sinceMs: number;
@@ -39,7 +39,7 @@ export interface Held {
 export interface Lingering {
   readonly key: Key;
   readonly pool: string;
-  /** What a checkout agrees in that may use them. */
+  /** The attributes that a checkout must have to reuse the seats. */
   readonly holder: string;
   readonly user: string;
   readonly host: string;
@@ -51,11 +51,11 @@ export interface Lingering {
 /** A seat of a named user. */
 export interface Name {
   readonly pool: string;
-  /** Whose it is or, where it is free, whose it was last. */
+  /** The seat's user or, if the seat is free, its last user. */
   user: string;
   sinceMs: number;
   isFree: boolean;
-  /** What the user before still had of it when it went to this one. */
+  /** The share that the previous user still had when the seat was reassigned. */
   leaving: Share | null;
 }
 
@@ -72,7 +72,7 @@ export interface Borrowed {
   readonly price: number;
   readonly sinceMs: number;
   readonly untilMs: number;
-  /** With what its named user has besides; null: its seats are its own. */
+  /** The named user's share. Null if the seats are not shared. */
   readonly share: Share | null;
 }
 
@@ -94,7 +94,7 @@ export interface Waiting {
   readonly holdMs: number;
 }
 
-/** What a request came to where nothing of it stands. */
+/** The outcome of a request that has no grant or queue place now. */
 export type Past =
   | { readonly type: 'done' | 'refused' }
   | { readonly type: 'denied'; readonly denial: ModelDenial }

@@ -3,7 +3,7 @@ import type { ConsumptionView, Denial, EndReason, GrantView, LedgerReply } from 
 /** A grant is known by its session and checkout, so that the model needs no ids. */
 export type Key = `${string}/${number}`;
 
-/** `rule`: where it stands; its text is left out. */
+/** `rule` is only the rule's place, without its text. */
 export type ModelDenial = Omit<Denial, 'message' | 'feature' | 'rule'> & { readonly rule: string };
 /** `share`: by key. */
 export type ModelGrant = Omit<GrantView, 'id'>;
@@ -38,7 +38,7 @@ export type ModelReply =
   | { readonly kind: 'ok' }
   | { readonly kind: 'rejected'; readonly code: string };
 
-/** What the model says of a ledger's reply: its texts and ids left out. `keyOfGrant`: by the ledger's id. */
+/** Converts a ledger's reply to the model's form, without texts and ids. `keyOfGrant` maps the ledger's ids to keys. */
 export function withoutIds(reply: LedgerReply, keyOfGrant: (id: string) => Key): ModelReply {
   switch (reply.kind) {
     case 'granted': {

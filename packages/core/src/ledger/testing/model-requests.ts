@@ -11,7 +11,7 @@ import { ModelMeters } from './model-meters.ts';
 import type { Client } from './model-records.ts';
 import { keyOf, type ModelReply, refused } from './model-replies.ts';
 
-/** The requests of a session: in order, each carried out once, and answered again as things stand. */
+/** The model's session requests: run in order and once each. Repeats are answered from the current state. */
 export class ModelRequests extends ModelMeters {
   protected answer(request: Extract<LedgerCommand, SessionRequest>): ModelReply {
     if (request.awaited > request.seq) return refused('REFUSED');
@@ -157,7 +157,7 @@ export class ModelRequests extends ModelMeters {
     };
   }
 
-  /** The client knows the newest epoch, so what was told with it was heard. */
+  /** The client knows the newest epoch, so it has received the ends reported with it. */
   #showEpoch(client: Client): void {
     for (const past of client.past.values())
       if (past.type === 'ended' && typeof past.untoldSince === 'number') past.untoldSince = null;

@@ -16,14 +16,14 @@ import {
   sum,
 } from './model-terms.ts';
 
-/** Who uses seats together, or one after the other. */
+/** A group of checkouts that share seats or reuse lingering ones. */
 export interface SeatHolder {
-  /** What they agree in. */
+  /** The attributes that they have in common. */
   readonly terms: string;
   readonly isShared: boolean;
 }
 
-/** Which seats are taken, and which of the free ones a checkout can have. Everything is found by looking. */
+/** Which seats are taken, and which of the free ones a checkout can have. Everything is computed by scanning. */
 export class ModelSeats extends ModelSources {
   lingering: Lingering[] = [];
 
@@ -49,7 +49,7 @@ export class ModelSeats extends ModelSources {
     return sum(this.borrowed.filter((one) => one.pool === pool).map(({ count }) => count));
   }
 
-  /** What checkouts of the pool agree in that use seats together, or one after the other; null: nothing. */
+  /** The holder under which the request shares or reuses seats of the pool. Null if it does neither. */
   protected holder(pool: ModelPool, ask: Ask): SeatHolder | null {
     const sharedBy = sharedByOf(pool);
     const { minimumSeconds = 0 } = pool.parts[0]!;
@@ -102,7 +102,7 @@ export class ModelSeats extends ModelSources {
     });
   }
 
-  /** The first of the pools that has the seats, in its overdraft only where none has them within its count. */
+  /** The first of the pools that has the seats, in its overdraft only if none has them within its count. */
   protected firstWithSeats(pools: readonly ModelSource[], ask: Ask): ModelSource | undefined {
     const has = (seats: (pool: ModelPool, parts: readonly ModelFeature[]) => number) =>
       pools.filter(isForAll).find((pool) => {
@@ -112,7 +112,7 @@ export class ModelSeats extends ModelSources {
     return has((_, parts) => countOf(parts)) ?? has((pool, parts) => this.capacity(pool, parts));
   }
 
-  /** Where fewer seats will do: the first of the pools that has so many, and as many as it has. */
+  /** For a request that accepts fewer seats: the first pool that has the minimum, with as many seats as it has. */
   protected firstWithPart(
     pools: readonly ModelSource[],
     ask: Ask,
@@ -133,7 +133,7 @@ export class ModelSeats extends ModelSources {
     return pools.filter(isForAll).find((pool) => this.needed(pool, ask) === 0);
   }
 
-  /** The most that the checkout can have without a seat. */
+  /** The largest count that the checkout can get without taking a seat. */
   protected firstOffered(
     pools: readonly ModelSource[],
     ask: Ask,
@@ -146,12 +146,12 @@ export class ModelSeats extends ModelSources {
     return undefined;
   }
 
-  /** Whether so many more seats would be more than are licensed. */
+  /** Whether `count` more seats would exceed the licensed count. */
   protected overdraws(pool: ModelPool, count: number): boolean {
     return count > 0 && this.inUse(pool.key) + count > countOf(inForce(pool, this.timeMs));
   }
 
-  /** As the license has it, or longer. */
+  /** The license's linger time, or the policy's if that is longer. */
   protected lingerMs(pool: ModelPool): number {
     const { name, parts } = pool;
     if (isNamed(pool)) return 0;
@@ -170,25 +170,28 @@ export class ModelSeats extends ModelSources {
     return sum(free) - kept;
   }
 
-  /** The `max` rule that seats of the pool would go beyond. */
+  /** The `max` rule that seats of the pool would exceed. */
   protected exceeded(pool: ModelSource, ask: Ask): number | undefined {
     const share = this.openShare(pool, ask);
     return this.beyond(ask, share) ?? (pool.as === null ? undefined : this.beyond(asTaken(pool, ask), share));
   }
 
-  /** The rule that the checkout would go beyond while it waits: it has no part in a share yet, and may get seats from any of the pools. */
+  /**
+   * The rule that the checkout would exceed while queued. It is in no share yet, and may get seats from any of the
+   * pools.
+   */
   protected exceededWaiting(pools: readonly ModelSource[], ask: Ask): number | undefined {
     const asks = [ask, ...pools.filter(({ as }) => as !== null).map((pool) => asTaken(pool, ask))];
     return asks.map((one) => this.beyond(one, null)).find((line) => line !== undefined);
   }
 }
 
-/** Whoever comes first has the seats. */
+/** Whether the pool's seats float. */
 function isForAll(pool: ModelPool): boolean {
   return !isNamed(pool);
 }
 
-/** What is asked for, as the seats of a suite or the tokens that serve it. */
+/** Converts the request to seats of the suite or the tokens that serve it. */
 function asTaken({ name, price }: ModelSource, ask: Ask): Ask {
   return { ...ask, feature: name, count: ask.count * price };
 }

@@ -22,7 +22,7 @@ export class ModelSources extends ModelPolicy {
   timeMs: number;
   features: readonly ModelFeature[];
   readonly settings: LedgerSettings;
-  /** Of the license in force. */
+  /** A cache for the license in force. */
   #sources = { of: [] as readonly ModelFeature[], byFeature: new Map<string, readonly ModelSource[]>() };
 
   constructor(features: readonly ModelFeature[], timeMs: number, settings: LedgerSettings) {
@@ -62,7 +62,7 @@ export class ModelSources extends ModelPolicy {
     return [own, others(false), others(true)].flatMap((some) => some.sort(byVersion));
   }
 
-  /** Of each pool the lowest version that will do. */
+  /** The lowest sufficient version of each pool. */
   protected sufficient({ feature, version }: Ask): readonly ModelSource[] {
     const sources = this.sources(feature).filter(
       (source) => version === undefined || compareVersions(versionOf(source), version) >= 0,
@@ -70,7 +70,7 @@ export class ModelSources extends ModelPolicy {
     return sources.filter((source) => sources.find(({ key }) => key === source.key) === source);
   }
 
-  /** Pools that would do, lowest version first. */
+  /** The pools that satisfy the request, lowest version first. */
   protected fitting(ask: Ask): readonly ModelSource[] {
     return this.sufficient(ask).filter((pool) => {
       const endMs = supportEndMs(pool);
@@ -82,7 +82,7 @@ export class ModelSources extends ModelPolicy {
     return as === null ? null : this.barredBy({ ...ask, feature: name });
   }
 
-  /** Those of them that the rules on the pools themselves let the asker use. */
+  /** The fitting pools whose own rules admit the asker. */
   protected admitted(ask: Ask): readonly ModelSource[] {
     return this.fitting(ask).filter((pool) => this.barredFrom(pool, ask) === null);
   }
@@ -99,12 +99,12 @@ export class ModelSources extends ModelPolicy {
     return countOf(parts) + this.#overdraft(pool, parts);
   }
 
-  /** What one checkout could have of the pool if nobody had anything. */
+  /** The most seats that one checkout could get if the pool were unused. */
   protected seatsAtMost(pool: ModelSource): number {
     return isNamed(pool) ? 1 : Math.floor(this.capacity(pool, inForce(pool, this.timeMs)) / pool.price);
   }
 
-  /** Whether the license could serve it now or one day. */
+  /** Whether the license could serve the request now or in the future. */
   protected isServable(ask: Ask): boolean {
     return this.isEnough(this.admitted(ask), ask);
   }
@@ -121,12 +121,12 @@ export class ModelSources extends ModelPolicy {
     return Math.max(0, ...pools.map(({ price }) => entry.count * price));
   }
 
-  /** Queue places that the pool would do for. */
+  /** Queue places that the pool could serve. */
   protected rivals(pool: ModelPool): readonly Waiting[] {
     return this.waiting.filter((entry) => this.admitted(entry).some(({ key }) => key === pool.key));
   }
 
-  /** All who stand in the queue for a feature: with those for others that have a pool in common with it, or with one that has. */
+  /** A feature's queue. It includes entries for features that share a pool with it, directly or transitively. */
   queueFor(feature: string): readonly Waiting[] {
     const groups = poolsOf(this.features).map((pool) => [pool.name, ...coveredBy(pool).map(({ name }) => name)]);
     const names = new Set([feature]);
@@ -138,7 +138,7 @@ export class ModelSources extends ModelPolicy {
   }
 }
 
-/** The version that is had there. */
+/** The version that the source provides. */
 export function versionOf({ as, version }: ModelSource): string {
   return as?.split(' ')[1] ?? version;
 }

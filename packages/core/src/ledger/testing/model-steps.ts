@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import type { PolicyDocument } from '../../policy/document.ts';
 import { policyArbitrary } from './model-policies.ts';
 
-/** Who takes part. */
+/** The clients. */
 export const names = ['p', 'q', 'r'];
 
-/** What a random step wants; how it is read depends on what there is. */
+/** The kind of a random step. Its meaning depends on the current state. */
 const kindArbitrary = fc.oneof(
   { weight: 12, arbitrary: fc.constant('checkout' as const) },
   { weight: 5, arbitrary: fc.constantFrom('checkin' as const, 'assign' as const, 'resume' as const) },
@@ -28,7 +28,7 @@ const kindArbitrary = fc.oneof(
       'extendLeases' as const,
     ),
   },
-  // Opened more often than recovered, or most checkouts would meet closed doors.
+  // `opened` is more frequent than `recover`, or checkouts would be closed most of the time.
   { weight: 1, arbitrary: fc.constantFrom('recover' as const, 'opened' as const, 'opened' as const) },
 );
 const usual = { kind: kindArbitrary, policy: fc.constant<PolicyDocument | undefined>(undefined) };
@@ -52,9 +52,9 @@ const stepLike = <Kind, Policy>(
     shareKey: fc.constantFrom(undefined, 'k'),
     address: fc.constantFrom(undefined, '10.1.2.3', '10.1.9.9', '192.168.0.1'),
     count: fc.constantFrom(1, 1, 1, 1, 2, 3),
-    // More than the count is asked in vain.
+    // A minimum above the count is invalid.
     countMin: fc.constantFrom(undefined, undefined, 1, 1, 2),
-    // Mostly one feature alone; the same twice is asked in vain, too.
+    // Usually a single feature. Naming one twice is invalid too.
     more: fc.oneof(
       { weight: 4, arbitrary: fc.constant<string[]>([]) },
       { weight: 1, arbitrary: fc.array(feature, { maxLength: 2 }) },
@@ -63,7 +63,7 @@ const stepLike = <Kind, Policy>(
     waitMs: fc.constantFrom(0, 5000, 60_000),
     pastQueue: fc.constantFrom(false, false, false, true),
     pick: fc.nat(20),
-    // Most requests are in order and know the epoch; what the others are like says `oddity`.
+    // Most requests are in sequence and have the right epoch. `oddity` selects the defect of the others.
     isProper: fc.constantFrom(true, true, true, false),
     oddity: fc.record({
       seq: fc.constantFrom('next', 'repeat', 'repeat', 'repeat', 'skip', 'first', 'first'),
@@ -74,7 +74,7 @@ const stepLike = <Kind, Policy>(
     // License time mostly goes on; sometimes a stamp is older than the last.
     laterMs: fc.oneof(
       { weight: 400, arbitrary: fc.constantFrom(0, 0, 0, 0, 500, 500, 4000, 20_000, -3000) },
-      // Periods begin anew.
+      // Crosses into a new period.
       { weight: 1, arbitrary: fc.constant(86_400_000) },
     ),
     silentMs: fc.constantFrom(5000, 21_200, 21_200, 31_300, 31_300, 61_600),
@@ -111,7 +111,7 @@ export const stepArbitrary = stepOf(
 export const sharingStepArbitrary = stepOf(fc.constantFrom('h', 'h', 'h', 'l'));
 /** Suites and tokens, with what they cover. */
 export const coveredStepArbitrary = stepOf(fc.constantFrom('l', 'n', 't', 'v', 'v', 'v', 'w'));
-/** Seats of named users, of which there are fewer than users. What they are denied anyway is rarely asked for. */
+/** Named seats, of which there are fewer than users. Requests that are always denied are rare. */
 const namedFeature = fc.constantFrom('o', 'o', 'o', 'y', 'z');
 const naming = { kind: fc.constant('name' as const), policy: fc.constant<PolicyDocument | undefined>(undefined) };
 export const namedStepArbitrary = fc.oneof(
@@ -123,5 +123,5 @@ export const namedStepArbitrary = fc.oneof(
   },
   { weight: 1, arbitrary: stepLike(namedFeature, naming) },
 );
-/** One step of a life. */
+/** One step of a random run. */
 export type Step = typeof stepArbitrary extends fc.Arbitrary<infer S> ? S : never;

@@ -1,14 +1,14 @@
 import type { LedgerSettings } from '../commands.ts';
 import type { TestFeature } from './ledger-rig.ts';
 
-// What the license says, as its text has it.
+// The license's terms, read directly from its fields.
 
 const dayMs = 86_400_000;
 
 /** A feature of a license, with its version. */
 export type ModelFeature = TestFeature & { readonly version: string };
 
-/** The seats of one version of a feature: all that the license files say of it. */
+/** The seats of one version of a feature: its terms from all license files. */
 export interface ModelPool {
   /** `name version`. */
   readonly key: string;
@@ -17,11 +17,11 @@ export interface ModelPool {
   readonly parts: readonly ModelFeature[];
 }
 
-/** A pool for whoever asks for a feature. */
+/** A pool as a source for a requested feature. */
 export interface ModelSource extends ModelPool {
-  /** What it is then asked for as, where it is a suite or tokens: `name version`. */
+  /** For a suite or tokens, the requested feature as `name version`. */
   readonly as: string | null;
-  /** Its seats for one of the feature. */
+  /** The pool's seats that one seat of the feature takes. */
   readonly price: number;
 }
 
@@ -30,12 +30,12 @@ export function holdOf(leaseMs: number, { drift, marginMs }: LedgerSettings): nu
   return Math.ceil(leaseMs * (1 + drift) + marginMs);
 }
 
-/** The lease of what names none. */
+/** The default lease. */
 export function baseLeaseOf({ leaseMs, allowShortLeases }: LedgerSettings): number {
   return allowShortLeases ? leaseMs : Math.max(10_000, leaseMs);
 }
 
-/** By the features of a license: it is read often. */
+/** A cache by the license's features, since the pools are read often. */
 const known = new WeakMap<readonly ModelFeature[], readonly ModelPool[]>();
 
 export function poolsOf(features: readonly ModelFeature[]): readonly ModelPool[] {
@@ -53,7 +53,7 @@ function readPools(features: readonly ModelFeature[]): readonly ModelPool[] {
   });
 }
 
-/** A package is nothing but the seats in it. */
+/** Expands a package into its features. */
 function unpacked({ package: inside, ...feature }: ModelFeature): readonly ModelFeature[] {
   if (inside === undefined) return [feature];
   return inside.map(({ name, version, seats = 1 }) => ({
@@ -65,7 +65,7 @@ function unpacked({ package: inside, ...feature }: ModelFeature): readonly Model
   }));
 }
 
-/** What seats of a pool are good for besides their own feature. */
+/** The other features that a pool's seats can serve. */
 export function coveredBy({ parts }: ModelPool): readonly { name: string; version: string; price: number }[] {
   const { suite = [], tokens = [] } = parts[0]!;
   return [
@@ -74,24 +74,24 @@ export function coveredBy({ parts }: ModelPool): readonly { name: string; versio
   ];
 }
 
-/** Who uses seats of it together. */
+/** The fields that the pool's seats are shared by. */
 export function sharedByOf({ parts }: ModelPool): readonly ('user' | 'host' | 'display' | 'key')[] {
   const { sharedBy, suite, named } = parts[0]!;
   if (named !== undefined) return ['user'];
   return sharedBy ?? (suite === undefined ? [] : ['user', 'host']);
 }
 
-/** Whether each seat of the pool is one user's. */
+/** Whether the pool's seats belong to named users. */
 export function isNamed({ parts }: ModelPool): boolean {
   return parts[0]!.named !== undefined;
 }
 
-/** How many checkouts share a seat; what a named user has is one seat, however often it may be used at once. */
+/** The limit of checkouts that share a seat. A named user has one seat, whatever the limit of simultaneous uses. */
 export function sharersMaxOf(pool: ModelPool): number | undefined {
   return isNamed(pool) ? undefined : pool.parts[0]!.sharersMax;
 }
 
-/** What checkouts agree in that share a seat. */
+/** The attributes that checkouts must have in common to share a seat. */
 export function sharingOf(
   sharedBy: readonly string[],
   values: readonly (string | undefined)[],
@@ -123,7 +123,7 @@ export function overdraftOf(parts: readonly ModelFeature[]): number {
   return sum(parts.map(({ overdraft = 0 }) => overdraft));
 }
 
-/** What is in force or will be. */
+/** The parts that are in force now or later. */
 export function ahead(pool: ModelPool, timeMs: number): readonly ModelFeature[] {
   return pool.parts.filter((part) => timeMs < endMs(part));
 }
@@ -137,7 +137,7 @@ export function startMsOf({ startsAt }: ModelFeature): number {
   return startsAt === undefined ? 0 : Date.parse(startsAt);
 }
 
-/** The end of the days of grace. */
+/** The end of the grace period. */
 export function endMs(feature: ModelFeature): number {
   return termMs(feature.expiresAt) + (feature.graceDays ?? 0) * dayMs;
 }

@@ -5,7 +5,7 @@ import { keyOf, withoutId } from './model-replies.ts';
 import { coveredBy, isMetered, poolsOf } from './model-terms.ts';
 import type { ReferenceModel } from './reference-model.ts';
 
-/** What the model shows of its state. */
+/** The views of the model's state. */
 export function viewsOfModel(model: ReferenceModel) {
   return {
     grants: [
@@ -21,7 +21,7 @@ export function viewsOfModel(model: ReferenceModel) {
   };
 }
 
-/** The same of the state of a ledger. */
+/** The same views of a ledger's state. */
 export function viewsOfLedger(ledger: Ledger, model: ReferenceModel, { keyOf: keyOfGrant }: LedgerKeys) {
   const pools = new Map(ledger.pools().map((pool) => [`${pool.feature} ${pool.version}`, pool]));
   return {
@@ -36,7 +36,7 @@ export function viewsOfLedger(ledger: Ledger, model: ReferenceModel, { keyOf: ke
   };
 }
 
-/** All that can be waited for. */
+/** All features that can have a queue. */
 function featuresOf(model: ReferenceModel): readonly string[] {
   const names = poolsOf(model.features).flatMap((pool) => [pool.name, ...coveredBy(pool).map(({ name }) => name)]);
   return [...new Set([...names, ...model.waiting.map(({ feature }) => feature)])];

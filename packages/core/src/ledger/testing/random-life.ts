@@ -23,7 +23,7 @@ const features: readonly TestFeature[] = [
 const fewer = licenseText([{ name: 'a', count: 2, version: '1.0' }, features[3]!, features[6]!]);
 const more = licenseText(features);
 
-/** One command of a life; all of them are well formed and most take effect. */
+/** One command of a random run; all of them are well formed and most take effect. */
 export const eventArbitrary = fc.record({
   what: fc.constantFrom(
     ...([
@@ -51,7 +51,7 @@ export const eventArbitrary = fc.record({
 });
 export type LifeEvent = typeof eventArbitrary extends fc.Arbitrary<infer E> ? E : never;
 
-/** A rig whose clients do what random events say, in order and with the epochs that they know. */
+/** A rig whose clients act on random events, in sequence and with the epochs that they know. */
 export class RandomLife {
   readonly rig = new LedgerRig(features);
   readonly #clients = [0, 1, 2, 3, 4].map((who) => this.rig.client(`client-${who}`, whoIs(who)));
@@ -142,7 +142,7 @@ export class RandomLife {
       tick: () => rig.run({ kind: 'tick' }),
       recover: () => {
         rig.run({ kind: 'recover' });
-        // Most of a life goes on with open doors.
+        // Checkouts stay open for most of a run.
         return pick % 4 === 0 ? undefined : rig.run({ kind: 'opened' });
       },
       opened: () => rig.run({ kind: 'opened' }),
@@ -151,7 +151,7 @@ export class RandomLife {
   }
 }
 
-/** Some are whom the policies name. */
+/** The policies name some of these clients. */
 function whoIs(who: number): Who {
   return {
     user: `user-${who}`,

@@ -15,9 +15,8 @@ interface ModelLicense {
 export type ModelCommand = Exclude<LedgerCommand, AssignCommand> | (AssignCommand & { readonly from?: string });
 
 /**
- * The rules of the ledger written for reading, not for speed: lists that are searched from end to end, nothing counted
- * along, nothing kept that could be found by looking. It has no limits, and ends everything due at once. Ids in commands
- * are keys.
+ * The rules of the ledger written for reading, not for speed: linear searches, no running counters, and no derived
+ * state. It has no limits, and ends everything due at once. Ids in commands are keys.
  */
 export class ReferenceModel extends ModelRequests {
   constructor(command: OpenCommand) {
@@ -38,7 +37,7 @@ export class ReferenceModel extends ModelRequests {
   #run(command: ModelCommand): ModelReply {
     this.timeMs = Math.max(this.timeMs, Math.floor(command.at));
     this.#passTime();
-    // In the order in which they ended: one that ended while leases were longer keeps the later ones.
+    // In the order in which they ended: one that ended while leases were longer delays forgetting the later ones.
     for (const [id, ended] of this.past) {
       if (ended.untilMs > this.timeMs) break;
       this.past.delete(id);
@@ -159,7 +158,7 @@ export class ReferenceModel extends ModelRequests {
   }
 }
 
-/** All that the license files of a command name, but for those that another of them supersedes. */
+/** The features of a command's license files, except those of superseded files. */
 function featuresOf({ license, others = [] }: OpenCommand | InstallCommand): readonly ModelFeature[] {
   const licenses = [license, ...others].map((text) => JSON.parse(text) as ModelLicense);
   const superseded = licenses.flatMap(({ supersedes = [] }) => supersedes);
