@@ -18,10 +18,10 @@ import { nameServers, signFor, vendor } from '../src/cluster/cluster-license.ts'
 const sessionCount = 1_000;
 const heartbeats = 200_000;
 const checkouts = 50_000;
-/** Messages that all clients together have under way. */
+/** The total of messages in flight over all clients. */
 const windowSize = 500;
 
-/** A client's end of a connection that is a function call. */
+/** The client's end of a connection that is implemented by function calls. */
 class Line {
   onAnswer: (text: string) => void = () => {};
   #toServer: (frame: Frame) => void = () => {};
@@ -59,7 +59,7 @@ const calls: TransportFactory = () => ({
   },
 });
 
-/** One session on a line of its own; without logic. */
+/** One session on its own connection, without client logic. */
 interface Party {
   readonly line: Line;
   readonly id: string;
@@ -91,7 +91,10 @@ const server = createServer({
 await server.start();
 while (server.inspect().ledger.licenseText() === null) await new Promise((resolve) => setImmediate(resolve));
 
-/** Keeps `windowSize` messages under way until `count` were answered; `next` says one of the party. Prints the rate. */
+/**
+ * Keeps `windowSize` messages in flight until `count` are answered, and prints the rate. `next` sends a party's next
+ * message.
+ */
 async function measure(
   what: string,
   count: number,

@@ -17,7 +17,7 @@ const failuresFolder = 'sim-failures';
 
 const print = (...lines: readonly string[]): void => void process.stdout.write(`${lines.join('\n')}\n`);
 
-/** A seed that nobody has chosen. */
+/** A random seed. */
 function drawSeed(): number {
   return new DataView(runtime.random(4).buffer).getUint32(0);
 }
@@ -48,7 +48,7 @@ async function simulate(command: Command): Promise<number> {
   }
 }
 
-/** Runs one schedule, and shrinks it where that is wanted. */
+/** Runs one schedule, and shrinks it if that is wanted. */
 async function simulateOne(command: Command, schedule: Schedule): Promise<number> {
   const { json, traceLines, history } = command;
   const beganMs = runtime.monotonic();
@@ -98,7 +98,7 @@ function sizeLine({ seconds, faults, deeds, clients }: Schedule): string {
 }
 
 async function plant(command: Command): Promise<number> {
-  // Only here, since it needs the sources and what bundles them.
+  // Imported on demand, since it needs the sources and the bundler.
   const { runPlanted } = await import('./planted/planted-run.ts');
   const firstSeed = command.firstSeed ?? drawSeed();
   return runPlanted({ ...command, firstSeed, jobs: jobsOf(command), print });

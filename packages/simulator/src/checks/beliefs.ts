@@ -15,7 +15,7 @@ export interface Believed {
   readonly ended: unknown;
 }
 
-/** The grants that clients believe to hold, by their own clocks, after every event (I3). */
+/** The grants that clients believe they hold, by their own clocks, after every event (I3). */
 export class Beliefs {
   readonly #fail: Fail;
   readonly #seatsOf: (feature: string) => number;
@@ -24,7 +24,7 @@ export class Beliefs {
   /** By feature: an upper bound of the seats that are held. It includes grants that have ended since the last count. */
   #possible = new Map<string, number>();
 
-  /** `seatsOf`: how many seats of a feature there are, or still taken after a license that has fewer. */
+  /** `seatsOf`: a feature's licensed seats, or the seats still in use after the license has shrunk. */
   constructor(seatsOf: (feature: string) => number, fail: Fail) {
     this.#fail = fail;
     this.#seatsOf = seatsOf;

@@ -17,7 +17,7 @@ export interface WatchedProcess {
   readonly isRolledBack: () => boolean;
 }
 
-/** What the checks of consensus need of the rest of the run. */
+/** Dependencies of the consensus checks. */
 export interface ConsensusChecksParts {
   readonly fail: Fail;
   readonly note: (server: string, what: string) => void;
@@ -35,7 +35,7 @@ interface Watched extends WatchedProcess {
   readonly consensus: Consensus<unknown>;
   /** The incarnation of its data folder. */
   readonly incarnation: string;
-  /** Since when it has believed to be in control although a later term has begun; undefined: it does not. */
+  /** Since when it has believed that it is in control although a later term has begun; undefined: it does not. */
   deposedSinceMs: number | undefined;
   hasStarted: boolean;
   /** Its disk lacks entries that it has acknowledged, and its peers know that. */
@@ -56,9 +56,9 @@ interface Acknowledged {
 const onTheWayMsMax = 1_500;
 
 /**
- * Watches the calls between each server and its consensus. There is one server in control per term, and only the newest one confirms rounds (I1). No
- * entry of an older term is committed by counting (Raft paper, 5.4.2). A change of control loses nothing (I4). Only a server that has lost its disk is
- * treated so (I8).
+ * Watches the calls between each server and its consensus. There is one server in control per term, and only the newest
+ * one confirms rounds (I1). No entry of an older term is committed by counting (Raft paper, 5.4.2). A change of control
+ * loses nothing (I4). Only a server that has lost its disk is treated as having lost it (I8).
  */
 export class ConsensusChecks {
   readonly #parts: ConsensusChecksParts;
@@ -83,7 +83,7 @@ export class ConsensusChecks {
     return this.#newestControl;
   }
 
-  /** Who gained control last. */
+  /** The latest gain of control. */
   get control(): Control | undefined {
     return this.#control;
   }
@@ -173,7 +173,7 @@ export class ConsensusChecks {
       return;
     }
     if (watched.leads?.term !== term) watched.leads = { term, commitIndex, lastIndex };
-    // Its first own entry was the last one when it was first seen to lead.
+    // The leader's first entry was its last one when it was first seen to lead.
     const { commitIndex: before, lastIndex: own } = watched.leads;
     if (commitIndex > before && commitIndex < own)
       this.#parts.fail(

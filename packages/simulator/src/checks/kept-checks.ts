@@ -1,13 +1,13 @@
 import type { Control } from './control.ts';
 import type { Fail } from './violation.ts';
 
-/** What the checks of kept seats need of the rest of the run. */
+/** Dependencies of the checks of kept seats. */
 export interface KeptChecksParts {
   readonly nowMs: () => number;
   readonly fail: Fail;
-  /** Since when a quorum has been up that these hosts reach, and nothing has gone wrong anywhere, ms; undefined: there is none. */
+  /** Since when these hosts have reached a running quorum, with no fault anywhere. Undefined if they don't. */
   readonly calmSinceMs: (hosts: readonly string[]) => number | undefined;
-  /** Who gained control last. */
+  /** The latest gain of control. */
   readonly control: () => Control | undefined;
   /** Whether only faults move control: no operator drains a server, and there is no failback. */
   readonly isSteady: boolean;

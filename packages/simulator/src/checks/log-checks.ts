@@ -33,27 +33,28 @@ export interface FirstApplied {
   readonly ledger: Ledger;
 }
 
-/** What the checks of the log need of the rest of the run. */
+/** Dependencies of the log checks. */
 export interface LogChecksParts {
   readonly fail: Fail;
-  /** A grant exists only once so many servers have it on disk (docs/guarantees.md, I4 Nothing lost). */
+  /** A grant exists only once this many servers have it on disk (docs/guarantees.md, I4 Nothing lost). */
   readonly quorum: number;
   /** Whether the client of this grant believes that it holds it, now. */
   readonly isHeld: (grant: string) => boolean;
   /** A grant has ended before its lease has run out. */
   readonly released: (grant: string) => void;
-  /** How many disks have this very entry, synced. */
+  /** The number of disks that have synced exactly this entry. */
   readonly copiesOf: (index: number, command: Uint8Array) => number;
   /** Called once for each entry of the log, when the first server applies it. */
   readonly onEntry: (entry: FirstApplied) => void;
   readonly nowMs: () => number;
-  /** Who gained control last; undefined before the first. */
+  /** The latest gain of control; undefined before the first. */
   readonly control: () => Control | undefined;
 }
 
 /**
- * Compares what all servers apply, entry by entry: one log (I4), one state (I9), never oversold (I2), license time never runs back and never leaps (I7),
- * nothing ends while its client holds it (I3, from the servers' side), and a queue serves who is there, its head first.
+ * Compares what all servers apply, entry by entry: one log (I4), one state (I9), never oversold (I2), license time
+ * never runs back and never leaps (I7), nothing ends while its client holds it (I3, from the servers' side), and a
+ * queue serves connected clients, its head first.
  */
 export class LogChecks {
   readonly #parts: LogChecksParts;
@@ -67,7 +68,7 @@ export class LogChecks {
   #servers: ReadonlySet<string> = new Set();
   /** By pool: seats taken at the newest entry. A license that has fewer evicts nobody (I2). */
   readonly #taken = new Map<string, number>();
-  /** Of each feature at the newest entry: its seats, or more where a license with fewer found them taken. */
+  /** By feature, at the newest entry: its licensed seats, or more if these were in use when the license shrank. */
   #seats: ReadonlyMap<string, number> = new Map();
   #newestIndex = 0;
 
@@ -101,7 +102,7 @@ export class LogChecks {
     return this.#time.newestMs;
   }
 
-  /** Grants of sessions that stand at the newest entry. */
+  /** The grants that sessions have at the newest entry. */
   standing(): readonly GrantView[] {
     return [...this.#grants.values()].filter(({ state }) => state !== 'lingering' && state !== 'borrowed');
   }
@@ -192,7 +193,7 @@ export class LogChecks {
     }
   }
 
-  /** The ledger has exactly the grants that its events tell of. */
+  /** The ledger must have exactly the grants that its events have reported. */
   #checkGrants(ledger: Ledger, index: number): void {
     let grants = 0;
     for (const { id } of ledger.grants()) {

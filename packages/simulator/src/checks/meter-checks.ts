@@ -20,12 +20,15 @@ export class MeterChecks {
     }
   }
 
-  /** A client was told that it has used so many. */
+  /** A client was told that it has used `count` units. */
   told(count: number): void {
     this.#told += count;
   }
 
-  /** A client that asked for so many units has died or given up before the answer. Any number of them may have been used. */
+  /**
+   * A client that asked for `count` units has died or given up before the answer. Any number of them may have been
+   * used.
+   */
   unresolved(count: number): void {
     this.#unresolved += count;
   }

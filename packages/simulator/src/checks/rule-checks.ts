@@ -27,7 +27,10 @@ export class RuleChecks {
     this.#fail = fail;
   }
 
-  /** Undefined before the first entry, and where the ledger began with the rules of an older version, which the model does not have. */
+  /**
+   * Undefined before the first entry, and if the ledger began with the rules of an older version, which the model does
+   * not have.
+   */
   get model(): ReferenceModel | undefined {
     return this.#model;
   }

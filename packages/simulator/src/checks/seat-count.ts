@@ -1,4 +1,4 @@
-/** Something that has seats. */
+/** A grant or borrow, as far as its seats are counted. */
 interface Seated {
   readonly count: number;
   /** Grants with the same share use the same seats. Together they take as many as the largest of them. */

@@ -21,7 +21,7 @@ export type Feature = Terms['features'][number];
 /** The most seats of an uncounted feature that a client asks for at once. */
 const uncountedSeats = 4;
 
-/** Seats that a feature has, without its overdraft, as far as somebody may ask for them. */
+/** The count that clients' requests are based on: a feature's seats without its overdraft. */
 export function countedSeats({ count }: Feature): number {
   return count === 'uncounted' ? uncountedSeats : count;
 }
@@ -32,7 +32,7 @@ export const defaultFeatures: readonly Feature[] = [{ name: 'compare', version: 
 /** One Ed25519 key pair for each number. */
 export const keyPair = (fill: number): Promise<KeyPair> => ed25519Scheme.generate(new Uint8Array(32).fill(fill));
 
-/** Who signs the licenses of all clusters. */
+/** The key pair that signs the licenses of all clusters. */
 export const vendor: KeyPair = await keyPair(1);
 
 /** Servers with their identities, in order of rank. */

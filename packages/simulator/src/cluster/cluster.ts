@@ -26,7 +26,7 @@ import { ClusterServer, type ClusterServerParts } from './cluster-server.ts';
 import { type HelloOptions, ScriptedLink } from './scripted-link.ts';
 import { ScriptedSession } from './scripted-session.ts';
 
-/** What a {@link Cluster} is made with. */
+/** Options of a {@link Cluster}. */
 export interface ClusterOptions extends Pick<ServerOptions, 'failback' | 'failbackAfterMs' | 'returnMsOfClient'> {
   readonly seed?: number | string;
   /** Default 3. */
@@ -50,7 +50,7 @@ export interface ClusterOptions extends Pick<ServerOptions, 'failback' | 'failba
 const lan: ConsensusTiming = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 };
 const settingsDefault: LedgerSettings = { leaseMs: 60_000, drift: 0.01, marginMs: 1_000, allowShortLeases: true };
 const syncMs = 1;
-/** A condition that does not come true within this time never will, ms. */
+/** The timeout of each wait, in virtual time. */
 const awaitMsMax = 60_000;
 
 /** Real servers and clients in one virtual world, which simulates time, network and disks. */
@@ -149,12 +149,11 @@ export class Cluster {
     return isServing() as ClusterServer;
   }
 
-  /** Lets time go by, ms. */
   async run(forMs: number): Promise<void> {
     await this.world.run({ forMs });
   }
 
-  /** Lets time go by until `holds` does. Throws after `withinMs`. Answers how long it took, ms. */
+  /** Advances time until `holds` returns true, and returns the elapsed milliseconds. Throws after `withinMs`. */
   async until(what: string, holds: () => boolean, withinMs = awaitMsMax): Promise<number> {
     const fromMs = this.world.nowMs;
     if (await this.world.run({ forMs: withinMs, until: holds })) return this.world.nowMs - fromMs;
@@ -162,7 +161,7 @@ export class Cluster {
     throw new Error(`waited ${withinMs} ms in vain for ${what}; ${states}`);
   }
 
-  /** Lets time go by until the promise is settled. */
+  /** Advances time until the promise settles. */
   async during<Value>(promise: Promise<Value>, withinMs = awaitMsMax): Promise<Value> {
     let isSettled = false;
     const settle = (): void => {

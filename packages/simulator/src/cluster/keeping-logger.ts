@@ -13,7 +13,7 @@ export interface KeepingLogger extends Logger {
   readonly lines: readonly LogLine[];
 }
 
-/** A run may be long: so many lines tell what happened last. */
+/** The number of recent lines that are kept, since a run may be long. */
 const linesMax = 10_000;
 
 /** `nowMs`: the time that lines are stamped with. `onLine` is called with each. */

@@ -36,7 +36,7 @@ export class ScriptedSession {
     return { t: 'checkout', ...this.#nextOpening(), feature, count, ...more };
   }
 
-  /** The next consumption, not sent; under an id of its own unless it has one. */
+  /** Builds the next consumption without sending it. It gets a new id unless `wanted` has one. */
   consumeMessage(
     wanted: Pick<ConsumeMessage, 'feature' | 'count'> & { readonly consumption?: string },
   ): ConsumeMessage {
@@ -60,14 +60,14 @@ export class ScriptedSession {
     return this.noting(await this.link.ask(this.checkoutMessage(wanted)));
   }
 
-  /** Checks out; throws where it was not granted. */
+  /** Checks out; throws if it was not granted. */
   async hold(wanted: Wanted = {}): Promise<Message<'granted'>['grant']> {
     const answer = await this.checkout(wanted);
     if (answer.t !== 'granted') throw new Error(`not granted: ${JSON.stringify(answer)}`);
     return answer.grant;
   }
 
-  /** Begins the session, and leaves it with nothing. */
+  /** Begins the session, and leaves it without grants. */
   async begin(): Promise<void> {
     await this.checkin((await this.hold()).id);
   }
@@ -105,14 +105,14 @@ export class ScriptedSession {
     return this.noting(await link.ask(this.resumeMessage()));
   }
 
-  /** Sends a heartbeat and answers its number. */
+  /** Sends a heartbeat and returns its number. */
   beat(): number {
     this.#heartbeats++;
     this.link.send({ t: 'heartbeat', session: this.id, epoch: this.epoch, number: this.#heartbeats });
     return this.#heartbeats;
   }
 
-  /** What a heartbeat of that number was answered with so far. */
+  /** The answer to that heartbeat, if it has arrived. */
   beatAnswer(number: number): Message<'heartbeatAnswer'> | Message<'heartbeatRefused'> | undefined {
     return this.link.heard.find(
       (message): message is Message<'heartbeatAnswer'> | Message<'heartbeatRefused'> =>
@@ -120,14 +120,14 @@ export class ScriptedSession {
     );
   }
 
-  /** Notes the epoch that an answer tells. */
+  /** Records the epoch of an answer. */
   noting<A extends Answer>(answer: A): A {
     if (answer.t === 'denied') this.#isDenied = answer.epoch === 0;
     if ('epoch' in answer) this.epoch = Math.max(this.epoch, answer.epoch);
     return answer;
   }
 
-  /** What makes the next request of the session one; takes its number. */
+  /** Takes the next sequence number, and returns the request's envelope. */
   nextRequest(): Envelope {
     this.seq++;
     const { id: session, seq, epoch, link } = this;

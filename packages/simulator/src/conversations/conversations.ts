@@ -7,7 +7,7 @@ const features = [
   { name: 'render', version: '1.0', count: 100, metered: 'once' as const },
 ];
 
-/** What is said, and what for. */
+/** A scripted conversation with its title. */
 interface Conversation {
   readonly title: string;
   readonly speak: (recorder: Recorder, cluster: Cluster) => Promise<void>;

@@ -13,7 +13,7 @@ export type ConversationLine =
   | { readonly link: number; readonly server: unknown }
   | { readonly link: number; readonly ended: 'client' | 'server' | 'lost' };
 
-/** Writes down what goes over some links between one client and the servers of a cluster, in the order in which the client sees it. */
+/** Records the messages between one client and the servers of a cluster, in the order in which the client sees it. */
 export class Recorder {
   readonly lines: ConversationLine[];
   readonly #cluster: Cluster;
@@ -24,7 +24,7 @@ export class Recorder {
     this.lines = [{ title, vendorKey: vendor.publicKey }];
   }
 
-  /** What a person should know before the next line. */
+  /** Adds a note for the reader before the next line. */
   note(text: string): void {
     this.lines.push({ note: text });
   }
@@ -43,7 +43,7 @@ export class Recorder {
     return opened;
   }
 
-  /** The client ends a connection in order; resolves when it has. */
+  /** Closes a connection gracefully, and waits until it is closed. */
   async close(link: ScriptedLink): Promise<void> {
     link.close();
     await this.#cluster.until('the end of a link', () => link.closed !== undefined);

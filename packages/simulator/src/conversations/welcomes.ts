@@ -5,7 +5,7 @@ import type { ConversationLine } from './recorder.ts';
 
 type Welcome = Extract<ServerMessage, { t: 'welcome' }>;
 
-/** A welcome, and whether a client that trusts `vendorKey` and sent `nonce` may believe it. */
+/** A welcome, and whether a client that trusts `vendorKey` and sent `nonce` may accept it. */
 export interface WelcomeVector {
   readonly name: string;
   readonly vendorKey: string;
@@ -14,7 +14,7 @@ export interface WelcomeVector {
   readonly welcome: object;
 }
 
-/** One true welcome, taken from a recorded conversation, and the ways in which one can be false. */
+/** One valid welcome from a recorded conversation, and invalid variants of it. */
 export async function welcomeVectors(lines: readonly ConversationLine[]): Promise<readonly WelcomeVector[]> {
   const welcome = lines
     .flatMap((line) => ('server' in line ? [line.server as ServerMessage] : []))

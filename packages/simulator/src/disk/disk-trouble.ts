@@ -14,7 +14,7 @@ const kinds = [
   'rename',
 ] as const;
 
-/** Lets one thing go wrong at the disk from now on, or at one of its next calls. */
+/** Injects one random disk fault, either lasting or for one of the next calls. */
 export function makeTrouble(disk: LogDisk, random: SeededRandom): void {
   const { faults } = disk;
   let after = random.between(0, 6);

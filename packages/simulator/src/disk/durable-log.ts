@@ -21,14 +21,14 @@ export class DurableLog {
   #entries = new Map<number, LogEntry>();
   #lastIndex = 0;
   #segment: SegmentInspection | undefined;
-  /** Of that segment. */
+  /** The file of that segment. */
   #file: SimulatedFile | undefined;
 
   constructor(files: () => ReadonlyMap<string, SimulatedFile>) {
     this.#files = files;
   }
 
-  /** The platter has changed in another way than by appends. */
+  /** Drops the cache after durable data has changed other than by appends. */
   forget(): void {
     this.#entries = new Map();
     this.#lastIndex = 0;
@@ -66,13 +66,13 @@ export class DurableLog {
 
   #readOn(): void {
     const segments = this.#segments();
-    // A wipe begins with the same numbers again, and a settled tail is another file of the same name.
+    // A wipe reuses segment numbers, and settling a tail replaces the file under the same name.
     if (this.#segment !== undefined && !segments.some(({ file }) => file === this.#file)) this.forget();
     for (const { number, file } of segments) {
       if (number < (this.#segment?.number ?? 0)) continue;
       const before = number === this.#segment?.number ? this.#segment : undefined;
       const read = inspectSegment(file.durable, before);
-      // A header counts with its first batch.
+      // A header is valid only together with its first batch.
       if (read === undefined || read.offset === headerBytes) return;
       if (before === undefined && (read.isReset || this.#segment === undefined)) {
         this.#entries.clear();
@@ -90,7 +90,7 @@ export class DurableLog {
     this.#lastIndex = entry.index;
   }
 
-  /** Of the last run of numbers without a gap, in their order. */
+  /** The last run of consecutively numbered segments, in order. */
   #segments(): { readonly number: number; readonly name: string; readonly file: SimulatedFile }[] {
     const found = [...this.#files()].flatMap(([path, file]) => {
       const match = segmentPattern.exec(basename(path));

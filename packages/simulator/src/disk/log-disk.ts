@@ -14,12 +14,12 @@ export class LogDisk extends SimulatedDisk {
   damagedAt: DamagedPlace | undefined;
   readonly #log = new DurableLog(() => this.platter);
 
-  /** The entry of that index, as it is on the platter now; undefined where there is none, or a snapshot has taken its place. */
+  /** The durable entry at `index`. Undefined if there is none, or if it is compacted. */
   entryAt(index: number): LogEntry | undefined {
     return this.#log.entryAt(index);
   }
 
-  /** The last entry that the newest snapshot on the platter stands for; 0 where there is none. */
+  /** The last index that the newest durable snapshot covers, or 0 without a snapshot. */
   get snapshotIndex(): number {
     return this.#log.snapshotIndex;
   }
@@ -38,12 +38,12 @@ export class LogDisk extends SimulatedDisk {
     return this.damagedAt;
   }
 
-  /** Whether {@link LogDisk.damage} finds a place now. It depends on the platter alone, not on processes. */
+  /** Whether {@link LogDisk.damage} finds a place now. It depends on durable data alone, not on processes. */
   get isDamageable(): boolean {
     return this.#provenRanges().length > 0;
   }
 
-  /** Bit rot in the newest snapshot. Answers whether there is one. */
+  /** Corrupts the newest snapshot. Returns whether there is one. */
   damageSnapshot(): boolean {
     const name = this.names().findLast((each) => each.startsWith('snapshot-'));
     if (name === undefined) return false;
@@ -56,13 +56,13 @@ export class LogDisk extends SimulatedDisk {
     this.damagedAt = undefined;
   }
 
-  /** An older copy was restored (docs/guarantees.md, I8 No vote after data loss). Only while no store has it open. */
+  /** Restores an older copy (docs/guarantees.md, I8 No vote after data loss). No store may have the disk open. */
   override rollback(to: LogDisk): void {
     super.rollback(to);
     this.damagedAt = undefined;
   }
 
-  /** A copy of what is on the platter now, such as a backup. */
+  /** Copies the durable data, as a backup does. */
   clone(): LogDisk {
     const copy = new LogDisk(this.random.fork('clone'));
     copy.rollback(this);
@@ -73,7 +73,7 @@ export class LogDisk extends SimulatedDisk {
     this.#log.forget();
   }
 
-  /** Of files that processes see as well. */
+  /** Only ranges in files that processes can still see. */
   #provenRanges(): FileRange[] {
     const names = new Set(this.names());
     return this.#log.provenRanges().filter(({ file }) => names.has(file));

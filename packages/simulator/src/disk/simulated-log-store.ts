@@ -2,16 +2,15 @@ import { fileLogStore } from '@lic/consensus';
 import type { LogStore } from '@lic/interfaces';
 import type { DiskTiming, SimulatedDisk } from '@lic/testkit';
 
-/** How a store lies on a {@link SimulatedDisk}. */
+/** Options of a store on a {@link SimulatedDisk}. */
 export interface SimulatedLogStoreOptions extends DiskTiming {
   /** Default 16 KiB: a run goes through many segments. */
   readonly segmentBytes?: number;
 }
 
-/** Segments of a simulated log. */
 const segmentBytesDefault = 16 * 1_024;
 
-/** The real log, as the process makes it that lives now, on a simulated disk. */
+/** Creates the real log store on a simulated disk, for the current process. */
 export function simulatedLogStore(disk: SimulatedDisk, options: SimulatedLogStoreOptions = {}): LogStore {
   const { runtime, segmentBytes = segmentBytesDefault, ...timing } = options;
   return fileLogStore({

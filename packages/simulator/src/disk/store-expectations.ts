@@ -10,22 +10,24 @@ export function insist(holds: boolean, what: () => string): asserts holds {
 }
 
 /**
- * What a log store may contain after a crash: everything that it acknowledged, and of the calls under way any number, in order. Only rotten bits
- * excuse less, and then the store has to report damage.
+ * What a log store may contain after a crash: everything that it acknowledged, plus any prefix of the pending calls. It
+ * may contain less only after bit rot, and must then report damage.
  */
 export class StoreExpectations {
-  /** As acknowledged. */
+  /** The acknowledged log. */
   #log: LogModel = emptyLog;
   /** The acknowledged log, and what each unanswered call would have made of it, in order. */
   #possible: LogModel[] = [emptyLog];
-  /** Saved ones, newest first. The older one is the reserve. */
+  /** Saved snapshots, newest first. The older one is the reserve. */
   #snapshots: readonly SnapshotMeta[] = [];
-  /** All since the store was empty or reset, newest first. A power cut may bring back a file that was deleted. */
+  /**
+   * All snapshots since the store was empty or reset, newest first. A power cut may bring back a file that was deleted.
+   */
   #everSaved: readonly SnapshotMeta[] = [];
   #snapshotUnderWay: SnapshotMeta | undefined;
   /** Snapshots whose saving failed. Their file may have been renamed already, so a power cut may bring them back. */
   #failedSnapshots: SnapshotMeta[] = [];
-  /** Logs that a write with an unknown outcome may have left on the platter. */
+  /** Logs that a write with an unknown outcome may have left on disk. */
   #inDoubt: readonly LogModel[] = [];
   /** The owner's record as text, or empty: the saved one, and those that were being saved since. */
   #owners: readonly string[] = [''];
@@ -39,7 +41,7 @@ export class StoreExpectations {
     return this.#log;
   }
 
-  /** The last entry that the newest snapshot stands for; 0: there is no snapshot. */
+  /** The last entry that the newest snapshot covers; 0: there is no snapshot. */
   get snapshotIndex(): number {
     return this.#snapshots[0]?.index ?? 0;
   }
@@ -48,7 +50,7 @@ export class StoreExpectations {
     this.#isRotten = true;
   }
 
-  /** A write is called on top of `before`. Answers the log with it. */
+  /** Records a pending write on top of `before`. Returns the resulting log. */
   writing(before: LogModel, write: LogWrite): LogModel {
     if (write.vote !== undefined) this.#everWritten.add(`${write.vote.term}/${write.vote.votedFor}`);
     for (const entry of write.entries ?? []) this.#everWritten.add(entryLine(entry));
@@ -72,7 +74,10 @@ export class StoreExpectations {
     this.#owners = [owner];
   }
 
-  /** `reset`: the log that a snapshot from another server leaves, wherever it is found, also before `resetTo`. */
+  /**
+   * `reset`: the log after a snapshot from another server. It applies as soon as that snapshot is found, even before
+   * `resetTo`.
+   */
   savingSnapshot(meta: SnapshotMeta, reset?: LogModel): void {
     this.#snapshotUnderWay = meta;
     if (reset !== undefined) this.#possible.push(reset);
@@ -160,7 +165,10 @@ export class StoreExpectations {
     this.#follow(snapshot);
   }
 
-  /** Behind an older snapshot there may be entries that a newer one had replaced, and whose files a power cut has brought back. */
+  /**
+   * An older snapshot may be followed by entries that a newer one had replaced, if a power cut has brought their files
+   * back.
+   */
   #longer(contents: StoreContents, afterIndex: number): LogModel | undefined {
     const isSame = (model: LogModel): boolean =>
       model.entries.length > 0 && logLine(contents, model.baseIndex) === logLine(model, model.baseIndex);
@@ -178,7 +186,7 @@ export class StoreExpectations {
     }
   }
 
-  /** What is left of a damaged log was written once, and has no gap. */
+  /** The rest of a damaged log must have been written at some time, and must have no gap. */
   #compareDamaged({ entries, vote, snapshot, damage }: StoreContents): void {
     insist(this.#isRotten, () => `damage without rot: ${JSON.stringify(damage)}`);
     insist(damage !== undefined && damage.file !== '' && damage.offset >= 0, () => 'damage without file and offset');

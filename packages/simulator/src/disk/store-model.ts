@@ -1,7 +1,7 @@
 import type { LogEntry, LogWrite, SnapshotMeta, StoreContents, Vote } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
 
-/** What a log should hold: a model of the contract of `LogStore`. Entries in front of the newest snapshot stay in it. */
+/** What a log should hold: a model of the contract of `LogStore`. Entries before the newest snapshot stay in it. */
 export interface LogModel {
   readonly vote: Vote;
   readonly baseIndex: number;
@@ -26,7 +26,7 @@ export function written(model: LogModel, { vote, entries = [] }: LogWrite): LogM
   };
 }
 
-/** One line for an entry with all that tells it from others. */
+/** One line that identifies an entry. */
 export function entryLine({ index, term, kind, data }: LogEntry): string {
   return `${index}@${term}${kind[0]}${data.byteLength}:${data[0] ?? '-'}:${data.at(-1) ?? '-'}`;
 }
@@ -55,7 +55,7 @@ export function drawWrite(random: SeededRandom, model: LogModel, snapshotIndex: 
   return vote === undefined ? { entries } : { vote, entries };
 }
 
-/** The bytes of a snapshot: its index and term tell them. */
+/** A snapshot's bytes, derived from its index and term. */
 export function snapshotBytes({ index, term }: SnapshotMeta): Uint8Array {
   return new Uint8Array((index * 397 + term * 31) % 3_000).fill((index + term) & 0xff);
 }

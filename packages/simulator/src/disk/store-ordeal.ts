@@ -13,7 +13,7 @@ import { LogDisk } from './log-disk.ts';
 import { BrokenStore, insist, StoreExpectations } from './store-expectations.ts';
 import { drawWrite, logLine, snapshotBytes, snapshotChunks } from './store-model.ts';
 
-/** What a run went through. */
+/** Counts of the events in a run. */
 export interface OrdealCounts {
   lives: number;
   acknowledged: number;
@@ -61,7 +61,7 @@ export class StoreOrdeal {
     return this.counts;
   }
 
-  /** Lives for at most so many turns of the microtask queue. The crash then interrupts whatever is under way. */
+  /** Runs for at most `turns` turns of the microtask queue. The crash then interrupts whatever is under way. */
   async #liveUntil(store: LogStore, turns: number): Promise<void> {
     let isDone = false;
     let failure: Error | undefined;
@@ -118,7 +118,7 @@ export class StoreOrdeal {
     return store;
   }
 
-  /** An `open` that fails for a passing reason leaves a store that can be opened later. */
+  /** An `open` that fails for a temporary reason leaves a store that can be opened later. */
   async #openWithoutHandles(store: LogStore): Promise<void> {
     const { faults } = this.#disk;
     faults.hasNoHandles = true;
@@ -255,7 +255,7 @@ export class StoreOrdeal {
     });
   }
 
-  /** Repeats it until it succeeds, because nothing may be written before. */
+  /** Retries the reset until it succeeds, because nothing may be written before. */
   async #resetTo(store: LogStore, meta: SnapshotMeta): Promise<void> {
     for (;;) {
       const code = await this.#codeOf(store.resetTo(meta));
@@ -270,7 +270,9 @@ export class StoreOrdeal {
     if (code !== 'done') await this.#afterFailure(store, code);
   }
 
-  /** After a passing failure the store works on. After any other it refuses everything until it is opened again. */
+  /**
+   * After a temporary failure the store keeps working. After any other it refuses everything until it is opened again.
+   */
   async #afterFailure(store: LogStore, code: string): Promise<void> {
     this.counts.faults++;
     if (this.#random.chance(0.5)) endTrouble(this.#disk);
@@ -312,7 +314,7 @@ async function compareSnapshot(store: LogStore, snapshot: SnapshotMeta | undefin
   );
 }
 
-/** A {@link BrokenStore} is no error of the store, and is thrown on. */
+/** A {@link BrokenStore} is no error of the store, and is rethrown. */
 async function codeOf(call: Promise<unknown>): Promise<string> {
   try {
     await call;

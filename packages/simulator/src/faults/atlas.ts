@@ -11,14 +11,17 @@ export interface Disturbance {
 /** How a disk was lost. */
 export type MemoryFault = 'diskLost' | 'diskRolledBack' | 'diskDamaged' | 'exchanged';
 
-/** How long a server that starts may wait for what its peers know of it (docs/guarantees.md, M3 Lost disks). */
+/**
+ * Dependencies of the {@link Atlas}. `inquiryMs`: how long a starting server may wait for what its peers know of it
+ * (docs/guarantees.md, M3 Lost disks).
+ */
 export interface AtlasParts {
   readonly nowMs: () => number;
   readonly servers: readonly ClusterServer[];
   readonly inquiryMs: number;
 }
 
-/** After so long in good health all servers have exchanged what they know of each other, ms. */
+/** The time that healthy servers need to exchange what they know of each other. */
 const askedMs = 1_000;
 
 /**
@@ -147,7 +150,10 @@ export function isVoter(server: ClusterServer): boolean {
   return state === 'standby' || state === 'in-control';
 }
 
-/** Formed, of the current incarnation, not fenced, disk writable (what is not in its state, such as a stall, the atlas knows). */
+/**
+ * Whether the server is formed, has the current incarnation, is not fenced, and can write. The atlas tracks faults that
+ * the server's state does not show, such as a stall.
+ */
 function isWell(server: ClusterServer): boolean {
   if (!server.isUp || server.runtime.isPaused) return false;
   const status = server.server.inspect().consensus;

@@ -5,7 +5,7 @@ import { partition } from './network-faults.ts';
 
 type ClientFault = 'cutClient' | 'clientDeath' | 'clientPause';
 
-/** What befalls clients. */
+/** Faults of clients. */
 export function clientFaults(tools: FaultTools): Record<ClientFault, FaultDeed> {
   const { plan, servers } = tools;
   return {
@@ -43,12 +43,12 @@ export function clientFaults(tools: FaultTools): Record<ClientFault, FaultDeed> 
   };
 }
 
-/** What silences a client ends when it matters: just when its seats are reclaimed. */
+/** Ends a client's silence at the critical moment: just when its seats are reclaimed. */
 function untilReclaim(plan: Plan, random: SeededRandom): Partial<Injected> {
   return { lastsMs: longEnoughMs(plan, random), endsInReclaim: true };
 }
 
-/** So long that its resume arrives about when its hold passes: a tick before, or a tick after. */
+/** A silence after which the client's resume arrives just before or just after the end of its hold. */
 function justInTimeMs({ servers, plan }: FaultTools, client: string, random: SeededRandom): number {
   const ledger = servers.find(({ state }) => state === 'in-control')?.server.inspect().ledger;
   let holdMs = longEnoughMs(plan, random);

@@ -1,7 +1,10 @@
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import type { LogDisk } from '../disk/log-disk.ts';
 
-/** On how many disks this very entry is, synced or behind a snapshot; one that a fault took away counts for its server. */
+/**
+ * The number of disks that have exactly this entry, synced or in a snapshot. A disk lost to a fault still counts for
+ * its server.
+ */
 export function copiesOf(
   servers: readonly ClusterServer[],
   lostDisk: (server: ClusterServer) => LogDisk | undefined,

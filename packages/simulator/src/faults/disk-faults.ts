@@ -41,7 +41,7 @@ export function diskFaults(tools: FaultTools, copies: DiskCopies): Record<DiskFa
       what: `the disk of ${server.name}`,
       disturbs: { hosts: [server.name] },
       undo: boot,
-      // When it is to count again, the server that says so may die.
+      // A server may crash during the membership change that readmits this one.
       ...(random.chance(0.3) ? { followedBy: crashInChange(tools, random) } : {}),
     };
   };

@@ -1,4 +1,4 @@
-/** What goes wrong by itself, or is done to clients. */
+/** Accidental faults, including those of clients. */
 export const usualFaults = [
   'crash',
   'crashInWrite',
@@ -33,7 +33,7 @@ export const usualFaults = [
   'clientClockStep',
 ] as const;
 
-/** What somebody does who has no business here. */
+/** Faults caused by a hostile client. */
 export const strangerFaultKinds = [
   'floodStatus',
   'floodDeaf',
@@ -54,12 +54,12 @@ export const faultKinds = [...usualFaults, ...strangerFaultKinds] as const;
 /** One of {@link faultKinds}. */
 export type FaultKind = (typeof faultKinds)[number];
 
-/** What an operator does again and again. */
+/** The operator's recurring actions. */
 export const usualDeeds = ['revoke', 'drain', 'undrain', 'transfer', 'reload', 'timeAccept', 'repair'] as const;
 
 /**
- * Everything that an operator does in a run. `exchange`: a license with another machine in the place of one. `policy`: other rules. `ask`: a
- * question that changes nothing.
+ * All actions of an operator. `exchange`: a license that replaces one machine. `policy`: new rules. `ask`: a read-only
+ * request.
  */
 export const deedKinds = [...usualDeeds, 'exchange', 'policy', 'ask'] as const;
 

@@ -14,11 +14,11 @@ export interface FaultTools {
   readonly atlas: Atlas;
   /** Starts a server's process on what its disk holds. */
   readonly boot: (server: ClusterServer) => void;
-  /** The client on this host is gone: another takes its place. */
+  /** Reports a dead client, so that another replaces it. */
   readonly buried: (product: Product) => void;
 }
 
-/** The target and the duration of a fault, and what draws the rest. */
+/** The target and the duration of a fault, and the random source for its other details. */
 export interface FaultDraw {
   readonly id: number;
   readonly server: ClusterServer;
@@ -61,12 +61,12 @@ export function someProduct({ products }: FaultTools, random: SeededRandom): Pro
   return all.length === 0 ? undefined : random.pick(all);
 }
 
-/** Whoever is in control now. */
+/** The server in control, if any. */
 export function inControl(servers: readonly ClusterServer[]): ClusterServer | undefined {
   return servers.find(({ state }) => state === 'in-control');
 }
 
-/** For a change of control and a reclaim after it. Milliseconds. */
+/** A duration that is long enough for a failover and a reclaim after it. */
 export function longEnoughMs(plan: Plan, random: SeededRandom): number {
   const leaseMs = 1_000 * Math.max(...plan.features.map(({ leaseSeconds = 1 }) => leaseSeconds));
   const { drift, marginMs } = plan.settings;

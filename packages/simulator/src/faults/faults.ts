@@ -10,7 +10,7 @@ import { networkFaults } from './network-faults.ts';
 import { processFaults } from './process-faults.ts';
 import { strangerFaults } from './stranger-faults.ts';
 
-/** What the faults of a run are made with. */
+/** Dependencies of the faults of a run. */
 export interface FaultsParts extends FaultTools {
   readonly seed: number;
   readonly scheduled: readonly ScheduledFault[];
@@ -49,7 +49,7 @@ export class Faults {
     return this.#copies.lost.get(server);
   }
 
-  /** A server's disk goes with its machine. */
+  /** Records that a server's disk is lost with its machine. */
   loseDisk(server: ClusterServer): void {
     this.#copies.lost.set(server, server.disk.clone());
   }

@@ -5,7 +5,7 @@ import type { FloodHabits } from './stranger.ts';
 
 /** Elements of a long array: half a megabyte of JSON. */
 const hugeElements = 260_000;
-/** For longer than any flood, ms. */
+/** Longer than any flood. */
 const waitMs = 60_000;
 
 /** The floods that need no license: of valid and of invalid messages. `full`: a feature with no seat left. */

@@ -16,16 +16,15 @@ export interface FloodHabits {
   readonly isDeaf?: boolean;
 }
 
-/** What a {@link Stranger} is made with. */
+/** Dependencies of a {@link Stranger}. */
 export interface StrangerParts {
   readonly runtime: Runtime;
   readonly transport: Transport;
-  /** Of the server that is flooded. */
+  /** The address of the flooded server. */
   readonly address: string;
   readonly habits: FloodHabits;
 }
 
-/** Between two bursts, ms. */
 const burstEveryMs = 50;
 
 /** Floods one server with messages over plain connections, without the limits that the client library observes. */

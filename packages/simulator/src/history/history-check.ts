@@ -67,7 +67,8 @@ class Reader {
   }
 
   end(): Unexplained | undefined {
-    // A client gives up a session that it never heard of: what began that one may still be under way, and is reclaimed.
+    // A client abandons a session whose first reply it never got. That request may still arrive, and its grant is then
+    // reclaimed.
     const unasked = this.#unasked.find(({ session = '' }) => this.#heard.has(session));
     if (unasked === undefined) return undefined;
     const { client, grant, count, feature } = unasked;

@@ -8,29 +8,29 @@ interface Recorded {
   readonly time: number;
 }
 
-/** A call of a product, and what it came to. */
+/** A product's call and its outcome. */
 export interface CallRecord extends Recorded {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
   readonly f: 'checkout' | 'checkin';
-  /** The call's number, the same at both its ends. */
+  /** The call's number, the same in its invocation and its completion. */
   readonly op: number;
   /** A thread of calls, one after the other; none after an `info`. */
   readonly process: number;
-  /** A client's life: one that dies never comes back under this name. */
+  /** One client process. The name of a dead one is never reused. */
   readonly client: string;
   readonly feature: string;
-  /** Of a checkout that was granted: of which version the seats are. Absent: of the only one. */
+  /** For a granted checkout: the version of the seats. Absent if there is only one. */
   readonly version?: string;
-  /** Of calls that are one checkout of several features: the same number. All are granted, or none. */
+  /** The same number for all calls that form one checkout of several features. All are granted, or none. */
   readonly together?: number;
   /** Seats. */
   readonly count: number;
-  /** Of a checkout that may be granted fewer seats than `count`: the fewest that will do. */
+  /** The minimum, for a checkout that accepts fewer seats than `count`. */
   readonly countMin?: number;
   readonly waitMs: number;
-  /** Of a checkout that was granted, and of each checkin. */
+  /** Set for a granted checkout and for every checkin. */
   readonly grant?: string;
-  /** Why not. */
+  /** The code of the denial or error. */
   readonly code?: string;
 }
 
@@ -69,7 +69,7 @@ export type AccountRecord = Recorded & { readonly type: 'info' } & (
     | { readonly f: 'freed'; readonly grant: string; readonly code: string }
   );
 
-/** The lines of a file, JSON each. */
+/** Formats the records as JSON Lines. */
 export function historyText(records: readonly HistoryRecord[]): string {
   return records.map((record) => `${JSON.stringify(record)}\n`).join('');
 }

@@ -6,7 +6,7 @@ import type { AccountRecord, CallRecord, HistoryRecord, SeenRecord } from './his
 
 type Unplaced<Record> = Record extends HistoryRecord ? Omit<Record, 'index' | 'time'> : never;
 
-/** What a {@link History} is made with. */
+/** Dependencies of a {@link History}. */
 export interface HistoryParts {
   readonly nowMs: () => number;
   /** Whether a client believes that it holds this grant, now. */

@@ -5,13 +5,13 @@ import { drawSchedule, type Schedule } from '../simulation/schedule.ts';
 
 /** The faults, actions and settings under which a bug shows. Without them most seeds would not reach it. */
 export interface Focus {
-  /** Nothing else goes wrong. Default: whatever the seed has drawn. */
+  /** The only kinds of fault to inject. Default: whatever the seed has drawn. */
   readonly faults?: readonly FaultKind[];
-  /** The mean time between two of them, ms. Default 700. */
+  /** The mean time between two faults, ms. Default 700. */
   readonly everyMs?: number;
-  /** How long those that pass last, ms. Default 20 – 1500. */
+  /** How long temporary faults last, ms. Default 20 – 1500. */
   readonly lastsMs?: readonly [number, number];
-  /** An operator does nothing else. Default: whatever the seed has drawn. */
+  /** The only actions of the operator. Default: whatever the seed has drawn. */
   readonly deeds?: readonly DeedKind[];
   readonly plan?: Partial<Omit<Plan, 'raft'>>;
   readonly raft?: Plan['raft'];
@@ -58,7 +58,7 @@ export function focusedSchedule(seed: number, seconds: number, focus: Focus): Sc
   };
 }
 
-/** Some faults last a moment only, because the most is still under way after a quick restart. */
+/** Some faults are very short, because a quick restart leaves the most work in flight. */
 function lasting(random: SeededRandom, leastMs: number, mostMs: number): number {
   return Math.round(random.chance(0.2) ? random.float() * leastMs : leastMs + random.float() * (mostMs - leastMs));
 }

@@ -1,7 +1,7 @@
 import type { BrokenPromise } from '../checks/violation.ts';
 import type { Focus } from './focus.ts';
 
-/** A change of one source file: `find` stands in it exactly once. */
+/** A change of one source file: `find` must occur in it exactly once. */
 export interface SourcePatch {
   /** From the repository's root. */
   readonly file: string;
@@ -14,7 +14,7 @@ export interface PlantedBug {
   readonly name: string;
   /** What is broken, in one sentence. */
   readonly what: string;
-  /** One of these promises must be found broken: anything else is not this bug. */
+  /** The bug counts as found only if one of these promises is reported broken. */
   readonly breaks: readonly BrokenPromise[];
   /** Default: whatever the seed has drawn. */
   readonly focus?: Focus;

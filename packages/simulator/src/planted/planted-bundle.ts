@@ -6,7 +6,7 @@ import type { PlantedBug, SourcePatch } from './planted-bug.ts';
 /** The repository's root, above the folder that this runs from. */
 export const repositoryRoot = findRoot(import.meta.dirname);
 
-/** A source with a patch in it. Throws where the patch does not fit exactly once. */
+/** Applies a patch to a source. Throws unless it matches exactly once. */
 export function patched(source: string, { file, find, replace }: SourcePatch): string {
   const places = source.split(find).length - 1;
   if (places !== 1) throw new Error(`${file} has the planted bug's place ${places} times instead of once: ${find}`);
@@ -14,9 +14,9 @@ export function patched(source: string, { file, find, replace }: SourcePatch): s
 }
 
 /**
- * Bundles a program from the sources, with a bug in them, into one file that Node runs. Answers its path.
+ * Bundles a program from the sources, with a bug in them, into one file that Node runs. Returns its path.
  *
- * @param program Where it begins, from the repository's root. Default: the simulator.
+ * @param program The entry point, from the repository's root. Default: the simulator.
  */
 export async function bundleWith(
   bug: PlantedBug,

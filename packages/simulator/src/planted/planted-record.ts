@@ -10,7 +10,7 @@ import { plantedSeeds, type RecordedSeed } from './planted-seeds.ts';
 export const tableFile = join(repositoryRoot, 'packages/simulator/src/planted/README.md');
 const seedsFile = join(repositoryRoot, 'packages/simulator/src/planted/planted-seeds.ts');
 
-/** The lines of the table that README.md has, from the bugs and what has found them. */
+/** Builds the table for README.md from the bugs and the seeds that found them. */
 export function tableLines(bugs: readonly PlantedBug[], seeds: Readonly<Record<string, RecordedSeed>>): string[] {
   const rows = bugs.map(({ name, what }) => {
     const found = seeds[name];
@@ -19,12 +19,15 @@ export function tableLines(bugs: readonly PlantedBug[], seeds: Readonly<Record<s
   return ['| Bug | What is broken | Found as | Seeds needed |', '|---|---|---|---|', ...rows];
 }
 
-/** The table as it stands in the text of README.md. */
+/** Extracts the table from the text of README.md. */
 export function tableIn(text: string): string[] {
   return text.split('\n').filter((line) => line.startsWith('|'));
 }
 
-/** Writes down which seeds have found which bugs, for the tests, and the table. Bugs that were not searched for keep what they had. */
+/**
+ * Records which seeds found which bugs, for the tests and the table. Bugs that were not searched for keep their
+ * entries.
+ */
 export function record(outcomes: readonly SearchOutcome[], seconds: number): void {
   const found: Record<string, RecordedSeed> = { ...plantedSeeds };
   for (const { bug, foundAt, seeds, message } of outcomes)

@@ -2,21 +2,21 @@ import { plantedBugs } from './planted-bugs.ts';
 import { record } from './planted-record.ts';
 import { type SearchOutcome, searchForAll } from './planted-search.ts';
 
-/** What is searched for, and how. */
+/** Options of {@link runPlanted}. */
 export interface PlantedRunOptions {
   readonly firstSeed: number;
-  /** Tried for each bug at most. */
+  /** The limit of seeds for each bug. */
   readonly seeds: number;
   readonly seconds: number;
   readonly jobs: number;
-  /** Only this one. */
+  /** Searches only for this bug. */
   readonly bug: string | undefined;
-  /** Whether what is found is written down for the tests and the docs. */
+  /** Whether to record the results for the tests and the docs. */
   readonly record: boolean;
   readonly print: (line: string) => void;
 }
 
-/** Searches for each planted bug and prints one line for it. Answers the exit code: 1 if one was missed. */
+/** Searches for each planted bug and prints one line for it. Returns the exit code: 1 if one was missed. */
 export async function runPlanted(options: PlantedRunOptions): Promise<number> {
   const { firstSeed, seeds, seconds, jobs, print } = options;
   const wanted = plantedBugs.filter(({ name }) => options.bug === undefined || options.bug === name);

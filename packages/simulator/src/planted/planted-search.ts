@@ -13,7 +13,7 @@ export interface SearchRange {
   readonly seconds: number;
 }
 
-/** What came of the search for one bug. */
+/** The outcome of the search for one bug. */
 export interface SearchOutcome {
   readonly bug: PlantedBug;
   /** Undefined: missed. */
@@ -22,15 +22,15 @@ export interface SearchOutcome {
   readonly seeds: number;
   /** The broken promise and how it was broken. */
   readonly message: string | undefined;
-  /** Seeds that broke something that the bug does not break. */
+  /** Seeds that broke a promise that the bug does not list. */
   readonly others: readonly string[];
   /** Seeds that break a promise without the bug, too: the product or a check has a bug of its own. */
   readonly unclean: readonly string[];
 }
 
 /**
- * Runs the simulator with a bug planted, in a process of its own, until a seed breaks a promise that the bug breaks. `healthy` runs it without the
- * bug: where it is given, a seed counts only if it breaks nothing there.
+ * Runs the simulator with a bug planted, in a process of its own, until a seed breaks a promise that the bug breaks.
+ * `healthy` runs it without the bug: if it is given, a seed counts only if it breaks nothing there.
  */
 export async function searchFor(
   bug: PlantedBug,
@@ -61,7 +61,7 @@ export async function searchFor(
   }
 }
 
-/** Searches for several bugs, so many at once. `onOutcome` is called with each as it comes. */
+/** Searches for several bugs in parallel, and calls `onOutcome` with each result. */
 export async function searchForAll(
   bugs: readonly PlantedBug[],
   jobs: number,

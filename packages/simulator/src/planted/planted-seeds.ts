@@ -5,7 +5,7 @@ export interface RecordedSeed {
   readonly seconds: number;
   /** How many seeds a search needed. */
   readonly seeds: number;
-  /** What was found broken. */
+  /** The broken promise. */
   readonly promise: string;
 }
 

@@ -14,7 +14,7 @@ export interface AppliedCommand {
   readonly term: number;
 }
 
-/** What paths of the log are recognised with. */
+/** Dependencies of {@link LogPaths}. */
 export interface LogPathsParts {
   readonly coverage: Coverage;
   readonly nowMs: () => number;
@@ -31,7 +31,7 @@ interface Silence {
 const hourMs = 3_600_000;
 /** Shorter silences do not count, ms. */
 const silenceMsMin = 500;
-/** From the first word after a silence until its session is resumed, ms. */
+/** The limit from a client's first frame after a silence until its session is resumed. */
 const resumeMsMax = 500;
 
 /** Recognises rare paths in what the log does. */

@@ -101,14 +101,14 @@ export const rarePaths = {
 /** One of {@link rarePaths}. */
 export type RarePath = keyof typeof rarePaths;
 
-/** So many seeds reach every rare path, or the workload is not good enough. */
+/** This many seeds must reach every rare path, or the workload is too weak. */
 export const seedsForAllPaths = 300;
 
 /** Counts how often each rare path was reached. */
 export class Coverage {
   readonly #counts = new Map<RarePath, number>();
 
-  /** It was reached now. */
+  /** Counts that `path` was reached. */
   sometimes(path: RarePath): void {
     this.#counts.set(path, (this.#counts.get(path) ?? 0) + 1);
   }

@@ -61,7 +61,7 @@ export class RulePaths {
     for (const event of events) this.#note(event, entry, rules.length > 0 ? model : undefined);
   }
 
-  /** `model`: where there are rules of a policy. */
+  /** `model` is set if a policy has rules. */
   #note(event: LedgerEvent, { command, ledger }: FirstApplied, model: ReferenceModel | undefined): void {
     switch (event.kind) {
       case 'granted':

@@ -14,7 +14,7 @@ import { watching } from '../cluster/watching.ts';
 import type { Atlas } from '../faults/atlas.ts';
 import type { Coverage } from './rare-paths.ts';
 
-/** What paths of servers are recognised with. */
+/** Dependencies of {@link ServerPaths}. */
 export interface ServerPathsParts {
   readonly coverage: Coverage;
   readonly atlas: Atlas;
@@ -45,7 +45,7 @@ const unseen: Seen = {
   isInControl: false,
 };
 
-/** A server that applies a reload so much later than the first one is late, ms. */
+/** A server that applies a reload this much later than the first one is late, ms. */
 const lateMs = 1_000;
 
 /** Recognises rare paths in what servers and their disks do. */
@@ -197,7 +197,9 @@ export class ServerPaths {
     });
   }
 
-  /** After a stall longer than the margin the same server is in control one shortest hold later, with grants that stand. */
+  /**
+   * Detects a leader that stalled for longer than the margin, and still has control and grants one shortest hold later.
+   */
   #lookAtStall(server: ClusterServer, status: ConsensusStatus, before: Seen): void {
     const { coverage, marginMs, nowMs } = this.#parts;
     const { ledger } = server.server.inspect();
@@ -215,7 +217,7 @@ export class ServerPaths {
     }
   }
 
-  /** Counts once in each life of a server. */
+  /** Counts once in each process of a server. */
   #once(server: ClusterServer, path: 'wipedRefilled'): void {
     const key = `${path} ${server.name} ${server.boots}`;
     if (this.#done.has(key)) return;

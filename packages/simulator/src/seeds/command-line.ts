@@ -2,9 +2,9 @@ import { parseArgs } from 'node:util';
 
 /** The options of the command line. */
 export interface Command {
-  /** Undefined: drawn. */
+  /** Undefined: random. */
   readonly firstSeed: number | undefined;
-  /** How many; Infinity where only the time is limited. */
+  /** How many; Infinity if only the time is limited. */
   readonly seeds: number;
   /** Virtual seconds of each run until all faults end. */
   readonly seconds: number;
@@ -19,7 +19,7 @@ export interface Command {
   /** The file for the clients' history. */
   readonly history: string | undefined;
   readonly plantedBugs: boolean;
-  /** Only this one of them. */
+  /** Searches only for this planted bug. */
   readonly bug: string | undefined;
   /** Write down for the tests which seeds have found which bugs. */
   readonly record: boolean;
@@ -29,7 +29,6 @@ export interface Command {
   readonly traceLines: number;
 }
 
-/** How to call it. */
 export const usage = `npm run sim -- [--seeds N] [--seed S] [--seconds V] [--for T] [--jobs N] [--trace LINES] [--json]
                [--schedule FILE] [--shrink] [--history FILE] [--planted-bugs [--bug NAME] [--record]]
 

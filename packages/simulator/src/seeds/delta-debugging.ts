@@ -1,6 +1,6 @@
 /**
- * A subset of the items, in their order, for which `holds` is still true and from which no part can be left out (ddmin: Zeller and
- * Hildebrandt, 2002). `holds` is asked for several candidates at once; the first of them that holds is taken.
+ * A minimal subset of the items, in their order, for which `holds` is still true (ddmin: Zeller and Hildebrandt, 2002).
+ * Several candidates are tested in parallel, and the first that holds is taken.
  */
 export async function smallestSubset<Item>(
   items: readonly Item[],

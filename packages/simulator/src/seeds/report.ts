@@ -7,7 +7,7 @@ export function failureLines(result: SeedResult, replay: string): readonly strin
   return [...result.trace, '', what, `replay: ${replay}`];
 }
 
-/** What came of many runs, for people. */
+/** A readable summary of many runs. */
 export function summaryLines(outcome: SeedsOutcome, wallMs: number): readonly string[] {
   const { seeds, events, virtualMs, entries, grants, terms, judged, faults, deeds } = outcome;
   const rate = Math.round((events / wallMs) * 1_000);

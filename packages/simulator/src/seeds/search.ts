@@ -8,21 +8,21 @@ export interface SearchOptions {
   /** May be Infinity, with `forMs`. */
   readonly seeds: number;
   readonly seconds: number;
-  /** No other seed is begun after so much real time, ms. */
+  /** The real time after which no further seed is started. */
   readonly forMs: number | undefined;
   readonly jobs: number;
   readonly traceLines: number;
 }
 
-/** What came of it, with the result of the lowest seed that failed. */
+/** The outcome of a search, with the result of the lowest seed that failed. */
 export interface SearchResult {
   readonly outcome: SeedsOutcome;
   readonly failure: SeedResult | undefined;
 }
 
 /**
- * Runs seeds in order, several at once, until one fails. What it answers does not depend on which was faster: seeds after the
- * lowest one that failed don't count.
+ * Runs seeds in order, several at once, until one fails. The result does not depend on which was faster: seeds after
+ * the lowest one that failed don't count.
  */
 export async function search(pool: SeedPool, options: SearchOptions): Promise<SearchResult> {
   const { firstSeed, seeds, seconds, forMs = Infinity, jobs, traceLines } = options;

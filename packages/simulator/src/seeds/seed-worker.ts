@@ -6,14 +6,13 @@ export interface WorkerTask {
   readonly seed: number;
   readonly seconds: number;
   readonly traceLines: number;
-  /** Instead of the seed's own. */
+  /** Replaces the schedule that the seed would draw. */
   readonly schedule?: Schedule;
 }
 
 /** The argument that starts the program as a process of the pool. */
 export const workerArgument = '--worker';
 
-/** Does one task. */
 export function runTask({ seed, seconds, traceLines, schedule }: WorkerTask): Promise<SeedResult> {
   return runSchedule(schedule ?? drawSchedule(seed, seconds), { traceLines });
 }

@@ -2,7 +2,7 @@ import type { RunReport, SimulationOptions } from '../simulation/run-report.ts';
 import type { Schedule } from '../simulation/schedule.ts';
 import { Simulation } from '../simulation/simulation.ts';
 
-/** What came of one seed, for people and other processes. Survives `JSON.stringify`. */
+/** The outcome of one seed, for people and other processes. Survives `JSON.stringify`. */
 export interface SeedResult {
   readonly seed: number;
   readonly seconds: number;
@@ -17,11 +17,11 @@ export interface SeedResult {
   readonly deeds: Readonly<Record<string, number>>;
   readonly rarePaths: Readonly<Record<string, number>>;
   readonly traceHash: string;
-  /** The end of the trace, where a promise was broken. */
+  /** The end of the trace, if a promise was broken. */
   readonly trace: readonly string[];
 }
 
-/** What came of many seeds. Survives `JSON.stringify`. */
+/** The outcome of many seeds. Survives `JSON.stringify`. */
 export interface SeedsOutcome {
   /** Seeds run. */
   readonly seeds: number;
@@ -52,7 +52,7 @@ export const noSeeds: SeedsOutcome = {
   rarePaths: {},
 };
 
-/** Runs one schedule. `traceLines`: how much of its trace is kept where it fails. */
+/** Runs one schedule. `traceLines`: how much of its trace is kept if it fails. */
 export async function runSchedule(
   schedule: Schedule,
   { traceLines = 0, ...options }: SimulationOptions & { readonly traceLines?: number } = {},
@@ -60,7 +60,7 @@ export async function runSchedule(
   return resultOf(await new Simulation(schedule, options).run(), traceLines);
 }
 
-/** Adds what came of one more seed. */
+/** Adds the outcome of one more seed. */
 export function addResult(sum: SeedsOutcome, { seed, violation, ...result }: SeedResult): SeedsOutcome {
   return {
     seeds: sum.seeds + 1,

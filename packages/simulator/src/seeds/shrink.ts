@@ -3,15 +3,15 @@ import { smallestSubset } from './delta-debugging.ts';
 import type { SeedPool } from './seed-pool.ts';
 import type { SeedResult } from './seeds.ts';
 
-/** What shrinking is done with. */
+/** Options of {@link shrink}. */
 export interface ShrinkOptions {
   readonly pool: SeedPool;
   readonly jobs: number;
-  /** Told after each step. */
+  /** Called after each step. */
   readonly onStep: (schedule: Schedule) => void;
 }
 
-/** The smallest schedule that was found, and what came of it. */
+/** The smallest schedule that was found, and its outcome. */
 export interface Shrunk {
   readonly schedule: Schedule;
   readonly result: SeedResult;
@@ -20,7 +20,7 @@ export interface Shrunk {
 
 type Happening = { readonly fault: ScheduledFault } | { readonly deed: ScheduledDeed };
 
-/** Runs are not begun for less than this, seconds. */
+/** The smallest reduction of the duration that is worth a run. */
 const secondsStep = 0.5;
 
 /**

@@ -9,27 +9,27 @@ export interface ClientCall {
   readonly feature: string;
   /** Seats. */
   readonly count: number;
-  /** Of a checkout: the fewest seats that will do. */
+  /** For a checkout: the fewest seats that will do. */
   readonly countMin: number;
-  /** Of a checkout: how long it may wait in the queue, ms; 0: not at all. */
+  /** For a checkout: how long it may wait in the queue, ms; 0: not at all. */
   readonly waitMs: number;
-  /** Those of several features that are checked out at once have the same number. */
+  /** The same number for all calls that form one checkout of several features. */
   readonly together?: number | undefined;
-  /** Of a checkin: what is given back. */
+  /** For a checkin: the grant's id. */
   readonly grant: string | undefined;
 }
 
-/** What a call came to. */
+/** The outcome of a call. */
 export type ClientOutcome =
   | { readonly kind: 'granted'; readonly grant: string; readonly version: string; readonly count: number }
-  /** The servers decided against it: it took nothing. */
+  /** The servers denied the call, so it took no seats. */
   | { readonly kind: 'denied'; readonly code: string }
   /** A checkin is committed. */
   | { readonly kind: 'done' }
   /** No answer came in time, or nobody waited for it: it may have taken effect, or may yet. */
   | { readonly kind: 'unknown'; readonly code: string };
 
-/** Looks on at what clients ask and are told, in real order. A call of a client that is killed never returns. */
+/** Observes clients' calls and their outcomes, in real-time order. A call of a client that is killed never returns. */
 export interface CallObserver {
   onCall(call: ClientCall): void;
   onReturn(call: ClientCall, outcome: ClientOutcome): void;

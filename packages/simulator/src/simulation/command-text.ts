@@ -1,6 +1,6 @@
 import type { LedgerCommand, LedgerResult } from '@lic/core';
 
-/** An entry of the log in a few words. */
+/** A short description of a log entry. */
 export function describeCommand(command: LedgerCommand, { reply, events }: LedgerResult): string {
   const session = 'session' in command ? ` ${command.session.slice(0, 6)}` : '';
   const code = 'code' in reply ? ` ${reply.code}` : '';

@@ -6,7 +6,7 @@ import type { Fail } from '../checks/violation.ts';
 import { vendor } from '../cluster/cluster-license.ts';
 import { sleep } from './sleep.ts';
 
-/** What a {@link Consumer} is made with. */
+/** Dependencies of a {@link Consumer}. */
 export interface ConsumerParts {
   readonly name: string;
   readonly world: VirtualWorld;
@@ -53,7 +53,7 @@ export class Consumer {
     this.#work = this.#live();
   }
 
-  /** Ends the work in order. */
+  /** Stops gracefully. */
   async stop(): Promise<void> {
     this.#isWorking = false;
     await this.#work;

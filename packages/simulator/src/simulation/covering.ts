@@ -2,7 +2,7 @@ import { unpackFeatures } from '@lic/core';
 import type { SeededRandom } from '@lic/testkit';
 import type { Feature } from '../cluster/cluster-license.ts';
 
-/** How many licenses have packages, suites or tokens, and how often which. */
+/** The share of licenses with packages, suites or tokens, and the probability of each. */
 const shares = { covering: 0.3, suite: 0.6, tokens: 0.6, package: 0.4, terms: 0.3 } as const;
 
 /** Only packages bring seats of this version. */
@@ -67,7 +67,7 @@ export function owned(features: readonly Feature[]): readonly Feature[] {
   return unpackFeatures(forAll).map(({ fromPackage: _fromPackage, ...feature }) => feature);
 }
 
-/** All that a product can check out, with as many seats as one suite or the tokens of one pool are good for. */
+/** All features that a product can check out, each with the seats that one suite or one pool of tokens can provide. */
 export function askable(features: readonly Feature[]): readonly Feature[] {
   const pools = owned(features);
   const covered = pools.flatMap(({ suite = [], tokens = [], count, borrow }) =>

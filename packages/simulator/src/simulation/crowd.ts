@@ -4,7 +4,7 @@ import type { MemoryNetwork, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import { countedSeats, type Feature, vendor } from '../cluster/cluster-license.ts';
 import { sleep } from './sleep.ts';
 
-/** What a {@link Crowd} is made with. */
+/** Dependencies of a {@link Crowd}. */
 export interface CrowdParts {
   readonly world: VirtualWorld;
   readonly network: MemoryNetwork;
@@ -17,7 +17,7 @@ export interface CrowdParts {
 
 /** The clients start when the servers are up, ms. */
 const opensMs = 2_000;
-/** A client without a seat asks again after so long, ms. */
+/** The retry interval of a client without a seat. */
 const askAgainMs = 1_000;
 
 /** A client that takes one seat and keeps it. */

@@ -8,15 +8,15 @@ import { displays, drawUse, identityOf, type Said } from './identities.ts';
 import { drawFeatures } from './plan.ts';
 import { drawPolicy } from './policies.ts';
 
-/** What {@link Deeds} are drawn from. */
+/** Dependencies of {@link Deeds}. */
 export interface DeedsParts {
   readonly servers: readonly ClusterServer[];
-  /** Ids of grants that stand, and of those among them that no client holds any more. */
+  /** Ids of current grants, and of those among them that no client holds any more. */
   readonly standing: () => readonly string[];
   readonly abandoned: () => readonly string[];
-  /** Of the license in force. */
+  /** The features of the license in force. */
   readonly features: () => readonly Feature[];
-  /** The features of it that have seats of their own. */
+  /** Those features that have seats of their own. */
   readonly pools: () => readonly Feature[];
   readonly says: readonly Said[];
   /** Signs a license for these servers with other features. */
@@ -25,26 +25,26 @@ export interface DeedsParts {
   readonly successorOf: (server: ClusterServer) => Promise<string | undefined>;
 }
 
-/** One action: its kind, its server, and what draws the rest. */
+/** One action: its kind, its server, and the random source for its other details. */
 export interface DeedDetails {
   readonly id: number;
   readonly server: ClusterServer;
   readonly random: SeededRandom;
 }
 
-/** Of all reloads, so many try to exchange two servers at once. */
+/** The share of reloads that try to exchange two servers at once. */
 const exchangeShare = 0.15;
-/** Of all reloads, so many are of two license files, and so many only say what they would change. */
+/** The shares of reloads that have two license files, and that are dry runs. */
 const setShare = 0.4;
 const dryRunShare = 0.15;
-/** Of all revokes, so many take everything that the grant's holder has. */
+/** The share of revokes that remove all grants of the holder. */
 const removeShare = 0.4;
 /** The key numbers of two servers that do not exist. */
 const strangers = [98, 99] as const;
-/** A user whom questions are about. */
+/** The number of client slots that questions can be about. */
 const askedSlots = 6;
 
-/** What an administrator asks of a server for each kind of deed. */
+/** Builds the administrative request for each kind of action. */
 export class Deeds {
   readonly #parts: DeedsParts;
 

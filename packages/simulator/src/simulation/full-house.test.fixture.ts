@@ -1,12 +1,15 @@
 import { drawSchedule, type Schedule } from './schedule.ts';
 
-/** What a server with one processor works at each thing, ms: TLS's handshake is the most of it. */
+/** The processor time of each operation on a server with one processor. The TLS handshake dominates. */
 const costs = { acceptMs: 2, frameMs: 0.05, kibibyteMs: 0.01, commandMs: 0.5 };
 
-/** What becomes of a house in which every seat is taken. */
+/** Options of a run in which every seat is taken. */
 export interface FullHouseOptions {
   readonly clients: number;
-  /** Each client stands for so many: it costs servers as much as they would, at once. Up to 25, a handshake is over within half a round. */
+  /**
+   * The number of real clients that each simulated one represents. It costs the servers as much as all of them at once.
+   * Up to 25, a handshake takes at most half a round.
+   */
   readonly each: number;
   readonly seconds: number;
   readonly faults?: readonly (Pick<Schedule['faults'][number], 'kind' | 'atMs' | 'lastsMs'> & {
@@ -14,7 +17,7 @@ export interface FullHouseOptions {
   })[];
 }
 
-/** Servers of profile `lan`, one client for each seat, two that work beside them, and no chance but latencies. */
+/** Servers of profile `lan`, one client for each seat, and two more active clients. Only latencies are random. */
 export function fullHouse({ clients, each, seconds, faults = [] }: FullHouseOptions): Schedule {
   const { plan } = drawSchedule(1, seconds);
   return {

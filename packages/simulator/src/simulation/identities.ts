@@ -1,7 +1,7 @@
 import type { FeatureRequest, Identity } from '@lic/client';
 import type { SeededRandom } from '@lic/testkit';
 
-/** What products say of themselves besides user and host, where the plan has it so. */
+/** The attributes that products send besides user and host, if the plan enables them. */
 export const saidKinds = ['project', 'product', 'display'] as const;
 
 /** One of {@link saidKinds}. */
@@ -14,22 +14,25 @@ export const displays = [':0', ':1'];
 /** A release date that the maintenance period of all licenses covers. */
 export const earlyRelease = '2025-06-01';
 const shareKeys = ['drawing-1', 'drawing-2'];
-/** Before the end of the maintenance that licenses name, and after it. */
+/** Release dates before and after the end of the licenses' maintenance. */
 const releases = [earlyRelease, earlyRelease, earlyRelease, '2026-06-01'];
 /** Releases from then on are not covered. */
 export const supportedUntil = '2025-12-31';
 
-/** A client's host, as other hosts see it. `2` in `client-3.2`: it took the place of one that died. */
+/** The name of a client's host. The `2` in `client-3.2` marks the successor of a client that died. */
 const clientHost = /^client-(\d+)(?:\.(\d+))?$/;
 
-/** Other hosts from which seats are asked for, each kind with a network of its own: a traveller's and a consumer's processes follow each other. */
+/**
+ * The other hosts that request seats, each kind in its own network. Travellers and consumers run one process after
+ * another.
+ */
 const otherHosts: readonly (readonly [host: RegExp, net: number])[] = [
   [/^traveller-(\d+)\.(\d+)$/, 2],
   [/^consumer-(\d+)\.(\d+)$/, 3],
   [/^drafter-(\d+)()$/, 4],
 ];
 
-/** The address of a host from which seats are asked for; others have none. Every third client's is an IPv6 one. */
+/** The address of a host that requests seats; undefined for others. Every third client has an IPv6 address. */
 export function addressOf(host: string): string | undefined {
   for (const [pattern, net] of otherHosts) {
     const [, number, process] = pattern.exec(host) ?? [];
@@ -51,7 +54,7 @@ export function identityOf(host: string, says: readonly Said[]): Identity {
   };
 }
 
-/** What a checkout says of where and for what its seats are used. */
+/** Draws the fields of a checkout that describe where and for what its seats are used. */
 export function drawUse(
   random: SeededRandom,
   says: readonly Said[],

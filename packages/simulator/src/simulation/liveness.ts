@@ -4,7 +4,7 @@ import type { Atlas } from '../faults/atlas.ts';
 import type { Plan } from './plan.ts';
 import type { Product } from './product.ts';
 
-/** What {@link Liveness} is made with. */
+/** Dependencies of {@link Liveness}. */
 export interface LivenessParts {
   readonly atlas: Atlas;
   readonly plan: Plan;
@@ -14,7 +14,7 @@ export interface LivenessParts {
   readonly fail: Fail;
 }
 
-/** Control comes within so many maximum election timeouts while two servers are healthy. */
+/** While two servers are healthy, a server must gain control within this many maximum election timeouts. */
 export const electionTimeouts = 3;
 
 /** How long a client may need to find the server in control, reconnect and repeat its request, ms. */
@@ -107,8 +107,8 @@ function entriesBetween(core: readonly ClusterServer[]): number {
 }
 
 /**
- * A new leader's first entry is committed once a stand-by has all that it lacks. Where servers send few entries at a time, which no product
- * does, that takes longer than an election: so many full round trips, ms.
+ * The time for the round trips in which a stand-by catches up, before a new leader's first entry can commit. With the
+ * tiny batches of some simulations, unlike in production, this takes longer than an election.
  */
 function catchUpMs({ raft, latency, sync }: Plan, entries: number): number {
   const { appendEntriesMax = Infinity, appendsInFlightMax = 1 } = raft;

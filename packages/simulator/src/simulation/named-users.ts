@@ -17,13 +17,13 @@ const people = [
   { user: 'fay', host: 'drafter-4' },
 ] as const;
 
-/** Anything else that a checkout comes to is a bug. */
+/** Any other error of a checkout is a bug. */
 const expectedCodes = new Set([
   ...['NO_SEATS', 'NOT_NAMED', 'CHANGES_USED', 'WAIT_OVER', 'UNKNOWN_FEATURE', 'NOT_OPEN_YET'],
   ...['NO_QUORUM', 'NO_SERVER', 'CLOSED', 'BUSY', 'MAX_REACHED', 'EXCLUDED', 'NOT_INCLUDED'],
 ]);
 
-/** What {@link NamedUsers} are made with. */
+/** Dependencies of {@link NamedUsers}. */
 export interface NamedUsersParts {
   readonly world: VirtualWorld;
   readonly network: MemoryNetwork;

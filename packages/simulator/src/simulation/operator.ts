@@ -12,7 +12,7 @@ import { noPolicy } from './policies.ts';
 import type { ScheduledDeed } from './schedule.ts';
 import { sleep } from './sleep.ts';
 
-/** What an {@link Operator} is made with. */
+/** Dependencies of an {@link Operator}. */
 export interface OperatorParts {
   readonly world: VirtualWorld;
   readonly network: MemoryNetwork;
@@ -22,7 +22,7 @@ export interface OperatorParts {
   readonly note: (who: string, what: string) => void;
   readonly fail: Fail;
   readonly deeds: Deeds;
-  /** What was asked, and what came of it: `done`, or the code of an error. */
+  /** Called with each request and its outcome: `done`, or an error code. */
   readonly answered: (request: AdminRequest, outcome: string) => void;
 }
 
@@ -38,7 +38,7 @@ const mendEveryMs = 1_000;
 
 /** An administrator who carries out the actions of the schedule. */
 export class Operator {
-  /** How often each deed was answered as done. */
+  /** How often each kind of action succeeded. */
   readonly counts = new Map<DeedKind, number>();
   readonly #parts: OperatorParts;
   readonly #deeds: Deeds;
@@ -95,7 +95,7 @@ export class Operator {
     }
   }
 
-  /** Whether all that was asked is answered. */
+  /** Whether no request is pending. */
   get isIdle(): boolean {
     return this.#underWay === 0;
   }
@@ -125,7 +125,7 @@ export class Operator {
     return { request, asked, what: `${JSON.stringify(brief)} at ${asked.name}` };
   }
 
-  /** Answers whether it was done. */
+  /** Returns whether the request succeeded. */
   async #ask({ request, asked, what }: Question): Promise<boolean> {
     const { network, note, fail } = this.#parts;
     try {

@@ -9,10 +9,10 @@ import { saidKinds } from './identities.ts';
 import { drawNamed, drawTerms } from './terms.ts';
 
 const ms = z.number().min(0);
-/** A range from which is drawn anew each time, milliseconds. */
+/** A range of milliseconds, from which each value is drawn separately. */
 const rangeMsSchema = z.strictObject({ minMs: ms, maxMs: ms });
 
-/** A borrowed seat stays taken for so long after its end, ms: more than a laptop's clock is wrong by. */
+/** How long a borrowed seat stays taken after its end. It exceeds the error of a laptop's clock. */
 const borrowMarginMs = 1_000;
 
 /** Settings of a run that its seed draws before it begins. */
@@ -30,7 +30,7 @@ export const planSchema = z.strictObject({
   raft: z.record(z.string(), z.number()),
   failback: z.enum(['auto', 'sticky']),
   failbackAfterMs: ms,
-  /** As `ServerOptions` has it: with so few clients leases are extended only where reconnecting each takes long. */
+  /** See `ServerOptions`. With so few clients, leases are extended only if each takes long to reconnect. */
   returnMsOfClient: ms.optional(),
   /** Started `--new`: checkouts open at once. */
   isNew: z.boolean(),
@@ -51,20 +51,20 @@ export const planSchema = z.strictObject({
   held: z.array(licenseFeatureSchema).default([]),
   /** Processor time that servers need. Default: none. */
   costs: z.strictObject({ acceptMs: ms, frameMs: ms, kibibyteMs: ms, commandMs: ms }).optional(),
-  /** What products say of themselves, besides user and host. */
+  /** The attributes that products send besides user and host. */
   says: z.array(z.enum(saidKinds)).default([]),
 });
 
 export type Plan = z.infer<typeof planSchema>;
 export type RangeMs = z.infer<typeof rangeMsSchema>;
 
-/** How often which faults and deeds come, and how many clients work: what the schedule of a run is drawn from. */
+/** The parameters that a schedule is drawn from: the frequency of faults and actions, and the number of clients. */
 export interface Habits {
   readonly clients: number;
   readonly faults: readonly FaultKind[];
   /** Between two faults. */
   readonly faultEvery: RangeMs;
-  /** How long a fault that passes lasts. */
+  /** How long a temporary fault lasts. */
   readonly faultLasts: RangeMs;
   readonly deeds: readonly DeedKind[];
   readonly deedEvery: RangeMs;
@@ -83,7 +83,7 @@ const crowdShare = 0.08;
 
 /**
  * Draws a plan. Small batches, windows and snapshots make rare interleavings common. What can be drawn differs by seed
- * (swarm testing): a run in which everything happens at once seldom gets anywhere.
+ * (swarm testing): a run in which everything happens at once seldom makes progress.
  */
 export function drawPlan(random: SeededRandom): Plan {
   const roundMs = random.pick([50, 100]);
@@ -153,7 +153,7 @@ const names = ['compare', 'merge', 'build', 'report'];
 /** Share of the licenses whose features have only count, version and lease. */
 const plainShare = 0.3;
 
-/** Draws features: also what a reloaded license has. */
+/** Draws the features of a license, also for reloads. */
 export function drawFeatures(random: SeededRandom): Feature[] {
   const leases = [1, 1, 2, 4];
   const terms = random.fork('terms');

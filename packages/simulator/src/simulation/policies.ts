@@ -2,11 +2,11 @@ import type { SeededRandom } from '@lic/testkit';
 import { countedSeats, type Feature } from '../cluster/cluster-license.ts';
 import { addressOf, displays, productNames, projects } from './identities.ts';
 
-/** Clients of a run that rules may name, in their first life and their second. */
+/** The clients that rules may name, and their first successors. */
 const named = [1, 2, 3, 4, 5, 6].flatMap((slot) => [`client-${slot}`, `client-${slot}.2`]);
 const ranges = ['10.1.0.0/16', '10.1.1.0/24', '2001:db8::/32'];
 
-/** How often a feature has rules of which kind, and everything together. */
+/** The probability of each kind of rule, for one feature and for all. */
 const shares = {
   feature: 0.7,
   every: 0.3,

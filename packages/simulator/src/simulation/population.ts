@@ -15,7 +15,7 @@ import type { Plan } from './plan.ts';
 import { Product } from './product.ts';
 import { Traveller } from './traveller.ts';
 
-/** What the clients of a run are made with, and who is told of what they do. */
+/** Dependencies and observers of a run's clients. */
 export interface PopulationParts {
   readonly world: VirtualWorld;
   readonly network: MemoryNetwork;
@@ -25,7 +25,7 @@ export interface PopulationParts {
   readonly fail: Fail;
   /** What clients may ask for now. */
   readonly features: () => readonly Feature[];
-  /** Is told of all calls of products. */
+  /** Observes all calls of products. */
   readonly calls: CallObserver;
   readonly meters: MeterChecks;
   readonly onGranted: (client: string, grant: Grant) => void;
@@ -58,7 +58,7 @@ export class Population {
     return this.#products;
   }
 
-  /** All that hold seats until they are stopped. */
+  /** The clients that hold seats until they are stopped. */
   get holders(): readonly Pick<Product, 'stop'>[] {
     return [...this.#products, ...[this.#namedUsers, this.#crowd].filter((party) => party !== undefined)];
   }

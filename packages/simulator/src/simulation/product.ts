@@ -8,7 +8,7 @@ import { drawUse, identityOf } from './identities.ts';
 import { draw, type Plan } from './plan.ts';
 import { sleep } from './sleep.ts';
 
-/** What a {@link Product} is made with. */
+/** Dependencies of a {@link Product}. */
 export interface ProductParts {
   /** Its host. */
   readonly name: string;
@@ -56,12 +56,12 @@ const expectedCodes = new Set([
 
 type WantedSeats = FeatureRequest & { readonly count: number };
 
-/** Of all checkouts, so many are of two features at once, and so many of the others would do with fewer seats than they ask for. */
+/** The share of checkouts for two features, and the share of the others that accept fewer seats. */
 const severalShare = 0.15;
 const partialShare = 0.2;
-/** Of all checkouts, so many name the version that they want at least. */
+/** The share of checkouts that name a minimum version. */
 const versionShare = 0.3;
-/** Of all grants, so many have a product that reports activity. */
+/** The share of grants whose product reports activity. */
 const reportingShare = 0.4;
 
 /** A program with a real client that takes seats, works for a while and gives them back. */
@@ -96,7 +96,6 @@ export class Product {
     return this.#parts.slot;
   }
 
-  /** Begins to work. */
   start(): void {
     for (let at = 0; at < this.#parts.plan.grantsPerClient; at++) void this.#work();
   }
@@ -174,11 +173,11 @@ export class Product {
     if (others.length > 0 && random.chance(severalShare))
       return { wanted: [this.#wantedOf(feature, count), this.#wantedOf(random.pick(others), 1)], wait: 0 };
     if (!random.chance(partialShare)) return { wanted: [this.#wantedOf(feature, count)], wait };
-    // More than there may be at all: what will do is licensed.
+    // The count may exceed the license, but the minimum does not.
     return { wanted: [{ ...this.#wantedOf(feature, count + 2), countMin: count }], wait };
   }
 
-  /** For what, and of what version at least. */
+  /** Draws the request for one feature, sometimes with a minimum version. */
   #wantedOf({ name: feature, version }: Feature, count: number): WantedSeats {
     const use = this.#use;
     return {
@@ -212,7 +211,7 @@ export class Product {
         resolve();
       });
     });
-    // Some report what their user does: at the beginning, and perhaps once more.
+    // Some products report user activity: at the beginning, and perhaps once more.
     const isReporting = random.chance(reportingShare);
     if (isReporting) grant.active();
     const holdMs = draw(random, plan.hold) / 2;

@@ -12,7 +12,7 @@ import type { Operator } from './operator.ts';
 import type { Product } from './product.ts';
 import type { Traveller } from './traveller.ts';
 
-/** What has to recover. */
+/** Dependencies of {@link recover}. */
 export interface RecoveryParts {
   readonly world: VirtualWorld;
   readonly network: MemoryNetwork;
@@ -36,8 +36,8 @@ const recoveryMsMax = 60_000;
 const usageLookMs = 250;
 
 /**
- * Requires full recovery after the last fault: a server in control, all clients closed, every seat free for one client, and the same state on all
- * servers. Throws a {@link Violation} if one of them does not come.
+ * Requires full recovery after the last fault: a server in control, all clients closed, every seat free for one client,
+ * and the same state on all servers. Throws a {@link Violation} if one of them is not reached.
  */
 export async function recover(parts: RecoveryParts): Promise<void> {
   const { servers, products, operator } = parts;

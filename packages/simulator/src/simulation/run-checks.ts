@@ -19,23 +19,26 @@ import { clientWayMsMax, electionTimeouts } from './liveness.ts';
 import type { Schedule } from './schedule.ts';
 import type { Trace } from './trace.ts';
 
-/** What the checks of a run are made with. */
+/** Dependencies of the checks of a run. */
 export interface RunChecksParts {
   readonly schedule: Schedule;
   readonly nowMs: () => number;
   readonly trace: Trace;
   readonly coverage: Coverage;
-  /** How many disks have this very entry, synced. */
+  /** The number of disks that have synced exactly this entry. */
   readonly copiesOf: (index: number, command: Uint8Array) => number;
-  /** Since when a quorum has been up that these hosts reach, and nothing has gone wrong anywhere, ms; undefined: there is none. */
+  /** Since when these hosts have reached a running quorum, with no fault anywhere. Undefined if they don't. */
   readonly calmSinceMs: (hosts: readonly string[]) => number | undefined;
   /** A server proposes a command. */
   readonly onProposed: (command: Uint8Array) => void;
-  /** Stands between a server's state machine and its consensus. */
+  /** Wraps a server's state machine. */
   readonly watchMachine: (server: string, machine: StateMachine<LedgerResult>) => StateMachine<LedgerResult>;
 }
 
-/** Everything that a run is checked by. The first broken promise is noted in the trace, and thrown after the event in which it was found. */
+/**
+ * All checks of a run. The first broken promise is noted in the trace, and thrown after the event in which it was
+ * found.
+ */
 export class RunChecks {
   readonly log: LogChecks;
   readonly consensus: ConsensusChecks;
@@ -142,7 +145,7 @@ export class RunChecks {
     });
   }
 
-  /** What a client believed counts no more, because its process has died. */
+  /** Discards the beliefs of a client whose process has died. */
   died(client: string): void {
     this.beliefs.forget(client);
     this.history.died(client);

@@ -16,7 +16,7 @@ export interface RunReport {
   readonly faults: ReadonlyMap<FaultKind, number>;
   readonly deeds: ReadonlyMap<DeedKind, number>;
   readonly rarePaths: ReadonlyMap<RarePath, number>;
-  /** Entries of the log, terms with somebody in control, and grants. */
+  /** The numbers of log entries, of terms with a server in control, and of grants. */
   readonly entries: number;
   readonly terms: number;
   readonly grants: number;

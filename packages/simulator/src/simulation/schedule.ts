@@ -4,7 +4,7 @@ import { deedKinds, faultKinds } from '../faults/fault-kinds.ts';
 import { draw, drawHabits, drawPlan, type Plan, planSchema, type RangeMs } from './plan.ts';
 
 const scheduledSchema = z.strictObject({
-  /** The rest of it is drawn from the seed and this number, so it does not change if others are left out. */
+  /** An event's details are drawn from the seed and this id, so they don't change if other events are removed. */
   id: z.int().min(1),
   atMs: z.number().min(0),
   /** The rank of the server that it is about, or the one that is in control then. */
@@ -19,10 +19,9 @@ const faultSchema = scheduledSchema.extend({
 
 const deedSchema = scheduledSchema.extend({ kind: z.enum(deedKinds) });
 
-/** One fault that is to happen. */
 export type ScheduledFault = z.infer<typeof faultSchema>;
 
-/** One thing that an operator is to do. */
+/** A scheduled action of the operator. */
 export type ScheduledDeed = z.infer<typeof deedSchema>;
 
 /** All that a run does. What is not in it (latencies, what clients ask for) is drawn from the seed. */
@@ -44,14 +43,20 @@ const exchangeShare = 0.2;
 const exchangeMsMax = 8_000;
 const exchangeId = 1_000_000;
 
-/** Share of the seeds in which clients take so long to reconnect, some 2 s together, that leases of 2 s are extended by a few. */
+/**
+ * Share of the seeds in which all clients together take about 2 s to reconnect, so that leases of 2 s are extended by a
+ * few seconds.
+ */
 const longReturnShare = 0.3;
 
-/** Clients are a crowd if one entry for each of them takes longer than this, ms. A server is busy from so many entries on. */
+/**
+ * Clients are a crowd if one entry for each of them takes longer than `crowdMsMin`. A server then reports that it is
+ * busy from `busyFrom` entries on.
+ */
 const crowdMin = 6;
 const crowdMsMin = 400;
 const busyFrom = 20;
-/** Links are slow from so much on, ms. */
+/** The latency from which a link counts as slow. */
 const slowMsMin = 20;
 /** Appends under way at once over slow links, at least. */
 const underWay = 8;
@@ -81,7 +86,7 @@ export function drawSchedule(seed: number, seconds: number): Schedule {
         atMs,
         kind: forFaults.pick(faults),
         server: drawServer(forFaults, plan.servers),
-        // Some last a moment only, because the most is still under way after a quick restart.
+        // Some faults are very short, because a quick restart leaves the most work in flight.
         lastsMs: Math.round(forFaults.chance(0.2) ? forFaults.float() * 20 : draw(forFaults, faultLasts)),
       }),
     ),

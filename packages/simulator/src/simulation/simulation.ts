@@ -26,11 +26,11 @@ import { addedUp, isPermanent } from './terms.ts';
 import { Trace } from './trace.ts';
 import { watchedServer } from './watched-server.ts';
 
-/** How often the state of servers is looked at, and whether what must come has come, ms. */
+/** The interval at which server states are sampled and liveness is checked. */
 const lookMs = 25;
-/** More events than this are a loop without an end. */
+/** More events than this indicate an endless loop. */
 const eventsPerMsMax = 100;
-/** A process that could not start is started again after so long, ms. */
+/** The delay before a failed start is retried. */
 const restartMs = 500;
 
 /** One run of the whole system, by its schedule: the same schedule gives the same run, byte for byte. */
@@ -51,7 +51,7 @@ export class Simulation {
   readonly #coverage = new Coverage();
   readonly #logPaths: LogPaths;
   readonly #serverPaths: ServerPaths;
-  /** Of the license in force, without the metered ones and those of the crowd. */
+  /** The features of the license in force, without the metered ones and those of the crowd. */
   #features: readonly Feature[];
   /** Those of them that are always in force. */
   #permanent: readonly Feature[] = [];
@@ -292,7 +292,7 @@ export class Simulation {
     this.#world.schedule(lookMs, () => this.#look());
   }
 
-  /** Ends all faults and requires what must come then. */
+  /** Ends all faults and requires a full recovery. */
   async #recover(): Promise<void> {
     this.#trace.add('healed', 'nothing goes wrong any more');
     this.#operator.stop();

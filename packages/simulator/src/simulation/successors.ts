@@ -4,7 +4,7 @@ import { type KeyPair, keyPair } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import type { Atlas } from '../faults/atlas.ts';
 
-/** What machines are exchanged with. */
+/** Dependencies of {@link Successors}. */
 export interface SuccessorsParts {
   readonly world: VirtualWorld;
   readonly random: SeededRandom;
@@ -36,7 +36,7 @@ export class Successors {
     this.#parts = parts;
   }
 
-  /** The identity key of a machine for the place of this server; undefined: its disk may not be taken now. */
+  /** The identity key of a replacement for this server. Undefined if its disk must not be lost now. */
   async of(server: ClusterServer): Promise<string | undefined> {
     const { atlas } = this.#parts;
     if (!atlas.mayTakeMemory(server)) return undefined;
@@ -47,7 +47,7 @@ export class Successors {
     return identity.publicKey;
   }
 
-  /** This license is in force, for the first time. */
+  /** Called when a license first comes into force. */
   follow(license: License, text: string): void {
     const { servers, world, random } = this.#parts;
     this.#licensed = new Set(license.servers.map(({ key }) => key));

@@ -2,7 +2,7 @@ import { type SeededRandom, virtualEpochMs } from '@lic/testkit';
 import type { Feature } from '../cluster/cluster-license.ts';
 import { supportedUntil } from './identities.ts';
 
-/** How often a feature has which terms. */
+/** The probability of each license term. */
 const shares = {
   overdraft: 0.2,
   sharing: 0.2,
@@ -20,7 +20,7 @@ const shares = {
 } as const;
 
 const dayMs = 86_400_000;
-/** Periods begin and end within so much of a run, ms. */
+/** Licensed periods begin and end within this time from the start of a run. */
 const periodMsMax = 12_000;
 
 /**
@@ -57,7 +57,7 @@ function drawSharing(random: SeededRandom): Pick<Feature, 'sharedBy' | 'sharersM
   return { sharedBy, ...(random.chance(shares.sharersMax) ? { sharersMax: random.between(2, 3) } : {}) };
 }
 
-/** It begins late, ends early, or ends after days of grace. */
+/** Draws a period that begins late, ends early, or ends after a grace period. */
 function drawPeriod(random: SeededRandom): Pick<Feature, 'startsAt' | 'expiresAt' | 'graceDays'> {
   const instant = (ms: number): string => new Date(virtualEpochMs + ms).toISOString();
   const atMs = Math.floor(random.float() * periodMsMax);
@@ -71,10 +71,10 @@ function drawPeriod(random: SeededRandom): Pick<Feature, 'startsAt' | 'expiresAt
   }
 }
 
-/** The feature whose seats have users of their own. */
+/** The feature with named users. */
 export const namedFeature = 'draft';
 
-/** A feature with named users, of whom there are more than seats, or none. */
+/** Draws either no feature, or one with more named users than seats. */
 export function drawNamed(random: SeededRandom): readonly Feature[] {
   if (!random.chance(shares.named)) return [];
   const named = { changesMax: random.between(0, 6), per: 'day' as const };

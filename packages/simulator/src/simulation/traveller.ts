@@ -9,7 +9,7 @@ import type { RarePath } from '../rare-paths/rare-paths.ts';
 import { earlyRelease } from './identities.ts';
 import { sleep } from './sleep.ts';
 
-/** What a {@link Traveller} is made with. */
+/** Dependencies of a {@link Traveller}. */
 export interface TravellerParts {
   /** Its laptop. */
   readonly name: string;
@@ -17,12 +17,12 @@ export interface TravellerParts {
   readonly network: MemoryNetwork;
   readonly random: SeededRandom;
   readonly servers: readonly string[];
-  /** What the license in force has, as far as products know. */
+  /** The features of the license in force, as far as products know. */
   readonly features: () => readonly Feature[];
   readonly borrowMarginMs: number;
   readonly note: (who: string, what: string) => void;
   readonly fail: Fail;
-  /** Borrows that stand at the newest entry of the log. */
+  /** Borrows at the newest entry of the log. */
   readonly standing: () => readonly GrantView[];
   /** License time at the newest entry. */
   readonly licenseTimeMs: () => number;
@@ -187,7 +187,7 @@ export class Traveller {
     }
     await sleep(this.#laptop, random.float() * lastsMs * 1.3);
     if (!open.holds) reached('borrowRanOut');
-    // Some give back what is in use: that ends it.
+    // Sometimes the borrow is returned while in use, which ends the use.
     if (open.holds && random.chance(shares.whileOpen)) await this.#giveBack();
     isClosed = true;
     await open.close().catch((error: unknown) => {
@@ -220,7 +220,7 @@ export class Traveller {
       transports: [network.transport(process)],
       vendorKey: vendor.publicKey,
       identity: { user: `user of ${this.name}`, host: this.name },
-      // What is over by the laptop's clock is over for every process on it.
+      // All processes on the laptop share its wall clock, so they agree on what has expired.
       runtime: { ...runtime, now: () => this.#laptop.now() },
     });
     try {

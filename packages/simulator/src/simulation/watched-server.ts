@@ -9,7 +9,7 @@ import type { Atlas } from '../faults/atlas.ts';
 import type { ServerPaths } from '../rare-paths/server-paths.ts';
 import { draw, type Plan } from './plan.ts';
 
-/** What a server of a run is made with, and who looks on at it. */
+/** Dependencies and observers of a simulated server. */
 export interface WatchedServerParts {
   readonly world: VirtualWorld;
   readonly network: MemoryNetwork;
@@ -23,10 +23,10 @@ export interface WatchedServerParts {
   readonly leapAccepted: () => void;
 }
 
-/** Wall clocks of servers differ by so much at most when a run begins, ms. */
+/** The maximum offset of the servers' wall clocks at the start of a run. */
 const clockOffsetMsMax = 20_000;
 
-/** A server that does not run yet, with what watches its store, its consensus and its log. */
+/** Creates a server, not started, with checks around its store, its consensus and its log. */
 export function watchedServer(named: NamedServer, license: string, parts: WatchedServerParts): ClusterServer {
   const { world, network, plan, fail, note, serverPaths, consensus, atlas } = parts;
   const { timing, settings, raft, failback, failbackAfterMs, sync, isNew, costs, returnMsOfClient } = plan;

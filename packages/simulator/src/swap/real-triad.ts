@@ -10,18 +10,18 @@ import { runtime } from '@lic/runtime';
 import { createServer, type Server } from '@lic/server-app';
 import { type NamedServer, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
 
-/** What is swapped. */
+/** The implementations under test. */
 export interface PlugIns {
   readonly consensus: ConsensusFactory | SharedConsensus;
   readonly transport: TransportFactory;
   /** The transport's URL scheme. */
   readonly scheme: string;
-  /** Where the servers are, as a URL has it. */
+  /** The servers' host, in URL notation. */
   readonly host: '127.0.0.1' | '[::1]';
 }
 
 const timing = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 };
-/** What is awaited comes within this, also on a busy machine. */
+/** The timeout of each wait. Long enough for a busy machine. */
 const awaitMsMax = 20_000;
 const lookMs = 10;
 
@@ -103,7 +103,7 @@ function makeServer(named: NamedServer, license: string, { consensus, transport 
   });
 }
 
-/** Looks again and again until `holds` is true; never waits without a bound. */
+/** Polls until `holds` is true, with a timeout. */
 export async function until(what: string, holds: () => boolean): Promise<void> {
   const endMs = runtime.monotonic() + awaitMsMax;
   while (!holds()) {
@@ -112,7 +112,7 @@ export async function until(what: string, holds: () => boolean): Promise<void> {
   }
 }
 
-/** Ports of the loopback that nobody has, found by binding them all at once. */
+/** Free loopback ports, found by binding them all at once. */
 async function freePorts(count: number): Promise<readonly number[]> {
   const sockets = await Promise.all(
     Array.from({ length: count }, async () => {

@@ -46,7 +46,7 @@ export const replicationBugs: readonly PlantedBug[] = [
   {
     name: 'conflict-kept',
     what: "A stand-by keeps entries that differ from its leader's.",
-    // Entries that one server alone applies take license time along.
+    // Entries that only one server applies also advance its license time.
     breaks: ['I4', 'I7', 'I9', 'bug'],
     focus: { faults: ['isolate', 'pause'], deeds: [], lastsMs: [300, 2_500] },
     patches: [
@@ -60,10 +60,11 @@ export const replicationBugs: readonly PlantedBug[] = [
   {
     name: 'commit-beyond-match',
     what: 'A stand-by commits what its leader has committed, whether or not its own entries are those.',
-    // Entries that one server alone applies take license time along.
+    // Entries that only one server applies also advance its license time.
     breaks: ['I4', 'I7', 'I9', 'bug'],
     focus: {
-      // While a deposed leader is away with entries that nobody else has, control moves on once more: its log ends before the next probe.
+      // Control changes again while a deposed leader with unreplicated entries is isolated, so its log ends before the
+      // next probe.
       faults: ['isolate'],
       everyMs: 2_500,
       deeds: ['transfer'],
