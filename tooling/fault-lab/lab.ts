@@ -7,22 +7,25 @@ import { LogArchive } from './judge/log-archive.ts';
 import { Nemesis } from './nemesis/nemesis.ts';
 import { LabDisks } from './servers/lab-disks.ts';
 
-/** What a scenario runs with. */
+/** Options of a lab. */
 export interface LabParts
   extends Pick<LabTriadParts, 'settings'>,
     Pick<DesksParts, 'names' | 'seed' | 'features' | 'clients' | 'pace' | 'writes'> {
   /** Features of the license. Default: those that products ask for. */
   readonly licensed?: readonly object[];
-  /** Of each server's disk. */
+  /** The size of each server's disk. */
   readonly diskBytes?: number;
-  /** What runs `lic`, and options of Node for clients. `folder`: for files that go with the lab. Default: nothing special. */
+  /**
+   * The command that runs `lic`, and Node options for the clients. `folder` is for files that are removed with the lab.
+   * Default: the usual command and no options.
+   */
   readonly programs?: (
     folder: string,
   ) => Promise<{ readonly lic?: readonly string[]; readonly node?: readonly string[] }>;
   readonly say: (what: string) => void;
 }
 
-/** Three real servers and their products, which work from the beginning, and what hurts them. */
+/** Three real servers, their running products, and the nemesis that injects faults. */
 export interface Lab {
   readonly folder: string;
   readonly triad: LabTriad;
@@ -31,7 +34,7 @@ export interface Lab {
   readonly nemesis: Nemesis;
 }
 
-/** Starts a lab, plays a scenario in it, and removes all that it has made of this machine. */
+/** Starts a lab, runs a scenario in it, and removes everything that the lab has created on this machine. */
 export async function inLab<Found>(parts: LabParts, scenario: (lab: Lab) => Promise<Found>): Promise<Found> {
   const { names, features, licensed = features, settings = {}, diskBytes, programs, say, ...clients } = parts;
   using lab = new NetworkLab([...serverNames, ...names]);

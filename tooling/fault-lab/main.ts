@@ -1,4 +1,7 @@
-/** `npm run fault-lab`: three real servers and their products, hurt for real, and judged. README.md says how. */
+/**
+ * `npm run fault-lab`: runs three real servers and their products under real faults, and checks the outcome. See
+ * README.md.
+ */
 import { randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { type HistoryRecord, historyText } from '../../packages/simulator/src/history/history-record.ts';
@@ -17,7 +20,7 @@ function readOptions(): Options | undefined {
   }
 }
 
-/** Answers an exit code: 1 where a promise was broken, 2 where the lab could not work. */
+/** Returns the exit code: 1 if a promise was broken, 2 if the lab could not run. */
 async function main(): Promise<number> {
   const options = readOptions();
   if (options === undefined) return 2;
@@ -54,6 +57,6 @@ async function main(): Promise<number> {
   return 1;
 }
 
-// What a lab has made of this machine goes with its process, where that ends by itself.
+// The lab cleans up only on a regular exit, so signals are turned into one.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
 process.exitCode = await main();

@@ -1,21 +1,20 @@
 import { parseArgs } from 'node:util';
 import { type FaultKind, faultKinds } from './nemesis/plan.ts';
 
-/** What the fault lab was told to do. */
+/** The options of the command line. */
 export interface Options {
   /** How long the nemesis works, ms. */
   readonly forMs: number;
-  /** Undefined: drawn. */
+  /** Undefined: random. */
   readonly seed: number | undefined;
-  /** Faults that happen, and no others. Undefined: all. */
+  /** The only faults to inject. Undefined: all. */
   readonly only: readonly FaultKind[] | undefined;
-  /** Where the clients' history goes. */
+  /** The file for the clients' history. */
   readonly history: string | undefined;
   /** One of the simulator's planted bugs, which the servers then have. */
   readonly bug: string | undefined;
 }
 
-/** How to call it. */
 export const usage = `npm run fault-lab -- [--minutes M] [--seed S] [--only FAULTS] [--history FILE] [--bug NAME]
 
   --minutes M      how long servers, network, disks and clients are hurt (default 2)

@@ -5,10 +5,13 @@ import type { DeskFeature } from './desks/desk-plan.ts';
 import type { Desks } from './desks/desks.ts';
 import { isWhole } from './servers/wellbeing.ts';
 
-/** What must come once nothing is hurt any more comes within this, on a busy machine, ms. */
+/** The time limit for recovering after the last fault, on a busy machine. */
 const recoveryMsMax = 180_000;
 
-/** Control, every product at its end, every seat to be had, and one state. Answers what the servers say then. */
+/**
+ * Waits until a server is in control, all products have ended, every seat is available and all states are equal.
+ * Returns the final status.
+ */
 export async function recover(
   triad: LabTriad,
   desks: Desks,
@@ -26,7 +29,7 @@ export async function recover(
     );
   await wholeStatus('all servers are in sync, with a vote each', () => true);
   await desks.close(withinMs);
-  // Whoever was killed gives nothing back: that is reclaimed.
+  // The seats of killed clients have to be reclaimed first.
   await wholeStatus('nobody has a seat', ({ grants }) => grants.length === 0);
   for (const { name, count } of features) {
     await using all = triad.run('desk-1', 'checkout', name, '--count', String(count), '--wait', '30', '--json');
@@ -36,7 +39,7 @@ export async function recover(
   return await wholeStatus('all servers are in one state', (status) => isOneState(status));
 }
 
-/** In order, so that their logs are whole. */
+/** Stops the servers gracefully, so that their logs are complete. */
 export async function stopServers(triad: LabTriad): Promise<void> {
   for (const name of serverNames) process.kill(triad.pidOf(name), 'SIGTERM');
   const haveStopped = async () => serverNames.every((name) => !triad.isUp(name)) || undefined;

@@ -9,24 +9,24 @@ import { type FaultKind, planActs } from './nemesis/plan.ts';
 import { recover, stopServers } from './recovery.ts';
 import { licWith } from './servers/planted-server.ts';
 
-/** What a run is. */
+/** Options of a run. */
 export interface RunParts {
   readonly seed: number;
   /** How long the nemesis works, ms. */
   readonly forMs: number;
-  /** Nothing else goes wrong. Default: everything. */
+  /** The only faults to inject. Default: all. */
   readonly only?: readonly FaultKind[] | undefined;
   /** A planted bug that the servers have. */
   readonly bug?: string | undefined;
   readonly say: (what: string) => void;
-  /** Given what clients asked and were told, whatever comes of the run. */
+  /** Called with the clients' history, even if the run fails. */
   readonly onHistory: (history: readonly HistoryRecord[]) => void;
 }
 
-/** What a run came to. */
+/** The outcome of a run. */
 export interface RunReport extends Judgement {
   readonly faults: ReadonlyMap<FaultKind, number>;
-  /** Calls of servers that failed with an error that passes. */
+  /** A summary of the servers' system calls that failed with a temporary error. */
   readonly refused: string;
   readonly calls: number;
 }
@@ -34,17 +34,20 @@ export interface RunReport extends Judgement {
 const deskNames = ['desk-1', 'desk-2'];
 /** Clients of each desk. */
 const clientsEach = 4;
-/** Few seats for many, so that they are always at stake; leases that run out while a fault lasts. */
+/** Few seats, so that they are always contended, and leases short enough to expire during a fault. */
 const features = [
   { name: 'compare', version: '12.0', count: 6, leaseSeconds: 4 },
   { name: 'merge', version: '3.1', count: 3, leaseSeconds: 3 },
 ];
 /** Often enough that servers are refilled by snapshot as well as by log. */
 const snapshotEntries = 300;
-/** Of each server, where something does not come. */
+/** The lines of each server's log that are shown after a timeout. */
 const logLines = 12;
 
-/** Three real servers and their products, hurt by the plan of a seed, healed, and judged. Throws where they do not recover. */
+/**
+ * Runs three real servers and their products under the faults of a seed, heals them, and judges the run. Throws if they
+ * do not recover.
+ */
 export function runFaultLab({ seed, forMs, only, bug, say, onHistory }: RunParts): Promise<RunReport> {
   const parts: LabParts = {
     seed,

@@ -1,4 +1,4 @@
-/** `npm run soak`: thousands of clients, faults, and a judge of what grows. README.md says how. */
+/** `npm run soak`: thousands of clients, faults, and a check for leaks. See README.md. */
 import { randomInt } from 'node:crypto';
 import { openSync, writeSync } from 'node:fs';
 import { loadavg } from 'node:os';
@@ -27,7 +27,7 @@ function readOptions(): Options | undefined {
   }
 }
 
-/** Writes lines at once, so that what was seen stays whatever becomes of this process. */
+/** Writes lines synchronously, so that the record survives a crash of this process. */
 function recorder<Line>(path: string): (line: Line) => void {
   const file = openSync(path, 'w');
   return (line) => void writeSync(file, `${JSON.stringify(line)}\n`);
@@ -60,14 +60,14 @@ async function curves({ record, curves: names }: Options): Promise<void> {
     });
 }
 
-/** On what a record was made, as it was before. */
+/** The machine of a record, as it was at the start. */
 function machineOf(lines: readonly (SoakLine | CurvesLine)[]): Machine {
   const start = lines.find((line) => line.kind === 'start');
   if (start === undefined) throw new Error('the record has no beginning');
   return start.machine;
 }
 
-/** Answers an exit code: 1 where something grew or was found, 2 where it could not work. */
+/** Returns the exit code: 1 for a leak or another finding, 2 if the soak could not run. */
 async function main(): Promise<number> {
   const options = readOptions();
   if (options === undefined) return 2;
@@ -103,7 +103,7 @@ async function main(): Promise<number> {
   return findings.length === 0 ? 0 : 1;
 }
 
-// What a lab has made of this machine goes with its process, where that ends by itself.
+// The lab cleans up only on a regular exit, so signals are turned into one.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
 try {
   process.exit(await main());

@@ -1,25 +1,24 @@
 import { parseArgs } from 'node:util';
 import type { CurveName } from './curves/point.ts';
 
-/** What `npm run soak` was told to do. */
+/** The options of the command line. */
 export interface Options {
   /** Run a soak, measure curves, or look at the record of either. */
   readonly what: 'soak' | 'curves';
   /** In this order. */
   readonly curves: readonly CurveName[];
   readonly hours: number;
-  /** Undefined: drawn. */
+  /** Undefined: random. */
   readonly seed: number | undefined;
   /** Connected at a time. */
   readonly clients: number;
-  /** Where everything goes that is seen. */
+  /** The file for the record. */
   readonly record: string;
-  /** Nothing is run: the record is there already. */
+  /** Evaluates an existing record instead of running. */
   readonly isRecorded: boolean;
   readonly writesDocs: boolean;
 }
 
-/** How to call it. */
 export const usage = `npm run soak -- [--hours N] [--clients N] [--seed S] [--record FILE | --from FILE] [--write-docs]
 npm run soak -- --curves [--only CURVE] [--record FILE | --from FILE] [--write-docs]
 
@@ -33,7 +32,7 @@ npm run soak -- --curves [--only CURVE] [--record FILE | --from FILE] [--write-d
   --write-docs     put the result and its plots into docs/benchmarks.md`;
 
 const hoursMax = 168;
-/** A server has a handle for each, and many a machine gives a process 20 000. */
+/** Each client takes a file descriptor of the server, and many machines limit a process to 20 000. */
 const clients = { min: 30, max: 18_000 } as const;
 const seedMax = 2 ** 32 - 1;
 

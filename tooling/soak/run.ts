@@ -11,7 +11,7 @@ import type { Part, SoakLine } from './soak-record.ts';
 import { watchedBy } from './watch/process-watch.ts';
 import { Watch } from './watch/watch.ts';
 
-/** What a soak is. */
+/** Options of a soak. */
 export interface SoakParts {
   readonly seed: number;
   readonly forMs: number;
@@ -21,17 +21,20 @@ export interface SoakParts {
 }
 
 const deskNames = ['desk-1', 'desk-2', 'desk-3'];
-/** The first and the last part of the time, each: then servers are killed, and lose their memory. */
+/** The share of the time, at the start and again at the end, in which servers are killed and lose their data. */
 const stormShare = 1 / 6;
-/** Often, so that what is not compacted shows soon. */
+/** Frequent snapshots, so that missing compaction shows early. */
 const snapshotEntries = 4_000;
 /** Room for logs, snapshots and a copy of all that; and for the usage record of an hour. */
 const diskBytes = { atFirst: 256 * 1_048_576, perHour: 64 * 1_048_576 };
 const hourMs = 3_600_000;
-/** Thousands come back at once, ms. */
+/** Long enough for thousands of clients to reconnect at once. */
 const recoveryMsMax = 300_000;
 
-/** Thousands of clients that come and go, and servers that are hurt; then everybody must recover. What came of it stands in what is written. */
+/**
+ * Runs thousands of changing clients under faults, and then requires a full recovery. Reports the results through
+ * `write`.
+ */
 export function runSoak({ seed, forMs, clients, write }: SoakParts): Promise<void> {
   let startedMs = sharedMs();
   const nowMs = (): number => sharedMs() - startedMs;
@@ -46,7 +49,7 @@ export function runSoak({ seed, forMs, clients, write }: SoakParts): Promise<voi
     pace: soakPace,
     writes: 'tallies',
     diskBytes: diskBytes.atFirst + Math.ceil(forMs / hourMs) * diskBytes.perHour,
-    // All of it shares one machine with whatever else runs there, and a busy one is no lost server.
+    // Long timeouts, so that load on the shared machine is not mistaken for a lost server.
     settings: { snapshotEntries, profile: 'wan' },
     programs: async (folder) => {
       const [command, ...program] = licCommand;
@@ -56,7 +59,7 @@ export function runSoak({ seed, forMs, clients, write }: SoakParts): Promise<voi
     say,
   };
   return inLab(parts, async ({ folder, triad, desks, nemesis }) => {
-    // Until now servers were started.
+    // The soak's clock starts once the servers are up.
     startedMs = sharedMs();
     const watch = new Watch({ triad, desks, folder, write, startedMs });
 

@@ -28,11 +28,11 @@ export type SoakLine = { readonly atMs: number } & (
       readonly servers: Readonly<Record<string, Partial<ProcessFacts> & DiskFacts>>;
       readonly desks: Readonly<Record<string, ProcessFacts>>;
       readonly ledger: LedgerFacts | undefined;
-      /** The machine's own load, of one minute. */
+      /** The one-minute load average. */
       readonly load: number;
     }
   | ({ readonly kind: 'tally'; readonly desk: string } & Omit<TallyLine, 'atMs'>)
-  /** What must not have happened. */
+  /** A violation. */
   | { readonly kind: 'finding'; readonly what: string }
   | { readonly kind: 'end'; readonly stateHash: string | undefined; readonly faults: Readonly<Record<string, number>> }
 );
@@ -40,6 +40,6 @@ export type SoakLine = { readonly atMs: number } & (
 /** Reads a record, also one that is still being written. */
 export function readRecord(path: string): readonly SoakLine[] {
   const lines = readFileSync(path, 'utf8').split('\n');
-  // The last one may not be whole yet.
+  // The last line may be incomplete.
   return lines.slice(0, -1).map((line) => JSON.parse(line) as SoakLine);
 }

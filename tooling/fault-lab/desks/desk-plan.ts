@@ -1,8 +1,8 @@
 import type { Pace } from './pace.ts';
 
-/** What a desk's process is told, as JSON on its command line. */
+/** The configuration of a desk's process, as JSON on its command line. */
 export interface DeskPlan {
-  /** The desk, and which of its lives this is: `desk-1.2`. */
+  /** The desk and the number of its process: `desk-1.2`. */
   readonly name: string;
   readonly clients: number;
   readonly pace: Pace;
@@ -12,9 +12,9 @@ export interface DeskPlan {
   readonly servers: readonly string[];
   readonly vendorKey: string;
   readonly features: readonly DeskFeature[];
-  /** Where its notes go. */
+  /** The file for the desk's notes. */
   readonly notes: string;
-  /** Whether every note is written down, for the judges, or only what they add up to. */
+  /** Whether to write every note, for the judge, or only totals. */
   readonly writes: 'notes' | 'tallies';
 }
 

@@ -8,19 +8,19 @@ import { RunningProcess } from '../../../apps/server/src/testing/lic-process.ts'
 import type { DeskPlan } from './desk-plan.ts';
 import type { Note } from './note.ts';
 
-/** So many calls no desk makes in one life. */
+/** More calls than one process of a desk ever makes. */
 const callsPerLife = 1_000_000;
 /** The bundle beside this one. */
 const program = fileURLToPath(new URL('./desk.js', import.meta.url));
 
-/** What {@link Desks} are made with. */
+/** Options of {@link Desks}. */
 export interface DesksParts
   extends Pick<DeskPlan, 'servers' | 'vendorKey' | 'features' | 'clients' | 'pace' | 'writes'> {
   readonly lab: NetworkLab;
   /** Hosts of the lab. */
   readonly names: readonly string[];
   readonly seed: number;
-  /** Where notes go. */
+  /** The folder for the notes. */
   readonly folder: string;
   /** Options of Node for their processes. */
   readonly node?: readonly string[];
@@ -32,7 +32,9 @@ interface Life {
   killedMs: number | undefined;
 }
 
-/** Hosts where products run, several in one process each: it is killed, stands still and begins anew like a machine. */
+/**
+ * Client hosts. Each runs several products in one process, which can be killed, paused and restarted like a machine.
+ */
 export class Desks {
   readonly #parts: DesksParts;
   readonly #lives: Life[] = [];
@@ -50,7 +52,7 @@ export class Desks {
     for (const name of this.names) this.start(name);
   }
 
-  /** New products take the place of those that were there. */
+  /** Starts a process with new products for the desk. */
   start(desk: string): void {
     const { lab, folder, seed, node = [], servers, vendorKey, features, clients, pace, writes } = this.#parts;
     const name = `${desk}.${this.#lives.length + 1}`;
@@ -78,7 +80,7 @@ export class Desks {
     await life.process.stop('SIGKILL');
   }
 
-  /** Answers what lets it go on. */
+  /** Returns a function that resumes the process. */
   pause(desk: string): () => void {
     const { process: running } = this.#now.get(desk) as Life;
     if (!running.isRunning) return () => {};
@@ -93,12 +95,14 @@ export class Desks {
     return (this.#now.get(desk) as Life).process.pid;
   }
 
-  /** Where the newest process of a desk writes. */
+  /** The notes file of a desk's newest process. */
   fileOf(desk: string): string {
     return (this.#now.get(desk) as Life).plan.notes;
   }
 
-  /** Lets all products give back what they have and close their clients. Throws where one has not ended within `boundMs`. */
+  /**
+   * Lets all products give back what they have and close their clients. Throws if one has not ended within `boundMs`.
+   */
   async close(boundMs: number): Promise<void> {
     const lives = [...this.#now.values()];
     for (const { process: running } of lives) process.kill(running.pid, 'SIGTERM');
@@ -108,7 +112,7 @@ export class Desks {
       if (running.lines.length > 0) throw new Error(`${plan.name} said:\n${running.lines.join('\n')}`);
   }
 
-  /** All that was written down, in real order. */
+  /** All notes, in real-time order. */
   notes(): readonly Note[] {
     return this.#lives.flatMap(notesOf).toSorted((a, b) => a.atMs - b.atMs);
   }

@@ -2,11 +2,11 @@ import type { Grant } from '@lic/client';
 import { sharedMs } from '../../../apps/server/bench/processes.ts';
 import type { Note } from './note.ts';
 
-/** Asks each grant again and again whether its client believes to hold it, by the client's own clocks, and writes down what changes. */
+/** Polls whether each client believes, by its own clocks, that it holds its grants, and records the changes. */
 export class HeldWatch {
   readonly #write: (note: Note) => void;
   readonly #held = new Map<string, { readonly client: string; readonly grant: Grant; isHeld: boolean }>();
-  /** When it was looked at last. */
+  /** The time of the last poll. */
   #seenMs = sharedMs();
 
   constructor(write: (note: Note) => void) {
@@ -19,8 +19,8 @@ export class HeldWatch {
   }
 
   /**
-   * Called often. What is held no more was held for sure only when it was seen so last: a process that stood still in between can't have
-   * used it any longer.
+   * Called often. The end of a hold is dated to the last poll that saw it, because a process that was paused in between
+   * can't have used the seat.
    */
   look(): void {
     const nowMs = sharedMs();

@@ -9,7 +9,7 @@ import { Tally, tallyEveryMs } from './tally.ts';
 
 const plan = JSON.parse(process.argv[2] ?? '') as DeskPlan;
 const file = openSync(plan.notes, 'a');
-// At once and whole, so that a process that is killed has written down all that it knew.
+// Writes synchronously, so that a kill loses no note.
 const writeLine = (line: object): void => {
   writeSync(file, `${JSON.stringify(line)}\n`);
 };

@@ -2,21 +2,23 @@ import type { EndReason } from '@lic/core';
 import type { ClientCall, ClientOutcome } from '../../../packages/simulator/src/simulation/client-calls.ts';
 
 /**
- * One line of what a desk writes down while it works. `atMs`: milliseconds of the machine's monotonic clock, which all processes on it
- * read alike, whatever network they are in: so lines of several desks can be put in their real order.
+ * One line of a desk's record. `atMs` is on the machine's monotonic clock, which is the same for all processes in any
+ * network, so that the lines of several desks can be merged in real-time order.
  */
 export type Note = { readonly atMs: number } & (
   | { readonly kind: 'call'; readonly call: ClientCall }
   | { readonly kind: 'return'; readonly call: ClientCall; readonly outcome: ClientOutcome }
-  /** Whether a client believes that it holds a grant. Written with the last moment at which it was seen to, where it does no more. */
+  /**
+   * Whether a client believes that it holds a grant. The end of a belief has the last time at which it was observed.
+   */
   | { readonly kind: 'held'; readonly client: string; readonly grant: string; readonly value: boolean }
   | { readonly kind: 'ended'; readonly client: string; readonly grant: string; readonly code: EndReason }
   | { readonly kind: 'died'; readonly client: string }
-  /** What no call may come to. */
+  /** An outcome that no call may have. */
   | { readonly kind: 'unexpected'; readonly client: string; readonly what: string }
 );
 
-/** What identifies a call in the log: its client says it as the display of its user. */
+/** The mark that identifies a call in the log. The client sends it as its user's display. */
 export function markOf(call: number): string {
   return `call-${call}`;
 }

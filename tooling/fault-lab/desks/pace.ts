@@ -1,4 +1,4 @@
-/** How the clients of a desk work. What ends in `Max` is drawn anew each time, from nothing up to it. */
+/** The workload of a desk's clients. For each field ending in `Max`, values are drawn from 0 up to it. */
 export interface Pace {
   /** Operations that a client has under way at once. */
   readonly atOnce: number;
@@ -6,19 +6,19 @@ export interface Pace {
   readonly thinkMsMax: number;
   /** For how long an operation has its seats, ms. */
   readonly holdMsMax: number;
-  /** The same of the share of operations that take long. */
+  /** The same for long operations. */
   readonly longHoldMsMax: number;
-  /** 0 to 1. */
+  /** The share of long operations, from 0 to 1. */
   readonly longHoldShare: number;
   /** How long half of the checkouts may wait in the queue, ms. The others don't wait. */
   readonly waitMsMax: number;
   /** After how long a client closes, and another takes its place, ms; undefined: never. */
   readonly lifeMsMax?: number;
-  /** How often clients are asked what they believe to hold, ms. */
+  /** The interval at which clients are polled for the grants that they hold. */
   readonly lookMs: number;
 }
 
-/** As busy as a few clients can be: seats are always at stake. */
+/** The highest load that a few clients can make, so that seats are always contended. */
 export const labPace: Pace = {
   atOnce: 3,
   thinkMsMax: 300,

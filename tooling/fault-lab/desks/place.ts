@@ -1,6 +1,6 @@
 import { Product, type ProductParts } from './product.ts';
 
-/** Where a client works, and where the desk's pace says so another one after it has gone. */
+/** A slot for one client at a time. If the pace limits a client's lifetime, the next client replaces it. */
 export class Place {
   readonly #parts: ProductParts;
   #product: Product | undefined;
@@ -18,7 +18,7 @@ export class Place {
     const number = ++this.#clients;
     const product = new Product({
       ...this.#parts,
-      // The judges know those that stay by the name of their place.
+      // The judge knows a permanent client by the name of its slot.
       name: lifeMsMax === undefined ? name : `${name}.${number}`,
       random: random.fork(`client-${number}`),
     });
@@ -30,7 +30,7 @@ export class Place {
     }, random.float() * lifeMsMax);
   }
 
-  /** Nobody comes any more, and whoever is there gives back what it has. */
+  /** Starts no more clients, and makes the current one return its seats. */
   async stop(): Promise<void> {
     this.#isOpen = false;
     clearTimeout(this.#leaving);

@@ -8,7 +8,7 @@ import type { DeskPlan } from './desk-plan.ts';
 import type { HeldWatch } from './held-watch.ts';
 import { markOf, type Note } from './note.ts';
 
-/** What a {@link Product} is made with. */
+/** Dependencies of a {@link Product}. */
 export interface ProductParts {
   readonly name: string;
   readonly plan: DeskPlan;
@@ -18,9 +18,9 @@ export interface ProductParts {
   readonly nextCall: () => number;
 }
 
-/** What a call may come to besides its wish: there is nobody to ask, or the client is on its way out. */
+/** The errors that a call may have: no server is available, or the client is closing. */
 const expectedCodes = new Set(['NO_QUORUM', 'NO_SERVER', 'BUSY', 'CLOSED']);
-/** What a checkout may be denied. */
+/** The denials that a checkout may get. */
 const expectedDenials = new Set(['NO_SEATS', 'WAIT_OVER', 'USED_UP']);
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
@@ -38,7 +38,7 @@ export class Product {
       servers: plan.servers,
       transports: [tcp()],
       vendorKey: plan.vendorKey,
-      // The servers' account of who has seats goes by the host.
+      // The servers' records identify the holder by its host.
       identity: { user: 'lab', host: name },
     });
   }
@@ -79,7 +79,7 @@ export class Product {
     await this.#hold(grant, holdMs);
   }
 
-  /** Nothing is held then, so there is nothing to judge but the answer. */
+  /** A consumption holds nothing, so only its answer is checked. */
   async #consume(feature: string, count: number): Promise<void> {
     try {
       await this.#client.consume(feature, { count });
@@ -100,7 +100,7 @@ export class Product {
       });
     });
     await Promise.race([sleep(holdMs), ended]);
-    // What has ended is given back without asking anybody.
+    // An ended grant is checked in without a request.
     if (grant.ended !== undefined) return;
     watch.look();
     const call = this.#begin({ kind: 'checkin', feature, count, countMin: count, waitMs: 0, grant: id });
@@ -108,7 +108,7 @@ export class Product {
       const givenBack = grant.checkin();
       watch.look();
       await givenBack;
-      // A closed client does not wait for as long as it takes.
+      // A closing client may stop waiting before the answer, so the outcome is unknown.
       this.#end(call, this.#isWorking ? { kind: 'done' } : { kind: 'unknown', code: 'CLOSED' });
     } catch (error) {
       this.#failed(call, error);
@@ -120,7 +120,7 @@ export class Product {
     this.#judge(error, `the ${call.kind} of ${call.count} of ${call.feature}`);
   }
 
-  /** Writes down what no call may come to. */
+  /** Records an unexpected error. */
   #judge(error: unknown, asked: string): void {
     const code = errorCode(error);
     if ((isDenialError(error) ? expectedDenials : expectedCodes).has(code)) return;

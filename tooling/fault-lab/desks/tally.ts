@@ -1,28 +1,28 @@
 import { sharedMs } from '../../../apps/server/bench/processes.ts';
 import type { Note } from './note.ts';
 
-/** How often a desk writes down what its notes add up to, ms. */
+/** The interval at which a desk writes its totals. */
 export const tallyEveryMs = 10_000;
-/** Of these buckets ten times the latency has so many: within 6 % of each other. */
+/** Latency buckets for each factor of ten. Neighbours differ by 6 %. */
 const bucketsPerDecade = 40;
-/** So many different surprises are told in full. */
+/** The number of distinct unexpected outcomes that are reported in full. */
 const unexpectedMax = 20;
 
-/** What a desk's notes of some seconds add up to. */
+/** The totals of a desk's notes over one interval. */
 export interface TallyLine {
-  /** As {@link Note} has it. */
+  /** On the same clock as a {@link Note}. */
   readonly atMs: number;
   readonly granted: number;
   readonly denied: number;
   /** Calls without an answer, by code. */
   readonly unanswered: Readonly<Record<string, number>>;
-  /** How many checkouts that did not wait in the queue were granted within which time: by {@link bucketOf}. */
+  /** A latency histogram, by {@link bucketOf}, of the checkouts that were granted without queueing. */
   readonly latencies: Readonly<Record<number, number>>;
-  /** What no call may come to. */
+  /** Outcomes that no call may have. */
   readonly unexpected: readonly string[];
 }
 
-/** Adds notes up where there are too many to be kept. */
+/** Sums up notes if there are too many to keep. */
 export class Tally {
   readonly #begunMs = new Map<number, number>();
   #granted = 0;
@@ -47,7 +47,7 @@ export class Tally {
     if (outcome.kind === 'unknown') count(this.#unanswered, outcome.code);
   }
 
-  /** What has come since it was taken last. */
+  /** Returns the totals since the last call. */
   take(): TallyLine {
     const line = {
       atMs: sharedMs(),

@@ -9,7 +9,7 @@ import { frameKind } from '../../../packages/transport-tcp/src/frame-format.ts';
 import { FrameParser } from '../../../packages/transport-tcp/src/frame-parser.ts';
 import type { SystemCall } from './system-calls.ts';
 
-/** Something that a server said on a socket and that must not be forgotten. */
+/** A message in which a server promised durability. */
 export type Acknowledgement = { readonly atSeconds: number } & (
   | {
       /** To the one in control: its log equals that one's up to this entry. */ readonly kind: 'entries';
@@ -38,7 +38,7 @@ export function acknowledgements(calls: readonly SystemCall[]): readonly Acknowl
 class SocketReader {
   #atSeconds = 0;
   #found: Acknowledgement[] = [];
-  /** Numbers by which the server names its channel for consensus. */
+  /** The numbers of the server's consensus channel. */
   readonly #consensus = new Set<number>();
   readonly #parser = new FrameParser(frameBytesMax, (kind, bytes, start, end) => {
     const frame = bytes.subarray(start, end);

@@ -4,7 +4,7 @@ import { type Acknowledgement, acknowledgements } from './acknowledgements.ts';
 import { type SyncedLog, syncedLogs } from './synced-log.ts';
 import type { SystemCall } from './system-calls.ts';
 
-/** What came of looking at each acknowledgement. */
+/** The result of checking all acknowledgements. */
 export interface Proof {
   /** How many there were of each kind. */
   readonly counts: Readonly<Record<Acknowledgement['kind'], number>>;
@@ -12,12 +12,12 @@ export interface Proof {
   readonly early: readonly string[];
 }
 
-/** A grant exists only once so many servers have it on disk (docs/guarantees.md, I4 Nothing lost). */
+/** A grant exists only once this many servers have it on disk (docs/guarantees.md, I4 Nothing lost). */
 const quorum = 2;
 
 /**
- * Compares what servers said on their sockets with what their disks held by then: a stand-by acknowledges an entry only once its own disk has it, and a client is told
- * of a grant only once two have.
+ * Compares what servers sent on their sockets with what their disks held by then: a stand-by acknowledges an entry only
+ * once its own disk has it, and a client is told of a grant only once two have.
  */
 export function proveDurability(servers: ReadonlyMap<string, readonly SystemCall[]>): Proof {
   const logs = new Map([...servers].map(([name, calls]) => [name, syncedLogs(calls)] as const));
@@ -39,7 +39,7 @@ export function proveDurability(servers: ReadonlyMap<string, readonly SystemCall
   return { counts, early };
 }
 
-/** The newest entry that a disk held for sure; 0: none. */
+/** The newest entry that was certainly durable at that time; 0: none. */
 function lastSynced(synced: readonly SyncedLog[], atSeconds: number): number {
   const last = synced.findLast((log) => log.atSeconds <= atSeconds);
   return last?.entries.at(-1)?.index ?? 0;

@@ -2,16 +2,13 @@ import { inspectSegment } from '@lic/consensus';
 import type { LogEntry } from '@lic/interfaces';
 import type { SystemCall } from './system-calls.ts';
 
-/** From `atSeconds` on the disk held these entries for sure. */
+/** The entries that were certainly durable from `atSeconds` on. */
 export interface SyncedLog {
   readonly atSeconds: number;
   readonly entries: readonly LogEntry[];
 }
 
-/**
- * What a server's disk held at least, whenever that changed: what had been written into its log when a sync began that has ended. Files that were not
- * synced are as if they were not there.
- */
+/** The durable log after each completed sync: the writes made before that sync began. Unsynced files are ignored. */
 export function syncedLogs(calls: readonly SystemCall[]): readonly SyncedLog[] {
   const logCalls = calls.filter(({ file, result }) => file.endsWith('.seg') && result >= 0);
   const writes = logCalls.filter(({ name }) => name.startsWith('pwrite'));

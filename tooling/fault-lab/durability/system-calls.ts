@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process';
 
-/** Something that a process asked of the system, as `strace` saw it. */
+/** A system call, as `strace` recorded it. */
 export interface SystemCall {
   readonly name: string;
-  /** What its first argument stands for: a path, or `socket:[number]`; `stdio` for what every process begins with. */
+  /** The target of its file descriptor: a path, `socket:[number]`, or `stdio` for the standard streams. */
   readonly file: string;
-  /** What it was to write; of a call that writes. */
+  /** The data of a write. */
   readonly bytes: Buffer;
-  /** Of `pwrite64`: where to. */
+  /** The offset of a `pwrite64`. */
   readonly offset: number;
   /** Seconds since 1970. */
   readonly began: number;
@@ -15,20 +15,20 @@ export interface SystemCall {
   readonly result: number;
 }
 
-/** Longer writes are shown cut off. Bytes. */
+/** `strace` truncates longer writes. */
 const shownBytesMax = 65_536;
-/** Standard input, output and error: sockets, too, where Node has started the process. */
+/** Standard input, output and error. They are sockets too if Node started the process. */
 const stdioCount = 3;
 const traced = 'write,writev,sendmsg,pwrite64,pwritev,fdatasync,fsync';
 
-/** Why no process can be looked at here; empty: it can. */
+/** Why processes can't be traced here. Empty if they can. */
 export function missingForSystemCalls(): string {
   const probe = spawnSync('strace', ['-o', '/dev/null', 'true'], { encoding: 'utf8' });
   if (probe.error !== undefined) return "needs strace (Debian's package strace)";
   return probe.status === 0 ? '' : `needs to be allowed to trace processes: ${probe.stderr.trim()}`;
 }
 
-/** What to put before a command, so that `file` tells what it writes and syncs. Signals reach the command as ever. */
+/** A command prefix that traces writes and syncs into `file`. Signals still reach the command. */
 export function tracingTo(file: string): readonly string[] {
   const how = ['-D', '-f', '--seccomp-bpf', '-ttt', '-T', '-y', '-xx', '-s', String(shownBytesMax)];
   return ['strace', ...how, '-e', 'signal=none', '-e', `trace=${traced}`, '-o', file];
@@ -38,10 +38,10 @@ const began = /^(\d+) +([\d.]+) (\w+)\((\d+)<((?:\\x..)*)>(.*)$/s;
 const resumed = /^(\d+) +[\d.]+ <\.\.\. \w+ resumed>(.*)$/s;
 const ended = /\) += (-?\d+).*<([\d.]+)>$/s;
 
-/** Reads what {@link tracingTo} wrote, by the end of each call. One that a kill interrupted never ended. */
+/** Parses the output of {@link tracingTo}, in order of completion. A call that a kill interrupted never completes. */
 export function readSystemCalls(text: string): readonly SystemCall[] {
   const calls: SystemCall[] = [];
-  /** By thread: what another thread's call came in between of. */
+  /** By thread: the unfinished call whose line another thread has interrupted. */
   const open = new Map<string, RegExpExecArray>();
   for (const line of text.split('\n')) {
     const rest = resumed.exec(line);

@@ -2,7 +2,7 @@ import { History } from '../../../packages/simulator/src/history/history.ts';
 import type { HistoryRecord } from '../../../packages/simulator/src/history/history-record.ts';
 import type { Note } from '../desks/note.ts';
 
-/** What clients asked, were told and believed, without the servers' account: of a run whose log nobody can judge. */
+/** The clients' history without the servers' records, for a run whose log can't be judged. */
 export function historyOfClients(notes: readonly Note[]): readonly HistoryRecord[] {
   const held = new Set<string>();
   const startedMs = notes[0]?.atMs ?? 0;

@@ -3,7 +3,7 @@ import type { Evidence } from './judge.ts';
 import type { LogArchive } from './log-archive.ts';
 import { entryAt, wholeLog } from './whole-log.ts';
 
-/** The log that all servers agree on in the end, as one of them has it, and on how many of their disks an entry has ever been. */
+/** The final agreed log, read from one server, and the number of disks that have ever had each entry. */
 export function gatherLog(archive: LogArchive, server: string): Pick<Evidence, 'log' | 'copiesOf'> {
   const pieces = archive.pieces();
   const [end] = archive.now(server).toSorted((a, b) => b.number - a.number);

@@ -11,7 +11,7 @@ import type { HistoryRecord } from '../../../packages/simulator/src/history/hist
 import type { Note } from '../desks/note.ts';
 import { type Outcome, placeEntries } from './placing.ts';
 
-/** Everything that a run has left. */
+/** The records of a run. */
 export interface Evidence {
   /** What clients asked, were told and believed, in real order. */
   readonly notes: readonly Note[];
@@ -19,17 +19,17 @@ export interface Evidence {
   readonly log: readonly LogEntry[];
   /** On how many servers' disks an entry has ever been. */
   readonly copiesOf: (entry: LogEntry) => number;
-  /** What the servers said in the end. */
+  /** The servers' final status. */
   readonly status: { readonly servers: readonly StatedHash[] };
 }
 
-/** At which entry a server had which state. */
+/** A server's state hash with its log index. */
 type StatedHash = Pick<StatusReport['servers'][number], 'name' | 'stateHash' | 'hashIndex'>;
 
-/** What came of it. */
+/** The verdict on a run. */
 export interface Judgement {
   readonly violation: Violation | undefined;
-  /** As packages/simulator/src/history/README.md has it. */
+  /** In the format of packages/simulator/src/history/README.md. */
   readonly history: readonly HistoryRecord[];
   readonly entries: number;
   readonly grants: number;
@@ -40,7 +40,7 @@ const quorum = 2;
 /** A client's belief in a grant, as its desk wrote it down. */
 type Belief = { -readonly [Key in keyof Believed]: Believed[Key] };
 
-/** Plays back a real run before the simulator's judges: the log is applied once more, between what the clients wrote down. */
+/** Replays a real run through the simulator's checks: applies the log again, interleaved with the clients' notes. */
 export function judge({ notes, log, copiesOf, status }: Evidence): Judgement {
   const commands = log.filter(({ kind }) => kind === 'command');
   const places = placeEntries(outcomesOf(commands), notes);
@@ -52,7 +52,7 @@ export function judge({ notes, log, copiesOf, status }: Evidence): Judgement {
   };
   try {
     for (const note of notes) {
-      // Whoever knows of an entry knows it afterwards.
+      // An entry is applied before any client learns of it.
       applyUntil(note.atMs);
       playback.take(note);
     }
@@ -89,7 +89,7 @@ class Playback {
   readonly #log: LogChecks;
   readonly #grants = new Map<string, Belief>();
   readonly #copiesOf: Evidence['copiesOf'];
-  /** The state's hash behind each entry. */
+  /** The state's hash after each entry. */
   readonly #hashes: { readonly index: number; readonly hash: string }[] = [];
   #startedMs: number | undefined;
   #nowMs = 0;

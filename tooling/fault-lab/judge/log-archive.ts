@@ -5,28 +5,28 @@ import type { LabDisks } from '../servers/lab-disks.ts';
 import { type Piece, readPiece } from './whole-log.ts';
 
 /**
- * Keeps all that the servers' logs ever had. Servers drop what a snapshot stands for, and faults take whole folders away, but the judges want the log from its
- * beginning. So each segment gets a second name, by which it is read once the server has dropped it.
+ * Archives every segment of the servers' logs. Compaction and faults delete segments, but the judge needs the log from
+ * its beginning. So each segment gets a hard link, which outlasts its deletion.
  */
 export class LogArchive {
   readonly #disks: LabDisks;
   readonly #isNeeded: boolean;
   readonly #pieces: Piece[] = [];
 
-  /** `isNeeded`: whether anybody will ask for what was kept. */
+  /** `isNeeded`: whether the archive will be read. */
   constructor(disks: LabDisks, isNeeded: boolean) {
     this.#disks = disks;
     this.#isNeeded = isNeeded;
   }
 
-  /** Called often enough that no segment comes and goes in between. */
+  /** Must be called often enough that no segment is created and deleted between two calls. */
   keep(name: string): void {
     if (!this.#isNeeded) return;
     const kept = join(this.#disks.of(name).path, 'kept');
     mkdirSync(kept, { recursive: true });
     const known = new Set(readdirSync(kept));
     for (const segment of segmentsIn(this.#disks.logOf(name))) {
-      // The system's number of the file: names are used again.
+      // The inode number, because file names are reused.
       const number = String(statSync(segment, { throwIfNoEntry: false })?.ino);
       if (!known.delete(number) && number !== 'undefined') linkSync(segment, join(kept, number));
     }
@@ -40,12 +40,12 @@ export class LogArchive {
     for (const name of serverNames) this.keep(name);
   }
 
-  /** What a server's log has now. */
+  /** The current segments of a server's log. */
   now(name: string): readonly Piece[] {
     return piecesOf(name, segmentsIn(this.#disks.logOf(name)));
   }
 
-  /** All that any of the logs ever had. */
+  /** All segments that any log ever had. */
   pieces(): readonly Piece[] {
     this.keepAll();
     return [...this.#pieces, ...serverNames.flatMap((name) => this.now(name))];
@@ -53,7 +53,7 @@ export class LogArchive {
 }
 
 function segmentsIn(folder: string): readonly string[] {
-  // A server whose disk was emptied has not made it yet.
+  // A server whose disk was emptied has not created the folder yet.
   if (!existsSync(folder)) return [];
   const files = readdirSync(folder).filter((file) => file.endsWith('.seg'));
   return files.map((file) => join(folder, file));

@@ -1,10 +1,10 @@
 import type { LedgerResult } from '@lic/core';
 import { markOf, type Note } from '../desks/note.ts';
 
-/** What an entry of the log came to, as a ledger has it that applied all before. */
+/** The outcome of a log entry when the log is replayed. */
 export interface Outcome {
   readonly result: LedgerResult;
-  /** Of a checkout: what its client wrote on it. */
+  /** For a checkout: the mark of its call. */
   readonly mark: string | undefined;
 }
 
@@ -12,8 +12,8 @@ export interface Outcome {
 const toldAfterwards = new Set(['reclaimed', 'disconnected', 'expired', 'recovered']);
 
 /**
- * By when each entry of a log was applied, ms as notes have it: the log says in which order, and what clients knew says by when. An entry was applied before
- * anybody knew what came of it, and before all entries behind it. So each gets the latest moment that is possible, and what is wrong then was wrong.
+ * The latest time, on the notes' clock, at which each entry can have been applied. An entry was applied before any
+ * client knew its outcome, and before all later entries. A violation that shows with these times is therefore real.
  */
 export function placeEntries(outcomes: readonly Outcome[], notes: readonly Note[]): readonly number[] {
   const known = new Known(notes);
@@ -38,7 +38,7 @@ function firstDenials(outcomes: readonly Outcome[]): ReadonlyMap<string, number>
   return first;
 }
 
-/** When clients knew what. */
+/** The times at which clients learned of outcomes. */
 class Known {
   readonly #grantedMs = new Map<string, number>();
   readonly #endedMs = new Map<string, number>();
@@ -52,7 +52,7 @@ class Known {
       const { outcome, call, atMs } = note;
       if (outcome.kind === 'granted') this.#grantedMs.set(outcome.grant, atMs);
       if (outcome.kind === 'done' && call.grant !== undefined) this.#endedMs.set(call.grant, atMs);
-      // Its own client may have said so, while its place was in the queue yet.
+      // The client itself may report `WAIT_OVER` while its request is still queued.
       if (outcome.kind === 'denied' && outcome.code !== 'WAIT_OVER') this.#deniedMs.set(markOf(call.id), atMs);
     }
   }

@@ -2,28 +2,28 @@ import { readFileSync } from 'node:fs';
 import { inspectSegment } from '@lic/consensus';
 import type { LogEntry } from '@lic/interfaces';
 
-/** Entries that one segment file has, one after the other. */
+/** The consecutive entries of one segment file. */
 export interface Piece {
   readonly server: string;
-  /** Of the segment. */
+  /** The segment's number. */
   readonly number: number;
-  /** The entry before the first. Its term is 0 where it is not known. */
+  /** The entry before the first. Its term is 0 if it is not known. */
   readonly baseIndex: number;
   readonly baseTerm: number;
   readonly entries: readonly LogEntry[];
 }
 
-/** Reads a segment file; undefined where it has no entry. */
+/** Reads a segment file; undefined if it has no entry. */
 export function readPiece(server: string, path: string): Piece | undefined {
   const segment = inspectSegment(readFileSync(path));
   if (segment === undefined) return undefined;
   const { number, baseIndex, baseTerm } = segment;
   const entries: LogEntry[] = [];
   for (const { data, ...entry } of segment.entries) {
-    // One with an index that came before replaces that one and all after it.
+    // An entry with a repeated index replaces the earlier one and all after it.
     const [first] = entries;
     if (first !== undefined) entries.length = Math.max(0, Math.min(entries.length, entry.index - first.index));
-    // A copy, so that the rest of the file can be forgotten.
+    // A copy, so that the rest of the file can be freed.
     entries.push({ ...entry, data: data.slice() });
   }
   const [first] = entries;
@@ -33,8 +33,9 @@ export function readPiece(server: string, path: string): Piece | undefined {
 }
 
 /**
- * A log from its first entry on, put together from pieces of all servers' logs. Two logs that have an entry of the same index and term are equal up to
- * there (Raft paper, 5.3), so what leads to the end leads back to the beginning. Throws where a part is missing.
+ * A log from its first entry on, put together from pieces of all servers' logs. Two logs that have an entry of the same
+ * index and term are equal up to there (Raft paper, 5.3), so the pieces can be chained backwards from the end. Throws
+ * if a part is missing.
  */
 export function wholeLog(pieces: readonly Piece[], end: Piece): readonly LogEntry[] {
   let piece = end;
@@ -47,7 +48,7 @@ export function wholeLog(pieces: readonly Piece[], end: Piece): readonly LogEntr
   return parts.toReversed().flat();
 }
 
-/** One that has what this one begins behind. */
+/** A piece that contains this piece's base entry. */
 function pieceBefore(pieces: readonly Piece[], { baseIndex, baseTerm, entries }: Piece): Piece {
   const first = entries[0] as LogEntry;
   const before = pieces.filter((piece) => {
@@ -60,7 +61,6 @@ function pieceBefore(pieces: readonly Piece[], { baseIndex, baseTerm, entries }:
   return longest;
 }
 
-/** What a piece has under an index. */
 export function entryAt({ baseIndex, entries }: Piece, index: number): LogEntry | undefined {
   return entries[index - baseIndex - 1];
 }

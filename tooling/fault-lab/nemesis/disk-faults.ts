@@ -10,7 +10,7 @@ const restBytes = 100;
 /** Standard input, output and error, and nothing more. */
 const handles = 3;
 
-/** What befalls disks, as long as it passes: nothing that was written is lost. */
+/** Temporary disk faults, which lose no written data. */
 export function diskFaults(
   { triad, disks }: FaultTools,
   refused: RefusedCalls,
@@ -20,7 +20,7 @@ export function diskFaults(
       if (restarts) await triad.kill(server);
       const disk = disks.of(server);
       disk.fill();
-      // Then it finds its disk full when it starts.
+      // The server then starts on a full disk.
       if (restarts) triad.startServer(server);
       return () => disk.empty();
     },
@@ -38,7 +38,7 @@ export function diskFaults(
       await triad.kill(server);
       const { under, count } = refused.fromStart();
       triad.startServer(server, under);
-      // Started again by the end of the act, with nobody who traces it.
+      // The end of the act restarts the server without tracing.
       return async () => {
         await triad.kill(server);
         count();
@@ -54,7 +54,7 @@ export function diskFaults(
   }
 }
 
-/** Up to where the newest segment of a log is written; 0 where there is none. */
+/** The written length of a log's newest segment, or 0 without one. */
 export function writtenBytes(folder: string): number {
   const segments = readdirSync(folder)
     .filter((name) => name.endsWith('.seg'))

@@ -11,16 +11,16 @@ export interface FaultTools {
   readonly triad: LabTriad;
   readonly desks: Desks;
   readonly disks: LabDisks;
-  /** Told before a server's memory is taken, and after each act. */
+  /** Updated before a server loses its data, and after each act. */
   readonly logs: LogArchive;
   readonly say: (what: string) => void;
 }
 
-/** Takes a fault back. */
+/** Undoes a fault. */
 export type Heal = () => Promise<void> | void;
 
-/** Does one fault; answers how it is taken back. */
+/** Injects one fault. Returns a function that undoes it. */
 export type FaultDeed = (fault: PlannedFault) => Promise<Heal> | Heal;
 
-/** Taken back by what ends every act: cut and slow links, and servers that do not run. */
+/** For faults that the end of every act undoes: cut or slow links, and stopped servers. */
 export const healedWithAct: Heal = () => {};

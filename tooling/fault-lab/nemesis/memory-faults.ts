@@ -4,16 +4,16 @@ import { standStill, until } from '../../../apps/server/e2e/triad-under-test.ts'
 import { isWhole, statusOf } from '../servers/wellbeing.ts';
 import { type FaultDeed, type FaultTools, healedWithAct } from './fault.ts';
 
-/** How long a server may take until it counts again, or is in sync, on a busy machine, ms. */
+/** The time limit for a server to regain its vote or to catch up, on a busy machine. */
 const admittedMsMax = 180_000;
-/** How old the copy is that comes back, ms: much is granted meanwhile. */
+/** The age of the restored copy. Many seats are granted in that time. */
 const copyAgeMs = 3_000;
 /** An early entry of the log, which later ones prove to have been synced. */
 const damagedByte = 8_192;
 
 /**
- * What takes a server's memory. Nobody could recover from losing two, so it waits until all three have everything and a vote, and lasts until the
- * server has a vote again.
+ * Faults that destroy a server's data. A triad can't recover from two at once, so each waits until all three servers
+ * are in sync and can vote, and lasts until the server can vote again.
  */
 export function memoryFaults(tools: FaultTools): Record<'restored' | 'emptied' | 'damaged', FaultDeed> {
   const { triad, disks, logs, say } = tools;
@@ -24,7 +24,7 @@ export function memoryFaults(tools: FaultTools): Record<'restored' | 'emptied' |
       admittedMsMax,
     );
 
-  /** Waits until a server counts again. Where it says that it needs an operator, one repairs it. */
+  /** Waits until a server can vote again. Repairs it if it reports that it needs an operator. */
   const admitted = async (server: string): Promise<void> => {
     await until(
       `${server} counts again`,
@@ -77,7 +77,7 @@ export function memoryFaults(tools: FaultTools): Record<'restored' | 'emptied' |
         const bytes = readFileSync(join(folder, first));
         bytes[damagedByte] = 0xff - (bytes[damagedByte] ?? 0);
         const damaged = `${folder}.damaged`;
-        // A new file: the judges want the old one as it was.
+        // Writes a new file, because the judge needs the archived one unchanged.
         writeFileSync(damaged, bytes);
         renameSync(damaged, join(folder, first));
       });

@@ -9,9 +9,9 @@ import type { Act, FaultKind, PlannedFault } from './plan.ts';
 import { processFaults } from './process-faults.ts';
 import { strangerFaults } from './stranger-faults.ts';
 
-/** Does what was planned, act by act. */
+/** Injects the planned faults, act by act. */
 export class Nemesis {
-  /** How often each fault was done. */
+  /** How often each fault was injected. */
   readonly counts = new Map<FaultKind, number>();
   readonly refused = new RefusedCalls();
   readonly #tools: FaultTools;
@@ -45,7 +45,7 @@ export class Nemesis {
     await standStill(restMs);
   }
 
-  /** The network is whole, and every server runs. */
+  /** Heals the network and starts all stopped servers. */
   heal(): void {
     const { lab, triad, logs } = this.#tools;
     lab.heal();

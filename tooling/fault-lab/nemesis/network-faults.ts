@@ -1,7 +1,7 @@
 import { serverNames } from '../../../apps/server/e2e/lab-triad.ts';
 import { type FaultDeed, type FaultTools, healedWithAct } from './fault.ts';
 
-/** What befalls the network. The end of an act heals all of it. */
+/** Network faults. The end of an act heals all of them. */
 export function networkFaults({
   lab,
   desks,

@@ -1,7 +1,7 @@
 import { type SeededRandom, seededRandom } from '@lic/testkit';
 import { serverNames } from '../../../apps/server/e2e/lab-triad.ts';
 
-/** What can be done to anybody at any time: it takes no memory, so a triad recovers whatever comes together. */
+/** Faults that destroy no data. A triad recovers from any combination of them, at any time. */
 export const passingFaults = [
   'kill',
   'powerCut',
@@ -21,7 +21,7 @@ export const passingFaults = [
   'flood',
 ] as const;
 
-/** What takes a server's memory: one at a time, and only while the two others have everything. */
+/** Faults that destroy a server's data: one at a time, and only while the two others are in sync. */
 export const memoryFaults = ['restored', 'emptied', 'damaged'] as const;
 
 /** Everything that the nemesis does. tooling/fault-lab/README.md has a row for each. */
@@ -33,21 +33,21 @@ export type FaultKind = (typeof faultKinds)[number];
 /** One fault, as it was drawn. */
 export interface PlannedFault {
   readonly kind: FaultKind;
-  /** Whom it hits, and who else has a part in it. */
+  /** The target, and the other hosts involved. */
   readonly server: string;
   readonly other: string;
   readonly desk: string;
   /** Whether it also happens to a server that is starting. */
   readonly restarts: boolean;
-  /** So long after the act has begun, ms. */
+  /** The delay from the start of the act. */
   readonly afterMs: number;
 }
 
-/** Faults that overlap: they begin one after the other, last, and are taken back together. */
+/** Overlapping faults. They begin one after another and are healed together. */
 export interface Act {
   readonly faults: readonly PlannedFault[];
   readonly lastsMs: number;
-  /** Until the next one begins, ms: often too short to recover. */
+  /** The pause before the next act, often too short for a recovery. */
   readonly restMs: number;
 }
 
@@ -56,7 +56,10 @@ const apartMsMax = 1_000;
 const lastsMs = { min: 1_000, max: 7_000 };
 const restMsMax = 3_000;
 
-/** What the nemesis does, act by act, without an end. The same seed gives the same acts; each kind that is allowed comes once before any comes again. */
+/**
+ * An endless sequence of acts. The same seed gives the same acts; each kind that is allowed comes once before any comes
+ * again.
+ */
 export function* planActs(
   seed: number,
   desks: readonly string[],

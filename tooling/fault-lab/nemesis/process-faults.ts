@@ -2,7 +2,7 @@ import { serverNames } from '../../../apps/server/e2e/lab-triad.ts';
 import { withClockOff } from '../servers/wrong-clock.ts';
 import { type FaultDeed, type FaultTools, healedWithAct } from './fault.ts';
 
-/** What befalls processes: of servers, and of the desks where products run. */
+/** Faults of server and desk processes. */
 export function processFaults({
   triad,
   desks,
@@ -27,7 +27,7 @@ export function processFaults({
     clockOff: async ({ server, restarts }) => {
       await triad.kill(server);
       triad.startServer(server, withClockOff(restarts ? '+1h' : '-1h'));
-      // Started again by the end of the act, with the machine's own clock.
+      // The end of the act restarts the server with the machine's own clock.
       return () => triad.kill(server);
     },
     killDesk: async ({ desk }) => {

@@ -5,7 +5,7 @@ import type { FaultDeed, FaultTools } from './fault.ts';
 /** The bundle beside this one. */
 const program = fileURLToPath(new URL('./stranger.js', import.meta.url));
 
-/** A client that is no product floods a server from one of the desks, until the act is over or it ends by itself. */
+/** A hostile client floods a server from one of the desks, until the act is over or it ends by itself. */
 export function strangerFaults({ lab, triad }: FaultTools): Record<'flood', FaultDeed> {
   return {
     flood: ({ server, desk }) => {

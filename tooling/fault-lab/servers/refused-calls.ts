@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { standStill } from '../../../apps/server/e2e/triad-under-test.ts';
 
-/** Every error of `systemErrorKind` that passes. */
+/** Every error that `systemErrorKind` counts as temporary. */
 export const passingErrors = [
   ...['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS', 'EAGAIN', 'EINTR', 'EBUSY', 'ETIMEDOUT', 'EROFS'],
   ...['ENOSPC', 'EDQUOT', 'EFBIG'],
 ];
 const socketErrors = ['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM'];
-/** What a server asks of its disk and its network, as the system names it, with what that may say. */
+/** A server's system calls for disk and network, each with its possible errors. */
 const refusals: Readonly<Record<string, readonly string[]>> = {
   openat: passingErrors,
   pread64: passingErrors,
@@ -23,26 +23,26 @@ const refusals: Readonly<Record<string, readonly string[]>> = {
   socket: socketErrors,
   accept4: socketErrors,
 };
-/** Refused together, in turns: a server that is refused one call does not come to those behind it. */
+/** The groups take turns, because a server whose call fails never reaches the calls after it. */
 const groups = [
   ['openat', 'fdatasync', 'accept4'],
   ['pwrite64', 'unlink', 'socket'],
   ['rename', 'pread64', 'getdents64'],
 ];
-/** The same for a server that starts: only what Node itself does not ask for. */
+/** The groups for a starting server: only calls that Node itself does not make. */
 const startGroups = [['getdents64'], ['pwrite64', 'unlink'], ['fdatasync'], ['rename']];
-/** Calls that do not come within this are left for later, ms. */
+/** Calls that do not occur within this time are left for a later turn. */
 const awaitedMsMax = 1_000;
 const lookEveryMs = 50;
 
-/** Has each kind of call that a process makes fail once with an error that passes: the one first that it met least often so far. */
+/** Fails each kind of system call once with a temporary error, choosing the error that it has had least often. */
 export class RefusedCalls {
   /** By call and error: how often. */
   readonly #counts = new Map<string, number>();
   #files = 0;
   #turn = 0;
 
-  /** Refuses calls of a running process, each kind once in a while. Answers what ends it. */
+  /** Fails each kind of call of a running process now and then. Returns a function that stops this. */
   begin(pid: number): () => Promise<void> {
     let isOver = false;
     const work = async (): Promise<void> => {
@@ -55,7 +55,10 @@ export class RefusedCalls {
     };
   }
 
-  /** What to put before a command, so that some of its first calls are refused; and what counts them once it has ended. */
+  /**
+   * Returns a command prefix that fails some of the first calls, and a function that counts them after the process has
+   * ended.
+   */
   fromStart(): { readonly under: readonly string[]; readonly count: () => void } {
     const file = this.#newFile();
     return { under: ['strace', '-D', ...tracing(file, this.#next(startGroups))], count: () => void this.#count(file) };

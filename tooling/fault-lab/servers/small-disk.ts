@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { errorCode } from '@lic/interfaces';
 import { isAlive } from '../../../apps/server/src/testing/lic-process.ts';
 
-/** All disks are mounted below folders that begin so, then comes the id of the process that made them. */
+/** The prefix of all mount folders. The id of the process that created them follows. */
 const folderPrefix = join(tmpdir(), 'lic-disk-');
 const fillerName = 'filler';
-/** The filler grows by these, so that nothing is left in the end. Bytes. */
+/** The sizes in bytes of the writes that fill the disk completely. */
 const fillerSteps = [1_048_576, 4_096, 1];
 
 /** Why there can be no {@link SmallDisk} here; empty: there can. */
@@ -22,8 +22,9 @@ export function missingForSmallDisk(): string {
 }
 
 /**
- * A real file system of a fixed size (tmpfs): it can be filled to the last byte and made read-only. Disposing of it unmounts it; so does the
- * end of this process, and what one that was killed has left is unmounted when the next is made.
+ * A real file system of a fixed size (tmpfs): it can be filled to the last byte and made read-only. Disposing of it
+ * unmounts it; so does the exit of this process. The disks of a killed process are unmounted when the next disk is
+ * created.
  */
 export class SmallDisk implements Disposable {
   readonly path: string;
@@ -38,7 +39,7 @@ export class SmallDisk implements Disposable {
     process.once('exit', this.#remove);
   }
 
-  /** Not one byte more goes onto it, until {@link empty}. */
+  /** Fills the disk completely, until {@link empty}. */
   fill(): void {
     const file = openSync(join(this.path, fillerName), 'a');
     try {
@@ -48,12 +49,12 @@ export class SmallDisk implements Disposable {
     }
   }
 
-  /** Takes back {@link fill}. */
+  /** Undoes {@link fill}. */
   empty(): void {
     rmSync(join(this.path, fillerName), { force: true });
   }
 
-  /** Throws where a file on it is open for writing. */
+  /** Throws if a file on it is open for writing. */
   setReadOnly(isReadOnly: boolean): void {
     mount('-o', `remount,${isReadOnly ? 'ro' : 'rw'}`, this.path);
   }
@@ -64,7 +65,7 @@ export class SmallDisk implements Disposable {
   }
 }
 
-/** Whether all of it went in. */
+/** Returns whether all bytes were written. */
 function writes(file: number, bytes: Uint8Array): boolean {
   try {
     return writeSync(file, bytes) === bytes.length;
@@ -80,12 +81,12 @@ function mount(...args: readonly string[]): void {
 }
 
 function unmount(folder: string): void {
-  // At once where nobody uses it, else when the last one is gone.
+  // Unmounts at once if the disk is unused, else when its last user is gone.
   spawnSync('umount', ['--lazy', folder]);
   rmSync(folder, { recursive: true, force: true });
 }
 
-/** Disks of processes that are gone. */
+/** Removes the disks of dead processes. */
 function removeAbandoned(): void {
   for (const line of readFileSync('/proc/self/mounts', 'utf8').split('\n')) {
     const folder = line.split(' ')[1] ?? '';

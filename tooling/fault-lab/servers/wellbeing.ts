@@ -9,7 +9,7 @@ export function statusOf({ servers }: StatusReport, name: string): ServerStatus 
   return server;
 }
 
-/** Whether all servers take part, each with a vote, and nothing is the matter with any. */
+/** Whether all servers take part with a vote, and none reports a problem. */
 export function isWhole({ servers, quorum }: StatusReport): boolean {
   return quorum && servers.every(isWell);
 }

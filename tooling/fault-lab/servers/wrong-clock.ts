@@ -5,9 +5,9 @@ export function missingForWrongClock(): string {
   return spawnSync('faketime', ['--version']).status === 0 ? '' : "needs faketime (Debian's package faketime)";
 }
 
-/** What to put before a command, so that its wall clock is off by so much, such as `+1h`. Time that goes by is as long as ever. */
+/** A command prefix that offsets the wall clock by `by`, such as `+1h`. Elapsed time is not affected. */
 export function withClockOff(by: string): readonly string[] {
-  // The command itself stays between us and the process, which signals would not reach: only its library is used.
+  // Only the library is used. The `faketime` command would stay as a parent process and not pass signals on.
   const library = execFileSync('faketime', ['-f', by, 'printenv', 'LD_PRELOAD'], { encoding: 'utf8' }).trim();
   return ['env', `LD_PRELOAD=${library}`, `FAKETIME=${by}`, 'FAKETIME_DONT_FAKE_MONOTONIC=1'];
 }

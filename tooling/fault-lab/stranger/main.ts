@@ -1,11 +1,11 @@
-/** The process of a client that nobody has asked for: it floods one server in every way it knows, and ends by itself. */
+/** The process of a hostile client. It floods one server with each kind of flood, and then exits. */
 import { silentLogger } from '@lic/interfaces';
 import { tcp } from '@lic/transport-tcp';
 import { runtime } from '../../../packages/runtime/src/node.ts';
 import { floodHabits } from '../../../packages/simulator/src/faults/floods.ts';
 import { Stranger } from '../../../packages/simulator/src/faults/stranger.ts';
 
-/** One way after the other, each for so long, ms. */
+/** The duration of each kind of flood. */
 const eachMs = 500;
 /** Longer than any act of the nemesis, ms. */
 const allMsMax = 10_000;

@@ -6,24 +6,24 @@ import { closedLoop, type LoadOutcome } from '../../../apps/server/bench/through
 import type { TriadUnderTest } from '../../../apps/server/e2e/triad-under-test.ts';
 import { watchProcess } from '../watch/process-watch.ts';
 
-/** What grows along a curve. */
+/** The quantity that grows along a curve. */
 export type CurveName = 'grants' | 'clients' | 'features';
 
-/** What a triad does at one size. */
+/** The measurements of a triad at one size. */
 export interface Point {
   readonly curve: CurveName;
-  /** How many there are. */
+  /** The number of grants, clients or features. */
   readonly size: number;
   /** Committed commands per second: checkouts and checkins in turn. */
   readonly perSecond: number;
   readonly p99Ms: number;
-  /** Processor time for each command: what a busy machine changes little. µs */
+  /** The leader's processor time for each command, in microseconds. A busy machine affects it little. */
   readonly controlUs: number;
   /** The same at one stand-by. */
   readonly standbyUs: number;
   /** Resident memory of the server in control. */
   readonly residentBytes: number;
-  /** The processor time that it uses while nobody works, as a share of one processor. */
+  /** The processor time that it uses while all clients are idle, as a share of one processor. */
   readonly idleShare?: number;
   readonly snapshotBytes?: number;
 }
@@ -36,12 +36,15 @@ export interface CommandBytes {
   readonly usage: number;
 }
 
-/** Clients that work at a time; the others only have what they have. */
+/** The number of active clients. The others only hold their seats. */
 const clientsAtWork = 16;
 const rounds = 5;
 const secondsEach = 2;
 
-/** Measures a triad as it stands: the medians of some rounds of a closed loop. `features`: what clients check out, in turn. */
+/**
+ * Measures a triad in its current state: the medians of some rounds of a closed loop. `features`: what clients check
+ * out, in turn.
+ */
 export async function measureWork(
   triad: TriadUnderTest,
   features: readonly string[],

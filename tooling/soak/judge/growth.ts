@@ -5,17 +5,17 @@ export interface Series {
   readonly unit: 'bytes' | 'count';
   /** In the order of time. */
   readonly values: readonly number[];
-  /** How much larger the second half may be: a share of the first, and so much besides. */
+  /** The allowed growth of the second half: a share of the first, plus `slack`. */
   readonly shareMax: number;
   readonly slack: number;
 }
 
-/** With fewer values nobody can tell what grows. */
+/** Fewer values can't show growth. */
 const valuesMin = 8;
 
 /**
- * Compares the median of the second half of a series with that of the first. What goes up and down, as a log that is compacted, has the same
- * median in both; what leaks has not. Answers what is wrong, undefined where nothing is.
+ * Compares the medians of the two halves of a series. A value that rises and falls, such as a compacted log, has the
+ * same median in both, and a leak does not. Returns the finding, or undefined if there is none.
  */
 export function judgeGrowth({ what, unit, values, shareMax, slack }: Series): string | undefined {
   if (values.length < valuesMin)
@@ -28,12 +28,12 @@ export function judgeGrowth({ what, unit, values, shareMax, slack }: Series): st
   return `${what} grows without bound: ${first} in the first half, ${second} in the second, where ${most} is the most that passes`;
 }
 
-/** The one in the middle; `NaN` where there is none. */
+/** `NaN` for an empty list. */
 export function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
 }
 
-/** For people: bytes as MB. */
+/** Formats a value, with bytes as MB. */
 export function shown(value: number, unit: Series['unit']): string {
   if (unit === 'count') return Math.round(value).toLocaleString('en');
   return `${(value / 1e6).toLocaleString('en', { maximumFractionDigits: 1 })} MB`;

@@ -13,7 +13,7 @@ const machine = {
   loadBefore: 1,
 };
 
-/** What may leak in a made-up soak: so much more with every look. */
+/** The leaks of a synthetic soak, as growth for each sample. */
 export interface Leaks {
   readonly heapBytes?: number;
   readonly residentBytes?: number;
@@ -26,7 +26,7 @@ export interface Leaks {
   readonly deskHandles?: number;
 }
 
-/** The record of half an hour in which all went well, but for what leaks. */
+/** A synthetic record of half an hour, with no problems except `leaks`. */
 export function madeUpRecord(leaks: Leaks = {}): readonly SoakLine[] {
   const parts: readonly (readonly [number, Part])[] = [
     [0, 'storm'],

@@ -3,18 +3,20 @@ import { judgeGrowth, median, type Series } from './growth.ts';
 
 type Sample = Extract<SoakLine, { kind: 'sample' }>;
 
-/** What came of a soak. */
+/** The outcome of a soak. */
 export interface Verdict {
-  /** Sentences, each about one thing that must not be. */
+  /** One sentence for each problem. */
   readonly findings: readonly string[];
-  /** What must not grow, with what it came to in both halves. */
+  /** The series that must not grow, with their medians in both halves. */
   readonly series: readonly (Series & { readonly first: number; readonly second: number })[];
 }
 
-/** Of the part without restarts, so much is left out: caches fill, and those that were killed before are reclaimed. */
+/**
+ * The share of the restart-free part that is skipped, while caches fill and the seats of killed clients are reclaimed.
+ */
 const warmUpShare = 0.2;
 const megabyte = 1e6;
-/** Seen as often as a server keeps a process: of the desks the last ones are killed now and then. */
+/** A desk whose process lasts as long as those of the servers. The last desks are killed now and then. */
 const lastingDesk = 'desk-1';
 
 /** Judges a record: what was found on the way, whether everybody recovered, and what grew. */
@@ -35,7 +37,7 @@ export function judgeSoak(lines: readonly SoakLine[]): Verdict {
   };
 }
 
-/** What was seen while no server was restarted, without the warm-up. */
+/** The samples taken while no server was restarted, without the warm-up. */
 function steadySamples(lines: readonly SoakLine[]): readonly Sample[] {
   const startOf = (part: string): number =>
     lines.find((line) => line.kind === 'part' && line.part === part)?.atMs ?? Infinity;
@@ -45,7 +47,7 @@ function steadySamples(lines: readonly SoakLine[]): readonly Sample[] {
 }
 
 /**
- * Servers are added up: clients go from one to another when control does, and take with them what they cost. The usage record is not among
+ * The servers' values are summed, because clients and their cost move with control. The usage record is not among
  * these, since it grows by design.
  */
 function seriesOf(samples: readonly Sample[]): readonly Series[] {
@@ -64,7 +66,7 @@ function seriesOf(samples: readonly Sample[]): readonly Series[] {
       what: 'resident memory of the servers',
       unit: 'bytes',
       values: ofServers('residentBytes'),
-      // The allocator keeps what it was given for the largest moment.
+      // The allocator keeps its peak memory.
       shareMax: 0.2,
       slack: 30 * megabyte,
     },

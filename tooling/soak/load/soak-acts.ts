@@ -1,7 +1,7 @@
 import { seededRandom } from '@lic/testkit';
 import { type Act, type FaultKind, planActs } from '../../fault-lab/nemesis/plan.ts';
 
-/** Faults that end the process of a server: what it had in memory is gone, and with it whatever leaked. */
+/** Faults that end a server's process, and so erase its leaks. */
 const endsServers: ReadonlySet<FaultKind> = new Set([
   'kill',
   'powerCut',
@@ -11,7 +11,7 @@ const endsServers: ReadonlySet<FaultKind> = new Set([
   'damaged',
 ] satisfies FaultKind[]);
 
-/** Between acts everybody is at work, ms. */
+/** The fault-free time between acts. */
 const restMs = { min: 10_000, max: 40_000 };
 
 /** What the nemesis does in a soak: its usual acts, each followed by a rest in which thousands of clients come back. */
@@ -22,8 +22,8 @@ export function* soakActs(seed: number, desks: readonly string[]): Generator<Act
 }
 
 /**
- * The same without what ends a server's process, so that leaks add up. Of the desks only the last is killed, so the first shows what leaks at
- * the clients.
+ * The same without faults that end a server's process, so that leaks add up. Of the desks only the last is killed, so
+ * the first shows what leaks at the clients.
  */
 export function* lastingActs(seed: number, desks: readonly string[]): Generator<Act, never> {
   const mortal = desks.at(-1) as string;
@@ -32,7 +32,7 @@ export function* lastingActs(seed: number, desks: readonly string[]): Generator<
       .filter(({ kind }) => !endsServers.has(kind))
       .map((fault) => {
         if (fault.kind === 'killDesk') return { ...fault, desk: mortal };
-        // It would start anew on its full disk.
+        // Otherwise the server would be restarted on its full disk.
         return fault.kind === 'diskFull' ? { ...fault, restarts: false } : fault;
       });
     if (faults.length > 0) yield { ...act, faults };

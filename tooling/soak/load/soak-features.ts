@@ -2,13 +2,16 @@ import type { DeskFeature } from '../../fault-lab/desks/desk-plan.ts';
 
 const tools = 12;
 const version = '1.0';
-/** Enough for a while: clients wait, and are denied, when many come together. */
+/** Usually enough. At peaks, clients queue and are denied. */
 const seatsEach = 150;
 const nameOf = (at: number): string => `tool-${at + 1}`;
 const covered = (first: number, end: number) =>
   Array.from({ length: end - first }, (_, at) => ({ name: nameOf(first + at), version }));
 
-/** What clients ask for and get back. Leases are short enough that all seats of the dead are free before the end. */
+/**
+ * The features that clients check out and in. Leases are short enough that the seats of dead clients are free before
+ * the end.
+ */
 export const heldFeatures: readonly DeskFeature[] = Array.from({ length: tools }, (_, at) => ({
   name: nameOf(at),
   version,
@@ -18,7 +21,7 @@ export const heldFeatures: readonly DeskFeature[] = Array.from({ length: tools }
   ...(at % 4 === 1 ? { sharedBy: ['user', 'host'] } : {}),
 }));
 
-/** What is used up, and never back. */
+/** The feature whose units clients consume. */
 export const meteredFeature: DeskFeature = { name: 'exports', count: 1_000_000, metered: 'day' };
 
 /** The whole license: seats of features, a suite and tokens that cover some of them, and a meter. */

@@ -12,7 +12,7 @@ const names: Readonly<Record<CurveName, string>> = {
   features: 'licensed features',
 };
 
-/** Says how cost grows, with a plot of rates and one of latencies. */
+/** Describes how cost grows, with a plot of rates and one of latencies. */
 export function curvesPage(lines: readonly CurvesLine[]): SoakPage {
   const start = lines.find((line) => line.kind === 'start');
   if (start === undefined) throw new Error('the record has no beginning');

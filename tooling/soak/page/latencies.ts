@@ -1,6 +1,6 @@
 import { latencyOf } from '../../fault-lab/desks/tally.ts';
 
-/** How many calls took how long, by bucket. */
+/** A latency histogram: the number of calls in each bucket. */
 export type Latencies = Readonly<Record<number, number>>;
 
 /** Adds up what several desks counted. */
@@ -11,7 +11,7 @@ export function addedUp(all: readonly Latencies[]): Latencies {
   return sum;
 }
 
-/** Within which time `share` (0 to 1) of the calls came back, ms; `NaN` where there were none. */
+/** The latency quantile at `share` (0 to 1), in milliseconds. `NaN` without calls. */
 export function latencyWithin(latencies: Latencies, share: number): number {
   const buckets = Object.entries(latencies)
     .map(([bucket, count]) => ({ bucket: Number(bucket), count }))

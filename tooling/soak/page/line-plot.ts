@@ -4,21 +4,20 @@ export interface PlotLine {
   readonly points: readonly { readonly x: number; readonly y: number }[];
 }
 
-/** An axis. `linear`: from zero on. `log`: the same way for each factor of ten; what is not above zero is left out. */
+/** An axis. `linear` starts at zero. `log` is logarithmic, and omits values that are not positive. */
 export interface Axis {
   /** With its unit. */
   readonly label: string;
   readonly scale: 'linear' | 'log';
 }
 
-/** What is drawn. */
 export interface Plot {
   readonly title: string;
   readonly x: Axis;
   readonly y: Axis;
   /** At most four: more can't be told apart. */
   readonly lines: readonly PlotLine[];
-  /** Stretches of x that are shaded, each with a word. */
+  /** Shaded ranges of x, each with a label. */
   readonly shades?: readonly { readonly from: number; readonly to: number; readonly name: string }[];
 }
 
@@ -27,7 +26,7 @@ const frame = { left: 64, right: 16, top: 58, bottom: 44 };
 const ticksWanted = 5;
 const dotsMax = 12;
 
-/** Colours that can be told apart on white and on black, also by those who don't see red and green. */
+/** Colours that can be told apart on white and on black, also with red-green colour blindness. */
 const style = `
   svg { font: 12px system-ui, sans-serif; background: #fff }
   text { fill: #333 } .title { font-weight: 600; font-size: 14px } .grid { stroke: #ddd } .shade { fill: #00000010 }
@@ -41,7 +40,7 @@ const style = `
     .c2 { stroke: #d2a8ff; fill: #d2a8ff } .c3 { stroke: #9aa4af; fill: #9aa4af }
   }`;
 
-/** Where a value lies along an axis, 0 to 1, and which values are written beside it. */
+/** Maps a value to its position on an axis, from 0 to 1, and lists the ticks. */
 interface Scale {
   readonly at: (value: number) => number;
   readonly ticks: readonly number[];
@@ -83,7 +82,7 @@ export function linePlot({ title, x, y, lines, shades = [] }: Plot): string {
         `<text x="${frame.left - 8}" y="${Number(py(tick)) + 4}" text-anchor="end">${shownTick(tick)}</text>`,
     ),
     ...xs.ticks.map(
-      // The last one would stand out of the picture.
+      // A centred last label would extend beyond the picture.
       (tick) =>
         `<text x="${px(tick)}" y="${bottom + 18}" text-anchor="${Number(px(tick)) > right - frame.right ? 'end' : 'middle'}">${shownTick(tick)}</text>`,
     ),
@@ -96,7 +95,7 @@ export function linePlot({ title, x, y, lines, shades = [] }: Plot): string {
 
 type Place = (value: number) => string;
 
-/** Few points have a dot each, so that one sees what was measured and what is only between. */
+/** A line with few points gets a dot at each, to tell measurements from interpolation. */
 function drawn({ points }: PlotLine, at: number, x: Axis, y: Axis, px: Place, py: Place): string {
   let isBroken = true;
   const path = points.flatMap((point) => {

@@ -1,7 +1,7 @@
-/** The parts of docs/benchmarks.md that are made here. What is around them, and the other parts, stay as they are. */
+/** The parts of docs/benchmarks.md that are generated here. Writing one leaves the rest unchanged. */
 export type PagePart = 'soak' | 'curves';
 
-/** Puts a text in the place of what a part had. Throws where the page has no such place. */
+/** Replaces the text of a part. Throws if its markers are missing. */
 export function withPart(page: string, part: PagePart, text: string): string {
   const marks = { begin: `<!-- ${part}: begin -->`, end: `<!-- ${part}: end -->` };
   const [begin, end] = [page.indexOf(marks.begin), page.indexOf(marks.end)];
@@ -9,7 +9,7 @@ export function withPart(page: string, part: PagePart, text: string): string {
   return `${page.slice(0, begin)}${marks.begin}\n\n${text}\n\n${page.slice(end)}`;
 }
 
-/** A table of Markdown. */
+/** A Markdown table. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');

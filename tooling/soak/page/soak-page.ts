@@ -8,19 +8,19 @@ import { table } from './page-part.ts';
 
 type Line<Kind extends SoakLine['kind']> = Extract<SoakLine, { kind: Kind }>;
 
-/** What a soak has for docs/benchmarks.md. */
+/** The text and plots of a soak for docs/benchmarks.md. */
 export interface SoakPage {
   readonly text: string;
-  /** By name, without the ending. */
+  /** By name, without the file extension. */
   readonly plots: Readonly<Record<string, string>>;
 }
 
 const minuteMs = 60_000;
 const megabyte = 1e6;
-/** More can't be seen in a plot. */
+/** A plot can't resolve more points. */
 const pointsMax = 120;
 
-/** Says what came of a soak, with plots of memory, disk and latency. */
+/** Describes the outcome of a soak, with plots of memory, disk and latency. */
 export function soakPage(lines: readonly SoakLine[]): SoakPage {
   const of = <Kind extends SoakLine['kind']>(kind: Kind): readonly Line<Kind>[] =>
     lines.filter((line): line is Line<Kind> => line.kind === kind);
@@ -123,7 +123,7 @@ export function soakPage(lines: readonly SoakLine[]): SoakPage {
   };
 }
 
-/** Cuts the time into as many stretches as can be seen; what has no line in one leaves a gap. */
+/** Divides the time into as many intervals as a plot can show. An interval without data leaves a gap. */
 function stretches(lastMs: number) {
   const eachMs = Math.max(lastMs / pointsMax, minuteMs / 4);
   return <One extends { readonly atMs: number }>(

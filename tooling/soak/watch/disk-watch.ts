@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { inspectSegment, inspectSnapshot } from '@lic/consensus';
 import { createLedger } from '@lic/core';
 
-/** What a server has on its disk. */
+/** A server's disk usage. */
 export interface DiskFacts {
   /** Segments of the log. */
   readonly logBytes: number;
@@ -13,20 +13,20 @@ export interface DiskFacts {
   readonly usageBytes: number;
 }
 
-/** What the newest snapshot says of the ledger. */
+/** The ledger's size in the newest snapshot. */
 export interface LedgerFacts {
   readonly index: number;
   /** The newest snapshot alone. */
   readonly snapshotBytes: number;
-  /** With those that have ended and are remembered for a while. */
+  /** Includes ended sessions that are still remembered. */
   readonly sessions: number;
   readonly grants: number;
   readonly queued: number;
-  /** What an entry takes in the log, on average. */
+  /** The average size of a log entry. */
   readonly entryBytes: number;
 }
 
-/** Adds up the files below a data folder. What is removed meanwhile counts nothing. */
+/** Adds up the files below a data folder. Files that are removed meanwhile count as 0. */
 export function watchDisk(data: string): DiskFacts {
   const bytes = { logBytes: 0, snapshotBytes: 0, usageBytes: 0 };
   for (const path of filesBelow(data)) {
@@ -57,7 +57,7 @@ export class LedgerWatch {
   #path: string | undefined;
   #facts: LedgerFacts | undefined;
 
-  /** Of the newest snapshot in a log's folder; what was seen last where there is none. */
+  /** Reads the newest snapshot in a log's folder. Returns the previous result if there is none. */
   async look(log: string): Promise<LedgerFacts | undefined> {
     const newest = filesBelow(log)
       .filter((path) => path.endsWith('.snap'))
@@ -85,13 +85,13 @@ export class LedgerWatch {
       };
       this.#path = newest;
     } catch {
-      // It was removed, since there is a newer one: that comes next time.
+      // A newer snapshot has replaced this one, and is read next time.
     }
     return this.#facts;
   }
 }
 
-/** What an entry takes in a log on average, by the segment that has the most; `NaN` where there is none. */
+/** The average size of an entry in the segment that has the most. `NaN` without entries. */
 export function entryBytesIn(log: string): number {
   const segments = filesBelow(log)
     .filter((path) => path.endsWith('.seg'))

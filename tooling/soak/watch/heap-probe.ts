@@ -5,7 +5,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** It stands still for so long as that takes, some ten milliseconds, so not often. */
+/** Rare, because a collection pauses the process for tens of milliseconds. */
 const everyMs = 30_000;
 
 const folder = new URL(import.meta.url).searchParams.get('folder') ?? '.';
@@ -16,6 +16,6 @@ setInterval(() => {
     writeFileSync(`${path}.new`, String(process.memoryUsage().heapUsed));
     renameSync(`${path}.new`, path);
   } catch {
-    // The process may open no file just now: that is one of the faults.
+    // An injected fault may keep the process from opening files.
   }
 }, everyMs).unref();

@@ -2,10 +2,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { processorMs, residentBytes } from '../../../apps/server/bench/processes.ts';
 
-/** What a process has at a moment. */
+/** A process's resource usage at one moment. */
 export interface ProcessFacts {
   readonly pid: number;
-  /** After a garbage collection; undefined where it is too young to have had one. */
+  /** After a garbage collection. Undefined before the first. */
   readonly heapBytes: number | undefined;
   readonly residentBytes: number;
   /** Open files and sockets. */
@@ -24,7 +24,7 @@ export function watchedBy(folder: string): readonly string[] {
   return ['--expose-gc', '--import', url.href];
 }
 
-/** Looks at a process by what the kernel says of it; undefined where it is gone. */
+/** Reads a process's resource usage from the kernel. Undefined if the process is gone. */
 export function watchProcess(pid: number, folder: string): ProcessFacts | undefined {
   try {
     return {

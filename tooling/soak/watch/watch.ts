@@ -10,21 +10,21 @@ import type { SoakLine } from '../soak-record.ts';
 import { LedgerWatch, watchDisk } from './disk-watch.ts';
 import { watchProcess } from './process-watch.ts';
 
-/** How often everything is looked at, ms. */
+/** The sampling interval. */
 const everyMs = 10_000;
 
-/** What a {@link Watch} looks at. */
+/** Dependencies of a {@link Watch}. */
 export interface WatchParts {
   readonly triad: LabTriad;
   readonly desks: Desks;
-  /** Where heaps are written down. */
+  /** The folder in which processes record their heap size. */
   readonly folder: string;
   readonly write: (line: SoakLine) => void;
-  /** By the clock of notes. */
+  /** On the clock of the desks' notes. */
   readonly startedMs: number;
 }
 
-/** Looks at processes, disks and the ledger from outside while a soak runs, and passes on what the desks add up. */
+/** Samples processes, disks and the ledger from outside while a soak runs, and passes on the desks' totals. */
 export class Watch {
   readonly #parts: WatchParts;
   readonly #ledger = new LedgerWatch();
@@ -77,7 +77,7 @@ export class Watch {
   }
 }
 
-/** Whole lines. */
+/** The complete lines of a file. */
 function linesOf(file: string): readonly string[] {
   try {
     return readFileSync(file, 'utf8').split('\n').slice(0, -1);
