@@ -1,7 +1,7 @@
 /**
- * `npm run bench`: the triad beside etcd and beside the bare floor of this disk, in one run. It asserts nothing: this is one machine, shared by
- * clients and servers, so values of one run may be compared with each other and with no other run.
- * docs/benchmarks.md says what can be asked for, and what is measured how.
+ * `npm run bench`: the triad beside etcd and beside the bare floor of this disk, in one run. It asserts nothing: this
+ * is one machine, shared by clients and servers, so values of one run may be compared with each other and with no other
+ * run. docs/benchmarks.md has the options and the methods.
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +14,7 @@ import { assertQuiet, commitMeasured, machineFacts } from './report/machine.ts';
 import { withMeasured } from './report/page.ts';
 import { Report } from './report/report.ts';
 
-/** From dist/bench, where this runs. */
+/** Relative to dist/bench, where this runs. */
 const page = fileURLToPath(new URL('../../../../docs/benchmarks.md', import.meta.url));
 const readme = fileURLToPath(new URL('../../../../README.md', import.meta.url));
 

@@ -1,4 +1,4 @@
-/** What `npm run bench` takes, as `parseArgs` wants it. */
+/** The options of `npm run bench`, for `parseArgs`. */
 export const benchOptions = {
   /** Ends within ten minutes: fewer loads, rounds and kills. */
   quick: { type: 'boolean', default: false },
@@ -6,7 +6,7 @@ export const benchOptions = {
   json: { type: 'string' },
   /** Also writes the tables of docs/benchmarks.md. */
   'write-docs': { type: 'boolean', default: false },
-  /** Parts to measure, with commas; all where none is named. */
+  /** Parts to measure, with commas; all if none is named. */
   only: { type: 'string' },
   /** The crowds of `house` and `monday`, instead of the usual ones: `tls:1200,tcp:4000`. */
   house: { type: 'string' },
@@ -14,7 +14,7 @@ export const benchOptions = {
   'house-client': { type: 'string' },
 } as const;
 
-/** What was asked for. */
+/** The parsed options. */
 export interface BenchOptions {
   readonly quick: boolean;
   readonly house?: string | undefined;

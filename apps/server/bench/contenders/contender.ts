@@ -1,6 +1,6 @@
 /** One client of a {@link Contender}, connected. */
 export interface ContenderClient {
-  /** Has one command made durable by a quorum. One at a time. */
+  /** Commits one command durably on a quorum. Calls must not overlap. */
   commit(): Promise<void>;
   close(): Promise<void>;
 }
@@ -8,13 +8,13 @@ export interface ContenderClient {
 /** Three servers on this machine that make commands durable. */
 export interface Contender {
   readonly name: 'floor' | 'floor + ledger' | 'etcd' | 'triad';
-  /** Over which clients speak to it, where there is a choice. */
+  /** The clients' transport, if there is a choice. */
   readonly transport?: 'tcp' | 'ws';
   connect(): Promise<ContenderClient>;
 }
 
 /**
- * Bytes of a command, where one may choose: as many as a checkout takes in the triad's log, rounded up. All that is measured here is bound by
- * syncs and by work per command, so it matters little.
+ * The command size for contenders that allow any: that of a checkout in the triad's log, rounded up. It matters little,
+ * since syncs and per-command work dominate all measurements.
  */
 export const commandBytes = 256;

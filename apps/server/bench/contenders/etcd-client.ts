@@ -26,15 +26,15 @@ function bytesField(number: number, value: Uint8Array): Buffer {
 }
 
 /**
- * Speaks gRPC to one member of etcd, with nothing around it: what its client costs must not count against it. (The JSON gateway costs etcd's server
- * twice as much.)
+ * A minimal gRPC client for one etcd member, so that client overhead does not count against etcd. (The JSON gateway
+ * costs etcd's server twice as much.)
  */
 export class EtcdClient {
   readonly #session: ClientHttp2Session;
 
   private constructor(session: ClientHttp2Session) {
     this.#session = session;
-    // What a lost connection means to a put is told by its stream.
+    // Each put's own stream reports a lost connection.
     session.on('error', () => {});
   }
 

@@ -2,7 +2,7 @@ import type { LocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { type Contender, commandBytes } from './contender.ts';
 import { EtcdClient } from './etcd-client.ts';
 
-/** Clients that put values, each under keys of its own, with a connection of its own to the member that leads: the shortest way. */
+/** Clients that put values under their own keys. Each connects directly to the leader, which is the shortest path. */
 export function etcdContender(cluster: LocalCluster): Contender {
   const value = Buffer.alloc(commandBytes, 'x');
   let clients = 0;

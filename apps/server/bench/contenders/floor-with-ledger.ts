@@ -6,11 +6,14 @@ import type { ThreeProcesses } from './three-processes.ts';
 
 interface Answer {
   readonly epoch: number;
-  /** Where a seat was taken. */
+  /** Set if a seat was granted. */
   readonly grant?: string;
 }
 
-/** The floor, with messages in JSON and the ledger on all three: what no triad made of these can beat. Clients take a seat and give it back in turn. */
+/**
+ * The floor plus JSON messages and the ledger on all three processes: an upper bound for any triad built from these
+ * parts. Clients alternate checkouts and checkins.
+ */
 export function floorWithLedgerContender(processes: ThreeProcesses): Contender {
   let clients = 0;
   return {

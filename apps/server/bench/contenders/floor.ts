@@ -1,7 +1,7 @@
 import { type Contender, type ContenderClient, commandBytes } from './contender.ts';
 import type { ThreeProcesses } from './three-processes.ts';
 
-/** Append and fdatasync on three processes and nothing else: what no triad on this disk can beat. */
+/** Three processes that only append and fdatasync: an upper bound for any triad on this disk. */
 export function floorContender(processes: ThreeProcesses): Contender {
   return {
     name: 'floor',

@@ -18,7 +18,7 @@ export class ThreeProcesses implements AsyncDisposable {
     this.#folder = folder;
   }
 
-  /** `name`: of a script beside this one, once built. */
+  /** `name`: a script in the same folder of the build output. */
   static async start(name: string): Promise<ThreeProcesses> {
     const script = fileURLToPath(new URL(`./${name}.js`, import.meta.url));
     const three = new ThreeProcesses(script, await mkdtemp(join(tmpdir(), `lic-${name}-`)));

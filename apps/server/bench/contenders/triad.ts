@@ -15,7 +15,7 @@ export function triadClient(triad: TriadUnderTest, user: string, transport: 'tcp
   });
 }
 
-/** Clients that take a seat and give it back in turn: each is a command of its own. */
+/** Clients that alternate checkouts and checkins. Each is one command. */
 export function triadContender(triad: TriadUnderTest, transport: 'tcp' | 'ws'): Contender {
   let clients = 0;
   return {
@@ -23,7 +23,7 @@ export function triadContender(triad: TriadUnderTest, transport: 'tcp' | 'ws'): 
     transport,
     connect: async (): Promise<ContenderClient> => {
       const client = triadClient(triad, `${transport}-${++clients}`, transport);
-      // With a session, before any clock runs.
+      // Opens the session before the measurement starts.
       await client.withLicense('compare', () => {});
       let grant: Grant | undefined;
       return {

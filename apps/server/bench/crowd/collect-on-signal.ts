@@ -1,4 +1,7 @@
-/** Loaded into a server before its program (`node --import`): SIGUSR2 has it collect all garbage, so that what it takes then is what it needs. */
+/**
+ * Preloaded into a server (`node --import`). SIGUSR2 runs a full garbage collection, so that only live memory is
+ * measured.
+ */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 

@@ -12,19 +12,19 @@ import type { Report } from '../report/report.ts';
 const otherFiles = 500;
 /** Clients that connect at a time. */
 const connectingMax = 20;
-/** All want to be greeted at once, ms. */
+/** The time limit for connecting, generous because all clients connect at once. */
 const connectedWithinMs = 60_000;
-/** Until a server has collected what many connections left behind, ms. */
+/** The time for a server to collect the garbage of many connections. */
 const collectedMs = 2_000;
 const collector = new URL('./collect-on-signal.js', import.meta.url);
-/** Two heartbeats of each client: by then what serves them is compiled, and runs like that for months. ms */
+/** Two heartbeats of each client. By then the code is compiled, as in a long-running server. */
 const settledMs = 30_000;
 /** One heartbeat of each client, ms. */
 const watchedMs = 15_000;
-/** In some the garbage collector looks through all memory, in most it does not. */
+/** Several periods, because a full garbage collection falls into only some of them. */
 const watches = 5;
 
-/** What the goals allow a client: kilobytes. */
+/** The goal for the memory of one client. */
 const kilobytesMax: Partial<Record<Scheme, number>> = { tcp: 10, ws: 14, tls: 64 };
 const coreMax = 0.1;
 
@@ -34,14 +34,17 @@ export function connectionsLet(wanted: number): number {
   return Number.isNaN(filesMax) ? wanted : Math.min(wanted, filesMax - otherFiles);
 }
 
-/** What a process needs: all garbage is collected before. */
+/** A process's memory after a full garbage collection. */
 async function neededBytes(pid: number): Promise<number> {
   process.kill(pid, 'SIGUSR2');
   await sleep(collectedMs);
   return residentBytes(pid);
 }
 
-/** Connects clients until there are `count`, each with a seat, all to the server in control: where it is slow to answer they would go through others. */
+/**
+ * Connects clients until there are `count`, each with a seat. They know only the server in control, or they would relay
+ * through the others when it is slow.
+ */
 export async function connectIdle(
   triad: TriadUnderTest,
   scheme: Scheme,
@@ -67,7 +70,10 @@ export async function connectIdle(
   await Promise.all(Array.from({ length: connectingMax }, connect));
 }
 
-/** What clients take of the server in control's memory that hold a seat each and do nothing but send heartbeats, at the default lease. */
+/**
+ * Measures the leader's memory for idle clients, which hold one seat each and only send heartbeats at the default
+ * lease.
+ */
 export async function measureIdleMemory(scheme: Scheme, wanted: number, report: Report): Promise<void> {
   const count = connectionsLet(wanted);
   const memory = spread([await kilobytes(scheme, count)]);
@@ -76,7 +82,7 @@ export async function measureIdleMemory(scheme: Scheme, wanted: number, report: 
   });
 }
 
-/** What the same clients take of its processor time, all together. */
+/** Measures the leader's total processor time for the same clients. */
 export async function measureIdleCore(scheme: Scheme, wanted: number, report: Report): Promise<void> {
   const count = connectionsLet(wanted);
   const core = spread(await coreUsed(scheme, count));
@@ -86,10 +92,10 @@ export async function measureIdleCore(scheme: Scheme, wanted: number, report: Re
 }
 
 async function kilobytes(scheme: Scheme, count: number): Promise<number> {
-  // The part of the heap for what is new else grows and shrinks by 30 MB with the traffic, more than thousands of clients take.
+  // Otherwise the young generation varies by 30 MB with the traffic, which is more than thousands of clients take.
   const options = `--max-semi-space-size=1 --import ${collector}`;
   return withCrowd(scheme, count, { NODE_OPTIONS: options }, async (pid, connect) => {
-    // With these the process has grown to what any crowd takes; the others show what one more does.
+    // The first clients cover the fixed cost. The rest show the marginal cost of a client.
     const first = Math.ceil(count / 4);
     await connect(first);
     const beforeBytes = await neededBytes(pid);
@@ -98,7 +104,7 @@ async function kilobytes(scheme: Scheme, count: number): Promise<number> {
   });
 }
 
-/** With a heap as servers have it: one with a small part for what is new is collected more often. */
+/** Uses the default heap, because a small young generation is collected more often. */
 function coreUsed(scheme: Scheme, count: number): Promise<readonly number[]> {
   return withCrowd(scheme, count, {}, async (pid, connect) => {
     await connect(count);
@@ -113,7 +119,7 @@ function coreUsed(scheme: Scheme, count: number): Promise<readonly number[]> {
   });
 }
 
-/** A triad of its own: `use` gets the process of the server in control, and what connects clients until there are so many. */
+/** Starts a fresh triad. `use` gets the leader's process, and a function that connects clients up to a given number. */
 async function withCrowd<Found>(
   scheme: Scheme,
   count: number,

@@ -11,16 +11,16 @@ import type { Report } from '../report/report.ts';
 import { closedLoop } from '../throughput/loads.ts';
 
 const grantsPerSession = 5;
-/** Its lease outlasts what is measured: nobody comes back for these seats. */
+/** A feature whose lease outlasts the measurement, since no client renews its seats. */
 export const heldFeature = 'held';
-/** Servers take a snapshot after so many commands, at the latest: one is needed to begin with. */
+/** Enough commands to trigger a snapshot, which the setup needs. */
 const commandsForSnapshot = 17_000;
 const clientsAtOnce = 16;
 const snapshotsWatched = 3;
 
 const logOf = (triad: TriadUnderTest, name: string): string => join(triad.triadPath, name, 'data', 'log');
 
-/** A ledger as a stopped server's log has it, and where that ends. */
+/** Reads the ledger and its log position from a stopped server's folder. */
 async function readLedger(directory: string): Promise<{ readonly ledger: Ledger; readonly meta: SnapshotMeta }> {
   const store = fileLogStore({ directory });
   const { entries } = await store.open();
@@ -37,7 +37,7 @@ async function readLedger(directory: string): Promise<{ readonly ledger: Ledger;
   return { ledger, meta: { ...snapshot.meta, index, term } };
 }
 
-/** Has sessions take seats until there are so many grants, as if that had been in the log. Answers how many entries that were. */
+/** Applies checkouts directly to the ledger until it has `grants` grants. Returns the number of entries applied. */
 function fill(ledger: Ledger, { index }: SnapshotMeta, grants: number): number {
   const { licenseTimeMs: at, grants: held } = ledger.summary();
   for (let count = held; count < grants; count++) {
@@ -65,8 +65,8 @@ function fill(ledger: Ledger, { index }: SnapshotMeta, grants: number): number {
 }
 
 /**
- * Gives all servers a ledger with so many grants, which they believe to have in their logs. They must have stopped, with a snapshot and without
- * a grant but for those that were planted before. Answers the snapshot's bytes.
+ * Gives all servers a snapshot with `grants` grants, and returns its size in bytes. The servers must be stopped, with a
+ * snapshot and with no grants except those planted before.
  */
 export async function plant(triad: TriadUnderTest, grants: number): Promise<number> {
   const { ledger, meta } = await readLedger(logOf(triad, triad.servers[0]?.name ?? ''));
@@ -121,7 +121,7 @@ async function measureSnapshots(
   return { during, before };
 }
 
-/** Has clients work until all servers have a snapshot. */
+/** Runs clients until all servers have a snapshot. */
 export async function workUntilSnapshot(triad: TriadUnderTest): Promise<void> {
   const contender = triadContender(triad, 'tcp');
   const clients = await Promise.all(Array.from({ length: clientsAtOnce }, () => contender.connect()));
@@ -129,7 +129,7 @@ export async function workUntilSnapshot(triad: TriadUnderTest): Promise<void> {
   await Promise.all(clients.map((client) => client.close()));
 }
 
-/** What so many grants take: on disk, at the start after a power cut, and while a snapshot is written. */
+/** Measures the cost of many grants: disk space, start time after a power cut, and latency during a snapshot. */
 export async function measureManyGrants(grants: number, report: Report): Promise<void> {
   const seats = [
     { name: 'compare', version: '12.0', count: 1_000 },

@@ -8,7 +8,7 @@ interface Asked {
   readonly endedMs: number;
 }
 
-/** A client that asks for one command after the other, and so sees how long nobody answers. */
+/** A client that sends commands back to back, to measure how long the service is unavailable. */
 export class AskingClient implements AsyncDisposable {
   readonly #asked: Asked[] = [];
   readonly refusals: string[] = [];
@@ -22,7 +22,7 @@ export class AskingClient implements AsyncDisposable {
     return asking;
   }
 
-  /** The longest that a command took which ended after `sinceMs`, ms. */
+  /** The longest latency of the commands that ended after `sinceMs`. */
   longestWaitMs(sinceMs: number): number {
     const lengths = this.#asked
       .filter(({ endedMs }) => endedMs >= sinceMs)
@@ -30,7 +30,7 @@ export class AskingClient implements AsyncDisposable {
     return Math.max(...lengths);
   }
 
-  /** Resolves with the time at which a command ended that began after `sinceMs`. */
+  /** Resolves with the completion time of a command that began after `sinceMs`. */
   async answeredAfter(sinceMs: number): Promise<number> {
     for (;;) {
       const answered = this.#asked.find(({ startedMs }) => startedMs >= sinceMs);

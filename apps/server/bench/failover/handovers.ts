@@ -7,7 +7,7 @@ import { spread } from '../quantiles.ts';
 import type { Report } from '../report/report.ts';
 import { AskingClient } from './asking-client.ts';
 
-/** The server in control stands still, its connections stay open: nobody is told that it is gone. */
+/** Pauses the server in control. Its connections stay open, so only timeouts detect the loss. */
 async function cutSilently(triad: TriadUnderTest): Promise<number> {
   const inControl = await triad.whole();
   await using client = await AskingClient.start(triad);
@@ -20,7 +20,7 @@ async function cutSilently(triad: TriadUnderTest): Promise<number> {
   return Math.max(client.longestWaitMs(cutMs), answeredMs - cutMs);
 }
 
-/** `lic transfer`; answers the longest wait of a client that asks all the while, and what it was refused. */
+/** Runs `lic transfer`. Returns the longest wait and the refusals of a client that sends requests throughout. */
 async function handOver(
   triad: TriadUnderTest,
 ): Promise<{ readonly waitMs: number; readonly refusals: readonly string[] }> {
@@ -38,7 +38,7 @@ async function handOver(
   return { waitMs: client.longestWaitMs(beganMs), refusals: client.refusals };
 }
 
-/** What a client that asks continuously sees of a server that falls silent, and of a planned handover. */
+/** Measures the waits of a busy client during a silent loss of the leader and during a planned handover. */
 export async function measureHandovers(triad: TriadUnderTest, rounds: number, report: Report): Promise<void> {
   const cutsMs: number[] = [];
   const handoversMs: number[] = [];

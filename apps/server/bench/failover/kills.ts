@@ -21,13 +21,13 @@ async function killServerInControl(triad: TriadUnderTest): Promise<number> {
   return tookMs;
 }
 
-/** How often a new put is tried after a kill, with one member and then the other. */
+/** The interval between puts after a kill. They alternate between the two remaining members. */
 const attemptEveryMs = 10;
 const healthyWithinMs = 20_000;
 
 /**
- * The same of etcd's leader and the next put that succeeds. A put that comes before there is a new leader hangs, so the client tries again and
- * again without giving up any: no client of etcd can be faster.
+ * From `kill -9` of etcd's leader to the next successful put. A put hangs if it arrives before a new leader is elected,
+ * so the client keeps starting new ones without cancelling any. No etcd client can be faster.
  */
 async function killLeader(cluster: LocalCluster): Promise<number> {
   await Promise.all(cluster.members.map((member) => member.healthy(healthyWithinMs)));
@@ -35,7 +35,8 @@ async function killLeader(cluster: LocalCluster): Promise<number> {
   for (const member of cluster.members) clients.set(member, await EtcdClient.connect(member.endpoint));
   const value = Buffer.alloc(commandBytes, 'x');
   await Promise.all([...clients.values()].map((client) => client.put('failover', value)));
-  // Tuned so, it may change its leader by itself on a busy machine: nothing may come between this question and the kill.
+  // With this tuning etcd may change its leader by itself on a busy machine, so the kill must follow this query at
+  // once.
   const leader = await cluster.leader();
   clients.get(leader)?.close();
   clients.delete(leader);
@@ -58,10 +59,13 @@ async function killLeader(cluster: LocalCluster): Promise<number> {
   return tookMs;
 }
 
-/** What a third less than etcd comes to. */
+/** The goal: a third less than etcd. */
 const shareOfEtcd = 2 / 3;
 
-/** Kills of both, in turns. The goals compare medians and worst rounds with an etcd that is tuned to fail over fast. */
+/**
+ * Alternately kills the leaders of the triad and of etcd. The goals compare medians and worst rounds with an etcd that
+ * is tuned to fail over fast.
+ */
 export async function measureKills(
   triad: TriadUnderTest,
   cluster: LocalCluster,

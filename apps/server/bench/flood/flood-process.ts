@@ -16,7 +16,7 @@ const secondsMax = 30;
 const messagesMax = 5_000_000;
 /** Messages of one write. */
 const inRow = 200;
-/** After a connection that was refused or ended, ms. */
+/** The delay before redialing after a refused or closed connection. */
 const againAfterMs = 10;
 
 const [port, kind] = process.argv.slice(2);
@@ -28,7 +28,7 @@ function end(): void {
   process.exit();
 }
 
-/** A text frame, as docs/protocol.md has it. */
+/** Encodes a text frame (docs/protocol.md). */
 function frame(text: string): Buffer {
   const header = Buffer.alloc(5, 1);
   header.writeUInt32BE(Buffer.byteLength(text));
@@ -60,7 +60,7 @@ async function floodOver(socket: Socket, { isReading, request }: FloodKind): Pro
 async function flood(chosen: FloodKind): Promise<void> {
   for (;;) {
     const socket = connect({ port: Number(port), host: '127.0.0.1' });
-    // Whoever waits for something hears of it besides.
+    // Pending waits see the error themselves.
     socket.on('error', () => {});
     try {
       await once(socket, 'connect');

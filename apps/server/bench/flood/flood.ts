@@ -12,16 +12,18 @@ import { type FloodKind, floodKinds } from './kinds.ts';
 
 const script = fileURLToPath(new URL('./flood-process.js', import.meta.url));
 const goodClients = 16;
-/** Seats that are held all the while: a status report names each. */
+/** Seats that are held throughout. A status report lists each of them. */
 const heldSeats = 800;
-/** Of all good clients: it leaves processors for the flood, which on a machine of its own would not have to share them. */
+/**
+ * The total rate of the regular clients. It leaves processor time for the flood, which in reality has its own machine.
+ */
 const commandsPerSecond = 500;
-/** Of each round, with the flood and without it. */
+/** The duration of each round, with and without the flood. */
 const seconds = 3;
-/** Rounds that don't count: by then the code is compiled. */
+/** Unmeasured rounds, in which the code is compiled. */
 const warmUpRounds = 1;
 
-/** The p99 of a command while nobody floods, or beside one who does; infinite where a client was not served at all. */
+/** The p99 latency of a command. Infinite if a client was not served at all. */
 async function p99(clients: readonly ContenderClient[]): Promise<number> {
   try {
     return (await fixedRate(clients, seconds, commandsPerSecond)).p99Ms;
@@ -30,20 +32,22 @@ async function p99(clients: readonly ContenderClient[]): Promise<number> {
   }
 }
 
-/** The same beside a flood, and how many messages that sent. */
+/** The p99 latency during a flood, and the number of flood messages. */
 async function p99Beside(kind: FloodKind, address: string, clients: readonly ContenderClient[]) {
   const flood = spawn(process.execPath, [script, new URL(address).port, kind.name], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   const lines = createInterface({ input: flood.stdout })[Symbol.asyncIterator]();
   if ((await lines.next()).done) throw new Error(`the flood of ${kind.name} has ended before it began`);
-  // It ends in time, however long the good clients wait for what they asked meanwhile.
+  // Ends the flood on time, however long the regular clients still wait.
   setTimeout(() => flood.stdin.end(), seconds * 1_000);
   const p99Ms = await p99(clients);
   return { p99Ms, messages: Number((await lines.next()).value) };
 }
 
-/** Waits until a server is in control; answers its address. One that a flood has ended stays away, and the others go on. */
+/**
+ * Waits until a server is in control, and returns its address. A server that the flood has crashed is not restarted.
+ */
 function addressInControl(triad: TriadUnderTest): Promise<string> {
   return until('a server in control', async () => {
     const { inControl } = await triad.status();
@@ -51,7 +55,10 @@ function addressInControl(triad: TriadUnderTest): Promise<string> {
   });
 }
 
-/** Good clients beside one that floods the server in control, and without it, in turns. Each flood has a triad of its own: it may not survive. */
+/**
+ * Measures regular clients alternately with and without a flood of the server in control. Each flood gets a fresh
+ * triad, since the triad may not survive it.
+ */
 async function measureFlood(kind: FloodKind, rounds: number, report: Report): Promise<void> {
   await using triad = await TriadUnderTest.start(
     [{ name: 'compare', version: '12.0', count: 1_000 }],
@@ -85,7 +92,7 @@ async function measureFlood(kind: FloodKind, rounds: number, report: Report): Pr
   await Promise.all(clients.map((client) => client.close()));
 }
 
-/** What good clients feel of each kind of flood. */
+/** Measures the effect of each kind of flood on regular clients. */
 export async function measureFloods(rounds: number, report: Report): Promise<void> {
   for (const kind of floodKinds) await measureFlood(kind, rounds, report);
 }

@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { type ClientMessage, encodeClientMessage } from '@lic/protocol';
 
-/** What a client does that floods. */
+/** The behaviour of a flooding client. */
 export interface FloodKind {
   readonly name: string;
   /** Connections at a time. */
   readonly connections: number;
-  /** Whether it reads what it is answered. */
+  /** Whether the client reads its answers. */
   readonly isReading: boolean;
-  /** Undefined: it says hello and goes, again and again. */
+  /** Undefined: the client repeatedly sends a hello and disconnects. */
   readonly request?: (id: number) => string;
 }
 

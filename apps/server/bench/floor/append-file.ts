@@ -4,7 +4,7 @@ import { open } from 'node:fs/promises';
 
 const preallocatedBytes = 16 * 1024 * 1024;
 
-/** Appends to a file that is as long as it will get, one write and one fdatasync for all that has come meanwhile. */
+/** Appends to a preallocated file, with one write and one fdatasync for each batch. */
 export class AppendFile {
   readonly #file: FileHandle;
   #at = 0;
@@ -22,7 +22,7 @@ export class AppendFile {
     return new AppendFile(file);
   }
 
-  /** Has the bytes on disk when it returns: for a process that has nothing else to do, this is the quickest way, since no thread is woken. */
+  /** Appends and syncs synchronously. This is fastest for an otherwise idle process, since no thread is woken. */
   appendNow(bytes: Uint8Array): void {
     if (this.#at + bytes.length > preallocatedBytes) this.#at = 0;
     writeSync(this.#file.fd, bytes, 0, bytes.length, this.#at);

@@ -6,7 +6,7 @@ export function framed(payload: Uint8Array): Buffer {
   return frame;
 }
 
-/** Gives the payloads that came whole, and all their bytes with the lengths; the rest is kept for the next time. */
+/** Passes on the complete payloads, and their raw bytes with the length prefixes. Buffers the rest. */
 export function wholeFrames(onFrames: (payloads: readonly Buffer[], bytes: Buffer) => void): (chunk: Buffer) => void {
   let rest: Uint8Array = Buffer.alloc(0);
   return (chunk) => {

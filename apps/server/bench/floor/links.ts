@@ -12,7 +12,7 @@ export function othersAt(ports: readonly string[]): Promise<readonly Socket[]> {
   );
 }
 
-/** Hears of what each client sends, and prints the port for them. The process ends with whoever started it. */
+/** Accepts clients and prints the port. The process exits with its parent. */
 export function listen(readerFor: (client: Socket) => (chunk: Buffer) => void): void {
   const server = createServer({ noDelay: true }, (client) => {
     client.on('error', () => {});
@@ -25,14 +25,14 @@ export function listen(readerFor: (client: Socket) => (chunk: Buffer) => void): 
   process.stdin.resume().on('end', () => process.exit());
 }
 
-/** Says how many more commands are on disk. */
+/** Sends how many more commands are on disk. */
 export function acknowledge(socket: Socket, commands: number): void {
   const count = Buffer.alloc(4);
   count.writeUInt32LE(commands);
   socket.write(count);
 }
 
-/** Hears of each acknowledgement how many it is for. */
+/** Calls `heard` with the number of commands in each acknowledgement. */
 export function onAcknowledged(socket: Socket, heard: (commands: number) => void): void {
   let rest = Buffer.alloc(0);
   socket.on('data', (chunk) => {

@@ -1,5 +1,5 @@
 /**
- * One of three processes that append and sync, and do nothing else: no terms, no checksums, no state. What three servers on this disk can't beat.
+ * One of three processes that append and sync, and do nothing else: no terms, no checksums, no state. An upper bound for three servers on this disk.
  *
  *     node floor.js FILE [PORT PORT]
  *
@@ -14,7 +14,7 @@ import { Replication } from './replication.ts';
 const [path = '', ...ports] = process.argv.slice(2);
 const file = await AppendFile.open(path);
 
-/** Bytes that came, whole commands only; the rest is kept for the next time. */
+/** Passes on the bytes of complete commands, and buffers the rest. */
 function wholeCommands(onCommands: (bytes: Buffer) => void): (chunk: Buffer) => void {
   let rest: Uint8Array = Buffer.alloc(0);
   return (chunk) => {

@@ -2,14 +2,17 @@ import type { Socket } from 'node:net';
 import type { AppendFile } from './append-file.ts';
 import { onAcknowledged } from './links.ts';
 
-/** Has commands on disk here and at the others, and says of each, in order, when two of the three have it. What comes in one turn goes on in one piece. */
+/**
+ * Writes commands to the local disk and to the other processes, and reports each, in order, once two of the three have
+ * it. Commands of one event loop turn are batched.
+ */
 export class Replication<Asking> {
   readonly #file: AppendFile;
   readonly #others: readonly Socket[];
   readonly #onCommitted: (asking: Asking) => void;
   /** How many commands each of the three has on disk, this process first. */
   readonly #durable: number[];
-  /** Who waits for which command. */
+  /** The callers, each with the command that it waits for. */
   readonly #waiting: { readonly asking: Asking; readonly through: number }[] = [];
   #taken = 0;
   #gathered: Uint8Array[] = [];
@@ -23,7 +26,7 @@ export class Replication<Asking> {
     for (const [at, socket] of others.entries()) onAcknowledged(socket, (commands) => this.#count(at + 1, commands));
   }
 
-  /** Takes the bytes of as many commands as there are who ask. */
+  /** `bytes` holds one command for each element of `asking`. */
   add(bytes: Uint8Array, asking: readonly Asking[]): void {
     for (const one of asking) this.#waiting.push({ asking: one, through: ++this.#taken });
     if (this.#gathered.length === 0) setImmediate(() => this.#sendOn());

@@ -1,6 +1,6 @@
 /**
  * The floor, and on it the least that makes it grant seats: clients and servers speak in JSON, and all three run the ledger. No terms, no leases, no
- * sessions that move, and nothing may fail. What a triad made of these can't beat.
+ * sessions that move, and nothing may fail. An upper bound for a triad built from these parts.
  *
  *     node floor-with-ledger.js FILE [PORT PORT]
  *
@@ -14,7 +14,7 @@ import { framed, wholeFrames } from './frames.ts';
 import { acknowledge, listen, othersAt } from './links.ts';
 import { Replication } from './replication.ts';
 
-/** A stand-by applies as late as a server of the triad does. Milliseconds. */
+/** A stand-by delays applying by as much as one in the triad does. */
 const applyAfterMs = 20;
 
 const [path = '', ...ports] = process.argv.slice(2);

@@ -1,16 +1,16 @@
 import type { Scheme } from '../../e2e/triad-under-test.ts';
 
-/** One measurement: so many clients over one transport. */
+/** One measurement: a number of clients over one transport. */
 export interface Cell {
   readonly scheme: Scheme;
   readonly clients: number;
-  /** Seconds in which the goals want a full house back; undefined: however long it takes. */
+  /** The goal for the time until all clients have their seats again; undefined: no limit. */
   readonly secondsMax?: number;
 }
 
 const schemes: readonly Scheme[] = ['tcp', 'tls', 'ws', 'wss'];
 
-/** The full house of the whole run. */
+/** The failover measurements of a full run. */
 export const fullHouses: readonly Cell[] = [
   { scheme: 'tcp', clients: 4_000, secondsMax: 8 },
   { scheme: 'tcp', clients: 8_000, secondsMax: 16 },
@@ -23,13 +23,13 @@ export const fullHouses: readonly Cell[] = [
   { scheme: 'tls', clients: 5_000 },
 ];
 
-/** Who comes on a Monday morning. */
+/** The measurements of many clients that start at once, as on a Monday morning. */
 export const mondays: readonly Cell[] = [
   { scheme: 'tcp', clients: 4_000 },
   { scheme: 'tls', clients: 2_000 },
 ];
 
-/** Both with `--quick`. */
+/** Replaces both lists with `--quick`. */
 export const smallCrowds: readonly Cell[] = [
   { scheme: 'tcp', clients: 1_000 },
   { scheme: 'tls', clients: 400 },

@@ -5,7 +5,7 @@ import { sharedMs } from '../processes.ts';
 import type { ClientModules, CrowdOrder, CrowdTask, CrowdWord } from './messages.ts';
 import { SeatWatch } from './seat-watch.ts';
 
-/** Between a call that failed and the next, ms: a product would ask its user. */
+/** The delay before a failed call is retried. A product would ask its user. */
 const againAfterMs = 1_000;
 let watch: SeatWatch | undefined;
 
@@ -13,7 +13,7 @@ function say(word: CrowdWord): void {
   process.send?.(word);
 }
 
-/** The transport, with each dial counted that reached anybody. */
+/** Wraps a transport to count the dials that reach a listener. */
 function counted(factory: TransportFactory, onDial: () => void): TransportFactory {
   return (context) => {
     const transport = factory(context);
@@ -43,7 +43,7 @@ async function load(modules: ClientModules, scheme: string) {
   return { createClient, transport };
 }
 
-/** Has all clients take a seat, so many at a time; who has one is counted from here on. */
+/** Makes all clients take a seat, `atOnce` at a time, and starts counting. */
 async function connect(task: CrowdTask): Promise<SeatWatch> {
   const { createClient, transport } = await load(task.modules, task.scheme);
   const seats = new SeatWatch(task.clients, sharedMs(), (have, atMs) => say({ word: 'all', have, atMs }));
@@ -55,7 +55,7 @@ async function connect(task: CrowdTask): Promise<SeatWatch> {
       vendorKey: task.vendorKey,
       identity: { user: `user-${task.first + client}`, host: 'bench' },
     });
-  /** As a product does: whose seat has ended asks for another. */
+  /** Like a product, a client whose seat has ended asks for another. */
   const takeSeat = async (client: number, product: ReturnType<typeof newClient>): Promise<void> => {
     for (;;) {
       try {

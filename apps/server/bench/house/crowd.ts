@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { processorMs } from '../processes.ts';
 import { addUp, type ClientModules, type CrowdOrder, type CrowdTask, type CrowdWord, type Tally } from './messages.ts';
 
-/** More in one process, and its own event loop is what they wait for. */
+/** With more clients in one process, its event loop becomes the bottleneck. */
 const clientsOfProcess = 1_000;
 /** With more clients than that, their processes would leave the servers almost no processor time. So they run with a lower priority. */
 const equalClientsMax = 10_000;
@@ -43,7 +43,7 @@ export class Crowd implements Disposable {
     });
   }
 
-  /** Has everybody take a first seat, `atOnce` at a time: see {@link allHave}. */
+  /** Makes all clients take a first seat, `atOnce` at a time: see {@link allHave}. */
   async connect(
     task: Pick<CrowdTask, 'modules' | 'scheme' | 'servers' | 'vendorKey' | 'feature'>,
     atOnce: number,
@@ -58,13 +58,13 @@ export class Crowd implements Disposable {
     await Promise.all(watching);
   }
 
-  /** Counts anew from here on: the next word of each client is awaited. */
+  /** Restarts the counts. Each client counts as missing until it reports its seat again. */
   async watch(): Promise<void> {
     this.#allSinceMs.clear();
     await Promise.all(this.#processes.map((child) => ask(child, { order: 'watch' }, 'watching')));
   }
 
-  /** When the last one had a seat while nobody was without; undefined where that is not so within `withinMs`. */
+  /** The time at which all clients had a seat. Undefined if that does not happen within `withinMs`. */
   async allHave(withinMs: number): Promise<number | undefined> {
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, withinMs);
@@ -108,7 +108,7 @@ export class Crowd implements Disposable {
   }
 }
 
-/** Tells a process what to do, and awaits the word for that it is done. */
+/** Sends an order to a process, and waits for its reply. */
 async function ask<Word extends CrowdWord['word']>(
   child: ChildProcess,
   order: CrowdOrder,

@@ -9,15 +9,15 @@ import type { ClientModules, Tally } from './messages.ts';
 
 /** Clients that connect at a time: a server that is slow to answer would send them to another. */
 const connectingMax = 20;
-/** For all of a crowd together, ms. */
+/** The time limit for the whole crowd to connect. */
 const connectedWithinMs = 600_000;
-/** After this a crowd that is not back is reported as it is, ms. */
+/** After this time, a crowd that has not recovered is reported as it is. */
 const backWithinMs = 180_000;
 const feature = 'compare';
 
-/** What became of a crowd after `kill -9` of the server in control. */
+/** The recovery of a crowd after `kill -9` of the server in control. */
 export interface Comeback {
-  /** Until all had their seats again; undefined where some had none in the end. */
+  /** The time until all clients had their seats again. Undefined if some never did. */
   readonly seconds: number | undefined;
   readonly tally: Tally;
   /** How often a server has taken control since. */
@@ -53,7 +53,7 @@ export async function fillAndKill({ scheme, clients }: Cell, modules: ClientModu
   };
 }
 
-/** One line for a person who tunes. */
+/** One line of details for tuning. */
 export function shownComeback({ scheme, clients }: Cell, comeback: Comeback): string {
   const { seconds, tally, moves, serverSeconds, clientSeconds } = comeback;
   return [

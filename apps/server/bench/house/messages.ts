@@ -1,13 +1,13 @@
 import type { Scheme } from '../../e2e/triad-under-test.ts';
 
-/** Where the client's code comes from: what `import()` takes. */
+/** The module specifiers of the client's code, for `import()`. */
 export interface ClientModules {
   readonly client: string;
   readonly tcp: string;
   readonly ws: string;
 }
 
-/** What a process of clients is started for. */
+/** The task of one client process. */
 export interface CrowdTask {
   readonly modules: ClientModules;
   readonly scheme: Scheme;
@@ -21,22 +21,22 @@ export interface CrowdTask {
   readonly atOnce: number;
 }
 
-/** What a process of clients is told. */
+/** Messages to a client process. */
 export type CrowdOrder =
-  /** Have everybody take a seat, and count. */
+  /** All clients take a seat, and counting starts. */
   | { readonly order: 'connect'; readonly task: CrowdTask }
-  /** Count anew from here on: the server in control is about to die. */
+  /** Restarts the counts: the server in control is about to die. */
   | { readonly order: 'watch' }
   | { readonly order: 'tally' };
 
-/** What a process of clients says. Times are of the clock that all processes share. */
+/** Messages from a client process. Times are on the clock that all processes share. */
 export type CrowdWord =
   | { readonly word: 'watching' }
   /** Whether all its clients have their seats, at each change. */
   | { readonly word: 'all'; readonly have: boolean; readonly atMs: number }
   | { readonly word: 'tally'; readonly tally: Tally };
 
-/** What clients have gone through since they were watched, or since their first dial. */
+/** The clients' counts since the last `watch`, or since their first dial. */
 export interface Tally {
   readonly clients: number;
   /** Clients without a seat at this moment. */
@@ -45,9 +45,9 @@ export interface Tally {
   readonly lost: number;
   /** Calls for a seat that failed, and were repeated. */
   readonly errors: number;
-  /** Connections that were begun, whatever became of them, but for those that nobody listened to. */
+  /** Dials with any outcome, except those to an address without a listener. */
   readonly dials: number;
-  /** The longest that a client was without a word on its seat, ms. */
+  /** The longest time for which a client's seat was unconfirmed. */
   readonly longestMs: number;
 }
 

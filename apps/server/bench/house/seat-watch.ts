@@ -1,6 +1,8 @@
 import type { Tally } from './messages.ts';
 
-/** Who has a seat, who waits for one and for how long. Its clients are numbers; times are given to it. */
+/**
+ * Tracks which clients have a seat, and how long the others wait. Clients are numbers, and the caller passes the time.
+ */
 export class SeatWatch {
   readonly #clients: number;
   /** Since when each client is without a seat. */
@@ -11,14 +13,14 @@ export class SeatWatch {
   #dials = 0;
   #longestMs = 0;
 
-  /** `onAll` hears whether all have a seat, at each change. */
+  /** `onAll` is called whenever it changes whether all clients have a seat. */
   constructor(clients: number, nowMs: number, onAll: (have: boolean, atMs: number) => void) {
     this.#clients = clients;
     this.#onAll = onAll;
     this.restart(nowMs);
   }
 
-  /** Counts anew; everybody is taken to be without a seat until the next word. */
+  /** Restarts the counts. Each client counts as missing until it reports its seat again. */
   restart(nowMs: number): void {
     for (let client = 0; client < this.#clients; client++) this.#waiting.set(client, nowMs);
     this.#lost.clear();

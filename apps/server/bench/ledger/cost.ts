@@ -1,9 +1,9 @@
-/** What a ledger that holds so many grants costs. */
+/** The costs of a ledger with a given number of grants. */
 export interface LedgerCost {
   readonly grants: number;
-  /** Of the policy; 0: there is none. */
+  /** The number of policy rules; 0: no policy. */
   readonly rules: number;
-  /** Checkouts until there were so many grants, most of a session's later ones. */
+  /** The rate of the checkouts that fill the ledger. Most are not the first of their session. */
   readonly fillPerSecond: number;
   /** The longest of them. */
   readonly longestCommandMs: number;
@@ -11,13 +11,13 @@ export interface LedgerCost {
   readonly commandsPerSecond: number;
   /** Checkouts that are denied, each with its facts. */
   readonly denialsPerSecond: number;
-  /** With the sessions, after a collection. */
+  /** Including the sessions, after a garbage collection. */
   readonly heapBytesPerGrant: number;
-  /** What the policy takes before anything is held. */
+  /** The policy's memory before any seat is held. */
   readonly policyHeapBytes: number;
   /** With the sessions, without the policy. */
   readonly snapshotBytesPerGrant: number;
-  /** The longest stretches for which the event loop stands. */
+  /** The longest pauses of the event loop. */
   readonly snapshotStopMs: number;
   readonly restoreStopMs: number;
   readonly previewStopMs: number;

@@ -12,7 +12,7 @@ import { addressOf, featureNames, fullFeature, hostOf, sessionId, userOf } from 
 const at = Date.UTC(2026, 5, 1);
 const anyHash = '0'.repeat(64);
 const grantsPerSession = 5;
-/** All taken at once. */
+/** The seats of the full feature, which are all taken at once. */
 const seatsOfFull = 1_000_000;
 
 const borrow = { longestSeconds: 30 * 86_400, countMax: 1_000 };
@@ -52,18 +52,18 @@ export class Crowd {
   readonly #seqs: Uint32Array;
   #index = 0;
 
-  /** Sessions for so many grants; none of them holds one yet. */
+  /** Prepares sessions for `grants` grants. None holds one yet. */
   constructor(grants: number) {
     this.#sessions = Math.ceil(grants / grantsPerSession);
     this.#seqs = new Uint32Array(this.#sessions + 1);
     this.apply(openingCommand);
-    // By one whom no rule names.
+    // Uses a session that no rule names.
     const envelope = this.#envelope(this.#sessions);
     const opening = { secretHash: anyHash, user: 'hoarder', host: 'elsewhere' };
     this.apply({ kind: 'checkout', at, ...envelope, opening, feature: fullFeature, count: seatsOfFull });
   }
 
-  /** Throws where the command is refused. */
+  /** Throws if the command is refused. */
   apply(command: LedgerCommand): LedgerResult['reply'] {
     const { reply } = this.ledger.apply(++this.#index, encodeCommand(command));
     if (reply.kind === 'rejected' || reply.kind === 'refused') throw new Error(JSON.stringify(reply));
@@ -86,7 +86,7 @@ export class Crowd {
     this.apply({ kind: 'checkin', at, ...this.#envelope(session), grant });
   }
 
-  /** A checkout that is denied, with all that a denial says. */
+  /** A checkout that is denied, with a complete denial. */
   beDenied(i: number): void {
     const reply = this.#checkout(this.#anySession(i), fullFeature);
     if (reply.kind !== 'denied' || reply.denial.code !== 'NO_SEATS') throw new Error(JSON.stringify(reply));
@@ -112,7 +112,7 @@ export class Crowd {
     return reply.grant.id;
   }
 
-  /** All have their turn, in no order that memory likes. */
+  /** Visits all sessions in a cache-unfriendly order. */
   #anySession(i: number): number {
     return (i * 7_919) % this.#sessions;
   }

@@ -1,6 +1,6 @@
 /**
- * One line of the ledger's costs, in a process of its own: `node --expose-gc case.js GRANTS RULES` prints a `LedgerCost` as JSON. A heap
- * that other lines have used before would make it another measurement.
+ * One line of the ledger's costs, in a process of its own: `node --expose-gc case.js GRANTS RULES` prints a
+ * `LedgerCost` as JSON. A heap that earlier lines have used would distort the result.
  */
 import { createLedger, type Ledger } from '@lic/core';
 import { checkPolicy, parsePolicy } from '@lic/core/policy-text';
@@ -65,7 +65,7 @@ async function measure(grants: number, isWithRules: boolean): Promise<LedgerCost
   };
 }
 
-/** Of the batches the one in the middle: a pause of the machine is not the ledger's. */
+/** The median of the batches, so that pauses of the machine don't count. */
 function rateOf(run: (i: number) => void): number {
   const perSecond = Array.from({ length: batches }, (_, batch) => {
     const ms = lengthOf(() => {
@@ -104,10 +104,10 @@ async function restore(chunks: readonly Uint8Array[]): Promise<number> {
   return stretches.end();
 }
 
-/** After a collection: garbage is not the ledger's to keep. */
+/** Measures after a garbage collection, so that only live memory counts. */
 function heapBytes(): number {
   if (globalThis.gc === undefined) throw new Error('Run this with --expose-gc: without it the heap is mostly garbage.');
-  // What the first makes garbage of, such as tables of weak references, only the second takes away.
+  // Some objects, such as tables of weak references, are freed only by a second collection.
   for (let i = 0; i < 2; i++) globalThis.gc();
   return process.memoryUsage().heapUsed;
 }

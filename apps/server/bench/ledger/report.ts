@@ -23,7 +23,7 @@ export async function printLedgerCosts(isQuick: boolean, print: (line: string) =
   }
 }
 
-/** In a process of its own, so that neither the heap nor the compiled code is what another line left. */
+/** Runs in a fresh process, so that no heap or compiled code is left from another line. */
 async function measure(grants: number, rules: number): Promise<LedgerCost> {
   const { stdout } = await promisify(execFile)(process.execPath, ['--expose-gc', script, `${grants}`, `${rules}`]);
   return JSON.parse(stdout) as LedgerCost;

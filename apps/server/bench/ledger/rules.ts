@@ -5,8 +5,8 @@ const groupSize = 20;
 const hostGroupCount = 50;
 
 /**
- * A policy of 10 000 rules of every kind that is for somebody, a thousand for each feature, and as many for the one that is full: as an
- * administrator writes it. It bars nobody of the crowd, so that the same commands come to the same with it and without.
+ * The text of a policy with 10 000 rules of every kind that has a subject: a thousand for each feature, and as many for
+ * the full one. It bars no client, so commands have the same outcome with and without it.
  */
 export function policyOfManyRules(): string {
   return [
@@ -31,7 +31,7 @@ function membersOf(group: number): readonly number[] {
 function rulesOf(feature: number): readonly string[] {
   const each = (length: number, rule: (at: number) => string) =>
     Array.from({ length }, (_, at) => `    - {${rule(at)}}`);
-  // Far more than anybody has; many together may have more than one, else one of the two limits would never be reached.
+  // Far more than any client holds. A group's limit is above a single user's, or one of the two could never be reached.
   const most = 700_000;
   const mostOfMany = 900_000;
   return [
@@ -54,7 +54,7 @@ function rulesOf(feature: number): readonly string[] {
     '    priority:',
     ...each(60, (at) => `project: p${at}, level: ${at + 1}`),
     ...each(57, (at) => `group: g${130 + at}, level: ${at + 1}`),
-    // A list of who is let in: all of the crowd by their addresses.
+    // An include list that admits all clients by their addresses.
     ...(feature % 5 === 0 ? ['    include:', ...each(1, () => 'address: 10.0.0.0/8')] : []),
     '    idle: 8h',
     '    borrow: {longest: 7d, countMax: 100, keep: 10}',

@@ -1,4 +1,4 @@
-/** The longest of the stretches between two points at which the event loop could run. */
+/** Measures the longest time for which the event loop is blocked. */
 export class Stretches {
   longestMs = 0;
   #sinceMs = performance.now();
@@ -9,14 +9,14 @@ export class Stretches {
     this.#sinceMs = performance.now();
   }
 
-  /** The last stretch. Gives the longest. */
+  /** Ends the last stretch, and returns the longest. */
   end(): number {
     this.longestMs = Math.max(this.longestMs, performance.now() - this.#sinceMs);
     return this.longestMs;
   }
 }
 
-/** How long it takes, ms. */
+/** The duration of `run` in milliseconds. */
 export function lengthOf(run: () => void): number {
   const beganMs = performance.now();
   run();

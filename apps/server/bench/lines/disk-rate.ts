@@ -5,7 +5,7 @@ import { join } from 'node:path';
 const recordBytes = 1024;
 const preallocatedBytes = 16 * 1024 * 1024;
 
-/** How many times a second this disk makes 1 KiB durable, one after the other: the bound of everything above it. */
+/** Measures sequential 1 KiB syncs per second on this disk, which limit all other results. */
 export async function measureDisk(
   seconds: number,
 ): Promise<{ readonly perSecond: number; readonly latenciesMs: readonly number[] }> {

@@ -6,8 +6,9 @@ import { runLic, type TriadUnderTest, until } from '../../e2e/triad-under-test.t
 import { quantile, shownMs } from '../quantiles.ts';
 
 /**
- * How long the first checkout of a new client takes whose packets to the primary, the first of its addresses, are dropped: while the primary is in
- * control, so that a stand-by relays, and while another server is. Everything is set as it is by default. The primary is killed on the way.
+ * Measures the first checkout of a new client whose packets to the primary, its first address, are dropped. It runs
+ * with the primary in control, so that a stand-by relays, and with another server in control. All settings are
+ * defaults. The primary is killed in between.
  */
 export async function measureFirstCheckouts(triad: TriadUnderTest, rounds: number): Promise<readonly string[]> {
   const [primary = ''] = triad.addresses('tcp');
@@ -46,7 +47,9 @@ async function measure(triad: TriadUnderTest, rounds: number, transport: Transpo
   return `${rounds} rounds   median ${shownMs(quantile(tookMs, 0.5))}   worst ${shownMs(Math.max(...tookMs))}`;
 }
 
-/** TCP, but for one address: whoever dials it hears nothing, as behind a firewall that drops packets. Servers still reach it. */
+/**
+ * A TCP transport on which dials to one address hang, as behind a firewall that drops packets. Servers still reach it.
+ */
 function dropping(dropped: string): TransportFactory {
   return (context) => {
     const inner = tcp()(context);

@@ -21,7 +21,9 @@ export const headlines: readonly Headline[] = [
   },
 ];
 
-/** Puts a run's headline figures in the place of those in README.md. A figure that the run did not measure stays as it is. */
+/**
+ * Replaces the headline figures in README.md with those of a run. A figure that the run did not measure stays as it is.
+ */
 export function withHeadlines(readme: string, { results, ratios }: Pick<Run, 'results' | 'ratios'>): string {
   const values = [...results.filter(({ of }) => of === 'triad'), ...ratios];
   return headlines.reduce((text, { text: row, what, clients, transport }) => {

@@ -2,13 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { cpus, loadavg, release, tmpdir, totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
 
-/** On what the run took place. */
+/** The machine of a run. */
 export interface Machine {
   readonly processors: number;
   readonly model: string;
   readonly memoryGiB: number;
   readonly kernel: string;
-  /** Of the folder in which all contenders keep their data. */
+  /** The file system of the folder in which all contenders keep their data. */
   readonly fileSystem: string;
   readonly node: string;
   readonly etcd: string;
@@ -16,7 +16,7 @@ export interface Machine {
   readonly loadBefore: number;
 }
 
-/** The first line that a command prints; `unknown` where it can't be run. */
+/** The first line that a command prints; `unknown` if it can't be run. */
 function firstLine(command: string, ...args: readonly string[]): string {
   try {
     const cwd = fileURLToPath(new URL('.', import.meta.url));
@@ -28,7 +28,6 @@ function firstLine(command: string, ...args: readonly string[]): string {
   }
 }
 
-/** Looks at this machine. */
 export function machineFacts(): Machine {
   const [first, ...others] = cpus();
   return {
@@ -43,13 +42,13 @@ export function machineFacts(): Machine {
   };
 }
 
-/** The commit that was measured; with a `+` where files differ from it. */
+/** The commit that was measured; with a `+` if files differ from it. */
 export function commitMeasured(): string {
   const commit = firstLine('git', 'rev-parse', '--short=12', 'HEAD');
   return firstLine('git', 'status', '--porcelain', '--untracked-files=no') === '' ? commit : `${commit}+`;
 }
 
-/** Throws where so much else runs that a page for everybody should not be written from this run. */
+/** Throws if the machine is too busy for this run's figures to be published. */
 export function assertQuiet({ loadBefore, processors }: Machine): void {
   if (loadBefore <= processors / 2) return;
   throw new Error(

@@ -9,10 +9,10 @@ export interface Run {
   readonly ratios: readonly Ratio[];
 }
 
-/** Where in docs/benchmarks.md the tables stand; what is around them is written by hand. */
+/** The markers around the generated tables in docs/benchmarks.md. The rest is written by hand. */
 const marks = { begin: '<!-- measured: begin -->', end: '<!-- measured: end -->' } as const;
 
-/** Puts a run's tables in the place of those that the page has. Throws where the page has no such place. */
+/** Replaces the page's tables with those of a run. Throws if the markers are missing. */
 export function withMeasured(page: string, run: Run): string {
   const [begin, end] = [page.indexOf(marks.begin), page.indexOf(marks.end)];
   if (begin < 0 || end < begin) throw new Error(`the page has no place between ${marks.begin} and ${marks.end}`);

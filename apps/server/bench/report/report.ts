@@ -1,11 +1,11 @@
 import type { Spread } from '../quantiles.ts';
 
-/** What is measured of whom, and under which load. */
+/** The measured quantity and its load. */
 interface Subject {
   readonly what: string;
-  /** How many clients at once, where that is varied. */
+  /** How many clients at once, if that is varied. */
   readonly clients?: number;
-  /** Over which clients speak, where that is varied. */
+  /** The clients' transport, if that is varied. */
   readonly transport?: string;
 }
 
@@ -15,16 +15,18 @@ export interface Result extends Subject, Spread {
   readonly unit: string;
 }
 
-/** What a goal asks for. `below` and `atMost` differ where they are met exactly. */
+/** A goal's bound. `below` is exclusive, and `atMost` inclusive. */
 export type Goal = { readonly atLeast: number } | { readonly atMost: number } | { readonly below: number };
 
-/** A goal and what was reached: a ratio of two values of one round, or a value where nobody stands beside. */
+/**
+ * A goal and its result: the ratio of two values of one round, or an absolute value if there is nothing to compare
+ * with.
+ */
 export interface Ratio extends Subject, Spread {
   readonly unit?: string;
   readonly goal: number;
-  /** How the goal is meant. */
   readonly bound: 'at least' | 'at most' | 'below';
-  /** By the median. */
+  /** Whether the median meets the goal. */
   readonly met: boolean;
 }
 
@@ -38,7 +40,7 @@ export class Report {
     this.#print = print;
   }
 
-  /** A line that has no row. */
+  /** Prints a line that is not a result. */
   say(line: string): void {
     this.#print(line);
   }
@@ -71,7 +73,7 @@ export function subject({ what, clients, transport }: Subject): string {
   return load === '' ? what : `${what} (${load})`;
 }
 
-/** The median, and in brackets from where to where the rounds went. */
+/** Formats the median, with the range of the rounds in brackets. */
 export function shownSpread({ median, min, max }: Spread, unit = ''): string {
   const last = unit === '' ? '' : ` ${unit}`;
   return min === max
@@ -79,7 +81,7 @@ export function shownSpread({ median, min, max }: Spread, unit = ''): string {
     : `${shownNumber(median)}${last} (${shownNumber(min)} – ${shownNumber(max)})`;
 }
 
-/** Three digits that count; of what is larger, all before the point. */
+/** Three significant digits, or all integer digits of a larger number. */
 export function shownNumber(value: number): string {
   if (!Number.isFinite(value)) return String(value);
   return value.toLocaleString(

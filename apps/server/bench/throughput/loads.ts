@@ -2,16 +2,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ContenderClient } from '../contenders/contender.ts';
 import { quantile } from '../quantiles.ts';
 
-/** What a load of some seconds came to. */
+/** The throughput and latency of one load run. */
 export interface LoadOutcome {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** Processor time of this process for each command: what the clients cost. µs */
+  /** The clients' cost: this process's processor time for each command, in microseconds. */
   readonly clientUs: number;
 }
 
-/** Closed loop: each client has its next command committed as soon as the last one is. */
+/** Closed loop: each client sends its next command as soon as the previous one is committed. */
 export async function closedLoop(clients: readonly ContenderClient[], seconds: number): Promise<LoadOutcome> {
   const latenciesMs: number[] = [];
   const began = now();
@@ -29,12 +29,12 @@ export async function closedLoop(clients: readonly ContenderClient[], seconds: n
   return outcome(latenciesMs, began);
 }
 
-/** How often what is due is handed out. */
+/** The interval at which due commands are dispatched. */
 const tickMs = 2;
 
 /**
- * At a fixed rate, whatever comes of it: a command that finds no client free waits for one, and its latency counts from when it was due. (A
- * closed loop asks less of who is slow, and so hides waiting.)
+ * Open loop at a fixed rate. A command waits for a free client, and its latency counts from when it was due. (A closed
+ * loop sends less to a slow server, and so hides waiting time.)
  */
 export async function fixedRate(
   clients: readonly ContenderClient[],

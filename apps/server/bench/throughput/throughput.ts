@@ -3,7 +3,7 @@ import { type Spread, spread } from '../quantiles.ts';
 import type { Report } from '../report/report.ts';
 import { closedLoop, fixedRate, type LoadOutcome } from './loads.ts';
 
-/** How long and how often is measured. */
+/** The length and the number of measurements. */
 export interface ThroughputPlan {
   readonly rounds: number;
   readonly seconds: number;
@@ -15,7 +15,10 @@ export interface ThroughputPlan {
 
 /** Clients that serve a fixed rate. */
 const clientsOfRate = 64;
-/** Rounds that don't count: what runs in V8 is compiled, and compiled again, over its first ten thousands of commands, and then runs for months. */
+/**
+ * Unmeasured rounds. V8 recompiles code during the first tens of thousands of commands, and a server then runs for
+ * months.
+ */
 const warmUpRounds = 3;
 
 interface Line {
