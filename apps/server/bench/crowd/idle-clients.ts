@@ -12,7 +12,7 @@ import type { Report } from '../report/report.ts';
 const otherFiles = 500;
 /** Clients that connect at a time. */
 const connectingMax = 20;
-/** The time limit for connecting, generous because all clients connect at once. */
+/** A generous time limit for connecting, since many handshakes compete. */
 const connectedWithinMs = 60_000;
 /** The time for a server to collect the garbage of many connections. */
 const collectedMs = 2_000;

@@ -3,7 +3,7 @@ import type { Cases } from './promise.ts';
 
 /**
  * An implementation's optional capabilities: `true` enables the cases that need one, `false` omits them. The manifest
- * must match the implementation exactly.
+ * says what is there, no more and no less.
  */
 export type CapabilityManifest<Capability extends string = string> = Readonly<Record<Capability, boolean>>;
 
