@@ -1,5 +1,5 @@
 /**
- * The contracts of lic, and what all implementations share: errors, and a fair queue.
+ * The contracts of lic, and what all implementations share: errors, fair queues, and the escaping of foreign text.
  *
  * @packageDocumentation
  */
@@ -28,7 +28,9 @@ export { consensusErrors } from './consensus-errors.ts';
 export { type ErrorCode, errorCodes, type KnownErrorCode } from './error-codes.ts';
 export { errorCode, errorMessage, isLicError, LicError, type LicErrorOptions } from './errors.ts';
 export { FairLine } from './fair-line.ts';
+export { FairTurns, type TurnShares } from './fair-turns.ts';
 export type { FileSystem, OpenFile, OpenMode } from './file-system.ts';
+export { plain, visible } from './hidden-characters.ts';
 export type { HttpExchange, HttpHandler } from './http-exchange.ts';
 export type { LogEntry, LogStore, LogWrite, SnapshotMeta, StoreContents, StoreDamage, Vote } from './log-store.ts';
 export { type LogFields, type Logger, silentLogger } from './logger.ts';

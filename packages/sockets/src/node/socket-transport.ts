@@ -48,6 +48,7 @@ export interface ServerOptions {
   /** For a socket that the server has accepted. */
   describe(socket: Socket): ConnectedSocket;
   onConnection(connection: Connection): void;
+  readonly onRequest?: ListenOptions['onRequest'];
 }
 
 /** Makes a transport of a protocol: addresses, limits, dialling and listening are the same for all over sockets. Throws `OPTION_INVALID`. */
@@ -101,7 +102,7 @@ function dial(
 function listen(
   { protocol, options, limits, silence, context }: Parts,
   address: Address,
-  { connectionsMax = limits.connectionsMax, acceptsPlain = false, isSecondary, onConnection }: ListenOptions,
+  { connectionsMax = limits.connectionsMax, acceptsPlain = false, isSecondary, onConnection, onRequest }: ListenOptions,
 ): ReturnType<typeof listenOnSocket> {
   const { name, schemes } = protocol;
   const unfinished = new UnfinishedFrames();
@@ -119,6 +120,6 @@ function listen(
     tls: address.scheme === schemes.secure ? (options.tls ?? {}) : undefined,
     acceptsPlain,
     factoryName: name,
-    createServer: (tls) => protocol.createServer({ tls, limits, describe, onConnection }),
+    createServer: (tls) => protocol.createServer({ tls, limits, describe, onConnection, onRequest }),
   });
 }

@@ -4,19 +4,33 @@ import type { Duplex } from 'node:stream';
 import { formatAddress } from '@lic/sockets';
 import type { ProtocolServer, ServerOptions } from '@lic/sockets/node';
 import { WebSocketServer } from 'ws';
+import { BoundedRequest, HttpRequests } from './http-requests.ts';
 import { WsConnection } from './ws-connection.ts';
 
-/** Creates an HTTP server that only speaks WebSocket. */
-export function createWebSocketServer({ tls, limits, describe, onConnection }: ServerOptions): ProtocolServer {
+/** How long a request may take with its body, which may wait for its turn, ms. */
+const requestMsMax = 60_000;
+const headersMax = 100;
+
+/** Creates an HTTP server that speaks WebSocket, and gives other requests to `onRequest`. */
+export function createWebSocketServer({
+  tls,
+  limits,
+  describe,
+  onConnection,
+  onRequest,
+}: ServerOptions): ProtocolServer {
   const { frameBytesMax, handshakeMsMax, lingerMsMax } = limits;
-  // Node ends connections that take longer to send their request.
-  const waits = {
+  const settings = {
+    IncomingMessage: BoundedRequest,
+    // Node ends connections that take longer to send their request.
     headersTimeout: handshakeMsMax,
-    requestTimeout: handshakeMsMax,
+    requestTimeout: onRequest === undefined ? handshakeMsMax : Math.max(handshakeMsMax, requestMsMax),
     connectionsCheckingInterval: handshakeMsMax,
   };
-  const explain = explainWith(tls === undefined ? 'ws' : 'wss');
-  const server = tls === undefined ? createServer(waits, explain) : createTlsServer({ ...waits, ...tls }, explain);
+  const requests = onRequest && new HttpRequests(onRequest);
+  const answer = requests?.take.bind(requests) ?? explainWith(tls === undefined ? 'ws' : 'wss');
+  const server = tls === undefined ? createServer(settings, answer) : createTlsServer({ ...settings, ...tls }, answer);
+  server.maxHeadersCount = headersMax;
   // A constant of its own: the types of ws don't know `closeTimeout`.
   const options = {
     noServer: true,
@@ -26,7 +40,11 @@ export function createWebSocketServer({ tls, limits, describe, onConnection }: S
     closeTimeout: lingerMsMax,
   };
   const webSockets = new WebSocketServer(options);
-  server.on('upgrade', (request: IncomingMessage, stream: Duplex, head: Buffer) => {
+  server.on('upgrade', (request: BoundedRequest, stream: Duplex, head: Buffer) => {
+    if (request.isRefused) {
+      request.refuse();
+      return;
+    }
     webSockets.handleUpgrade(request, stream, head, (webSocket) => {
       const connected = describe(request.socket);
       const origin = originOf(request);
@@ -34,8 +52,12 @@ export function createWebSocketServer({ tls, limits, describe, onConnection }: S
       onConnection(new WsConnection(webSocket, { ...connected, ends: { ...connected.ends, remote } }));
     });
   });
-  // Closed, it answers requests that are still under way with 503.
-  return { server, onClose: () => webSockets.close() };
+  const onClose = (): void => {
+    // Closed, it answers upgrades that are still under way with 503.
+    webSockets.close();
+    requests?.close();
+  };
+  return { server, onClose };
 }
 
 /** The longest origin: a scheme, a name of 253 characters and a port. */

@@ -1,0 +1,125 @@
+import { IncomingMessage, type ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { TLSSocket } from 'node:tls';
+import type { HttpExchange, HttpHandler } from '@lic/interfaces';
+
+/** Requests of one connection that are not answered yet. One more ends it. */
+export const pipelinedMax = 4;
+
+/** A connection is closed after a request with a longer body. */
+const skippedBytesMax = 4 * 1024 * 1024;
+
+const lengthRequired = 'HTTP/1.1 411 Length Required\r\nConnection: close\r\nContent-Length: 0\r\n\r\n';
+
+const unanswered = new WeakMap<Socket, number>();
+const count = (socket: Socket, change: 1 | -1): void =>
+  void unanswered.set(socket, (unanswered.get(socket) ?? 0) + change);
+
+/**
+ * A request that can stop Node's parser. The parser works through all bytes that it has read, also after the socket was destroyed, and 64 KiB hold
+ * thousands of requests or chunks. It stops only at an upgrade, so a request that is refused claims to be one.
+ */
+export class BoundedRequest extends IncomingMessage {
+  /** Only declared, since Node's constructor sets it before fields are initialised. */
+  declare private isUpgrade: boolean;
+
+  constructor(socket: Socket) {
+    super(socket);
+    count(socket, 1);
+  }
+
+  get isRefused(): boolean {
+    // A WebSocket must not begin in the middle of an answer.
+    return this.#openCount > (this.#isWebSocket ? 1 : pipelinedMax) || this.headers['transfer-encoding'] !== undefined;
+  }
+
+  /** Ends the connection. The reason is sent only if it can't be taken for the answer to an earlier request. */
+  refuse(): void {
+    this.socket.on('error', () => {});
+    if (this.#openCount > 1) this.socket.destroy();
+    else this.socket.end(lengthRequired, () => this.socket.destroy());
+  }
+
+  get #openCount(): number {
+    return unanswered.get(this.socket) ?? 0;
+  }
+
+  /** Offers of other protocols than WebSocket are ignored: Java's client offers HTTP/2 with every request. */
+  get #isWebSocket(): boolean {
+    return this.isUpgrade && this.headers.upgrade?.toLowerCase() === 'websocket';
+  }
+
+  get upgrade(): boolean {
+    return this.#isWebSocket || this.isRefused;
+  }
+
+  set upgrade(isUpgrade: boolean) {
+    this.isUpgrade = isUpgrade;
+  }
+}
+
+/** Gives the requests of a server to a handler, and ends those that are open when the server closes. */
+export class HttpRequests {
+  readonly #handler: HttpHandler;
+  readonly #open = new Set<HttpExchange>();
+  #isClosed = false;
+
+  constructor(handler: HttpHandler) {
+    this.#handler = handler;
+  }
+
+  take(request: IncomingMessage, response: ServerResponse): void {
+    const { socket } = request;
+    if (this.#isClosed) socket.destroy();
+    if (socket.destroyed) return;
+    // To keep a connection, Node reads a body that nobody wants to its end.
+    if (Number(request.headers['content-length']) > skippedBytesMax) response.shouldKeepAlive = false;
+    const gone = new AbortController();
+    const exchange = exchangeOf(request, response, gone.signal);
+    const onClose = (): void => {
+      this.#open.delete(exchange);
+      gone.abort();
+    };
+    // A response that waits behind another one is not told when its socket closes.
+    socket.once('close', onClose);
+    response.once('finish', () => {
+      socket.off('close', onClose);
+      count(socket, -1);
+      this.#open.delete(exchange);
+    });
+    this.#open.add(exchange);
+    this.#handler(exchange);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const exchange of this.#open) exchange.abort();
+  }
+}
+
+function exchangeOf(request: IncomingMessage, response: ServerResponse, signal: AbortSignal): HttpExchange {
+  const { socket, method = 'GET', url = '/', headers } = request;
+  return {
+    address: socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, '') ?? '',
+    isEncrypted: socket instanceof TLSSocket,
+    method,
+    target: url,
+    headers: Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, String(value)])),
+    signal,
+    readBody: () => buffer(request),
+    begin: (status, fields) => void response.writeHead(status, fields),
+    write: (bytes) =>
+      new Promise((resolve) => {
+        const done = (): void => {
+          signal.removeEventListener('abort', done);
+          resolve();
+        };
+        signal.addEventListener('abort', done);
+        if (signal.aborted) done();
+        else response.write(bytes, done);
+      }),
+    end: () => void response.end(),
+    abort: () => void socket.destroy(),
+  };
+}
