@@ -114,7 +114,9 @@ export {
   type UsageMoment,
   type UsageVerdict,
 } from './usage/check.ts';
+export { type CsvValue, csvRow } from './usage/csv-row.ts';
 export { beginsUsageFile, readUsageFileName, usageFileName, usageFileRecordsMax } from './usage/files.ts';
+export { parseUsageLine } from './usage/line.ts';
 export {
   type RecordedSeats,
   type UsageLine,

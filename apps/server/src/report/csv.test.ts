@@ -22,7 +22,9 @@ const userIn = (line: string): string | undefined => cellsOf(line)[Object.keys(c
 
 it('has a cell for each column, and lines that end as RFC 4180 says', () => {
   expect(csvHead).toMatch(/^n,at,kind,feature,.*[^,]\r\n$/);
-  expect(csvLine(denied)).toBe('7,2026-12-17T09:00:00.000Z,denied,compare,,1,ana,ws7,,,,,,,NO_SEATS,,,,,,,,,,,,,,\r\n');
+  expect(csvLine(denied)).toBe(
+    '7,2026-12-17T09:00:00.000Z,denied,compare,,1,ana,ws7,,,,,,,NO_SEATS,,,,,,,,,,,,,,,\r\n',
+  );
   expect(cellsOf(csvLine(denied))).toHaveLength(cellsOf(csvHead).length);
 });
 
@@ -59,5 +61,5 @@ it('has one column for why a grant and why a queue place ended', () => {
 it('says of what suite or tokens seats are', () => {
   const takes = { feature: 'units', version: '1.0', count: 4 };
   const seats = { grant: 'g1', feature: 'mesh', version: '3.0', count: 1, user: 'ana', host: 'h', inUse: 4, seats: 10 };
-  expect(csvLine({ n: 8, at: '', kind: 'granted', ...seats, takes })).toMatch(/,units,4,,,,,\r\n$/);
+  expect(csvLine({ n: 8, at: '', kind: 'granted', ...seats, takes })).toMatch(/,units,4,,,,,,\r\n$/);
 });

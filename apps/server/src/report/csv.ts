@@ -1,4 +1,4 @@
-import { plain } from '../output/print.ts';
+import { type CsvValue, csvRow } from '@lic/core';
 import type { UnchainedRecord } from './mask.ts';
 
 /** The columns of a CSV export, with their meaning. The order is fixed, and new columns are added at the end. */
@@ -32,32 +32,20 @@ export const csvColumns = {
   verb: 'what the administrator asked for',
   about: 'the request in short',
   done: 'when that was done, if it was recorded later',
+  project: 'for a grant or borrow: the project that its client has named',
 } as const;
 
 type Column = keyof typeof csvColumns;
 const columns = Object.keys(csvColumns) as Column[];
-
-type Value = string | number | boolean | null | undefined;
-
-/** Spreadsheets run texts that begin so as formulas, and clients choose names (OWASP, CSV Injection). */
-const formulaStart = /^[=+\-@＝＋－＠]/;
 
 /** The first line of an export (RFC 4180). */
 export const csvHead = `${columns.join(',')}\r\n`;
 
 /** A record as a line of CSV (RFC 4180). Fields without a column are only in JSON Lines. */
 export function csvLine(record: UnchainedRecord): string {
-  const fields = record as Partial<Record<Column, Value>>;
+  const fields = record as Partial<Record<Column, CsvValue>>;
   const { feature: takes, count: takesCount } = ('takes' in record && record.takes) || {};
   // A queue place has `why` instead of `reason`.
   const values = { ...fields, ...('why' in record ? { reason: record.why } : {}), takes, takesCount };
-  return `${columns.map((name) => cell(values[name])).join(',')}\r\n`;
-}
-
-function cell(value: Value): string {
-  if (value === undefined || value === null) return '';
-  if (typeof value !== 'string') return String(value);
-  const shown = plain(value);
-  const text = formulaStart.test(shown) ? `'${shown}` : shown;
-  return /[",]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  return csvRow(columns.map((name) => values[name]));
 }

@@ -4,7 +4,7 @@ import { sha256Hex, type UsageRecord, type UsageRecordHead } from '@lic/core';
 const pseudonymChars = 12;
 
 /** Fields that may contain names, and hashes, which would confirm a guessed name. */
-const revealing = ['note', 'text', 'about', 'hash', 'after'];
+const revealing = ['note', 'text', 'about', 'project', 'hash', 'after'];
 
 /** A record without its hash chain. */
 export type UnchainedRecord = UsageRecordHead & UsageRecord;

@@ -37,7 +37,7 @@ class UseTally {
 /** The use of a pool over time, from its records. */
 export class PoolUse {
   readonly #span: TimeSpan;
-  readonly #per: Period;
+  readonly #per: Period | number;
   readonly #total = new UseTally();
   readonly #periods = new Map<number, UseTally>();
   #inUse = 0;
@@ -45,8 +45,11 @@ export class PoolUse {
   /** From the newest record; null: uncounted. */
   seats: number | null = null;
 
-  /** @param span The period to sum up. */
-  constructor(span: TimeSpan, per: Period) {
+  /**
+   * @param span The period to sum up.
+   * @param per Its parts: those of the calendar in UTC, or steps of so many milliseconds.
+   */
+  constructor(span: TimeSpan, per: Period | number) {
     this.#span = span;
     this.#per = per;
   }
@@ -67,9 +70,10 @@ export class PoolUse {
     // A state that lasted no time counts too: somebody may have been denied because of it.
     if (fromMs > toMs || fromMs >= this.#span.toMs || (this.#inUse === 0 && !isFull)) return;
     this.#total.add({ fromMs, toMs }, this.#inUse, isFull);
+    const per = this.#per;
     for (let at = fromMs; at <= toMs; ) {
-      const startMs = periodStartMs(this.#per, at);
-      const endMs = Math.min(periodEndMs(this.#per, at), toMs);
+      const startMs = typeof per === 'number' ? at - (at % per) : periodStartMs(per, at);
+      const endMs = Math.min(typeof per === 'number' ? startMs + per : periodEndMs(per, at), toMs);
       this.#tallyOf(startMs).add({ fromMs: at, toMs: endMs }, this.#inUse, isFull);
       if (endMs === toMs) break;
       at = endMs;

@@ -27,7 +27,8 @@ export async function* linesOfPaths(paths: readonly string[]): AsyncGenerator<Us
   for (const path of paths) for (const file of await filesOf(path)) yield* linesOfFile(file);
 }
 
-async function filesOf(path: string): Promise<readonly string[]> {
+/** The files of a folder in the order of their records, or the file itself. */
+export async function filesOf(path: string): Promise<readonly string[]> {
   const names = path === '-' ? undefined : await namesIn(path);
   if (names === undefined) return [path];
   const files = names.flatMap((name) => {

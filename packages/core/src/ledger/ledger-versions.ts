@@ -27,6 +27,9 @@ export const administratorsVersion = 7;
 /** The server in control may extend all leases while a crowd is connected. */
 export const leaseExtensionVersion = 7;
 
+/** The usage record has the project of each grant and borrow. */
+export const recordedProjectsVersion = 8;
+
 /** No released server has ever had them in force. */
 const unreleasedVersions: readonly number[] = [3, 4];
 

@@ -105,6 +105,8 @@ export interface PoolView extends PoolOrigin {
   readonly metered?: CounterPeriod;
   /** License time at which a metered one begins anew; absent: never. */
   readonly resetsAtMs?: number;
+  /** Seats that are borrowed; absent where none is. */
+  readonly borrowed?: number;
   /** Seats above the count that may be taken, too; absent where none may. */
   readonly overdraft?: number;
   /** How many of them are taken; absent where none is. */

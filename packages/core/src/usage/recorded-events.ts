@@ -1,4 +1,6 @@
+import { borrowBy } from '../ledger/borrows.ts';
 import type { LedgerState } from '../ledger/ledger-state.ts';
+import { recordedProjectsVersion } from '../ledger/ledger-versions.ts';
 import type { Pool } from '../ledger/records.ts';
 import type { GrantView, LedgerEvent, SeatsTaken } from '../ledger/results.ts';
 import { instant } from './instant.ts';
@@ -16,13 +18,15 @@ const recordOf: Recording = {
   granted: ({ grant, place }, state) => {
     const seats = { kind: 'granted' as const, ...seatsOf(grant, state) };
     const { share, overdraft, inGrace } = grant;
-    if (place === undefined && share === undefined && overdraft === undefined && inGrace === undefined) return seats;
+    const project = projectOf(state.sessionsById.get(grant.session), state);
+    if ((place ?? share ?? overdraft ?? inGrace ?? project) === undefined) return seats;
     return {
       ...seats,
       ...(place && { place }),
       ...(share && { share }),
       ...(overdraft && { overdraft }),
       ...(inGrace && { inGrace }),
+      ...project,
     };
   },
   denied: ({ kind, code, feature, version, count, user, host, times }) => ({
@@ -54,7 +58,12 @@ const recordOf: Recording = {
   },
   lingering: ({ kind, grant }, state) => ({ kind, ...seatsOf(grant, state), until: instant(grant.untilMs!) }),
   lingered: ({ kind, grant }, state) => ({ kind, ...seatsOf(grant, state) }),
-  borrowed: ({ kind, grant }, state) => ({ kind, ...seatsOf(grant, state), until: instant(grant.untilMs!) }),
+  borrowed: ({ kind, grant }, state) => ({
+    kind,
+    ...seatsOf(grant, state),
+    until: instant(grant.untilMs!),
+    ...projectOf(borrowBy(state, grant.id), state),
+  }),
   borrowEnded: ({ kind, grant, reason }, state) => ({
     kind,
     ...seatsOf(grant, state),
@@ -112,6 +121,10 @@ const recordOf: Recording = {
 export function usageRecordOf(event: LedgerEvent, state: LedgerState): UsageRecord | undefined {
   // For each kind, the table has a function that takes events of that kind.
   return (recordOf[event.kind] as (event: LedgerEvent, state: LedgerState) => UsageRecord | undefined)(event, state);
+}
+
+function projectOf(holder: { readonly project: string } | undefined, { version }: LedgerState) {
+  return holder?.project && version >= recordedProjectsVersion ? { project: holder.project } : undefined;
 }
 
 // Written field by field, because a spread costs as much as all of them.

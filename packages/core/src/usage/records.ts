@@ -31,11 +31,12 @@ export type UsageRecord =
    */
   | { readonly kind: 'license'; readonly licenseHash: string; readonly files: readonly string[] }
   | { readonly kind: 'policy'; readonly text: string }
-  /** `place`: the queue place that the grant ended. `share`: grants with the same value use the same seats. */
+  /** `place`: the queue place that the grant ended. `share`: grants with the same value use the same seats. `project`: as the client has named it. */
   | ({
       readonly kind: 'granted';
       readonly place?: string;
       readonly share?: string;
+      readonly project?: string;
       readonly overdraft?: true;
       readonly inGrace?: true;
     } & RecordedSeats)
@@ -73,7 +74,7 @@ export type UsageRecord =
   /** A grant has ended, but `count` of its seats stay taken until `until`. Recorded again if the holder takes some of them again. */
   | ({ readonly kind: 'lingering'; readonly until: string } & RecordedSeats)
   | ({ readonly kind: 'lingered' } & RecordedSeats)
-  | ({ readonly kind: 'borrowed'; readonly until: string } & RecordedSeats)
+  | ({ readonly kind: 'borrowed'; readonly until: string; readonly project?: string } & RecordedSeats)
   | ({
       readonly kind: 'borrowEnded';
       readonly since: string;

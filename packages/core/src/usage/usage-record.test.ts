@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLedger } from '../ledger/create-ledger.ts';
-import { boundedDenialsVersion, ledgerVersions, recoverVersion, termsVersion } from '../ledger/ledger-versions.ts';
+import { boundedDenialsVersion, ledgerVersions, recordedProjectsVersion, recoverVersion, termsVersion } from '../ledger/ledger-versions.ts';
 import { ledgerLimits } from '../ledger/limits.ts';
 import type { LedgerResult } from '../ledger/results.ts';
 import { LedgerRig, type Unstamped } from '../ledger/testing/ledger-rig.ts';
@@ -248,4 +248,17 @@ describe('a signature', () => {
       code: 'LEDGER_VERSION',
     });
   });
+});
+
+it.each([
+  [recordedProjectsVersion - 1, 0],
+  [recordedProjectsVersion, 2],
+])('with ledger version %i the project is in %i records of a grant and a borrow', (ledgerVersion, records) => {
+  const borrow = { longestSeconds: 30 * 86_400, countMax: 1 };
+  const rig = new LedgerRig([{ name: 'compare', count: 2, borrow }], { ledgerVersion });
+  const client = rig.client('a', { project: 'bridge' });
+  client.checkout('compare');
+  client.borrow('compare');
+  expect(rig.pool('compare')).toMatchObject({ inUse: 2, borrowed: 1 });
+  expect(recordOf(rig.log).filter(({ line }) => line.includes('"project":"bridge"'))).toHaveLength(records);
 });

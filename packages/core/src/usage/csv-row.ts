@@ -1,0 +1,18 @@
+import { plain } from '@lic/interfaces';
+
+/** What a cell may have. */
+export type CsvValue = string | number | boolean | null | undefined;
+
+/** Spreadsheets run texts that begin so as formulas, and clients choose names (OWASP, CSV Injection). */
+const formulaStart = /^[=+\-@＝＋－＠]/;
+
+/** A line of CSV (RFC 4180) that is safe to open and to print. */
+export const csvRow = (values: readonly CsvValue[]): string => `${values.map(cell).join(',')}\r\n`;
+
+function cell(value: CsvValue): string {
+  if (value === undefined || value === null) return '';
+  if (typeof value !== 'string') return String(value);
+  const shown = plain(value);
+  const text = formulaStart.test(shown) ? `'${shown}` : shown;
+  return /[",]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
