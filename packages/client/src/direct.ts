@@ -36,8 +36,8 @@ export interface ServerConnection extends AsyncDisposable {
   readonly welcome: WelcomeMessage;
   /** With the admin token users and hosts are not masked. */
   status(options?: { readonly token?: string }): Promise<StatusReport>;
-  /** Signs the request with the admin token, which is not sent: see `Client.admin`. */
-  admin(request: AdminRequest, token: string): Promise<AdminResult>;
+  /** Signs the request with the admin token, which is not sent: see `Client.admin`. Some queries need none. */
+  admin(request: AdminRequest, token?: string): Promise<AdminResult>;
   /** Idempotent. */
   close(): void;
 }

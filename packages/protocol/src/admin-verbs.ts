@@ -2,6 +2,7 @@ import { type AdminRole, adminNamePattern, adminRoles } from '@lic/core';
 import * as z from 'zod';
 import { checkoutItem, moreItems } from './checkout-item.ts';
 import { protocolLimits } from './limits.ts';
+import { querySchema } from './query-verbs.ts';
 import { id128Schema, nameSchema } from './values.ts';
 
 const serverName = nameSchema.describe('a name or rank, by default the asked server');
@@ -218,6 +219,7 @@ export const adminRequestSchema = z.discriminatedUnion('verb', [
   ...controlRequestSchema.options,
   ...recoveryRequestSchema.options,
   usageSchema,
+  ...querySchema.options,
 ]);
 
 export type ControlRequest = z.infer<typeof controlRequestSchema>;

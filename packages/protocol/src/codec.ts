@@ -1,5 +1,6 @@
 import { LicError } from '@lic/interfaces';
-import { type ClientMessage, clientMessageSchema } from './client-messages.ts';
+import { adminRequestSchema } from './admin-verbs.ts';
+import { type AdminRequest, type ClientMessage, clientMessageSchema } from './client-messages.ts';
 import { protocolLimits } from './limits.ts';
 import { type MessageCheck, messageCheck } from './message-check.ts';
 import { type ServerMessage, serverMessageSchema } from './server-messages.ts';
@@ -13,6 +14,15 @@ const checkServerMessage = messageCheck(serverMessageSchema);
  */
 export function decodeClientMessage(text: string, bytesMax: number = protocolLimits.messageBytesMax): ClientMessage {
   return decode(text, checkClientMessage, bytesMax, assertSimple);
+}
+
+/** Decodes the fields of a verb, as the body of an HTTP request has them. Limits and errors are those of {@link decodeClientMessage}. */
+export function decodeAdminRequest(verb: AdminRequest['verb'], text: string, bytesMax: number): AdminRequest {
+  const check: MessageCheck<AdminRequest> = (value) =>
+    adminRequestSchema.safeParse(
+      typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value, verb } : value,
+    );
+  return decode(text, check, bytesMax, assertSimple);
 }
 
 /**

@@ -41,6 +41,7 @@ export {
   statusSchema,
 } from './client-messages.ts';
 export {
+  decodeAdminRequest,
   decodeClientMessage,
   decodeServerMessage,
   encodeClientMessage,

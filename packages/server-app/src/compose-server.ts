@@ -1,11 +1,4 @@
-import {
-  type AddedLine,
-  createLedger,
-  joinLicenses,
-  type LedgerEvent,
-  type LedgerResult,
-  ledgerVersions,
-} from '@lic/core';
+import { createLedger, joinLicenses, type LedgerResult, ledgerVersions } from '@lic/core';
 import { LicError, type Transport } from '@lic/interfaces';
 import { AdminService } from './admin/admin-service.ts';
 import { Administrators } from './admin/administrators.ts';
@@ -41,6 +34,7 @@ import { DuplicateIdentityDetector } from './peers/duplicate-identity-detector.t
 import { createPeerCalls } from './peers/peer-calls.ts';
 import { createTriadPeers } from './peers/triad-peers.ts';
 import { createPropose } from './propose.ts';
+import { QueryService } from './queries/query-service.ts';
 import { Relays } from './relay/relays.ts';
 import type { MemberContext, ServerContext } from './server-context.ts';
 import type { ServerOptions } from './server-options.ts';
@@ -68,6 +62,10 @@ export interface ComposedServer extends ServerContext {
   readonly stateMachine: LedgerStateMachine;
   readonly activeClock: ActiveClock;
   readonly hub: ClientHub;
+  readonly router: ClientRouter;
+  readonly pages: WebPages;
+  readonly administrators: Administrators;
+  readonly queries: QueryService;
   readonly reports: StatusService;
   readonly ownActs: OwnActs;
   /** Undefined where no usage record is kept. */
@@ -170,6 +168,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     },
   });
   const usage = options.usage && new UsageRecorder({ ...context, usage: options.usage });
+  const queries = new QueryService({ ...context, administrators, usage });
 
   const followLicense = (): void => {
     const inForce = ledger.license();
@@ -179,7 +178,8 @@ export function composeServer({ options, transports, backend, supervisor, recove
     void license.follow(joinLicenses(ledger.licenseTexts()), licenseHash);
   };
   const stateMachine = createLedgerStateMachine(ledger, logger, {
-    onApplied: (events: readonly LedgerEvent[], lines: readonly AddedLine[]) => {
+    onApplied: (result) => {
+      const { events, lines } = result;
       usage?.add(lines);
       for (const { kind } of events) {
         if (kind === 'licenseInstalled') followLicense();
@@ -187,6 +187,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
       }
       server.member?.term.sessions?.applied(events);
       if (lines.length > 0) server.member?.signer.look();
+      queries.applied(result);
     },
     onRestored: () => {
       usage?.restored();
@@ -214,6 +215,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     ...context,
     administrators,
     ownActs,
+    queries,
     reports,
     relays,
     usage,
@@ -231,9 +233,10 @@ export function composeServer({ options, transports, backend, supervisor, recove
       },
     }),
   });
+  const pages = new WebPages(options, roster);
   const hub = new ClientHub({
     limits: options,
-    pages: new WebPages(options, roster),
+    pages,
     counts,
     runtime,
     logger,
@@ -257,6 +260,10 @@ export function composeServer({ options, transports, backend, supervisor, recove
     stateMachine,
     activeClock,
     hub,
+    router,
+    pages,
+    administrators,
+    queries,
     reports,
     ownActs,
     usage,

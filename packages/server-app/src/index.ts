@@ -6,6 +6,7 @@
  */
 export type { ClientLimits } from './client-limits.ts';
 export { createServer } from './create-server.ts';
+export type { UsageReader } from './queries/usage-reader.ts';
 export type { Server, ServerInspection } from './server.ts';
 export type {
   CommonServerOptions,

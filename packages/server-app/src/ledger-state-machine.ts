@@ -1,4 +1,4 @@
-import type { AddedLine, Ledger, LedgerEvent, LedgerResult } from '@lic/core';
+import type { Ledger, LedgerResult } from '@lic/core';
 import type { Logger, StateMachine } from '@lic/interfaces';
 
 /** The state hash after a log index was applied. */
@@ -20,7 +20,7 @@ export interface LedgerStateMachine extends StateMachine<LedgerResult> {
 /** Called when the ledger has changed. */
 export interface LedgerStateMachineHooks {
   /** Called within `apply`, in log order. */
-  onApplied(events: readonly LedgerEvent[], lines: readonly AddedLine[]): void;
+  onApplied(result: LedgerResult): void;
   /** The ledger was restored from a snapshot. */
   onRestored(): void;
   /** Resolves once the usage record is durable outside of the log. A snapshot is not complete before, so that the log keeps all lines that are still needed. */
@@ -58,7 +58,7 @@ export function createLedgerStateMachine(
     apply(index, command) {
       note(index);
       const result = ledger.apply(index, command);
-      tell(() => hooks.onApplied(result.events, result.lines));
+      tell(() => hooks.onApplied(result));
       return result;
     },
     snapshot() {

@@ -8,6 +8,7 @@ import {
   type Transport,
 } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
+import type { ApiParts } from './api-backend.ts';
 import { type ComposedServer, composeMember, composeServer, type ServerParts } from './compose-server.ts';
 import { LocalLogBackend } from './log-backend/local-log-backend.ts';
 import { SharedLogBackend } from './log-backend/shared-log-backend.ts';
@@ -83,6 +84,11 @@ export class LicenseServer {
   /** Takes over an accepted connection. After the end, too: `status` is answered until the next run begins. */
   accept(connection: Connection): void {
     this.#server.hub.accept(connection);
+  }
+
+  /** For the HTTP plug-in. */
+  get apiParts(): ApiParts {
+    return this.#server;
   }
 
   async status(): Promise<StatusReport> {

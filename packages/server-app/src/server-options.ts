@@ -10,7 +10,9 @@ import type {
   SignatureScheme,
   TransportFactory,
 } from '@lic/interfaces';
+import type { HttpApiFactory } from '@lic/protocol/api';
 import type { LimitedOptions } from './client-limits.ts';
+import type { UsageReader } from './queries/usage-reader.ts';
 
 /** Addresses that override those of the license, which binds only the key (docs/reference/configuration.md, Keys). */
 export interface ServerAddresses {
@@ -25,6 +27,8 @@ export interface UsageOptions {
   readonly fileSystem: FileSystem;
   /** A folder for nothing else. It is created if it is missing. */
   readonly folder: string;
+  /** Sums up this folder for queries. Default: those queries are refused. */
+  readonly reader?: UsageReader | undefined;
   /** How many days files are kept. Default: for ever. */
   readonly keepDays?: number;
   /** The record is signed at the latest so long after its first unsigned line, ms. Default: 10 minutes. */
@@ -52,6 +56,8 @@ export interface CommonServerOptions extends LimitedOptions {
   readonly runtime: Runtime;
   readonly logger: Logger;
   readonly transports: readonly TransportFactory[];
+  /** Answers HTTP requests at the addresses whose transport takes them. Default: they are refused. */
+  readonly http?: HttpApiFactory;
   /** The signature scheme of the identity keys: Ed25519. */
   readonly scheme: SignatureScheme;
   /** This server's identity: the key that the license names, and its machine. */

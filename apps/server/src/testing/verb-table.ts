@@ -1,4 +1,4 @@
-import { adminSchema, roleFor } from '@lic/protocol';
+import { adminSchema, isPublicVerb, roleFor } from '@lic/protocol';
 import * as z from 'zod';
 
 /** The reference of all administrative verbs of the protocol, as a table in Markdown. */
@@ -6,7 +6,8 @@ export function verbTable(): string {
   const rows = adminSchema.shape.request.options.map((schema) => {
     const [does = '', result = ''] = (schema.description ?? '').split('. Result: ');
     const fields = Object.entries<z.ZodType>(schema.shape).filter(([name]) => name !== 'verb');
-    return `| \`${schema.shape.verb.value}\` | ${fields.map(fieldText).join(', ')} | \`${roleFor(schema.shape.verb.value)}\` | ${does} | ${result} |`;
+    const role = isPublicVerb(schema.shape.verb.value) ? 'none' : `\`${roleFor(schema.shape.verb.value)}\``;
+    return `| \`${schema.shape.verb.value}\` | ${fields.map(fieldText).join(', ')} | ${role} | ${does} | ${result} |`;
   });
   return ['| verb | fields | role | what it does | `result` |', '|---|---|---|---|---|', ...rows].join('\n');
 }

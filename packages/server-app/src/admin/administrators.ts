@@ -57,9 +57,33 @@ export class Administrators {
       throw new LicError('UNAUTHORIZED', sender === undefined ? wrongToken : wrongProof);
     }
     if (proof === undefined) this.#noteSender(link.address, sender.name);
-    const role = message.t === 'admin' ? roleFor(message.request.verb) : 'viewer';
-    if (mayActAs(sender.role, role)) return sender.key;
-    throw new LicError('UNAUTHORIZED', `${sender.name} has the role ${sender.role}, and "${what}" needs ${role}.`);
+    if (message.t === 'admin') this.checkRole(sender.key, message.request.verb);
+    return sender.key;
+  }
+
+  /** Recognises the bearer token of an HTTP request, and throws like {@link Administrators.check}. `isValid`: whether the secret still gives a right. */
+  async bearer(address: string, secret: string): Promise<{ readonly by: string; isValid(): boolean }> {
+    const { options, self } = this.#context;
+    await this.#attempts.turn(address);
+    const by = (await this.#senderWith((await adminKeyOf(secret)).publicKey))?.key;
+    if (by !== undefined)
+      return { by, isValid: () => (by === self ? secret === options.adminToken : this.find(by) !== undefined) };
+    this.#attempts.add({ address, what: 'HTTP' });
+    throw new LicError('UNAUTHORIZED', wrongToken);
+  }
+
+  /** `by`: as {@link Administrators.check} gives it. Undefined if the right has ended. */
+  find(by: string): Administrator | undefined {
+    const { self, ledger } = this.#context;
+    return by === self ? { name: 'admin.token', key: self, role: 'admin' } : ledger.administratorBy(by);
+  }
+
+  /** Throws `UNAUTHORIZED` unless this administrator may use the verb. */
+  checkRole(by: string | undefined, verb: AdminMessage['request']['verb']): void {
+    const [sender, role] = [by === undefined ? undefined : this.find(by), roleFor(verb)];
+    if (sender === undefined) throw new LicError('UNAUTHORIZED', wrongToken);
+    if (!mayActAs(sender.role, role))
+      throw new LicError('UNAUTHORIZED', `${sender.name} has the role ${sender.role}, and "${verb}" needs ${role}.`);
   }
 
   /** For the administrator. */
@@ -92,7 +116,7 @@ export class Administrators {
     const { options, self, ledger } = this.#context;
     const { adminToken: token } = options;
     if (token !== this.#own.token) this.#own = { token, key: (await adminKeyOf(token)).publicKey };
-    return key === this.#own.key ? { name: 'admin.token', key: self, role: 'admin' } : ledger.administratorBy(key);
+    return key === this.#own.key ? this.find(self) : ledger.administratorBy(key);
   }
 
   #noteSender(address: string, name: string): void {

@@ -7,13 +7,14 @@ export const sliceMs = 5;
 export async function inSlices<Result>(
   runtime: Pick<Runtime, 'monotonic' | 'setTimer'>,
   work: Iterator<void, Result>,
+  sliceMsMax = sliceMs,
 ): Promise<Result> {
   for (;;) {
     const beganMs = runtime.monotonic();
     do {
       const step = work.next();
       if (step.done === true) return step.value;
-    } while (runtime.monotonic() - beganMs < sliceMs);
+    } while (runtime.monotonic() - beganMs < sliceMsMax);
     await new Promise<void>((resolve) => {
       runtime.setTimer(0, resolve);
     });

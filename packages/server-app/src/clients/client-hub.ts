@@ -56,6 +56,11 @@ export class ClientHub {
     return this.#turns.longestWaitMs;
   }
 
+  /** Answers over HTTP count with those of these clients. */
+  get unread(): UnreadAnswers {
+    return this.#linkParts.unread;
+  }
+
   get size(): number {
     return this.#links.size;
   }

@@ -5,6 +5,8 @@ import {
   type ErrorCode,
   errorCodes,
   type HelloMessage,
+  isPublicVerb,
+  isQuery,
   type RecoveryRequest,
   type StatusMessage,
 } from '@lic/protocol';
@@ -13,18 +15,20 @@ import type { Administrators } from '../admin/administrators.ts';
 import type { OwnActs } from '../admin/own-acts.ts';
 import type { RecoveryService } from '../admin/recovery-service.ts';
 import { type AdminOutcome, isRecoveryRequest } from '../admin/verbs.ts';
+import type { QueryService } from '../queries/query-service.ts';
 import type { Relays } from '../relay/relays.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { SessionService } from '../sessions/session-service.ts';
 import type { StatusService } from '../status/status-service.ts';
 import type { UsageRecorder } from '../usage/usage-recorder.ts';
 import type { ClientLink } from './client-link.ts';
-import { consensusErrorReply, errorReply } from './refusals.ts';
+import { consensusErrorReply, errorReply, wrongToken } from './refusals.ts';
 
 /** The dependencies of {@link ClientRouter}. */
 export interface ClientRouterParts extends Pick<ServerContext, 'logger' | 'status'> {
   readonly administrators: Pick<Administrators, 'check'>;
   readonly ownActs: Pick<OwnActs, 'add'>;
+  readonly queries: Pick<QueryService, 'run'>;
   readonly reports: StatusService;
   /** Undefined while this server serves no sessions. */
   readonly sessions: () => SessionService | undefined;
@@ -36,6 +40,8 @@ export interface ClientRouterParts extends Pick<ServerContext, 'logger' | 'statu
   readonly relays: Pick<Relays, 'pass'>;
 }
 
+/** Whoever gets the answer to a verb: a client, or a caller of the HTTP plug-in. */
+type Asker = Pick<ClientLink, 'remote' | 'address' | 'send'>;
 type Request = Exclude<ClientMessage, HelloMessage>;
 /** A message that only a server in control answers. */
 type SessionRequest = Exclude<Request, { t: 'status' | 'admin' }>;
@@ -105,7 +111,7 @@ export class ClientRouter {
   }
 
   /** Why this server serves no session now. */
-  #refuse(link: ClientLink, id: number): void {
+  #refuse(link: Asker, id: number): void {
     const { status } = this.#parts;
     const { state, trouble, isStopping } = status.view();
     const control = status.controlHint();
@@ -132,11 +138,22 @@ export class ClientRouter {
   }
 
   async #runAdmin(link: ClientLink, message: AdminMessage): Promise<void> {
-    const by = await this.#senderOf(link, message);
-    if (by === undefined) return;
-    const { id, request } = message;
+    const isAnonymous = (message.token ?? message.proof) === undefined && isPublicVerb(message.request.verb);
+    const by = isAnonymous ? undefined : await this.#senderOf(link, message);
+    if (isAnonymous || by !== undefined) await this.carryOut(link, message, by);
+  }
+
+  /** Carries out a verb whose sender has the right to it, and sends the answer. `by`: as `Administrators.check` gives it; undefined for a public query. */
+  async carryOut(
+    link: Asker,
+    { id, request }: Pick<AdminMessage, 'id' | 'request'>,
+    by: string | undefined,
+  ): Promise<void> {
     const admin = this.#parts.admin();
-    if (request.verb === 'usage') await this.#run(link, id, request.verb, () => this.#readUsage(request.from));
+    if (isQuery(request))
+      await this.#run(link, id, request.verb, () => this.#parts.queries.run(request, link.address, by));
+    else if (by === undefined) link.send(errorReply('UNAUTHORIZED', wrongToken, { id }));
+    else if (request.verb === 'usage') await this.#run(link, id, request.verb, () => this.#readUsage(request.from));
     else if (isRecoveryRequest(request)) await this.#run(link, id, request.verb, () => this.#recover(request, by));
     else if (admin === undefined) this.#refuse(link, id);
     else await this.#run(link, id, request.verb, () => admin.run(request, by));
@@ -161,8 +178,9 @@ export class ClientRouter {
     return { message, result: { ...page } };
   }
 
-  async #run(link: ClientLink, id: number, verb: string, carryOut: () => Promise<AdminOutcome>): Promise<void> {
-    this.#parts.logger.info('an administrative verb', { remote: link.remote, verb });
+  async #run(link: Asker, id: number, verb: string, carryOut: () => Promise<AdminOutcome>): Promise<void> {
+    // An open console sends queries all day.
+    if (!isQuery({ verb })) this.#parts.logger.info('an administrative verb', { remote: link.remote, verb });
     try {
       const { message, result } = await carryOut();
       link.send({ t: 'adminAnswer', id, message, result });

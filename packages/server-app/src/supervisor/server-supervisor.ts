@@ -8,6 +8,7 @@ import {
   type Transport,
 } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
+import { createApiBackend } from '../api-backend.ts';
 import { LicenseServer } from '../license-server.ts';
 import type { Server, ServerInspection } from '../server.ts';
 import type { ServerOptions } from '../server-options.ts';
@@ -123,7 +124,8 @@ export class ServerSupervisor implements Server {
   async #open(): Promise<void> {
     const onConnection = (connection: Parameters<LicenseServer['accept']>[0]): void => this.#server.accept(connection);
     const isSecondary = (): boolean => this.#server.inspect().state === 'standby';
-    const { listen, acceptsPlain = false } = this.#options;
+    const { listen, acceptsPlain = false, runtime, logger, http } = this.#options;
+    const onRequest = http?.({ runtime, logger, backend: createApiBackend(() => this.#server.apiParts) });
     for (const address of listen) {
       const scheme = address.split(':', 1)[0] ?? '';
       const transport = this.#transports.find((candidate) => candidate.schemes.includes(scheme));
@@ -136,7 +138,7 @@ export class ServerSupervisor implements Server {
       }
       this.#listeners = [
         ...this.#listeners,
-        await transport.listen(address, { onConnection, acceptsPlain, isSecondary }),
+        await transport.listen(address, { onConnection, onRequest, acceptsPlain, isSecondary }),
       ];
     }
     this.#logger.info('listening', { addresses: this.addresses });
