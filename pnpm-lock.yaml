@@ -140,6 +140,9 @@ importers:
       '@lic/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@lic/http-api':
+        specifier: workspace:*
+        version: link:../../packages/http-api
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../packages/interfaces
@@ -376,6 +379,9 @@ importers:
       '@lic/protocol':
         specifier: workspace:*
         version: link:../protocol
+      hono:
+        specifier: 4.13.28
+        version: 4.13.28
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -2333,6 +2339,10 @@ packages:
 
   hono@4.13.19:
     resolution: {integrity: sha512-KmXvQAXwcAHV+muzbIwoJ23niEB5nMoDVr9WcRkU8mvjUECm/1+7v4Jgp7P7a+H6MLFrh+vXrGonGrGS+RQfkA==}
+    engines: {node: '>=16.9.0'}
+
+  hono@4.13.28:
+    resolution: {integrity: sha512-LasKPaq2ZPkVTAOZj374th7lD1UXJx3Pl6dBmGzMi1KAoLd9JIiRABP8mlA3oKKF5JQmVD3EtBMUjVY6CtCwtw==}
     engines: {node: '>=16.9.0'}
 
   hookified@1.15.1:
@@ -4738,6 +4748,8 @@ snapshots:
       function-bind: 1.1.2
 
   hono@4.13.19: {}
+
+  hono@4.13.28: {}
 
   hookified@1.15.1: {}
 

@@ -11,6 +11,7 @@ import { LiveSettings } from '../serve/live-settings.ts';
 import { oncePossible } from '../serve/once-possible.ts';
 import { composeServer, runServer, type StopReason } from '../serve/serve.ts';
 import { usable } from '../serve/usable.ts';
+import { processReader } from '../usage-reader/process-reader.ts';
 
 /** Options of `lic serve`. */
 export interface ServeOptions {
@@ -35,7 +36,7 @@ export async function serve(options: ServeOptions): Promise<number> {
   if (config.allowShortLeases) logger.warn('leases under 10 s are honoured (allowShortLeases): for tests only');
   const compose = async () => {
     live = await LiveSettings.read(config);
-    return composeServer(config, { isNew: options.new === true, logger, live });
+    return composeServer(config, { isNew: options.new === true, logger, live, usageReader: processReader });
   };
   const server = await oncePossible(compose, { runtime, logger, stopped });
   const started = server.start();

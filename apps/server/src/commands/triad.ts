@@ -145,6 +145,10 @@ function showReady(folder: TriadFolder, processes: readonly TriadProcess[], inCo
     );
   }
   const dir = typed(folder.directory);
+  // Browsers don't trust the certificates that the servers make.
+  const plain = folder.servers.flatMap(({ addresses }) => addresses).find((address) => address.startsWith('ws:'));
+  print('');
+  print(`Console: ${style('cyan', plain?.replace('ws', 'http') ?? `${typedCommand()} console --dir ${dir}`)}`);
   const pid = processes.find(({ server }) => server.rank === inControl)?.pid ?? 0;
   const commands = [
     [`${typedCommand()} status --dir ${dir}`, 'who is in control, which seats are taken'],
@@ -152,6 +156,7 @@ function showReady(folder: TriadFolder, processes: readonly TriadProcess[], inCo
       `${typedCommand()} checkout ${[...featureNames(license.features)][0] ?? ''} --dir ${dir}`,
       'take a seat and hold it',
     ],
+    [`${typedCommand()} console --dir ${dir}`, 'open the console as an administrator'],
     [`kill -9 ${pid}`, 'kill the one in control: the seat stays, another takes over'],
     [`${typedCommand()} transfer --dir ${dir}`, 'or hand control over'],
   ] as const;

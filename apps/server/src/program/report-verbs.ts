@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import type { CommandLine } from './command-line.ts';
-import { administers, collect } from './options.ts';
+import { administers, collect, port } from './options.ts';
 
 const readsRecord = (command: Command): Command =>
   administers(command).option(
@@ -15,7 +15,7 @@ const choosesRecords = (command: Command): Command =>
     .option('--feature <feature>', 'this feature only (repeatable)', collect)
     .option('--mask', 'pseudonyms instead of users and hosts');
 
-/** Verbs for the usage record. */
+/** Verbs that show how the licenses are used. */
 export function addReportVerbs({ verb, runs }: CommandLine): void {
   const load = () => import('../commands/report.ts');
   const report = verb(
@@ -41,4 +41,11 @@ export function addReportVerbs({ verb, runs }: CommandLine): void {
     .option('--bom', 'begin CSV with a byte order mark, which Excel needs to recognise UTF-8')
     .option('-o, --out <file>', 'the file to write (default: standard output)')
     .action(runs(load, 'exportReport'));
+  report
+    .command('read <folder> <method> <argument>', { hidden: true })
+    .action(runs(() => import('../commands/read-usage.ts'), 'readUsage'));
+  administers(verb('console', 'open the console in a browser on this machine, through a verified connection'))
+    .option('--port <port>', 'the port on 127.0.0.1 (default: a free one)', port)
+    .option('--no-open', 'only print the address')
+    .action(runs(() => import('../commands/console.ts'), 'openConsole'));
 }

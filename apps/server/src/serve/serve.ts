@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { nodeFileSystem } from '@lic/consensus';
 import { ed25519Scheme } from '@lic/core';
+import { httpApi } from '@lic/http-api';
 import { type ConsensusTiming, errorMessage, type Logger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { type ClientLimits, createServer, type Server } from '@lic/server-app';
+import { type ClientLimits, createServer, type Server, type UsageReader } from '@lic/server-app';
 import type { ServerConfig } from '../config/server-config.ts';
 import { readIdentity, readVendorKey } from '../keys/key-files.ts';
 import { productVersion } from '../product-version.ts';
@@ -19,7 +20,13 @@ const usageFolder = 'usage';
 /** Composes the server for a configuration. The plug-ins are chosen only here. */
 export async function composeServer(
   config: ServerConfig,
-  options: { readonly isNew: boolean; readonly logger: Logger; readonly live?: LiveSettings },
+  options: {
+    readonly isNew: boolean;
+    readonly logger: Logger;
+    readonly live?: LiveSettings;
+    /** Makes the reader of the usage record. Only `lic` itself can start another process for it. */
+    readonly usageReader?: (folder: string) => UsageReader;
+  },
 ): Promise<Server> {
   const { license, vendorKey, identity, data } = config;
   const live = options.live ?? (await LiveSettings.read(config));
@@ -32,6 +39,7 @@ export async function composeServer(
     runtime,
     logger: options.logger,
     transports: live.transports,
+    http: httpApi({ version: productVersion }),
     ...(await logOptions(config)),
     scheme: ed25519Scheme,
     identity: await usable('identity', identity, 'a key file made by lic identity', readIdentity(identity)),
@@ -40,6 +48,7 @@ export async function composeServer(
     usage: {
       fileSystem: nodeFileSystem(runtime),
       folder: join(data, usageFolder),
+      reader: options.usageReader?.(join(data, usageFolder)),
       ...(config.usage.keepDays === undefined ? {} : { keepDays: config.usage.keepDays }),
     },
     listen: config.listen,

@@ -19,14 +19,16 @@ export const commonOptions = administers(new Command()).options;
 export function verbReferences(): readonly VerbReference[] {
   const common = new Set(commonOptions.map(textOf));
   const below = (parent: Command, path: string): readonly VerbReference[] =>
-    parent.commands.flatMap((command) => {
-      const name = `${path} ${command.name()}`;
-      const own = command.options.filter((option) => !option.hidden && !common.has(textOf(option)));
-      const options = own.length === 0 ? undefined : tableOf(own);
-      const table = options === undefined ? '' : `\n\n<!-- generated: ${name} -->\n${options}\n<!-- end -->`;
-      const section = `### ${name}\n\n\`${path} ${command.name()} ${command.usage()}\`: ${command.description()}.${table}`;
-      return [{ name, options, section }, ...below(command, name)];
-    });
+    parent.commands
+      .filter((command) => parent.createHelp().visibleCommands(parent).includes(command))
+      .flatMap((command) => {
+        const name = `${path} ${command.name()}`;
+        const own = command.options.filter((option) => !option.hidden && !common.has(textOf(option)));
+        const options = own.length === 0 ? undefined : tableOf(own);
+        const table = options === undefined ? '' : `\n\n<!-- generated: ${name} -->\n${options}\n<!-- end -->`;
+        const section = `### ${name}\n\n\`${path} ${command.name()} ${command.usage()}\`: ${command.description()}.${table}`;
+        return [{ name, options, section }, ...below(command, name)];
+      });
   return below(
     buildProgram(() => {}),
     'lic',

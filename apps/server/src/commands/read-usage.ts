@@ -1,0 +1,26 @@
+import { constants, setPriority } from 'node:os';
+import { errorMessage, isLicError } from '@lic/interfaces';
+import type { UsageReader } from '@lic/server-app';
+import { whenParentIsGone } from '../host/parent.ts';
+import { writeOut } from '../output/print.ts';
+import { folderReader } from '../usage-reader/folder-reader.ts';
+import type { ReaderAnswer } from '../usage-reader/process-reader.ts';
+
+/** `lic report read`, which only a server starts: one call of a {@link UsageReader}, with its argument and result in JSON. */
+export async function readUsage(folder: string, method: keyof UsageReader, argument: string): Promise<number> {
+  whenParentIsGone(() => process.exit(1));
+  try {
+    setPriority(constants.priority.PRIORITY_BELOW_NORMAL);
+  } catch {
+    // The priority is lower already, or a sandbox does not let it be changed.
+  }
+  let answer: ReaderAnswer<unknown>;
+  try {
+    answer = { result: await folderReader(folder)[method](JSON.parse(argument)) };
+  } catch (error) {
+    const code = isLicError(error, 'BAD_MESSAGE') ? 'BAD_MESSAGE' : 'USAGE_RECORD_UNREADABLE';
+    answer = { code, message: errorMessage(error) };
+  }
+  writeOut(JSON.stringify(answer));
+  return 0;
+}

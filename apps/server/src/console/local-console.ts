@@ -1,0 +1,68 @@
+import { encodeBase64url, sha256Hex } from '@lic/core';
+import { type HttpExchange, isLicError, LicError, silentLogger } from '@lic/interfaces';
+import { type ApiBackend, type Caller, callerSchema, type HttpApiFactory } from '@lic/protocol/api';
+import { runtime } from '@lic/runtime';
+import { ws } from '@lic/transport-ws';
+import type { TriadLink } from './triad-link.ts';
+
+/** The console on this machine. */
+export interface LocalConsole extends AsyncDisposable {
+  /** With the secret that the page has to send. */
+  readonly url: string;
+  readonly caller: Caller;
+}
+
+/** Serves the HTTP plug-in on loopback, for a triad elsewhere. Rejects if no server answers, or none takes the token. */
+export async function serveLocally(http: HttpApiFactory, triad: TriadLink, port: number): Promise<LocalConsole> {
+  const caller = await callerAt(triad);
+  const secret = encodeBase64url(runtime.random(32));
+  const context = { runtime, logger: silentLogger };
+  const handle = http({ ...context, backend: backendOf(triad, secret) });
+  const onRequest = (exchange: HttpExchange): void => {
+    // Another site could point a name of its own at this address (DNS rebinding). Any port is right, since it may be forwarded.
+    if (/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(exchange.headers['host'] ?? '')) handle(exchange);
+    else {
+      exchange.begin(421, { connection: 'close' });
+      exchange.end();
+    }
+  };
+  const listener = await ws()(context).listen(`ws://127.0.0.1:${port}`, {
+    onRequest,
+    onConnection: (connection) => connection.abort(),
+  });
+  const url = `${listener.address.replace('ws', 'http')}/#token=${secret}`;
+  return { url, caller, [Symbol.asyncDispose]: () => listener.close() };
+}
+
+async function callerAt(triad: TriadLink): Promise<Caller> {
+  try {
+    return callerSchema.parse((await triad.run({ verb: 'me' })).result);
+  } catch (cause) {
+    if (!isLicError(cause, 'BAD_MESSAGE')) throw cause;
+    throw new LicError('PROTOCOL_UNSUPPORTED', 'These servers are too old for the console: update one of them.', {
+      cause,
+    });
+  }
+}
+
+function backendOf(triad: TriadLink, secret: string): ApiBackend {
+  return {
+    health: () => Promise.reject(new LicError('NOT_FOUND', 'This is `lic console`. Ask a server for its health.')),
+    addresses: () => [],
+    rightOfPage: () => 'none',
+    async access(_address, sent = '') {
+      // Comparing hashes takes a time that says nothing of the secret.
+      if (sha256Hex(sent) !== sha256Hex(secret))
+        throw new LicError('UNAUTHORIZED', 'Open the whole address that `lic console` has printed.');
+      return {
+        caller: await callerAt(triad),
+        // The servers check the right with each request.
+        isValid: () => true,
+        status: () => triad.status(),
+        run: (request) => triad.run(request),
+      };
+    },
+    // Only the one user with the secret gets answers that are not shared.
+    countUnread: () => () => {},
+  };
+}

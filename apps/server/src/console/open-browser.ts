@@ -1,0 +1,23 @@
+import { spawn } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+const openers: Partial<Record<NodeJS.Platform, string>> = { darwin: 'open', win32: 'explorer' };
+
+/**
+ * Opens an address in the user's browser, if there is one. Every user of a machine can read the arguments of a process, so the browser gets a private file
+ * that leads to the address. Disposing of the result removes that file.
+ */
+export async function openBrowser(url: string): Promise<AsyncDisposable> {
+  const folder = await mkdtemp(join(tmpdir(), 'lic-console-'));
+  const file = join(folder, 'console.html');
+  await writeFile(file, `<!doctype html><meta http-equiv="refresh" content="0;url=${url}">`, { mode: 0o600 });
+  const opener = process.env['BROWSER'] || (openers[process.platform] ?? 'xdg-open');
+  const { LIC_ADMIN_TOKEN: _secret, ...env } = process.env;
+  spawn(opener, [file], { env, stdio: 'ignore', detached: true })
+    // The address is printed, too.
+    .on('error', () => {})
+    .unref();
+  return { [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) };
+}

@@ -1,0 +1,54 @@
+import { type IncomingMessage, request } from 'node:http';
+import { request as requestWithTls } from 'node:https';
+import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
+
+/** A request: with a `body` a POST. Unlike `fetch` it may have any header, and an authority of its own. */
+export interface Asking {
+  readonly token?: string;
+  readonly body?: string | object;
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly ca?: Buffer;
+}
+
+function open(url: string, { token, body, headers, ...options }: Asking): Promise<IncomingMessage> {
+  const all = {
+    method: body === undefined ? 'GET' : 'POST',
+    headers: { ...(token !== undefined && { authorization: `Bearer ${token}` }), ...headers },
+    ...options,
+  };
+  return new Promise((resolve, reject) => {
+    (url.startsWith('https') ? requestWithTls : request)(url, all, resolve)
+      .on('error', reject)
+      .end(typeof body === 'object' ? JSON.stringify(body) : body);
+  });
+}
+
+/** The answer to a request. `body` is parsed if it is JSON. */
+export async function askHttp(url: string, asking: Asking = {}) {
+  const response = await open(url, asking);
+  const { statusCode: status, headers } = response;
+  const sent = await text(response);
+  return {
+    status,
+    headers,
+    body: headers['content-type'] === 'application/json' && sent !== '' ? JSON.parse(sent) : sent,
+  };
+}
+
+/** Opens an event stream. `until` resolves to the data of the next event that has this text. */
+export async function listenTo(url: string, asking: Asking = {}) {
+  const response = await open(url, asking);
+  const lines = createInterface({ input: response })
+    .on('error', () => {})
+    [Symbol.asyncIterator]();
+  return {
+    async until(wanted: string) {
+      for (let line = await lines.next(); line.done !== true; line = await lines.next())
+        if (line.value.includes(wanted)) return JSON.parse(line.value.replace('data: ', ''));
+      throw new Error(`the stream ended without ${wanted}`);
+    },
+    [Symbol.dispose]: () => void response.destroy(),
+  };
+}

@@ -1,0 +1,77 @@
+import { FairTurns, type HttpExchange, type HttpHandler, LicError } from '@lic/interfaces';
+import type { HttpApiFactory } from '@lic/protocol/api';
+import { httpLimits } from './limits.ts';
+import { failureOf, refusalOf } from './responses.ts';
+
+/** What a server gives its plug-in. */
+export type ApiContext = Parameters<HttpApiFactory>[0];
+
+/** What routes get besides the request. */
+export interface Call {
+  readonly exchange: HttpExchange;
+  /** Waits for a result, and then for this client's next turn: many requests may have waited for the same result. */
+  inTurn<Result>(result: Promise<Result>): Promise<Result>;
+}
+
+type Routes = (request: Request, call: Call) => Response | Promise<Response>;
+
+/**
+ * Serves routes within the limits. Each turn of the event loop does one step for one HTTP client, such as beginning an answer or sending a piece of it. So
+ * consensus and checkouts never wait for more than one step.
+ */
+export function serveInTurns(context: ApiContext, routes: Routes): HttpHandler {
+  const turns = new FairTurns(context.runtime, httpLimits.open);
+  return (exchange) => {
+    const turn = () => turns.run(exchange.address, () => {});
+    const answer = async (): Promise<void> => {
+      await turn();
+      if (exchange.signal.aborted) return;
+      const response = await routes(requestOf(exchange), { exchange, inTurn: (result) => result.finally(turn) });
+      await send(response, { ...context, exchange, turn }).catch((error: unknown) => {
+        context.logger.error('an HTTP answer could not be sent', { err: error });
+        exchange.abort();
+      });
+    };
+    turns.admit(exchange.address, answer).catch((error: unknown) => {
+      const { status, headers, bytes } = refusalOf(failureOf(error, context.logger));
+      // Connections are accepted one in each turn, which slows down a client that asks again at once.
+      exchange.begin(status, { ...headers, 'content-length': String(bytes.length), connection: 'close' });
+      void exchange.write(bytes);
+      exchange.end();
+    });
+  };
+}
+
+/** Without the body, which is read only after the caller's right was checked. */
+function requestOf({ target, method, headers }: HttpExchange): Request {
+  try {
+    return new Request(target.startsWith('/') ? `http://lic${target}` : target, { method, headers });
+  } catch (cause) {
+    throw new LicError('BAD_MESSAGE', 'The method or the target of the request is not valid.', { cause });
+  }
+}
+
+type Sending = ApiContext & { readonly exchange: HttpExchange; readonly turn: () => Promise<void> };
+
+async function send({ status, headers, body }: Response, sending: Sending): Promise<void> {
+  const { exchange } = sending;
+  exchange.begin(status, Object.fromEntries(headers));
+  for await (const bytes of body ?? []) {
+    await sendInPieces(bytes, sending);
+    if (exchange.signal.aborted) return;
+  }
+  exchange.end();
+}
+
+async function sendInPieces(bytes: Uint8Array, { runtime, backend, exchange, turn }: Sending): Promise<void> {
+  const { pieceBytes, pieceMsMax } = httpLimits;
+  const abort = (): void => exchange.abort();
+  const markRead = backend.countUnread(bytes.length, abort);
+  for (let at = 0; at < bytes.length && !exchange.signal.aborted; at += pieceBytes) {
+    await turn();
+    const late = runtime.setTimer(pieceMsMax, abort, { keepAlive: false });
+    await exchange.write(bytes.subarray(at, at + pieceBytes));
+    late.cancel();
+  }
+  markRead();
+}

@@ -1,0 +1,64 @@
+import { LicError } from '@lic/interfaces';
+import type { HttpApiFactory } from '@lic/protocol/api';
+import { Hono } from 'hono/tiny';
+import { type Asset, serveAsset } from './assets.ts';
+import { browserHeaders } from './browser-headers.ts';
+import { type ApiContext, type Call, serveInTurns } from './exchanges.ts';
+import { openApiOf } from './openapi.ts';
+import { failureOf, jsonType, refusalOf, responseOf } from './responses.ts';
+import { metricsRoute, probeRoutes, statusRoutes } from './server-routes.ts';
+import { verbRoutes } from './verb-routes.ts';
+
+/** Options of {@link httpApi}. */
+export interface HttpApiOptions {
+  /** The product's version, for the OpenAPI document. */
+  readonly version: string;
+  /** Makes the text of `/metrics`, which everybody may read. It is called for each request. Default: there is no such path. */
+  readonly metrics?: () => Promise<string>;
+  /** The files of a web page by their paths, such as `/` and `/page.js`. */
+  readonly assets?: Readonly<Record<string, Asset>>;
+}
+
+/** The HTTP plug-in, for the option `http` of a server. */
+export function httpApi(options: HttpApiOptions): HttpApiFactory {
+  return (context) => {
+    // Many servers are never asked.
+    let app: ReturnType<typeof appOf> | undefined;
+    return serveInTurns(context, (request, call) => {
+      app ??= appOf(context, options);
+      return app.fetch(request, call);
+    });
+  };
+}
+
+function appOf(context: ApiContext, { version, metrics, assets = {} }: HttpApiOptions) {
+  const routes = [
+    ...probeRoutes(context),
+    ...(metrics === undefined ? [] : [metricsRoute(context, metrics)]),
+    ...statusRoutes(context),
+    ...verbRoutes(context),
+  ];
+  const app = new Hono<{ Bindings: Call }>();
+  app.use(browserHeaders(context.backend));
+  for (const route of routes)
+    app.on(route.method, route.path, ({ env, req }) => route.answer(env, new URL(req.url).searchParams));
+  for (const [path, asset] of Object.entries(assets)) {
+    const serve = serveAsset(asset);
+    app.get(path, ({ env }) => serve(env.exchange));
+  }
+  let serveDocument: ReturnType<typeof serveAsset> | undefined;
+  app.on('get', ['/api/v1', '/api/v1/openapi.json'], ({ env }) => {
+    serveDocument ??= serveAsset({ type: jsonType, text: JSON.stringify(openApiOf(routes, version)) });
+    return serveDocument(env.exchange);
+  });
+  app.all('*', ({ req }) => {
+    const allow = app.routes.find(({ path, method }) => path === req.path && method !== 'ALL')?.method;
+    if (allow === undefined) throw new LicError('NOT_FOUND', 'There is no such path: /api/v1/openapi.json lists all.');
+    throw new LicError('METHOD_NOT_ALLOWED', `This path takes ${allow}.`, { details: { allow } });
+  });
+  app.onError((error) => {
+    const { bytes, headers, status } = refusalOf(failureOf(error, context.logger));
+    return responseOf(bytes, headers, status);
+  });
+  return app;
+}

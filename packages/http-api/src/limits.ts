@@ -1,0 +1,11 @@
+/** Limits of HTTP clients. Those of connections, unread answers and failed attempts are the server's own. */
+export const httpLimits = {
+  /** Requests that are open at one time, event streams included. The key is the client's address. */
+  open: { allMax: 4_096, perKeyMax: 512, crowdedPerKeyMax: 16 },
+  /** What is sent to all clients together in one turn of the event loop. */
+  pieceBytes: 64 * 1024,
+  /** A client that takes longer to read a piece is disconnected. */
+  pieceMsMax: 30_000,
+  /** The time between two events of a stream. */
+  eventEveryMs: 1_000,
+} as const;

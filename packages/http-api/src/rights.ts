@@ -1,0 +1,60 @@
+import { type AdminRole, mayActAs } from '@lic/core';
+import { type HttpExchange, LicError } from '@lic/interfaces';
+import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
+
+const loopback = /^(::1$|127\.)/;
+/** Hosts that nobody can point at this server through a name of their own (DNS rebinding). */
+const fixedHost = /^(localhost|[\d.]+|\[[\da-f:.]+\])(:\d+)?$/;
+
+/** Whether nobody in the network can read a token of this request. */
+export const maySendToken = ({ isEncrypted, address }: HttpExchange): boolean => isEncrypted || loopback.test(address);
+
+/** Where the servers of the triad answer HTTP. A browser does not let a page with TLS call those without. */
+export function originsOf(backend: ApiBackend, { isEncrypted }: HttpExchange): string[] {
+  const usable = isEncrypted ? /^wss:/ : /^wss?:/;
+  const addresses = backend.addresses().filter((address) => usable.test(address) && URL.canParse(address));
+  return addresses.map((address) => new URL(address.replace('ws', 'http')).origin);
+}
+
+/** What the web page that sent a request may do. Programs send no origin, and may do all that their token allows. */
+export function rightOfPage(backend: ApiBackend, { headers, isEncrypted }: HttpExchange) {
+  const { origin, host = '' } = headers;
+  if (origin === undefined) return 'administer';
+  const isOwn = isEncrypted ? origin === `https://${host}` : origin === `http://${host}` && fixedHost.test(host);
+  // People type `localhost` for servers that are known as 127.0.0.1.
+  if (isOwn || backend.rightOfPage(origin.replace('//localhost:', '//127.0.0.1:')) === 'administer')
+    return 'administer';
+  return backend.rightOfPage(origin);
+}
+
+export const originRefused = ({ headers }: HttpExchange): LicError =>
+  new LicError(
+    'ORIGIN_REFUSED',
+    `The web page ${headers['origin']} may not do this: add it to \`origins\` in the configuration of the servers.`,
+  );
+
+/** Recognises the caller, who has to have the role if one is needed. A token that is sent is always checked. */
+export async function accessOf(backend: ApiBackend, exchange: HttpExchange, needed?: AdminRole): Promise<ApiAccess> {
+  const access = await backend.access(exchange.address, secretOf(backend, exchange));
+  const { name, role } = access.caller;
+  if (needed === undefined || (role !== null && mayActAs(role, needed))) return access;
+  const details = { needed };
+  if (role === null) throw new LicError('UNAUTHORIZED', `This needs the role ${needed}. ${howToSend}`, { details });
+  throw new LicError('FORBIDDEN', `${name} has the role ${role}, and this needs ${needed}.`, { details });
+}
+
+const howToSend = 'Send the secret of an administrator as `Authorization: Bearer SECRET`.';
+
+function secretOf(backend: ApiBackend, exchange: HttpExchange): string | undefined {
+  const { authorization } = exchange.headers;
+  if (authorization === undefined) return undefined;
+  if (!maySendToken(exchange))
+    throw new LicError(
+      'TLS_REQUIRED',
+      'A token is taken only over TLS or from the machine of the server. Others may have read this one: replace it. Listen on wss, or use `lic console`.',
+    );
+  if (rightOfPage(backend, exchange) !== 'administer') throw originRefused(exchange);
+  const secret = /^Bearer +(\S.*)$/i.exec(authorization)?.[1];
+  if (secret === undefined) throw new LicError('UNAUTHORIZED', howToSend);
+  return secret;
+}

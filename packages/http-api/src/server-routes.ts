@@ -1,0 +1,96 @@
+import { type StatusReport, statusReportSchema } from '@lic/protocol';
+import * as z from 'zod';
+import { type Me, meSchema, probeSchema } from './answers.ts';
+import type { ApiContext } from './exchanges.ts';
+import { json, jsonBytes, jsonType, responseOf, utf8 } from './responses.ts';
+import { accessOf, maySendToken, originsOf } from './rights.ts';
+import type { Route } from './route.ts';
+import { StatusFeed } from './status-feed.ts';
+
+/** For load balancers. They need no right, and no other server. */
+export function probeRoutes({ backend }: ApiContext): Route[] {
+  const probe = { method: 'get', output: probeSchema, isProbe: true } as const;
+  return [
+    {
+      ...probe,
+      path: '/health',
+      description: 'Whether this server works, with or without a quorum: 503 if it stops or needs an operator',
+      async answer() {
+        const { isHealthy: ok, server, state } = await backend.health();
+        return json({ ok, server, state }, ok ? 200 : 503);
+      },
+    },
+    {
+      ...probe,
+      path: '/ready',
+      description: 'Whether clients of this server get seats: 503 without a quorum',
+      input: z.object({ control: z.string().optional().describe('with any value or none: 503 at a stand-by, too') }),
+      async answer(_call, parameters) {
+        const { isReady, server, state } = await backend.health();
+        const ok = isReady && (state === 'in-control' || !parameters.has('control'));
+        return json({ ok, server, state }, ok ? 200 : 503);
+      },
+    },
+  ];
+}
+
+export function metricsRoute({ backend }: ApiContext, metrics: () => Promise<string>): Route {
+  let last = { text: '', bytes: utf8('') };
+  return {
+    method: 'get',
+    path: '/metrics',
+    description: 'Metrics for Prometheus, without names of people',
+    output: 'text/plain',
+    async answer(call) {
+      await accessOf(backend, call.exchange);
+      const text = await call.inTurn(metrics());
+      if (text !== last.text) last = { text, bytes: utf8(text) };
+      return responseOf(last.bytes, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' });
+    },
+  };
+}
+
+export function statusRoutes(context: ApiContext): Route[] {
+  const { backend } = context;
+  const encoded = new WeakMap<StatusReport, Uint8Array>();
+  const feeds = { masked: new StatusFeed(context), full: new StatusFeed(context) };
+  return [
+    {
+      method: 'get',
+      path: '/api/v1/me',
+      description: 'Who asks, what the caller sees, and where the other servers are',
+      output: meSchema,
+      async answer({ exchange }) {
+        const { caller } = await accessOf(backend, exchange);
+        const me: Me = { ...caller, maySendToken: maySendToken(exchange), origins: originsOf(backend, exchange) };
+        return json(me);
+      },
+    },
+    {
+      method: 'get',
+      path: '/api/v1/status',
+      description: 'The report of `lic status --json`',
+      output: statusReportSchema,
+      async answer(call) {
+        const report = await call.inTurn((await accessOf(backend, call.exchange)).status());
+        const bytes = encoded.get(report) ?? jsonBytes(report);
+        encoded.set(report, bytes);
+        return responseOf(bytes, { 'content-type': jsonType });
+      },
+    },
+    {
+      method: 'get',
+      path: '/api/v1/events',
+      description:
+        'Server-sent events. `status` is a StatusEvent with all pools, `change` one with those that have changed, and `error` a Failure that ends the stream',
+      output: 'text/event-stream',
+      async answer({ exchange }) {
+        const access = await accessOf(backend, exchange);
+        const feed = access.caller.role === null ? feeds.masked : feeds.full;
+        // Without the second header nginx holds events back.
+        const headers = { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' };
+        return new Response(feed.stream(access), { headers });
+      },
+    },
+  ];
+}

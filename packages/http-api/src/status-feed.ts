@@ -1,0 +1,84 @@
+import { LicError } from '@lic/interfaces';
+import type { StatusReport } from '@lic/protocol';
+import type { ApiAccess } from '@lic/protocol/api';
+import type { ApiContext } from './exchanges.ts';
+import { httpLimits } from './limits.ts';
+import { failureOf, utf8 } from './responses.ts';
+
+/** A state of the triad, encoded once for all streams. */
+interface State {
+  /** Counts the changes. */
+  readonly number: number;
+  /** The report without pools and grants, and each pool, in JSON. */
+  readonly head: string;
+  readonly pools: ReadonlyMap<string, string>;
+  /** The event for a stream that has the state before, and that for any other. */
+  readonly change: Uint8Array;
+  readonly whole: Uint8Array;
+}
+
+const eventOf = (name: string, data: string): Uint8Array => utf8(`event: ${name}\ndata: ${data}\n\n`);
+/** A comment, by which a client tells a quiet server from a dead one. */
+const ping = utf8(':\n\n');
+
+/** The server-sent events of callers who see the same. It asks for one report a second, however many listen, and for none if nobody does. */
+export class StatusFeed {
+  readonly #context: Pick<ApiContext, 'runtime' | 'logger'>;
+  #state: State | undefined;
+  /** When the next report may be asked for, monotonic. */
+  #dueMs = 0;
+  #next: Promise<State> | undefined;
+
+  constructor(context: Pick<ApiContext, 'runtime' | 'logger'>) {
+    this.#context = context;
+  }
+
+  /** Nothing is kept for a slow reader: after missing a change, it gets the whole state. */
+  stream(access: ApiAccess): ReadableStream<Uint8Array> {
+    let sent: number | undefined;
+    const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
+      try {
+        const { number, change, whole } = await this.#stateAfter(sent, access);
+        if (!access.isValid())
+          throw new LicError('ENDED', 'The right has ended, or the server was restarted. Connect again.');
+        controller.enqueue(sent === number ? ping : sent === number - 1 ? change : whole);
+        sent = number;
+      } catch (error) {
+        controller.enqueue(eventOf('error', JSON.stringify(failureOf(error, this.#context.logger))));
+        controller.close();
+      }
+    };
+    return new ReadableStream({ pull }, { highWaterMark: 0 });
+  }
+
+  async #stateAfter(sent: number | undefined, access: ApiAccess): Promise<State> {
+    const leftMs = this.#dueMs - this.#context.runtime.monotonic();
+    if (this.#state !== undefined && this.#state.number !== sent && leftMs > 0) return this.#state;
+    this.#next ??= this.#ask(access, leftMs).finally(() => {
+      this.#next = undefined;
+    });
+    return this.#next;
+  }
+
+  async #ask(access: ApiAccess, afterMs: number): Promise<State> {
+    const { runtime } = this.#context;
+    if (afterMs > 0)
+      await new Promise<void>((resolve) => void runtime.setTimer(afterMs, resolve, { keepAlive: false }));
+    this.#state = stateOf(await access.status(), this.#state);
+    this.#dueMs = runtime.monotonic() + httpLimits.eventEveryMs;
+    return this.#state;
+  }
+}
+
+function stateOf(report: StatusReport, before: State | undefined): State {
+  const { grants: _grants, grantsCut: _grantsCut, pools: rows, ...rest } = report;
+  const head = JSON.stringify(rest);
+  const pools = new Map(rows.map((pool) => [`${pool.feature} ${pool.version}`, JSON.stringify(pool)]));
+  const changed = [...pools].filter(([key, text]) => before?.pools.get(key) !== text);
+  const hasSamePools = before?.pools.size === pools.size && changed.every(([key]) => before.pools.has(key));
+  if (hasSamePools && changed.length === 0 && head === before.head) return before;
+  const withPools = (texts: readonly string[]): string => `${head.slice(0, -1)},"pools":[${texts.join(',')}]}`;
+  const whole = eventOf('status', withPools([...pools.values()]));
+  const change = hasSamePools ? eventOf('change', withPools(changed.map(([, text]) => text))) : whole;
+  return { number: (before?.number ?? 0) + 1, head, pools, change, whole };
+}

@@ -1,0 +1,148 @@
+import { LicError } from '@lic/interfaces';
+import {
+  type AdminRequest,
+  adminRequestSchema,
+  decodeAdminRequest,
+  isPublicVerb,
+  protocolLimits,
+  roleFor,
+} from '@lic/protocol';
+import {
+  type ApiBackend,
+  actPageSchema,
+  denialPageSchema,
+  grantPageSchema,
+  historySchema,
+  licensesSchema,
+  queuePageSchema,
+  usageSchema,
+} from '@lic/protocol/api';
+import * as z from 'zod';
+import { outcomeSchema } from './answers.ts';
+import type { ApiContext, Call } from './exchanges.ts';
+import { json, responseOf, utf8 } from './responses.ts';
+import { accessOf } from './rights.ts';
+import type { Route } from './route.ts';
+import { tableSchema, usageCsv } from './usage-csv.ts';
+
+interface Verb {
+  readonly verb: AdminRequest['verb'];
+  readonly description: string;
+  /** Its fields besides `verb`. */
+  readonly input: z.ZodObject;
+}
+
+/** The verbs that are also answered to GET, with their result alone. */
+const queries: { readonly [Name in Verb['verb']]?: Pick<Route, 'path' | 'output'> } = {
+  licenses: { path: '/api/v1/licenses', output: licensesSchema },
+  grants: { path: '/api/v1/grants', output: grantPageSchema },
+  queue: { path: '/api/v1/queue', output: queuePageSchema },
+  denials: { path: '/api/v1/denials', output: denialPageSchema },
+  history: { path: '/api/v1/history', output: historySchema },
+  usageSummary: { path: '/api/v1/usage', output: usageSchema },
+  acts: { path: '/api/v1/acts', output: actPageSchema },
+};
+
+/** The routes of all verbs of the protocol, made from their schemas. */
+export function verbRoutes({ backend }: ApiContext): Route[] {
+  const verbs = adminRequestSchema.options.map(({ shape: { verb, ...fields }, description = '' }): Verb => {
+    return { verb: verb.value, description, input: z.strictObject(fields) };
+  });
+  return [...verbs.flatMap((verb) => queryRoutes(backend, verb)), ...verbs.map((verb) => adminRoute(backend, verb))];
+}
+
+function queryRoutes(backend: ApiBackend, { verb, description, input }: Verb): Route[] {
+  const query = queries[verb];
+  if (query === undefined) return [];
+  const role = isPublicVerb(verb) ? undefined : roleFor(verb);
+  const ask = async (call: Call, fields: object) => {
+    const access = await accessOf(backend, call.exchange, role);
+    return (await access.run(checked(adminRequestSchema, { ...fields, verb }))).result;
+  };
+  const route: Route = {
+    ...query,
+    method: 'get',
+    description,
+    role,
+    input,
+    answer: async (call, parameters) => json(await ask(call, fieldsOf(input, parameters))),
+  };
+  if (verb !== 'usageSummary') return [route];
+  const choice = z.object({ table: tableSchema });
+  const asCsv: Route = {
+    ...route,
+    path: `${route.path}.csv`,
+    description: 'One table of the summary of the usage record, for a spreadsheet',
+    input: input.extend(choice.shape),
+    output: 'text/csv',
+    async answer(call, parameters) {
+      const { table: asked, ...fields } = fieldsOf(input, parameters);
+      const { table } = checked(choice, { table: asked });
+      if ((table === 'periods' || table === 'heat') && fields['feature'] === undefined)
+        throw badParameter('feature', `the table "${table}" needs it`);
+      return responseOf(utf8(usageCsv(usageSchema.parse(await ask(call, fields)), table)), {
+        'content-type': 'text/csv; charset=utf-8',
+        'content-disposition': `attachment; filename="usage-${table}.csv"`,
+      });
+    },
+  };
+  return [route, asCsv];
+}
+
+/** Gives parameters the types of their fields. Empty ones, as forms send them, count as absent. */
+function fieldsOf({ shape }: z.ZodObject, parameters: URLSearchParams): Record<string, unknown> {
+  const given = [...new Map(parameters)].filter(([, text]) => text !== '');
+  return Object.fromEntries(
+    given.map(([name, text]) => {
+      const field: unknown = shape[name];
+      const type = field instanceof z.ZodOptional ? field.unwrap() : field;
+      if (type instanceof z.ZodArray) return [name, parameters.getAll(name)];
+      return [name, type instanceof z.ZodNumber && !Number.isNaN(Number(text)) ? Number(text) : text];
+    }),
+  );
+}
+
+function checked<Value>(schema: z.ZodType<Value>, fields: object): Value {
+  const result = schema.safeParse(fields);
+  if (result.success) return result.data;
+  const [issue] = result.error.issues;
+  if (issue?.code === 'unrecognized_keys') throw badParameter(String(issue.keys[0]), 'there is no such parameter');
+  throw badParameter(String(issue?.path[0]), issue?.message ?? 'not as expected');
+}
+
+const badParameter = (path: string, why: string): LicError =>
+  new LicError('BAD_MESSAGE', `Parameter "${path}": ${why}. See /api/v1/openapi.json.`, { details: { path } });
+
+function adminRoute(backend: ApiBackend, { verb, description, input }: Verb): Route {
+  const role = roleFor(verb);
+  const bytesMax = verb === 'reload' ? protocolLimits.reloadBytesMax : protocolLimits.messageBytesMax;
+  return {
+    method: 'post',
+    path: `/api/v1/admin/${verb}`,
+    description,
+    role,
+    input,
+    output: outcomeSchema,
+    async answer(call) {
+      const { exchange } = call;
+      const access = await accessOf(backend, exchange, role);
+      const bytes = Number(exchange.headers['content-length'] ?? 0);
+      if (bytes > bytesMax)
+        throw new LicError('BODY_TOO_LARGE', `The body has more than ${bytesMax} bytes.`, {
+          details: { limit: bytesMax },
+        });
+      // Bodies share the limit of unread answers, so that many unfinished ones can't fill the memory.
+      const markRead = backend.countUnread(bytes, () => exchange.abort());
+      const text = await readText(call).finally(markRead);
+      return json(await call.inTurn(access.run(decodeAdminRequest(verb, text === '' ? '{}' : text, bytesMax))));
+    },
+  };
+}
+
+async function readText(call: Call): Promise<string> {
+  try {
+    return new TextDecoder('utf-8', { fatal: true }).decode(await call.inTurn(call.exchange.readBody()));
+  } catch (cause) {
+    throw new LicError('BAD_MESSAGE', 'The body is not complete, or not in UTF-8.', { cause });
+  }
+}
