@@ -241,6 +241,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     runtime,
     logger,
     isCrowdExpected: () => ledger.summary().sessions - (sessions()?.boundSessions ?? 0) >= returningMin,
+    servesSessions: () => sessions() !== undefined,
     acceptPeer: (connection, firstFrame) => peers.accept(connection, firstFrame),
     handlers: {
       welcome: (hello, connection) =>

@@ -6,6 +6,7 @@ import { ClientTurns } from './client-turns.ts';
 import type { ConnectionCounts } from './connection-counts.ts';
 import { type ClientHandlers, connectionLimits, HubLink, type HubLinkParts } from './hub-link.ts';
 import { errorReply, originRefused } from './refusals.ts';
+import { HelloPace } from './stranger-pace.ts';
 import { UnreadAnswers } from './unread-answers.ts';
 import type { WebPages } from './web-pages.ts';
 
@@ -19,6 +20,8 @@ export interface ClientHubParts {
   readonly counts: Pick<ConnectionCounts, 'came' | 'left'>;
   /** Whether thousands of clients may reconnect now. */
   isCrowdExpected(): boolean;
+  /** Whether clients can get a session here. At a stand-by they rightly leave without one. */
+  servesSessions(): boolean;
   /** Takes a connection of another server, which begins with a binary frame. */
   acceptPeer(connection: Connection, firstFrame: Uint8Array): void;
 }
@@ -30,13 +33,16 @@ export class ClientHub {
   /** Connections without a first frame, with the timers that close them. */
   readonly #silent = new Map<Connection, Timer>();
   readonly #turns: ClientTurns;
+  readonly #hellos: HelloPace;
   readonly #linkParts: HubLinkParts;
   #nextId = 1;
 
   constructor(parts: ClientHubParts) {
     this.#parts = parts;
     this.#turns = new ClientTurns(parts.runtime, () => parts.isCrowdExpected());
+    this.#hellos = new HelloPace(parts.runtime);
     this.#linkParts = {
+      runtime: parts.runtime,
       logger: parts.logger,
       handlers: parts.handlers,
       turns: this.#turns,
@@ -45,6 +51,8 @@ export class ClientHub {
       pages: parts.pages,
       onEnd: (link, reason) => {
         this.#links.delete(link);
+        if (!link.servesSession && parts.servesSessions() && !parts.isCrowdExpected())
+          this.#hellos.endedWithoutSession(link.address);
         parts.counts.left(link);
         parts.handlers.closed(link, reason);
       },
@@ -123,6 +131,7 @@ export class ClientHub {
 
   #addClient(connection: Connection, relayedBy?: RelayedBy): HubLink {
     const link = new HubLink(this.#nextId++, connection, this.#linkParts, relayedBy);
+    link.delay(this.#hellos.reserveTurn(link.address));
     this.#links.add(link);
     this.#parts.counts.came(link);
     connection.onClose((reason) => link.ended(reason));

@@ -6,6 +6,7 @@ import {
   isLicError,
   type Logger,
   type PeerId,
+  type Runtime,
 } from '@lic/interfaces';
 import {
   type ClientMessage,
@@ -25,6 +26,7 @@ import { hostOf } from '../sessions/session-commands.ts';
 import type { ClientLink } from './client-link.ts';
 import type { ClientTurns, Speaker } from './client-turns.ts';
 import { errorReply, originRefused, wrongToken } from './refusals.ts';
+import { Pace } from './stranger-pace.ts';
 import type { Reader, UnreadAnswers } from './unread-answers.ts';
 import type { WebPages } from './web-pages.ts';
 
@@ -58,6 +60,7 @@ export interface ClientHandlers {
 
 /** The dependencies of {@link HubLink}. */
 export interface HubLinkParts {
+  readonly runtime: Runtime;
   readonly logger: Logger;
   readonly handlers: ClientHandlers;
   readonly turns: ClientTurns;
@@ -99,6 +102,9 @@ export class HubLink implements ClientLink, Speaker, Reader {
   };
   /** The client has unread answers. Until it has read them, none of its messages is handled. */
   #isBehind = false;
+  /** Of its requests, until it has a session. */
+  #pace: Pace | undefined;
+  #isDelayed = false;
   /** How the connection has ended. Messages that came before are handled first. */
   #lastWord: CloseReason | undefined;
 
@@ -132,14 +138,26 @@ export class HubLink implements ClientLink, Speaker, Reader {
   get #mayAsk(): boolean {
     const allowed = clientLimit(this.#parts.limits, 'requestsPerConnection');
     const underWayMax = this.servesSession ? allowed : Math.min(allowed, connectionLimits.strangerUnderWayMax);
-    return !this.#isBehind && this.#underWay < underWayMax;
+    return !this.#isBehind && !this.#isDelayed && this.#underWay < underWayMax;
   }
 
   beginSession(): void {
     if (this.servesSession) return;
     this.#parts.turns.left(this);
     this.servesSession = true;
+    this.#pace = undefined;
     if (this.isWaiting) this.#parts.turns.queue(this);
+  }
+
+  /** Handles no message for so long. */
+  delay(delayMs: number): void {
+    if (delayMs === 0) return;
+    this.#isDelayed = true;
+    const goOn = (): void => {
+      this.#isDelayed = false;
+      if (this.isWaiting) this.#parts.turns.queue(this);
+    };
+    this.#parts.runtime.setTimer(delayMs, goOn, { keepAlive: false });
   }
 
   send(message: ServerMessage): void {
@@ -171,7 +189,7 @@ export class HubLink implements ClientLink, Speaker, Reader {
   /** The connection has ended. */
   ended(reason: CloseReason): void {
     this.#lastWord = reason;
-    if (this.#said === undefined || this.#isClosed) this.#finish(reason);
+    if (this.#said === undefined || this.#isClosed || !this.isGreeted) this.#finish(reason);
   }
 
   #finish(reason: CloseReason): void {
@@ -214,6 +232,11 @@ export class HubLink implements ClientLink, Speaker, Reader {
     this.#underWay++;
     this.#parts.turns.asked();
     answered.then(this.#onAnswered, this.#onAnswered);
+    if (this.servesSession) return;
+    const nowMs = this.#parts.runtime.monotonic();
+    this.#pace ??= new Pace();
+    this.#pace.count(nowMs);
+    this.delay(this.#pace.reserveTurn(nowMs));
   }
 
   #setReading(on: boolean): void {

@@ -108,6 +108,7 @@ export function makeHub(runtime: VirtualRuntime): TestHub {
       pages: { mayConnect: () => true, mayAdminister: () => true },
       counts: { came: () => {}, left: () => {} },
       isCrowdExpected: () => false,
+      servesSessions: () => true,
       handlers: {
         welcome: () => test.welcome(),
         greeted: () => {},
