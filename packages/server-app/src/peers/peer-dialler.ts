@@ -1,4 +1,4 @@
-import { errorCode, errorMessage, type Runtime, type Timer, type Transport } from '@lic/interfaces';
+import { type Connection, errorCode, errorMessage, type Runtime, type Timer, type Transport } from '@lic/interfaces';
 import { type ProvenConnection, shakeHands } from './handshake.ts';
 import type { PeerEndpoint } from './peer-endpoint.ts';
 import { peerLimits } from './peer-frames.ts';
@@ -30,8 +30,6 @@ export class PeerDialler {
   #redial: Timer | undefined;
   #pauseMs: number;
   #addressAt = 0;
-  /** The peer was linked since the last dial, and may listen with TLS by now. */
-  #isAnew = true;
 
   constructor(context: SlotContext, owner: DiallerOwner) {
     this.#context = context;
@@ -45,7 +43,6 @@ export class PeerDialler {
     this.#attempt?.abort();
     this.#attempt = undefined;
     this.#pauseMs = this.#context.times.redialMinMs;
-    this.#isAnew = true;
   }
 
   /** Dials at once, unless a dial is under way. */
@@ -60,8 +57,6 @@ export class PeerDialler {
       return;
     }
     const routes = this.#routes(addresses);
-    if (this.#isAnew) this.#addressAt = preferTls(routes, this.#addressAt);
-    this.#isAnew = false;
     const route = routes[this.#addressAt % Math.max(routes.length, 1)];
     if (route === undefined) {
       const message = `None of the addresses of ${name} can be dialled with the transports of this server.`;
@@ -70,7 +65,7 @@ export class PeerDialler {
       return;
     }
     this.#attempt = new AbortController();
-    void this.#try(route, this.#attempt);
+    void this.#try(route, routes, this.#attempt);
   }
 
   #routes(addresses: readonly string[]): readonly Route[] {
@@ -81,17 +76,13 @@ export class PeerDialler {
     });
   }
 
-  async #try({ address, transport }: Route, attempt: AbortController): Promise<void> {
+  async #try(route: Route, routes: readonly Route[], attempt: AbortController): Promise<void> {
+    const { address } = route;
     const { runtime, times, logger } = this.#context;
     const limit = runtime.setTimer(times.dialMsMax, () => attempt.abort());
     const { id, name } = this.#owner.endpoint();
     try {
-      const connection = await transport.dial(address, {
-        signal: attempt.signal,
-        takesAnyCertificate: true,
-        isPeer: true,
-        silenceMsMax: peerLimits.silenceMsMax,
-      });
+      const connection = await dialPreferringTls(route, routes, attempt.signal);
       limit.cancel();
       await this.#owner.take(await this.#shake({ connection, dialled: id, signal: attempt.signal }, address));
     } catch (error) {
@@ -127,15 +118,27 @@ export class PeerDialler {
   }
 }
 
-/** The place of the same address with TLS, where there is one. */
-function preferTls(routes: readonly Route[], at: number): number {
-  const route = routes[at % Math.max(routes.length, 1)];
-  if (route === undefined) return at;
-  const { address, transport } = route;
+/**
+ * Dials a route, and then the same address with TLS if `routes` has it. In the other order a peer that starts between the two dials would be
+ * linked without TLS.
+ */
+async function dialPreferringTls(
+  { address, transport }: Route,
+  routes: readonly Route[],
+  signal: AbortSignal,
+): Promise<Connection> {
+  const options = { signal, takesAnyCertificate: true, isPeer: true, silenceMsMax: peerLimits.silenceMsMax };
+  const connection = await transport.dial(address, options);
   const scheme = address.slice(0, address.indexOf(':'));
   const withTls = `${transport.withTls?.[scheme]}${address.slice(scheme.length)}`;
-  const found = routes.findIndex((other) => other.address === withTls);
-  return found === -1 ? at : found;
+  if (!routes.some((other) => other.address === withTls)) return connection;
+  try {
+    const encrypted = await transport.dial(withTls, options);
+    connection.close();
+    return encrypted;
+  } catch {
+    return connection;
+  }
 }
 
 /** From 0 up to, not including, 1. */

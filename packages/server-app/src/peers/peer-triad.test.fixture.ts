@@ -150,6 +150,7 @@ function counting(inner: Transport): { readonly transport: Transport; readonly o
   };
   const transport: Transport = {
     schemes: inner.schemes,
+    ...(inner.withTls && { withTls: inner.withTls }),
     dial: async (address, dialOptions) => counted(await inner.dial(address, dialOptions)),
     listen: (address, listening) =>
       inner.listen(address, {

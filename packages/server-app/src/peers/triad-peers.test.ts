@@ -1,4 +1,5 @@
 import { ed25519Scheme } from '@lic/core';
+import type { TransportFactory } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
 import { beforeAll, describe, expect, it } from 'vitest';
 import {
@@ -55,6 +56,39 @@ class Triad {
 }
 
 describe('links', () => {
+  it.each([1, 2, 3, 4])(
+    'use TLS where the peer takes both, also if it starts after %i failed dials',
+    async (failures) => {
+      const triad = new Triad();
+      const open = new Set<string>();
+      let dials = 0;
+      // `mems` stands for the same port with TLS.
+      const transport: TransportFactory = (context) => {
+        const inner = triad.network.transport('a')(context);
+        return {
+          schemes: ['mem', 'mems'],
+          withTls: { mem: 'mems' },
+          listen: (address, options) => inner.listen(address, options),
+          async dial(address, options) {
+            if (dials++ < failures) throw new Error('refused');
+            const connection = await inner.dial(address.replace('mems:', 'mem:'), options);
+            open.add(address);
+            connection.onClose(() => open.delete(address));
+            return connection;
+          },
+        };
+      };
+      const endpoints = members.endpoints.map((one) => ({
+        ...one,
+        addresses: one.name === 'b' ? ['mem://b:1', 'mems://b:1'] : [],
+      }));
+      await triad.start(1, { endpoints });
+      const a = await triad.start(0, { endpoints, transport });
+      await triad.until(() => a.links.has('b'));
+      expect([...open]).toEqual(['mems://b:1']);
+    },
+  );
+
   it('come about once between each two servers and carry frames in order', async () => {
     const triad = new Triad();
     const [a, b, c] = await triad.startAll();
