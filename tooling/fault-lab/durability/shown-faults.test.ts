@@ -18,6 +18,8 @@ const boundMs = 180_000;
 const hourMs = 3_600_000;
 /** A policy of the largest size, which says nothing: it fills the log. */
 const largePolicy = `policy: 1\n#${'x'.repeat(399_900)}\n`;
+/** Several times as many as fit into the segments that are made ahead. */
+const policiesMax = 400;
 
 describe.skipIf(missing !== '')(`a server whose machine fails it${missing === '' ? '' : ` (${missing})`}`, () => {
   let disks: LabDisks;
@@ -61,13 +63,13 @@ describe.skipIf(missing !== '')(`a server whose machine fails it${missing === ''
   /** Writes into the log, beyond the files that were made ahead, until a server says what the matter is. Answers that. */
   async function fillLog(server: string): Promise<string | undefined> {
     const token = await triad.tokenOf('secondary-2');
-    const report = await status(`${server} says that it can't write`, async (one) => {
-      if (troubleOf(one, server) !== undefined) return true;
-      // Of the one that meets the trouble nobody knows what becomes.
+    for (let written = 0; written < policiesMax; written++) {
+      const trouble = troubleOf(await witness.status(), server);
+      if (trouble !== undefined) return trouble;
+      // The outcome of the write that meets the fault is unknown.
       await witness.admin({ verb: 'policyApply', text: largePolicy }, token).catch(() => {});
-      return false;
-    });
-    return troubleOf(report, server);
+    }
+    return troubleOf(await status(`${server} can't write`, (one) => troubleOf(one, server) !== undefined), server);
   }
 
   it(
