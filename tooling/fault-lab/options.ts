@@ -17,11 +17,11 @@ export interface Options {
 
 export const usage = `npm run fault-lab -- [--minutes M] [--seed S] [--only FAULTS] [--history FILE] [--bug NAME]
 
-  --minutes M      how long servers, network, disks and clients are hurt (default 2)
-  --seed S         what is done to whom, in which order (default: drawn, and printed)
-  --only FAULTS    nothing but these faults of tooling/fault-lab/README.md, with commas between them
-  --history FILE   write what clients asked and were told, one line of JSON each
-  --bug NAME       servers with a bug of packages/simulator/src/planted/README.md: is the lab able to find it?`;
+  --minutes M      how long faults are injected into servers, network, disks and clients (default 2)
+  --seed S         determines the faults, their targets and their order (default: random, and printed)
+  --only FAULTS    inject only these faults of tooling/fault-lab/README.md, separated by commas
+  --history FILE   write the clients' calls and outcomes as JSON Lines
+  --bug NAME       plant a bug of packages/simulator/src/planted/README.md in the servers, to test the lab`;
 
 const secondMs = 1_000;
 const minuteMs = 60 * secondMs;

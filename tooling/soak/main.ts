@@ -98,7 +98,7 @@ async function main(): Promise<number> {
   console.log(
     findings.length === 0
       ? 'Nothing grew without bound.'
-      : `${findings.length} found. All that was seen is in ${record}.`,
+      : `${findings.length} found. The full record is in ${record}.`,
   );
   return findings.length === 0 ? 0 : 1;
 }

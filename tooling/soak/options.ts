@@ -22,12 +22,12 @@ export interface Options {
 export const usage = `npm run soak -- [--hours N] [--clients N] [--seed S] [--record FILE | --from FILE] [--write-docs]
 npm run soak -- --curves [--only CURVE] [--record FILE | --from FILE] [--write-docs]
 
-  --hours N        how long clients work and servers are hurt, at most 168 (default 0.5)
+  --hours N        how long clients work under faults, at most 168 (default 0.5)
   --clients N      connected at a time, 30 to 18000 (default 2000)
-  --seed S         what is done to whom, in which order (default: drawn, and printed)
+  --seed S         determines the faults, their targets and their order (default: random, and printed)
   --curves         measure instead how cost grows with grants, clients and features
-  --only CURVE     of the curves just this one: grants, clients or features
-  --record FILE    where everything goes that is seen (default soak.jsonl, curves.jsonl)
+  --only CURVE     measure only this curve: grants, clients or features
+  --record FILE    the file for all samples and events (default soak.jsonl, curves.jsonl)
   --from FILE      run nothing, and judge what was recorded there
   --write-docs     put the result and its plots into docs/benchmarks.md`;
 

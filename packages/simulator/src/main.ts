@@ -94,7 +94,7 @@ async function shrinkOne(command: Command, whole: Schedule, failed: SeedResult):
 }
 
 function sizeLine({ seconds, faults, deeds, clients }: Schedule): string {
-  return `${seconds} s, ${faults.length} faults, ${deeds.length} deeds of the operator, ${clients.length} clients`;
+  return `${seconds} s, ${faults.length} faults, ${deeds.length} actions of the operator, ${clients.length} clients`;
 }
 
 async function plant(command: Command): Promise<number> {

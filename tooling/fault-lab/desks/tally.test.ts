@@ -15,7 +15,7 @@ it('adds up what notes say, and begins anew when that was taken', () => {
       { length: 100 },
       (_, id): Note => ({ atMs: id + 1, kind: 'return', call: call(id, 0), outcome: granted }),
     ),
-    // Who waits in the queue says nothing of how fast servers are.
+    // Queued checkouts say nothing about the servers' latency.
     { atMs: 100, kind: 'call', call: call(200, 5_000) },
     { atMs: 5_000, kind: 'return', call: call(200, 5_000), outcome: granted },
     { atMs: 5_000, kind: 'return', call: call(201, 0), outcome: { kind: 'denied', code: 'NO_SEATS' } },

@@ -172,7 +172,10 @@ class Playback {
       if (stateHash === undefined || hashIndex === undefined) fail('I9', `${name} gave no state hash in the end`);
       const expected = this.#hashes.findLast(({ index }) => index <= (hashIndex as number));
       if (expected?.hash !== stateHash)
-        fail('I9', `${name} had state ${stateHash} at entry ${hashIndex}, and the log comes to ${expected?.hash}`);
+        fail(
+          'I9',
+          `${name} had state ${stateHash} at entry ${hashIndex}, but replaying the log gives ${expected?.hash}`,
+        );
     }
   }
 

@@ -24,7 +24,7 @@ it('goes from log to log back to the first entry', () => {
 
 it('does not follow a log that parted from it', () => {
   const end = piece(3, '33');
-  // Both have something behind entry 3, but not what the end has there.
+  // Both pieces have an entry after entry 3, but only one can lead to the end.
   expect(termsOf([piece(0, '11122'), piece(0, '1123')], end)).toBe('11233');
 });
 
@@ -34,5 +34,5 @@ it('passes from one segment to the next where nothing overlaps, by what the head
 });
 
 it('says what is missing', () => {
-  expect(() => wholeLog([piece(0, '111')], piece(5, '3'))).toThrow('no kept log has what comes before entry 6');
+  expect(() => wholeLog([piece(0, '111')], piece(5, '3'))).toThrow('no archived log has the entries before entry 6');
 });

@@ -57,7 +57,7 @@ function pieceBefore(pieces: readonly Piece[], { baseIndex, baseTerm, entries }:
     return isSame || (baseTerm !== 0 && entryAt(piece, baseIndex)?.term === baseTerm);
   });
   const [longest] = before.toSorted((a, b) => a.baseIndex - b.baseIndex);
-  if (longest === undefined) throw new Error(`no kept log has what comes before entry ${first.index}`);
+  if (longest === undefined) throw new Error(`no archived log has the entries before entry ${first.index}`);
   return longest;
 }
 

@@ -70,7 +70,7 @@ function textOf({ kind, server, other, desk, restarts }: PlannedFault): string {
       return `${kind}: ${server}, from ${desk}`;
     case 'diskFull':
     case 'refusedCalls':
-      return `${kind}: ${server}${restarts ? ', which starts so' : ''}`;
+      return `${kind}: ${server}${restarts ? ', also during its start' : ''}`;
     case 'clockOff':
       return `${kind}: ${server}, an hour ${restarts ? 'fast' : 'slow'}`;
     default:

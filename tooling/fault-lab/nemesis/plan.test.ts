@@ -3,7 +3,7 @@ import { type Act, faultKinds, planActs, takesMemory } from './plan.ts';
 
 const desks = ['desk-1', 'desk-2'];
 
-/** The first acts, until so many faults were dealt. */
+/** The first acts, until they contain `faults` faults. */
 function actsOf(seed: number, faults: number): readonly Act[] {
   const acts: Act[] = [];
   let dealt = 0;

@@ -4,7 +4,7 @@ import { judgeGrowth, type Series } from './growth.ts';
 
 const megabyte = 1e6;
 const random = seededRandom('growth');
-/** Some twenty minutes, looked at every ten seconds. */
+/** About twenty minutes, sampled every ten seconds. */
 const seen = (valueAt: (at: number) => number): readonly number[] =>
   Array.from({ length: 120 }, (_, at) => valueAt(at) + random.float() * megabyte);
 const heap = (values: readonly number[]): Series => ({

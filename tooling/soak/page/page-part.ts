@@ -5,7 +5,7 @@ export type PagePart = 'soak' | 'curves';
 export function withPart(page: string, part: PagePart, text: string): string {
   const marks = { begin: `<!-- ${part}: begin -->`, end: `<!-- ${part}: end -->` };
   const [begin, end] = [page.indexOf(marks.begin), page.indexOf(marks.end)];
-  if (begin < 0 || end < begin) throw new Error(`the page has no place between ${marks.begin} and ${marks.end}`);
+  if (begin < 0 || end < begin) throw new Error(`the page lacks the markers ${marks.begin} and ${marks.end}`);
   return `${page.slice(0, begin)}${marks.begin}\n\n${text}\n\n${page.slice(end)}`;
 }
 

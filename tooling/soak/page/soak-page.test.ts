@@ -16,7 +16,7 @@ it('puts a soak into docs/benchmarks.md, again and again, and leaves the rest al
   const written = withPart(page, 'soak', text);
   expect(withPart(written, 'soak', text)).toBe(written);
   expect(withPart(written, 'soak', '')).toBe(withPart(page, 'soak', ''));
-  expect(() => withPart('# Benchmarks', 'soak', text)).toThrow('no place');
+  expect(() => withPart('# Benchmarks', 'soak', text)).toThrow('lacks the markers');
 });
 
 it('shows curves as a table and as plots', () => {

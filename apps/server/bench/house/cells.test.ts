@@ -9,5 +9,5 @@ it('reads crowds from the command line, and keeps the goals of those that have o
 });
 
 it.each(['', 'tls', 'udp:5', 'tls:0', 'tls:many', 'tcp:1:2'])('refuses "%s"', (text) => {
-  expect(() => parseCells(text)).toThrow('is no crowd');
+  expect(() => parseCells(text)).toThrow('is not a valid crowd');
 });

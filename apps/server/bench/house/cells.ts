@@ -43,7 +43,7 @@ export function parseCells(text: string): readonly Cell[] {
     const clients = Number(count);
     if (scheme === undefined || !Number.isInteger(clients) || clients < 1 || rest.length > 0)
       throw new Error(
-        `"${part}" is no crowd: say a transport (${schemes.join(', ')}) and how many clients, as in tls:1200`,
+        `"${part}" is not a valid crowd: give a transport (${schemes.join(', ')}) and a number of clients, as in tls:1200`,
       );
     return fullHouses.find((cell) => cell.scheme === scheme && cell.clients === clients) ?? { scheme, clients };
   });

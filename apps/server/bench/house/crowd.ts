@@ -115,7 +115,7 @@ async function ask<Word extends CrowdWord['word']>(
   word: Word,
 ): Promise<Extract<CrowdWord, { readonly word: Word }>> {
   const ended = once(child, 'exit').then(() => {
-    throw new Error('a process of clients has ended');
+    throw new Error('a client process has exited');
   });
   const said = new Promise<Extract<CrowdWord, { readonly word: Word }>>((resolve) => {
     const hear = (message: CrowdWord): void => {

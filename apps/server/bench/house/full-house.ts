@@ -34,7 +34,7 @@ export async function fillAndKill({ scheme, clients }: Cell, modules: ClientModu
   using crowd = new Crowd(clients);
   const { vendorKey } = triad;
   await crowd.connect({ modules, scheme, servers: triad.addresses(scheme, first), vendorKey, feature }, connectingMax);
-  if ((await crowd.allHave(connectedWithinMs)) === undefined) throw new Error('the house was not full in time');
+  if ((await crowd.allHave(connectedWithinMs)) === undefined) throw new Error('not all clients got a seat in time');
 
   const inControl = await triad.whole();
   const others = triad.servers.filter(({ rank }) => rank !== inControl);

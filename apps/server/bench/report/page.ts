@@ -15,7 +15,7 @@ const marks = { begin: '<!-- measured: begin -->', end: '<!-- measured: end -->'
 /** Replaces the page's tables with those of a run. Throws if the markers are missing. */
 export function withMeasured(page: string, run: Run): string {
   const [begin, end] = [page.indexOf(marks.begin), page.indexOf(marks.end)];
-  if (begin < 0 || end < begin) throw new Error(`the page has no place between ${marks.begin} and ${marks.end}`);
+  if (begin < 0 || end < begin) throw new Error(`the page lacks the markers ${marks.begin} and ${marks.end}`);
   return `${page.slice(0, begin)}${marks.begin}\n\n${tables(run)}\n\n${page.slice(end)}`;
 }
 

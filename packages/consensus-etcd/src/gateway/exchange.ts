@@ -32,7 +32,7 @@ export class Exchange {
       const request = this.#send(question);
       const give = (error: Error) => request.destroy(error);
       const timer = this.#runtime.setTimer(withinMs, () => give(new Error(`no answer within ${withinMs} ms`)));
-      const onAbort = () => give(new Error('not wanted any more'));
+      const onAbort = () => give(new Error('the request was aborted'));
       signal?.addEventListener('abort', onAbort, { once: true });
       const settle = () => {
         timer.cancel();

@@ -119,7 +119,7 @@ function takeRole(state: RaftState, options: CoreHarnessOptions, config: RaftCon
 /** Makes the state that of a leader, elected now or when the log got its first entry of the term. */
 function lead(state: RaftState, config: RaftConfig): void {
   const { log } = state;
-  demand(log.baseTerm < state.term, `it leads term ${state.term}, of which its snapshot is`);
+  demand(log.baseTerm < state.term, `it leads term ${state.term}, and its snapshot is of that term`);
   const { savedTo, durableTo } = log;
   const last = lastIndex(log);
   const firstOwn = log.entries.find((entry) => entry.term === state.term)?.index;

@@ -42,7 +42,7 @@ import { MultisetHash, RecordHash } from './state-hash.ts';
 
 /** Lease and hold times from the license and the settings, in whole milliseconds. */
 export interface LeaseBounds {
-  /** Of sessions that have neither grants nor queue places. */
+  /** The lease of sessions that have neither grants nor queue places. */
   readonly baseLeaseMs: number;
   readonly baseHoldMs: number;
   /** Over all features and the default. */

@@ -221,7 +221,7 @@ function runCheckout(state: LedgerState, session: Session, request: CheckoutComm
   }
 }
 
-/** Of several features, the one that the denial is about. */
+/** The item of a checkout that the denial is about. */
 function asDenied(command: CheckoutCommand, { feature }: Denial): CheckoutItem {
   return itemsOf(command).find((item) => item.feature === feature) ?? command;
 }

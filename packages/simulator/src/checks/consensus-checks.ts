@@ -162,7 +162,7 @@ export class ConsensusChecks {
     if (newest > term)
       this.#parts.fail(
         'I1',
-        `${watched.server} confirmed ${what} in term ${term}, begun when term ${newest} had its control`,
+        `${watched.server} confirmed ${what} in term ${term}, begun after a server gained control in term ${newest}`,
       );
     return value;
   }
@@ -192,7 +192,7 @@ export class ConsensusChecks {
     if (nowMs() - sinceMs > 1.02 * electionTimeoutMaxMs + onTheWayMsMax)
       fail(
         'I1',
-        `${watched.server} is in control of term ${term} yet, ${Math.round(nowMs() - sinceMs)} ms after term ${this.#newestControl} had its own`,
+        `${watched.server} is still in control of term ${term}, ${Math.round(nowMs() - sinceMs)} ms after a server gained control in term ${this.#newestControl}`,
       );
   }
 
@@ -210,14 +210,14 @@ export class ConsensusChecks {
       for (const { id, incarnation, matchIndex } of peers)
         if (matchIndex > 0) this.#acknowledged.set(id, { incarnation, term, index: matchIndex });
     if (!watched.hasForgotten || state === 'learner' || watched.mayBeLearner()) return;
-    this.#parts.fail('I8', `${watched.server} has forgotten what it acknowledged, and is taken for one that has not`);
+    this.#parts.fail('I8', `${watched.server} has lost entries that it acknowledged, and this was not detected`);
   }
 
   /** A server that takes part is in the configuration in force, with the current incarnation of its data folder (I8). */
   #checkIncarnation({ server, key, incarnation }: Watched, { state, members }: ConsensusStatus): void {
     if (state === 'learner' || state === 'fenced') return;
     if (members.some(({ id, incarnation: known, voter }) => id === key && voter && known === incarnation)) return;
-    this.#parts.fail('I8', `${server} takes part with a vote, although no configuration names this life of its folder`);
+    this.#parts.fail('I8', `${server} takes part with a vote, although no configuration names its current incarnation`);
   }
 
   #checkState(watched: Watched, { state, term, leader, trouble }: ConsensusStatus): void {
@@ -229,7 +229,7 @@ export class ConsensusChecks {
     if (state === 'learner' && !mayBeLearner())
       this.#parts.fail(
         'I8',
-        `${server} is taken for one without a memory, although its disk was never touched: ${trouble}`,
+        `${server} is treated as having lost its data, although its disk was never touched: ${trouble}`,
       );
     if (state === 'fenced') this.#parts.fail('bug', `${server} is fenced: ${trouble}`);
   }

@@ -13,7 +13,7 @@ import { seatPools } from './seat-pools.ts';
 import { unheldEnds } from './unheld-ends.ts';
 import type { Fail } from './violation.ts';
 
-/** The outcome of an entry at the first server that applied it. All others must come to the same. */
+/** The outcome of an entry at the first server that applied it. All others must have the same outcome. */
 interface AppliedEntry {
   readonly command: Uint8Array;
   readonly hash: string;
@@ -158,7 +158,7 @@ export class LogChecks {
     const { fail } = this.#parts;
     if (known === undefined) {
       // The server that applied the newest entry has passed this index without a command for the ledger.
-      if (index < this.#newestIndex) fail('I4', `${by} applied a command as entry ${index}, which others passed over`);
+      if (index < this.#newestIndex) fail('I4', `${by} applied a command as entry ${index}, which others skipped`);
       return;
     }
     if (Buffer.compare(known.command, command) !== 0)
@@ -202,7 +202,7 @@ export class LogChecks {
         this.#parts.fail('I4', `grant ${id} is in the ledger at entry ${index}, but was never granted or has ended`);
     }
     if (grants !== this.#grants.size)
-      this.#parts.fail('I4', `${this.#grants.size} grants stand at entry ${index}, the ledger has ${grants}`);
+      this.#parts.fail('I4', `${this.#grants.size} grants should exist at entry ${index}, the ledger has ${grants}`);
   }
 
   #note(event: LedgerEvent, index: number): void {
@@ -214,7 +214,7 @@ export class LogChecks {
     } else if (event.kind === 'ended') {
       const { id, feature } = event.grant;
       if (!this.#grants.delete(id))
-        this.#parts.fail('I4', `grant ${id} ended with entry ${index}, although it did not stand`);
+        this.#parts.fail('I4', `grant ${id} ended with entry ${index}, although it did not exist`);
       if (unheldEnds.has(event.reason)) this.#parts.released(id);
       if (this.#parts.isHeld(id))
         this.#parts.fail(
@@ -226,7 +226,7 @@ export class LogChecks {
     } else if (event.kind === 'borrowEnded') {
       const { id, feature } = event.grant;
       if (!this.#grants.delete(id))
-        this.#parts.fail('I4', `borrow ${id} ended with entry ${index}, although it did not stand`);
+        this.#parts.fail('I4', `borrow ${id} ended with entry ${index}, although it did not exist`);
       if (this.#parts.isHeld(id))
         this.#parts.fail(
           'I3',
@@ -235,7 +235,10 @@ export class LogChecks {
     } else if (event.kind === 'lingering') {
       this.#grants.set(event.grant.id, event.grant);
     } else if (event.kind === 'lingered' && !this.#grants.delete(event.grant.id)) {
-      this.#parts.fail('I4', `seats of ${event.grant.id} lingered no more with entry ${index}, although they did not`);
+      this.#parts.fail(
+        'I4',
+        `seats of ${event.grant.id} stopped lingering with entry ${index}, although they were not lingering`,
+      );
     }
   }
 }

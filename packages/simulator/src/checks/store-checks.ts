@@ -18,7 +18,7 @@ export function watchForDamage(
     const { damagedAt } = disk;
     disk.damagedAt = undefined;
     if (damagedAt !== undefined && contents.damage === undefined)
-      fail('I8', `${server} takes its log for whole, although ${damagedAt.file} is damaged at ${damagedAt.offset}`);
+      fail('I8', `${server} reports its log as intact, although ${damagedAt.file} is damaged at ${damagedAt.offset}`);
     return contents;
   };
   return watching(store, { open });

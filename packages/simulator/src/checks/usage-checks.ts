@@ -63,6 +63,6 @@ export class UsageChecks {
     };
     const { broken } = await checkUsage([{ source: 'log', line: 1, texts }], { vendorKey: vendor.publicKey, visit });
     if (broken !== null) this.#fail('usage', `record ${broken.record} does not hold: ${broken.message}`);
-    if (told.join() !== this.#events.join()) this.#fail('usage', 'the record tells of other grants than the log');
+    if (told.join() !== this.#events.join()) this.#fail('usage', 'the usage record and the log have different grants');
   }
 }

@@ -278,10 +278,10 @@ export class StoreOrdeal {
     if (this.#random.chance(0.5)) endTrouble(this.#disk);
     if (code === 'STORE_FULL' || code === 'STORE_BLOCKED') return this.#expected.refused();
     if (code === inDoubt) return this.#expected.leftInDoubt();
-    insist(code === 'STORE_FAILED', () => `a fault comes out as ${code}`);
+    insist(code === 'STORE_FAILED', () => `a fault is reported as ${code}`);
     endTrouble(this.#disk);
     const again = await this.#codeOf(store.write({ vote: this.#expected.log.vote }));
-    insist(again === 'STORE_FAILED', () => `after STORE_FAILED a write comes out as ${again}`);
+    insist(again === 'STORE_FAILED', () => `after STORE_FAILED a write results in ${again}`);
     await this.#reopen(store);
   }
 

@@ -105,7 +105,10 @@ class Reader {
     const entry = this.#entries.get(together) ?? taken.entry;
     this.#entries.set(together, entry);
     if (entry === taken.entry) return undefined;
-    return broken('I5', `${client} was given ${grant} with entry ${taken.entry}, and what it belongs to with ${entry}`);
+    return broken(
+      'I5',
+      `${client} was given ${grant} with entry ${taken.entry}, and the rest of its checkout with ${entry}`,
+    );
   }
 }
 

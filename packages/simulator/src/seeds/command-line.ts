@@ -32,19 +32,19 @@ export interface Command {
 export const usage = `npm run sim -- [--seeds N] [--seed S] [--seconds V] [--for T] [--jobs N] [--trace LINES] [--json]
                [--schedule FILE] [--shrink] [--history FILE] [--planted-bugs [--bug NAME] [--record]]
 
-  --seeds N        run N seeds, from S on (default 50; 1 where --seed is given)
+  --seeds N        run N seeds, from S on (default 50; 1 with --seed)
   --seed S         the first seed (default: drawn, and printed)
   --seconds V      virtual seconds of each run before everything is healed (default 30)
-  --for T          begin no other seed after so much real time, for example 110s or 2m
+  --for T          start no further seed after this much real time, for example 110s or 2m
   --jobs N         processes (default: one for each core)
   --trace LINES    lines of the trace that a failed seed prints (default 80)
   --json           print one line of JSON
   --schedule FILE  run the schedule in this file, as a failed run or --shrink has written it
-  --shrink         where the run fails: look for the smallest schedule that breaks the same promise, and write it to a file
-  --history FILE   of one seed or schedule: write what clients asked and were told, one line of JSON each
+  --shrink         if the run fails, look for the smallest schedule that breaks the same promise, and write it to a file
+  --history FILE   for one seed or schedule: write the clients' calls and outcomes as JSON Lines
   --planted-bugs   put known bugs into the sources, one by one, and require that each is found within N seeds (default 400)
   --bug NAME       with it: only this one
-  --record         with it: write down for the tests which seeds have found them`;
+  --record         with --planted-bugs: record for the tests which seeds found them`;
 
 /** Reads the command line. Throws an error whose message says what is wrong with it. */
 export function parseCommand(args: readonly string[]): Command {

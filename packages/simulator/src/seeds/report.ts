@@ -16,7 +16,7 @@ export function summaryLines(outcome: SeedsOutcome, wallMs: number): readonly st
     `${seeds} seeds in ${Math.round(wallMs / 1_000)} s: ${events} events (${rate}/s), ${hours} virtual hours`,
     `${entries} entries of the log, ${grants} grants, ${terms} terms with somebody in control, ${judged} waits for control judged`,
     `faults: ${countsLine(faults)}`,
-    `deeds of the operator: ${countsLine(deeds)}`,
+    `actions of the operator: ${countsLine(deeds)}`,
     `sometimes: ${countsLine(outcome.rarePaths)}`,
   ];
 }

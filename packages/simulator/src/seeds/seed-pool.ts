@@ -62,7 +62,7 @@ function startWorker(program: string): Worker {
         const timer = runtime.setTimer(taskMsMax, () => {
           isAlive = false;
           child.kill('SIGKILL');
-          settle(lost(task, `it did not come to an end within ${taskMsMax / 1_000} s`));
+          settle(lost(task, `it did not finish within ${taskMsMax / 1_000} s`));
         });
         child.on('message', settle).on('exit', died);
         child.send(task);

@@ -133,7 +133,7 @@ function drawExchange(random: SeededRandom, servers: number, seconds: number): S
 export function parseSchedule(text: string): Schedule {
   const parsed = scheduleSchema.safeParse(JSON.parse(text));
   if (parsed.success) return parsed.data;
-  throw new TypeError(`This is no schedule of the simulator: ${z.prettifyError(parsed.error)}`);
+  throw new TypeError(`This is not a valid schedule: ${z.prettifyError(parsed.error)}`);
 }
 
 function drawServer(random: SeededRandom, servers: number): ScheduledFault['server'] {

@@ -167,7 +167,7 @@ export class Traveller {
     };
     const seat = standing().find((borrow) => borrow.host === this.name && borrow.untilMs === untilMs);
     if (seat === undefined) {
-      if (holds()) fail('I4', `${this.name} holds a borrow of ${feature} that stands in no ledger`);
+      if (holds()) fail('I4', `${this.name} holds a borrow of ${feature} that is in no ledger`);
     } else
       believed(this.name, {
         id: seat.id,

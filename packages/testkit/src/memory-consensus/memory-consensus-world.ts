@@ -36,7 +36,7 @@ export function memoryConsensusWorld({
 
   const until = async (condition: () => boolean): Promise<void> => {
     const isDone = await world.run({ until: condition, forMs: waitMsMax });
-    if (!isDone) throw new Error(`not so after ${waitMsMax} ms of virtual time`);
+    if (!isDone) throw new Error(`the condition is still false after ${waitMsMax} ms of virtual time`);
   };
 
   const server = (id: PeerId): ConsensusServer => {
