@@ -2,7 +2,7 @@ import type { LogEntry, Runtime, StateMachine } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { Applier } from './applier.ts';
 
-/** A clock that each look moves by a millisecond, and timers that fire when told. */
+/** A clock that advances by a millisecond with each read, and timers that the test fires. */
 function slowRuntime(): Runtime & { readonly timers: (() => void)[] } {
   let now = 0;
   const timers: (() => void)[] = [];

@@ -3,7 +3,7 @@ import { clampDelayMs } from './clocks.ts';
 import { type Alarm, pageTimers } from './page-timers.ts';
 
 let nowMs = 0;
-/** What the browser would fire, if it did. */
+/** The browser's pending timeouts, which don't fire by themselves. */
 let timeouts = new Map<number, () => void>();
 
 beforeEach(() => {

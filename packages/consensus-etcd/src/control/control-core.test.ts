@@ -23,7 +23,7 @@ class Subject {
     return this.tell({ kind: 'view', view: { ...nothingKnown, ...view } });
   }
 
-  /** Lets time pass until there is something to do; answers that, and how long it took. */
+  /** Advances time until the core has a step. Returns the step and the elapsed time. */
   upcoming(maxMs = 10_000): { readonly step: ControlStep | null; readonly afterMs: number } {
     const began = this.now;
     for (;;) {
@@ -63,7 +63,7 @@ describe('control on etcd', () => {
       subject.now += 100;
       expect(subject.tell({ kind: 'heard', term: 5 }).core.next(subject.now)).toBeNull();
     }
-    // Those of an older term are none.
+    // Signs of life from an older term don't count.
     subject.now += 900;
     expect(subject.tell({ kind: 'heard', term: 4 }).core.next(subject.now)).toMatchObject({ kind: 'challenge' });
   });

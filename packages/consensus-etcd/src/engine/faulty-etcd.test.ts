@@ -103,7 +103,7 @@ describeEtcd('an etcd that fails', () => {
       if (path !== '/v3/watch') return 'pass';
       watches += 1;
       if (watches > 1) return 'pass';
-      // Between its reading and its watching the log goes on, and etcd forgets that.
+      // Between the server's read and its watch, the log grows and etcd compacts those revisions.
       for (const text of numbers(5)) await triad.propose(text);
       await compact();
       return 'pass';

@@ -6,7 +6,7 @@ import { describeEtcd } from '../testing/describe-etcd.ts';
 import { buildEngineProcess, EngineProcesses } from '../testing/engine-processes.ts';
 import { until, wait } from '../testing/until.ts';
 
-/** What happens in the random story, from which seed. More of it: `LIC_ETCD_DEEDS=200`. */
+/** The length and the seed of the random scenario. For a longer one: `LIC_ETCD_DEEDS=200`. */
 const chaos = { deeds: Number(process.env['LIC_ETCD_DEEDS'] ?? 8), seed: process.env['LIC_ETCD_SEED'] ?? 'etcd' };
 
 describeEtcd('processes on etcd', () => {
@@ -17,7 +17,7 @@ describeEtcd('processes on etcd', () => {
   });
   afterAll(() => Promise.all([cluster.stop(), built[Symbol.asyncDispose]()]));
 
-  /** Three servers under load from eight sides until `story` is over; then all that was promised has to hold. */
+  /** Runs three servers under eight concurrent clients until `story` ends, then checks all guarantees. */
   async function underLoad(namespace: string, story: (engines: EngineProcesses) => Promise<void>): Promise<void> {
     await using engines = new EngineProcesses(built.program, {
       endpoints: cluster.endpoints,
@@ -39,7 +39,7 @@ describeEtcd('processes on etcd', () => {
     await engines.propose('last');
     const list = await engines.agreeOn('last');
     const texts = list.map((line) => line.slice(line.indexOf(' ') + 1));
-    // Nothing twice, nothing lost that was answered.
+    // No command is applied twice, and no acknowledged one is lost.
     expect(texts.length).toBe(new Set(texts).size);
     for (const [text, fate] of engines.fates) if (fate === 'applied') expect(texts).toContain(text);
     for (const [term, ids] of engines.terms) expect([term, ids.length]).toEqual([term, 1]);

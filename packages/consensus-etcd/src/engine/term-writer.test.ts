@@ -82,7 +82,8 @@ describeEtcd('a writer whose term is over', () => {
       await transact(gateway, { compare: [], success: [remove(keys.holder)] });
       const success = [put(keys.holder, holderValue('somebody', 'life')), read(keys.holder)];
       const { reads } = await transact(gateway, { compare: [], success });
-      // A term is the revision that made the key. That of the answer is a later one where etcd was slow, and the call was repeated.
+      // A term is the revision that created the key. The response has a later revision if etcd was slow and the call
+      // was retried.
       return reads[0]!.found[0]!.created;
     };
     const quiet = { gateway, keys, runtime, logger: silentLogger, onRefused: () => {} };

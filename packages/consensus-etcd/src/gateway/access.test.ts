@@ -87,7 +87,7 @@ function selfSigned(): { readonly cert: string; readonly key: string } {
   cert.serialNumber = '01';
   cert.validity.notBefore = new Date(Date.now() - 86_400_000);
   cert.validity.notAfter = new Date(Date.now() + 86_400_000);
-  // Without a common name: the gateway takes no certificate that has one, where there are passwords.
+  // No common name: with passwords enabled, the gateway refuses certificates that have one.
   const names = [{ name: 'organizationName', value: 'lic test' }];
   cert.setSubject(names);
   cert.setIssuer(names);

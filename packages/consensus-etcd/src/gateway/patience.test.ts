@@ -6,7 +6,7 @@ it('grows with slow answers, and with those that did not come, and shrinks again
   for (let count = 0; count < 20; count += 1) patience.took(5);
   expect(patience.for(0)).toBe(150);
   expect(patience.for(1_000_000)).toBe(250);
-  // One member that is gone changes little.
+  // One timeout of a lost member changes the estimate little.
   patience.took(150);
   expect(patience.for(0)).toBeLessThan(200);
   for (let count = 0; count < 20; count += 1) patience.took(300);

@@ -14,7 +14,8 @@ const vote = {
 } as const;
 const at1 = (options: CoreHarnessOptions = {}) => new CoreHarness({ term: 1, log: [1], ...options });
 
-// Each of these was in a system that people relied on. A ninth, a checksum error in mid-log taken for a torn tail, is in log/damage.test.ts.
+// Each of these bugs occurred in a production system. A ninth, a checksum error in mid-log taken for a torn tail, is in
+// log/damage.test.ts.
 describe('what others had wrong', () => {
   it('a vote was answered before it was durable, and given again after a crash', () => {
     const a = at1({ disk: 'manual' });
@@ -66,7 +67,7 @@ describe('what others had wrong', () => {
   it.each([1, 2, 3, 4, 5, 6, 7, 8])('two candidates duelled for ever (seed %i)', (seed) => {
     const net = new CoreNetwork({ members: ['a', 'b', 'c'], term: 1, log: [1], seed });
     net.crash('a');
-    // Both stand at the same instant, and each has its own vote on disk before it hears of the other.
+    // Both campaign at the same instant, and each has its own vote on disk before it hears of the other.
     for (const id of ['b', 'c']) net.at(id).campaign();
     for (const id of ['b', 'c']) {
       const other = id === 'b' ? 'c' : 'b';

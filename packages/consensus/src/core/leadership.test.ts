@@ -14,7 +14,7 @@ function acknowledge(a: CoreHarness, from: string, match: number): void {
   a.deliver(from, { type: 'appendReply', term: 2, match, incarnation: `${from}-1` });
 }
 
-/** Lets time go by while `from` answers every round. */
+/** Advances time while `from` answers every round. */
 function answerRounds(a: CoreHarness, forMs: number, from: readonly string[]): void {
   for (let ms = 0; ms < forMs; ms += 50) {
     a.advance(50);

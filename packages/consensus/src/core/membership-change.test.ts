@@ -322,7 +322,7 @@ describe('a configuration', () => {
     expect(a.take('d', 'witnessQuestion').length).toBeGreaterThan(0);
     a.deliver('d', { type: 'witnessAnswer', term: 2, known: null });
     expect(a.take('b', 'appendReply')).toEqual([]);
-    // Who is no member any more may know better than who is one now.
+    // A removed member may know more than the current ones.
     a.deliver('c', { type: 'witnessAnswer', term: 2, known: null });
     expect(a.take('b', 'appendReply')).toMatchObject([{ match: 2 }]);
   });

@@ -3,7 +3,7 @@ import { CoreHarness, type CoreHarnessOptions, harnessEntry } from '../harness/c
 import type { Message } from './messages.ts';
 import type { RaftState } from './state.ts';
 
-/** What a server of term 3 with two entries says to having `change` made to its state behind its back. */
+/** Corrupts the state of a server of term 3 with two entries by `change`. Returns a call that shows its reaction. */
 function afterwards(change: (state: RaftState) => void, options: CoreHarnessOptions = {}): () => void {
   const a = new CoreHarness({ term: 3, log: [1, 3], commit: 1, disk: 'manual', ...options });
   a.takeAll();

@@ -39,7 +39,7 @@ describe('a server whose invariant breaks', () => {
     await triad.propose(leader, 'x');
     const c = triad.servers.find((server) => server !== leader)!;
     triad.kill(c);
-    // Entries of a term that the disk never heard of.
+    // Entries of a term above the stored one.
     const entries = [{ index: 9, term: 7, kind: 'command' as const, data: Buffer.from('?') }];
     await triad.boot(c, undefined, {
       contents: { vote: { term: 1, votedFor: null }, snapshot: undefined, entries, damage: undefined },

@@ -76,7 +76,7 @@ describe('a disk that hangs', () => {
   });
 });
 
-/** A busy event loop: each of its turns takes so long. */
+/** A busy event loop: each of its turns takes `turnMs`. */
 function withTurnsOf(turnMs: number, runtime: Runtime): Runtime {
   return {
     now: () => runtime.now(),

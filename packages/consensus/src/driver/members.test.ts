@@ -30,7 +30,7 @@ describe('a stand-by that lost its disk', () => {
     expect(await triad.propose(a, 'by two')).toBe('31');
     triad.kill(a);
     await triad.boot(b);
-    // With the third down, who has just started waits 10 s before it votes.
+    // With the third down, a server that has just started waits 10 s before it votes.
     await triad.decided(15_000);
     expect(await triad.propose(triad.leader!, 'by the others')).toBe('32');
   });

@@ -4,7 +4,7 @@ import { paced } from './pace.ts';
 
 const workMs = 2;
 
-/** When each of five chunks was read by someone who needs `workMs` for each, with so many rests before each. */
+/** The times at which five chunks are read, with `workMs` of work for each and the given rests before them. */
 async function readAt(rests: readonly number[]): Promise<readonly number[]> {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('server');

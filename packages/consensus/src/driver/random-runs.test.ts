@@ -7,7 +7,7 @@ const seeds = Number(process.env.RAFT_RUNS ?? 12);
 const first = Number(process.env.RAFT_RUN ?? 1);
 const steps = 80;
 
-/** One run: faults of all kinds between proposals, at most one server down at a time, then peace. */
+/** One run: faults of all kinds between proposals, at most one server down at a time, then no more faults. */
 class Run {
   readonly #random;
   readonly #triad: TestTriad;
@@ -50,7 +50,7 @@ class Run {
     return this.#triad.servers.filter((server) => server.isUp);
   }
 
-  /** One step towards all servers as voters, with the lives that their folders have now; null where nothing is to be done. */
+  /** The next change towards all servers being voters with their current incarnations. Null if none is needed. */
   #nextMembers(): readonly ConfiguredMember[] | null {
     const { members, isChangingMembers } = this.#triad.leader!.consensus.status();
     for (const { id, member } of this.#triad.servers) {
@@ -129,7 +129,7 @@ class Run {
         return;
       }
       case 8: {
-        // One disk at a time may be lost, and not before the one lost last is made good.
+        // A disk may be lost only after the last lost one has been refilled.
         const { leader } = this.#triad;
         if (this.#up.length < servers.length || leader === undefined || this.#nextMembers() !== null) return;
         const { term } = leader.consensus.status();
@@ -147,7 +147,7 @@ class Run {
         return;
       }
       case 6: {
-        // A link that is replaced by a new one takes what was under way with it.
+        // Replacing a link loses its messages in flight.
         hub.open(server.id, other.id);
         return;
       }

@@ -12,7 +12,7 @@ async function proposeMany(triad: TestTriad, leader: TestServer, count: number):
   }
 }
 
-/** Works so long on each chunk of a snapshot, ms. */
+/** The work for each chunk of a snapshot. */
 const chunkMs = 1_000;
 
 class SlowMachine extends ListMachine {
@@ -100,7 +100,7 @@ describe('snapshots', () => {
     await triad.until(() => c.machine.list.length === 250);
     expect(c.machine.restores).toBe(1);
     expect(c.machine.list).toEqual(leader.machine.list);
-    // From now on it follows by the log, and counts.
+    // From now on the server follows the log and counts for the quorum.
     triad.kill(triad.server('b'));
     expect(await triad.propose(leader, 'counts')).toBe('251');
   });

@@ -28,7 +28,7 @@ describe('crashes', () => {
     const first = machine.makeStore();
     await first.open();
     await first.write({ entries: [{ index: 1, term: 1, kind: 'command', data: new Uint8Array(8) }] });
-    // The system says once that the sync failed, and then takes the pages for written.
+    // The operating system reports the failed sync once, and then marks the pages clean.
     machine.disk.failNext('STORE_FAILED');
     await expect(
       first.write({ entries: [{ index: 2, term: 1, kind: 'command', data: new Uint8Array(8) }] }),

@@ -49,7 +49,7 @@ function changed(bytes: Uint8Array, change: (copy: Uint8Array) => void): Uint8Ar
   return copy;
 }
 
-/** Behind the last record; in these logs the seal stands in a later page. */
+/** The offset after the last record. In these logs the seal is in a later page. */
 function endOfLastBatch(bytes: Uint8Array): number {
   return bytes.subarray(0, 2 * segmentHeaderBytes - 256).findLastIndex((byte) => byte !== 0) + 1;
 }
@@ -87,7 +87,7 @@ describe('damage', () => {
         if (offset < lastBatch) expect(result, `byte ${offset}`).toBe('damage');
         if (result === 'damage') {
           expect(contents.damage?.file).toBe(segment);
-          // Named is the record that the byte is in, or the file's header.
+          // The reported offset is that of the byte's record, or of the file's header.
           expect(contents.damage?.offset).toBeLessThanOrEqual(offset);
         }
       }
@@ -246,7 +246,7 @@ describe('format version', () => {
       message: expect.stringContaining('version 2'),
       details: { found: 2, known: 1 },
     });
-    // The lock is free again: the version that knows it may come.
+    // The lock is released, so that a version that knows the format can open the store.
     await expect(machine.makeStore().open()).rejects.toMatchObject({ code: 'STORE_VERSION' });
   });
 });

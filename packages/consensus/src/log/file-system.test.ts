@@ -26,7 +26,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** Whether a sync was done before the event loop went on: what a thread does is not. */
+/** Whether a sync finished synchronously, and not on a thread. */
 async function isInPlace(options?: { readonly inPlace: boolean }): Promise<boolean> {
   let isDone = false;
   const syncing = file.sync(options).then(() => {
@@ -69,7 +69,7 @@ describe('on Windows', () => {
   it('no folder is synced, since that is refused there', async () => {
     const onWindows = nodeFileSystem(undefined, 'win32');
     await onWindows.makeFolder(join(folder, 'new', 'log'));
-    // Anywhere else this one would be missed.
+    // On any other platform the missing folder would be an error.
     await onWindows.syncFolder(join(folder, 'gone'));
     expect(await onWindows.list(join(folder, 'new'))).toEqual(['log']);
   });

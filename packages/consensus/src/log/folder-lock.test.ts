@@ -54,7 +54,7 @@ describe('folder lock', () => {
     await expect(other()).rejects.toThrow('EROFS');
     await release();
     await lockFolder(fileSystem, '/store', self);
-    // What is left of the released one is in nobody's way, but for another process it is a living one's.
+    // This process ignores the leftover of its released lock, but another process sees it as live.
     await expect(
       lockFolder(
         fileSystem,

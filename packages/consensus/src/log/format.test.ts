@@ -11,7 +11,7 @@ import { fillFixture, fixtureContents, fixtureOwner, fixtureSnapshot } from './t
 const fixtures = join(import.meta.dirname, 'fixtures');
 const names = await readdir(fixtures);
 
-/** In front of the reserve entries may be there or not. */
+/** Entries before the reserve snapshot are optional. */
 function sinceReserve(contents: StoreContents): StoreContents {
   const first = fixtureContents.entries[0]?.index ?? 0;
   return { ...contents, entries: contents.entries.filter(({ index }) => index >= first) };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { currentProcess, type ProcessTable } from './process-identity.ts';
 
-/** A machine without `/proc`: which processes have which id now, and what its program says of when they started. */
+/** A machine without `/proc`, with the start time that its system tool reports for each process id. */
 function machine(platform: string, started: Readonly<Record<number, string>>): ProcessTable {
   return {
     platform,

@@ -34,7 +34,7 @@ afterAll(() => rm(folder, { recursive: true }));
 
 type Writer = ChildProcessByStdio<null, Readable, null>;
 
-/** Starts a writer and answers it with its first line and an iterator over the others. */
+/** Starts a writer and returns it with its first line and an iterator over the others. */
 async function startWriter(
   directory: string,
 ): Promise<{ writer: Writer; opened: number; lines: AsyncIterator<string> }> {
@@ -44,7 +44,7 @@ async function startWriter(
   return { writer, opened: Number(/^opened (\d+)$/.exec(String(first.value))?.[1]), lines };
 }
 
-/** Kills it and answers the highest index that it printed. */
+/** Kills the writer and returns the highest index that it printed. */
 async function kill(writer: Writer, lines: AsyncIterator<string>, after: number): Promise<number> {
   let highest = after;
   writer.kill('SIGKILL');

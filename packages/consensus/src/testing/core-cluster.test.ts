@@ -6,7 +6,8 @@ import { failedSeeds } from './core-cluster-seeds.ts';
 /** How long fresh seeds are tried for each number of servers. Milliseconds. */
 const freshSeedsMs = process.env.LIC_LONG === '1' ? 10_000 : 1_000;
 
-// RAFT_SEEDS=5000 runs so many for each number of servers, however long it takes; RAFT_SEED=… RAFT_SEEDS=1 repeats one.
+// RAFT_SEEDS=5000 runs that many seeds for each number of servers, however long it takes; RAFT_SEED=… RAFT_SEEDS=1
+// repeats one.
 const seeds = Number(process.env.RAFT_SEEDS ?? Number.POSITIVE_INFINITY);
 const first = Number(process.env.RAFT_SEED ?? Date.now() % 1_000_000_000);
 const isTimed = process.env.RAFT_SEEDS === undefined;
@@ -68,7 +69,7 @@ describe.each([3, 5, 1])('%i cores under random faults', (count) => {
       for (const [name, times] of Object.entries(runSeed(count, seed))) reached[name] = (reached[name] ?? 0) + times;
       ran += 1;
     }
-    // Faults that never come about prove nothing.
+    // Faults that never occur prove nothing.
     const wanted = count === 1 ? ['reads'] : ['wipes', 'admissions', 'changes', 'restores', 'reads'];
     if (ran >= 20) expect(wanted.filter((name) => reached[name] === 0)).toEqual([]);
   }, 3_600_000);

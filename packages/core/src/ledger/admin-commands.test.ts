@@ -66,7 +66,7 @@ describe('install', () => {
     const endings = (events: readonly LedgerEvent[]) => events.filter(({ kind }) => kind === 'ending').length;
     expect(endings(install(rig, [{ name: 'merge', count: 1 }]).events)).toBe(step);
     expect(rig.ledger.nextDeadlineMs()).toBe(rig.atMs);
-    // The next step comes before the command's own work, which ends the very grant that the one after would begin with.
+    // The next sweep runs before the checkin, which ends exactly the grant that the following sweep would begin with.
     const { reply, events } = rig.run({ kind: 'checkin', ...a.envelope(), grant: grants[2 * step]! });
     expect([reply.kind, endings(events)]).toEqual(['done', step]);
     expect(endings(rig.run({ kind: 'tick' }).events)).toBe(4);

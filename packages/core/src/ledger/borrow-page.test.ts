@@ -13,7 +13,7 @@ it('docs/licensing.md says what borrows come to', () => {
     const borrow = sessionId(`${who}-${feature}`);
     if (verb === 'return') return rig.reply({ kind: 'return', borrow }).kind === 'ok' ? 'returned' : 'refused';
     const untilMs = rig.atMs + Number(minutes) * 60_000;
-    // Each line asks in a session of its own, as a client that was started anew does.
+    // Each line asks in a session of its own, as a restarted client does.
     const client = rig.client(`${who}-${rig.index}`, { user: who, host: who });
     const reply = verb === 'out' ? client.checkout(feature) : client.borrow(feature, { borrow, untilMs });
     if (reply.kind === 'denied') return reply.denial.code;

@@ -167,7 +167,7 @@ describe('borrowed seats', () => {
     const ask = (name: string, who: object, request: BorrowOptions) =>
       rig.client(`${name}-${rig.index}`, { user: name, host: 'laptop', ...who }).borrow('compare', request);
     const ends = { untilMs: startMs + hourMs };
-    // Before there is a policy, which counts them all the same.
+    // These borrows precede the policy, which must still count them.
     ask('ann', { project: 'bridge' }, { ...ends, count: 2, borrow: sessionId('bridge') });
     rig.run(policy);
     ask('bob', {}, { ...ends, count: 2, address: '10.1.2.3' });
@@ -209,7 +209,7 @@ describe('borrowed seats', () => {
       untilMs: startMs + hourMs,
     });
     expect(rig.ledger.borrow('b999')).toBeUndefined();
-    // A copy of what was shown that comes after the return takes seats for nobody.
+    // A delayed copy of the presented borrow must take no seats after the return.
     rig.run(giveBack(sessionId('lost')));
     expect(rig.reply(lost)).toMatchObject({ kind: 'rejected', code: 'BORROW_RETURNED' });
     expect(rig.pool('compare')?.inUse).toBe(1);
@@ -247,7 +247,7 @@ describe('borrowed seats', () => {
     rig.run(giveBack(ann.session));
     rig.atMs += 30_000;
     rig.run({ kind: 'reclaim', session: ann.session, silentMs: hourMs });
-    // What was given back is forgotten by now, the session is not.
+    // The returned borrow is forgotten by now, but the session is not.
     rig.atMs += 40_000;
     rig.run({ kind: 'tick' });
     const restored = createLedger({ verifyLicense: () => undefined });

@@ -31,7 +31,7 @@ function checkout(name: string, seq: number): Extract<LedgerCommand, { kind: 'ch
   return { kind: 'checkout', ...request(name, seq), ...(seq === 1 ? { opening } : {}), feature: 'compare', count: 1 };
 }
 
-/** Records that each of the commands of a client's day looks at or changes. */
+/** The number of records that each typical client command reads or changes. */
 function visitsOf(state: LedgerState): readonly number[] {
   const session = sessionId('s7');
   const grants = [...state.sessionsById.get(session)!.outcomes.values()].map(({ serial }) => `g${serial}`);

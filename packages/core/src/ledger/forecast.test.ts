@@ -22,7 +22,7 @@ describe('the forecast of a checkout', () => {
         life.atMs += step.laterMs;
         life.apply(commandOf(step, life));
       }
-      // What is foreseen is so as of the last command.
+      // A forecast uses the license time of the last command.
       life.apply({ kind: 'tick', at: life.atMs });
       for (const [at, ask] of asks.entries()) {
         const { opening, ...command } = firstCheckout(ask, life, `asker-${at}`, isHalted && at === 0);
@@ -74,7 +74,7 @@ describe('the forecast of a checkout', () => {
   });
 });
 
-/** The step's checkout, as the first request of a session that nobody knows. It does not wait: nor does what is foreseen. */
+/** The step's checkout as the first request of a new session. Like a forecast, it does not wait. */
 function firstCheckout(ask: Step, life: ModelLife, name: string, isHalted: boolean): CheckoutCommand {
   const { waitMs: _waitMs, ...command } = commandOf({ ...ask, kind: 'checkout' }, life) as CheckoutCommand;
   const who = { user: `user-${ask.who}`, host: 'h', ...(ask.who === 1 ? { project: 'bridge' } : { product: 'cad' }) };

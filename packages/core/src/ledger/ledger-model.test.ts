@@ -15,15 +15,15 @@ import {
 import { isMetered } from './testing/model-terms.ts';
 import { viewsOfLedger, viewsOfModel } from './testing/model-views.ts';
 
-/** More find more: `LIC_MODEL_RUNS=2000`. */
+/** For a longer search: `LIC_MODEL_RUNS=2000`. */
 const runs = Number(process.env.LIC_MODEL_RUNS ?? (process.env.LIC_LONG === '1' ? 150 : 10));
 
 /** Model, ledger and a second ledger that now and then is replaced by a restored snapshot of the first. */
 class Trial extends ModelLife {
   twin: Ledger = createLedger({ verifyLicense: () => undefined });
-  /** Pools that a license, or the end of one file's period, made smaller than what is taken of them: I2's exception until it fits. */
+  /** Pools that a reload or an expired file has shrunk below their use. I2 exempts them until the use fits again. */
   readonly shrunk = new Set<string>();
-  /** What each pool had at the last look. */
+  /** Each pool's seats at the last check. */
   readonly seats = new Map<string, number>();
 
   constructor() {
@@ -41,7 +41,7 @@ class Trial extends ModelLife {
     }
     this.atMs += step.laterMs;
     const before = this.ledger.summary().licenseTimeMs;
-    // Any command brings about what is due, also one that is answered without the log: a tick does it then.
+    // Any command processes due deadlines. For one that is answered without the log, a tick does.
     const isDue = (this.ledger.nextDeadlineMs() ?? Number.POSITIVE_INFINITY) <= this.atMs;
     const command = commandOf(step, this);
     const { result, modelReply, bytes, foregone } = this.apply(command);
@@ -49,9 +49,9 @@ class Trial extends ModelLife {
     if (command.kind === 'acceptBorrow')
       for (const { feature, version } of this.ledger.pools()) this.shrunk.add(`${feature} ${version}`);
     expect(withoutIds(result.reply, this.keys.keyOf)).toEqual(modelReply);
-    // I9: a ledger that came by its state from a snapshot gives the same answer, events and hash.
+    // I9: a ledger restored from a snapshot gives the same answer, events and hash.
     if (foregone !== undefined && this.atMs <= before && !isDue) {
-      // What a server answers without the log is what the log would have come to, and the twin misses nothing.
+      // A reply without the log must equal the reply through the log, so the twin can skip the command.
       expect(foregone).toEqual(result.reply);
       expect(result.events).toEqual([]);
     } else expect(this.twin.apply(this.index, bytes)).toEqual(result);

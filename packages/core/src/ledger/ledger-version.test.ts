@@ -6,7 +6,7 @@ import { administratorsVersion, boundedDenialsVersion, recoverVersion, termsVers
 import { ledgerLimits } from './limits.ts';
 import { anyHash, type CheckoutOptions, LedgerRig, licenseText, startMs } from './testing/ledger-rig.ts';
 
-/** A log, and the snapshot and hash that the released code has come to with it. */
+/** A log, and the snapshot and hash that the released code computed from it. */
 interface Known {
   readonly log: readonly Uint8Array[];
   readonly snapshot: string;

@@ -38,7 +38,7 @@ describe('limits', () => {
       code: 'REFUSED',
       message: expect.stringContaining('remembered'),
     });
-    // What stands is no result to be dropped.
+    // A current grant is not a result, so it is never dropped.
     expect(a.checkout('compare', {}, 1)).toMatchObject({ kind: 'granted', grant: { id: grant } });
   });
 

@@ -23,7 +23,7 @@ describe('a checkout of several features', () => {
         { feature: 'build', count: 2, checkoutSeq: 3 },
       ],
     });
-    // The next request comes behind all of them.
+    // The next request's sequence number follows those of all items.
     expect(ann.checkout('compare')).toMatchObject({ kind: 'granted', grant: { checkoutSeq: 4 } });
   });
 

@@ -71,7 +71,7 @@ describe('changes of named users', () => {
       denial: { code: 'CHANGES_USED', earliestMs: startMs + 30 * dayMs },
     });
     expect(name({ user: 'dee' })).toMatchObject({ kind: 'rejected', code: 'CHANGES_USED' });
-    // Whose it was last gets it back for nothing.
+    // The seat's last user gets it back without using up a change.
     client('bob', 'home').take('cad');
     expect(users()).toEqual(['cem', 'bob']);
   });

@@ -29,7 +29,7 @@ function takeAs(state: LedgerState, name: string, seq: number): void {
   });
 }
 
-/** Runs a preview, and `meanwhile` at each point at which others have their turn. */
+/** Runs a preview, and calls `meanwhile` between its steps. */
 function run(state: LedgerState, meanwhile: (step: number) => void): PolicyPreview {
   const work = previewPolicy(state, document);
   for (let step = 0; ; step++) {
@@ -44,7 +44,7 @@ it('looks at a few grants a step, and at all of them as of its first one', () =>
   let steps = 0;
   const preview = run(state, (step) => {
     steps++;
-    // None of these was there when it began.
+    // None of these grants existed when the preview began.
     takeAs(state, `u${grants - 1 - step}`, 2);
     takeAs(state, `late${step}`, 1);
   });
@@ -54,7 +54,7 @@ it('looks at a few grants a step, and at all of them as of its first one', () =>
     denied: [{ user: 'u0', code: 'MAX_REACHED', has: 2, rule: { line: 3 } }],
     deniedCount: 1,
   });
-  // What stands by now is told by the next.
+  // The next preview sees the current grants.
   expect(run(state, () => {}).deniedCount).toBe(1 + steps);
 });
 

@@ -88,7 +88,7 @@ describe('recover', () => {
 
 describe('a ledger of version 1', () => {
   const older = { ledgerVersion: 1 } as const;
-  /** What the code that knew version 1 alone made of these commands. */
+  /** The hash of these commands in the code that knew only version 1. */
   const hashThen = '690a5b1f78d7a6d97c024878ee1d7141';
 
   it('has the hash that it had, and restores from a snapshot of then', async () => {

@@ -161,7 +161,7 @@ describe("a session's first request", () => {
     const first = a.checkoutCommand('compare');
     const second = a.checkoutCommand('compare');
     expect(rig.reply({ ...second, epoch: 1 })).toMatchObject({ code: 'UNKNOWN_SESSION' });
-    // Who knows an epoch was heard before: the session has ended and was forgotten, and must not begin again.
+    // A client with an epoch had a session before. That has ended and was forgotten, and must not begin again.
     expect(rig.reply({ ...first, epoch: 1 })).toMatchObject({ code: 'UNKNOWN_SESSION' });
     expect(rig.ledger.summary().sessions).toBe(0);
   });

@@ -61,7 +61,7 @@ describe('a shared seat', () => {
     const [entry] = rig.ledger.assignable(() => true);
     const { reply, events } = rig.run({ kind: 'assign', entry: entry!.id, epoch: 1 });
     expect(reply).toMatchObject({ kind: 'granted' });
-    // Two of the same command: the seat, and the one who waited to share it.
+    // One command grants both the seat and the queued checkout that shares it.
     expect(events).toMatchObject([{ kind: 'granted' }, { kind: 'granted', fromQueue: true }]);
     expect(rig.pool('compare')).toMatchObject({ inUse: 1, queued: 0 });
   });

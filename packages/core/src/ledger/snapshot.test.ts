@@ -103,7 +103,7 @@ describe('a snapshot', () => {
     const chunks = await taken(rig.ledger);
     const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
     expect(Math.max(...chunks.map(({ length }) => length))).toBeLessThanOrEqual(256 * 1024);
-    // Sessions included: the promise is without.
+    // This includes the sessions, although the promised size does not.
     expect(bytes / 10_000).toBeLessThan(60);
   });
 

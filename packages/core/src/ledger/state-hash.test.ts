@@ -168,17 +168,17 @@ describe('the hash of one record', () => {
         perLane[lane]!.add(part);
       });
     }
-    // 5000 draws out of 2^32 are expected to meet 0.003 times.
+    // 5000 draws out of 2^32 are expected to collide 0.003 times.
     for (const lane of perLane) expect(lane.size).toBeGreaterThan(4990);
   });
 });
 
-/** The records of the first random life that has some of every kind at its end. */
+/** The records of the first random run that has some of every kind at its end. */
 function recordsOfAllKinds(): LedgerRecord[] {
   for (let seed = 1; seed <= 500; seed++) {
     const life = new RandomLife();
     for (const event of fc.sample(eventArbitrary, { seed, numRuns: 300 })) life.live(event);
-    // Whatever they came to: in the end somebody waits.
+    // Ensures that the run ends with a queued checkout.
     for (const what of ['opened', 'checkout', 'wait', 'wait'] as const)
       for (const who of [0, 1, 2, 3, 4]) life.live({ what, who, pick: 1, laterMs: 0 });
     const records = recordsOf(stateOf(life.rig.log));
@@ -240,7 +240,7 @@ function variantsOf(record: LedgerRecord): LedgerRecord[] {
     [kinds.meter]: ['endMs'],
     [kinds.session]: ['grants', 'queued', 'results', 'untold', 'firstResult', 'lastResult'],
   };
-  // What is not there in most grants makes a difference where it is.
+  // Optional fields must affect the hash if they are present.
   const rare =
     record.kind === kinds.grant
       ? { covered: undefined, share: undefined, endsOnDisconnect: false, isOverdraft: false }

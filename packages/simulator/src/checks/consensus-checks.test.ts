@@ -16,7 +16,7 @@ const standby: ConsensusStatus = {
   trouble: null,
 };
 
-/** A consensus that says what it is told to. */
+/** A consensus whose status the test sets. */
 class FakeConsensus {
   now: ConsensusStatus = standby;
   events: ConsensusEvents = {};

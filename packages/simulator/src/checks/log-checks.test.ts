@@ -43,7 +43,7 @@ const grant = (id: string, of = 'a', checkoutSeq = 1, count = 1): GrantView => (
   reclaim: 'lease',
 });
 
-/** A ledger that says what it is told to. */
+/** A ledger whose views the test sets. */
 class FakeLedger {
   licenseTimeMs = 0;
   stateHash = 'one';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { LedgerRig } from '../../../core/src/ledger/testing/ledger-rig.ts';
 import { RuleChecks } from './rule-checks.ts';
 
-/** What the checks find where the last entry of a run is not what the ledger made of it. */
+/** The violations found if `change` falsifies the result of a run's last entry. */
 function found(change: (result: LedgerResult) => LedgerResult): readonly string[] {
   const rig = new LedgerRig([{ name: 'compare', count: 1 }]);
   const ann = rig.client('ann');

@@ -5,10 +5,10 @@ import { conversationNames, recordConversation } from './conversations.ts';
 import type { ConversationLine } from './recorder.ts';
 import { welcomeVectors } from './welcomes.ts';
 
-// `npm test -- conversations` with this set writes the files anew; otherwise a difference fails.
+// `npm test -- conversations` with this set regenerates the files; otherwise a difference fails.
 const isGenerating = process.env.LIC_GENERATE === '1';
 
-/** Texts that are random or come from the state before, and numbers that go with the moment: they say nothing of the protocol. */
+/** Random, state-dependent and time-dependent values, which say nothing about the protocol. */
 const volatileTexts = new Set([
   'bootId',
   'instance',
@@ -23,7 +23,7 @@ const volatileTexts = new Set([
 ]);
 const volatileNumbers = /^term$|Ms$/;
 
-/** The same with the kind of value in the place of each volatile one. */
+/** Replaces each volatile value with its type. */
 function masked(value: unknown, key = ''): unknown {
   if (Array.isArray(value)) return value.map((item) => masked(item, key));
   if (typeof value === 'object' && value !== null)

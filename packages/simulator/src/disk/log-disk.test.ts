@@ -42,7 +42,7 @@ describe('a simulated disk', () => {
       const sectors = [0, 1, 2].map((at) => bytes.subarray(at * sectorBytes, (at + 1) * sectorBytes));
       kept.add(sectors.map((sector) => sector[0]).join());
       for (const sector of sectors) {
-        // New in front, old behind.
+        // A torn sector has new bytes first, then old ones.
         const cut = sector.indexOf(1);
         if (cut > 0) torn++;
         expect(sector.every((byte, at) => byte === (cut === -1 || at < cut ? 2 : 1))).toBe(true);
@@ -104,7 +104,7 @@ describe('a simulated disk', () => {
       disk.crash({ lose: () => random.chance(0.5) });
       found.add(disk.names().join());
     }
-    // The last one only where changes need not stay in their order.
+    // The last outcome needs a file system that reorders changes.
     expect(found).toEqual(new Set(['file', 'file,new', 'new,renamed', 'renamed']));
   });
 

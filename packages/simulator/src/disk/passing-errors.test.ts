@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { LogDisk } from './log-disk.ts';
 import { simulatedLogStore } from './simulated-log-store.ts';
 
-/** All that pass: `systemErrorKind`. A short run tries one of each kind. */
+/** All errors that `systemErrorKind` counts as temporary. A short run tries one of each kind. */
 const codes =
   process.env.LIC_LONG === '1'
     ? [
@@ -13,7 +13,7 @@ const codes =
         ...['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS', 'EAGAIN', 'EINTR', 'EBUSY', 'ETIMEDOUT', 'EROFS'],
       ]
     : ['ENOSPC', 'EMFILE'];
-/** What is refused for a moment is done within so many attempts. */
+/** A temporarily refused call must succeed within this many attempts. */
 const attemptsMax = 5;
 
 const entries = (from: number, to: number, term = 1): LogEntry[] =>
@@ -30,7 +30,7 @@ async function* state(index: number): AsyncGenerator<Uint8Array> {
   for (let part = 0; part < 3; part++) yield new Uint8Array(500).fill(index + part);
 }
 
-/** Tries again what passes, as the servers do. */
+/** Retries after temporary errors, as the servers do. */
 async function patiently<Value>(work: () => Promise<Value>): Promise<Value> {
   for (let attempt = 1; ; attempt++)
     try {
@@ -60,7 +60,10 @@ async function expectAll(store: LogStore, contents: StoreContents): Promise<void
   expect(await store.readOwner()).toEqual(Uint8Array.of(2));
 }
 
-/** A life with everything in it: log, owner's record, snapshots, one from elsewhere, restoring, and two openings. Nothing in it may be lost. */
+/**
+ * A run with every operation: log, owner's record, snapshots, one from another server, restoring, and two openings.
+ * Nothing in it may be lost.
+ */
 async function live(disk: LogDisk): Promise<void> {
   const store = simulatedLogStore(disk, { segmentBytes: 8_192 });
   await patiently(() => store.open());
@@ -86,7 +89,7 @@ async function live(disk: LogDisk): Promise<void> {
   await expectAll(store, await patiently(() => store.open()));
   await store.close();
   expect(disk.handles).toBe(0);
-  // What was acknowledged is on the platter.
+  // Acknowledged writes must be durable.
   disk.crash();
   const next = simulatedLogStore(disk, { segmentBytes: 8_192 });
   await expectAll(next, await next.open());
@@ -94,7 +97,7 @@ async function live(disk: LogDisk): Promise<void> {
 
 const newDisk = () => new LogDisk(seededRandom('passing'));
 
-/** The calls of one life, in order. */
+/** The calls of one run, in order. */
 async function callsOfOneLife(): Promise<DiskCall[]> {
   const disk = newDisk();
   const calls: DiskCall[] = [];

@@ -40,7 +40,7 @@ async function settle(): Promise<void> {
   for (let turn = 0; turn < 200; turn++) await Promise.resolve();
 }
 
-/** What the platter has, as a process finds it after a power cut now. */
+/** The contents that a process would find after a power cut now. */
 async function afterPowerCut(disk: LogDisk): Promise<StoreContents> {
   disk.crash();
   return simulatedLogStore(disk).open();
@@ -54,7 +54,7 @@ describe('a full disk', () => {
     disk.isFull = true;
     let next = 4;
     let failure: unknown;
-    // What is left of this segment and the next one is there already.
+    // The rest of this segment and the next one are already allocated.
     while (failure === undefined && next < 1_000) {
       failure = await store.write({ entries: [entry(next)] }).then(
         () => undefined,
@@ -180,7 +180,7 @@ describe('an I/O error', () => {
 });
 
 describe('a failed sync', () => {
-  /** Processes see entry 4, which the platter has not; the system has forgotten that it owes it. */
+  /** Entry 4 is visible but not durable, and the operating system has marked its pages clean. */
   async function afterFailedSync(): Promise<{ readonly disk: LogDisk; readonly store: LogStore }> {
     const { disk, store } = await smallStore();
     disk.faults.inject({ meets: calls('sync', /^log-.*seg$/), code: 'EIO' });

@@ -2,7 +2,7 @@ import { runtime } from '@lic/runtime';
 import { describe, expect, it } from 'vitest';
 import { type OrdealCounts, StoreOrdeal } from './store-ordeal.ts';
 
-/** Seeds that found something once: what, see the history of this line. */
+/** Seeds that once found a bug. The history of this line says which. */
 const recordedSeeds: readonly number[] = [574, 2609, 2925, 4839, 1_221_791_460, 1_204_702_075, 234_226_970];
 /** How long fresh seeds are tried, ms. */
 const freshMs = Number(process.env.LIC_STORE_ORDEAL_MS ?? 3_000);
@@ -24,7 +24,7 @@ describe('the log through crashes, faults and rot', () => {
     const sum: OrdealCounts = { lives: 0, acknowledged: 0, faults: 0, damaged: 0, salvaged: 0 };
     const beganMs = runtime.monotonic();
     const base = new DataView(runtime.random(4).buffer).getUint32(0);
-    // At least so many that all kinds of things have happened.
+    // At least enough seeds for every kind of event to occur.
     for (let count = 0; count < 40 || runtime.monotonic() - beganMs < freshMs; count++) {
       const counts = await runSeed(base + count);
       for (const key of Object.keys(sum) as (keyof OrdealCounts)[]) sum[key] += counts[key];

@@ -5,12 +5,15 @@ import { plantedBugs } from './planted-bugs.ts';
 import { searchFor } from './planted-search.ts';
 import { plantedSeeds } from './planted-seeds.ts';
 
-/** One that consensus breaks, one of the servers' sessions, one of the ledger: enough to see that the search works. */
+/** One bug each in consensus, sessions and the ledger: enough to show that the search works. */
 const fewBugs = ['own-vote-before-persisted', 'heartbeat-without-round', 'seat-oversold'];
 const isLong = process.env.LIC_LONG === '1';
 const bugs = plantedBugs.filter(({ name }) => isLong || fewBugs.includes(name));
 
-/** From the seed that found it last on: where the product has changed, that seed may do other things. Few bugs need more than a handful. */
+/**
+ * The search starts at the recorded seed, which may miss the bug after the product has changed. Few bugs need more than
+ * a handful of seeds.
+ */
 const seeds = 100;
 
 async function findAgain(bug: PlantedBug): Promise<string> {

@@ -24,7 +24,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true }));
 
-/** Another first seed for each state of the packages, so that what fails there fails again; any where there is no commit. */
+/** Derives the first seed from the packages' Git tree, so that a failure is repeatable. Random without a commit. */
 function freshSeed(): number {
   try {
     const tree = execFileSync('git', ['rev-parse', 'HEAD:packages'], { encoding: 'utf8', stdio: 'pipe' });
@@ -34,7 +34,7 @@ function freshSeed(): number {
   }
 }
 
-/** Runs the simulator in processes of its own; answers what it prints. */
+/** Runs the simulator in processes of its own; returns its output. */
 function simulate(...args: readonly (string | number)[]): Promise<{ readonly text: string; readonly code: unknown }> {
   return new Promise((resolve) => {
     execFile(process.execPath, [program, ...args.map(String)], { cwd: folder }, (error, stdout) =>

@@ -4,7 +4,7 @@ import { type FullHouseOptions, fullHouse } from './full-house.test.fixture.ts';
 import type { RunReport } from './run-report.ts';
 import { Simulation } from './simulation.ts';
 
-/** Runs it, and answers what broke with the end of its trace. `control`: how often somebody gained it. */
+/** Runs the scenario, and returns any violation with the end of the trace. `control`: how often control was gained. */
 async function outcomeOf(
   options: FullHouseOptions,
 ): Promise<{ readonly broken: string | undefined; readonly control: number; readonly report: RunReport }> {

@@ -70,7 +70,7 @@ it('who sends the token itself, as lic of the first release does, is served and 
   expect(notices).toEqual([expect.stringContaining('The secret itself was sent with requests of admin.token from')]);
 });
 
-/** Gives somebody a right, whose secret is the name. */
+/** Adds an administrator whose secret is the name. */
 async function add(control: ClusterServer, link: ScriptedLink, name: string, role: AdminRole, forMs?: number) {
   const { publicKey: key } = await adminKeyOf(name);
   const request = { verb: 'adminAdd' as const, name, key, role, ...(forMs === undefined ? {} : { forMs }) };

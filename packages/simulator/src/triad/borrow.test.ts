@@ -32,7 +32,7 @@ function borrowOn(link: ScriptedLink, changes: Partial<BorrowMessage> = {}): Bor
   };
 }
 
-/** What a server lends that a license of the same vendor names, in another triad. */
+/** A borrow token from another triad of the same vendor. */
 async function tokenOfOthers(): Promise<string> {
   const others = await Promise.all(
     (await nameServers(3)).map(async (server) => ({ ...server, identity: await keyPair(100 + server.rank) })),
@@ -54,7 +54,7 @@ describe('a borrow', () => {
     if (first.t !== 'borrowed') throw new Error(JSON.stringify(first));
     const { untilMs, sinceMs } = first.borrow;
     expect(untilMs - sinceMs).toBe(hourMs);
-    // Its answer is lost with its server; the next in control answers the repeat, and signs anew.
+    // Its answer is lost with its server; the next in control answers the repeat, and signs again.
     control.kill();
     const next = await cluster.control();
     const later = await cluster.link(next);
@@ -146,7 +146,7 @@ describe('a borrow', () => {
       code: 'BORROW_REFUSED',
       details: { reason: 'BORROW_INVALID' },
     });
-    // The vendor has signed licenses for others, too: what their servers lend is not taken from here.
+    // Borrows from other triads of the same vendor are not accepted.
     expect(await refused.ask({ t: 'present', id: refused.nextId(), token: await tokenOfOthers() })).toMatchObject({
       t: 'error',
       code: 'BORROW_REFUSED',
@@ -167,7 +167,7 @@ describe('a borrow', () => {
     expect(open.holds).toBe(true);
     await cluster.during(later.returnBorrow(store));
     expect([open.holds, await inUse(), store.text]).toEqual([false, 0, undefined]);
-    // A copy of what was shown, late on its way.
+    // A delayed copy of the presented borrow.
     expect(await refused.ask({ ...shown, id: refused.nextId() })).toMatchObject({
       code: 'BORROW_REFUSED',
       details: { reason: 'BORROW_RETURNED' },

@@ -10,7 +10,7 @@ const features = [
   { name: 'build', version: '1.0', count: 2, leaseSeconds: 10, reclaim: 'disconnect' as const },
 ];
 
-/** Few values for each field, so that messages of one run meet; the odd ones among them are wrong on purpose. */
+/** Few values for each field, so that the messages of a run collide. Some are invalid on purpose. */
 const ids = ['A', 'B', 'C'].map((letter) => letter.repeat(22));
 const session = fc.constantFrom(...ids);
 const small = fc.integer({ min: 1, max: 4 });

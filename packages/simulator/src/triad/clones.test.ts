@@ -59,7 +59,7 @@ async function startDoubled() {
   const session = await cluster.session(first);
   await cluster.run(2_000);
   const clone = await cloneOf(cluster, third);
-  // What the first of the two acknowledges from now on the other one lacks.
+  // The clone lacks whatever the original acknowledges from now on.
   await session.hold();
   await cluster.run(500);
   cluster.network.partition([third.name], [second.name]);
@@ -124,7 +124,7 @@ describe('two processes of one server, each linked to another peer', () => {
     );
     expect(tookPartAsBefore).toBe(false);
     expect(third.state).toBe('fenced');
-    // What it had lacked it has now: it may decide who is in control.
+    // The server has caught up, so its vote can decide an election.
     first.kill();
     expect((await cluster.control()).server.inspect().ledger.summary().grants).toBe(1);
   });

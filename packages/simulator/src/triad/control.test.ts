@@ -5,7 +5,7 @@ import type { ClusterServer } from '../cluster/cluster-server.ts';
 
 const names = (servers: readonly ClusterServer[]): string[] => servers.map(({ name }) => name);
 
-/** One checkout and checkin after the other while `during` runs; answers how each of them went. */
+/** One checkout and checkin after the other while `during` runs; returns their outcomes. */
 async function workDuring(cluster: Cluster, during: () => Promise<unknown>): Promise<readonly string[]> {
   const client = cluster.client();
   const pause = cluster.world.runtime('work');
@@ -50,10 +50,10 @@ describe('a drain', () => {
     expect(new Set(outcomes)).toEqual(new Set(['granted']));
     const second = await cluster.control();
     expect(second.rank).toBe(2);
-    // Told before it happened, and to whom it goes.
+    // Clients are told before the handover, with its target.
     expect(link.heard.find(({ t }) => t === 'moving')).toMatchObject({ to: { rank: 2 } });
     for (const { server } of cluster.servers) expect(server.inspect().ledger.summary().drained).toEqual([first.key]);
-    // However well it is, and over restarts.
+    // This holds however healthy the server is, and across restarts.
     await cluster.run(15_000);
     expect(names(cluster.inControl())).toEqual([second.name]);
     first.kill();
@@ -62,7 +62,7 @@ describe('a drain', () => {
     expect(names(cluster.inControl())).toEqual([second.name]);
     await (await cluster.link(second)).admin(second.adminToken, { verb: 'undrain', server: first.name });
     const gaveBackMs = await cluster.until('the failback', () => cluster.inControl().includes(first), 30_000);
-    // It must have been fit for so long, not only up.
+    // It must have been fit for this long, not only up.
     expect(gaveBackMs).toBeGreaterThan(9_500);
     expect(lines(second, 'could not be moved')).toBe(0);
   });
@@ -111,7 +111,7 @@ describe('a transfer', () => {
     expect(new Set(outcomes)).toEqual(new Set(['granted']));
     await cluster.run(30_000);
     expect(names(cluster.inControl())).toEqual([third.name]);
-    // A planned change is none: it takes the suspension along.
+    // A planned change does not end the suspension of failback, but passes it on.
     const say = async (verb: 'drain' | 'undrain', server: string): Promise<void> => {
       const control = await cluster.control();
       await (await cluster.link(control)).admin(control.adminToken, { verb, server });
@@ -222,7 +222,7 @@ describe('SIGTERM', () => {
     expect(new Set(outcomes)).toEqual(new Set(['granted']));
     expect(stopMs).toBeLessThan(1_000);
     const moving = link.heard.filter(({ t }) => t === 'moving');
-    // At once, with nobody named, and before it happens with the one that takes it.
+    // One notice at once without a target, and one with the target before the handover.
     expect(moving).toMatchObject([{ to: null }, { to: { rank: 2 } }]);
     expect(link.closed?.kind).toBe('orderly');
     const second = await cluster.control();
@@ -277,7 +277,7 @@ describe('a clock alarm', () => {
     await cluster.until('the handover', () => cluster.inControl().some((server) => server !== first), 10_000);
     const second = await cluster.control();
     expect((await cluster.status(second)).servers[0]).toMatchObject({ rank: 1, clockAlarm: true, state: 'standby' });
-    // It leads where nobody else can.
+    // It leads if nobody else can.
     await (await cluster.link(second)).admin(second.adminToken, { verb: 'drain', server: '3' });
     second.kill();
     const last = await cluster.control();
@@ -288,7 +288,7 @@ describe('a clock alarm', () => {
 });
 
 describe('a stand-by with a clock alarm', () => {
-  /** Who takes over from the primary under the same seed, where the clock of one stand-by is off. */
+  /** The server that takes over from the primary under the same seed, if the clock of one stand-by is off. */
   async function nextAfter(offAt?: number): Promise<number> {
     const cluster = await Cluster.start({ seed: 5 });
     if (offAt !== undefined) cluster.server(offAt).runtime.stepWall(120_000);

@@ -6,7 +6,7 @@ import type { ClusterServer } from '../cluster/cluster-server.ts';
 /** `compare` of the cluster's license has a lease of 10 s; sessions without grants have 60 s. */
 const longestHoldMs = 61_600;
 
-/** Sends a verb with the server's own token; what it came to. */
+/** Sends a verb with the server's own token, and returns the outcome. */
 async function ask(cluster: Cluster, server: ClusterServer, request: AdminRequest) {
   const link = await cluster.link(server);
   const answer = await link.admin(server.adminToken, request);
@@ -50,7 +50,7 @@ describe('lic repair', () => {
     await cluster.run(2_000);
     const trouble = (await cluster.status(broken)).servers[2];
     expect(trouble?.state).toBe('learner');
-    // What is not valid is the record in which the bit lies.
+    // The reported offset is that of the record with the flipped bit.
     const offset = Number(/damaged at byte (\d+)/.exec(trouble?.trouble ?? '')?.[1]);
     expect((where?.offset ?? 0) - offset).toBeGreaterThanOrEqual(0);
     expect((where?.offset ?? 0) - offset).toBeLessThan(1_024);
@@ -250,7 +250,7 @@ describe('lic recover', () => {
     await cluster.run(1_000);
     const survivor = cluster.server(3);
     survivor.kill();
-    // Of these the survivor knows nothing.
+    // The survivor never learns of these.
     const lost = await cluster.session(control);
     const gone = await lost.hold();
     for (const rank of [1, 2]) {
@@ -258,7 +258,7 @@ describe('lic recover', () => {
       cluster.server(rank).disk.wipe();
     }
     await cluster.during(survivor.start());
-    // One of them comes with its empty disk before anybody has decided anything: a learner of a triad without a quorum.
+    // One server returns with an empty disk before the recovery, as a learner of a triad without a quorum.
     await cluster.during(cluster.server(1).start());
     await cluster.run(15_000);
     expect(cluster.inControl()).toEqual([]);
@@ -377,7 +377,7 @@ describe('lic recover', () => {
     const report = await (await cluster.link(cluster.server(1))).status();
     expect(report.quorum).toBe(false);
     expect(report.notices.join('\n')).toMatch(/OTHER_INSTANCE/);
-    // Emptied, it is let in.
+    // With an empty disk, the server is admitted.
     cluster.server(1).kill();
     cluster.server(1).disk.wipe();
     await cluster.during(cluster.server(1).start());

@@ -6,7 +6,7 @@ import type { ClusterServer } from '../cluster/cluster-server.ts';
 
 const idleMs = 8_000;
 
-/** A cluster in whose log stands that compare may be idle for so long. */
+/** A cluster whose policy sets an idle timeout for `compare`. */
 async function idling(): Promise<Cluster> {
   const engines = new Map<ClusterServer, Consensus<unknown>>();
   const cluster = await Cluster.start({

@@ -21,7 +21,7 @@ function wipe(server: ClusterServer): void {
   server.disk.wipe();
 }
 
-/** Whether all are voters under the very incarnations that they answer under, at the one in control. */
+/** Whether the server in control has all of them as voters, with their current incarnations. */
 function isWhole(cluster: Cluster, servers: readonly ClusterServer[]): boolean {
   const [control] = cluster.inControl();
   if (control === undefined) return false;
@@ -35,7 +35,7 @@ function isWhole(cluster: Cluster, servers: readonly ClusterServer[]): boolean {
 const untilWhole = (cluster: Cluster, servers: readonly ClusterServer[], withinMs?: number): Promise<number> =>
   cluster.until('all to be voters', () => isWhole(cluster, servers), withinMs);
 
-/** Checkouts and checkins of a real client until `stop` is called; answers what became of each. */
+/** Checkouts and checkins of a real client until `stop` is called; returns their outcomes. */
 function workOn(cluster: Cluster): { readonly outcomes: string[]; stop(): Promise<void> } {
   const client = cluster.client();
   const pause = cluster.world.runtime('work');
@@ -76,7 +76,7 @@ async function reload(cluster: Cluster, license: string) {
   return (await cluster.link(control)).admin(control.adminToken, { verb: 'reload', license });
 }
 
-/** Loads a license in which `next` stands for the server of its rank. The new one is not started. */
+/** Loads a license in which `next` replaces the server of its rank. The new one is not started. */
 async function replace(cluster: Cluster, servers: readonly NamedServer[], next: NamedServer) {
   const named = servers.map((server) => (server.rank === next.rank ? next : server));
   const license = await signFor(named, { id: `license with ${next.name}` });
@@ -225,7 +225,7 @@ describe('a server that is replaced', () => {
     old.kill();
     await cluster.during(old.start());
     await cluster.until('the old one to stand by', () => old.state === 'standby', 5_000);
-    // Its vote is still needed where another is lost.
+    // Its vote is still needed if another is lost.
     cluster.server(1).kill();
     const control = await cluster.control();
     expect(await (await cluster.session(control)).checkout()).toMatchObject({ t: 'granted' });
@@ -333,7 +333,10 @@ describe('a server whose key no peer knows', () => {
 });
 
 describe('a power cut at each step of a replacement', () => {
-  /** Runs a replacement; `cut` is called each time the configuration has changed anywhere. Answers how often that was. */
+  /**
+   * Runs a replacement; `cut` is called each time the configuration has changed anywhere. Returns the number of
+   * changes.
+   */
   async function runWith(cut: (cluster: Cluster, changes: number) => Promise<void>): Promise<number> {
     const cluster = await Cluster.start({ failback: 'sticky', features });
     const old = cluster.server(2);

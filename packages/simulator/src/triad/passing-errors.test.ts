@@ -4,7 +4,7 @@ import { usageFilesOf } from '../checks/usage-checks.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 
-/** One of each way in which servers go on: too many open files, no space, and a call that came too late. */
+/** One error for each way in which servers recover: too many open files, no space, and a timeout. */
 const codes = ['EMFILE', 'ENOSPC', 'ETIMEDOUT'];
 /** So small that a server which was away is refilled by a snapshot. */
 const raft = { snapshotEntries: 12, keepEntries: 3 };
@@ -47,7 +47,7 @@ async function live(rank: number, meets: (call: DiskCall) => boolean, code: stri
   await work(cluster, 12);
   await cluster.during(server.start());
   await work(cluster, 6);
-  // Who looks at the disk from outside is not to be refused.
+  // The test's own reads of the disk must not fail.
   server.disk.faults.forget();
   for (let tries = 0; !(await areInSync(cluster)); tries++) {
     if (tries === 200) throw new Error(`never in sync: ${cluster.servers.map(say).join(', ')}`);

@@ -26,7 +26,7 @@ async function sessions(cluster: Cluster, control: ClusterServer, count: number)
   return made;
 }
 
-/** Lets time go by while these sessions' hearts beat. */
+/** Advances time while these sessions send heartbeats. */
 async function runBeating(cluster: Cluster, beating: readonly ScriptedSession[], forMs: number): Promise<void> {
   for (let goneMs = 0; goneMs < forMs; goneMs += 500) {
     for (const session of beating) session.beat();
@@ -61,7 +61,8 @@ describe('a queue', () => {
       ScriptedSession,
     ];
     const seat = await a.hold();
-    // The place of `d` is unbound: those who come might pass it, but not `b`, whose place is only on its way.
+    // The place of `d` is unbound, so new checkouts may pass it. They must not pass `b`, whose request is still in
+    // flight.
     await d.checkout(wait);
     d.link.abort();
     await cluster.run(1_500);

@@ -132,7 +132,7 @@ describe('a connection', () => {
     const session = await cluster.session(control);
     await session.hold();
     const next = await cluster.link(control);
-    // Just behind a round, so that the next one is far.
+    // Just after a round, so that the next one is far off.
     session.beat();
     await session.link.next('heartbeatAnswer');
     const old = new ScriptedSession(session.link, session);

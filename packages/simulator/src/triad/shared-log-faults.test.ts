@@ -8,7 +8,10 @@ const seats = 3;
 const features = [{ name: 'compare', version: '12.0', count: seats, leaseSeconds: 10 }];
 const faultsEach = 25;
 
-/** Takes a seat, holds it for a while and gives it back, again and again. What it believes to hold stands in `grants`. */
+/**
+ * Takes a seat, holds it for a while and gives it back, again and again. `grants` has the grants that the client
+ * believes it holds.
+ */
 async function work(cluster: Cluster, client: Client, { grants, isOver }: Run): Promise<void> {
   const runtime = cluster.world.runtime('work');
   const random = cluster.world.random.fork(`work ${grants.size} ${runtime.monotonic()}`);
@@ -31,7 +34,7 @@ interface Run {
   isOver(): boolean;
 }
 
-// Where holds of before don't begin anew with a term, or end early, each of these seeds finds more seats held than there are.
+// If holds don't restart with a new term, or end early, each of these seeds finds oversold seats.
 it.each(process.env.LIC_LONG === '1' ? [1, 2] : [1])(
   'no seat is held twice on a shared log, whatever its five servers suffer (seed %d)',
   async (seed) => {
@@ -80,7 +83,7 @@ it.each(process.env.LIC_LONG === '1' ? [1, 2] : [1])(
     };
     for (let count = 0; count < faultsEach; count++) {
       const fault = faults[random.pick(Object.keys(faults))]!;
-      // The one in control has most to lose.
+      // Prefers the server in control, whose faults matter most.
       const victim = random.pick([...cluster.servers, ...cluster.inControl(), ...cluster.inControl()]);
       await fault(victim, random.between(10, 25_000));
       await cluster.run(random.between(10, 3_000));

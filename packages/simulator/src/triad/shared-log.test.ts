@@ -21,7 +21,7 @@ const untilSame = (cluster: Cluster): Promise<number> =>
     return new Set(up.map(hashOf)).size === 1 && up.every(({ state }) => ['in-control', 'standby'].includes(state));
   });
 
-/** Seats that clients believe to hold, at every moment from now on; never more than there are (I3). */
+/** Checks from now on that clients never believe they hold more seats than are licensed (I3). */
 function watchSeats(cluster: Cluster, grants: readonly Grant[]): void {
   const runtime = cluster.world.runtime('watch');
   const look = (): void => {
@@ -151,7 +151,7 @@ describe('the server in control', () => {
     await cluster.until('another one in control', () => cluster.inControl().some((server) => server !== old));
     await cluster.until('it to notice', () => old.state !== 'in-control');
     expect(next).not.toBe(old);
-    // The silent session's seats come free once it can't believe in them any more.
+    // The silent session's seats come free once its lease has certainly expired.
     grants.push(await cluster.during(clients[1]!.checkout('compare', { count: 2, wait: 2 * holdMs })));
     expect(grants.map(({ state }) => state)).toEqual(['holding', 'holding']);
 

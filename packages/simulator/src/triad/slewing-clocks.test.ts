@@ -10,7 +10,10 @@ const driftDefault = 0.2;
 
 const seeds = process.env.LIC_LONG === '1' ? 10 : 1;
 
-/** One seat, a client that is cut off with a slow clock, and one that waits for the seat at servers with fast ones. Answers whether both hold it. */
+/**
+ * One seat, a client that is cut off with a slow clock, and one that waits for the seat at servers with fast ones.
+ * Returns whether both hold it.
+ */
 async function isOversold(drift: number): Promise<boolean> {
   const feature = { name: 'compare', version: '12.0', count: 1, leaseSeconds: 60 };
   const cluster = await Cluster.make({ features: [feature], settings: { drift } });

@@ -119,7 +119,7 @@ describe('a status', () => {
     await session.begin();
     for (let turn = 0; turn < 1_100; turn++) session.link.send(session.checkoutMessage({ feature: 'nothing' }));
     await cluster.run(1_000);
-    // What the third server hears is late, and more comes all the time: it is always behind.
+    // The third server gets a steady stream of entries late, so it always lags.
     cluster.network.setLatency({ minMs: 300, maxMs: 300 }, { from: 'primary', to: 'secondary-2' });
     for (let turn = 0; turn < 200; turn++) {
       cluster.world.schedule(5 * turn, () => session.link.send(session.checkoutMessage({ feature: 'nothing' })));
@@ -270,7 +270,7 @@ describe('remove', () => {
     const notice = { grant: grants[0]!.id, reason: 'removed', note: 'its machine is gone' };
     expect((await dead.link.next('ending', { from: 0 })).grants).toEqual([notice]);
     expect(control.server.inspect().ledger.grant(other.id)?.state).toBe('active');
-    // It says nothing: its seats come free when its hold has passed.
+    // The client stays silent: its seats come free when its hold has passed.
     await cluster.run(12_000);
     expect(control.server.inspect().ledger.grant(grants[0]!.id)).toBeUndefined();
   });

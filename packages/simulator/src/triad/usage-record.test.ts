@@ -23,7 +23,7 @@ async function work(cluster: Cluster, times: number): Promise<void> {
   await cluster.during(client.close());
 }
 
-/** Waits until all servers have the whole record; it. */
+/** Waits until all servers have the whole record, and returns it. */
 async function whole(cluster: Cluster): Promise<string> {
   for (let left = 200; left > 0; left--) {
     await cluster.run(250);
@@ -39,7 +39,7 @@ async function verdictOn(text: string) {
   return checkUsage([{ source: 'record', line: 1, texts }], { vendorKey: vendor.publicKey });
 }
 
-/** So small that a log forgets soon. */
+/** Small, so that the log is compacted soon. */
 const raft = { snapshotEntries: 20, keepEntries: 5 };
 
 describe('the usage record of a triad', () => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 
-/** What servers know that have not heard of the terms of ledger version 5, and those that have. */
+/** The version ranges of servers without and with the terms of ledger version 5. */
 const old = { min: 1, max: 2 };
 const next = { min: 1, max: 5 };
 
@@ -17,7 +17,7 @@ async function start(options: Parameters<typeof Cluster.make>[0] = {}): Promise<
   return cluster;
 }
 
-/** Ends a server in order, and starts one that knows more in its place. */
+/** Stops a server gracefully, and restarts it with newer ledger versions. */
 async function upgrade(cluster: Cluster, server: ClusterServer): Promise<void> {
   await cluster.during(server.stop());
   server.ledgerVersions = next;
@@ -104,7 +104,7 @@ describe('a server that does not know the ledger version in force', () => {
     expect(own?.trouble).toMatch(/Ledger version 5 is in force, this server knows 1 to 2: update it/);
     expect(versionAt(third)).toBe(2);
     expect(await (await cluster.session(await cluster.control())).checkout()).toMatchObject({ t: 'granted' });
-    // Updated it goes on.
+    // After an upgrade, the server continues.
     third.kill();
     third.ledgerVersions = next;
     await cluster.during(third.start());
@@ -118,12 +118,12 @@ describe('a server that does not know the ledger version in force', () => {
     const session = await cluster.session(await cluster.control());
     for (let turn = 0; turn < 30; turn++) await session.checkin((await session.hold()).id);
     const [second, third] = [cluster.server(2), cluster.server(3)];
-    // Of its own disk.
+    // State from the server's own disk.
     await cluster.during(third.stop());
     third.ledgerVersions = old;
     await cluster.during(third.start());
     await cluster.until('the fence', () => third.state === 'fenced', 15_000);
-    // Of another server.
+    // State from another server.
     await cluster.during(second.stop());
     second.disk.wipe();
     third.kill();

@@ -30,7 +30,7 @@ testTransport(
 
 interface Fixture {
   readonly world: VirtualWorld;
-  /** Of the dialing side. */
+  /** The controls of the dialing side. */
   readonly controls: FaultControls;
   readonly dialed: Recorder;
   readonly accepted: Recorder;

@@ -9,7 +9,7 @@ import { type BreakStore, logStoreMutants, storeBrokenBy } from './testing/log-s
 
 const all = { crash: true, faults: true, damage: true };
 
-/** The suite's cases on the store in memory, broken so. */
+/** The suite's cases on the store in memory, with the overrides of `breakStore`. */
 function casesOf(
   breakStore: BreakStore = () => ({}),
   capabilities: LogStoreCapabilities = { ...all },

@@ -36,7 +36,7 @@ class Fixture {
     return this.b.listen('mem://b:1', { onConnection: (connection) => this.accepted.push(record(connection)) });
   }
 
-  /** The code with which a dial ends, or the connection; `pending` where neither has come after `forMs`. */
+  /** The code with which a dial ends, or the connection; `pending` if neither has come after `forMs`. */
   async dial(forMs = 100, transport = this.a): Promise<Connection | string> {
     let outcome: Connection | string = 'pending';
     transport.dial('mem://b:1').then(
@@ -154,7 +154,7 @@ describe('memory network: blocked links', () => {
     await fixture.world.run({ forMs: 1_000 });
     fixture.network.partition(['a'], ['b', 'c']);
     dialed.connection.send('lost');
-    // The last word of the other side is at most one probe old.
+    // The other side was last heard at most one probe interval ago.
     await fixture.world.run({ forMs: 150 });
     expect(kinds(dialed, accepted)).toEqual(['open', 'open']);
     await fixture.world.run({ forMs: 250 });
@@ -186,7 +186,7 @@ describe('memory network: blocked links', () => {
     expect(await dial).toBe('enough');
     fixture.network.heal('b', '*');
     await fixture.world.run({ forMs: 100 });
-    // Nobody wants what was accepted meanwhile.
+    // The dialer resets the connection that was accepted after it gave up.
     expect(kinds(...fixture.accepted)).toEqual(['timeout', 'timeout', 'reset']);
     expect(fixture.network.connectionCount()).toBe(0);
     expect(typeof (await fixture.dial())).toBe('object');

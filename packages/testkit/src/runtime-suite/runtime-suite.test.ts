@@ -11,7 +11,7 @@ testRuntime(
   { describe, it },
   {
     name: 'virtual',
-    // No process hangs on a virtual timer.
+    // A virtual timer keeps no process alive.
     capabilities: { canKeepAlive: false, canStepWall: true, isRepeatable: true },
     makeWorld() {
       const { timersKeepingAlive: _, ...world } = virtualRuntimeWorld();

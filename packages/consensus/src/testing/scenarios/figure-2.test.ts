@@ -12,7 +12,7 @@ import {
 const plain: CoreHarnessOptions = { preVote: false, checkQuorum: false, electionTimeoutMs: 500 };
 const server = (options: CoreHarnessOptions = {}) => new CoreHarness({ ...plain, ...options });
 
-/** AppendEntries from b, with entries of these terms behind `prev`, which is `[term, index]`. */
+/** AppendEntries from b, with entries of these terms after `prev`, which is `[term, index]`. */
 function appendEntries(term: number, prev: readonly [number, number], terms: readonly number[], commit = 0): Append {
   const [prevTerm, prevIndex] = prev;
   const entries = harnessLog(terms, prevIndex + 1);
@@ -91,7 +91,7 @@ describe('Figure 2, AppendEntries RPC, receiver implementation', () => {
 
   it('5. sets commitIndex to min(leaderCommit, index of last new entry)', () => {
     const a = server({ term: 2, log: [1, 1, 1] });
-    // What is behind the last new entry may not be the leader's.
+    // Entries after the last new one may differ from the leader's.
     a.deliver('b', appendEntries(2, [1, 1], [1], 9));
     expect(a.state.commit).toBe(2);
     a.deliver('b', appendEntries(2, [1, 2], [2, 2], 3));

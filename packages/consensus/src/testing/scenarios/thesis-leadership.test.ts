@@ -27,7 +27,7 @@ describe('thesis 3.10, leadership transfer', () => {
     net.stabilize();
     expect(net.pending({ type: 'timeoutNow' })).toEqual([]);
     expect(net.at('a').isLeader).toBe(true);
-    // The lost append goes again after an election timeout, which is also when a transfer is given up; this one is begun anew.
+    // The lost append is resent after an election timeout. The transfer times out then too, so it is started again.
     net.run(700);
     net.at('a').transfer('b');
     net.stabilize();

@@ -154,7 +154,7 @@ describe('thesis 4.2.1, catching up new servers', () => {
     net.stabilize();
     expect(net.at('d').lastIndex).toBe(3);
     expect(net.at('a').state.commit).toBe(2);
-    // Nor does it stand.
+    // Nor does it campaign.
     net.at('d').advance(5_000);
     expect(net.at('d').state.term).toBe(1);
   });
