@@ -34,6 +34,10 @@ export async function importFlexnet(
     print(`Wrote ${path}. Fill in the missing fields, then: lic sign ${path} -k vendor.key -o acme.lic`);
   if (options.out === undefined && moreTerms.length > 0)
     printError(`Not everything fits into one license: -o FILE also writes the ${moreTerms.length} other terms.`);
+  if ([terms, ...moreTerms].some(({ features }) => features.some((one) => one.expiresAt ?? one.startsAt)))
+    printError(
+      'Dates count in UTC: a feature begins at 00:00 UTC of its first day, and ends at 24:00 UTC of its last.',
+    );
   printNotes(notes);
   return 0;
 }

@@ -21,7 +21,7 @@ import { loadOrMakeIdentity, makeVendorKey, readVendorKey } from '../keys/key-fi
 import { newPassphrase } from '../keys/passphrase.ts';
 import { commandSigner } from '../keys/signer-command.ts';
 import { readSigningKey } from '../keys/signing-key.ts';
-import { coverageTexts } from '../output/coverage.ts';
+import { showFeatures } from '../output/feature-terms.ts';
 import { plain, print, printError, printTable, style } from '../output/print.ts';
 import { replaceFile } from '../serve/license-file.ts';
 import { usageError } from '../usage-error.ts';
@@ -161,6 +161,7 @@ export async function inspect(
 
 function showLicense(license: License, isVerified: boolean): void {
   print(plain(`License   ${license.id}, issued ${license.issuedAt} by ${license.vendor} to ${license.licensee}`));
+  if (license.supersedes !== undefined) print(plain(`Replaces  ${license.supersedes.join(', ')}`));
   print(`Hash      ${licenseHash(license)}`);
   print(
     isVerified
@@ -173,15 +174,5 @@ function showLicense(license: License, isVerified: boolean): void {
     license.servers.map(({ rank, name, address, hostId }) => [String(rank), name, address, hostId ?? 'any']),
   );
   print('');
-  printTable(
-    ['FEATURE', 'VERSION', 'SEATS', 'FROM', 'UNTIL'],
-    license.features.map(({ name, version, count, partOf, startsAt, expiresAt }) => [
-      name,
-      version,
-      partOf === undefined ? String(count) : `${count} of ${partOf}`,
-      startsAt ?? '-',
-      expiresAt ?? 'permanent',
-    ]),
-  );
-  for (const feature of license.features) for (const text of coverageTexts(feature)) print(style('dim', text));
+  showFeatures(license.features, runtime.now());
 }
