@@ -88,7 +88,7 @@ async function license(triad: TriadUnderTest, names: readonly string[]): Promise
   const file = join(triad.directory, 'license.json');
   await writeFile(terms, JSON.stringify({ vendor, licensee, servers, features }));
   await lic('sign', terms, '-k', paths.vendorKey, '-o', file);
-  const { code, stderr } = await runLic(['reload', file, '--dir', triad.triadPath]);
+  const { code, stderr } = await runLic(['reload', file, '--yes', '--dir', triad.triadPath]);
   // With thousands of features a busy machine takes longer than the command waits.
   if (code !== 0 && !stderr.includes('TIMEOUT')) throw new Error(`lic reload failed: ${stderr}`);
   await until(

@@ -1,10 +1,9 @@
-import { licenseLimits } from '@lic/core';
+import type { AdminResult } from '@lic/client';
 import { isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { plain, print, printTable, style } from '../output/print.ts';
 import { askAdmin } from '../servers/ask.ts';
 import { type KnownServer, resolveAccess, resolveServers, type ServerListOptions } from '../servers/server-list.ts';
-import { readLicenses } from '../triad/folder-license.ts';
 import { usageError, usageErrorCodes } from '../usage-error.ts';
 
 /** Options of every administrative verb. */
@@ -28,100 +27,36 @@ export async function administer(
   options: AdminOptions,
   show: (result: Result) => void = () => {},
 ): Promise<number> {
-  const access = await resolveAccess(options);
-  try {
-    const { message, result } = await askAdmin(servers, access, request);
+  const run: AdminWork = async (ask) => {
+    const { message, result } = await ask(request);
     if (options.json === true) print(JSON.stringify({ ok: true, message, ...result }));
     else {
       print(plain(message));
       show(result);
     }
     return 0;
+  };
+  return administering(options, run, servers);
+}
+
+type AdminWork = (ask: (request: AdminRequest) => Promise<AdminResult>) => Promise<number>;
+
+/** Runs a command that sends requests, and returns its exit code. With `--json` a refusal is printed as JSON. */
+export async function administering(
+  options: AdminOptions,
+  work: AdminWork,
+  servers?: readonly KnownServer[],
+): Promise<number> {
+  const asked = servers ?? (await resolveServers(options));
+  const access = await resolveAccess(options);
+  try {
+    return await work((request) => askAdmin(asked, access, request));
   } catch (error) {
     if (options.json !== true || !isLicError(error) || usageErrorCodes.has(error.code)) throw error;
     const { code, message, details } = error;
     print(JSON.stringify({ ok: false, code, message, details }));
     return 1;
   }
-}
-
-/** Options of `lic reload`. */
-export type ReloadOptions = AdminOptions & { readonly dryRun?: boolean };
-
-/** Throws if the licenses are too long for a triad, since a server would not read the message. */
-function checkSize(license: string): string {
-  const bytes = Buffer.byteLength(license);
-  const bytesMax = licenseLimits.textBytesMax;
-  if (bytes <= bytesMax) return license;
-  throw usageError(
-    `These licenses have ${bytes} bytes, and a triad accepts at most ${bytesMax} in total. ` +
-      'Indentation and line ends count and can be removed: jq -c . FILE',
-  );
-}
-
-/** `lic reload [FILE…]`: replaces all licenses by those in the files, by default the asked server's own. */
-export async function reload(files: readonly string[], { dryRun, ...options }: ReloadOptions): Promise<number> {
-  return admin(
-    {
-      verb: 'reload',
-      ...(files.length === 0 ? {} : { license: checkSize(await readLicenses(files)) }),
-      ...(dryRun === true ? { dryRun } : {}),
-    },
-    options,
-    showPreview,
-  );
-}
-
-interface PoolFacts {
-  readonly feature: string;
-  readonly version: string;
-  readonly before: number | string;
-  readonly after: number | string;
-  readonly inUse: number;
-  readonly over: number;
-  readonly ends?: boolean;
-  readonly inGrace?: boolean;
-}
-
-interface HolderFacts {
-  readonly feature: string;
-  readonly version: string;
-  readonly user: string;
-  readonly host: string;
-  readonly count: number;
-}
-
-function remarkOn({ over, ends, inGrace }: PoolFacts): string {
-  if (ends === true) return style('red', 'its grants end');
-  if (over > 0) return style('yellow', `${over} too many in use`);
-  return inGrace === true ? style('yellow', 'expired, in its days of grace') : '';
-}
-
-/** Prints the changes of a dry run. */
-function showPreview({ dryRun, pools, holders, ...ids }: Result): void {
-  if (dryRun !== true || !Array.isArray(pools) || !Array.isArray(holders)) return;
-  for (const what of ['added', 'replaced', 'removed']) {
-    const list = ids[what];
-    if (Array.isArray(list) && list.length > 0) print(`Licenses ${what}: ${plain(list.join(', '))}`);
-  }
-  if (pools.length === 0) {
-    print('No pool changes its number of seats.');
-    return;
-  }
-  print('');
-  printTable(
-    ['FEATURE', 'VERSION', 'SEATS', 'AFTER', 'IN USE', ''],
-    (pools as PoolFacts[]).map((pool) => [
-      plain(pool.feature),
-      plain(pool.version),
-      String(pool.before),
-      String(pool.after),
-      String(pool.inUse),
-      remarkOn(pool),
-    ]),
-  );
-  for (const { feature, version, user, host, count } of holders as HolderFacts[])
-    print(`  ${plain(user)}@${plain(host)} holds ${count} of ${plain(feature)} ${plain(version)}`);
 }
 
 /** Options of `lic remove`. */

@@ -110,6 +110,7 @@ it('says in a dry run whose seats shrink, and keeps each license in its file', {
       removed: ['b'],
       pools: [{ feature: 'merge', version: '3.1', before: 3, after: 1, inUse: 3, over: 2 }],
       holders: [expect.objectContaining({ feature: 'merge', count: 3 })],
+      grantsEnding: 0,
     },
   });
   const { stdout } = await lic('reload', folder.at('a.lic'), smaller, '--dry-run', ...here());

@@ -37,7 +37,8 @@ export function addAdminVerbs({ verb, runs }: CommandLine): void {
   );
   admin('reload [file...]', "load the licenses in these files on all servers (default: the asked server's files)")
     .option('--dry-run', 'change nothing: all servers verify the licenses, and the changes are printed')
-    .action(runs(loadAdmin, 'reload'));
+    .option('--yes', 'load them even if grants end')
+    .action(runs(() => import('../commands/reload.ts'), 'reload'));
   admin('revoke <grant...>', 'end grants')
     .option('--reason <text>', 'told to the client', 'revoked by an administrator')
     .action(sends((grants: string[], { reason }: { reason: string }) => ({ verb: 'revoke', grants, reason })));

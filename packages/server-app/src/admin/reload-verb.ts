@@ -54,7 +54,7 @@ export const reload: Verb<'reload'> = async (context, { license: text = '', dryR
 };
 
 function preview(
-  { runtime, ledger, license }: VerbContext,
+  { runtime, ledger, license, clock }: VerbContext,
   next: Awaited<ReturnType<VerbContext['license']['verify']>>,
 ) {
   const work = previewReload({
@@ -62,7 +62,8 @@ function preview(
     filesAfter: next.licenses,
     before: ledger.license(),
     after: next.license,
-    timeMs: ledger.summary().licenseTimeMs,
+    // The ledger's time is that of its last command, which may be days ago.
+    timeMs: Math.max(ledger.summary().licenseTimeMs, clock.stampMs()),
     pools: ledger.pools(),
     grants: ledger.grants(),
   });

@@ -89,6 +89,21 @@ it('says that grants end where the pool is no more, or over', () => {
   expect(preview(inForce, license([{ count: 10, expiresAt: '2026-06-01' }])).pools).toMatchObject(ending);
 });
 
+it('counts the grants that end, also those that a suite no longer covers, and none for a smaller count', () => {
+  const grants = [grant('ann'), grant('bob'), grant('cy', { state: 'borrowed' })];
+  expect(preview(inForce, license([{ count: 1 }]), { grants }).grantsEnding).toBe(0);
+  expect(preview(inForce, license([{ name: 'merge', count: 1 }]), { grants }).grantsEnding).toBe(2);
+  const suiteOf = (...names: string[]) =>
+    license([{ count: 10, suite: names.map((name) => ({ name, version: '12.0' })) }]);
+  const takes = { feature: 'compare', version: '12.0', count: 1 };
+  const ofSuite = [grant('ann', { feature: 'view', takes }), grant('bob', { feature: 'edit', takes })];
+  expect(preview(suiteOf('view', 'edit'), suiteOf('view'), { grants: ofSuite })).toMatchObject({
+    pools: [{ before: 10, after: 10, drops: ['edit 12.0'] }],
+    holders: [{ user: 'bob' }],
+    grantsEnding: 1,
+  });
+});
+
 it('counts what may be used now: nothing of a period to come, and of days of grace what stands', () => {
   const [later] = preview(inForce, license([{ count: 10, startsAt: '2026-07-01' }])).pools;
   expect(later).toEqual({ feature: 'compare', version: '12.0', before: 10, after: 0, inUse: 4, over: 4 });

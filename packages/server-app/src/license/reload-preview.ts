@@ -28,6 +28,8 @@ export interface PoolPreview {
   readonly ends?: true;
   /** All its seats are in their days of grace. */
   readonly inGrace?: true;
+  /** Features, each with its version, that this suite or these tokens no longer cover. Their grants end. */
+  readonly drops?: readonly string[];
 }
 
 /** What a reload would change, at the license time of now. */
@@ -40,6 +42,8 @@ export interface ReloadPreview {
   readonly pools: readonly PoolPreview[];
   /** Holders of seats in pools that shrink, at most {@link previewHoldersMax}. */
   readonly holders: readonly Pick<GrantView, 'feature' | 'version' | 'user' | 'host' | 'count'>[];
+  /** How many grants are taken from their clients. */
+  readonly grantsEnding: number;
 }
 
 /** What {@link previewReload} compares. */
@@ -66,7 +70,6 @@ export function* previewReload(sides: ReloadSides): Generator<void, ReloadPrevie
   const isReplaced = (id: string) =>
     superseded.has(id) || JSON.stringify(before.get(id)) !== JSON.stringify(next.get(id));
   const changes = yield* changedPools(sides);
-  const shrinking = new Set(changes.filter(({ over, ends }) => over > 0 || ends === true).map(keyOf));
   const gone = [...before.keys()];
   yield;
   return {
@@ -74,7 +77,7 @@ export function* previewReload(sides: ReloadSides): Generator<void, ReloadPrevie
     replaced: gone.filter((id) => (next.has(id) || superseded.has(id)) && isReplaced(id)),
     removed: gone.filter((id) => !next.has(id) && !superseded.has(id)),
     pools: changes,
-    holders: shrinking.size === 0 ? [] : yield* holdersOf(shrinking, sides.grants),
+    ...(yield* affectedBy(changes, sides.grants)),
   };
 }
 
@@ -90,7 +93,8 @@ function* changedPools(sides: ReloadSides): Generator<void, readonly PoolPreview
     if (++looks % looksPerStep === 0) yield;
     const was = seatsNow(partsBefore, timeMs);
     const will = seatsNow(partsAfter, timeMs);
-    if (was.count === will.count && was.isOver === will.isOver) continue;
+    const drops = will.isOver ? [] : droppedBy(partsBefore, partsAfter);
+    if (was.count === will.count && was.isOver === will.isOver && drops.length === 0) continue;
     changes.push({
       feature,
       version,
@@ -100,9 +104,19 @@ function* changedPools(sides: ReloadSides): Generator<void, readonly PoolPreview
       over: will.count === 'uncounted' ? 0 : Math.max(0, inUse - will.count),
       ...(will.isOver ? { ends: true as const } : {}),
       ...(will.isInGrace ? { inGrace: true as const } : {}),
+      ...(drops.length > 0 ? { drops } : {}),
     });
   }
   return changes;
+}
+
+/** All parts of a pool cover the same features. */
+function droppedBy([before]: readonly SuppliedFeature[], [after]: readonly SuppliedFeature[]): readonly string[] {
+  const covered = (part: SuppliedFeature | undefined): readonly Named[] => part?.suite ?? part?.tokens ?? [];
+  const kept = byName(covered(after));
+  return covered(before)
+    .filter(({ name, version }) => ofVersion(kept, name, version).length === 0)
+    .map(({ name, version }) => keyOf({ feature: name, version }));
 }
 
 interface PoolSides {
@@ -172,17 +186,26 @@ function ofVersion<One extends Named>(
   return (all.get(name) ?? []).filter((one) => compareVersions(one.version, version) === 0);
 }
 
-function* holdersOf(keys: ReadonlySet<string>, grants: Iterable<GrantView>): Generator<void, ReloadPreview['holders']> {
+function* affectedBy(
+  changes: readonly PoolPreview[],
+  grants: Iterable<GrantView>,
+): Generator<void, Pick<ReloadPreview, 'holders' | 'grantsEnding'>> {
+  const shrinking = changes.filter(({ over, ends, drops }) => over > 0 || ends === true || drops !== undefined);
+  const pools = new Map(shrinking.map((pool) => [keyOf(pool), pool]));
   const holders: ReloadPreview['holders'][number][] = [];
+  let grantsEnding = 0;
   let looks = 0;
-  for (const grant of grants) {
+  for (const grant of pools.size === 0 ? [] : grants) {
     if (++looks % looksPerStep === 0) yield;
-    if (!keys.has(keyOf(grant.takes ?? grant))) continue;
-    const { feature, version, user, host, count } = grant;
-    holders.push({ feature, version, user, host, count });
-    if (holders.length >= previewHoldersMax) break;
+    const pool = pools.get(keyOf(grant.takes ?? grant));
+    if (pool === undefined) continue;
+    const { feature, version, user, host, count, state } = grant;
+    const ends = pool.ends === true || pool.drops?.includes(keyOf(grant)) === true;
+    if (ends && state === 'active') grantsEnding++;
+    if ((ends || pool.over > 0) && holders.length < previewHoldersMax)
+      holders.push({ feature, version, user, host, count });
   }
-  return holders;
+  return { holders, grantsEnding };
 }
 
 function keyOf({ feature, version }: { readonly feature: string; readonly version: string }): string {
