@@ -41,7 +41,7 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
     })
     .describe(
       'Loads licenses in place of all that are in force. Result: `licenseHash`, `changed`, `verifiedBy`; with `dryRun` also `added`, `replaced`, `removed` (ids), ' +
-        '`pools` (`before`, `after`, `inUse`, `over`, `ends`, `inGrace`), `holders`',
+        '`pools` (`before`, `after`, `inUse`, `over`, `ends`, `inGrace`, `drops`), `holders`, `grantsEnding`',
     )
     .meta({ role: 'admin' }),
   z
@@ -164,6 +164,12 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
     .strictObject({ verb: z.literal('adminRemove'), name: nameSchema })
     .describe('Takes the right of an administrator. Result: `name`')
     .meta({ role: 'admin' }),
+  z
+    .strictObject({ verb: z.literal('alertsTest') })
+    .describe(
+      'Every server sends a test alert to its receivers. Result: `tests` (`server`, `to`, `error`), `failed`: how many',
+    )
+    .meta({ role: 'operator' }),
   z
     .strictObject({ verb: z.literal('time') })
     .describe(

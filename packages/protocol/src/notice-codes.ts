@@ -51,6 +51,12 @@ export const noticeCodes = {
     meaning: 'Servers have different states at the same log index.',
     advice: 'Make sure that all servers run. The one that differs is then refilled by itself.',
   },
+  STATE_REFILLED: {
+    severity: 'warning',
+    meaning: 'Within the last hour a server disagreed with the others, dropped its state and read it anew.',
+    advice:
+      'Check the memory and the disk of its machine. If it happens again, report it with the logs of all servers.',
+  },
   IDENTITY_IN_USE: {
     severity: 'critical',
     meaning: 'Two processes use the identity key of one server.',
@@ -96,7 +102,12 @@ export const noticeCodes = {
     meaning: 'Features have ended, and are granted only in their days of grace.',
     advice: renew,
   },
-  FEATURE_ENDED: { severity: 'critical', meaning: 'Features have ended, and are no longer granted.', advice: renew },
+  FEATURE_ENDED: {
+    severity: 'critical',
+    meaning:
+      'Features have ended. It is only information if a newer version serves their checkouts, or after 30 days in which other features go on.',
+    advice: renew,
+  },
   LICENSE_NOT_LOADED: {
     severity: 'warning',
     meaning: "A server's license file has another license than the one in force.",
@@ -140,7 +151,7 @@ export const noticeCodes = {
   ALERTS_FAILING: {
     severity: 'warning',
     meaning: 'A webhook or the mail server does not take alerts. They are tried again.',
-    advice: 'Check `alerts` in its configuration, and run `lic alerts test` on that machine.',
+    advice: '`lic alerts test` says why. Correct `alerts` in its configuration, and send it SIGHUP.',
   },
   OTHER: {
     severity: 'warning',

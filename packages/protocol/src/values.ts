@@ -166,6 +166,10 @@ export const statusReportSchema = z.object({
       drained: z.boolean().optional(),
       clockOffsetMs: z.number().optional(),
       clockAlarm: z.boolean().optional(),
+      /** Connections of clients. */
+      clients: z.int().optional(),
+      /** Free space on the disk of its data folder. */
+      diskFreeBytes: z.number().optional(),
       /** Clients whose requests it relays to the server in control. */
       relays: z.int().optional(),
       /** While connections without TLS are still taken at addresses that have it: the clients that use them, and the names of the servers that do. */
@@ -191,6 +195,8 @@ export const statusReportSchema = z.object({
       /** Seats allowed above the count, and those of them in use. */
       overdraft: z.int().optional(),
       overdrawn: z.int().optional(),
+      /** Only while it grants nothing because its next period has not begun. */
+      startsAt: z.string().optional(),
       expiresAt: z.string().optional(),
       /** With days of grace: their end, and whether they have begun. */
       graceUntil: z.string().optional(),

@@ -1,10 +1,13 @@
 import { createLedger, joinLicenses, type LedgerResult, ledgerVersions } from '@lic/core';
 import { LicError, type Transport } from '@lic/interfaces';
+import { notice } from '@lic/protocol';
 import { AdminService } from './admin/admin-service.ts';
 import { Administrators } from './admin/administrators.ts';
 import { OwnActs } from './admin/own-acts.ts';
 import { RecoveryService } from './admin/recovery-service.ts';
 import type { RecoveryContext } from './admin/recovery-verbs.ts';
+import { AlertService } from './alerts/alert-service.ts';
+import { DemandWatch } from './alerts/demand-watch.ts';
 import { ClientHub } from './clients/client-hub.ts';
 import { ClientRouter } from './clients/client-router.ts';
 import { ConnectionCounts } from './clients/connection-counts.ts';
@@ -19,7 +22,7 @@ import { Suspensions } from './control/suspensions.ts';
 import { ServerAddresses } from './encryption/server-addresses.ts';
 import { drawId } from './forming/folder-record.ts';
 import { createLedgerStateMachine, type LedgerStateMachine } from './ledger-state-machine.ts';
-import { FeatureEndingLog } from './license/feature-ending-log.ts';
+import { LicenseNoticeLog } from './license/license-notice-log.ts';
 import { LicenseService } from './license/license-service.ts';
 import type { JoinedLog, LogBackend } from './log-backend/log-backend.ts';
 import { LostTriadDetector } from './log-backend/lost-triad-detector.ts';
@@ -40,7 +43,9 @@ import type { MemberContext, ServerContext } from './server-context.ts';
 import type { ServerOptions } from './server-options.ts';
 import { ActiveClock } from './sessions/active-clock.ts';
 import { BorrowService } from './sessions/borrow-service.ts';
+import { AddressCheck } from './status/address-check.ts';
 import { ownFacts } from './status/own-facts.ts';
+import { RelayWatch } from './status/relay-watch.ts';
 import { ServerStatus } from './status/server-status.ts';
 import { StatusService } from './status/status-service.ts';
 import { restartAsIs, type SupervisorHandle } from './supervisor/restart-request.ts';
@@ -67,6 +72,7 @@ export interface ComposedServer extends ServerContext {
   readonly administrators: Administrators;
   readonly queries: QueryService;
   readonly reports: StatusService;
+  readonly alerts: AlertService;
   readonly ownActs: OwnActs;
   /** Undefined where no usage record is kept. */
   readonly usage: UsageRecorder | undefined;
@@ -95,6 +101,7 @@ const returningMin = 1_000;
 /** With a shared log, how long a silent server delays a newer ledger version, ms. */
 const absentMsMax = 10 * 60_000;
 const identityInUseText = 'another process answers under this identity key (IDENTITY_IN_USE)';
+const refilledText = 'Its state differed from that of the other servers, so it has dropped it to read it anew.';
 const keptText = 'An operator has named this process of two with one identity.';
 const lostText = 'Its triad goes on as another instance, of which it holds nothing yet.';
 
@@ -151,7 +158,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     clock,
     status,
     facts: () => {
-      const watchers = [server.member?.duplicates, server.member?.states, usage, administrators];
+      const watchers = [server.member?.duplicates, server.member?.states, usage, administrators, alerts, supervisor];
       const notices = watchers.flatMap((watcher) => watcher?.notices() ?? []);
       const plainPeers = peers.peers().filter((peer) => addresses.isPlain(peers.remoteOf(peer) ?? ''));
       return ownFacts(context, stateMachine, { notices, counts, plainPeers });
@@ -181,7 +188,9 @@ export function composeServer({ options, transports, backend, supervisor, recove
     onApplied: (result) => {
       const { events, lines } = result;
       usage?.add(lines);
-      for (const { kind } of events) {
+      for (const event of events) {
+        const { kind } = event;
+        if (kind === 'denied') demand.denied(event);
         if (kind === 'licenseInstalled') followLicense();
         if (kind === 'drainChanged') status.changed();
       }
@@ -198,15 +207,24 @@ export function composeServer({ options, transports, backend, supervisor, recove
   });
 
   const sessions = () => server.member?.term.sessions;
-  const reports = new StatusService({
+  const demand = new DemandWatch(context);
+  const relayWatch = new RelayWatch(context);
+  const reports: StatusService = new StatusService({
     ...context,
+    addresses: options.checksAddresses === true ? new AddressCheck({ ...context, transports }) : undefined,
+    control: () => server.member?.control.gained,
+    notices: () => [...relayWatch.notices(), ...demand.notices()],
     areNamesPublic: options.areNamesPublic,
     relayed: () => hub.relayed(),
     relayedBy: (session) => sessions()?.relayedBy(session),
   });
+  const alerts = new AlertService({ ...context, demand, report: () => reports.report(true) });
   const relays = new Relays({
     ...context,
-    accept: (connection, relayedBy) => hub.acceptRelayed(connection, relayedBy),
+    accept: (connection, relayedBy) => {
+      relayWatch.accepted(connection, relayedBy.peer);
+      hub.acceptRelayed(connection, relayedBy);
+    },
     onEnded: (client) => announcer.relayEnded(client),
   });
   const announcer = new LeaderAnnouncer({ status, relays, broadcast: (message) => hub.broadcast(message) });
@@ -266,6 +284,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     administrators,
     queries,
     reports,
+    alerts,
     ownActs,
     usage,
     member: undefined,
@@ -307,7 +326,7 @@ export function composeMember(
     control,
     onOdd: (why) => {
       suspensions.set('state', why);
-      supervisor.restart(backend.restartRefilled(why));
+      supervisor.restart({ ...backend.restartRefilled(why), notice: notice('STATE_REFILLED', refilledText) });
     },
   });
   const versions = new LedgerVersionUpgrader({
@@ -349,6 +368,7 @@ export function composeMember(
     ...context,
     control,
     borrows,
+    alerts: server.alerts,
     contextOf: (features) => term.sessions?.contextOf(features) ?? { isPastQueue: false, isHalted: context.isHalted() },
   });
 
@@ -389,7 +409,7 @@ export function composeMember(
     term,
     signer,
     server.ownActs,
-    new FeatureEndingLog(context),
+    new LicenseNoticeLog(context),
     ...(lostTriad ? [lostTriad] : []),
   ];
   return { ...context, control, term, admin, states, duplicates, signer, followCopy, tasks };

@@ -4,6 +4,8 @@
  *
  * @packageDocumentation
  */
+
+export type { Alert, AlertChannel, AlertOptions } from './alerts/alert-options.ts';
 export type { ClientLimits } from './client-limits.ts';
 export { createServer } from './create-server.ts';
 export type { UsageReader } from './queries/usage-reader.ts';

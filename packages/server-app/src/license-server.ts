@@ -64,7 +64,7 @@ export class LicenseServer {
   /** Opens the log, listens, and takes part. Throws where it can't; it has ended then. */
   async start(): Promise<void> {
     const { backend, supervisor } = this.#parts;
-    const { license, roster, peers, clock, activeClock } = this.#server;
+    const { license, roster, peers, clock, activeClock, alerts } = this.#server;
     try {
       const { license: initial, throughIndex } = await backend.open(license);
       license.initial = initial;
@@ -73,7 +73,7 @@ export class LicenseServer {
       if (backend.instance !== null) peers.setInstance(backend.instance);
       this.#isOpen = true;
       await supervisor.open();
-      for (const part of [peers, clock, activeClock]) part.start();
+      for (const part of [peers, clock, activeClock, alerts]) part.start();
       this.#join().then(this.#settleJoined.resolve, (error: unknown) => this.#joinFailed(error));
     } catch (error) {
       await this.#end({ handover: false, isLast: false });
@@ -123,7 +123,7 @@ export class LicenseServer {
 
   async #end(options: { readonly handover: boolean; readonly isLast: boolean; readonly why?: string }): Promise<void> {
     const { handover, isLast, why = 'this server is stopping' } = options;
-    const { status, hub, member, usage, peers, clock, activeClock } = this.#server;
+    const { status, hub, member, usage, peers, clock, activeClock, alerts } = this.#server;
     this.#stopping.abort(new LicError('STOPPED', 'The server is stopping.'));
     if (handover) {
       // Where control is here, clients are told who takes it as soon as that is decided.
@@ -133,11 +133,12 @@ export class LicenseServer {
     }
     status.ending = { why, isRestarting: !isLast };
     this.#retry?.cancel();
-    for (const part of [...(member?.tasks ?? []), clock, activeClock]) part.stop();
+    for (const part of [...(member?.tasks ?? []), clock, activeClock, alerts]) part.stop();
     if (isLast) await this.#parts.supervisor.close();
     hub.closeAll();
     await (member === undefined ? this.#parts.backend.close() : member.consensus.stop());
     await usage?.close();
+    await alerts.close();
     await peers.stop();
   }
 

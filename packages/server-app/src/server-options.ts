@@ -10,7 +10,9 @@ import type {
   SignatureScheme,
   TransportFactory,
 } from '@lic/interfaces';
+import type { Notice } from '@lic/protocol';
 import type { HttpApiFactory } from '@lic/protocol/api';
+import type { AlertOptions } from './alerts/alert-options.ts';
 import type { LimitedOptions } from './client-limits.ts';
 import type { UsageReader } from './queries/usage-reader.ts';
 
@@ -80,8 +82,13 @@ export interface CommonServerOptions extends LimitedOptions {
    * requests. May be a getter: it is read each time.
    */
   readonly origins?: readonly string[] | undefined;
-  /** Sentences for the administrator, for the report of this server. Called for each. */
-  notices?(): readonly string[];
+  /** Further notices of this server, and the free space of its disk. Called for each report. */
+  notices?(): readonly Notice[];
+  diskFreeBytes?(): number | undefined;
+  /** Whether reports dial the addresses of the servers, and say where nothing listens. Default: false. */
+  readonly checksAddresses?: boolean;
+  /** Where notices are sent. Called each time, so the result may change. Default: nowhere. */
+  alerts?(): AlertOptions;
   readonly servers?: readonly ServerAddresses[];
   /** Started with `--new`: no client can hold seats from before this triad. */
   readonly isNew: boolean;

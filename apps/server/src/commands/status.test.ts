@@ -83,3 +83,10 @@ it('names no rank of a server in control that the license in force has replaced'
     /^In sync: a server that is being replaced is in control, term 7/,
   );
 });
+
+it('gives advice for the report of an earlier release, which has only states and sentences', () => {
+  const text = shownFor([{}, { state: 'unreachable' }, { trouble: 'No space left for the log.' }], {
+    notices: ['Old words.'],
+  });
+  expect(text).toMatch(/! server-3: No space.*\n {2}Make space.*\n! server-2: .*\n {2}Start it.*\n! Old words\.\n\n/);
+});

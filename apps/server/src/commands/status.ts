@@ -1,7 +1,8 @@
 import { endText } from '@lic/core';
-import type { StatusReport } from '@lic/protocol';
+import { controlReasonText, noticesOf, noticeText, type StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { coverageTexts } from '../output/coverage.ts';
+import { countText, startText } from '../output/feature-terms.ts';
 import { plain, print, printTable, style } from '../output/print.ts';
 import { momentText, spanText } from '../output/readable.ts';
 import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../servers/ask.ts';
@@ -10,12 +11,12 @@ import { resolveAccess, resolveServers, type ServerListOptions } from '../server
 /** A healthy stand-by may lag behind by this many log entries. */
 const caughtUpEntriesMax = 1_000;
 
-/** `lic status`: exit code 1 without a quorum, and once all features have ended; the report is printed all the same. */
+/** `lic status`: exit code 1 without a quorum, and while no feature is in its period; the report is printed all the same. */
 export async function status(options: ServerListOptions & { readonly json?: boolean }): Promise<number> {
   const report = await statusReport(options);
   if (options.json === true) print(JSON.stringify(report));
   else showStatus(report);
-  return report.quorum && !hasAllEnded(report) ? 0 : 1;
+  return report.quorum && lapseText(report) === undefined ? 0 : 1;
 }
 
 /** The best report of all servers that can be reached. */
@@ -57,10 +58,13 @@ function nothingReached(answers: readonly StatusAnswer[]): StatusReport {
 /** Prints a report for people. */
 export function showStatus(report: StatusReport): void {
   print(headline(report));
-  for (const notice of report.notices) print(`${style('yellow', '!')} ${plain(notice)}`);
+  const { control } = report;
+  if (control !== undefined)
+    print(style('dim', plain(`Since ${momentText(control.since)}, because ${controlReasonText(control)}.`)));
+  showNotices(report);
   print('');
   printTable(
-    ['RANK', 'SERVER', 'STATE', 'APPLIED', 'PID', 'CLOCK', 'ADDRESS'],
+    ['RANK', 'SERVER', 'STATE', 'APPLIED', 'PID', 'CLOCK', 'ADDRESS', 'VERSION'],
     report.servers.map((server) => [
       String(server.rank),
       plain(server.name),
@@ -69,34 +73,15 @@ export function showStatus(report: StatusReport): void {
       server.pid === undefined ? '-' : String(server.pid),
       clockText(server),
       server.addresses[0] ?? '-',
+      plain(server.version ?? '-'),
     ]),
   );
-  for (const { name, trouble } of report.servers)
-    if (trouble !== undefined) print(`${style('yellow', '!')} ${plain(name)}: ${plain(trouble)}`);
   for (const server of report.servers) for (const text of connectionTexts(server)) print(style('dim', text));
   if (report.pools.length > 0) {
     print('');
     printTable(
       ['FEATURE', 'VERSION', 'SEATS', 'IN USE', 'FREE', 'WAITING', 'UNTIL'],
-      report.pools.map((pool) => {
-        const { feature, version, count, overdraft, overdrawn, inUse, free, queued, expiresAt, inGrace } = pool;
-        const isOver = hasEnded(pool, report);
-        return [
-          feature,
-          version,
-          `${overdraft === undefined ? count : `${count} + ${overdraft}`}${unitsText(pool)}`,
-          overdrawn === undefined ? String(inUse) : `${inUse} (overdraft)`,
-          isOver
-            ? '0'
-            : free === null
-              ? '-'
-              : `${free}${pool.resetsAt === undefined ? '' : ` until ${momentText(pool.resetsAt)}`}`,
-          String(queued),
-          expiresAt === undefined
-            ? 'permanent'
-            : `${endText(Date.parse(expiresAt))}${isOver ? ' (ended)' : inGrace === true ? ' (grace)' : ''}`,
-        ];
-      }),
+      report.pools.map((pool) => poolRow(pool, report)),
     );
   }
   for (const pool of report.pools)
@@ -129,6 +114,40 @@ export function showStatus(report: StatusReport): void {
   if (report.grantsCut) print(style('dim', `… and more: only the first ${report.grants.length} are shown`));
 }
 
+const marks = { critical: ['red', '!'], warning: ['yellow', '!'], info: ['dim', 'i'] } as const;
+
+function showNotices(report: StatusReport): void {
+  for (const notice of noticesOf(report)) {
+    const { code, severity, advice } = notice;
+    // Then the others say why for each address.
+    if (isNoneReached(report) && code !== 'OTHER') continue;
+    const [colour, mark] = marks[severity];
+    print(`${style(colour, mark)} ${plain(noticeText(notice))}`);
+    if (code !== 'OTHER') print(style('dim', plain(`  ${advice} (${code})`)));
+  }
+}
+
+function isNoneReached({ servers }: StatusReport): boolean {
+  return servers.every(({ state }) => state === 'unreachable');
+}
+
+function poolRow(pool: StatusReport['pools'][number], report: StatusReport): readonly string[] {
+  const { feature, version, overdrawn, inUse, free, queued, resetsAt, startsAt, expiresAt, inGrace } = pool;
+  const isOver = hasEnded(pool, report);
+  const end = expiresAt === undefined ? 'permanent' : endText(Date.parse(expiresAt));
+  const start = startsAt === undefined ? '' : ` (from ${startText(Date.parse(startsAt))})`;
+  const left = free === null ? '-' : `${free}${resetsAt === undefined ? '' : ` until ${momentText(resetsAt)}`}`;
+  return [
+    feature,
+    version,
+    countText(pool),
+    overdrawn === undefined ? String(inUse) : `${inUse} (overdraft)`,
+    isOver ? '0' : left,
+    String(queued),
+    pool.count === 0 ? 'no longer licensed' : `${end}${isOver ? ' (ended)' : inGrace === true ? ' (grace)' : start}`,
+  ];
+}
+
 /** Who is connected to a server without TLS while it is switched to it, and from which web pages. */
 function connectionTexts({ name, plain: open, origins = [] }: StatusReport['servers'][number]): readonly string[] {
   const pages = origins.map(({ origin, connections }) => `${plain(origin)} (${connections})`);
@@ -153,23 +172,17 @@ function namedTexts({ feature, version, named }: StatusReport['pools'][number]):
   return [`${feature} ${version}: ${named.seats} seats have a user, ${changes}`];
 }
 
-/** What is counted if not plain seats: units and their period, or seats with named users. */
-function unitsText({ metered, named }: StatusReport['pools'][number]): string {
-  if (metered === undefined) return named === undefined ? '' : ' named';
-  return metered === 'once' ? ' units' : ` units a ${metered}`;
-}
-
 function headline(report: StatusReport): string {
   const { quorum, degraded, inControl, servers, term, asOf, open } = report;
   const who = servers.find(({ rank }) => rank === inControl);
-  if (servers.every(({ state }) => state === 'unreachable'))
-    return `${style('red', 'No server could be reached')}: seats and grants are unknown.`;
+  if (isNoneReached(report)) return `${style('red', 'No server could be reached')}: seats and grants are unknown.`;
   if (!quorum) {
     const known = asOf === undefined ? '' : ` The following is from ${asOf.slice(0, 19).replace('T', ' ')} UTC.`;
     return `${style('red', 'No quorum')}: nothing new is granted, and held seats are kept.${known}`;
   }
-  if (hasAllEnded(report))
-    return `${style('red', 'All features have ended')}: nothing new is granted. ${who?.name ?? 'A server'} is in control, term ${term}.`;
+  const lapse = lapseText(report);
+  if (lapse !== undefined)
+    return `${style('red', lapse)}: nothing new is granted. ${who?.name ?? 'A server'} is in control, term ${term}.`;
   const isBehind = servers.some((server) => isCatchingUp(server, report));
   const word = degraded
     ? style('yellow', 'Degraded')
@@ -186,8 +199,11 @@ function hasEnded({ expiresAt, inGrace }: StatusReport['pools'][number], { licen
   return expiresAt !== undefined && licenseTime !== null && expiresAt <= licenseTime && inGrace !== true;
 }
 
-function hasAllEnded(report: StatusReport): boolean {
-  return report.pools.length > 0 && report.pools.every((pool) => hasEnded(pool, report));
+/** Why the license grants nothing at all, if so. A pool without a count is one that it no longer has. */
+function lapseText(report: StatusReport): string | undefined {
+  const left = report.pools.filter((pool) => pool.count !== 0 && !hasEnded(pool, report));
+  if (report.pools.length === 0 || left.some(({ startsAt }) => startsAt === undefined)) return undefined;
+  return left.length === 0 ? 'All features have ended' : 'The licensed period has not begun';
 }
 
 /** A stand-by that could not take over at once: it still reads its own data, or entries that it missed. */

@@ -102,7 +102,7 @@ it('reports who is in control and who holds what, with names for administrators 
   expect(one.grants[0]?.user, 'a token of one server is enough').not.toBe('***');
   const { code, stdout } = await lic('status', ...here());
   expect(code).toBe(0);
-  expect(stdout).toMatch(/is in control, term \d+\.\n\nRANK {2}SERVER/);
+  expect(stdout).toMatch(/is in control, term \d+\.\nSince .*\n\nRANK {2}SERVER/);
   expect(await holder.stop('SIGINT')).toBe(0);
   expect(holder.lines.slice(1)).toEqual(['{"event":"ended","code":"checkedIn"}']);
 });

@@ -19,3 +19,8 @@ export function hostIn(address: string): string {
 export function isDialable(address: string): boolean {
   return isBindable(address) && !/:0+$/.test(address);
 }
+
+/** Whether only this machine reaches a host. */
+export function isLoopback(host: string): boolean {
+  return host === 'localhost' || host === '::1' || /^127(?:\.\d+){3}$/.test(host);
+}

@@ -1,4 +1,5 @@
 import { type Logger, silentLogger } from '@lic/interfaces';
+import { noticeLine } from '@lic/protocol';
 import { createVirtualWorld } from '@lic/testkit';
 import forge from 'node-forge';
 import { expect, it } from 'vitest';
@@ -30,7 +31,7 @@ it.each([
   ],
 ] as const)('names the lines to write for %o', (listen, plain, lines) => {
   const notices = new ListeningNotices(newRuntime(), { listen: [...listen], plain }, { certificate: undefined });
-  expect(notices.list()).toEqual([expect.stringContaining(`Write ${lines} into its configuration`)]);
+  expect(notices.list().map(noticeLine)).toEqual([expect.stringContaining(`Write ${lines} into its configuration`)]);
 });
 
 it('has nothing to say of loopback, of TLS, and of a certificate that lasts', () => {
@@ -54,7 +55,7 @@ it('logs the end of a certificate once when it comes near, and again when it is 
   expect(logged).toEqual([]);
   await world.run({ forMs: 2 * dayMs });
   expect(logged).toEqual([expect.stringContaining(`expires on ${day}`)]);
-  expect(notices.list()).toEqual(logged);
+  expect(notices.list().map(noticeLine)).toEqual(logged);
   await world.run({ forMs: 30 * dayMs });
   expect(logged).toEqual([logged[0], expect.stringContaining(`has expired on ${day}`)]);
 });

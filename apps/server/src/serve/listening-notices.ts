@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { Logger, Runtime } from '@lic/interfaces';
-import { hostIn } from '../config/address.ts';
+import { type Notice, notice, noticeLine } from '@lic/protocol';
+import { hostIn, isLoopback } from '../config/address.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import type { LiveSettings } from './live-settings.ts';
 
@@ -27,22 +28,22 @@ export class ListeningNotices {
     this.#live = live;
   }
 
-  list(): readonly string[] {
+  list(): readonly Notice[] {
     return [...this.#plainText(), ...this.#certificate()];
   }
 
   /** Logs each notice once, as soon as there is reason for it. */
   logTo(logger: Logger): void {
-    for (const notice of this.list()) {
-      if (this.#logged.has(notice)) continue;
-      this.#logged.add(notice);
-      logger.warn(notice);
+    for (const line of this.list().map(noticeLine)) {
+      if (this.#logged.has(line)) continue;
+      this.#logged.add(line);
+      logger.warn(line);
     }
     this.#runtime.setTimer(lookMs, () => this.logTo(logger), { keepAlive: false });
   }
 
   /** Names the lines to write, so that clients and servers which know the old addresses go on. */
-  #plainText(): readonly string[] {
+  #plainText(): readonly Notice[] {
     const { listen, plain } = this.#config;
     const open = listen.filter((address) => /^(?:tcp|ws):/i.test(address) && !isLoopback(hostIn(address)));
     if (open.length === 0) return [];
@@ -51,24 +52,27 @@ export class ListeningNotices {
     );
     const lines = [`listen: [${withTls.join(', ')}]`, ...(plain === 'accept' ? [] : ['plain: accept'])];
     return [
-      `It listens without TLS on ${open.join(' and ')}: anybody on the way can read and change what is sent. ` +
-        `Write ${lines.map((line) => `\`${line}\``).join(' and ')} into its configuration, and restart it.`,
+      notice(
+        'NO_TLS',
+        `It listens without TLS on ${open.join(' and ')}: anybody on the way can read and change what is sent.`,
+        { advice: `Write ${lines.map((line) => `\`${line}\``).join(' and ')} into its configuration, and restart it.` },
+      ),
     ];
   }
 
-  #certificate(): readonly string[] {
+  #certificate(): readonly Notice[] {
     const { certificate } = this.#live;
     if (certificate === undefined) return [];
     const endMs = Date.parse(new X509Certificate(certificate).validTo);
     const leftMs = endMs - this.#runtime.now();
     if (leftMs > expiryNoticeMs) return [];
-    const when = `${leftMs > 0 ? 'expires' : 'has expired'} on ${new Date(endMs).toISOString().slice(0, 10)}`;
+    const when = `${leftMs > 0 ? 'expires' : 'has expired'} on ${new Date(endMs).toISOString().slice(0, 10)} UTC`;
     return [
-      `The certificate in \`tls.cert\` of its configuration ${when}: replace the file, and send the server SIGHUP.`,
+      notice(
+        'CERTIFICATE_ENDING',
+        `The certificate in \`tls.cert\` of its configuration ${when}.`,
+        leftMs > 0 ? {} : { severity: 'critical' },
+      ),
     ];
   }
-}
-
-function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || host.startsWith('127.');
 }

@@ -1,6 +1,14 @@
 import { type Administrator, adminKeyOf, decodeBase64url, mayActAs } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import { type AdminMessage, adminText, type LongSender, roleFor, type StatusMessage } from '@lic/protocol';
+import {
+  type AdminMessage,
+  adminText,
+  type LongSender,
+  type Notice,
+  notice,
+  roleFor,
+  type StatusMessage,
+} from '@lic/protocol';
 import type { ClientLink } from '../clients/client-link.ts';
 import { wrongToken } from '../clients/refusals.ts';
 import { isSameText } from '../clients/same-text.ts';
@@ -87,15 +95,13 @@ export class Administrators {
   }
 
   /** For the administrator. */
-  notices(): readonly string[] {
+  notices(): readonly Notice[] {
     const nowMs = this.#context.runtime.monotonic();
     const senders = [...this.#senders].flatMap(([sender, atMs]) => (nowMs - atMs < toldMs ? [sender] : []));
     const told =
       senders.length === 0
         ? []
-        : [
-            `The secret itself was sent with requests of ${senders.join(', ')}: update lic there, so that it signs them instead.`,
-          ];
+        : [notice('SECRET_SENT', `The secret itself was sent with requests of ${senders.join(', ')}.`)];
     return [...this.#attempts.notices(), ...told];
   }
 

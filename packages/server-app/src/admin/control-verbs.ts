@@ -1,4 +1,5 @@
 import type { ControlRequest } from '@lic/protocol';
+import { alertsTest } from '../alerts/alerts-test-verb.ts';
 import * as administratorVerbs from './administrator-verbs.ts';
 import * as grantVerbs from './grant-verbs.ts';
 import * as namedSeatVerbs from './named-seat-verbs.ts';
@@ -14,5 +15,6 @@ export const controlVerbs: { readonly [Name in ControlRequest['verb']]: Verb<Nam
   ...namedSeatVerbs,
   ...policyVerbs,
   ...serverVerbs,
+  alertsTest,
   reload,
 };

@@ -1,4 +1,5 @@
 import type { Logger } from '@lic/interfaces';
+import { noticeLine } from '@lic/protocol';
 import { createVirtualWorld } from '@lic/testkit';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { attemptLimits, FailedAttempts } from './failed-attempts.ts';
@@ -21,7 +22,7 @@ const fail = (count: number, more: { readonly what?: string; readonly unknownKey
 it('a burst of failures is one line in the log, and a notice says how many there were', () => {
   fail(100);
   expect(warn).toHaveBeenCalledTimes(1);
-  expect(attempts.notices()).toEqual([expect.stringContaining('100 requests from 10.1.2.3')]);
+  expect(attempts.notices().map(noticeLine)).toEqual([expect.stringContaining('100 requests from 10.1.2.3')]);
 });
 
 it('the key of another server is nothing to tell of, unless it comes again and again', () => {
@@ -35,7 +36,7 @@ it('whoever watches the status with the key of another server is never slowed do
   fail(100 * freeMax, { what: 'status', unknownKey: 'a' });
   expect(attempts.notices()).toEqual([]);
   for (let at = 0; at < 2 * freeMax; at++) fail(1, { what: 'status', unknownKey: `guess ${at}` });
-  expect(attempts.notices()).toEqual([expect.stringContaining(`${2 * freeMax + 1} requests`)]);
+  expect(attempts.notices().map(noticeLine)).toEqual([expect.stringContaining(`${2 * freeMax + 1} requests`)]);
 });
 
 it('after too many failures an address waits, one attempt after the other, and others do not', async () => {

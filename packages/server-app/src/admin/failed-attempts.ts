@@ -1,4 +1,5 @@
 import { LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { type Notice, notice } from '@lic/protocol';
 
 /** How requests are slowed down that claim to be an administrator's and are not. */
 export const attemptLimits = {
@@ -84,10 +85,12 @@ export class FailedAttempts {
   }
 
   /** For the administrator: addresses with more failures than by mistake. */
-  notices(): readonly string[] {
+  notices(): readonly Notice[] {
     return [...this.#failures.keys()].flatMap((address) => {
       const count = this.#of(address)?.count ?? 0;
-      return count <= attemptLimits.freeMax ? [] : [`${count} requests from ${address} had a wrong key or token.`];
+      return count <= attemptLimits.freeMax
+        ? []
+        : [notice('WRONG_SECRETS', `${count} requests from ${address} had a wrong key or token.`, { about: address })];
     });
   }
 

@@ -9,6 +9,7 @@ const originsMax = 20;
 export class ConnectionCounts {
   readonly #isPlain: (address: string) => boolean;
   readonly #origins = new Map<string, number>();
+  all = 0;
   /** Without TLS. */
   plain = 0;
 
@@ -33,6 +34,7 @@ export class ConnectionCounts {
   /** A client that another server relays is counted there. */
   #count({ remote, origin, relayedBy }: CountedLink, change: 1 | -1): void {
     if (relayedBy !== undefined) return;
+    this.all += change;
     if (this.#isPlain(remote)) this.plain += change;
     if (origin === undefined) return;
     const connections = (this.#origins.get(origin) ?? 0) + change;

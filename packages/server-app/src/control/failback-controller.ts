@@ -1,4 +1,5 @@
 import { type ConsensusStatus, errorMessage, isLicError, LicError, type PeerId, type Timer } from '@lic/interfaces';
+import type { ControlReason, StatusReport } from '@lic/protocol';
 import * as z from 'zod';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 import { PeriodicTask, quietRounds } from '../periodic-task.ts';
@@ -22,7 +23,7 @@ const expectMs = 10_000;
 /** A server that could not take control is not asked again for so long, ms. */
 const unfitMs = 1_000;
 
-const expectSchema = z.object({ suspend: z.boolean() });
+const expectSchema = z.object({ suspend: z.boolean(), reason: z.string().default('handover') });
 const gaveBackSchema = z.object({ waitMs: z.number().min(0) });
 
 /**
@@ -30,7 +31,11 @@ const gaveBackSchema = z.object({ waitMs: z.number().min(0) });
  * consensus whether this server may be elected.
  */
 export class FailbackController extends PeriodicTask {
+  /** When and why this server last gained control. */
+  gained: StatusReport['control'];
   readonly #parts: MemberContext;
+  /** The other server that was in control last, since this one was. */
+  #predecessor: PeerId | undefined;
   /** How long a better-ranked server must have been well, ms. */
   readonly #initialWaitMs: number;
   readonly #wellSinceMs = new Map<PeerId, number>();
@@ -43,7 +48,7 @@ export class FailbackController extends PeriodicTask {
   #gaveBackMs: number | null = null;
   #isSuspended = false;
   /** Another server has announced that it hands control to this one. Expires, since that may fail. */
-  #expected: { readonly untilMs: number; readonly suspend: boolean } | null = null;
+  #expected: { readonly untilMs: number; readonly suspend: boolean; readonly reason: string } | null = null;
   #isLeaving = false;
   /** A handover under way. */
   #moving: Promise<void> | undefined;
@@ -60,10 +65,14 @@ export class FailbackController extends PeriodicTask {
     const rounds = timing.roundMs > lanRoundMs ? failbackRounds.slower : failbackRounds.lan;
     this.#initialWaitMs = options.failbackAfterMs ?? timing.roundMs * rounds;
     this.#waitMs = this.#initialWaitMs;
+    parts.status.onChange(() => {
+      const { leader } = parts.consensus.status();
+      if (leader !== null && leader !== parts.self) this.#predecessor = leader;
+    });
     calls.handle('control.expect', (params) => {
-      const { suspend } = expectSchema.parse(params);
+      const { suspend, reason } = expectSchema.parse(params);
       this.#assertReady();
-      this.#expected = { untilMs: runtime.monotonic() + expectMs, suspend };
+      this.#expected = { untilMs: runtime.monotonic() + expectMs, suspend, reason };
       return null;
     });
     calls.handle('control.unexpect', () => {
@@ -91,6 +100,7 @@ export class FailbackController extends PeriodicTask {
     const nowMs = this.#parts.runtime.monotonic();
     const isPlanned = this.#expected !== null && nowMs <= this.#expected.untilMs;
     this.#isSuspended = isPlanned && this.#expected?.suspend === true;
+    this.#noteGain(isPlanned ? this.#expected?.reason : undefined);
     if (!isPlanned) {
       const waitMs = this.#waitMs;
       this.#waitMs = nextFailbackWaitMs({
@@ -105,6 +115,15 @@ export class FailbackController extends PeriodicTask {
     this.#gainedMs = nowMs;
     this.#lost.clear();
     this.#wellSinceMs.clear();
+  }
+
+  #noteGain(announced: string | undefined): void {
+    const { runtime, roster } = this.#parts;
+    const from = this.#predecessor;
+    const unplanned: ControlReason = from === undefined ? 'election' : 'failover';
+    const since = new Date(runtime.now()).toISOString();
+    this.gained = { since, reason: announced ?? unplanned, ...(from && { from: roster.nameOf(from) }) };
+    this.#predecessor = undefined;
   }
 
   /** Whether this server must not be elected. */
@@ -132,7 +151,7 @@ export class FailbackController extends PeriodicTask {
     if (endpoint === undefined) {
       throw new LicError('TRANSFER_FAILED', this.#whyNot(to), { retryable: true });
     }
-    await this.#move(endpoint.id, true);
+    await this.#move(endpoint.id, true, 'transfer');
     return endpoint;
   }
 
@@ -157,7 +176,7 @@ export class FailbackController extends PeriodicTask {
     await this.#moving?.catch(() => {});
     for (const { id } of this.#candidates()) {
       try {
-        await this.#move(id, false);
+        await this.#move(id, false, this.#isLeaving ? 'stop' : 'handover');
         return;
       } catch (error) {
         this.#parts.logger.warn('control could not be handed over', { reason: errorMessage(error) });
@@ -220,7 +239,8 @@ export class FailbackController extends PeriodicTask {
   }
 
   async #carryOut(to: PeerId, why: 'failback' | 'away'): Promise<void> {
-    const { calls, logger, peers, roster } = this.#parts;
+    const { calls, logger, peers, roster, ledger, self } = this.#parts;
+    const away = ledger.summary().drained.includes(self) ? 'drain' : 'alarm';
     try {
       if (why === 'failback') {
         // If this server is lost soon, the next one in control waits longer before it fails back.
@@ -228,7 +248,7 @@ export class FailbackController extends PeriodicTask {
         for (const peer of peers.peers()) void calls.call(peer, 'control.gaveBack', news, callMs).catch(() => {});
       }
       // A drain is a planned change, so failback stays suspended.
-      await this.#move(to, this.#isSuspended);
+      await this.#move(to, this.#isSuspended, why === 'away' ? away : why);
       if (why === 'failback') this.#gaveBackMs = this.#parts.runtime.monotonic();
       logger.info('control has moved on purpose', { to: roster.nameOf(to), why });
     } catch (error) {
@@ -238,17 +258,17 @@ export class FailbackController extends PeriodicTask {
     }
   }
 
-  #move(to: PeerId, suspend: boolean): Promise<void> {
-    this.#moving = this.#announceAndMove(to, suspend).finally(() => {
+  #move(to: PeerId, suspend: boolean, reason: ControlReason): Promise<void> {
+    this.#moving = this.#announceAndMove(to, suspend, reason).finally(() => {
       this.#moving = undefined;
     });
     return this.#moving;
   }
 
-  async #announceAndMove(to: PeerId, suspend: boolean): Promise<void> {
+  async #announceAndMove(to: PeerId, suspend: boolean, reason: ControlReason): Promise<void> {
     const { calls, consensus, runtime } = this.#parts;
     try {
-      await calls.call(to, 'control.expect', { suspend }, callMs);
+      await calls.call(to, 'control.expect', { suspend, reason }, callMs);
       await consensus.transferControl(to);
     } catch (error) {
       this.#unfitUntilMs.set(to, runtime.monotonic() + unfitMs);

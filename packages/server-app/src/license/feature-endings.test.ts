@@ -1,15 +1,17 @@
+import type { LicenseFeature } from '@lic/core';
+import { noticeLine } from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { featureEndings } from './feature-endings.ts';
 
 const dayMs = 86_400_000;
 const endMs = Date.UTC(2027, 0, 1);
 
-function noticesAt(daysBefore: number, graceDays = 0): readonly string[] {
-  const grace = graceDays === 0 ? {} : { graceUntilMs: endMs + graceDays * dayMs };
-  const permanent = { feature: 'merge', version: '1.0', expiresAtMs: null };
-  const ending = { feature: 'compare', version: '12.0', expiresAtMs: endMs, ...grace };
-  return featureEndings([permanent, ending], endMs - daysBefore * dayMs);
-}
+const compare = { name: 'compare', version: '12.0', count: 40 };
+const ending = { ...compare, expiresAt: '2026-12-31' };
+
+const endings = (daysBefore: number, ...features: LicenseFeature[]) =>
+  featureEndings({ features }, endMs - daysBefore * dayMs);
+const noticesAt = (daysBefore: number, graceDays = 0) => endings(daysBefore, { ...ending, graceDays }).map(noticeLine);
 
 it.each([
   [30, 'These features end within 30 days'],
@@ -30,6 +32,30 @@ it('tells nothing earlier, and when the days of grace are over', () => {
 });
 
 it('counts the features that it does not name', () => {
-  const pools = Array.from({ length: 12 }, (_, at) => ({ feature: `f${at}`, version: '1', expiresAtMs: endMs }));
-  expect(featureEndings(pools, endMs)).toEqual([expect.stringMatching(/f9 1 \([^)]*\), and 2 more\./)]);
+  const features = Array.from({ length: 12 }, (_, at) => ({ ...ending, name: `f${at}` }));
+  expect(endings(0, ...features)[0]?.text).toMatch(/f9 12.0 \([^)]*\), and 2 more\./);
+});
+
+it('tells of seats that end while another license leaves some, and of a gap before a renewal', () => {
+  expect(endings(5, ending, { ...compare, count: 5 })[0]?.text).toContain('compare 12.0 (2026-12-31 UTC, all but 5)');
+  const late = { ...compare, startsAt: '2027-01-10' };
+  expect(endings(5, ending, late)).toMatchObject([{ code: 'FEATURE_ENDING', feature: 'compare' }]);
+  expect(endings(-1, ending, late)).toMatchObject([{ code: 'FEATURE_ENDED', severity: 'critical' }]);
+});
+
+it('tells nothing of a feature that is renewed in time', () => {
+  for (const days of [5, 0, -5]) expect(endings(days, ending, { ...compare, startsAt: '2027-01-01' })).toEqual([]);
+});
+
+it('needs nobody for a version that a newer one replaces, nor for a feature that was given up', () => {
+  expect(endings(-1, ending, { ...compare, version: '13.0' })).toMatchObject([{ severity: 'info' }]);
+  const merge = { ...compare, name: 'merge' };
+  expect([-1, -31].map((days) => endings(days, ending, merge)[0]?.severity)).toEqual(['critical', 'info']);
+});
+
+it('makes a new notice for each stage, and for a further feature in it', () => {
+  const merge = { ...compare, name: 'merge', expiresAt: '2027-01-10' };
+  const ids = [29, 25, 19, 6].map((days) => endings(days, ending, merge)[0]?.id);
+  expect(ids[1]).toBe(ids[0]);
+  expect(new Set(ids).size).toBe(3);
 });

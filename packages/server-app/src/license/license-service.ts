@@ -8,6 +8,7 @@ import {
   verifyLoggedLicenses,
 } from '@lic/core';
 import { errorCode, errorMessage, isLicError, isPassing, LicError, type Logger } from '@lic/interfaces';
+import { type Notice, notice } from '@lic/protocol';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 import type { ServerOptions } from '../server-options.ts';
 
@@ -20,7 +21,7 @@ export interface VerifiedLicense extends VerifiedLicenses {
 }
 
 /** The license file on disk. */
-export interface LicenseFile {
+interface LicenseFile {
   /** Null where there is no valid license for this server. */
   readonly hash: string | null;
   /** Why it can't be used; null where it can. */
@@ -57,7 +58,6 @@ export class LicenseService {
   #isFollowing = false;
   /** A passing error of the file was logged, and it is tried again. */
   #isWaiting = false;
-  #toldForeign: string | null = null;
 
   constructor(options: ServerOptions) {
     this.#options = options;
@@ -78,10 +78,21 @@ export class LicenseService {
     }
   }
 
-  /** The state of the license file, at most a few seconds old. Never throws. */
-  async file(): Promise<LicenseFile> {
+  /** How the license file differs from the license that was applied last, at most a few seconds ago. Never throws. */
+  async notices(): Promise<readonly Notice[]> {
     if (this.#options.runtime.monotonic() - this.#fileReadMs > fileAgeMsMax) await this.#look();
-    return this.#file;
+    const { hash, trouble, isMissing } = this.#file;
+    if (this.#latestHash === '' || this.#isFollowing || hash === this.#latestHash || isMissing) return [];
+    if (hash === null)
+      return [
+        notice(
+          'LICENSE_FILE_INVALID',
+          `The license file on disk can't be used: ${trouble} The license in force is the log's.`,
+        ),
+      ];
+    const advice = 'It is an earlier one: let the server write the file, and restart it.';
+    const text = 'The license file on disk is not the license in force.';
+    return [notice('LICENSE_NOT_LOADED', text, this.#logged.has(hash) ? { advice } : {})];
   }
 
   /** The license in the file, if it is valid and was never in the log here. */
@@ -121,15 +132,7 @@ export class LicenseService {
     const { hash: fileHash, isMissing } = this.#file;
     // Not needed, or a newer license is in force by now.
     if (fileHash === hash || this.#wanted !== undefined) return;
-    if (!isMissing && (fileHash === null || !this.#logged.has(fileHash))) {
-      if (this.#toldForeign === fileHash) return;
-      this.#toldForeign = fileHash;
-      this.#logger.warn('the license file has a license that was never loaded: it is left alone, and changes nothing', {
-        fileHash,
-        inForce: hash,
-      });
-      return;
-    }
+    if (!isMissing && (fileHash === null || !this.#logged.has(fileHash))) return;
     if (this.#options.writeLicense === undefined) return;
     try {
       await this.#options.writeLicense(text);

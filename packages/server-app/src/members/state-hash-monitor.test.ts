@@ -1,4 +1,5 @@
 import type { ConsensusStatus } from '@lic/interfaces';
+import { noticeLine } from '@lic/protocol';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import type { Json, PeerCalls } from '../peers/peer-calls.ts';
@@ -139,7 +140,7 @@ describe('states', () => {
     trio.hashes.b = 'z';
     await trio.run(1_000);
     expect(trio.halted()).toBe('ab');
-    expect(trio.monitors.a.notices()).toEqual([expect.stringContaining('STATE_DIFFERS')]);
+    expect(trio.monitors.a.notices().map(noticeLine)).toEqual([expect.stringContaining('STATE_DIFFERS')]);
     expect(trio.told).toEqual([]);
     await trio.run(60_000);
     expect(trio.halted()).toBe('ab');

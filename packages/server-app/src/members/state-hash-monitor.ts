@@ -1,5 +1,6 @@
 import type { LedgerResult } from '@lic/core';
 import { type Consensus, errorMessage, type PeerId } from '@lic/interfaces';
+import { type Notice, notice } from '@lic/protocol';
 import * as z from 'zod';
 import type { FailbackController } from '../control/failback-controller.ts';
 import { type HashNote, hashNoteEntries } from '../ledger-state-machine.ts';
@@ -61,9 +62,8 @@ export class StateHashMonitor extends PeriodicTask {
     return this.#difference !== null || this.#isOdd;
   }
 
-  /** Sentences for the administrator. */
-  notices(): readonly string[] {
-    return this.#difference === null ? [] : [splitText(this.#difference.index)];
+  notices(): readonly Notice[] {
+    return this.#difference === null ? [] : [notice('STATE_DIFFERS', splitText(this.#difference.index))];
   }
 
   /** The last comparison has found no difference. */

@@ -1,4 +1,5 @@
 import { ed25519Scheme } from '@lic/core';
+import { noticeLine } from '@lic/protocol';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { DuplicateIdentityDetector } from './duplicate-identity-detector.ts';
@@ -90,7 +91,7 @@ describe('two processes of one server, each linked to another peer', () => {
       expect(process.told).toEqual([expect.stringMatching(/^IDENTITY_IN_USE: .* of c .*boot-c-2 and boot-x-3/)]);
     for (const server of [a, b]) {
       expect(server.told).toEqual([]);
-      expect(server.watch.notices()).toEqual([expect.stringContaining('boot-c-2 and boot-x-3')]);
+      expect(server.watch.notices().map(noticeLine)).toEqual([expect.stringContaining('boot-c-2 and boot-x-3')]);
     }
     await watches.run(10_000);
     // Told once, and not taken back when one of them ends: an operator decides.

@@ -1,4 +1,5 @@
 import { errorMessage, LicError, type PeerId } from '@lic/interfaces';
+import { type Notice, notice, noticeLine } from '@lic/protocol';
 import * as z from 'zod';
 import type { PeerRoster } from '../members/peer-roster.ts';
 import { PeriodicTask } from '../periodic-task.ts';
@@ -72,8 +73,7 @@ export class DuplicateIdentityDetector extends PeriodicTask {
     peers.onChange(() => this.#forget());
   }
 
-  /** Sentences for the administrator. */
-  notices(): readonly string[] {
+  notices(): readonly Notice[] {
     return [...this.#found].map(([peer, bootIds]) => this.#twoProcesses(peer, [...bootIds]));
   }
 
@@ -136,7 +136,8 @@ export class DuplicateIdentityDetector extends PeriodicTask {
       if ((await calls.call(from, 'clones.probe', { peer, bootId: theirs }, callMs)) !== true) return;
       if (!(await this.#answers(peer, ours))) return;
       const bootIds = [ours, theirs].sort();
-      if (!this.#found.has(peer)) logger.error(this.#twoProcesses(peer, bootIds), { here: ours, elsewhere: theirs });
+      if (!this.#found.has(peer))
+        logger.error(noticeLine(this.#twoProcesses(peer, bootIds)), { here: ours, elsewhere: theirs });
       this.#found.set(peer, new Set([...(this.#found.get(peer) ?? []), ...bootIds]));
       await calls.call(peer, 'clones.conflict', { bootIds }, callMs);
     } catch (error) {
@@ -155,7 +156,7 @@ export class DuplicateIdentityDetector extends PeriodicTask {
   #stand(bootIds: readonly string[]): void {
     if (this.#isInConflict || !bootIds.includes(this.#parts.bootId)) return;
     this.#isInConflict = true;
-    this.#parts.onConflict(this.#twoProcesses(this.#parts.peers.self, bootIds));
+    this.#parts.onConflict(noticeLine(this.#twoProcesses(this.#parts.peers.self, bootIds)));
   }
 
   #settle(peer: PeerId, kept: string): void {
@@ -179,10 +180,12 @@ export class DuplicateIdentityDetector extends PeriodicTask {
     }
   }
 
-  #twoProcesses(peer: PeerId, bootIds: readonly string[]): string {
-    return (
+  #twoProcesses(peer: PeerId, bootIds: readonly string[]): Notice {
+    return notice(
+      'IDENTITY_IN_USE',
       `IDENTITY_IN_USE: two processes answer under the identity of ${this.#parts.roster.nameOf(peer)} (${shortKey(peer)}), with the boot ids ` +
-      `${bootIds.join(' and ')}. Neither votes until \`lic recover --keep\` names the one that goes on; stop the other.`
+        `${bootIds.join(' and ')}. Neither votes.`,
+      { about: shortKey(peer) },
     );
   }
 }

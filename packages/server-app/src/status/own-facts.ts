@@ -1,5 +1,6 @@
 import { ledgerVersions } from '@lic/core';
 import type { PeerId } from '@lic/interfaces';
+import { type Notice, notice, noticeLine } from '@lic/protocol';
 import type { ConnectionCounts } from '../clients/connection-counts.ts';
 import type { LedgerStateMachine } from '../ledger-state-machine.ts';
 import type { ServerContext } from '../server-context.ts';
@@ -7,9 +8,8 @@ import type { ServerFacts } from './server-facts.ts';
 
 /** What the components of a server add to its facts. */
 export interface ComponentFacts {
-  /** Sentences for the administrator. */
-  readonly notices: readonly string[];
-  readonly counts: Pick<ConnectionCounts, 'plain' | 'origins'>;
+  readonly notices: readonly Notice[];
+  readonly counts: Pick<ConnectionCounts, 'all' | 'plain' | 'origins'>;
   /** Servers whose link has no TLS. */
   readonly plainPeers: readonly PeerId[];
 }
@@ -20,9 +20,9 @@ export async function ownFacts(
   stateMachine: LedgerStateMachine,
   { notices, counts, plainPeers }: ComponentFacts,
 ): Promise<ServerFacts> {
-  const { options, status, clock } = context;
+  const { options, status, clock, ledger } = context;
   const { origins } = counts;
-  const own = await ownNotices(context);
+  const all = [...notices, ...(await ownNotices(context)), ...(options.notices?.() ?? [])];
   const { state, trouble } = status.view();
   return {
     state,
@@ -33,28 +33,26 @@ export async function ownFacts(
     hashNotes: stateMachine.hashNotes(),
     clockAlarm: clock.alarm,
     trouble,
-    notices: [...notices, ...own, ...(options.notices?.() ?? [])],
+    notices: all.map(noticeLine),
+    noticeDetails: all,
+    licenseHash: ledger.summary().licenseHash,
+    clients: counts.all,
+    diskFreeBytes: options.diskFreeBytes?.(),
     ledgerVersionMax: (options.ledgerVersions ?? ledgerVersions).max,
     ...(options.acceptsPlain === true ? { plain: { clients: counts.plain, servers: plainPeers } } : {}),
     ...(origins.length > 0 ? { origins } : {}),
   };
 }
 
-async function ownNotices({ license, ledger, clock, peers }: Omit<ServerContext, 'facts'>): Promise<readonly string[]> {
-  const notices: string[] = [];
-  const file = await license.file();
-  const { licenseHash } = ledger.summary();
-  if (licenseHash !== null && licenseHash !== file.hash && !file.isMissing) {
-    notices.push(
-      file.trouble === null
-        ? 'The license file on disk is not the license in force: load it with `lic reload`, or remove it.'
-        : `The license file on disk can't be used: ${file.trouble} The license in force is the log's.`,
-    );
-  }
+async function ownNotices({ license, clock, peers }: Omit<ServerContext, 'facts'>): Promise<readonly Notice[]> {
+  const notices = [...(await license.notices())];
   const leapMs = clock.pendingLeapMs();
   if (leapMs !== null)
-    notices.push(`The clocks are ${Math.round(leapMs / 60_000)} min ahead of license time: see \`lic time\`.`);
-  for (const { address, code, message } of peers.refusals())
-    notices.push(`A link with ${address} was refused: ${message} (${code})`);
+    notices.push(notice('TIME_LEAP', `The clocks are ${Math.round(leapMs / 60_000)} min ahead of license time.`));
+  for (const { address, code, message } of peers.refusals()) {
+    // The port of a server that dials is another one each time.
+    const about = `${code}/${address.replace(/:\d+$/, '')}`;
+    notices.push(notice('LINK_REFUSED', `A link with ${address} was refused: ${message} (${code})`, { about }));
+  }
   return notices;
 }

@@ -1,11 +1,19 @@
 import type { GrantView, PoolView } from '@lic/core';
 import type { StatusReport } from '@lic/protocol';
+import { type LicensedFeatures, usableFromMs } from '../license/pool-periods.ts';
 
-/** A pool as a report shows it. */
-export function poolInReport(view: PoolView): StatusReport['pools'][number] {
+/** A pool as a report shows it. Outside of its licensed periods nothing is free. `timeMs`: license time. */
+export function poolInReport(
+  view: PoolView,
+  license: LicensedFeatures | null,
+  timeMs: number,
+): StatusReport['pools'][number] {
   const { expiresAtMs, graceUntilMs, resetsAtMs, packages, suite, tokens, named, ...pool } = view;
+  const fromMs = usableFromMs(license, view, timeMs);
   return {
     ...pool,
+    ...(fromMs > timeMs ? { free: 0 } : {}),
+    ...(fromMs > timeMs && fromMs < Infinity ? { startsAt: instant(fromMs) } : {}),
     ...given({
       packages: packages === undefined ? undefined : [...packages],
       suite: suite === undefined ? undefined : [...suite],

@@ -1,4 +1,4 @@
-import { serverStateSchema } from '@lic/protocol';
+import { noticeSchema, serverStateSchema } from '@lic/protocol';
 import * as z from 'zod';
 
 /** What a server tells the others of itself. A newer server may add fields. */
@@ -12,8 +12,13 @@ export const serverFactsSchema = z.object({
   hashNotes: z.array(z.object({ index: z.int(), hash: z.string() })).readonly(),
   clockAlarm: z.boolean(),
   trouble: z.string().nullable(),
-  /** Sentences for the administrator. */
+  /** Its notices as sentences, which is all that earlier releases send and read. */
   notices: z.array(z.string()).readonly(),
+  noticeDetails: z.array(noticeSchema).readonly().optional(),
+  /** Of the license that it has applied last. */
+  licenseHash: z.string().nullable().optional(),
+  clients: z.int().optional(),
+  diskFreeBytes: z.number().optional(),
   /** The highest ledger version that it knows. Servers without the field know only that of their release. */
   ledgerVersionMax: z.int().optional(),
   /** Who is connected without TLS, where the addresses have it. Servers by their keys. */

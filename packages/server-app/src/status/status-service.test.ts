@@ -45,6 +45,8 @@ function reportsBeside(answer: Json, more: Partial<StatusServiceParts> = {}): St
       servers: ids.map((id, index) => ({ id, name: `server-${id}`, rank: index + 1, addresses: [] })),
       memberOf: () => undefined,
     },
+    control: () => undefined,
+    notices: () => [],
     relayed: () => new Map(),
     relayedBy: () => undefined,
     ...more,

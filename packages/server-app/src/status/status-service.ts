@@ -1,11 +1,21 @@
 import type { PeerId } from '@lic/interfaces';
-import { type StatusReport, statusReportSchema } from '@lic/protocol';
+import {
+  type Notice,
+  notice,
+  noticeAt,
+  noticeLine,
+  type StatusReport,
+  statusReportSchema,
+  withServerNotices,
+} from '@lic/protocol';
 import { type HashNote, newestCommonIndex } from '../ledger-state-machine.ts';
 import { featureEndings } from '../license/feature-endings.ts';
 import type { PeerRoster } from '../members/peer-roster.ts';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 import type { ServerContext } from '../server-context.ts';
+import type { AddressCheck } from './address-check.ts';
 import { RenderedReport } from './rendered-report.ts';
+import { type KnownServer, noticesOfServer } from './report-notices.ts';
 import { grantInReport, poolInReport } from './report-rows.ts';
 import { type ServerFacts, serverFactsSchema } from './server-facts.ts';
 import type { ServerStatus } from './server-status.ts';
@@ -18,6 +28,12 @@ export interface StatusServiceParts
   readonly roster: Pick<PeerRoster, 'servers' | 'memberOf'>;
   /** Whether everybody sees who holds seats. */
   readonly areNamesPublic?: boolean | undefined;
+  /** Absent: addresses are not dialled. */
+  readonly addresses?: Pick<AddressCheck, 'closed'> | undefined;
+  /** Since when and why this server is in control. */
+  readonly control: () => StatusReport['control'];
+  /** What components know of the triad as a whole. */
+  readonly notices: () => readonly Notice[];
   /** How many clients each stand-by relays to this server. */
   readonly relayed: () => ReadonlyMap<PeerId, number>;
   /** The stand-by that relays the client of a session to this server. */
@@ -109,19 +125,26 @@ export class StatusService {
     return this.#build(isFresh);
   }
 
+  /** Asks all servers. Those that do not answer, or can't be understood, are left out. */
+  async #gather(): Promise<ReadonlyMap<PeerId, KnownServer>> {
+    const { peers, calls, facts, addresses } = this.#parts;
+    const gathered = new Map<PeerId, KnownServer>();
+    const add = async (id: PeerId, asked: Promise<ServerFacts>): Promise<void> => {
+      const [known, closed = []] = await Promise.all([asked, addresses?.closed(id)]);
+      gathered.set(id, { ...known, closed });
+    };
+    const ask = async (peer: PeerId) =>
+      serverFactsSchema.parse(await calls.call(peer, 'status.facts', null, statusLimits.peerMs));
+    await Promise.all([
+      add(peers.self, facts()),
+      Promise.allSettled(peers.peers().map((peer) => add(peer, ask(peer)))),
+    ]);
+    return gathered;
+  }
+
   async #build(isFresh: boolean): Promise<StatusReport> {
-    const { ledger, peers, calls, clock, status, facts, roster, relayed, relayedBy } = this.#parts;
-    const gathered = new Map<PeerId, ServerFacts>([[peers.self, await facts()]]);
-    await Promise.all(
-      peers.peers().map(async (peer) => {
-        try {
-          const answer = await calls.call(peer, 'status.facts', null, statusLimits.peerMs);
-          gathered.set(peer, serverFactsSchema.parse(answer));
-        } catch {
-          // Listed as unreachable: it does not answer, or can't be understood.
-        }
-      }),
-    );
+    const { ledger, clock, status, roster, relayedBy } = this.#parts;
+    const gathered = await this.#gather();
     const { servers } = roster;
     const { term, leader } = status.view();
     const summary = ledger.summary();
@@ -129,37 +152,45 @@ export class StatusService {
     if (common?.isSame === false) this.#noteDifference(common.index);
     const inControl = isFresh ? servers.find((endpoint) => endpoint.id === leader) : undefined;
     const nameOf = (id: PeerId | undefined): string | undefined => servers.find((one) => one.id === id)?.name;
-    const pools = ledger.pools();
+    const license = ledger.license();
+    const timeMs = Math.max(summary.licenseTimeMs, clock.stampMs());
     const grants = [];
     for (const grant of ledger.grants()) {
       if (grants.length === statusLimits.grantsMax) break;
       grants.push(grantInReport(grant, nameOf(relayedBy(grant.session))));
     }
+    const rows = servers.map((endpoint) => this.#server(endpoint, gathered.get(endpoint.id)));
+    const control = isFresh ? this.#parts.control() : undefined;
+    const notices = [
+      ...(common?.isSame === false ? [notice('STATE_DIFFERS', differenceText(common.index))] : []),
+      ...featureEndings(license, timeMs),
+      ...this.#parts.notices(),
+      ...servers.flatMap(({ id, name }) => {
+        const known = gathered.get(id);
+        const own = known === undefined ? [] : noticesOfServer(known, isFresh ? summary.licenseHash : null);
+        return own.map((one) => noticeAt(name, one));
+      }),
+    ];
     return {
       quorum: isFresh,
       stale: !isFresh,
       ...(isFresh ? {} : { asOf: new Date(this.#freshMs).toISOString() }),
       degraded: servers.some(({ id }) => !takesPart(gathered.get(id)) || !this.#isVoter(id)),
       inControl: inControl?.rank ?? null,
+      ...(control && { control }),
       term,
       licenseHash: summary.licenseHash,
       licenseTime: summary.licenseHash === null ? null : new Date(summary.licenseTimeMs).toISOString(),
       open: summary.isOpen,
       stateHash: common?.hash ?? null,
       hashIndex: common?.index ?? null,
-      servers: servers.map((endpoint) => this.#server(endpoint, gathered.get(endpoint.id))),
-      pools: pools.map(poolInReport),
+      servers: rows,
+      pools: ledger.pools().map((pool) => poolInReport(pool, license, timeMs)),
       grants,
       grantsCut: summary.grants > grants.length,
       sessions: summary.sessions,
-      notices: [
-        ...(common?.isSame === false ? [differenceText(common.index)] : []),
-        ...featureEndings(pools, clock.stampMs()),
-        ...[...relayed()].map(([id, clients]) =>
-          relayText(clients, nameOf(id) ?? id, nameOf(peers.self) ?? peers.self),
-        ),
-        ...servers.flatMap(({ id, name }) => gathered.get(id)?.notices.map((text) => `${name}: ${text}`) ?? []),
-      ],
+      notices: notices.map(noticeLine),
+      noticeDetails: withServerNotices({ quorum: isFresh, servers: rows }, notices),
     };
   }
 
@@ -201,6 +232,8 @@ export class StatusService {
       drained: ledger.summary().drained.includes(endpoint.id),
       ...(endpoint.id === peers.self || offset === undefined ? {} : { clockOffsetMs: Math.round(offset) }),
       clockAlarm: facts.clockAlarm,
+      ...(facts.clients === undefined ? {} : { clients: facts.clients }),
+      ...(facts.diskFreeBytes === undefined ? {} : { diskFreeBytes: facts.diskFreeBytes }),
       ...(relays === undefined ? {} : { relays }),
       ...(facts.plain === undefined ? {} : { plain: this.#plain(facts.plain) }),
       ...(facts.origins === undefined ? {} : { origins: facts.origins }),
@@ -209,9 +242,9 @@ export class StatusService {
   }
 }
 
-/** Whether a server can take over or be in control: not while it is forming, isolated, learning or fenced. */
-function takesPart(facts: ServerFacts | undefined): boolean {
-  return facts !== undefined && (facts.state === 'in-control' || facts.state === 'standby');
+/** Whether a server can take over or be in control: not while it is forming, isolated, learning or fenced, or clients can't connect. */
+function takesPart(facts: KnownServer | undefined): boolean {
+  return facts?.closed.length === 0 && (facts.state === 'in-control' || facts.state === 'standby');
 }
 
 function hashAt(facts: ServerFacts, index: number): string | undefined {
@@ -226,11 +259,6 @@ function compareHashes(all: readonly ServerFacts[]): (HashNote & { readonly isSa
   const [hash, ...others] = index === undefined ? [] : all.map((facts) => hashAt(facts, index));
   if (index === undefined || hash === undefined) return undefined;
   return { index, hash, isSame: others.every((other) => other === hash) };
-}
-
-function relayText(clients: number, relay: string, control: string): string {
-  const who = clients === 1 ? '1 client reaches' : `${clients} clients reach`;
-  return `${who} ${control} only through ${relay}: is a firewall or a broken route in between?`;
 }
 
 function differenceText(index: number): string {

@@ -1,3 +1,5 @@
+import type { Notice } from '@lic/protocol';
+
 /** Asks for a server to be started again in its process, on the same addresses. */
 export interface RestartRequest {
   /** A sentence for status and log. */
@@ -9,6 +11,8 @@ export interface RestartRequest {
   prepare(): Promise<void>;
   /** An operator has said that the shared log may have lost entries. */
   readonly isRecovering?: boolean;
+  /** Reported for a while afterwards: a restart is over before anybody has looked. */
+  readonly notice?: Notice;
 }
 
 /** A restart that keeps the data: what failed in memory, in a file handle or in a service is tried anew. */
@@ -24,6 +28,8 @@ export interface SupervisorHandle {
   close(): Promise<void>;
   /** How long a connection waits at most to be accepted, ms. */
   longestWaitMs(): number;
+  /** The notice of the restart that began this server, while it is recent. */
+  notices(): readonly Notice[];
   /** Stops the server that calls it and starts another one. Returns at once; does nothing while a restart is under way. */
   restart(request: RestartRequest): void;
 }

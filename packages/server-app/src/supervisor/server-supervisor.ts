@@ -16,6 +16,8 @@ import type { RestartRequest, SupervisorHandle } from './restart-request.ts';
 
 /** The pause before a failed start is repeated, ms. It doubles with each failure. */
 const retryMs = { min: 500, max: 30_000 } as const;
+/** How long the notice of a restart is reported, ms. */
+const noticeMs = 3_600_000;
 
 /**
  * The server that `createServer` returns. It keeps its addresses open while the server behind them is restarted, so that one can be repaired and recovered in
@@ -98,7 +100,10 @@ export class ServerSupervisor implements Server {
   }
 
   #makeServer(request?: RestartRequest): LicenseServer {
+    const { runtime } = this.#options;
+    const madeMs = runtime.monotonic();
     const supervisor: SupervisorHandle = {
+      notices: () => (request?.notice !== undefined && runtime.monotonic() - madeMs < noticeMs ? [request.notice] : []),
       open: async () => {
         this.#server = server;
         if (this.#hasOpened) return;

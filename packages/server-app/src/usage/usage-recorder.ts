@@ -1,5 +1,6 @@
 import { type AddedLine, hashesOf, type UsageHead } from '@lic/core';
 import { errorCode, errorMessage, LicError, type Timer } from '@lic/interfaces';
+import { type Notice, notice } from '@lic/protocol';
 import type { ServerContext } from '../server-context.ts';
 import type { UsageOptions } from '../server-options.ts';
 import { fetchMissing } from './missing-records.ts';
@@ -101,12 +102,14 @@ export class UsageRecorder {
     return this.#folder.read(from);
   }
 
-  /** Sentences for the administrator. */
-  notices(): readonly string[] {
-    if (this.#trouble !== null) return [this.#trouble];
+  notices(): readonly Notice[] {
+    if (this.#trouble !== null) return [notice('USAGE_NOT_WRITTEN', this.#trouble)];
     if (!this.#isMissing) return [];
     return [
-      `The usage record is complete here up to record ${this.#folder.records} of ${this.#parts.ledger.usage().records}: the others are fetched from the other servers.`,
+      notice(
+        'USAGE_INCOMPLETE',
+        `The usage record is complete here up to record ${this.#folder.records} of ${this.#parts.ledger.usage().records}: the others are fetched from the other servers.`,
+      ),
     ];
   }
 

@@ -64,6 +64,8 @@ export class ClusterServer {
   vendorKey: VendorKeys = vendor.publicKey;
   /** The ledger rules that the next process knows; undefined: those of the code. */
   ledgerVersions: LedgerVersionRange | undefined;
+  /** Where the next process sends alerts; undefined: nowhere. */
+  alerts: ServerOptions['alerts'];
   readonly #parts: ClusterServerParts;
   #named: NamedServer;
   readonly #segmentBytes: number;
@@ -165,6 +167,7 @@ export class ClusterServer {
       timing,
       settings,
       ...(this.ledgerVersions && { ledgerVersions: this.ledgerVersions }),
+      ...(this.alerts && { alerts: this.alerts }),
       ...more,
     });
     return this.#server.start();

@@ -270,10 +270,10 @@ describe('a license file', () => {
     second.kill();
     second.licenseFile = license;
     await cluster.during(second.start());
-    await cluster.run(1_000);
+    await cluster.run(5_000);
     expect(hashOf(second)).toBe(inForce);
     expect(second.licenseFile).toBe(license);
-    expect(second.logger.lines.filter(({ message }) => message.includes('left alone'))).toHaveLength(1);
+    expect(second.logger.lines.filter(({ message }) => message.includes('not the license in force'))).toHaveLength(1);
     const notice = 'secondary-1: The license file on disk is not the license in force';
     expect((await cluster.status(cluster.server(1))).notices).toEqual([expect.stringContaining(notice)]);
     await reload(cluster, second);
@@ -363,4 +363,22 @@ describe('a server that was formed without --new', () => {
     expect(control.server.inspect().ledger.summary().isOpen).toBe(false);
     await cluster.until('the opening', () => control.server.inspect().ledger.summary().isOpen, 3_000);
   });
+});
+
+it('finds no fault with the newest license file of a server that has yet to read the reload', async () => {
+  const cluster = await Cluster.start();
+  const third = cluster.server(3);
+  await cluster.run(500);
+  cluster.network.partition([third.name], ['primary', 'secondary-1']);
+  cluster.network.resetAll(third.name);
+  await cluster.run(6_000);
+  third.licenseFile = await cluster.signLicense({ id: 'license-2', features: more });
+  expect(await reload(cluster, cluster.server(1), third.licenseFile)).toMatchObject({ result: { changed: true } });
+  expect((await cluster.status(third)).notices).toEqual([]);
+  third.kill();
+  cluster.network.heal();
+  await cluster.during(third.start());
+  await cluster.run(6_000);
+  expect(hashOf(third)).toBe(hashOf(cluster.server(1)));
+  expect(third.logger.lines.filter(({ message }) => message.includes('license file'))).toEqual([]);
 });

@@ -89,16 +89,19 @@ describe('a client that reaches a stand-by alone', () => {
     expect(cluster.world.nowMs - fromMs).toBeLessThan(50);
   });
 
-  it('is shown in the status of every server, with who passes it on and that something is in the way', async () => {
+  it('is shown in the status of every server, with who passes it on and, after minutes, that something is in the way', async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     const direct = cluster.client();
     await cluster.during(Promise.all([client.checkout('compare'), direct.checkout('compare')]));
+    await cluster.run(170_000);
+    expect((await cluster.status(cluster.server(1))).notices).toEqual([]);
+    await cluster.run(11_000);
     for (const server of cluster.servers) {
       const report = await cluster.status(server);
       expect(new Set(relayedBy(report))).toEqual(new Set(['secondary-1', undefined]));
       expect(report.servers.map(({ relays }) => relays)).toEqual([undefined, 1, undefined]);
       expect(report.notices).toEqual([
-        '1 client reaches primary only through secondary-1: is a firewall or a broken route in between?',
+        expect.stringContaining('1 client reaches primary only through secondary-1: is a firewall'),
       ]);
     }
   });

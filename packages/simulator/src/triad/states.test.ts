@@ -37,7 +37,7 @@ describe('a server with another state than the two others', () => {
       );
       await cluster.run(1_000);
       const report = await cluster.status(cluster.server(1));
-      expect(report).toMatchObject({ degraded: false, notices: [] });
+      expect(report).toMatchObject({ degraded: false, noticeDetails: [{ code: 'STATE_REFILLED', server: bad.name }] });
       expect(report.servers.every(({ member }) => member === 'voter')).toBe(true);
       expect(bad.server.inspect().ledger.grant(grant.id)?.state).toBe('active');
     },
@@ -93,6 +93,6 @@ describe('two servers whose states differ, the third away', () => {
     const again = await cluster.session(control);
     expect(await again.checkout()).toMatchObject({ t: 'granted' });
     await cluster.until('its return', () => second.state === 'standby' && hashAt(second) === hashAt(control), 40_000);
-    expect((await cluster.status(control)).notices).toEqual([]);
+    expect((await cluster.status(control)).notices).toEqual([expect.stringContaining('Its state differed')]);
   });
 });

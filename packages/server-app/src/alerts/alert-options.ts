@@ -1,0 +1,40 @@
+import type { Notice, NoticeSeverity } from '@lic/protocol';
+
+/** A message that a notice has come or gone. */
+export interface Alert extends Omit<Notice, 'id'> {
+  /** The same when it fires, is tried again and is resolved. A cause that comes back has a new one. */
+  readonly id: string;
+  readonly state: 'firing' | 'resolved' | 'test';
+  /** ISO times: when the notice was first seen, and when it was gone. */
+  readonly since: string;
+  readonly until?: string;
+  /** The name of the sending server. */
+  readonly sender: string;
+  readonly vendor: string;
+  readonly licensee: string;
+}
+
+/** One receiver of alerts. */
+export interface AlertChannel {
+  /** Equal on all servers that send to this receiver. Not a secret. */
+  readonly id: string;
+  /** For administrators and the log. */
+  readonly name: string;
+  /** The least severity that it takes. */
+  readonly severity: NoticeSeverity;
+  /** Resolves once the receiver has taken the alert. Rejects soon after `signal` is aborted. */
+  send(alert: Alert, signal: AbortSignal): Promise<void>;
+}
+
+/** What is sent, and to whom. Without channels nothing is. */
+export interface AlertOptions {
+  readonly channels: readonly AlertChannel[];
+  /** How long a notice must last before it is sent, and be gone before it is resolved, ms. */
+  readonly afterMs: number;
+  /** Codes of notices that are not sent. */
+  readonly ignore: readonly string[];
+  /** How long a pool may be full, ms. */
+  readonly poolFullMs: number;
+  /** How many requests may be denied within a time. */
+  readonly denials: { readonly count: number; readonly withinMs: number };
+}

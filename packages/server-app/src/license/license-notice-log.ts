@@ -1,0 +1,46 @@
+import { noticeLine } from '@lic/protocol';
+import { PeriodicTask } from '../periodic-task.ts';
+import type { MemberContext } from '../server-context.ts';
+import { featureEndings } from './feature-endings.ts';
+
+type Parts = Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'clock' | 'license' | 'consensus'>;
+
+/** The pause between two looks, ms. */
+const lookMs = 60_000;
+/** The pause while the log is being read, in peer rounds. */
+const readingRounds = 20;
+
+/**
+ * Logs on each server, once each, which features end and what is wrong with its license file. It waits until the log has been read, since the ledger has
+ * earlier licenses until then.
+ */
+export class LicenseNoticeLog extends PeriodicTask {
+  readonly #parts: Parts;
+  readonly #readingMs: number;
+  #logged: readonly string[] = [];
+  /** The end of the log at the last look. Infinite while no server in control was known. */
+  #endIndex = Infinity;
+
+  constructor(parts: Parts & Pick<MemberContext, 'timing'>) {
+    super(parts.runtime);
+    this.#parts = parts;
+    this.#readingMs = readingRounds * parts.timing.roundMs;
+  }
+
+  protected run(): number {
+    const { state, leader, appliedIndex, lastIndex } = this.#parts.consensus.status();
+    const isFollowing = leader !== null && (state === 'standby' || state === 'in-control');
+    const isRead = isFollowing && appliedIndex >= this.#endIndex && this.#parts.ledger.license() !== null;
+    this.#endIndex = isFollowing ? lastIndex : Infinity;
+    if (!isRead) return this.#readingMs;
+    void this.#log();
+    return lookMs;
+  }
+
+  async #log(): Promise<void> {
+    const { logger, ledger, clock, license } = this.#parts;
+    const notices = [...(await license.notices()), ...featureEndings(ledger.license(), clock.stampMs())];
+    for (const one of notices) if (!this.#logged.includes(one.id)) logger.warn(noticeLine(one), { notice: one.code });
+    this.#logged = notices.map(({ id }) => id);
+  }
+}
