@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { type DenialCodeEntry, denialCodes } from '@lic/core';
+import { noticeCodes } from '@lic/protocol';
 import { describe, expect, it } from 'vitest';
 import { benchOptions } from '../bench/options.ts';
 import { configSchema } from './config/config-keys.ts';
@@ -49,6 +50,20 @@ it('docs/reference/denials.md has all codes as they are declared', () => {
   });
   const head = ['| Code | Decided by | May be granted later | What it means |', '|---|---|---|---|'];
   expectGenerated('reference/denials.md', 'codes', [...head, ...rows].join('\n'));
+});
+
+it('docs/operations.md has all notices as they are declared', () => {
+  const rows = Object.entries(noticeCodes).map(
+    ([code, { severity, meaning, advice }]) => `| \`${code}\` | ${severity} | ${meaning} | ${advice} |`,
+  );
+  const head = ['| Code | Severity | What it means | What to do |', '|---|---|---|---|'];
+  expectGenerated('operations.md', 'notices', [...head, ...rows].join('\n'));
+});
+
+it('docs/operations.md has an example of alerts that can be used', () => {
+  const [yaml = ''] = /^alerts:\n.*?(?=```)/ms.exec(page('operations.md')) ?? [];
+  const { alerts } = parseServerConfig(`${examples[0]}${yaml}`, 'example');
+  expect(alerts).toMatchObject({ webhooks: [{}, { severity: 'critical' }], email: { username: 'lic' } });
 });
 
 describe('docs/reference/commands.md', () => {

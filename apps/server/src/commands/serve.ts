@@ -80,7 +80,7 @@ interface Running {
   readonly logger: LevelledLogger;
 }
 
-const rereadKeys: ReadonlySet<keyof ServerConfig> = new Set(['logLevel', 'tls', 'origins']);
+const rereadKeys: ReadonlySet<keyof ServerConfig> = new Set(['logLevel', 'tls', 'origins', 'alerts']);
 
 /** Never rejects: an invalid configuration changes nothing. */
 async function readAgain(path: string, { config, live, logger }: Running): Promise<void> {
@@ -91,7 +91,7 @@ async function readAgain(path: string, { config, live, logger }: Running): Promi
     const others = (Object.keys({ ...config, ...next }) as (keyof ServerConfig)[]).filter(
       (key) => !rereadKeys.has(key) && !isDeepStrictEqual(config[key], next[key]),
     );
-    logger.info('the admin token, the certificate, the origins and the log level were reread');
+    logger.info('the admin token, the certificate, the origins, the alerts and the log level were reread');
     if (others.length > 0) logger.warn('other changes of the configuration need a restart', { keys: others });
   } catch (error) {
     logger.error('the configuration could not be reread, and nothing has changed', { reason: errorMessage(error) });

@@ -3,6 +3,7 @@ import type { ConsensusTiming } from '@lic/interfaces';
 import * as z from 'zod';
 import { isKeyText } from '../keys/key-text.ts';
 import { addressExpected, isBindable, isDialable } from './address.ts';
+import { alertsSchema } from './alerts-config.ts';
 import { consensusSchema } from './consensus-config.ts';
 import { durationSchema } from './duration.ts';
 import { originExpected, originFrom } from './origin.ts';
@@ -220,6 +221,9 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .describe(
           'Limits, so that one client cannot exhaust what all share. Raise those of addresses if more users share one, such as on a terminal server or behind a proxy.',
         ),
+      alerts: alertsSchema(file)
+        .prefault({})
+        .describe('Where [alerts](../operations.md#alerts) are sent, and when. Use the same on all servers.'),
       public: z
         .enum(['nothing', 'names'])
         .default('nothing')

@@ -69,6 +69,11 @@ export function addAdminVerbs({ verb, runs }: CommandLine): void {
     sends((name: string) => ({ verb: 'adminRemove', name })),
   );
 
+  const alerts = verb('alerts', 'check the alerts by webhook and e-mail');
+  administers(alerts.command('test').description('have every server send a test alert to its receivers')).action(
+    runs(() => import('../commands/alerts.ts'), 'testAlerts'),
+  );
+
   const policy = verb('policy', 'show, check and change the policy: who may have how many seats');
   const ofPolicy = (usage: string, description: string): Command =>
     administers(policy.command(usage).description(description));

@@ -1,9 +1,11 @@
 import { hostname } from 'node:os';
 import { createSecureContext } from 'node:tls';
 import type { TransportFactory } from '@lic/interfaces';
+import type { AlertOptions } from '@lic/server-app';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
+import { readAlerts } from '../alerts/read-alerts.ts';
 import { hostIn } from '../config/address.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { fileKinds } from '../files/file-kinds.ts';
@@ -17,7 +19,7 @@ interface TlsFiles extends TlsSettings {
   readonly certificate?: Buffer;
 }
 
-/** Settings that a running server rereads on SIGHUP: the admin token, its certificate, and the web pages that may connect. */
+/** Settings that a running server rereads on SIGHUP: the admin token, its certificate, the web pages that may connect, and its alerts. */
 export class LiveSettings {
   readonly transports: readonly TransportFactory[];
   readonly #tls: RenewableTls;
@@ -25,18 +27,22 @@ export class LiveSettings {
   /** The administrator's own certificate, PEM; undefined where the server uses the one that it has made. */
   certificate: Buffer | undefined;
   origins: readonly string[] | undefined;
+  alerts: AlertOptions;
+  diskFreeMiB: number;
 
-  private constructor({ origins }: ServerConfig, adminToken: string, tls: TlsFiles) {
+  private constructor(config: ServerConfig, { adminToken, tls, alerts }: Awaited<ReturnType<typeof readFiles>>) {
     this.#adminToken = adminToken;
     this.certificate = tls.certificate;
-    this.origins = origins;
+    this.origins = config.origins;
+    this.alerts = alerts;
+    this.diskFreeMiB = config.alerts.diskFreeMiB;
     this.#tls = new RenewableTls(tls);
     this.transports = [tcp, ws].map((make) => make({ tls: this.#tls }));
   }
 
   /** Throws `CONFIG_INVALID`. */
   static async read(config: ServerConfig): Promise<LiveSettings> {
-    return new LiveSettings(config, await readAdminToken(config), await readTls(config));
+    return new LiveSettings(config, await readFiles(config));
   }
 
   get adminToken(): string {
@@ -45,12 +51,22 @@ export class LiveSettings {
 
   /** Throws like {@link LiveSettings.read}, and then changes nothing. */
   async readAgain(config: ServerConfig): Promise<void> {
-    const [adminToken, tls] = [await readAdminToken(config), await readTls(config)];
+    const { adminToken, tls, alerts } = await readFiles(config);
     this.#tls.renew(tls);
     this.#adminToken = adminToken;
     this.certificate = tls.certificate;
     this.origins = config.origins;
+    this.alerts = alerts;
+    this.diskFreeMiB = config.alerts.diskFreeMiB;
   }
+}
+
+async function readFiles(config: ServerConfig) {
+  return {
+    adminToken: await readAdminToken(config),
+    tls: await readTls(config),
+    alerts: await readAlerts(config.alerts),
+  };
 }
 
 function readAdminToken({ data }: ServerConfig): Promise<string> {

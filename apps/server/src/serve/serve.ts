@@ -8,6 +8,7 @@ import { type ClientLimits, createServer, type Server, type UsageReader } from '
 import type { ServerConfig } from '../config/server-config.ts';
 import { readIdentity, readVendorKey } from '../keys/key-files.ts';
 import { productVersion } from '../product-version.ts';
+import { DiskSpace } from './disk-space.ts';
 import { licenseFiles } from './license-file.ts';
 import { ListeningNotices } from './listening-notices.ts';
 import { LiveSettings } from './live-settings.ts';
@@ -34,6 +35,8 @@ export async function composeServer(
     vendorKey.map((one) => usable('vendorKey', one, "the vendor's public key, or its file", readVendorKey(one))),
   );
   const notices = new ListeningNotices(runtime, config, live);
+  const disk = new DiskSpace();
+  await disk.watch(runtime, data);
   // The license file may be missing: only a first start needs it.
   const server = createServer({
     runtime,
@@ -56,7 +59,11 @@ export async function composeServer(
     get origins() {
       return live.origins;
     },
-    notices: () => notices.list(),
+    notices: () => [...notices.list(), ...disk.notices(live.diskFreeMiB)],
+    diskFreeBytes: () => disk.freeBytes,
+    alerts: () => live.alerts,
+    // No license or configuration can have the address of a port that the system chooses.
+    checksAddresses: !config.listen.some((address) => address.endsWith(':0')),
     ...(config.servers === undefined ? {} : { servers: config.servers }),
     isNew: options.isNew,
     get adminToken() {

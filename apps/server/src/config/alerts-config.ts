@@ -1,0 +1,95 @@
+import { noticeCodes, noticeSeverities } from '@lic/protocol';
+import * as z from 'zod';
+import { durationSchema } from './duration.ts';
+
+const dayMs = 86_400_000;
+/** Webhooks, and addresses of e-mail. */
+const receiversMax = 20;
+
+const severity = z.enum(noticeSeverities).default('warning').describe('The least severe notice that is sent there.');
+const mailbox = z.string().regex(/^[^\s@<>,;"]+@[^\s@<>,;"]+$/, 'expected an address such as licenses@example.com');
+
+const webhookSchema = (file: z.ZodType<string, string>) =>
+  z.strictObject({
+    url: z
+      .url({ protocol: /^https?$/, error: 'expected a URL such as https://chat.example.com/hooks/abc' })
+      .describe('Each alert is posted there as JSON.'),
+    tokenFile: file.optional().describe('A file with a token, sent as `Authorization: Bearer`.'),
+    severity,
+  });
+
+const emailSchema = (file: z.ZodType<string, string>) =>
+  z
+    .strictObject({
+      server: z
+        .string()
+        .refine(
+          (text) => /^smtps?:\/\/[^/@?#]+$/.test(text) && URL.canParse(text),
+          'expected smtp://HOST:PORT or smtps://HOST:PORT',
+        )
+        .describe(
+          'The mail server. `smtp://HOST` has port 25 by default, and `smtps://HOST`, with TLS from the start, port 465.',
+        ),
+      from: mailbox.describe('The address of the sender.'),
+      to: z
+        .array(mailbox)
+        .min(1)
+        .max(receiversMax)
+        .describe(`Up to ${receiversMax} addresses. Each gets a message of its own.`),
+      starttls: z.boolean().optional().meta({
+        default: '`true`, but on loopback',
+        description: 'Whether `smtp` must switch to TLS. With `false` the messages and the password are not encrypted.',
+      }),
+      username: z.string().min(1).optional().describe('The account at the mail server.'),
+      passwordFile: file.optional().describe('A file with the password of the account.'),
+      severity,
+    })
+    .refine(
+      ({ username, passwordFile }) => (username === undefined) === (passwordFile === undefined),
+      'expected username and passwordFile together',
+    );
+
+/** The key `alerts` of a server's configuration. `file` is the schema of a path. */
+export const alertsSchema = (file: z.ZodType<string, string>) =>
+  z.strictObject({
+    webhooks: z
+      .array(webhookSchema(file))
+      .max(receiversMax)
+      .default([])
+      .describe(
+        `Up to ${receiversMax} webhooks. Each has \`url\`, and may have \`tokenFile\` (a bearer token) and \`severity\` (as below).`,
+      ),
+    email: emailSchema(file).optional().describe('Alerts by e-mail.'),
+    ca: file.optional().meta({
+      default: 'public ones',
+      description: 'Further authorities that may have signed the certificates of webhooks and the mail server, PEM.',
+    }),
+    after: durationSchema(dayMs)
+      .prefault('1m')
+      .describe('How long a notice must last before it is sent, and be gone before it is resolved.'),
+    ignore: z
+      .array(
+        z
+          .string()
+          .refine((code) => Object.hasOwn(noticeCodes, code), 'expected the code of a notice, such as POOL_FULL'),
+      )
+      .default([])
+      .describe('Codes of [notices](../operations.md#notices) that are not sent.'),
+    poolFullFor: durationSchema(30 * dayMs)
+      .prefault('30m')
+      .describe('How long a feature may have nothing free.'),
+    denials: z
+      .strictObject({
+        count: z.int().min(0).default(100).describe('How many requests may be denied.'),
+        within: durationSchema(dayMs).prefault('10m').describe('The time in which they are counted.'),
+      })
+      .prefault({})
+      .describe('The rate of denials above which there is a notice.'),
+    diskFreeMiB: z
+      .int()
+      .min(0)
+      .default(200)
+      .describe('Free space on the disk of `data` below which there is a notice, also without receivers.'),
+  });
+
+export type AlertsConfig = z.output<ReturnType<typeof alertsSchema>>;
