@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '@lic/interfaces';
 import { benchOptions } from './options.ts';
-import { measureParts } from './parts.ts';
+import { chooseParts } from './parts.ts';
 import { withHeadlines } from './report/headlines.ts';
 import { assertQuiet, commitMeasured, machineFacts } from './report/machine.ts';
 import { withMeasured } from './report/page.ts';
@@ -28,14 +28,21 @@ async function main(): Promise<void> {
       .map(([name, value]) => `${name} ${value}`)
       .join(', ')}\n`,
   );
-  const report = new Report((line) => console.log(line));
-  await measureParts(options.only?.split(','), options, report);
-  const { results, ratios } = report;
-  const run = { machine, commit, results, ratios };
-  if (options.json !== undefined) await writeFile(options.json, `${JSON.stringify(run, null, 2)}\n`);
-  if (!options['write-docs']) return;
-  await writeFile(page, withMeasured(await readFile(page, 'utf8'), run));
-  await writeFile(readme, withHeadlines(await readFile(readme, 'utf8'), run));
+  const facts = { machine, commit, isQuick: options.quick };
+  const reports: Report[] = [];
+  for (const [name, measure] of chooseParts(options.only?.split(','))) {
+    const report = new Report((line) => console.log(line));
+    reports.push(report);
+    await measure(options, report);
+    if (!options['write-docs']) continue;
+    const run = { ...facts, results: report.results, ratios: report.ratios };
+    await writeFile(page, withMeasured(await readFile(page, 'utf8'), name, run));
+    await writeFile(readme, withHeadlines(await readFile(readme, 'utf8'), run));
+  }
+  if (options.json === undefined) return;
+  const results = reports.flatMap((report) => report.results);
+  const ratios = reports.flatMap((report) => report.ratios);
+  await writeFile(options.json, `${JSON.stringify({ ...facts, results, ratios }, null, 2)}\n`);
 }
 
 try {

@@ -88,14 +88,11 @@ const parts: Record<string, Part> = {
   ledger: ({ quick }, report) => printLedgerCosts(quick, (line) => report.say(line)),
 };
 
-/** Measures the parts that are named, or all. */
-export async function measureParts(
-  names: readonly string[] | undefined,
-  options: BenchOptions,
-  report: Report,
-): Promise<void> {
-  const chosen = names ?? Object.keys(parts);
-  const unknown = chosen.filter((name) => parts[name] === undefined);
-  if (unknown.length > 0) throw new Error(`no part ${unknown.join()}: there are ${Object.keys(parts).join()}`);
-  for (const name of chosen) await parts[name]?.(options, report);
+/** The parts that are named, or all. Throws if a name is unknown. */
+export function chooseParts(names: readonly string[] = Object.keys(parts)): readonly (readonly [string, Part])[] {
+  return names.map((name) => {
+    const part = parts[name];
+    if (part === undefined) throw new Error(`no part ${name}: there are ${Object.keys(parts).join()}`);
+    return [name, part];
+  });
 }

@@ -1,9 +1,9 @@
+import { table } from '../../../apps/server/bench/report/page-part.ts';
 import { shownNumber } from '../../../apps/server/bench/report/report.ts';
 import type { CurvesLine } from '../curves/curves-record.ts';
 import type { CurveName } from '../curves/point.ts';
 import { type Axis, linePlot, type PlotLine } from './line-plot.ts';
 import { machineSentence } from './machine-sentence.ts';
-import { table } from './page-part.ts';
 import type { SoakPage } from './soak-page.ts';
 
 const names: Readonly<Record<CurveName, string>> = {

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { withPart } from '../../../apps/server/bench/report/page-part.ts';
 import { madeUpRecord } from '../judge/record.test.fixture.ts';
 import { curvesPage } from './curves-page.ts';
 import { linePlot } from './line-plot.ts';
-import { withPart } from './page-part.ts';
 import { soakPage } from './soak-page.ts';
 
 const page = readFileSync(new URL('../../../docs/benchmarks.md', import.meta.url), 'utf8');

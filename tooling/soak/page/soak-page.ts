@@ -1,10 +1,10 @@
+import { table } from '../../../apps/server/bench/report/page-part.ts';
 import { median, shown } from '../judge/growth.ts';
 import { judgeSoak } from '../judge/soak-judge.ts';
 import type { Part, SoakLine } from '../soak-record.ts';
 import { addedUp, latencyWithin } from './latencies.ts';
 import { linePlot, type Plot, type PlotLine } from './line-plot.ts';
 import { machineSentence } from './machine-sentence.ts';
-import { table } from './page-part.ts';
 
 type Line<Kind extends SoakLine['kind']> = Extract<SoakLine, { kind: Kind }>;
 

@@ -1,13 +1,13 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type PagePart, withPart } from './page-part.ts';
+import { withPart } from '../../../apps/server/bench/report/page-part.ts';
 import type { SoakPage } from './soak-page.ts';
 
 /** Commands run from the repository's root. */
 const docs = 'docs';
 
 /** Puts a part and its plots into docs/benchmarks.md. */
-export function writePage(part: PagePart, { text, plots }: SoakPage): void {
+export function writePage(part: 'soak' | 'curves', { text, plots }: SoakPage): void {
   const page = join(docs, 'benchmarks.md');
   writeFileSync(page, withPart(readFileSync(page, 'utf8'), part, text));
   mkdirSync(join(docs, 'benchmarks'), { recursive: true });

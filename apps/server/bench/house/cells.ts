@@ -12,6 +12,8 @@ const schemes: readonly Scheme[] = ['tcp', 'tls', 'ws', 'wss'];
 
 /** The failover measurements of a full run. */
 export const fullHouses: readonly Cell[] = [
+  { scheme: 'tcp', clients: 100 },
+  { scheme: 'tcp', clients: 1_000 },
   { scheme: 'tcp', clients: 4_000, secondsMax: 8 },
   { scheme: 'tcp', clients: 8_000, secondsMax: 16 },
   { scheme: 'tcp', clients: 19_500 },

@@ -17,6 +17,7 @@ const spread = { median: 2, min: 1, max: 3 };
 const run: Run = {
   machine,
   commit: 'abc',
+  isQuick: false,
   results: [{ what: 'p50', of: 'triad', clients: 1, unit: 'ms', ...spread }],
   ratios: [{ what: 'a ÷ b', clients: 64, transport: 'tcp', ...spread, goal: 3, bound: 'at least', met: false }],
 };
@@ -24,17 +25,17 @@ const benchmarks = readFileSync(new URL('../../../../docs/benchmarks.md', import
 const readme = readFileSync(new URL('../../../../README.md', import.meta.url), 'utf8');
 
 it('puts the tables of a run into docs/benchmarks.md, again and again, and leaves the rest alone', () => {
-  const written = withMeasured(benchmarks, run);
+  const written = withMeasured(benchmarks, 'kills', run);
   expect(written).toContain('| a ÷ b (64 clients, tcp) | 2 (1 – 3) | at least 3 | **missed** |');
   expect(written).toContain('| p50 (1 client) | triad | 2 ms (1 – 3) |');
-  expect(withMeasured(written, run)).toBe(written);
-  const [before = '', after = ''] = benchmarks.split(/<!-- measured: begin -->[\s\S]*<!-- measured: end -->/);
+  expect(withMeasured(written, 'kills', run)).toBe(written);
+  const [before = '', after = ''] = benchmarks.split(/<!-- kills: begin -->[\s\S]*<!-- kills: end -->/);
   expect(written.startsWith(before)).toBe(true);
   expect(written.endsWith(after)).toBe(true);
 });
 
 it('refuses a page without a place for them', () => {
-  expect(() => withMeasured('# Benchmarks', run)).toThrow('lacks the markers');
+  expect(() => withMeasured('# Benchmarks', 'kills', run)).toThrow('no place');
 });
 
 it('puts the headline figures of a run into README.md, and leaves the rest alone', () => {

@@ -1,8 +1,5 @@
-/** The parts of docs/benchmarks.md that are generated here. Writing one leaves the rest unchanged. */
-export type PagePart = 'soak' | 'curves';
-
-/** Replaces the text of a part. Throws if its markers are missing. */
-export function withPart(page: string, part: PagePart, text: string): string {
+/** Replaces one generated part of docs/benchmarks.md. Throws if the page has no marks for it. */
+export function withPart(page: string, part: string, text: string): string {
   const marks = { begin: `<!-- ${part}: begin -->`, end: `<!-- ${part}: end -->` };
   const [begin, end] = [page.indexOf(marks.begin), page.indexOf(marks.end)];
   if (begin < 0 || end < begin) throw new Error(`the page lacks the markers ${marks.begin} and ${marks.end}`);
