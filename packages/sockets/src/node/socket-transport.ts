@@ -45,6 +45,7 @@ export interface ServerOptions {
   /** Absent: no TLS. */
   readonly tls: TlsOptions | undefined;
   readonly limits: SocketLimits;
+  readonly runtime: Runtime;
   /** For a socket that the server has accepted. */
   describe(socket: Socket): ConnectedSocket;
   onConnection(connection: Connection): void;
@@ -120,6 +121,7 @@ function listen(
     tls: address.scheme === schemes.secure ? (options.tls ?? {}) : undefined,
     acceptsPlain,
     factoryName: name,
-    createServer: (tls) => protocol.createServer({ tls, limits, describe, onConnection, onRequest }),
+    createServer: (tls) =>
+      protocol.createServer({ tls, limits, runtime: context.runtime, describe, onConnection, onRequest }),
   });
 }

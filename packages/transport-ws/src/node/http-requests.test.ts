@@ -4,6 +4,7 @@ import { type HttpExchange, type HttpHandler, silentLogger } from '@lic/interfac
 import { runtime } from '@lic/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { pipelinedMax } from './http-requests.ts';
+import { parsedPerTurnMax } from './paced-input.ts';
 import { ws } from './ws.ts';
 
 async function setUp(onRequest: HttpHandler) {
@@ -42,6 +43,27 @@ it('ends a connection that sends thousands of requests at once, and tells the ha
   socket.write(head().repeat(5_000));
   await closed;
   await expect.poll(() => taken.map(({ signal }) => signal.aborted)).toEqual(Array(pipelinedMax).fill(true));
+});
+
+it('parses only a few of the requests that come at once in each turn, and loses no byte', async () => {
+  const inTurn = { now: 0, most: 0 };
+  const { listener } = await setUp((exchange) => {
+    inTurn.most = Math.max(inTurn.most, ++inTurn.now);
+    runtime.setTimer(0, () => inTurn.now--);
+    void exchange.readBody().then(({ length }) => {
+      exchange.begin(204, { read: String(length) });
+      exchange.end();
+    });
+  });
+  const sockets = Array.from({ length: 100 }, () => connect(Number(new URL(listener.address).port), '127.0.0.1'));
+  // After the first round all are accepted.
+  for (const bytes of [0, 200_000, 1]) {
+    for (const socket of sockets) socket.write(head(`Content-Length: ${bytes}`) + 'a'.repeat(bytes));
+    const answers = await Promise.all(sockets.map((socket) => once(socket, 'data')));
+    for (const answer of answers) expect(String(answer)).toContain(`read: ${bytes}\r`);
+  }
+  // Those that are parsed at once, and those of the line.
+  expect(inTurn.most).toBeLessThanOrEqual(2 * parsedPerTurnMax);
 });
 
 it('refuses a body in chunks', async () => {

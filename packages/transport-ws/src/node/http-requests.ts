@@ -79,7 +79,8 @@ export class HttpRequests {
     const exchange = exchangeOf(request, response, gone.signal);
     const onClose = (): void => {
       this.#open.delete(exchange);
-      gone.abort();
+      // The default reason is an exception, whose stack costs more than all else here.
+      gone.abort('closed');
     };
     // A response that waits behind another one is not told when its socket closes.
     socket.once('close', onClose);

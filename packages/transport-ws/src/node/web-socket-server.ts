@@ -5,6 +5,7 @@ import { formatAddress } from '@lic/sockets';
 import type { ProtocolServer, ServerOptions } from '@lic/sockets/node';
 import { WebSocketServer } from 'ws';
 import { BoundedRequest, HttpRequests } from './http-requests.ts';
+import { PacedInput } from './paced-input.ts';
 import { WsConnection } from './ws-connection.ts';
 
 /** How long a request may take with its body, which may wait for its turn, ms. */
@@ -15,6 +16,7 @@ const headersMax = 100;
 export function createWebSocketServer({
   tls,
   limits,
+  runtime,
   describe,
   onConnection,
   onRequest,
@@ -31,6 +33,7 @@ export function createWebSocketServer({
   const answer = requests?.take.bind(requests) ?? explainWith(tls === undefined ? 'ws' : 'wss');
   const server = tls === undefined ? createServer(settings, answer) : createTlsServer({ ...settings, ...tls }, answer);
   server.maxHeadersCount = headersMax;
+  const input = new PacedInput(runtime, server, tls === undefined ? 'connection' : 'secureConnection');
   // A constant of its own: the types of ws don't know `closeTimeout`.
   const options = {
     noServer: true,
@@ -46,6 +49,7 @@ export function createWebSocketServer({
       return;
     }
     webSockets.handleUpgrade(request, stream, head, (webSocket) => {
+      input.release(request.socket);
       const connected = describe(request.socket);
       const origin = originOf(request);
       const remote = { ...connected.ends.remote, ...(origin === undefined ? {} : { origin }) };
