@@ -1,0 +1,17 @@
+import { hostHere } from '@lic/client/node';
+import { isHost } from '@lic/core';
+import { expect, it } from 'vitest';
+import { TemporaryFolder } from '../../src/testing/temporary-folder.ts';
+import { runLic } from '../triad-under-test.ts';
+import { describeEachRelease } from './each-release.ts';
+
+describeEachRelease((released) => {
+  it('prints a host id that still fits this machine, and no other', async ({ skip }) => {
+    await using folder = await TemporaryFolder.make();
+    const { stdout } = await runLic(['identity', '-o', folder.path, '--json'], {}, '', released().lic);
+    const { hostId }: { hostId?: string } = JSON.parse(stdout);
+    if (hostId === undefined) return skip('this machine has no host id');
+    expect(isHost(hostId, (await hostHere()).hostFacts)).toBe(true);
+    expect(isHost(hostId, { machineId: '1'.repeat(32) })).toBe(false);
+  });
+});
