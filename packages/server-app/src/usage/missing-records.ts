@@ -1,6 +1,7 @@
 import { type AddedLine, hashesOf, usageFileName } from '@lic/core';
+import type { PeerId } from '@lic/interfaces';
 import { numberOf, timeOf } from './record-file.ts';
-import type { UsageFolder } from './usage-folder.ts';
+import type { UsageFolder, UsagePage } from './usage-folder.ts';
 import type { UsagePeers } from './usage-peers.ts';
 
 /** The outcome of asking the other servers for the records after the folder's last one. */
@@ -24,7 +25,7 @@ export async function fetchMissing(folder: UsageFolder, peers: UsagePeers): Prom
   let areAllAsked = true;
   let next = 0;
   for (const peer of peers.others()) {
-    const page = await peers.read(peer, hasLast ? records : records + 1).catch(() => undefined);
+    const page = await readTwoOrMore(peers, peer, hasLast ? records : records + 1).catch(() => undefined);
     if (page === undefined) {
       areAllAsked = false;
     } else if (page.lines.length === 0) {
@@ -41,6 +42,13 @@ export async function fetchMissing(folder: UsageFolder, peers: UsagePeers): Prom
   }
   if (!areAllAsked) return 'later';
   return next > 0 ? { next } : 'nowhere';
+}
+
+/** A long record, such as a large license, fills a page alone. The next page is added then, or the caller would never get past it. */
+async function readTwoOrMore(peers: UsagePeers, peer: PeerId, from: number): Promise<UsagePage> {
+  const page = await peers.read(peer, from);
+  if (page.lines.length !== 1 || page.records <= from) return page;
+  return { ...page, lines: [...page.lines, ...(await peers.read(peer, from + 1)).lines] };
 }
 
 /** The lines that follow from the record `end`, up to the first that does not. Where the hash of `end` is not known ('') any line may be the first. */
