@@ -45,6 +45,7 @@ export class Driver {
   #timerAtMs = Infinity;
   /** Set while the client may hold seats. */
   #cancelExit: (() => void) | undefined;
+  #receipt: string | undefined;
 
   constructor(parts: DriverParts) {
     this.#parts = parts;
@@ -105,6 +106,7 @@ export class Driver {
         acceptedTimeoutMs: Math.max(acceptedTimeoutMs, connectTimeoutMs * patience),
         keepAlive: this.#keepAlive,
         signal: abort.signal,
+        receipt: this.#receipt,
         onAccepted: () => this.input({ kind: 'linkAccepted', link }),
       });
       const { connection, welcome, receive } = opened;
@@ -120,7 +122,10 @@ export class Driver {
         this.input({ kind: 'linkDown', link, reason });
       });
       this.input({ kind: 'linkUp', link, welcome });
-      receive((message) => this.input({ kind: 'message', link, message }));
+      receive((message) => {
+        if ('receipt' in message) this.#receipt = message.receipt ?? this.#receipt;
+        this.input({ kind: 'message', link, message });
+      });
     } catch (error) {
       if (!this.#links.delete(link)) return;
       const failure = linkFailure(error);

@@ -37,6 +37,8 @@ export interface HandshakeParts {
   readonly keepAlive: boolean;
   readonly signal: AbortSignal;
   readonly onAccepted?: () => void;
+  /** The last receipt from any of the servers. */
+  readonly receipt?: string | undefined;
 }
 
 /** A connection to a verified server. Messages wait until {@link OpenedConnection.receive} is called. */
@@ -94,6 +96,7 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
         // Stand-bys are only asked if the server in control can't be reached.
         relay: true,
         patient: true,
+        receipt: parts.receipt,
         ...(trust.licenseHash === undefined ? {} : { licenseHash: trust.licenseHash }),
       }),
     );

@@ -171,6 +171,22 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
     )
     .meta({ role: 'operator' }),
   z
+    .strictObject({
+      verb: z.literal('backup'),
+      next: id128Schema.optional().describe('of the previous answer, within 30 s; without it a backup begins'),
+    })
+    .describe(
+      'A part of a snapshot of the ledger; at most two are read at a time. Result: `chunks` in base64, `next` (null at the end); in the first part `head` ' +
+        '(`takenAt`, `server`, `stateHash`, `license`, `records`: its last usage record)',
+    )
+    .meta({ role: 'operator' }),
+  z
+    .strictObject({ verb: z.literal('rollbackAccept') })
+    .describe(
+      'Records a recovery after all servers were restored to older copies. Result: `holdMs`: the time until checkouts open',
+    )
+    .meta({ role: 'admin' }),
+  z
     .strictObject({ verb: z.literal('time') })
     .describe(
       'License time and the clocks of the servers. Result: `licenseTime`, `agreed`, `here`, `pendingLeapMs`, `clocks` (`server`, `offsetMs`, `alarm`)',

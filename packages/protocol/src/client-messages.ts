@@ -35,6 +35,8 @@ export const helloSchema = z.object({
    * than `settings.repeatAfterMs`, so they are given a longer time when there are many clients.
    */
   patient: z.boolean().optional(),
+  /** The last `receipt` that the client got from any of the servers. */
+  receipt: z.string().max(protocolLimits.receiptCharsMax).optional(),
 });
 
 /** Opens the session. Only with `seq` 1. */

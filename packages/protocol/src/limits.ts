@@ -29,6 +29,8 @@ export const protocolLimits = {
   moreFeaturesMax: 31,
   /** Grants in one list. */
   grantsMax: 10_000,
+  /** A receipt, characters. */
+  receiptCharsMax: 512,
 } as const;
 
 /** The protocol versions that this package supports. The highest common version is used. */

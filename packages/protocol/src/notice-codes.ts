@@ -46,6 +46,11 @@ export const noticeCodes = {
     meaning: 'For 3 minutes or more, clients have reached the server in control only through a stand-by.',
     advice: 'Open the ports of all servers to all clients.',
   },
+  ROLLED_BACK: {
+    severity: 'critical',
+    meaning: 'All servers run on an older copy of their data. Later grants, borrows and changes are not known.',
+    advice: 'Stop all servers and put the newer data folders back. If those are lost, run `lic recover --rolled-back`.',
+  },
   STATE_DIFFERS: {
     severity: 'critical',
     meaning: 'Servers have different states at the same log index.',

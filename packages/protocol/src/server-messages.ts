@@ -80,6 +80,8 @@ export const movingSchema = z.object({ t: z.literal('moving'), to: controlHintSc
 
 /** While many clients are connected: the leases that this answer extends are so much longer, ms. */
 const leaseExtensionMs = z.number().optional();
+/** Opaque. A client repeats the last one in each hello, so that servers notice if all of them have lost data. */
+const receipt = z.string().max(protocolLimits.receiptCharsMax).optional();
 
 /** The answer to a heartbeat, confirmed by a quorum. It repeats `number` and `epoch`; `ending` lists grants that are no longer extended. */
 export const heartbeatAnswerSchema = z.object({
@@ -89,6 +91,7 @@ export const heartbeatAnswerSchema = z.object({
   /** The session's shortest lease, ms. */
   leaseMs: z.number(),
   leaseExtensionMs,
+  receipt,
   ending: z.array(z.object({ grant: z.string(), reason: endReasonSchema, note: z.string().optional() })),
   /** If there are many clients: the time over which those that only hold seats should reconnect when their server is lost, ms. */
   returnOverMs: z.number().optional(),
@@ -117,6 +120,7 @@ export const grantedSchema = z.object({
   /** The other grants of a checkout of several features. The answer to a repeat has only those that still exist. */
   more: z.array(grantSchema).optional(),
   leaseExtensionMs,
+  receipt,
 });
 export const queuedSchema = z.object({ t: z.literal('queued'), id, seq: z.int(), epoch, place: queuePlaceSchema });
 export const deniedSchema = z.object({
@@ -156,6 +160,7 @@ export const resumedSchema = z.object({
   queue: z.array(queuePlaceSchema),
   ended: z.array(z.object({ grant: z.string(), reason: endReasonSchema })),
   leaseExtensionMs,
+  receipt,
 });
 
 /** Notice on the bound connection: these grants were revoked. The client stops using them, then acknowledges. */

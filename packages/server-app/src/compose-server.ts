@@ -8,6 +8,7 @@ import { RecoveryService } from './admin/recovery-service.ts';
 import type { RecoveryContext } from './admin/recovery-verbs.ts';
 import { AlertService } from './alerts/alert-service.ts';
 import { DemandWatch } from './alerts/demand-watch.ts';
+import { BackupService } from './backup/backup-service.ts';
 import { ClientHub } from './clients/client-hub.ts';
 import { ClientRouter } from './clients/client-router.ts';
 import { ConnectionCounts } from './clients/connection-counts.ts';
@@ -39,6 +40,7 @@ import { createTriadPeers } from './peers/triad-peers.ts';
 import { createPropose } from './propose.ts';
 import { QueryService } from './queries/query-service.ts';
 import { Relays } from './relay/relays.ts';
+import { RollbackDetector } from './rollback/rollback-detector.ts';
 import type { MemberContext, ServerContext } from './server-context.ts';
 import type { ServerOptions } from './server-options.ts';
 import { ActiveClock } from './sessions/active-clock.ts';
@@ -74,6 +76,7 @@ export interface ComposedServer extends ServerContext {
   readonly reports: StatusService;
   readonly alerts: AlertService;
   readonly ownActs: OwnActs;
+  readonly rollbacks: RollbackDetector;
   /** Undefined where no usage record is kept. */
   readonly usage: UsageRecorder | undefined;
   /** Undefined until the server has joined its triad. */
@@ -158,7 +161,15 @@ export function composeServer({ options, transports, backend, supervisor, recove
     clock,
     status,
     facts: () => {
-      const watchers = [server.member?.duplicates, server.member?.states, usage, administrators, alerts, supervisor];
+      const watchers = [
+        server.member?.duplicates,
+        server.member?.states,
+        usage,
+        administrators,
+        alerts,
+        supervisor,
+        rollbacks,
+      ];
       const notices = watchers.flatMap((watcher) => watcher?.notices() ?? []);
       const plainPeers = peers.peers().filter((peer) => addresses.isPlain(peers.remoteOf(peer) ?? ''));
       return ownFacts(context, stateMachine, { notices, counts, plainPeers });
@@ -176,6 +187,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
   });
   const usage = options.usage && new UsageRecorder({ ...context, usage: options.usage });
   const queries = new QueryService({ ...context, administrators, usage });
+  const rollbacks = new RollbackDetector({ ...context, usage });
 
   const followLicense = (): void => {
     const inForce = ledger.license();
@@ -193,6 +205,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
         if (kind === 'denied') demand.denied(event);
         if (kind === 'licenseInstalled') followLicense();
         if (kind === 'drainChanged') status.changed();
+        if (kind === 'recovered') rollbacks.recovered();
       }
       server.member?.term.sessions?.applied(events);
       if (lines.length > 0) server.member?.signer.look();
@@ -262,8 +275,10 @@ export function composeServer({ options, transports, backend, supervisor, recove
     servesSessions: () => sessions() !== undefined,
     acceptPeer: (connection, firstFrame) => peers.accept(connection, firstFrame),
     handlers: {
-      welcome: (hello, connection) =>
-        makeWelcome({ ...context, relays, returnOverMs: sessions()?.returnOverMs }, hello, connection),
+      welcome: (hello, connection) => {
+        if (hello.receipt !== undefined) rollbacks.shown(hello.receipt);
+        return makeWelcome({ ...context, relays, returnOverMs: sessions()?.returnOverMs }, hello, connection);
+      },
       greeted: (link, welcome) => announcer.tellNewcomer(link, welcome),
       mayBeLong: (sender) => administrators.mayBeLong(sender),
       message: (link, message): Promise<void> | undefined => router.receive(link, message),
@@ -286,6 +301,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     reports,
     alerts,
     ownActs,
+    rollbacks,
     usage,
     member: undefined,
   };
@@ -369,8 +385,12 @@ export function composeMember(
     control,
     borrows,
     alerts: server.alerts,
+    backups: new BackupService(context),
+    recover: () => term.recover(),
     contextOf: (features) => term.sessions?.contextOf(features) ?? { isPastQueue: false, isHalted: context.isHalted() },
   });
+  if (joined.isContinued && server.usage !== undefined)
+    server.usage.onFound = (mark) => server.rollbacks.expect('usage', mark);
 
   const followCopy = async (): Promise<void> => {
     if (!isRolledBack(consensus.status(), joined.self)) return;
@@ -410,6 +430,7 @@ export function composeMember(
     signer,
     server.ownActs,
     new LicenseNoticeLog(context),
+    server.rollbacks,
     ...(lostTriad ? [lostTriad] : []),
   ];
   return { ...context, control, term, admin, states, duplicates, signer, followCopy, tasks };

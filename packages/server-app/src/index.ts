@@ -6,7 +6,10 @@
  */
 
 export type { Alert, AlertChannel, AlertOptions } from './alerts/alert-options.ts';
+export { type BackupHead, backupHeadSchema, backupPartSchema } from './backup/backup-service.ts';
+export { type RestoreOptions, restoreDataFolder } from './backup/restore-data-folder.ts';
 export type { ClientLimits } from './client-limits.ts';
+export { clockRules } from './clock/license-time.ts';
 export { createServer } from './create-server.ts';
 export type { UsageReader } from './queries/usage-reader.ts';
 export type { Server, ServerInspection } from './server.ts';
@@ -17,3 +20,4 @@ export type {
   ServerOptions,
   SharedServerOptions,
 } from './server-options.ts';
+export { markOf, type UsageMark } from './usage/usage-mark.ts';

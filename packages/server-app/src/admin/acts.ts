@@ -7,6 +7,8 @@ const leftOut = ['verb', 'license', 'text', 'key', 'forMs'];
 
 /** Whether a request changes anything, so that the usage record has to say who sent it. */
 export function isAct(request: AdminRequest): boolean {
+  // A backup changes nothing, but takes all data away. It is recorded once.
+  if (request.verb === 'backup') return request.next === undefined;
   return roleFor(request.verb) !== 'viewer' && !('dryRun' in request && request.dryRun === true);
 }
 

@@ -1,6 +1,7 @@
 import type { ControlRequest } from '@lic/protocol';
 import { alertsTest } from '../alerts/alerts-test-verb.ts';
 import * as administratorVerbs from './administrator-verbs.ts';
+import * as backupVerbs from './backup-verbs.ts';
 import * as grantVerbs from './grant-verbs.ts';
 import * as namedSeatVerbs from './named-seat-verbs.ts';
 import * as policyVerbs from './policy-verbs.ts';
@@ -11,6 +12,7 @@ import type { Verb } from './verbs.ts';
 /** What the server in control does for each administrative verb. The functions have the names of the verbs. */
 export const controlVerbs: { readonly [Name in ControlRequest['verb']]: Verb<Name> } = {
   ...administratorVerbs,
+  ...backupVerbs,
   ...grantVerbs,
   ...namedSeatVerbs,
   ...policyVerbs,

@@ -1,6 +1,7 @@
 import { type AdminRequest, type ControlRequest, type RecoveryRequest, recoveryRequestSchema } from '@lic/protocol';
 import * as z from 'zod';
 import type { AlertService } from '../alerts/alert-service.ts';
+import type { BackupService } from '../backup/backup-service.ts';
 import type { FailbackController } from '../control/failback-controller.ts';
 import type { Unstamped } from '../propose.ts';
 import type { MemberContext } from '../server-context.ts';
@@ -16,7 +17,10 @@ export type AdminOutcome = z.infer<typeof outcomeSchema>;
 /** What the verbs of the server in control are carried out with. */
 export interface VerbContext extends MemberContext {
   readonly alerts: Pick<AlertService, 'test'>;
+  readonly backups: BackupService;
   readonly borrows: BorrowService;
+  /** Says in the log that it has lost entries. */
+  readonly recover: () => Promise<void>;
   readonly control: FailbackController;
   /** What the ledger would have to know of a checkout of these features that came now. */
   readonly contextOf: (features: readonly string[]) => RequestContext;

@@ -54,6 +54,7 @@ export class LocalLogBackend implements LogBackend {
     const { formed, incarnation, isRecovering } = await formTriad(options);
     return {
       formed,
+      isContinued: !isRecovering && (contents.entries.length > 0 || contents.snapshot !== undefined),
       self: { id: parts.self, incarnation },
       create: (context) => consensus({ ...context, store, contents, isRecovering }),
     };

@@ -50,6 +50,8 @@ export interface JoinParts extends Pick<ServerContext, 'self' | 'peers' | 'calls
 /** The triad that a server has joined. */
 export interface JoinedLog {
   readonly formed: FormedRecord;
+  /** The log is expected to have all that this server has applied in earlier runs. */
+  readonly isContinued: boolean;
   readonly self: Member;
   /** Makes the consensus engine, which takes over the open data folder. Called once. */
   create<Result>(context: ConsensusContext): Consensus<Result>;

@@ -59,6 +59,7 @@ export class SharedLogBackend implements LogBackend {
     peers.setInstance(formed.formation.instance);
     return {
       formed,
+      isContinued: !this.recovery.isDue(),
       self: { id: self, incarnation: sharedIncarnation },
       create: (context) => consensus.create(context),
     };

@@ -78,8 +78,10 @@ export class BorrowService {
         'The borrow is of other servers: none that its license names is one of these. Show it to the servers that lent it.';
       throw new LicError('BORROW_REFUSED', message, { details: { reason: 'BORROW_OTHER_TRIAD' } });
     }
-    // Only the instance shows that the borrow is from before a recovery: license time may have been behind then.
-    if (token.instance === this.#instance && this.#parts.ledger.borrow(borrow) === undefined) {
+    // The instance shows that the borrow is from before a recovery: license time may have been behind then. Only an accepted rollback keeps
+    // the instance, and license time is not behind at that.
+    const isSinceRecovery = token.instance === this.#instance && sinceMs >= (ledger.summary().recoveredAtMs ?? 0);
+    if (isSinceRecovery && ledger.borrow(borrow) === undefined) {
       const message =
         'The borrow is of this triad as it is, which has lost nothing: it was returned, or is over. Borrow again.';
       throw new LicError('BORROW_REFUSED', message, { details: { reason: 'BORROW_NOT_LOST' } });

@@ -3,6 +3,7 @@ import { type CloseReason, errorCode, isLicError, type PeerId } from '@lic/inter
 import type { ClientMessage, ResumeMessage, ServerMessage, SessionMessage } from '@lic/protocol';
 import type { ClientLink } from '../clients/client-link.ts';
 import { consensusErrorReply, errorReply } from '../clients/refusals.ts';
+import { ReceiptSigner } from '../rollback/receipts.ts';
 import type { MemberContext } from '../server-context.ts';
 import type { ActiveClock } from './active-clock.ts';
 import { AddressShares } from './address-shares.ts';
@@ -49,6 +50,7 @@ export class SessionService {
   readonly #events: SessionEvents;
   readonly #returning: ReturningCrowd;
   readonly #leases: LeaseExtender;
+  readonly #receipts: ReceiptSigner;
   #isStopped = false;
 
   constructor(parts: SessionServiceParts) {
@@ -71,6 +73,7 @@ export class SessionService {
     this.#returning = new ReturningCrowd(runtime);
     this.#leases = new LeaseExtender({ ...parts, returnMs: () => bindings.returnMs });
     this.#leases.start();
+    this.#receipts = new ReceiptSigner(parts);
     this.#proposer = new RequestProposer({ ...parts, queue: this.#queue, shares: this.#shares });
     this.#events = new SessionEvents({
       ledger,
@@ -160,6 +163,7 @@ export class SessionService {
     const { session, epoch, number } = message;
     if (!this.#bindings.isBoundTo(session, link, epoch)) return this.#refuseHeartbeat(link, message);
     this.#holds.heard(session);
+    this.#receipts.renew();
     try {
       await this.#parts.consensus.readBarrier();
     } catch (error) {
@@ -189,6 +193,7 @@ export class SessionService {
     for (const event of events) this.#events.applied(event);
     if (events.length > 0) this.#queue.serve();
     this.#deadlines.applied();
+    this.#receipts.renew();
   }
 
   /** What the ledger would have to know of a request for these features that came now. */
@@ -216,11 +221,17 @@ export class SessionService {
     return this.#bindings.get(session)?.link.relayedBy;
   }
 
-  /** Sends an answer, with the extension of the leases where it extends any. */
+  /** Sends an answer, with the extension of the leases and a new receipt where it extends any. */
   #answer(link: ClientLink, message: ServerMessage): void {
     const { extensionMs: leaseExtensionMs } = this.#leases;
     const isExtending = message.t === 'heartbeatAnswer' || message.t === 'granted' || message.t === 'resumed';
-    link.send(isExtending && leaseExtensionMs > 0 ? { ...message, leaseExtensionMs } : message);
+    if (!isExtending) {
+      link.send(message);
+      return;
+    }
+    const extended = leaseExtensionMs > 0 ? { ...message, leaseExtensionMs } : message;
+    const receipt = this.#receipts.takeFor(link);
+    link.send(receipt === undefined ? extended : { ...extended, receipt });
   }
 
   #isBound(link: ClientLink, { session, epoch, id }: SessionMessage): boolean {

@@ -39,8 +39,8 @@ export async function* linesOf(file: OpenFile, fromByte: number, endByte: number
 
 /** The part of a file in which each line follows from the one before. */
 export interface SoundPart {
-  /** The number of its last record; undefined where it has none. */
-  readonly last: { readonly n: number; readonly hash: string } | undefined;
+  /** Its last record; undefined where it has none. */
+  readonly last: { readonly n: number; readonly hash: string; readonly text: string } | undefined;
   /** Where that ends. */
   readonly bytes: number;
   readonly sizeBytes: number;
@@ -49,7 +49,7 @@ export interface SoundPart {
 /** Reads a file from its start up to the first line that does not follow from the one before. */
 export async function soundPartOf(file: OpenFile, first: number): Promise<SoundPart> {
   const sizeBytes = await file.sizeBytes();
-  let last: { readonly n: number; readonly hash: string } | undefined;
+  let last: SoundPart['last'];
   let bytes = 0;
   for await (const { text, toByte } of linesOf(file, 0, sizeBytes)) {
     const n = last === undefined ? first : last.n + 1;
@@ -58,7 +58,7 @@ export async function soundPartOf(file: OpenFile, first: number): Promise<SoundP
     // A file that begins in the middle of a day does not have the hash before its first line, so that line is taken unchecked.
     const isSound = hashes !== undefined && (hashes.found === hashes.expected || (last === undefined && before === ''));
     if (!isSound || numberOf(text) !== n) break;
-    last = { n, hash: hashes.found };
+    last = { n, hash: hashes.found, text };
     bytes = toByte;
   }
   return { last, bytes, sizeBytes };

@@ -1,6 +1,7 @@
 import { type AddedLine, chainStart, hashesOf, readUsageFileName, usageFileName } from '@lic/core';
 import type { FileSystem, OpenFile } from '@lic/interfaces';
 import { copyPart, linesOf, type PlacedLine, soundPartOf, timeOf, writeAll } from './record-file.ts';
+import { markOf, type UsageMark } from './usage-mark.ts';
 
 /** Consecutive lines of the record. */
 export interface UsagePage {
@@ -39,6 +40,8 @@ export class UsageFolder {
   #records = 0;
   #hash = chainStart;
   #isSkipping = false;
+  /** The last record at the time when the folder was opened. */
+  found: UsageMark | undefined;
   readonly #places = new Map<number, { readonly name: string; readonly at: number }>();
 
   constructor(fileSystem: FileSystem, path: string) {
@@ -199,6 +202,7 @@ export class UsageFolder {
         if (bytes < sizeBytes) await this.#keepPart(file, bytes);
         this.#records = last.n;
         this.#hash = last.hash;
+        this.found ??= markOf(last.text);
         this.#bytes = bytes;
         return;
       }

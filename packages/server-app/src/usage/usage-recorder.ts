@@ -6,6 +6,7 @@ import type { UsageOptions } from '../server-options.ts';
 import { fetchMissing } from './missing-records.ts';
 import { timeOf } from './record-file.ts';
 import { UsageFolder, type UsagePage } from './usage-folder.ts';
+import { markOf, type UsageMark } from './usage-mark.ts';
 import { createUsagePeers, type UsagePeers } from './usage-peers.ts';
 
 /** The dependencies of {@link UsageRecorder}. */
@@ -54,6 +55,8 @@ export class UsageRecorder {
   #trouble: string | null = null;
   #isMissing = false;
   #asked = 0;
+  /** Called once with the last record that the files had before this run. */
+  onFound: ((mark: UsageMark) => void) | undefined;
 
   constructor(parts: UsageRecorderParts) {
     this.#parts = parts;
@@ -96,6 +99,15 @@ export class UsageRecorder {
     }
   }
 
+  /** The hash of one of the ledger's records. Null: the record was deleted or lost. Undefined: it is not at hand yet. */
+  async hashOf(n: number): Promise<string | null | undefined> {
+    // The files may have other records in the place of those that wait.
+    const isWritten = n <= this.#folder.records && n < (this.#waiting[0]?.n ?? Number.POSITIVE_INFINITY);
+    if (!this.#isOpen || this.#anchor !== undefined || !isWritten) return undefined;
+    const mark = markOf((await this.#folder.read(n)).lines[0] ?? '');
+    return mark?.records === n ? mark.hash : null;
+  }
+
   /** Reads records from this one on. */
   async read(from: number): Promise<UsagePage> {
     if (!this.#isOpen) throw new LicError('NOT_READY', 'The usage record is not open yet.', { retryable: true });
@@ -136,7 +148,7 @@ export class UsageRecorder {
 
   async #run(): Promise<void> {
     try {
-      if (!this.#isOpen) await this.#folder.open();
+      if (!this.#isOpen) await this.#open();
       this.#isOpen = true;
       while (await this.#step()) this.#trouble = null;
       this.#trouble = null;
@@ -146,6 +158,13 @@ export class UsageRecorder {
       this.#trouble = why;
       this.#later();
     }
+  }
+
+  async #open(): Promise<void> {
+    await this.#folder.open();
+    const mark = this.#folder.found;
+    if (mark !== undefined) this.onFound?.(mark);
+    this.onFound = undefined;
   }
 
   #later(): void {

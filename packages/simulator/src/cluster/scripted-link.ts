@@ -17,7 +17,7 @@ type Message<T extends ServerMessage['t']> = Extract<ServerMessage, { t: T }>;
 export type Answer = Extract<ServerMessage, { id?: number | undefined }>;
 
 /** What a hello may say. */
-export type HelloOptions = Pick<Extract<ClientMessage, { t: 'hello' }>, 'licenseHash' | 'relay'>;
+export type HelloOptions = Pick<Extract<ClientMessage, { t: 'hello' }>, 'licenseHash' | 'relay' | 'receipt'>;
 
 /** What a link is opened with. */
 export interface ScriptedLinkParts {
@@ -89,7 +89,7 @@ export class ScriptedLink {
   }
 
   /** `licenseHash`: of a license that this client has verified before. `relay`: stand-bys are to pass on what it asks. */
-  async hello({ licenseHash, relay }: HelloOptions = {}): Promise<Message<'welcome'>> {
+  async hello({ licenseHash, relay, receipt }: HelloOptions = {}): Promise<Message<'welcome'>> {
     this.send({
       t: 'hello',
       protocol: { ...protocolVersions },
@@ -97,6 +97,7 @@ export class ScriptedLink {
       agent: 'script',
       ...(licenseHash === undefined ? {} : { licenseHash }),
       ...(relay === undefined ? {} : { relay }),
+      receipt,
     });
     return this.next('welcome');
   }

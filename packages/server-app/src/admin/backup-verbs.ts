@@ -1,0 +1,21 @@
+import { LicError } from '@lic/interfaces';
+import type { Verb } from './verbs.ts';
+
+export const backup: Verb<'backup'> = ({ backups }, { next }) =>
+  next === undefined ? backups.begin() : backups.continue(next);
+
+/** Records a recovery while all servers stay members (docs/guarantees.md, M5 Recovery). */
+export const rollbackAccept: Verb<'rollbackAccept'> = async ({ clock, ledger, recover }) => {
+  // Only their time tells lost borrows from later ones, so the recovery must be later than all that was lost.
+  if (clock.pendingLeapMs() !== null)
+    throw new LicError(
+      'RECOVER_NOT_POSSIBLE',
+      'License time is still that of the older data. Check the clocks with `lic time`, run `lic time accept`, and repeat this.',
+    );
+  await recover();
+  const holdMs = ledger.longestHoldMs();
+  return {
+    message: `The loss is recorded. Checkouts open in ${Math.ceil(holdMs / 1000)} s, and lost borrows can be presented.`,
+    result: { holdMs },
+  };
+};

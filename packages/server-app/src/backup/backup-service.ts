@@ -1,0 +1,114 @@
+import { joinLicenses } from '@lic/core';
+import { LicError, type Timer } from '@lic/interfaces';
+import * as z from 'zod';
+import type { AdminOutcome } from '../admin/verbs.ts';
+import { drawId } from '../forming/folder-record.ts';
+import type { MemberContext } from '../server-context.ts';
+
+/** Describes the ledger at the moment of a backup. */
+export const backupHeadSchema = z.object({
+  takenAt: z.iso.datetime(),
+  /** The name of the server in control. */
+  server: z.string(),
+  stateHash: z.string(),
+  /** The last usage record that belongs to the backup. */
+  records: z.int().min(0),
+  /** The licenses in force, one after the other. */
+  license: z.string(),
+});
+export type BackupHead = z.infer<typeof backupHeadSchema>;
+
+/** Chunks of the ledger's snapshot in base64, and the cursor for more. */
+export const backupPartSchema = z.object({ chunks: z.array(z.string()), next: z.string().nullable() });
+
+const backupLimits = {
+  /** Backups under way. The ledger keeps four snapshots open, and consensus needs the others. */
+  openMax: 2,
+  /** A backup whose next part is not requested for so long is given up, ms. */
+  idleMsMax: 30_000,
+  /** A part ends with the chunk that exceeds this: a few milliseconds of work. */
+  partBytes: 192 * 1024,
+} as const;
+
+type Chunks = AsyncIterator<Uint8Array>;
+type BackupServiceParts = Pick<MemberContext, 'runtime' | 'ledger' | 'consensus' | 'roster' | 'self' | 'isHalted'>;
+
+/** Hands out a snapshot of the ledger part by part. Commands are applied meanwhile, and don't change it. */
+export class BackupService {
+  readonly #parts: BackupServiceParts;
+  /** By the cursor of their next part. Each cursor is valid once, so no part is skipped unnoticed. */
+  readonly #waiting = new Map<string, { readonly chunks: Chunks; readonly timer: Timer }>();
+  readonly #open = new Set<Chunks>();
+
+  constructor(parts: BackupServiceParts) {
+    this.#parts = parts;
+  }
+
+  /** The first part of a ledger that has all that was committed before. Throws `BUSY`, `NOT_READY`, and what a read barrier throws. */
+  async begin(): Promise<AdminOutcome> {
+    const { consensus, ledger, runtime, roster, self, isHalted } = this.#parts;
+    await consensus.readBarrier();
+    if (ledger.license() === null || isHalted())
+      throw new LicError('NOT_READY', 'The servers have no agreed state to back up. See `lic status`.', retryable);
+    if (this.#open.size >= backupLimits.openMax)
+      throw new LicError('BUSY', `${backupLimits.openMax} backups are under way. Try again in a minute.`, retryable);
+    const head: BackupHead = {
+      takenAt: new Date(runtime.now()).toISOString(),
+      server: roster.nameOf(self),
+      stateHash: ledger.hash(),
+      records: ledger.usage().records,
+      license: joinLicenses(ledger.licenseTexts()),
+    };
+    const chunks = ledger.snapshot()[Symbol.asyncIterator]();
+    this.#open.add(chunks);
+    return { message: 'The first part of a backup.', result: { head, ...(await this.#partOf(chunks)) } };
+  }
+
+  /** Throws `SNAPSHOT_BROKEN_OFF` for a cursor that is not known. */
+  async continue(cursor: string): Promise<AdminOutcome> {
+    const waiting = this.#waiting.get(cursor);
+    if (waiting === undefined)
+      throw new LicError(
+        'SNAPSHOT_BROKEN_OFF',
+        'Control has moved, or the backup paused too long. Begin it again.',
+        retryable,
+      );
+    this.#waiting.delete(cursor);
+    waiting.timer.cancel();
+    return { message: 'A further part of a backup.', result: await this.#partOf(waiting.chunks) };
+  }
+
+  async #partOf(chunks: Chunks): Promise<z.infer<typeof backupPartSchema>> {
+    const texts: string[] = [];
+    let next: string | null = null;
+    try {
+      for (let bytes = 0; bytes < backupLimits.partBytes; ) {
+        const chunk = await chunks.next();
+        if (chunk.done === true) return { chunks: texts, next };
+        texts.push(Buffer.from(chunk.value).toString('base64'));
+        bytes += chunk.value.length;
+      }
+      next = this.#keep(chunks);
+      return { chunks: texts, next };
+    } finally {
+      if (next === null) this.#open.delete(chunks);
+    }
+  }
+
+  #keep(chunks: Chunks): string {
+    const { runtime } = this.#parts;
+    const cursor = drawId(runtime);
+    const giveUp = (): void => {
+      this.#waiting.delete(cursor);
+      this.#open.delete(chunks);
+      void chunks.return?.();
+    };
+    this.#waiting.set(cursor, {
+      chunks,
+      timer: runtime.setTimer(backupLimits.idleMsMax, giveUp, { keepAlive: false }),
+    });
+    return cursor;
+  }
+}
+
+const retryable = { retryable: true } as const;

@@ -1,0 +1,49 @@
+import { createLedger } from '@lic/core';
+import { backupHeadSchema, backupPartSchema } from '@lic/server-app';
+import { expect, it } from 'vitest';
+import { Cluster } from '../cluster/cluster.ts';
+
+/** A triad whose ledger takes several parts, asked through a stand-by. */
+async function triad() {
+  const cluster = await Cluster.start();
+  const standby = cluster.server(3);
+  const ask = async (next?: string) =>
+    (await cluster.link(standby)).admin(standby.adminToken, { verb: 'backup', ...(next && { next }) });
+  const part = async (next?: string) => {
+    const answer = await ask(next);
+    return backupPartSchema.extend({ head: backupHeadSchema.optional() }).parse('result' in answer && answer.result);
+  };
+  await cluster.run(1_000);
+  const text = `# ${'x'.repeat(300_000)}\npolicy: 1\n`;
+  await (await cluster.link(standby)).admin(standby.adminToken, { verb: 'policyApply', text });
+  return { cluster, ask, part };
+}
+
+it('a backup has the ledger of its first moment, whatever is granted and returned meanwhile', async () => {
+  const { cluster, part } = await triad();
+  const client = cluster.client();
+  const before = await cluster.during(client.checkout('compare'));
+  const first = await part();
+  expect(first.next).not.toBeNull();
+  await cluster.during(before.checkin());
+  await cluster.during(client.checkout('compare'));
+  async function* chunks() {
+    for (let { chunks, next } = first; ; { chunks, next } = await part(next)) {
+      yield* chunks.map((chunk) => Buffer.from(chunk, 'base64'));
+      if (next === null) return;
+    }
+  }
+  const ledger = createLedger({ verifyLicense: () => {} });
+  await ledger.restore(chunks());
+  expect(ledger.hash()).toBe(first.head?.stateHash);
+  expect([...ledger.grants()].map(({ id }) => id)).toEqual([before.id]);
+});
+
+it('two backups are read at a time, and one that pauses is given up', async () => {
+  const { cluster, ask, part } = await triad();
+  const [{ next }] = [await part(), await part()];
+  expect(await ask()).toMatchObject({ code: 'BUSY' });
+  await cluster.run(31_000);
+  expect(await ask(next ?? '')).toMatchObject({ details: { reason: 'SNAPSHOT_BROKEN_OFF' } });
+  expect(await ask()).toMatchObject({ t: 'adminAnswer' });
+});

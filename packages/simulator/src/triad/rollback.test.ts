@@ -1,0 +1,155 @@
+import { ed25519Scheme } from '@lic/core';
+import { type AdminRequest, noticesOf } from '@lic/protocol';
+import { describe, expect, it } from 'vitest';
+import { usageFilesOf } from '../checks/usage-checks.ts';
+import { borrowStore } from '../cluster/borrow-store.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import { type KeyPair, keyPair } from '../cluster/cluster-license.ts';
+import { usageFolder } from '../cluster/cluster-server.ts';
+
+const hourMs = 3_600_000;
+const features = [
+  { name: 'compare', version: '12.0', count: 20, leaseSeconds: 10, borrow: { longestSeconds: 86_400, countMax: 3 } },
+];
+
+/** A triad with copies of its disks. `rollBack` stops all servers and puts the copies in. */
+async function copied() {
+  const cluster = await Cluster.start({ features });
+  await cluster.run(2_000);
+  const copies = cluster.servers.map((server) => ({ server, copy: server.disk.clone() }));
+  const rollBack = (): void => {
+    for (const { server, copy } of copies) {
+      server.kill();
+      server.disk.rollback(copy);
+    }
+  };
+  return { cluster, rollBack };
+}
+
+/** The texts of the notices `ROLLED_BACK` in a while. */
+async function noticed(cluster: Cluster): Promise<string> {
+  await cluster.run(4_000);
+  const notices = noticesOf(await cluster.status(await cluster.control()));
+  return notices.flatMap(({ code, text }) => (code === 'ROLLED_BACK' ? [text] : [])).join();
+}
+
+async function admin(cluster: Cluster, request: AdminRequest) {
+  const server = cluster.server(2);
+  return (await cluster.link(server)).admin(server.adminToken, request);
+}
+
+async function receiptOfCheckout(cluster: Cluster): Promise<string> {
+  const answer = await (await cluster.session(await cluster.control())).checkout();
+  if (answer.t !== 'granted' || answer.receipt === undefined) throw new Error('no grant with a receipt');
+  return answer.receipt;
+}
+
+async function show(cluster: Cluster, receipt: string): Promise<void> {
+  for (const server of cluster.servers) await cluster.link(server, { hello: { receipt } });
+}
+
+async function restartAll(cluster: Cluster): Promise<void> {
+  for (const server of cluster.servers) server.kill();
+  await cluster.startAll();
+}
+
+describe('older copies of all three data folders', () => {
+  it('are noticed by a client that holds a later seat, until an administrator accepts the loss', async () => {
+    const { cluster, rollBack } = await copied();
+    const [client, store] = [cluster.client(), borrowStore()];
+    await cluster.during(client.checkout('compare'));
+    await cluster.during(client.borrow('compare', { store, for: hourMs }));
+    rollBack();
+    await cluster.startAll();
+    expect(await noticed(cluster)).toContain('A client has a signed receipt');
+    await cluster.during(client.close());
+    await restartAll(cluster);
+    expect(await noticed(cluster)).toContain('A client has a signed receipt');
+
+    expect(await admin(cluster, { verb: 'rollbackAccept' })).toMatchObject({ t: 'adminAnswer' });
+    const control = await cluster.control();
+    expect(await (await cluster.session(control)).checkout()).toMatchObject({ denial: { code: 'NOT_OPEN_YET' } });
+    await cluster.during(cluster.client().presentBorrow(store));
+    expect(await cluster.status(control)).toMatchObject({ degraded: false, pools: [{ inUse: 1 }] });
+    expect(await noticed(cluster)).toBe('');
+    await cluster.until('checkouts to open', () => control.server.inspect().ledger.summary().isOpen);
+  });
+
+  it('are noticed after the log has grown past the receipt, which counts no more once the loss is accepted', async () => {
+    const { cluster, rollBack } = await copied();
+    const receipt = await receiptOfCheckout(cluster);
+    rollBack();
+    await cluster.run(2 * hourMs);
+    await cluster.startAll();
+    expect(await noticed(cluster)).toBe('');
+    for (let times = 0; times < 5; times++) await receiptOfCheckout(cluster);
+    await show(cluster, receipt);
+    expect(await noticed(cluster)).not.toBe('');
+
+    expect(await admin(cluster, { verb: 'rollbackAccept' })).toMatchObject({
+      message: expect.stringContaining('lic time accept'),
+    });
+    await admin(cluster, { verb: 'timeAccept' });
+    await admin(cluster, { verb: 'rollbackAccept' });
+    await restartAll(cluster);
+    await show(cluster, receipt);
+    expect(await noticed(cluster)).toBe('');
+  });
+
+  it('are noticed by usage files that were not replaced', async () => {
+    const { cluster, rollBack } = await copied();
+    await receiptOfCheckout(cluster);
+    await cluster.run(500);
+    const files = await usageFilesOf(cluster.server(1));
+    rollBack();
+    for (const { disk } of cluster.servers)
+      for (const [name, text] of files) {
+        const file = await disk.fileSystem().open(`${usageFolder}/${name}`, 'replace');
+        await file.write(Buffer.from(text), 0, Buffer.byteLength(text), 0);
+        await file.close();
+      }
+    await cluster.startAll();
+    expect(await noticed(cluster)).toContain('The usage files had record');
+  });
+});
+
+describe('a triad that has lost nothing', () => {
+  it('reports nothing after a power cut, nor at a server that is behind', async () => {
+    const { cluster } = await copied();
+    const behind = cluster.server(3);
+    behind.kill();
+    const receipt = await receiptOfCheckout(cluster);
+    await receiptOfCheckout(cluster);
+    for (const rank of [1, 2]) cluster.server(rank).kill();
+    await cluster.during(behind.start());
+    await cluster.link(behind, { hello: { receipt } });
+    await cluster.run(2_000);
+    await cluster.startAll();
+    await show(cluster, receipt);
+    expect(await noticed(cluster)).toBe('');
+  });
+
+  it('ignores receipts that its servers have not signed for it, and grants seats whatever is shown', async () => {
+    const { cluster } = await copied();
+    const real = await receiptOfCheckout(cluster);
+    const { instance } = await (await cluster.link(cluster.server(1), { hello: false })).hello();
+    const mark = real.replace(/^\d+/, '999').split(' ').slice(0, 3).join(' ');
+    const signed = async ({ privateKeyPem, publicKey }: KeyPair, triad = instance): Promise<string> => {
+      const signature = await ed25519Scheme.sign(privateKeyPem, Buffer.from(`lic-receipt-1\n${triad} ${mark}`));
+      return `${mark} ${publicKey} ${Buffer.from(signature).toString('base64url')}`;
+    };
+    const { identity } = cluster.server(1).named;
+    const claims = [
+      '',
+      'nonsense',
+      real.replace(/^\d+/, '999'),
+      await signed(await keyPair(91)),
+      await signed(identity, 'other'),
+    ];
+    for (const claim of claims) await show(cluster, claim);
+    expect(await noticed(cluster)).toBe('');
+    await show(cluster, await signed(identity));
+    expect(await noticed(cluster)).toContain('record 999');
+    expect(await (await cluster.session(await cluster.control())).checkout()).toMatchObject({ t: 'granted' });
+  });
+});
