@@ -42,10 +42,8 @@ it('docs/getting-started.md leads to three servers that grant seats', { timeout:
     for (const rank of [1, 2, 3]) {
       const cwd = folder.at(`lic${rank}`);
       for (const file of ['acme.lic', 'vendor.pub']) await copyFile(folder.at(file), `${cwd}/${file}`);
-      await writeFile(
-        `${cwd}/lic.yaml`,
-        block('server').replace('0.0.0.0:7411', `127.0.0.1:${basePort + 10 * (rank - 1)}`),
-      );
+      await run('init', cwd);
+      if (rank === 1) expect((await run('verify', cwd)).stdout).toContain('lic.yaml can be used.');
       servers.push(spawn('sh', ['-ec', `exec ${block('serve')}`], { cwd, env, stdio: 'ignore' }));
     }
     const { stdout } = await until('the servers grant seats', () => run('check'), 60_000);

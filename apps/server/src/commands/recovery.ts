@@ -3,11 +3,12 @@ import { print, printError, style } from '../output/print.ts';
 import { askStatus, bestReport } from '../servers/ask.ts';
 import { type KnownServer, resolveAccess, resolveServers } from '../servers/server-list.ts';
 import { usageError } from '../usage-error.ts';
-import { type AdminOptions, administer } from './admin.ts';
+import { type AdminOptions, admin, administer } from './admin.ts';
 
 /** Options of `lic recover`. */
 export interface RecoverOptions extends AdminOptions {
   readonly yes?: boolean;
+  readonly rolledBack?: boolean;
   /** `true`: the asked process; else a boot id. */
   readonly keep?: true | string;
 }
@@ -26,12 +27,26 @@ export function form(options: AdminOptions): Promise<number> {
 /** `lic recover [SERVER]`: without `--yes` it only prints the consequences. */
 export async function recover(server: string | undefined, options: RecoverOptions): Promise<number> {
   const { keep, yes } = options;
+  if (options.rolledBack === true) {
+    if ((server ?? keep) !== undefined)
+      throw usageError('--rolled-back is for all servers: use no server and no --keep.');
+    if (yes === true) return admin({ verb: 'rollbackAccept' }, options);
+    return notConfirmed('The servers would go on from their older data:', { consequences: ofRollback }, options);
+  }
   if (keep !== undefined) return send({ verb: 'recover', keep }, server, options);
   const meant = server ?? (await theOnlyOne(options));
   if (yes === true) return send({ verb: 'recover' }, meant, options);
-  if (options.json === true) print(JSON.stringify({ ok: false, code: 'NOT_CONFIRMED', server: meant, consequences }));
-  printError(style('bold', `${meant} would continue alone:`, process.stderr));
-  for (const consequence of consequences) printError(`  - ${consequence}`);
+  return notConfirmed(`${meant} would continue alone:`, { server: meant, consequences }, options);
+}
+
+function notConfirmed(
+  heading: string,
+  facts: { readonly server?: string; readonly consequences: readonly string[] },
+  { json }: AdminOptions,
+): number {
+  if (json === true) print(JSON.stringify({ ok: false, code: 'NOT_CONFIRMED', ...facts }));
+  printError(style('bold', heading, process.stderr));
+  for (const consequence of facts.consequences) printError(`  - ${consequence}`);
   printError('To do this, repeat the command with --yes.');
   return 2;
 }
@@ -42,6 +57,13 @@ const consequences = [
   'If the data folder is damaged, the log after the damage is lost.',
   'The other servers must return with empty data folders. One with its old folder is refused, and says so.',
   'With the log in etcd: entries lost there are lost as above, and the other servers return after `lic repair`.',
+] as const;
+
+const ofRollback = [
+  'Nothing is granted until one longest hold has passed, so that no seat is granted twice. Seats that the servers know stay.',
+  'Seats borrowed since the copy count again once their users run `lic borrow FEATURE --present`.',
+  'License, policy, administrators, named users and metered units stay those of the copy. Repeat later changes.',
+  'The usage record gets a record of the kind "recovered", and the notice ROLLED_BACK ends.',
 ] as const;
 
 /** Asks the named server first, since others may not reach it. */

@@ -17,12 +17,14 @@ import { processReader } from '../usage-reader/process-reader.ts';
 export interface ServeOptions {
   readonly config: string;
   readonly new?: boolean;
+  readonly check?: boolean;
   readonly json?: boolean;
   readonly exitWithParent?: boolean;
 }
 
 /** `lic serve`: runs a server until SIGTERM or SIGINT. SIGHUP rereads a part of the configuration. */
 export async function serve(options: ServeOptions): Promise<number> {
+  if (options.check === true) return (await import('./check.ts')).check(options);
   const config = await readServerConfig(options.config);
   const logger = createPinoLogger(config.logLevel);
   let live: LiveSettings | undefined;

@@ -24,3 +24,8 @@ export function isDialable(address: string): boolean {
 export function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || /^127(?:\.\d+){3}$/.test(host);
 }
+
+/** The port of an address that can be bound. */
+export function portIn(address: string): number {
+  return Number(address.slice(address.lastIndexOf(':') + 1));
+}

@@ -121,5 +121,18 @@ export function addAdminVerbs({ verb, runs }: CommandLine): void {
       '--keep [boot]',
       'recover nothing: of two processes with one identity the asked one continues, or that with this boot id',
     )
+    .option(
+      '--rolled-back',
+      'all servers run on older copies of their data folders: record the loss, and go on with all',
+    )
     .action(runs(loadRecovery, 'recover'));
+  admin('backup <file>', 'copy ledger, license, policy and usage record from running servers into one file').action(
+    runs(() => import('../commands/backup.ts'), 'backup'),
+  );
+  verb('restore <file>', 'begin a stopped server from a backup, if the data of all servers is lost')
+    .option('-c, --config <file>', "the server's configuration")
+    .option('--yes', 'the consequences are understood; without it they are only printed')
+    .option('--check', 'only read the whole backup, and say what it has')
+    .option('--json', 'one line of JSON')
+    .action(runs(() => import('../commands/restore.ts'), 'restore'));
 }

@@ -1,15 +1,28 @@
 import { Option } from 'commander';
 import type { CommandLine } from './command-line.ts';
-import { collect, port } from './options.ts';
+import { collect, ipAddress, port } from './options.ts';
 
 /** Verbs that run servers. */
 export function addServerVerbs({ verb, runs }: CommandLine): void {
+  verb('init', 'check and write the configuration of a server; at a terminal it asks for what is missing')
+    .option('-c, --config <file>', 'the configuration to write', 'lic.yaml')
+    .option('--license <file>', 'the signed license, or a backup that has it')
+    .option('--vendor-key <key>', "the vendor's public key, or its file (LIC_VENDOR_KEY)")
+    .option('--servers <list>', "host or host:port of each server by rank, comma-separated (default: the license's)")
+    .option('--identity <file>', "this server's identity key (default: identity.key beside the configuration)")
+    .option('--data <dir>', 'the data folder (default: data beside the configuration; /var/lib/lic for /etc/lic)')
+    .option('--bind <address>', 'listen on this IP address only (default: on all)', ipAddress)
+    .option('--no-web', 'no second port for console, metrics and web pages')
+    .option('--force', 'replace a configuration, and write it even if a check fails')
+    .option('--json', 'one line of JSON')
+    .action(runs(() => import('../commands/init.ts'), 'init'));
   verb('serve', 'run one server')
     .requiredOption('-c, --config <file>', 'the configuration, in YAML or JSON')
     .option(
       '--new',
       'no client can hold seats of earlier servers, so checkouts open at once; all servers must say so, on their first start only',
     )
+    .option('--check', 'say what is wrong with the configuration, and neither start nor change anything')
     .option('--json', 'print one line of JSON once it listens')
     .addOption(new Option('--exit-with-parent', 'end when standard input closes').hideHelp())
     .action(runs(() => import('../commands/serve.ts'), 'serve'));

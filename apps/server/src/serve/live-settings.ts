@@ -82,6 +82,11 @@ async function readTls({ tls, listen: addresses, data }: ServerConfig): Promise<
       listen: await usable('data', data, 'a folder with a valid tls.pem, or without one', making),
     };
   }
+  return readConfiguredTls(tls);
+}
+
+/** Reads the files of the key `tls`. Throws `CONFIG_INVALID`. */
+export async function readConfiguredTls(tls: NonNullable<ServerConfig['tls']>): Promise<TlsFiles> {
   const pem = (key: 'cert' | 'key' | 'ca', path: string): Promise<Buffer> =>
     usable(`tls.${key}`, path, 'a file in PEM', readBytes(path, fileKinds.certificates));
   const listen = { cert: await pem('cert', tls.cert), key: await pem('key', tls.key) };

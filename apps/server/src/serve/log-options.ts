@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { fileLogStore, raft } from '@lic/consensus';
 import { type EtcdOptions, etcd } from '@lic/consensus-etcd';
 import { runtime } from '@lic/runtime';
@@ -7,6 +6,7 @@ import type { EtcdConfig } from '../config/consensus-config.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readBytes, readText } from '../files/read-file.ts';
+import { logFolder } from './data-paths.ts';
 import { usable } from './usable.ts';
 
 type LogOptions = Pick<DiskServerOptions, 'consensus' | 'store'> | Pick<SharedServerOptions, 'consensus'>;
@@ -16,7 +16,7 @@ export async function logOptions(config: ServerConfig): Promise<LogOptions> {
   const { consensus, snapshotEntries, data } = config;
   const limits = snapshotEntries === undefined ? {} : { snapshotEntries };
   if (consensus.kind === 'etcd') return { consensus: etcd({ ...(await etcdOptions(consensus)), limits }) };
-  return { consensus: raft(limits), store: fileLogStore({ directory: join(data, 'log'), runtime }) };
+  return { consensus: raft(limits), store: fileLogStore({ directory: logFolder(data), runtime }) };
 }
 
 async function etcdOptions(config: EtcdConfig): Promise<EtcdOptions> {

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { nodeFileSystem } from '@lic/consensus';
 import { ed25519Scheme } from '@lic/core';
 import { httpApi } from '@lic/http-api';
@@ -8,15 +7,13 @@ import { type ClientLimits, createServer, type Server, type UsageReader } from '
 import type { ServerConfig } from '../config/server-config.ts';
 import { readIdentity, readVendorKey } from '../keys/key-files.ts';
 import { productVersion } from '../product-version.ts';
+import { usageFolder } from './data-paths.ts';
 import { DiskSpace } from './disk-space.ts';
 import { licenseFiles } from './license-file.ts';
 import { ListeningNotices } from './listening-notices.ts';
 import { LiveSettings } from './live-settings.ts';
 import { logOptions } from './log-options.ts';
 import { usable } from './usable.ts';
-
-/** The usage record, in the data folder. */
-const usageFolder = 'usage';
 
 /** Composes the server for a configuration. The plug-ins are chosen only here. */
 export async function composeServer(
@@ -50,8 +47,8 @@ export async function composeServer(
     ...licenseFiles(license),
     usage: {
       fileSystem: nodeFileSystem(runtime),
-      folder: join(data, usageFolder),
-      reader: options.usageReader?.(join(data, usageFolder)),
+      reader: options.usageReader?.(usageFolder(data)),
+      folder: usageFolder(data),
       ...(config.usage.keepDays === undefined ? {} : { keepDays: config.usage.keepDays }),
     },
     listen: config.listen,

@@ -1,0 +1,33 @@
+import type { VerifiedLicenses } from '@lic/core';
+import { clockRules } from '@lic/server-app';
+import type { Backup } from './read-backup.ts';
+
+/** What follows from going back to a backup under this license, at `nowMs`. Terms that the license does not have are not mentioned. */
+export function consequencesOf(
+  { ledger }: Backup,
+  { license, hash }: VerifiedLicenses,
+  nowMs: number,
+): readonly string[] {
+  const { licenseHash, licenseTimeMs } = ledger.summary();
+  const has = (term: 'borrow' | 'metered' | 'named'): boolean =>
+    license.features.some((feature) => feature[term] !== undefined);
+  const keysBefore = new Set(ledger.license()?.servers.map(({ key }) => key));
+  const laterBorrows = license.servers.some(({ key }) => keysBefore.has(key))
+    ? 'count as free until their users run lic borrow FEATURE --present'
+    : "count as free, and can't be presented to servers with new keys";
+  const hold = hash === licenseHash ? `${Math.ceil(ledger.longestHoldMs() / 1000)} s` : 'one longest hold';
+  return [
+    `Seats granted since then may be in use, so checkouts open ${hold} after the start. Their clients are told that the grants have ended.`,
+    has('borrow') && `Seats borrowed since then stay usable, but ${laterBorrows}.`,
+    has('borrow') && 'Borrows returned since then take their seats again, until they end or an operator returns them.',
+    has('metered') && 'Metered units used since then count as unused. Tell the vendor.',
+    has('named') && 'Named seats belong to the users that they had then.',
+    'Policy, drains and administrators are those of the backup. Repeat later changes, above all lic admin remove.',
+    'The usage record lacks the time since then. A record of the kind "recovered" marks the gap.',
+    hash === licenseHash
+      ? "The backup's license is in force. Load a later one with lic reload."
+      : `The license file's license ${license.id} replaces that of the backup.`,
+    nowMs - licenseTimeMs > clockRules.leapMs &&
+      'License time goes on from the backup. It leaps to the clocks after 10 minutes, or at once with lic time accept.',
+  ].filter((text) => text !== false);
+}

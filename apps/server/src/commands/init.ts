@@ -1,0 +1,54 @@
+import { existsSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { errorMessage } from '@lic/interfaces';
+import { parseServerConfig } from '../config/server-config.ts';
+import { makeFolder } from '../files/make-folder.ts';
+import { print, printError } from '../output/print.ts';
+import { typedCommand } from '../own-command.ts';
+import { replaceFile } from '../serve/license-file.ts';
+import { checkServer } from '../setup/check-server.ts';
+import { type DraftOptions, draftConfig, licenseName } from '../setup/draft-config.ts';
+import { hasErrors, printFindings } from '../setup/finding.ts';
+import { Questions } from '../setup/questions.ts';
+import { startCommand } from '../setup/start-command.ts';
+import { readLicenses } from '../triad/folder-license.ts';
+import { usageError } from '../usage-error.ts';
+
+/** `lic init`: writes the configuration of a server. Exit code 2: a check has failed, and nothing was written. */
+export async function init(options: DraftOptions & { readonly json?: boolean }): Promise<number> {
+  using questions = new Questions(process.stdin);
+  const { config, force = false, json = false } = options;
+  const { name, servers, yaml, licenseText } = await draftConfig(options, questions);
+  const license = join(dirname(config), licenseName);
+  if (!force && existsSync(license) && (await readLicenses([license])).trim() !== licenseText.trim())
+    throw usageError(`${license} has another license. Move it away, or replace it with --force.`);
+
+  const findings = await checkServer(parseServerConfig(yaml, config), licenseText);
+  if (!json) printFindings(findings);
+  if (hasErrors(findings) && !force) {
+    if (json) print(JSON.stringify({ ok: false, findings }));
+    printError('\nNothing was written. Correct the errors, or write the configuration despite them with --force.');
+    return 2;
+  }
+  await write(license, licenseText);
+  await write(config, yaml);
+
+  const next = startCommand(config);
+  if (json) print(JSON.stringify({ ok: true, server: name, config, license, next, findings }));
+  else {
+    print(`\nWrote ${config} and ${license}. Start ${name} with:\n\n  ${next}\n`);
+    print(servers.length > 1 ? 'Do the same on the other servers. Then, from any machine:' : 'Then, from any machine:');
+    print(`\n  ${typedCommand()} status --servers ${servers.map(({ addresses }) => addresses[0]).join(',')}`);
+  }
+  return 0;
+}
+
+/** A file that is replaced keeps its mode, since a configuration may have passwords. */
+async function write(path: string, text: string): Promise<void> {
+  try {
+    await makeFolder(dirname(path));
+    await replaceFile(path, text, statSync(path, { throwIfNoEntry: false })?.mode);
+  } catch (error) {
+    throw usageError(`${path} can't be written: ${errorMessage(error)}`);
+  }
+}

@@ -1,0 +1,80 @@
+import { encodeConfiguration, fileLogStore, nodeFileSystem } from '@lic/consensus';
+import { isLicError, LicError } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { restoreDataFolder } from '@lic/server-app';
+import { usageLinesIn } from '../backup/backup-file.ts';
+import { consequencesOf } from '../backup/consequences.ts';
+import { planRestore, type RestorePlan } from '../backup/plan-restore.ts';
+import { type Backup, backupFacts, printBackup, readBackup } from '../backup/read-backup.ts';
+import { readServerConfig } from '../config/server-config.ts';
+import { makeFolder } from '../files/make-folder.ts';
+import { plain, print, printError } from '../output/print.ts';
+import { logFolder, usageFolder } from '../serve/data-paths.ts';
+import { startCommand } from '../setup/start-command.ts';
+import { usageError } from '../usage-error.ts';
+
+/** Options of `lic restore`. */
+export interface RestoreOptions {
+  readonly config?: string;
+  readonly check?: boolean;
+  readonly yes?: boolean;
+  readonly json?: boolean;
+}
+
+/** `lic restore FILE`: fills the data folder of a stopped server from a backup. Without `--yes` it only prints the consequences. */
+export async function restore(file: string, options: RestoreOptions): Promise<number> {
+  const { yes = false, json = false } = options;
+  if (options.check === true) return checkBackup(file, json);
+  if (options.config === undefined)
+    throw usageError('Name the configuration of the server with -c FILE, or only read the backup with --check.');
+  const config = await readServerConfig(options.config);
+  const backup = await readBackup(file);
+  const plan = await planRestore(backup, config);
+  const facts = backupFacts(backup);
+  const consequences = consequencesOf(backup, plan.license, runtime.now());
+  if (yes) await fill(config.data, { file, backup, plan });
+
+  const next = startCommand(options.config);
+  if (json) {
+    const outcome = yes ? { ok: true, next } : { ok: false, code: 'NOT_CONFIRMED' };
+    print(JSON.stringify({ ...outcome, server: plan.name, ...facts, consequences }));
+  } else {
+    print(`${plan.name} ${yes ? 'begins' : 'would begin'} a new triad instance from ${file}:`);
+    printBackup(facts);
+    print('\nWhat has happened since then is not known:');
+    for (const consequence of consequences) print(`  - ${plain(consequence)}`);
+    if (yes) print(`\nStart this server, and then any others with empty data folders:\n\n  ${next}`);
+    else printError('\nNothing has changed. To do this, repeat the command with --yes.');
+  }
+  return yes ? 0 : 2;
+}
+
+async function checkBackup(file: string, json: boolean): Promise<number> {
+  const facts = backupFacts(await readBackup(file));
+  if (json) print(JSON.stringify({ ok: true, file, ...facts }));
+  else {
+    print(`${file} is complete and undamaged:`);
+    printBackup(facts);
+  }
+  return 0;
+}
+
+async function fill(
+  data: string,
+  { file, backup, plan }: { readonly file: string; readonly backup: Backup; readonly plan: RestorePlan },
+): Promise<void> {
+  await makeFolder(data);
+  await restoreDataFolder({
+    runtime,
+    store: fileLogStore({ directory: logFolder(data), runtime }),
+    encodeConfiguration,
+    usage: { fileSystem: nodeFileSystem(runtime), folder: usageFolder(data) },
+    self: plan.key,
+    license: plan.license,
+    ledger: backup.ledger,
+    usageLines: usageLinesIn(file),
+  }).catch((error: unknown) => {
+    if (!isLicError(error, 'FOLDER_NOT_EMPTY')) throw error;
+    throw new LicError(error.code, `${error.message} Go on from it with lic recover, or move ${logFolder(data)} away.`);
+  });
+}

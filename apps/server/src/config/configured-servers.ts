@@ -1,0 +1,15 @@
+import type { License, LicenseServer } from '@lic/core';
+import type { ServerConfig } from './server-config.ts';
+
+/** The servers of a license by rank, with the addresses of the configuration where it has any. */
+export function configuredServers(
+  config: Pick<ServerConfig, 'servers'>,
+  license: Pick<License, 'servers'>,
+): readonly (LicenseServer & { readonly addresses: readonly string[] })[] {
+  return [...license.servers]
+    .sort((a, b) => a.rank - b.rank)
+    .map((server) => ({
+      ...server,
+      addresses: config.servers?.find(({ name }) => name === server.name)?.addresses ?? [server.address],
+    }));
+}
