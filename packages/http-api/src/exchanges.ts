@@ -56,7 +56,8 @@ type Sending = ApiContext & { readonly exchange: HttpExchange; readonly turn: ()
 async function send({ status, headers, body }: Response, sending: Sending): Promise<void> {
   const { exchange } = sending;
   exchange.begin(status, Object.fromEntries(headers));
-  for await (const bytes of body ?? []) {
+  const parts: AsyncIterable<Uint8Array> | null = body;
+  for await (const bytes of parts ?? []) {
     await sendInPieces(bytes, sending);
     if (exchange.signal.aborted) return;
   }

@@ -93,7 +93,7 @@ function queryRoutes(backend: ApiBackend, { verb, description, input }: Verb): R
 function fieldsOf({ shape }: z.ZodObject, parameters: URLSearchParams): Record<string, unknown> {
   const given = [...new Map(parameters)].filter(([, text]) => text !== '');
   return Object.fromEntries(
-    given.map(([name, text]) => {
+    given.map(([name, text]): [string, unknown] => {
       const field: unknown = shape[name];
       const type = field instanceof z.ZodOptional ? field.unwrap() : field;
       if (type instanceof z.ZodArray) return [name, parameters.getAll(name)];

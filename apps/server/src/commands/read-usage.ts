@@ -6,6 +6,8 @@ import { writeOut } from '../output/print.ts';
 import { folderReader } from '../usage-reader/folder-reader.ts';
 import type { ReaderAnswer } from '../usage-reader/process-reader.ts';
 
+type Argument<Method extends keyof UsageReader> = Parameters<UsageReader[Method]>[0];
+
 /** `lic report read`, which only a server starts: one call of a {@link UsageReader}, with its argument and result in JSON. */
 export async function readUsage(folder: string, method: keyof UsageReader, argument: string): Promise<number> {
   whenParentIsGone(() => process.exit(1));
@@ -16,7 +18,11 @@ export async function readUsage(folder: string, method: keyof UsageReader, argum
   }
   let answer: ReaderAnswer<unknown>;
   try {
-    answer = { result: await folderReader(folder)[method](JSON.parse(argument)) };
+    answer = {
+      result: await folderReader(folder)[method](
+        JSON.parse(argument) as Argument<'summary'> & Argument<'history'> & Argument<'acts'>,
+      ),
+    };
   } catch (error) {
     const code = isLicError(error, 'BAD_MESSAGE') ? 'BAD_MESSAGE' : 'USAGE_RECORD_UNREADABLE';
     answer = { code, message: errorMessage(error) };

@@ -99,7 +99,7 @@ export class CapacityReport {
   }
 
   #deniedOf(feature: string): Map<number, number> {
-    return entryOf(this.#denied, feature, () => new Map());
+    return entryOf(this.#denied, feature, () => new Map<number, number>());
   }
 
   #poolOf({ periods: _years, ...pool }: UsageSummary['pools'][number], recorded: TimeSpan): Usage['pools'][number] {

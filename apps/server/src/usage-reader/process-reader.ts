@@ -28,7 +28,8 @@ async function read<Result>(folder: string, method: keyof UsageReader, argument:
     const message = `The process that reads the usage record failed, or needed more than ${ms / 1_000} s or ${heapMiB} MiB. Use \`lic report\`.`;
     throw new LicError('USAGE_RECORD_UNREADABLE', message, { cause });
   });
-  const answer: ReaderAnswer<Result> = JSON.parse(stdout);
+  // No schema checks it: this program has written it, and a million numbers would hold up the event loop.
+  const answer = JSON.parse(stdout) as ReaderAnswer<Result>;
   if ('result' in answer) return answer.result;
   throw new LicError(answer.code, answer.message);
 }
