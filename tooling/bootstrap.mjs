@@ -15,6 +15,10 @@ const debianPackages = {
   spin: 'spin',
   cc: 'gcc',
   python3: 'python3',
+  mypy: 'mypy',
+  flake8: 'flake8',
+  black: 'black',
+  promtool: 'prometheus',
   socat: 'socat',
   etcd: 'etcd-server',
   ip: 'iproute2',
@@ -28,6 +32,8 @@ const installForTests = () => {
   const wanted = Object.entries(debianPackages)
     .filter(([command]) => spawnSync('which', [command], { stdio: 'ignore' }).status !== 0)
     .map(([, name]) => name);
+  // Debian's Python can't make an environment with pip without this package, which has no command.
+  if (spawnSync('python3', ['-c', 'import ensurepip'], { stdio: 'ignore' }).status !== 0) wanted.push('python3-venv');
   if (wanted.length === 0) return;
   console.log(`Installing ${wanted.join(', ')} for the tests`);
   const apt = (/** @type {string[]} */ ...args) =>

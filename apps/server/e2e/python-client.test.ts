@@ -1,29 +1,78 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { canonicalize, ed25519Scheme, rsaPssScheme } from '@lic/core';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { TriadUnderTest, until } from './triad-under-test.ts';
 
-const folder = fileURLToPath(new URL('../../../examples/python-client', import.meta.url));
-const hasPython = spawnSync('python3', ['--version']).status === 0;
+const folder = fileURLToPath(new URL('../../../clients/python', import.meta.url));
+const hasPython = spawnSync('python3', ['-c', 'import sys; sys.exit(sys.version_info < (3, 9))']).status === 0;
 
 /** The example program, and what it has printed. */
 function hold(feature: string, env: NodeJS.ProcessEnv): { readonly child: ChildProcess; readonly lines: string[] } {
-  const child = spawn('python3', ['hold.py', feature], { cwd: folder, env: { ...process.env, ...env } });
+  const child = spawn('python3', ['-m', 'examples.hold', feature], { cwd: folder, env: { ...process.env, ...env } });
   const lines: string[] = [];
   for (const output of [child.stdout, child.stderr]) createInterface(output).on('line', (line) => lines.push(line));
   return { child, lines };
 }
 
-describe.skipIf(!hasPython)(`a client in Python${hasPython ? '' : ' (needs python3)'}`, () => {
+/** The value of a Python expression for each case, which it knows as `one`. */
+function inPython(expression: string, cases: readonly unknown[]): unknown {
+  const program = `import json, sys
+from lic_client._encoding import canonical
+from lic_client._trust import public_key
+print(json.dumps([${expression} for one in json.load(sys.stdin.buffer)]))`;
+  const { stdout, stderr } = spawnSync('python3', ['-c', program], {
+    cwd: folder,
+    input: JSON.stringify(cases),
+    encoding: 'utf8',
+  });
+  expect(stderr).toBe('');
+  return JSON.parse(stdout);
+}
+
+describe.skipIf(!hasPython)(`a client in Python${hasPython ? '' : ' (needs python3, 3.9 or later)'}`, () => {
   it('says what the recorded clients say', { timeout: 60_000 }, () => {
-    const { status, stderr } = spawnSync('python3', ['-W', 'ignore', '-m', 'unittest'], {
+    const { status, stderr } = spawnSync('python3', ['-m', 'unittest'], {
       cwd: folder,
       encoding: 'utf8',
     });
     expect(status, stderr).toBe(0);
     expect(stderr).toMatch(/Ran [1-9]\d* tests/);
+  });
+
+  it('makes the same canonical form as the servers', () => {
+    const values = fc.sample(
+      fc.oneof(fc.jsonValue({ maxDepth: 2, stringUnit: 'binary-ascii' }), fc.double({ noNaN: true })),
+      { numRuns: 300, seed: 1 },
+    );
+    const texts = [
+      ...values.map((value) => JSON.stringify(value)),
+      '[1.0,-0.0,1e20,1e21,1e-6,1e-7]',
+      '{"\ufb33":1,"😀":2}',
+    ];
+    expect(inPython('canonical(json.loads(one))', texts)).toEqual(texts.map((text) => canonicalize(JSON.parse(text))));
+  });
+
+  it.each([
+    ['Ed25519', ed25519Scheme, () => generateKeyPairSync('ed25519')],
+    ['RSA with 2048 bits', rsaPssScheme, () => generateKeyPairSync('rsa', { modulusLength: 2048 })],
+    ['RSA with 2050 bits', rsaPssScheme, () => generateKeyPairSync('rsa', { modulusLength: 2050 })],
+  ])('accepts a signature of %s, and no changed one', async (_, scheme, generate) => {
+    const pem = generate().privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+    const signature = [...(await scheme.sign(pem, Buffer.from('terms')))];
+    const flipped = [0, 31, 32, signature.length - 1].map((at) =>
+      signature.map((byte, index) => (index === at ? byte ^ 1 : byte)),
+    );
+    const wrong = [
+      ['other terms', signature],
+      ...[...flipped, [], [0, ...signature], [...signature, 0]].map((one) => ['terms', one]),
+    ];
+    const verifies = `public_key("${await scheme.publicKeyOf(pem)}").verifies(one[0].encode(), bytes(one[1]))`;
+    expect(inPython(verifies, [['terms', signature], ...wrong])).toEqual([true, ...wrong.map(() => false)]);
   });
 
   it('keeps its seat through the loss of the server in control', { timeout: 120_000 }, async () => {
@@ -36,8 +85,8 @@ describe.skipIf(!hasPython)(`a client in Python${hasPython ? '' : ' (needs pytho
     expect(before).toHaveLength(1);
 
     const denied = hold('compare', env);
-    await once(denied.child, 'exit');
-    expect(denied.lines.join('\n')).toContain('(NO_SEATS)');
+    await once(denied.child, 'close');
+    expect(denied.lines).toEqual([expect.stringContaining('(NO_SEATS)')]);
 
     const { inControl } = await triad.status();
     triad.killServer(inControl as number);
@@ -47,11 +96,11 @@ describe.skipIf(!hasPython)(`a client in Python${hasPython ? '' : ' (needs pytho
     });
     expect(next.map(({ id }) => id)).toEqual(before);
     program.child.stdin?.write('?\n');
-    expect(await until('its word', async () => program.lines[1])).toBe('holds');
+    expect(await until('its word', async () => program.lines[1])).toBe('holding');
 
     program.child.stdin?.end();
     const [code] = (await once(program.child, 'exit')) as [number | null];
     expect(code, program.lines.join('\n')).toBe(0);
-    expect(await held()).toEqual([]);
+    await until('the seat is free', async () => ((await held()).length === 0 ? true : undefined), 30_000);
   });
 });

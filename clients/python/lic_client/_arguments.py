@@ -1,0 +1,54 @@
+"""Checks of arguments, by the limits of the protocol (docs/protocol.md, Limits)."""
+
+from __future__ import annotations
+
+from types import TracebackType
+
+from .errors import InvalidArgument, LicenseError
+
+NAME_CHARS_MAX = 128
+COUNT_MAX = 1_000_000
+WAIT_S_MAX = 86_400
+
+
+def invalid(argument: str, problem: str) -> InvalidArgument:
+    return InvalidArgument("INVALID_ARGUMENT", f'"{argument}" {problem}.', {"argument": argument})
+
+
+def name(argument: str, value: object) -> str:
+    if not isinstance(value, str) or not 1 <= len(value) <= NAME_CHARS_MAX:
+        raise invalid(argument, f"must be a string of 1 to {NAME_CHARS_MAX} characters, not {value!r:.40}")
+    return value
+
+
+def optional_name(argument: str, value: object) -> str | None:
+    return None if value is None else name(argument, value)
+
+
+def count(argument: str, value: object, most: int = COUNT_MAX) -> int:
+    if isinstance(value, bool) or not isinstance(value, int) or not 1 <= value <= most:
+        raise invalid(argument, f"must be a whole number from 1 to {most}, not {value!r:.40}")
+    return value
+
+
+def seconds(argument: str, value: object, least: float = 0) -> float:
+    if isinstance(value, bool) or not isinstance(value, (int, float)) or not least <= value <= WAIT_S_MAX:
+        raise invalid(argument, f"must be a number of seconds from {least} to {WAIT_S_MAX}, not {value!r:.40}")
+    return value
+
+
+def callbacks(**values: object) -> None:
+    for argument, value in values.items():
+        if value is not None and not callable(value):
+            raise invalid(argument, f"must be a function, not {value!r:.40}")
+
+
+class ShortTraceback:
+    """Ends the traceback of a `LicenseError` at the public function: the frames below it explain nothing."""
+
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, _kind: object, error: BaseException | None, traceback: TracebackType | None) -> None:
+        if isinstance(error, LicenseError) and traceback is not None:
+            traceback.tb_next = None

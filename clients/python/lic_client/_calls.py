@@ -1,0 +1,173 @@
+"""What the program has asked for and what it holds. No input or output: `Session` sends the requests."""
+
+from __future__ import annotations
+
+import math
+from collections import deque
+from dataclasses import dataclass, field
+from queue import SimpleQueue
+from typing import Callable
+
+from ._encoding import Message
+from ._lease import Clock, Lease
+from ._seat import Holding
+from .errors import Denied, LicenseError
+
+# The client ends a wait later than the servers, since their denial says more.
+WAIT_GRACE_S = 1
+
+
+@dataclass(eq=False)
+class Call:
+    """A request, and its result. Times are monotonic."""
+
+    body: Message
+    timeout_s: float = math.inf
+    wait_until: float | None = None
+    deadline: float = math.inf
+    # For the caller's thread: positions in the queue, then the result.
+    news: SimpleQueue[int | Message | LicenseError] = field(default_factory=SimpleQueue)
+    holding: Holding | None = None
+    was_sent: bool = False
+    is_abandoned: bool = False
+
+    @property
+    def takes(self) -> bool:
+        """Whether it takes seats or units. Only such a request can begin a session."""
+        return self.body["t"] in ("checkout", "consume")
+
+
+class Calls:
+    """The calls without a result, and the grants. Whatever is granted to an abandoned call is given back."""
+
+    def __init__(self, clock: Clock) -> None:
+        self._clock = clock
+        self.lease = Lease(clock)
+        self.unsent: deque[Call] = deque()
+        # Places in the servers' queues, by the sequence number of the checkout.
+        self.queued: dict[int, Call] = {}
+        self.holdings: dict[str, Holding] = {}
+        self.awaited: set[Call] = set()
+
+    def add(self, call: Call) -> None:
+        if call.is_abandoned:
+            return
+        call.deadline = min(call.deadline, self._clock().monotonic + call.timeout_s)
+        self.unsent.append(call)
+        self.awaited.add(call)
+
+    def finish(self, call: Call, result: Message | LicenseError) -> None:
+        self.awaited.discard(call)
+        call.news.put(result)
+
+    def release(self, holding: Holding, call: Call) -> None:
+        """Makes `call` the request that gives a grant back. The program has stopped using it."""
+        holding.end("checkedIn")
+        grant = holding.grant["id"]
+        if self.holdings.get(grant) is not holding:
+            self.finish(call, {})
+            return
+        del self.holdings[grant]
+        call.body = {"t": "acknowledge", "grants": [grant]} if holding.is_ending else {"t": "checkin", "grant": grant}
+        self.add(call)
+
+    def abandon(self, call: Call) -> None:
+        """The caller has stopped waiting. A request under way is completed, since no number may be skipped."""
+        if call.is_abandoned:
+            return
+        call.is_abandoned = True
+        self.awaited.discard(call)
+        if call in self.unsent:
+            self.unsent.remove(call)
+        if call.holding is not None:
+            self.release(call.holding, Call({}))
+        if call.was_sent and call.body["t"] == "consume":
+            self.add(Call({"t": "return", "borrow": call.body["consumption"]}))
+        for seq in [seq for seq, queued in self.queued.items() if queued is call]:
+            self.add(Call({"t": "cancel", "checkoutSeq": seq}))
+
+    def fail_all(self, error: Callable[[], LicenseError]) -> None:
+        for call in [call for call in self.awaited if call.takes]:
+            self._fail(call, error())
+
+    def look(self, unavailable: Callable[[], LicenseError], is_bound: bool) -> None:
+        """Hands out the grants whose lease is confirmed, and fails the calls that are overdue."""
+        now = self._clock().monotonic
+        for call in list(self.awaited):
+            if call.holding is not None and call.holding.state != "lost":
+                self.finish(call, {})
+            elif now >= call.deadline:
+                self._fail(call, _wait_over(call) if is_bound and call in self.queued.values() else unavailable())
+
+    def answered(self, call: Call, answer: Message) -> None:
+        if call.body["t"] == "cancel":
+            checkout = self.queued.pop(call.body["checkoutSeq"], None)
+            if checkout is not None and answer["t"] == "granted":
+                self._granted(checkout, answer["grant"])
+            self.finish(call, answer)
+        elif answer["t"] == "granted":
+            self._granted(call, answer["grant"])
+        elif answer["t"] == "denied":
+            self.finish(call, Denied(answer["denial"]["code"], answer["denial"]["message"], answer["denial"]))
+        elif answer["t"] == "queued":
+            self.queued[answer["seq"]] = call
+            call.deadline = max(call.wait_until or 0, self._clock().monotonic) + WAIT_GRACE_S
+            call.news.put(answer["place"]["position"])
+            if call.is_abandoned:
+                self.add(Call({"t": "cancel", "checkoutSeq": answer["seq"]}))
+        else:
+            self.finish(call, answer)
+
+    def notice(self, message: Message) -> None:
+        """Takes a message that answers no request. Idempotent."""
+        if message["t"] in ("granted", "denied") and message["seq"] in self.queued:
+            self.answered(self.queued.pop(message["seq"]), message)
+        elif message["t"] in ("ending", "ended"):
+            for end in message["grants"]:
+                self.end(end["grant"], end, is_over=message["t"] == "ended")
+
+    def end(self, grant: str, why: Message, is_over: bool) -> None:
+        holding = self.holdings.pop(grant, None) if is_over else self.holdings.get(grant)
+        if holding is not None:
+            holding.is_ending = True
+            holding.end(why["reason"], why.get("note"))
+
+    def resumed(self, answer: Message) -> None:
+        """The answer lists everything that still exists."""
+        for grant in answer["grants"]:
+            self.notice({"t": "granted", "seq": grant["checkoutSeq"], "grant": grant})
+            if grant["state"] == "ending":
+                self.end(grant["id"], grant["ending"], is_over=False)
+        ends = {end["grant"]: end for end in answer["ended"]}
+        for gone in self.holdings.keys() - {grant["id"] for grant in answer["grants"]}:
+            self.end(gone, ends.get(gone, {"reason": "reclaimed"}), is_over=True)
+        self._queue_again(self.queued.keys() - {place["checkoutSeq"] for place in answer["queue"]})
+
+    def session_ended(self, reason: str) -> None:
+        for grant in list(self.holdings):
+            self.end(grant, {"reason": reason}, is_over=True)
+        self.lease = Lease(self._clock)
+        self._queue_again(set(self.queued))
+        # The next session must not give back what this one had.
+        for call in [call for call in self.unsent if call.body["t"] in ("checkin", "acknowledge", "cancel")]:
+            self.unsent.remove(call)
+            self.finish(call, {})
+
+    def _queue_again(self, lost_places: set[int]) -> None:
+        for seq in sorted(lost_places):
+            self.add(self.queued.pop(seq))
+
+    def _granted(self, call: Call, grant: Message) -> None:
+        call.holding = self.holdings[grant["id"]] = Holding(grant, self.lease)
+        call.deadline = self._clock().monotonic + call.timeout_s
+        if call.is_abandoned:
+            self.release(call.holding, Call({}))
+
+    def _fail(self, call: Call, error: LicenseError) -> None:
+        self.abandon(call)
+        call.news.put(error)
+
+
+def _wait_over(call: Call) -> Denied:
+    feature = call.body["feature"]
+    return Denied("WAIT_OVER", f'No seat of "{feature}" became free in time.', {"feature": feature})

@@ -1,0 +1,46 @@
+"""How long seats are held without an answer (docs/guarantees.md, L1 Lease and L4 Lost)."""
+
+from __future__ import annotations
+
+import math
+import time
+from typing import Callable, NamedTuple
+
+# If the two clocks part by more, the machine slept or a clock was set.
+CLOCK_PARTING_S_MAX = 1
+
+
+class Instant(NamedTuple):
+    """A reading of both clocks, in seconds."""
+
+    monotonic: float
+    wall: float
+
+    def parts_from(self, other: Instant) -> bool:
+        return abs((self.wall - self.monotonic) - (other.wall - other.monotonic)) > CLOCK_PARTING_S_MAX
+
+
+Clock = Callable[[], Instant]
+
+
+def system_clock() -> Instant:
+    return Instant(time.monotonic(), time.time())
+
+
+class Lease:
+    """The moment from which the leases of a session count. Any thread may read it."""
+
+    def __init__(self, clock: Clock) -> None:
+        self.clock = clock
+        self._start: Instant | None = None
+
+    def confirm(self, sent: Instant, extension_s: float) -> None:
+        """A quorum has answered a message that was sent at `sent`."""
+        start = Instant(sent.monotonic + extension_s, sent.wall + extension_s)
+        if self._start is None or start > self._start or start.parts_from(self._start):
+            self._start = start
+
+    def age_s(self) -> float:
+        """How much of the leases is used up. Infinite after a sleep, which the monotonic clock may have missed."""
+        start, now = self._start, self.clock()
+        return math.inf if start is None or now.parts_from(start) else now.monotonic - start.monotonic

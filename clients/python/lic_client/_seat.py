@@ -1,0 +1,108 @@
+"""A granted checkout."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import datetime, timedelta, timezone
+from typing import Callable, Literal
+
+from ._encoding import Message
+from ._lease import Lease
+from .errors import SeatLost
+
+State = Literal["holding", "lost", "ended"]
+
+
+@dataclass(eq=False)
+class Holding:
+    """What a session knows of a grant."""
+
+    grant: Message
+    lease: Lease
+    ended: str | None = None
+    note: str | None = None
+    # The servers have ended it, and keep its seats until that is acknowledged.
+    is_ending: bool = False
+    active_at: float | None = None
+
+    @property
+    def lease_s(self) -> float:
+        return float(self.grant["leaseMs"]) / 1000
+
+    @property
+    def state(self) -> State:
+        if self.ended is not None:
+            return "ended"
+        return "holding" if self.lease.age_s() < self.lease_s else "lost"
+
+    def end(self, reason: str, note: str | None = None) -> None:
+        if self.ended is None:
+            self.note, self.ended = note, reason
+
+
+class Seat:
+    """One or more seats of a feature, from `Client.seat`. At the end of a `with` statement they are checked in."""
+
+    def __init__(self, holding: Holding, release: Callable[[Holding], None]) -> None:
+        self._holding = holding
+        self._release = release
+        grant = holding.grant
+        self.id: str = grant["id"]
+        self.feature: str = grant["feature"]
+        self.version: str = grant["version"]
+        self.count: int = grant["count"]
+        self.expires_at = utc_time(grant.get("expiresAtMs"))
+        self.in_grace: bool = grant.get("inGrace", False)
+        self.overdraft: bool = grant.get("overdraft", False)
+        self.vendor_data: str | None = grant.get("vendorData")
+
+    @property
+    def state(self) -> State:
+        """`lost`: the lease has ended without an answer. The client keeps trying, and `holding` or `ended` follows."""
+        return self._holding.state
+
+    @property
+    def holds(self) -> bool:
+        """Whether the seats are certainly held at this moment. It reads clocks only, so ask as often as you like."""
+        return self.state == "holding"
+
+    @property
+    def ended(self) -> str | None:
+        """Why the grant has ended: `checkedIn`, `revoked`, `expired`, `reclaimed` and others."""
+        return self._holding.ended
+
+    def check(self) -> None:
+        """Raises `SeatLost` unless the seats are held."""
+        state, note = self.state, self._holding.note
+        if state == "lost":
+            raise SeatLost("LOST", f'The license servers have not confirmed the seat of "{self.feature}" in time.')
+        if state == "ended":
+            why = f"{self.ended}, {note}" if note else self.ended
+            details = {"reason": self.ended, "note": note}
+            raise SeatLost("ENDED", f'The seat of "{self.feature}" has ended: {why}.', details)
+
+    def active(self) -> None:
+        """Reports activity of the user. From the first call on, the administrator's policy may end the seat as idle."""
+        self._holding.active_at = self._holding.lease.clock().monotonic
+
+    def checkin(self) -> None:
+        """Gives the seats back. Waits at most 2 s, then continues in the background. Idempotent; never raises."""
+        self._holding.end("checkedIn")
+        self._release(self._holding)
+
+    def __enter__(self) -> Seat:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.checkin()
+
+    def __repr__(self) -> str:
+        return f"<Seat {self.id}: {self.count} of {self.feature} {self.version}, {self.state}>"
+
+
+def utc_time(ms: float | None) -> datetime | None:
+    """None also for a time after the year 9999, which `datetime` can't hold."""
+    try:
+        return None if ms is None else datetime(1970, 1, 1, tzinfo=timezone.utc) + timedelta(milliseconds=ms)
+    except OverflowError:
+        return None

@@ -1,0 +1,236 @@
+"""The session: sequence numbers, repeats, resumes and heartbeats (docs/protocol.md, Exactly once).
+
+It has no input or output, and one request under way at a time. When the servers end it, it begins under a new id.
+"""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass
+from typing import Callable, NamedTuple
+
+from ._calls import Call, Calls
+from ._encoding import Message, given
+from ._lease import Clock, Instant
+from .errors import LicenseError
+
+# The shortest lease that a license can have. It is assumed for a place in a queue until a server names the real one.
+LEASE_S_MIN = 10
+PAUSE_S_MIN, PAUSE_S_MAX = 0.02, 1.0
+
+
+class _Sent(NamedTuple):
+    """An unanswered message."""
+
+    number: int
+    at: Instant
+
+
+@dataclass
+class _Request:
+    """The call that is under way, with the fields that all its copies share."""
+
+    call: Call
+    fields: Message
+    since: float
+    attempt: int = 0
+
+
+class Session:
+    def __init__(self, identity: Message, clock: Clock, random_id: Callable[[int], str]) -> None:
+        self._identity, self._clock, self._random_id = identity, clock, random_id
+        self.calls = Calls(clock)
+        # Since when a server owes an answer that is not a refusal, monotonic.
+        self.waiting_since = math.inf
+        self._protocol, self._default_lease_s = 1, 60.0
+        self._queue_lease_s: float = LEASE_S_MIN
+        self._last_id = self._last_heartbeat = 0
+        self._pause_s, self._paused_until = PAUSE_S_MIN, -math.inf
+        self._begin()
+
+    def _begin(self) -> None:
+        self._id = self._secret = ""
+        self._epoch = self._seq = 0
+        self._request: _Request | None = None
+        self._resume: Message | None = None
+        self.unbind()
+
+    def unbind(self) -> None:
+        """Ignores the answers that are due. The request under way is repeated after a resume."""
+        self.is_bound = False
+        self._sent: _Sent | None = None
+        self._heartbeat: _Sent | None = None
+        self._early_notices: list[Message] = []
+
+    def connected(self, welcome: Message) -> None:
+        """Messages go to this server from here on."""
+        self.unbind()
+        self._protocol, self._default_lease_s = welcome["protocol"], welcome["settings"]["leaseMs"] / 1000
+        self.waiting_since, self._paused_until = math.inf, -math.inf
+
+    @property
+    def needs_server(self) -> bool:
+        return bool(self._request or self.calls.unsent or self.calls.queued or self.calls.holdings)
+
+    @property
+    def heartbeat_s(self) -> float:
+        """A quarter of the shortest lease; infinite without grants and places."""
+        leases = [holding.lease_s for holding in self.calls.holdings.values()]
+        if self.calls.queued:
+            leases.append(min(self._queue_lease_s, self._default_lease_s))
+        return min(leases, default=math.inf) / 4
+
+    def outgoing(self) -> list[Message]:
+        """The messages that are due."""
+        now = self._clock()
+        if not self.needs_server and self._heartbeat is None:
+            self.waiting_since = math.inf
+        if now.monotonic < self._paused_until or not self.needs_server:
+            return []
+        if self._epoch == 0 and self._request and now.monotonic > self._request.since + self._default_lease_s:
+            # The servers may have forgotten the session, and would carry out a repeat a second time.
+            self._restart("reclaimed")
+        messages = []
+        if self._sent is None and (request := self._next_request(now.monotonic)):
+            self._last_id += 1
+            self._sent = _Sent(self._last_id, now)
+            messages.append({**request, "id": self._last_id})
+        if self.is_bound and self._heartbeat is None and self.calls.lease.age_s() > self.heartbeat_s:
+            messages.append(self._next_heartbeat(now))
+        if messages:
+            self.waiting_since = min(self.waiting_since, now.monotonic)
+        return messages
+
+    def receive(self, message: Message) -> None:
+        if message["t"] in ("heartbeatAnswer", "heartbeatRefused"):
+            if self._heartbeat is not None and self._heartbeat.number == message["number"]:
+                self._heartbeat_answered(message, self._heartbeat.at)
+        elif "id" in message:
+            if self._sent is not None and self._sent.number == message["id"]:
+                self._answered(message, self._sent.at)
+        elif message.get("epoch", self._epoch) >= self._epoch:
+            self.calls.notice(message)
+            if self._sent is not None:
+                # It may have overtaken the answer that names its place or grant.
+                self._early_notices.append(message)
+
+    def _next_request(self, now: float) -> Message | None:
+        if self._epoch > 0 and not self.is_bound:
+            self._resume = self._resume or {"request": self._random_id(16), "attempt": 0}
+            self._resume["attempt"] += 1
+            return {"t": "resume", "session": self._id, "secret": self._secret, "epoch": self._epoch, **self._resume}
+        while self._request is None:
+            if not self.calls.unsent:
+                return None
+            call = self.calls.unsent.popleft()
+            if self._epoch == 0 and call.body["t"] == "goodbye":
+                self.calls.finish(call, {})
+            else:
+                call.was_sent = True
+                self._request = _Request(call, self._fields_of(call, now), now)
+        if "seq" not in self._request.fields:
+            return self._request.fields
+        self._request.attempt += 1
+        return {**self._request.fields, "attempt": self._request.attempt, "epoch": self._epoch}
+
+    def _fields_of(self, call: Call, now: float) -> Message:
+        if call.body["t"] == "return":
+            return call.body
+        fields = dict(call.body)
+        self._seq += 1
+        if self._seq == 1:
+            self._id, self._secret = self._random_id(16), self._random_id(32)
+            fields["opening"] = {"secret": self._secret, **self._identity}
+        if call.wait_until is not None:
+            fields["waitMs"] = max(1, round((call.wait_until - now) * 1000))
+            self._queue_lease_s = LEASE_S_MIN
+        return {**fields, "session": self._id, "seq": self._seq, "awaited": self._seq}
+
+    def _next_heartbeat(self, now: Instant) -> Message:
+        self._last_heartbeat += 1
+        self._heartbeat = _Sent(self._last_heartbeat, now)
+        idle = [
+            {"grant": grant, "ms": max(0, round((now.monotonic - holding.active_at) * 1000))}
+            for grant, holding in self.calls.holdings.items()
+            if holding.active_at is not None and self._protocol >= 2
+        ]
+        return given(t="heartbeat", session=self._id, epoch=self._epoch, number=self._last_heartbeat, idle=idle or None)
+
+    def _heartbeat_answered(self, answer: Message, sent: Instant) -> None:
+        self._heartbeat = None
+        if answer["t"] == "heartbeatRefused":
+            # Whatever the reason, a resume tells what is left of the session.
+            self._postpone(answer)
+            return
+        self._queue_lease_s = answer["leaseMs"] / 1000
+        self.calls.notice({"t": "ending", "grants": answer["ending"]})
+        self._confirm(answer, sent)
+
+    def _answered(self, answer: Message, sent: Instant) -> None:
+        notices, self._early_notices, self._sent = self._early_notices, [], None
+        if answer["t"] == "error":
+            self._refused(answer)
+            return
+        if answer["t"] == "resumed":
+            self._resume = None
+            self.calls.resumed(answer)
+        elif self._request is not None:
+            call, self._request = self._request.call, None
+            self.calls.answered(call, answer)
+        for notice in notices:
+            self.calls.notice(notice)
+        # Last, so that no other thread sees a new lease on a grant that has ended.
+        self._confirm(answer, sent)
+        self._epoch = answer.get("epoch", self._epoch)
+        self.is_bound = True
+        if self._epoch == 0:
+            # A first request that is denied leaves no session.
+            self._begin()
+
+    def _confirm(self, answer: Message, sent: Instant) -> None:
+        self._pause_s = PAUSE_S_MIN
+        self.waiting_since = min((due.at.monotonic for due in (self._sent, self._heartbeat) if due), default=math.inf)
+        if answer["t"] not in ("denied", "returned"):
+            self.calls.lease.confirm(sent, answer.get("leaseExtensionMs", 0) / 1000)
+
+    def _refused(self, error: Message) -> None:
+        code = error["code"]
+        is_about_session = code in ("ENDED", "SUPERSEDED", "UNKNOWN_SESSION")
+        if error["retryable"]:
+            self._postpone(error)
+        elif self._resume is not None or (is_about_session and self._epoch == 0):
+            self._restart(error.get("reason", "superseded" if code == "SUPERSEDED" else "reclaimed"))
+        elif is_about_session:
+            # Either the session has ended, or only what the request had obtained. A resume tells which.
+            if code == "ENDED":
+                self._ask_again()
+            self.unbind()
+        elif self._request is not None:
+            request, self._request = self._request, None
+            self.calls.finish(request.call, LicenseError(code, error["message"], error.get("details")))
+            if self._epoch == 0:
+                self._begin()
+            elif code != "REFUSED" and "seq" in request.fields:
+                # The request did not reach the log, so its number is still free.
+                self._seq -= 1
+
+    def _postpone(self, refusal: Message) -> None:
+        self._paused_until = self._clock().monotonic + self._pause_s
+        self._pause_s = min(2 * self._pause_s, PAUSE_S_MAX)
+        if refusal["code"] != "BUSY":
+            self.unbind()
+
+    def _ask_again(self) -> None:
+        """Makes a new request of the one under way, unless it only gave back what has ended anyway."""
+        if self._request is None:
+            return
+        call, self._request = self._request.call, None
+        if call.takes or call.body["t"] == "return":
+            self.calls.add(call)
+        else:
+            self.calls.finish(call, {})
+
+    def _restart(self, reason: str) -> None:
+        self._ask_again()
+        self.calls.session_ended(reason)
+        self._begin()

@@ -1,0 +1,47 @@
+"""Tells the program when the state of a seat changes."""
+
+from __future__ import annotations
+
+import logging
+import threading
+from functools import partial
+from queue import SimpleQueue
+from typing import Callable
+
+from ._seat import Seat, State
+
+log = logging.getLogger("lic_client")
+
+
+class Watchers:
+    """Callbacks run one after the other in a thread of their own, so a slow one delays no heartbeat."""
+
+    def __init__(self) -> None:
+        self._watched: dict[Seat, tuple[State, Callable[[Seat], object]]] = {}
+        self._due: SimpleQueue[Callable[[], object] | None] = SimpleQueue()
+        self._thread = threading.Thread(target=self._run, name="lic-callbacks", daemon=True)
+
+    def add(self, seat: Seat, on_change: Callable[[Seat], object]) -> None:
+        if self._thread.ident is None:
+            self._thread.start()
+        self._watched[seat] = ("holding", on_change)
+
+    def look(self) -> None:
+        for seat, (told, on_change) in list(self._watched.items()):
+            state = seat.state
+            self._watched[seat] = (state, on_change)
+            if state == "ended":
+                del self._watched[seat]
+            # The program knows of the ends that it has asked for.
+            if state != told and seat.ended != "checkedIn":
+                self._due.put(partial(on_change, seat))
+
+    def stop(self) -> None:
+        self._due.put(None)
+
+    def _run(self) -> None:
+        while (callback := self._due.get()) is not None:
+            try:
+                callback()
+            except Exception:
+                log.exception("on_change has raised an exception")

@@ -1,0 +1,44 @@
+"""The exceptions of this package."""
+
+from __future__ import annotations
+
+from typing import Any, Mapping
+
+
+class LicenseError(Exception):
+    """The base of all exceptions. `code` is stable, `message` is for people, and `details` has the facts."""
+
+    def __init__(self, code: str, message: str, details: Mapping[str, Any] | None = None) -> None:
+        # With these arguments the exception can be pickled, as process pools do.
+        super().__init__(code, message)
+        self.code = code
+        self.message = message
+        self.details: Mapping[str, Any] = details or {}
+
+    @property
+    def facts(self) -> Mapping[str, Any]:
+        """Deprecated: use `details`."""
+        return self.details
+
+    def __str__(self) -> str:
+        return f"{self.message} ({self.code})"
+
+
+class Denied(LicenseError):
+    """The license or the policy does not allow it: `NO_SEATS`, `WAIT_OVER`, `EXPIRED` and others."""
+
+
+class Unavailable(LicenseError):
+    """No server in control answered in time: `NO_SERVER`, `NO_QUORUM` or `TIMEOUT`. A retry can help."""
+
+
+class NotTrusted(LicenseError):
+    """No server proved that a license of the vendor names it: `SERVER_NOT_TRUSTED`."""
+
+
+class SeatLost(LicenseError):
+    """The seat is not held: `LOST` while the servers do not answer, `ENDED` for good."""
+
+
+class InvalidArgument(LicenseError, ValueError):
+    """`INVALID_ARGUMENT`: `details["argument"]` names it."""

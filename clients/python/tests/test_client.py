@@ -1,0 +1,93 @@
+"""The public interface, as far as it needs no server."""
+
+from __future__ import annotations
+
+import os
+import pickle
+import socket
+import tempfile
+import traceback
+import unittest
+from pathlib import Path
+from unittest import mock
+
+from lic_client import Client, Denied, InvalidArgument, LicenseError, Unavailable, servers_from
+from lic_client._addresses import parse_addresses
+from lic_client._encoding import Message
+
+from .test_trust import VALID
+
+
+class WithoutServers(unittest.TestCase):
+    def setUp(self) -> None:
+        # Bound and not listening: the port refuses connections, and no other test takes it.
+        port = socket.socket()
+        self.addCleanup(port.close)
+        port.bind(("127.0.0.1", 0))
+        self.options: Message = {"servers": f"127.0.0.1:{port.getsockname()[1]}", "vendor_key": VALID["vendorKey"]}
+        self.client = Client(**self.options, timeout=0.1)
+        self.addCleanup(self.client.close)
+
+    def test_wrong_arguments_are_named(self) -> None:
+        of_client: dict[str, list[object]] = {
+            "servers": ["", None, [7411], "lic1:70000", "http://lic1", "wss://lic1:7412"],
+            "vendor_key": ["vendor.pub", [], None, "rsa:AAAA", "ed25519:" + "A" * 43],
+            "user": ["", "x" * 129],
+            "timeout": [0, "10"],
+        }
+        of_seat: dict[str, list[object]] = {
+            "feature": [None],
+            "count": [0, True, 1.5, 1_000_001],
+            "count_min": [2],
+            "version": [12.0],
+            "wait": [-1, True, float("nan"), 86_401],
+            "on_change": ["stop"],
+        }
+        for argument, values in {**of_client, **of_seat}.items():
+            for value in values:
+                wrong: Message = {argument: value}
+                with self.subTest(wrong), self.assertRaisesRegex(InvalidArgument, f'^"{argument}" '):
+                    if argument in of_client:
+                        Client(**(self.options | wrong))
+                    else:
+                        wrong.setdefault("feature", "compare")
+                        self.client.seat(**wrong)
+
+    def test_an_error_names_the_addresses_and_has_no_inner_frames(self) -> None:
+        try:
+            self.client.seat("compare")
+            self.fail("granted")
+        except Unavailable as error:
+            self.assertEqual(error.code, "NO_SERVER")
+            self.assertIn(f"tls://{self.options['servers']}: ", error.message)
+            self.assertEqual([frame.name for frame in traceback.extract_tb(error.__traceback__)][1:], ["seat"])
+            self.assertIsNone(error.__context__)
+
+    def test_a_closed_client_refuses_calls(self) -> None:
+        self.client.close()
+        self.assertRaisesRegex(LicenseError, "CLOSED", self.client.seat, "compare")
+
+    def test_errors_can_be_sent_to_another_process(self) -> None:
+        copy = pickle.loads(pickle.dumps(Denied("NO_SEATS", "Full.", {"count": 2})))
+        self.assertEqual((type(copy), str(copy), copy.details), (Denied, "Full. (NO_SEATS)", {"count": 2}))
+
+
+class Addresses(unittest.TestCase):
+    def test_all_forms(self) -> None:
+        self.assertEqual(
+            " ".join(map(str, parse_addresses("a, b:1;2@c:@d tcp://e:3,wss://f:4,[::1]:5"))),
+            "tls://a:7411 tls://b:1 tls://c:2 tls://d:7411 tcp://e:3 tls://[::1]:5",
+        )
+
+    def test_the_variable_of_the_vendor_comes_first_and_a_file_last(self) -> None:
+        with tempfile.TemporaryDirectory() as home, mock.patch.dict(os.environ, HOME=home, clear=True):
+            with self.assertRaisesRegex(LicenseError, "ACME_CAD_LICENSE_SERVERS") as raised:
+                servers_from("acme-cad")
+            file = Path(raised.exception.details["files"][0])
+            self.assertTrue(file.is_relative_to(home))
+            file.parent.mkdir(parents=True)
+            file.write_text("# ours\r\nlic1\r\nlic2 # new\r\n", "utf-16")
+            self.assertEqual(servers_from("acme-cad"), ["lic1", "lic2"])
+            for variable in ("LIC_SERVERS", "ACME_CAD_LICENSE_SERVERS"):
+                os.environ[variable] = variable
+                self.assertEqual(servers_from("acme-cad"), [variable])

@@ -1,0 +1,160 @@
+"""Leases, and the races that real servers rarely show."""
+
+from __future__ import annotations
+
+from lic_client._calls import Call
+from lic_client._encoding import Message
+from lic_client._seat import Holding
+
+from .rig import SessionCase
+
+GRANT = {"id": "g1", "leaseMs": 60_000, "state": "active", "checkoutSeq": 1}
+
+
+class Sessions(SessionCase):
+    def sent(self, kind: str) -> Message:
+        [self.last] = self.session.outgoing()
+        self.assertEqual(self.last["t"], kind)
+        return self.last
+
+    def answer(self, kind: str, **fields: object) -> None:
+        marks = {name: self.last[name] for name in ("id", "seq", "number") if name in self.last}
+        self.session.receive({"t": kind, "epoch": 1, **marks, **fields})
+
+    def refuse(self, code: str, retryable: bool = False) -> None:
+        self.answer("error", code=code, message="", retryable=retryable)
+
+    def beat(self, **fields: object) -> None:
+        self.sent("heartbeat")
+        self.answer("heartbeatAnswer", **{"leaseMs": 60_000, "ending": [], **fields})
+
+    def resume(self, **fields: object) -> None:
+        self.session.connected({"protocol": 3, "settings": {"leaseMs": 60_000}})
+        self.sent("resume")
+        self.answer("resumed", **{"epoch": 2, "grants": [], "queue": [], "ended": [], **fields})
+
+    def take(self, answer_after: float = 0) -> Holding:
+        call = self.checkout()
+        self.sent("checkout")
+        self.advance(answer_after)
+        self.answer("granted", grant=GRANT)
+        return self.held(call)
+
+    def queue(self) -> Call:
+        call = self.checkout(wait=100)
+        self.sent("checkout")
+        self.answer("queued", place={"position": 3})
+        self.assertEqual(self.news(call), [3])
+        return call
+
+    def test_a_lease_counts_from_the_sending(self) -> None:
+        holding = self.take(answer_after=5)
+        self.advance(54)
+        self.assertEqual(holding.state, "holding")
+        self.advance(1)
+        self.assertEqual(holding.state, "lost")
+        self.beat(leaseExtensionMs=30_000)
+        self.advance(89)
+        self.assertEqual(holding.state, "holding")
+
+    def test_denials_and_refusals_extend_no_lease(self) -> None:
+        holding = self.take()
+        self.advance(10)
+        self.checkout()
+        self.sent("checkout")
+        self.answer("denied", denial={"code": "NO_SEATS", "message": ""})
+        self.advance(50)
+        self.sent("heartbeat")
+        self.answer("heartbeatRefused", code="NO_QUORUM")
+        self.assertEqual(holding.state, "lost")
+
+    def test_after_a_sleep_only_a_later_heartbeat_counts(self) -> None:
+        holding = self.take()
+        self.advance(16)
+        self.sent("heartbeat")
+        self.advance(0, asleep=3600)
+        self.answer("heartbeatAnswer", leaseMs=60_000, ending=[])
+        self.assertEqual(holding.state, "lost")
+        self.beat()
+        self.assertEqual(holding.state, "holding")
+
+    def test_heartbeats_report_idle_times_and_bring_ends(self) -> None:
+        holding = self.take()
+        self.resume(grants=[GRANT])
+        holding.active_at = 1
+        self.advance(16)
+        self.beat(ending=[{"grant": "g1", "reason": "idle"}])
+        self.assertEqual((self.last["idle"], holding.ended), ([{"grant": "g1", "ms": 15_000}], "idle"))
+
+    def test_a_resume_ends_what_it_does_not_list(self) -> None:
+        holding = self.take()
+        self.resume(ended=[{"grant": "g1", "reason": "expired"}])
+        self.assertEqual(holding.ended, "expired")
+
+    def test_a_resume_brings_a_seat_from_the_queue(self) -> None:
+        call = self.queue()
+        self.resume(grants=[GRANT])
+        self.assertEqual(self.held(call).state, "holding")
+
+    def test_a_lost_place_is_taken_again_for_the_rest_of_the_wait(self) -> None:
+        self.queue()
+        self.advance(40)
+        self.resume()
+        self.assertEqual(self.sent("checkout")["waitMs"], 60_000)
+
+    def test_a_seat_from_the_queue_is_handed_out_with_a_running_lease(self) -> None:
+        call = self.queue()
+        self.advance(12)
+        self.session.receive({"t": "granted", "seq": 1, "epoch": 1, "grant": {**GRANT, "leaseMs": 10_000}})
+        self.assertEqual(self.news(call), [])
+        self.beat()
+        self.assertEqual(self.held(call).state, "holding")
+
+    def test_a_seat_may_overtake_the_answer_that_queued_its_checkout(self) -> None:
+        call = self.checkout(wait=100)
+        self.sent("checkout")
+        self.session.receive({"t": "granted", "seq": 1, "epoch": 1, "grant": GRANT})
+        self.answer("queued", place={"position": 1})
+        self.assertEqual(self.held(call).state, "holding")
+
+    def test_a_seat_that_crosses_its_cancel_is_given_back_once(self) -> None:
+        self.calls.abandon(self.queue())
+        self.sent("cancel")
+        self.session.receive({"t": "granted", "seq": 1, "epoch": 1, "grant": GRANT})
+        self.answer("granted", grant=GRANT)
+        self.assertEqual(self.sent("checkin")["grant"], "g1")
+        self.answer("done")
+        self.assertFalse(self.session.needs_server)
+
+    def test_a_seat_that_comes_after_the_timeout_is_given_back(self) -> None:
+        call = self.checkout()
+        self.sent("checkout")
+        self.advance(10)
+        self.assertEqual(self.news(call), ["NO_SERVER"])
+        self.answer("granted", grant=GRANT)
+        self.sent("checkin")
+
+    def test_abandoned_units_are_returned_even_if_the_session_has_ended(self) -> None:
+        call = self.call("consume", consumption="c1")
+        self.sent("consume")
+        self.calls.abandon(call)
+        self.refuse("ENDED")
+        self.assertEqual(self.sent("return")["borrow"], "c1")
+
+    def test_a_checkout_goes_on_in_a_new_session(self) -> None:
+        holding = self.take()
+        self.checkout()
+        old = self.sent("checkout")["session"]
+        self.refuse("UNKNOWN_SESSION")
+        self.sent("resume")
+        self.refuse("UNKNOWN_SESSION")
+        self.assertNotEqual(self.sent("checkout")["session"], old)
+        self.assertEqual((self.last["seq"], self.last["epoch"], holding.ended), (1, 0, "reclaimed"))
+
+    def test_a_busy_server_is_asked_again_after_a_pause(self) -> None:
+        self.checkout()
+        self.sent("checkout")
+        self.refuse("BUSY", retryable=True)
+        self.assertEqual(self.session.outgoing(), [])
+        self.advance(1)
+        self.assertEqual((self.sent("checkout")["seq"], self.last["attempt"]), (1, 2))
