@@ -32,6 +32,7 @@ export {
   termsVersion,
 } from './ledger/ledger-versions.ts';
 export { ledgerLimits } from './ledger/limits.ts';
+export { policyVersionProblem } from './ledger/policy-command.ts';
 export type { PolicyDenial, PolicyExplanation, PolicyPreview } from './ledger/policy-report.ts';
 export type * from './ledger/results.ts';
 export { canonicalize } from './license/canonicalize.ts';

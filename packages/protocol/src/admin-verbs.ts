@@ -79,7 +79,7 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
     })
     .describe(
       'Which rule of the policy decides for a user. Result: `user`, `feature`, `allowed`, `code`, `rule`, `limits` (`has`, `max`), `reserved` (`unused`), `keptForOthers`, ' +
-        '`priority`, `priorityRule`, `idleMs`, `lingerMs`, `overdraft`, `borrow`, `lines`',
+        '`priority`, `priorityRule`, `idleMs`, `lingerMs`, `overdraft`, `borrow`, `borrowBarredBy`, `lines`',
     )
     .meta({ role: 'viewer' }),
   z

@@ -11,7 +11,7 @@ import { ledgerLimits } from './limits.ts';
 import { busySeatText, denyUnnamed } from './named-denials.ts';
 import { isNamed, useOf } from './named-pools.ts';
 import { nameTaker, ownSeat, seatToName } from './named-seats.ts';
-import { borrowLimitsOf, denyAccess, denyMax, firstBeyond, judge } from './policy-seats.ts';
+import { borrowLimitsOf, denyAccess, denyBorrower, denyMax, firstBeyond, judge } from './policy-seats.ts';
 import { freeSeats, unkeptFor } from './pool-seats.ts';
 import type { FieldsOf } from './record-fields.ts';
 import type { Claimant, Feature, Pool, Session, Share, Source } from './records.ts';
@@ -163,7 +163,10 @@ function decide(state: LedgerState, session: Session, command: BorrowCommand, ne
   const claim = claimOf(session, command);
   const lent = fittingSources(feature, need).filter(({ pool }) => pool.isUsable && pool.borrow !== undefined);
   if (lent.length === 0) return deny('BORROW_NOT_LICENSED', command, `"${feature.name}" may not be borrowed.`);
-  const barred = denyAccess(judge(state, feature.name, claim), command) ?? denyBarred(state, command, lent, claim);
+  const barred =
+    denyAccess(judge(state, feature.name, claim), command) ??
+    denyBarred(state, command, lent, claim) ??
+    denyBorrower(state, command, feature.name, claim);
   if (barred !== undefined) return barred;
   const { pool } = lent[0]!;
   const use = lent.length === 1 && isNamed(pool) ? useOf(pool, session.user) : undefined;
@@ -198,8 +201,9 @@ function denyByPolicy(
 ): Denial | undefined {
   const name = pool.featureName;
   const count = command.count * (covered?.price ?? 1);
-  const beyond = covered === undefined ? undefined : denyBeyond(state, command, { name, count, use }, claim);
-  if (beyond !== undefined) return beyond;
+  const ofPool =
+    covered && (denyBorrower(state, command, name, claim) ?? denyBeyond(state, command, { name, count, use }, claim));
+  if (ofPool !== undefined) return ofPool;
   const limits = borrowLimitsOf(state, name);
   if (limits === undefined) return undefined;
   const { rule, longestMs, countMax = Number.POSITIVE_INFINITY, keep = 0 } = limits;

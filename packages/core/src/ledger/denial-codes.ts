@@ -143,6 +143,10 @@ export const denialCodes = {
     field: 'borrow',
     explanation: 'The license does not let it be borrowed: check it out instead, or ask the vendor.',
   },
+  BORROW_NOT_ALLOWED: {
+    source: 'policy',
+    explanation: 'The policy says who may borrow the feature: check it out instead, or ask the administrator.',
+  },
   BORROW_TOO_LONG: {
     source: 'license',
     field: 'borrow.longestSeconds',

@@ -5,7 +5,7 @@ export interface LedgerVersionRange {
 }
 
 /** The ledger versions that this code knows. The one in force stands in the log (docs/guarantees.md, M8 Ledger versions). */
-export const ledgerVersions = { min: 1, max: 7, current: 7 } as const satisfies LedgerVersionRange & {
+export const ledgerVersions = { min: 1, max: 8, current: 8 } as const satisfies LedgerVersionRange & {
   /** What a new triad begins with, where all its servers know it. */
   readonly current: number;
 };
@@ -29,6 +29,8 @@ export const leaseExtensionVersion = 7;
 
 /** The usage record has the project of each grant and borrow. */
 export const recordedProjectsVersion = 8;
+/** Policies may say who may borrow. */
+export const borrowersVersion = 8;
 
 /** No released server has ever had them in force. */
 const unreleasedVersions: readonly number[] = [3, 4];

@@ -1,7 +1,8 @@
+import { isBorrowerKind, type PolicyDocument } from '../policy/document.ts';
 import { seatsOf } from './borrows.ts';
 import type { PolicyCommand } from './commands.ts';
 import type { LedgerState } from './ledger-state.ts';
-import { ignoreCaseVersion, termsVersion } from './ledger-versions.ts';
+import { borrowersVersion, ignoreCaseVersion, termsVersion } from './ledger-versions.ts';
 import { sweep } from './license-time.ts';
 import { ledgerLimits } from './limits.ts';
 import { countQueued } from './max-rules.ts';
@@ -21,12 +22,8 @@ export function applyPolicy(state: LedgerState, { text, document }: PolicyComman
       'LEDGER_VERSION',
       `A policy needs ledger version ${termsVersion}: ${state.version} is in force. Bring all servers up to date first.`,
     );
-  // Servers of the versions before would apply it without the key, so none is proposed there.
-  if (document.ignoreCase === true && state.version < ignoreCaseVersion)
-    return rejected(
-      'LEDGER_VERSION',
-      `"ignoreCase" needs ledger version ${ignoreCaseVersion}: ${state.version} is in force.`,
-    );
+  const tooNew = policyVersionProblem(document, state.version);
+  if (tooNew !== undefined) return rejected('LEDGER_VERSION', tooNew);
   state.setPolicy(text, JSON.stringify(document));
   const { policy } = state;
   if (policy !== undefined)
@@ -40,4 +37,12 @@ export function applyPolicy(state: LedgerState, { text, document }: PolicyComman
   sweep(state, ledgerLimits.endsPerCommandMax);
   state.events.push({ kind: 'policyChanged' });
   return ok;
+}
+
+/** Why a policy can't be in force under a ledger version. It must not be proposed then, since older servers would read it differently. */
+export function policyVersionProblem({ ignoreCase, rules }: PolicyDocument, inForce: number): string | undefined {
+  const needs = (key: string, version: number) =>
+    inForce < version ? `"${key}" needs ledger version ${version}: ${inForce} is in force.` : undefined;
+  const borrower = rules.find(({ kind }) => isBorrowerKind(kind));
+  return (borrower && needs(borrower.kind, borrowersVersion)) ?? (ignoreCase && needs('ignoreCase', ignoreCaseVersion));
 }

@@ -22,7 +22,7 @@ export interface PolicyDenial {
   readonly user: string;
   readonly host: string;
   readonly feature: string;
-  readonly code: 'EXCLUDED' | 'NOT_INCLUDED' | 'MAX_REACHED';
+  readonly code: 'EXCLUDED' | 'NOT_INCLUDED' | 'MAX_REACHED' | 'BORROW_NOT_ALLOWED';
   readonly rule: RuleView;
   /** `MAX_REACHED`: seats that are held and waited for, of as many as the rule lets. */
   readonly has?: number;
@@ -54,6 +54,8 @@ export interface PolicyExplanation {
   readonly lingerMs?: number;
   readonly overdraft?: number;
   readonly borrow?: BorrowRule;
+  /** The rule that does not let them borrow. */
+  readonly borrowBarredBy?: RuleView;
 }
 
 /** Grants that are looked at between two points at which the work can be left: less than a millisecond's. */
@@ -102,6 +104,9 @@ class Looking {
       const taken = record.kind === kinds.grant ? record : seatsOf(record);
       const { pool, count, covered, share } = taken;
       const asker = askerOf(taken);
+      if (record.kind === kinds.borrow)
+        for (const feature of [pool.featureName, ...(covered ? [covered.feature] : [])])
+          this.#lookAtBorrower(feature, asker);
       this.#look(pool.featureName, asker, count, share?.serial);
       if (covered !== undefined) this.#look(covered.feature, asker, seatsAsked(taken), share?.serial);
     }
@@ -112,6 +117,19 @@ class Looking {
       denied: [...this.#denied.values()].slice(0, ledgerLimits.policyDenialsMax),
       deniedCount: this.#denied.size,
     };
+  }
+
+  #lookAtBorrower(feature: string, asker: Asker): void {
+    const barring = this.#index.borrowBarredBy(feature, asker);
+    if (barring === undefined) return;
+    const { user, host } = asker;
+    this.#denied.set(JSON.stringify([user, host, feature]), {
+      user,
+      host,
+      feature,
+      code: 'BORROW_NOT_ALLOWED',
+      rule: viewRule(barring),
+    });
   }
 
   #look(feature: string, asker: Asker, count: number, share: number | undefined): void {
@@ -174,6 +192,7 @@ export function explainPolicy(state: LedgerState, feature: string, asker: Asker)
       : verdict.notIncludedBy !== undefined
         ? 'NOT_INCLUDED'
         : 'MAX_REACHED';
+  const borrowBarredBy = policy.borrowBarredBy(feature, asker);
   const setting = (kind: 'idle' | 'linger' | 'overdraft' | 'borrow') => policy.setting(feature, kind);
   return {
     allowed: rule === undefined,
@@ -187,6 +206,7 @@ export function explainPolicy(state: LedgerState, feature: string, asker: Asker)
     ...optional('lingerMs', setting('linger')?.ms),
     ...optional('overdraft', setting('overdraft')?.count),
     ...optional('borrow', setting('borrow')?.borrow),
+    ...optional('borrowBarredBy', borrowBarredBy && viewRule(borrowBarredBy)),
   };
 }
 

@@ -138,6 +138,23 @@ export function idleMsOfGrant(state: LedgerState, { pool, covered }: Grant): num
   return ofPool === undefined || ofAsked === undefined ? (ofPool ?? ofAsked) : Math.min(ofPool, ofAsked);
 }
 
+/** The denial by `excludeBorrow` or `includeBorrow` of `feature`: the one that is asked for, or the suite or tokens that it would take. */
+export function denyBorrower(
+  state: LedgerState,
+  request: Parameters<typeof deny>[1],
+  feature: string,
+  asking: Asking,
+): Denial | undefined {
+  const barring = state.policy?.borrowBarredBy(feature, askerOf(asking));
+  if (barring === undefined) return undefined;
+  const rule = viewRule(barring);
+  const why =
+    barring.kind === 'excludeBorrow'
+      ? `Line ${rule.line} of the policy (${rule.text}) excludes this borrow.`
+      : `The "includeBorrow" list of "${feature}", from line ${rule.line} of the policy on, does not name this borrower.`;
+  return deny('BORROW_NOT_ALLOWED', request, why, { rule: policyRule(rule) });
+}
+
 /** What the policy says of borrowing the feature, with the rule that says it. */
 export function borrowLimitsOf(
   state: LedgerState,

@@ -36,7 +36,7 @@ function isRule({ line, feature, kind, by, name, count, ms, borrow }: Partial<Re
         isOneOf(subjectRuleKinds, kind) &&
         isOneOf(selectorKinds, by) &&
         isPolicyName(name) &&
-        (kind === 'include' || kind === 'exclude' || isCount(count)) &&
+        (!isOneOf(['max', 'reserve', 'priority'], kind) || isCount(count)) &&
         // A reservation for each user separately would exceed any number of seats.
         (kind !== 'reserve' || name !== '*')
       );

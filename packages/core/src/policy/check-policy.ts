@@ -1,5 +1,5 @@
 import type { LicenseFeature } from '../license/license.ts';
-import { type PolicyDocument, type PolicyRule, ruleText } from './document.ts';
+import { isBorrowerKind, type PolicyDocument, type PolicyRule, ruleText } from './document.ts';
 import { foldDocument } from './fold-case.ts';
 import type { PolicyIssue } from './issues.ts';
 import { LicenseBounds } from './license-bounds.ts';
@@ -17,13 +17,17 @@ export function checkPolicy(written: PolicyDocument, features: readonly LicenseF
   const rules = [...document.rules].sort((a, b) => a.line - b.line);
   const bounds = new LicenseBounds(features, rules);
   const names = new Set(bounds.names);
-  const conflicts = new RuleConflicts(document, rules.filter(isSubjectRule), bounds.names);
+  const subjectRules = rules.filter(isSubjectRule);
+  const borrowerRules = subjectRules.filter(({ kind }) => isBorrowerKind(kind));
+  const ofCheckouts = new RuleConflicts(document, subjectRules, bounds.names, 'checkout');
+  const ofBorrows =
+    borrowerRules.length === 0 ? undefined : new RuleConflicts(document, borrowerRules, bounds.names, 'borrow');
   const seen = new Map<string, PolicyRule>();
   const issues = rules.flatMap((rule) => {
     const problem =
       unknownName(rule, document, { names, bounds }) ??
       duplicateRule(rule, seen) ??
-      (isSubjectRule(rule) ? conflicts.problemOf(rule) : undefined);
+      (isSubjectRule(rule) ? (isBorrowerKind(rule.kind) ? ofBorrows : ofCheckouts)?.problemOf(rule) : undefined);
     const issue = (text: string): PolicyIssue => ({ line: rule.line, message: `${ruleText(rule)}: ${text}` });
     if (problem !== undefined) return [issue(problem)];
     return bounds.problemsOf(rule).map((text): PolicyIssue => ({ ...issue(text), isRemark: true }));

@@ -12,7 +12,15 @@ export const selectorKinds = [
 export type SelectorKind = (typeof selectorKinds)[number];
 
 /** Kinds of rules that apply to a subject, such as a user or a group. */
-export const subjectRuleKinds = ['exclude', 'include', 'max', 'reserve', 'priority'] as const;
+export const subjectRuleKinds = [
+  'exclude',
+  'include',
+  'max',
+  'reserve',
+  'priority',
+  'excludeBorrow',
+  'includeBorrow',
+] as const;
 export type SubjectRuleKind = (typeof subjectRuleKinds)[number];
 /** Kinds of rules that apply to everyone who uses the feature. */
 export const settingKinds = ['idle', 'linger', 'overdraft', 'borrow'] as const;
@@ -83,6 +91,11 @@ export const policyLimits = {
   /** A leap year. */
   msMax: 366 * 86_400_000,
 } as const;
+
+/** Whether rules of this kind say who may borrow. */
+export function isBorrowerKind(kind: PolicyRule['kind']): boolean {
+  return kind === 'includeBorrow' || kind === 'excludeBorrow';
+}
 
 /** Formats a rule for messages: `compare: max group design 2`. */
 export function ruleText({ feature, kind, by, name, count, ms, borrow }: PolicyRule): string {

@@ -1,7 +1,7 @@
 import type { LicenseFeature } from '../license/license.ts';
 import { featureNames, type SuppliedFeature, unpackFeatures } from '../license/packages.ts';
 import { parseVersion } from '../license/versions.ts';
-import { type PolicyRule, ruleText, settingKinds } from './document.ts';
+import { isBorrowerKind, type PolicyRule, ruleText, settingKinds } from './document.ts';
 import type { PolicyIssue } from './issues.ts';
 
 /** What all license files together say about one version of a feature. */
@@ -27,7 +27,16 @@ const withoutEffect: Readonly<
     why: 'its seats are assigned to named users, so nobody competes for them.',
   },
   metered: {
-    kinds: new Set(['max', 'reserve', 'priority', 'idle', 'linger', 'borrow'] as const),
+    kinds: new Set([
+      'max',
+      'reserve',
+      'priority',
+      'idle',
+      'linger',
+      'borrow',
+      'includeBorrow',
+      'excludeBorrow',
+    ] as const),
     why: 'the feature is metered: its units are used up, and nobody holds them or waits for them.',
   },
 };
@@ -42,6 +51,8 @@ interface Covering {
 
 /** Rules for the seats of a pool, whichever feature they are checked out as. */
 const seatRuleKinds: ReadonlySet<PolicyRule['kind']> = new Set(['reserve', 'linger', 'overdraft', 'borrow'] as const);
+
+const noBorrowingText = 'the license does not allow borrowing.';
 
 /** Finds rules without effect under a license. A policy can only restrict a license, so a rule that restricts nothing has no effect. */
 export class LicenseBounds {
@@ -78,6 +89,11 @@ export class LicenseBounds {
       return rule.feature === '*' && this.#pools.size > 0
         ? ['each feature has its own rule of this kind, which replaces this one.']
         : [];
+    // A feature may also be borrowed from a suite or tokens.
+    if (isBorrowerKind(rule.kind))
+      return covering !== undefined || features.flat().some(({ borrow }) => borrow !== undefined)
+        ? []
+        : [noBorrowingText];
     const problem = this.#problemOf(rule, features);
     return rule.kind === 'borrow' ? this.#borrow(rule, features) : problem === undefined ? [] : [problem];
   }
@@ -141,7 +157,7 @@ export class LicenseBounds {
     const lent = features
       .map((pools) => pools.filter(({ borrow }) => borrow !== undefined))
       .filter((pools) => pools.length > 0);
-    if (lent.length === 0) return ['the license does not allow borrowing.'];
+    if (lent.length === 0) return [noBorrowingText];
     const { longestMs, countMax, keep = 0 } = rule.borrow!;
     const longest = Math.max(...lent.flat().map(({ borrow }) => borrow!.longestSeconds * 1000));
     const most = Math.max(...lent.map((pools) => sum(pools.map(({ borrow }) => borrow!.countMax))));

@@ -156,7 +156,15 @@ class PolicyReader {
       this.#fail(line, `expected the subject of the rule, for example "{ user: anna }".`);
       return;
     }
-    const amount = { max: 'count', reserve: 'count', priority: 'level', include: '', exclude: '' }[kind];
+    const amount = {
+      max: 'count',
+      reserve: 'count',
+      priority: 'level',
+      include: '',
+      exclude: '',
+      includeBorrow: '',
+      excludeBorrow: '',
+    }[kind];
     const subjects: { by: SelectorKind; name: string }[] = [];
     let count: number | undefined;
     const before = this.issues.length;

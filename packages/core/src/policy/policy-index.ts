@@ -69,10 +69,20 @@ export class PolicyIndex {
   judge(feature: string, asker: Asker): Verdict {
     const last = this.#last;
     if (last !== undefined && last.feature === feature && isSame(last.asker, asker)) return last.verdict;
-    const known = this.document.ignoreCase === true ? foldAsker(asker) : asker;
-    const verdict = this.#judge(this.of(feature), known);
+    const verdict = this.#judge(this.of(feature), this.#folded(asker));
     this.#last = { feature, asker, verdict };
     return verdict;
+  }
+
+  /** The rule that does not let an asker borrow: the first `excludeBorrow` that applies, else the first of an `includeBorrow` list without the asker. */
+  borrowBarredBy(feature: string, asker: Asker): PolicyRule | undefined {
+    const { own, star } = this.of(feature);
+    const found: SubjectRule[] = [];
+    for (const set of [own, star]) set.find(this.#folded(asker), this.#memberships, (rule) => found.push(rule));
+    const [excludedBy] = found.filter(({ kind }) => kind === 'excludeBorrow').sort((a, b) => a.line - b.line);
+    const list = own.firstIncludeBorrow ?? star.firstIncludeBorrow;
+    const isListed = found.some((rule) => rule.kind === 'includeBorrow' && rule.feature === list?.feature);
+    return excludedBy ?? (isListed ? undefined : list);
   }
 
   /** Whether the feature has rules that count seats: `max` or `reserve`. */
@@ -84,6 +94,10 @@ export class PolicyIndex {
   /** The feature's own setting, or else the one for every feature. */
   setting(feature: string, kind: SettingKind): PolicyRule | undefined {
     return this.#sets.get(feature)?.settings.get(kind) ?? this.#star.settings.get(kind);
+  }
+
+  #folded(asker: Asker): Asker {
+    return this.document.ignoreCase === true ? foldAsker(asker) : asker;
   }
 
   #judge(policy: FeaturePolicy, asker: Asker): Verdict {
@@ -134,6 +148,9 @@ class VerdictBuilder implements Verdict {
         return;
       case 'include':
         this.#isListed = true;
+        return;
+      case 'excludeBorrow':
+      case 'includeBorrow':
         return;
       case 'max':
         this.#count(this.max, rule);

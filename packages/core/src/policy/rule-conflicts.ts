@@ -7,8 +7,15 @@ const everybody: readonly Subject[] = [
   { by: 'host', name: '*' },
 ];
 
+/** The kinds of rules that say who may check a feature out, and who may borrow it. */
+const lists = {
+  checkout: { include: 'include', exclude: 'exclude' },
+  borrow: { include: 'includeBorrow', exclude: 'excludeBorrow' },
+} as const;
+
 /** Finds rules that contradict each other or can never match. It looks rules up by hash, since a policy may have 20 000 of them. */
 export class RuleConflicts {
+  readonly #kinds: (typeof lists)[keyof typeof lists];
   readonly #membership: Membership;
   readonly #lists = new Map<string, SubjectRule[]>();
   readonly #includes: RulesBySubject;
@@ -22,16 +29,23 @@ export class RuleConflicts {
   /**
    * @param rules Sorted by line.
    * @param names The licensed features.
+   * @param use Whose lists the rules are compared with.
    */
-  constructor(document: PolicyDocument, rules: readonly SubjectRule[], names: readonly string[]) {
+  constructor(
+    document: PolicyDocument,
+    rules: readonly SubjectRule[],
+    names: readonly string[],
+    use: keyof typeof lists,
+  ) {
+    this.#kinds = lists[use];
     const of = (kind: SubjectRule['kind']) => rules.filter((rule) => rule.kind === kind);
     this.#membership = new Membership(document);
     this.#names = names;
-    this.#excludes = new RulesBySubject(this.#membership, of('exclude'));
+    this.#excludes = new RulesBySubject(this.#membership, of(this.#kinds.exclude));
     this.#maxRules = of('max');
     this.#max = new RulesBySubject(this.#membership, this.#maxRules);
-    this.#includes = new RulesBySubject(this.#membership, of('include'));
-    for (const rule of of('include')) {
+    this.#includes = new RulesBySubject(this.#membership, of(this.#kinds.include));
+    for (const rule of of(this.#kinds.include)) {
       const list = this.#lists.get(rule.feature);
       if (list === undefined) this.#lists.set(rule.feature, [rule]);
       else list.push(rule);
@@ -45,12 +59,12 @@ export class RuleConflicts {
 
   /** Rules for subjects that are excluded never match, because `exclude` takes precedence. */
   #excluded(rule: SubjectRule): string | undefined {
-    if (rule.kind === 'exclude') return undefined;
+    if (rule.kind === this.#kinds.exclude) return undefined;
     for (const feature of new Set([rule.feature, '*'])) {
       const by = this.#excluder(feature, rule);
       if (by === undefined) continue;
       const subject = by.by === rule.by && by.name === rule.name ? 'the same subject' : 'everyone whom it names';
-      return `line ${by.line} excludes ${subject}, so this rule never matches: "exclude" takes precedence.`;
+      return `line ${by.line} excludes ${subject}, so this rule never matches: "${this.#kinds.exclude}" takes precedence.`;
     }
     return undefined;
   }
@@ -77,8 +91,8 @@ export class RuleConflicts {
    * may be on the list by another property.
    */
   #notIncluded(rule: SubjectRule): string | undefined {
-    if (rule.kind === 'include') return this.#replaced(rule);
-    if (rule.kind === 'exclude') return undefined;
+    if (rule.kind === this.#kinds.include) return this.#replaced(rule);
+    if (rule.kind === this.#kinds.exclude) return undefined;
     const isOfAll = rule.feature === '*' && this.#names.some((name) => this.#lists.has(name));
     const feature = this.#lists.has(rule.feature) ? rule.feature : '*';
     const list = this.#lists.get(feature);
@@ -103,7 +117,7 @@ export class RuleConflicts {
   /** A feature's own `include` list replaces the one for every feature. */
   #replaced({ feature }: SubjectRule): string | undefined {
     return feature === '*' && this.#names.length > 0 && this.#names.every((name) => this.#lists.has(name))
-      ? 'each feature has its own "include" list, which replaces this one, so this rule never matches.'
+      ? `each feature has its own "${this.#kinds.include}" list, which replaces this one, so this rule never matches.`
       : undefined;
   }
 

@@ -20,6 +20,7 @@ export class RuleSet {
   readonly settings = new Map<SettingKind, PolicyRule>();
   readonly reserves: SubjectRule[] = [];
   firstInclude: PolicyRule | undefined;
+  firstIncludeBorrow: PolicyRule | undefined;
   /** Whether there are rules that count seats: `max` or `reserve`. */
   isCounting = false;
 
@@ -29,6 +30,7 @@ export class RuleSet {
       return;
     }
     if (rule.kind === 'include') this.firstInclude ??= rule;
+    if (rule.kind === 'includeBorrow') this.firstIncludeBorrow ??= rule;
     if (rule.kind === 'reserve') this.reserves.push(rule);
     if (rule.kind === 'max' || rule.kind === 'reserve') this.isCounting = true;
     const range = rule.by === 'address' && rule.name !== '*' ? readRange(rule.name) : undefined;

@@ -1,9 +1,9 @@
 import {
   featureNames,
-  ignoreCaseVersion,
   type PolicyDocument,
   type PolicyExplanation,
   type PolicyPreview,
+  policyVersionProblem,
   ruleText,
 } from '@lic/core';
 import { checkPolicy, invalidPolicy, type PolicyIssue, parsePolicy } from '@lic/core/policy-text';
@@ -20,13 +20,8 @@ export const policyCheck: Verb<'policyCheck'> = async (context, { text }) => {
 export const policyApply: Verb<'policyApply'> = async (context, { text }) => {
   const { ledger, commit } = context;
   const { document, remarks } = read(context, text);
-  const { ledgerVersion } = ledger.summary();
-  // Older servers would ignore the key.
-  if (document.ignoreCase === true && ledgerVersion < ignoreCaseVersion)
-    throw new LicError(
-      'LEDGER_VERSION',
-      `"ignoreCase" needs ledger version ${ignoreCaseVersion}: ${ledgerVersion} is in force. Bring all servers up to date first.`,
-    );
+  const tooNew = policyVersionProblem(document, ledger.summary().ledgerVersion);
+  if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${tooNew} Bring all servers up to date first.`);
   const preview = await previewOf(context, document);
   await commit({ kind: 'policy', text, document });
   const message = `The policy is in force on all servers, with ${document.rules.length} rules.`;
@@ -104,11 +99,13 @@ function outcomeOf([message = '', ...lines]: readonly string[], facts: AdminOutc
 function explain(explanation: PolicyExplanation, user: string, feature: string): readonly string[] {
   const { allowed, code, rule, limits, reserved, keptForOthers, priority, idleMs, lingerMs, overdraft, borrow } =
     explanation;
+  const { borrowBarredBy: barring } = explanation;
   const settings = [
     ...(idleMs === undefined ? [] : [`idle grants end after ${idleMs / 1000} s`]),
     ...(lingerMs === undefined ? [] : [`seats linger ${lingerMs / 1000} s`]),
     ...(overdraft === undefined ? [] : [`${overdraft} seats of overdraft at most`]),
     ...(borrow === undefined ? [] : [`borrowing: ${JSON.stringify(borrow)}`]),
+    ...(barring === undefined ? [] : [`${user} may not borrow it: line ${barring.line} (${barring.text})`]),
   ];
   return [
     allowed

@@ -1,29 +1,29 @@
 import { policyLimits } from '@lic/core';
 import type { Conversion } from './conversion.ts';
+import type { DraftKind } from './policy-draft.ts';
 import type { Selector, Subjects } from './subjects.ts';
 
 /** Converts a line for certain users: `INCLUDE`, `EXCLUDE`, `MAX`, `RESERVE` and similar ones. */
 export function convertRule(conversion: Conversion, count: number, subjects: Subjects): void {
   const { line, keyword, features, draft, say } = conversion;
-  const isList = keyword === 'INCLUDE' || keyword === 'INCLUDEALL';
-  if (isList) for (const feature of features) draft.shut(feature, line);
+  const isList = keyword.startsWith('INCLUDE');
+  const [include, exclude] = keyword.endsWith('_BORROW')
+    ? (['includeBorrow', 'excludeBorrow'] as const)
+    : (['include', 'exclude'] as const);
+  if (isList) for (const feature of features) draft.shut(include, feature, line);
   const isAllowing = isList || keyword === 'RESERVE';
-  const isNobody = subjects.selectors.length === 0 || (isAllowing && subjects.isWider === true);
-  if (keyword === 'INCLUDE_BORROW' || (keyword === 'EXCLUDE_BORROW' && !isNobody)) {
-    say('a policy does not say by name who may borrow: nobody may, until you take "countMax: 0" out.');
-    for (const feature of features) draft.add({ feature, kind: 'countMax', amount: 0 }, line);
-  } else if (isNobody) {
+  if (subjects.selectors.length === 0 || (isAllowing && subjects.isWider === true)) {
     const effect = isList ? 'lets nobody in, but keeps the others out' : 'left out';
     say(`${effect}: ${subjects.why ?? 'there is nobody whom it is for'}.`);
   } else {
     if (subjects.why !== undefined) say(`${subjects.why}.`);
     if (keyword === 'MAX') limit(conversion, count, subjects);
     else if (keyword === 'RESERVE') reserve(conversion, count, subjects);
-    else admit(conversion, isList ? 'include' : 'exclude', subjects);
+    else admit(conversion, isList ? include : exclude, subjects);
   }
 }
 
-function admit({ line, features, draft }: Conversion, kind: 'include' | 'exclude', { selectors }: Subjects): void {
+function admit({ line, features, draft }: Conversion, kind: DraftKind, { selectors }: Subjects): void {
   for (const feature of features) for (const selector of selectors) draft.add({ feature, kind, selector }, line);
 }
 

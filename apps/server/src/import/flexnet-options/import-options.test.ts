@@ -110,8 +110,14 @@ describe('a line', () => {
       ['1 MAX_BORROW_HOURS', '1 MAX_BORROW_HOURS'],
     ],
     [['MAX_OVERDRAFT cad 0'], ['cad: overdraft 0']],
-    [['INCLUDE_BORROW cad USER ann'], ['cad: borrow {"countMax":0}'], ['1 INCLUDE_BORROW']],
-    [['EXCLUDE_BORROW cad USER ann'], ['cad: borrow {"countMax":0}'], ['1 EXCLUDE_BORROW']],
+    [['INCLUDE_BORROW cad USER ann'], ['cad: includeBorrow user ann'], []],
+    [['INCLUDE_BORROW cad GROUP unknown'], ['cad: excludeBorrow user *'], ['1 INCLUDE_BORROW']],
+    [
+      ['INCLUDE_BORROW cad USER ann', 'EXCLUDE_BORROW cad USER ann'],
+      ['cad: excludeBorrow user ann', 'cad: excludeBorrow user *'],
+      ['1 INCLUDE_BORROW'],
+    ],
+    [['EXCLUDE_BORROW cad USER ann'], ['cad: excludeBorrow user ann'], []],
     // Some licenses of a feature: for all of it, and never more.
     [['EXCLUDE cad:VERSION=2.0 USER ann'], ['cad: exclude user ann'], ['1 EXCLUDE']],
     [

@@ -4,6 +4,8 @@ import type { Selector } from './subjects.ts';
 export type DraftKind =
   | 'exclude'
   | 'include'
+  | 'excludeBorrow'
+  | 'includeBorrow'
   | 'max'
   | 'reserve'
   | 'idle'
@@ -23,14 +25,16 @@ export interface DraftRule {
   readonly lines: readonly number[];
 }
 
+type ListKind = 'include' | 'includeBorrow';
+
 /** An address that no client has. */
 const nobody = '0.0.0.0';
 
 /** The collected rules, one for each kind, feature and selector. */
 export class PolicyDraft {
   readonly #rules = new Map<string, DraftRule>();
-  /** Features with an `include` list → its lines. The list applies even if none of its members can be named. */
-  readonly #listed = new Map<string, number[]>();
+  /** For each kind of list: features that have one → its lines. The list applies even if none of its members can be named. */
+  readonly #listed = { include: new Map<string, number[]>(), includeBorrow: new Map<string, number[]>() };
 
   get rules(): readonly DraftRule[] {
     return [...this.#rules.values()];
@@ -53,32 +57,38 @@ export class PolicyDraft {
 
   remove(rule: DraftRule): void {
     this.#rules.delete(keyOf(rule));
-    if (rule.kind === 'include' && rule.selector?.name === nobody) this.#listed.delete(rule.feature);
+    if (rule.kind === 'include' && rule.selector?.name === nobody) this.#listed.include.delete(rule.feature);
   }
 
-  /** Excludes everybody whom no `include` names. */
-  shut(feature: string, line: number): void {
-    const lines = this.#listed.get(feature);
-    if (lines === undefined) this.#listed.set(feature, [line]);
+  /** Excludes everybody whom no rule of this kind names. */
+  shut(kind: ListKind, feature: string, line: number): void {
+    const lines = this.#listed[kind].get(feature);
+    if (lines === undefined) this.#listed[kind].set(feature, [line]);
     else lines.push(line);
   }
 
   /** Copies the list for every feature to each feature's own list, since here the own list replaces it. */
   joinLists(): void {
     const ofAll = this.rules.filter(({ feature, kind }) => feature === '*' && kind === 'include');
-    for (const feature of this.#listed.keys())
+    for (const feature of this.#listed.include.keys())
       for (const rule of ofAll) {
         const own = { ...rule, feature };
         if (this.find(own) === undefined) this.put(own);
       }
   }
 
-  /** An empty list would include everybody, so it gets an address that no client has. */
+  /** An empty list would include everybody, so a rule that admits nobody takes its place. */
   closeLists(): void {
-    const open = new Set(this.rules.filter(({ kind }) => kind === 'include').map(({ feature }) => feature));
-    for (const [feature, lines] of this.#listed)
-      if (!open.has(feature))
-        this.put({ feature, kind: 'include', selector: { by: 'address', name: nobody }, lines: [...new Set(lines)] });
+    this.#close('include', { kind: 'include', selector: { by: 'address', name: nobody } });
+    this.#close('includeBorrow', { kind: 'excludeBorrow', selector: { by: 'user', name: '*' } });
+  }
+
+  #close(list: ListKind, closing: Pick<DraftRule, 'kind' | 'selector'>): void {
+    const open = new Set(this.rules.filter(({ kind }) => kind === list).map(({ feature }) => feature));
+    for (const [feature, lines] of this.#listed[list]) {
+      const rule = { ...closing, feature, lines: [...new Set(lines)] };
+      if (!open.has(feature) && this.find(rule) === undefined) this.put(rule);
+    }
   }
 }
 

@@ -7,7 +7,7 @@ export interface WrittenPolicy {
   readonly rulesAt: ReadonlyMap<number, readonly DraftRule[]>;
 }
 
-const listKinds = ['exclude', 'include', 'max', 'reserve'] as const;
+const listKinds = ['exclude', 'include', 'max', 'reserve', 'excludeBorrow', 'includeBorrow'] as const;
 const settingKinds = ['idle', 'linger', 'overdraft'] as const;
 const borrowKinds = ['longest', 'countMax', 'keep'] as const;
 
