@@ -12,7 +12,10 @@ import { resolveAccess, resolveServers, type ServerListOptions } from '../server
 const caughtUpEntriesMax = 1_000;
 
 /** `lic status`: exit code 1 without a quorum, and while no feature is in its period; the report is printed all the same. */
-export async function status(options: ServerListOptions & { readonly json?: boolean }): Promise<number> {
+export async function status(
+  options: ServerListOptions & { readonly json?: boolean; readonly lmstat?: boolean },
+): Promise<number> {
+  if (options.lmstat === true) return (await import('../lmstat/lmstat.ts')).lmstat(options);
   const report = await statusReport(options);
   if (options.json === true) print(JSON.stringify(report));
   else showStatus(report);

@@ -29,6 +29,7 @@ const isKept = (command: Command): Command =>
 export function addSeatVerbs({ verb, runs }: CommandLine): void {
   talks(verb('status', 'show who is in control, the servers, the seats and their holders (exit code 1: no quorum)'))
     .option('--token-file <file>', 'the admin token, to show users and hosts (LIC_ADMIN_TOKEN)')
+    .addOption(new Option('--lmstat', "print in the format of FlexNet's lmstat -a, with all holders").conflicts('json'))
     .action(runs(() => import('../commands/status.ts'), 'status'));
 
   const checkout = verb(
