@@ -34,6 +34,8 @@ import { nextMemberStep } from './members/next-member-step.ts';
 import { nextSharedStep } from './members/next-shared-step.ts';
 import { PeerRoster } from './members/peer-roster.ts';
 import { StateHashMonitor } from './members/state-hash-monitor.ts';
+import { meteredConsensus } from './metrics/metered-consensus.ts';
+import { timeTakeovers } from './metrics/takeover-timer.ts';
 import { DuplicateIdentityDetector } from './peers/duplicate-identity-detector.ts';
 import { createPeerCalls } from './peers/peer-calls.ts';
 import { createTriadPeers } from './peers/triad-peers.ts';
@@ -316,10 +318,11 @@ export function composeMember(
 ): Member {
   const { options, runtime, logger, timing, ledger, license, roster, peers, clock, status, hub, isShared } = server;
   const { recovery } = backend;
+  const { meter } = options;
   const consensus = joined.create<LedgerResult>({
     runtime,
     logger,
-    network: peers,
+    network: meter ? timeTakeovers(server, meter, () => server.member?.control.gained?.reason ?? 'election') : peers,
     self: joined.self,
     formation: joined.formed.formation,
     timing,
@@ -328,7 +331,9 @@ export function composeMember(
   const context: MemberContext = {
     ...server,
     consensus,
-    propose: createPropose(consensus, ledger, () => clock.stampMs()),
+    propose: createPropose(meter ? meteredConsensus(consensus, meter, server) : consensus, ledger, () =>
+      clock.stampMs(),
+    ),
     isHalted: () => states.isHalted,
   };
   const suspensions = new Suspensions(consensus);

@@ -5,12 +5,15 @@
  * @packageDocumentation
  */
 
+export { inSlices } from './admin/slices.ts';
 export type { Alert, AlertChannel, AlertOptions } from './alerts/alert-options.ts';
 export { type BackupHead, backupHeadSchema, backupPartSchema } from './backup/backup-service.ts';
 export { type RestoreOptions, restoreDataFolder } from './backup/restore-data-folder.ts';
 export type { ClientLimits } from './client-limits.ts';
 export { clockRules } from './clock/license-time.ts';
 export { createServer } from './create-server.ts';
+export type { ServerMeter } from './metrics/server-meter.ts';
+export type { ServerReadings } from './metrics/server-readings.ts';
 export type { UsageReader } from './queries/usage-reader.ts';
 export type { Server, ServerInspection } from './server.ts';
 export type {
@@ -20,4 +23,5 @@ export type {
   ServerOptions,
   SharedServerOptions,
 } from './server-options.ts';
+export { SharedWork } from './status/shared-work.ts';
 export { markOf, type UsageMark } from './usage/usage-mark.ts';

@@ -12,6 +12,7 @@ import type { ApiParts } from './api-backend.ts';
 import { type ComposedServer, composeMember, composeServer, type ServerParts } from './compose-server.ts';
 import { LocalLogBackend } from './log-backend/local-log-backend.ts';
 import { SharedLogBackend } from './log-backend/shared-log-backend.ts';
+import { readServer, type ServerReadings } from './metrics/server-readings.ts';
 import type { ServerInspection } from './server.ts';
 import type { ServerOptions } from './server-options.ts';
 import { type RestartRequest, restartAsIs, type SupervisorHandle } from './supervisor/restart-request.ts';
@@ -94,6 +95,10 @@ export class LicenseServer {
   async status(): Promise<StatusReport> {
     if (!this.#isOpen) throw new LicError('NOT_READY', 'The server has not been started.', { retryable: true });
     return this.#server.reports.report(true);
+  }
+
+  readings(): Promise<ServerReadings> {
+    return readServer(this.#server);
   }
 
   inspect(): ServerInspection {

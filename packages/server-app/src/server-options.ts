@@ -14,6 +14,7 @@ import type { Notice } from '@lic/protocol';
 import type { HttpApiFactory } from '@lic/protocol/api';
 import type { AlertOptions } from './alerts/alert-options.ts';
 import type { LimitedOptions } from './client-limits.ts';
+import type { ServerMeter } from './metrics/server-meter.ts';
 import type { UsageReader } from './queries/usage-reader.ts';
 
 /** Addresses that override those of the license, which binds only the key (docs/reference/configuration.md, Keys). */
@@ -89,6 +90,8 @@ export interface CommonServerOptions extends LimitedOptions {
   readonly checksAddresses?: boolean;
   /** Where notices are sent. Called each time, so the result may change. Default: nowhere. */
   alerts?(): AlertOptions;
+  /** Told of commits, denials and changes of control, for metrics. Without it nothing is measured. */
+  readonly meter?: ServerMeter;
   readonly servers?: readonly ServerAddresses[];
   /** Started with `--new`: no client can hold seats from before this triad. */
   readonly isNew: boolean;

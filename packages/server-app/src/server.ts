@@ -1,6 +1,7 @@
 import type { Ledger } from '@lic/core';
 import type { ConsensusStatus } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
+import type { ServerReadings } from './metrics/server-readings.ts';
 
 /** The state of a server, for checks of invariants. Read only. */
 export interface ServerInspection {
@@ -19,6 +20,8 @@ export interface Server {
   readonly joined: Promise<void>;
   /** The report of `lic status`. */
   status(): Promise<StatusReport>;
+  /** Its state for metrics, with or without a quorum. */
+  readings(): Promise<ServerReadings>;
   inspect(): ServerInspection;
   /**
    * Stops the server: tells clients that control moves, hands it over if this server has it, then ends. With `handover: false` it ends at once. Idempotent;

@@ -6,6 +6,7 @@ import { runtime } from '@lic/runtime';
 import { type ClientLimits, createServer, type Server, type UsageReader } from '@lic/server-app';
 import type { ServerConfig } from '../config/server-config.ts';
 import { readIdentity, readVendorKey } from '../keys/key-files.ts';
+import { ServerMetrics } from '../metrics/server-metrics.ts';
 import { productVersion } from '../product-version.ts';
 import { usageFolder } from './data-paths.ts';
 import { DiskSpace } from './disk-space.ts';
@@ -34,12 +35,14 @@ export async function composeServer(
   const notices = new ListeningNotices(runtime, config, live);
   const disk = new DiskSpace();
   await disk.watch(runtime, data);
+  const metrics: ServerMetrics = new ServerMetrics(runtime, data, () => server.readings());
   // The license file may be missing: only a first start needs it.
   const server = createServer({
     runtime,
     logger: options.logger,
     transports: live.transports,
-    http: httpApi({ version: productVersion }),
+    meter: metrics,
+    http: httpApi({ version: productVersion, metrics: () => metrics.text() }),
     ...(await logOptions(config)),
     scheme: ed25519Scheme,
     identity: await usable('identity', identity, 'a key file made by lic identity', readIdentity(identity)),

@@ -10,6 +10,7 @@ import {
 import type { StatusReport } from '@lic/protocol';
 import { createApiBackend } from '../api-backend.ts';
 import { LicenseServer } from '../license-server.ts';
+import type { ServerReadings } from '../metrics/server-readings.ts';
 import type { Server, ServerInspection } from '../server.ts';
 import type { ServerOptions } from '../server-options.ts';
 import type { RestartRequest, SupervisorHandle } from './restart-request.ts';
@@ -80,6 +81,10 @@ export class ServerSupervisor implements Server {
 
   status(): Promise<StatusReport> {
     return this.#server.status();
+  }
+
+  readings(): Promise<ServerReadings> {
+    return this.#server.readings();
   }
 
   inspect(): ServerInspection {

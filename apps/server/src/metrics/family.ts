@@ -1,0 +1,45 @@
+/** A value with the values of its labels. Without a value the series is left out. */
+export type Sample = readonly [value: number | boolean | undefined, ...labels: string[]];
+
+/** A metric whose series are read from a source at each scrape. */
+export interface Family<Source> {
+  /** Names that end in `_total` are counters, the others gauges. */
+  readonly name: string;
+  readonly help: string;
+  readonly labels: readonly string[];
+  readonly samples: (source: Source) => Iterable<Sample>;
+}
+
+/** A metric without labels. */
+export function single<Source>(name: string, help: string, value: (source: Source) => Sample[0]): Family<Source> {
+  return { name, help, labels: [], samples: (source) => [[value(source)]] };
+}
+
+const samplesPerStep = 250;
+
+/**
+ * Writes families in Prometheus's text format, in short steps. prom-client writes a metric in one step, and with 10 000 features that would hold up
+ * checkouts and the messages of consensus.
+ */
+export function* writeFamilies<Source>(families: readonly Family<Source>[], source: Source): Generator<void, string> {
+  const parts: string[] = [];
+  for (const { name, help, labels, samples } of families) {
+    const lines = [`# HELP ${name} ${help}\n# TYPE ${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}\n`];
+    let seen = 0;
+    for (const [value, ...values] of samples(source)) {
+      if (value !== undefined)
+        lines.push(`${name}${labelsText(labels, values)} ${value === Infinity ? '+Inf' : Number(value)}\n`);
+      if (++seen % samplesPerStep > 0) continue;
+      parts.push(lines.splice(0).join(''));
+      yield;
+    }
+    parts.push(lines.join(''));
+  }
+  return parts.join('');
+}
+
+function labelsText(names: readonly string[], values: readonly string[]): string {
+  if (values.length === 0) return '';
+  const escaped = (value: string) => value.replaceAll(/["\\\n]/g, (char) => (char === '\n' ? '\\n' : `\\${char}`));
+  return `{${values.map((value, at) => `${names[at]}="${escaped(value)}"`).join(',')}}`;
+}

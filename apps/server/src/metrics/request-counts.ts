@@ -1,0 +1,40 @@
+import type { Family } from './family.ts';
+
+/** Pairs of feature and code that have a series of their own. */
+export const denialSeriesMax = 10_000;
+/** The feature of denials without a series of their own. */
+const otherFeatures = '*';
+
+/** Counts of granted and denied requests, in bounded memory. */
+export class RequestCounts {
+  granted = 0;
+  denied = 0;
+  readonly denials = new Map<string, [count: number, feature: string, code: string]>();
+
+  deny(feature: string | undefined, code: string): void {
+    this.denied++;
+    const hasRoom = this.denials.size < denialSeriesMax || this.denials.has(`${code} ${feature}`);
+    const label = feature !== undefined && hasRoom ? feature : otherFeatures;
+    const series = this.denials.get(`${code} ${label}`);
+    if (series === undefined) this.denials.set(`${code} ${label}`, [1, label, code]);
+    else series[0]++;
+  }
+}
+
+export const requestFamilies: readonly Family<RequestCounts>[] = [
+  {
+    name: 'lic_requests_total',
+    help: 'Checkouts, borrows and consumptions that this server has granted or denied.',
+    labels: ['result'],
+    samples: ({ granted, denied }) => [
+      [granted, 'granted'],
+      [denied, 'denied'],
+    ],
+  },
+  {
+    name: 'lic_denials_total',
+    help: `Denials by this server. The feature is ${otherFeatures} for names that are not licensed, and beyond ${denialSeriesMax} series.`,
+    labels: ['feature', 'code'],
+    samples: ({ denials }) => denials.values(),
+  },
+];
