@@ -1,0 +1,124 @@
+# promtool test rules lic.rules.test.yml
+rule_files: [lic.rules.yml]
+tests:
+  - name: a healthy triad, with a short restart and the stale seats of a stand-by
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lic", instance="a"}', values: "1x40" }
+      - { series: 'lic_quorum{job="lic", instance="a"}', values: "1x40" }
+      - { series: 'up{job="lic", instance="b"}', values: "1x39 0" }
+      - { series: 'lic_seats_in_use{job="lic", instance="b", feature="compare", version="1"}', values: "5x40" }
+      - { series: 'up{job="other"}', values: "0+0x40" }
+      - { series: 'lic_notices{job="lic", instance="a", code="SECRET_SENT", severity="info"}', values: "1x40" }
+      - { series: 'lic_role{job="lic", instance="a", role="in-control"}', values: "1x40" }
+      - { series: 'lic_seats_licensed{job="lic", instance="a", feature="compare", version="1"}', values: "5x40" }
+      - { series: 'lic_seats_in_use{job="lic", instance="a", feature="compare", version="1"}', values: "4x40" }
+      - { series: 'lic_units_licensed{job="lic", instance="a", feature="compare", version="1"}', values: "100x40" }
+      - { series: 'lic_units_used{job="lic", instance="a", feature="compare", version="1"}', values: "90x40" }
+      - {
+          series: 'lic_feature_expiry_seconds{job="lic", instance="a", feature="compare", version="1"}',
+          values: "2678400x40",
+        }
+      - { series: 'lic_requests_total{job="lic", instance="a", result="denied"}', values: "0+5x40" }
+      - { series: 'lic_commit_duration_seconds_bucket{job="lic", instance="a", le="0.05"}', values: "0+100x40" }
+      - { series: 'lic_commit_duration_seconds_bucket{job="lic", instance="a", le="1"}', values: "0+100x40" }
+      - { series: 'lic_commit_duration_seconds_bucket{job="lic", instance="a", le="+Inf"}', values: "0+100x40" }
+      - { series: 'lic_event_loop_delay_seconds_bucket{job="lic", instance="a", le="0.05"}', values: "0+100x40" }
+      - { series: 'lic_event_loop_delay_seconds_bucket{job="lic", instance="a", le="1"}', values: "0+100x40" }
+      - { series: 'lic_event_loop_delay_seconds_bucket{job="lic", instance="a", le="+Inf"}', values: "0+100x40" }
+      - { series: 'lic_disk_free_bytes{job="lic", instance="a"}', values: "2e9x40" }
+      - { series: 'lic_clock_offset_seconds{job="lic", instance="a"}', values: "-2x40" }
+      - { series: 'process_open_fds{job="lic", instance="a"}', values: "100x40" }
+      - { series: 'process_max_fds{job="lic", instance="a"}', values: "1024x40" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: []
+
+  - name: all servers are down, beside a healthy triad
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lic", instance="a"}', values: "1x40" }
+      - { series: 'lic_quorum{job="lic", instance="a"}', values: "1x40" }
+      - { series: 'up{job="lic-other", instance="c"}', values: "0+0x40" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="LicServerDown"}', value: 1 }
+          - { labels: '{alertname="LicNoQuorum"}', value: 1 }
+
+  - name: an unsteady triad
+    interval: 1m
+    input_series:
+      - { series: 'up{job="lic", instance="a"}', values: "1x40" }
+      - { series: 'lic_quorum{job="lic", instance="a"}', values: "1x40" }
+      - { series: 'lic_quorum{job="lic", instance="b"}', values: "0+0x40" }
+      - { series: 'lic_failovers_total{job="lic", instance="a"}', values: "0+0x36 1 2 3 4" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="LicServerTakesNoPart"}', value: 1 }
+          - { labels: '{alertname="LicFailover"}', value: 1 }
+          - { labels: '{alertname="LicFrequentFailovers"}', value: 1 }
+
+  - name: a machine in trouble
+    interval: 1m
+    input_series:
+      - { series: 'lic_commit_duration_seconds_bucket{job="lic", instance="a", le="0.05"}', values: "0+0x40" }
+      - { series: 'lic_commit_duration_seconds_bucket{job="lic", instance="a", le="1"}', values: "0+100x40" }
+      - { series: 'lic_commit_duration_seconds_bucket{job="lic", instance="a", le="+Inf"}', values: "0+100x40" }
+      - { series: 'lic_event_loop_delay_seconds_bucket{job="lic", instance="a", le="0.05"}', values: "0+0x40" }
+      - { series: 'lic_event_loop_delay_seconds_bucket{job="lic", instance="a", le="1"}', values: "0+100x40" }
+      - { series: 'lic_event_loop_delay_seconds_bucket{job="lic", instance="a", le="+Inf"}', values: "0+100x40" }
+      - { series: 'lic_disk_free_bytes{job="lic", instance="a"}', values: "1e9x40" }
+      - { series: 'lic_clock_offset_seconds{job="lic", instance="a"}', values: "-20x40" }
+      - { series: 'process_open_fds{job="lic", instance="a"}', values: "900x40" }
+      - { series: 'process_max_fds{job="lic", instance="a"}', values: "1024x40" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="LicSlowCommits"}', value: 1 }
+          - { labels: '{alertname="LicEventLoopDelayed"}', value: 1 }
+          - { labels: '{alertname="LicDiskLow"}', value: 1 }
+          - { labels: '{alertname="LicClockOffset"}', value: 1 }
+          - { labels: '{alertname="LicOpenFilesHigh"}', value: 1 }
+
+  - name: a license that is too small
+    interval: 1m
+    input_series:
+      - { series: 'lic_role{job="lic", instance="a", role="in-control"}', values: "1x40" }
+      - { series: 'lic_seats_licensed{job="lic", instance="a", feature="compare", version="1"}', values: "5x40" }
+      - { series: 'lic_seats_in_use{job="lic", instance="a", feature="compare", version="1"}', values: "5x40" }
+      - { series: 'lic_units_licensed{job="lic", instance="a", feature="compare", version="1"}', values: "100x40" }
+      - { series: 'lic_units_used{job="lic", instance="a", feature="compare", version="1"}', values: "91x40" }
+      - {
+          series: 'lic_feature_expiry_seconds{job="lic", instance="a", feature="compare", version="1"}',
+          values: "2592000x40",
+        }
+      - { series: 'lic_requests_total{job="lic", instance="a", result="denied"}', values: "0+20x40" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="LicPoolFull"}', value: 1 }
+          - { labels: '{alertname="LicUnitsLow"}', value: 1 }
+          - { labels: '{alertname="LicFeaturesEndSoon"}', value: 1 }
+          - { labels: '{alertname="LicManyDenials"}', value: 1 }
+
+  - name: features that end, and have ended
+    interval: 1m
+    input_series:
+      - {
+          series: 'lic_feature_expiry_seconds{job="lic", instance="a", feature="compare", version="1"}',
+          values: "86400x40",
+        }
+      - { series: 'lic_notices{job="lic", instance="a", code="FEATURE_ENDED", severity="critical"}', values: "1x40" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="LicFeaturesEndThisWeek"}', value: 1 }
+          - { labels: '{alertname="LicNotice"}', value: 1 }

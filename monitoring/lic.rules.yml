@@ -1,0 +1,141 @@
+# Rules for Prometheus. Each triad is one job, named "lic" or "lic-…".
+groups:
+  - name: lic-servers
+    rules:
+      - alert: LicServerDown
+        expr: up{job=~"lic(-.*)?"} == 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The license server {{ $labels.instance }} does not answer.
+          description: Start it, or repair the network to it. It catches up by itself.
+
+      - alert: LicNoQuorum
+        expr: count by (job) (up{job=~"lic(-.*)?"}) unless on (job) lic_quorum == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: No server of {{ $labels.job }} is in control, so no seat is granted.
+          description: Start the missing servers, or repair the network between them.
+
+      - alert: LicServerTakesNoPart
+        expr: lic_quorum == 0 and on (job) lic_quorum == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} runs, but could not take control."
+          description: lic status says why.
+
+      - alert: LicFailover
+        expr: sum by (job) (increase(lic_failovers_total[10m])) > 0
+        labels: { severity: info }
+        annotations:
+          summary: Control of {{ $labels.job }} has moved unplanned.
+          description: Seats were kept. Read the log of the server that had control.
+
+      - alert: LicFrequentFailovers
+        expr: sum by (job) (increase(lic_failovers_total[1h])) > 3.5
+        labels: { severity: warning }
+        annotations:
+          summary: Control of {{ $labels.job }} has moved unplanned more than three times within an hour.
+          description: Look for a slow disk, network or machine. Distant servers need a slower profile.
+
+      - alert: LicSlowCommits
+        expr: histogram_quantile(0.99, rate(lic_commit_duration_seconds_bucket[5m])) > 0.5
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: One in a hundred commits on {{ $labels.instance }} takes more than 0.5 s.
+          description: Check the disks of the servers, and the network between them.
+
+      - alert: LicEventLoopDelayed
+        expr: histogram_quantile(0.99, rate(lic_event_loop_delay_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} often stands still for more than 0.1 s."
+          description: Give it a processor of its own, and check that its machine does not swap.
+
+      - alert: LicDiskLow
+        expr: lic_disk_free_bytes < 2^30
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has less than 1 GiB free for its data."
+          description: Make space, or limit the usage record with usage.keepDays. Delete nothing in the folder log.
+
+      - alert: LicClockOffset
+        expr: max by (job) (abs(lic_clock_offset_seconds)) > 10
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The clocks of {{ $labels.job }} differ by more than 10 s.
+          description: lic time shows which one is off. Check its time service (NTP).
+
+      - alert: LicOpenFilesHigh
+        expr: process_open_fds{job=~"lic(-.*)?"} / process_max_fds > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} uses more than 80 % of its open files."
+          description: Raise LimitNOFILE of its service. Each client needs one.
+
+      # Notices with a rule of their own are left out. The others keep their severity.
+      - alert: LicNotice
+        expr: max by (job, code, severity, server) (lic_notices{severity!="info", code!~"NO_QUORUM|DISK_LOW|CLOCK_OFF|POOL_FULL|MANY_DENIALS|FEATURE_ENDING"})
+        for: 5m
+        annotations:
+          summary: "{{ $labels.job }} has the notice {{ $labels.code }}."
+          description: lic status shows it, and what to do.
+
+  - name: lic-seats
+    rules:
+      # Every server reports all features. These series have each feature once.
+      - record: lic:seats_licensed
+        expr: max by (job, feature, version) (lic_seats_licensed and on (job, instance) lic_role{role="in-control"} == 1)
+      - record: lic:seats_in_use
+        expr: max by (job, feature, version) (lic_seats_in_use and on (job, instance) lic_role{role="in-control"} == 1)
+      - record: lic:checkouts_waiting
+        expr: max by (job, feature, version) (lic_checkouts_waiting and on (job, instance) lic_role{role="in-control"} == 1)
+      - record: lic:feature_days_left
+        expr: max by (job, feature, version) (lic_feature_expiry_seconds) / 86400
+
+      - alert: LicFeaturesEndSoon
+        expr: count by (job) (lic:feature_days_left > 7 <= 30)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Features of {{ $labels.job }} end within 30 days.
+          description: lic status names them. Load a new license with lic reload.
+
+      - alert: LicFeaturesEndThisWeek
+        expr: count by (job) (lic:feature_days_left > 0 <= 7)
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: Features of {{ $labels.job }} end within 7 days.
+          description: lic status names them. Load a new license with lic reload.
+
+      - alert: LicPoolFull
+        expr: lic:seats_in_use >= (lic:seats_licensed > 0)
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: All seats of {{ $labels.feature }} {{ $labels.version }} have been in use for 30 minutes.
+          description: lic status shows who holds them, and lic report whether more are needed.
+
+      - alert: LicUnitsLow
+        expr: max by (job, feature, version) (lic_units_used / (lic_units_licensed > 0) and on (job, instance) lic_role{role="in-control"} == 1) > 0.9
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: More than 90 % of the units of {{ $labels.feature }} {{ $labels.version }} are used.
+          description: lic status shows when they begin anew. Ask the vendor for more if that is too late.
+
+      - alert: LicManyDenials
+        expr: sum by (job) (rate(lic_requests_total{result="denied"}[5m])) * 60 > 10
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} denies more than 10 requests a minute."
+          description: lic_denials_total has features and codes, and lic explain CODE says what helps.
