@@ -1,5 +1,5 @@
 import { LicError } from '@lic/interfaces';
-import type { StatusReport } from '@lic/protocol';
+import { noticesOf, type StatusReport } from '@lic/protocol';
 import type { ApiAccess } from '@lic/protocol/api';
 import type { ApiContext } from './exchanges.ts';
 import { httpLimits } from './limits.ts';
@@ -72,7 +72,8 @@ export class StatusFeed {
 
 function stateOf(report: StatusReport, before: State | undefined): State {
   const { grants: _grants, grantsCut: _grantsCut, pools: rows, ...rest } = report;
-  const head = JSON.stringify(rest);
+  // The report of an older server has only the texts of its notices.
+  const head = JSON.stringify({ ...rest, noticeDetails: noticesOf(report) });
   const pools = new Map(rows.map((pool) => [`${pool.feature} ${pool.version}`, JSON.stringify(pool)]));
   const changed = [...pools].filter(([key, text]) => before?.pools.get(key) !== text);
   const hasSamePools = before?.pools.size === pools.size && changed.every(([key]) => before.pools.has(key));
