@@ -82,7 +82,7 @@ const parts: Record<string, Part> = {
   grants: (_, report) => measureManyGrants(1_000_000, report),
   jobs: async ({ quick }, report) => {
     await using triad = await startTriad();
-    report.say(await measureShortJobs(triad, quick ? 2 : 5));
+    await measureShortJobs(triad, quick ? 2 : 7, report);
     for (const line of await measureFirstCheckouts(triad, quick ? 5 : 20)) report.say(line);
   },
   ledger: ({ quick }, report) => printLedgerCosts(quick, (line) => report.say(line)),

@@ -2,8 +2,17 @@ import { readFileSync } from 'node:fs';
 
 /** Processor time that a process has used so far, ms: the kernel counts in hundredths of a second. */
 export function processorMs(pid: number): number {
+  return userAndSystemMs(pid, 11);
+}
+
+/** Processor time of this process's children that have ended, ms. */
+export function childrenProcessorMs(): number {
+  return userAndSystemMs(process.pid, 13);
+}
+
+function userAndSystemMs(pid: number, field: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
-  return 10 * (Number(fields[11]) + Number(fields[12]));
+  return 10 * (Number(fields[field]) + Number(fields[field + 1]));
 }
 
 /** Resident memory of a process. */

@@ -3,24 +3,36 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import type { TriadUnderTest } from '../../e2e/triad-under-test.ts';
 import { lic } from '../../src/testing/lic-process.ts';
-import { quantile, shownMs } from '../quantiles.ts';
+import { childrenProcessorMs } from '../processes.ts';
+import { spread } from '../quantiles.ts';
+import type { Report } from '../report/report.ts';
 
-/** How long a program that does nothing takes from its start to its end, one after the other. */
-async function medianMs(args: readonly string[], env: NodeJS.ProcessEnv, seconds: number): Promise<number> {
-  const tookMs: number[] = [];
-  const beganMs = performance.now();
-  while (performance.now() - beganMs < seconds * 1_000) {
-    const startedMs = performance.now();
+const jobsPerRound = 10;
+
+/** The goals are 0.25 s and 0.2 s of processor time on a machine where Node alone takes 0.09 s. */
+const measures = [
+  { key: 'elapsedMs', what: 'short job', goal: 2.8 },
+  { key: 'processorMs', what: 'processor time of a short job', goal: 2.2 },
+] as const;
+
+type Cost = Readonly<Record<(typeof measures)[number]['key'], number>>;
+
+/** What Node with these arguments takes from its start to its end, on average. */
+async function costOf(args: readonly string[], env: NodeJS.ProcessEnv): Promise<Cost> {
+  const [startedMs, usedMs] = [performance.now(), childrenProcessorMs()];
+  for (let job = 0; job < jobsPerRound; job++) {
     const child = spawn(process.execPath, args, { stdio: 'inherit', env: { ...process.env, ...env } });
-    const [code] = (await once(child, 'exit')) as [number | null];
+    const [code] = await once(child, 'exit');
     if (code !== 0) throw new Error(`${args.join(' ')} ended with ${code}`);
-    tookMs.push(performance.now() - startedMs);
   }
-  return quantile(tookMs, 0.5);
+  return {
+    elapsedMs: (performance.now() - startedMs) / jobsPerRound,
+    processorMs: (childrenProcessorMs() - usedMs) / jobsPerRound,
+  };
 }
 
 /** What a seat adds to a short job: by asking the servers, and by asking an agent. */
-export async function measureShortJobs(triad: TriadUnderTest, seconds: number): Promise<string> {
+export async function measureShortJobs(triad: TriadUnderTest, rounds: number, report: Report): Promise<void> {
   const job = [lic, 'run', '--feature', 'compare', '--', 'true'];
   const servers = { LIC_SERVERS: triad.addresses('tcp').join(','), LIC_VENDOR_KEY: triad.vendorKey, LIC_AGENT: '' };
   const socket = join(triad.directory, 'agent.sock');
@@ -29,10 +41,19 @@ export async function measureShortJobs(triad: TriadUnderTest, seconds: number): 
     env: { ...process.env, ...servers },
   });
   await once(agent.stdout, 'data');
-  const node = await medianMs(['--eval', ''], {}, seconds);
-  const dialled = await medianMs(job, servers, seconds);
-  const served = await medianMs(job, { LIC_AGENT: socket }, seconds);
+  const ways = ['node -e 0', 'lic run', 'lic run, agent'] as const;
+  const costs: Record<(typeof ways)[number], Cost>[] = [];
+  while (costs.length < rounds)
+    costs.push({
+      'node -e 0': await costOf(['-e', '0'], {}),
+      'lic run': await costOf(job, servers),
+      'lic run, agent': await costOf(job, { LIC_AGENT: socket }),
+    });
   agent.kill('SIGTERM');
   await once(agent, 'exit');
-  return `short jobs   lic run -- true, one after the other: median ${shownMs(dialled)} asking the servers, ${shownMs(served)} through an agent, of which Node's own start ${shownMs(node)}`;
+  for (const { key, what, goal } of measures) {
+    for (const of of ways) report.add({ what, of, unit: 'ms', ...spread(costs.map((round) => round[of][key])) });
+    const ratios = costs.map((round) => round['lic run'][key] / round['node -e 0'][key]);
+    report.compare({ what: `${what} ÷ node -e 0` }, spread(ratios), { atMost: goal });
+  }
 }
