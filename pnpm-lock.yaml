@@ -45,89 +45,7 @@ catalogs:
 
 importers:
 
-  .:
-    devDependencies:
-      '@arethetypeswrong/core':
-        specifier: 0.18.5
-        version: 0.18.5
-      '@biomejs/biome':
-        specifier: 2.6.8
-        version: 2.6.8
-      '@changesets/cli':
-        specifier: 2.31.1
-        version: 2.31.1(@types/node@20.19.43)
-      '@lic/client':
-        specifier: workspace:*
-        version: link:packages/client
-      '@lic/consensus':
-        specifier: workspace:*
-        version: link:packages/consensus
-      '@lic/core':
-        specifier: workspace:*
-        version: link:packages/core
-      '@lic/interfaces':
-        specifier: workspace:*
-        version: link:packages/interfaces
-      '@lic/protocol':
-        specifier: workspace:*
-        version: link:packages/protocol
-      '@lic/server':
-        specifier: workspace:*
-        version: link:apps/server
-      '@lic/testkit':
-        specifier: workspace:*
-        version: link:packages/testkit
-      '@lic/transport-tcp':
-        specifier: workspace:*
-        version: link:packages/transport-tcp
-      '@types/node':
-        specifier: 20.19.43
-        version: 20.19.43
-      '@typescript-eslint/parser':
-        specifier: 8.73.0
-        version: 8.73.0(eslint@10.15.0(jiti@2.7.0))(typescript@6.0.3)
-      '@vitest/coverage-v8':
-        specifier: 4.1.12
-        version: 4.1.12(vitest@4.1.12)
-      dependency-cruiser:
-        specifier: 17.4.3
-        version: 17.4.3
-      esbuild:
-        specifier: 'catalog:'
-        version: 0.27.7
-      eslint:
-        specifier: 10.15.0
-        version: 10.15.0(jiti@2.7.0)
-      knip:
-        specifier: 6.44.2
-        version: 6.44.2
-      oxlint:
-        specifier: 1.99.0
-        version: 1.99.0(oxlint-tsgolint@7.1.2000)
-      oxlint-tsgolint:
-        specifier: 7.1.2000
-        version: 7.1.2000
-      pnpm:
-        specifier: 10.34.9
-        version: 10.34.9
-      publint:
-        specifier: 0.3.25
-        version: 0.3.25
-      tsup:
-        specifier: 8.5.1
-        version: 8.5.1(jiti@2.7.0)(postcss@8.5.33)(typescript@6.0.3)(yaml@2.9.1)
-      turbo:
-        specifier: 2.11.11
-        version: 2.11.11
-      typescript:
-        specifier: 6.0.3
-        version: 6.0.3
-      typescript-native:
-        specifier: npm:typescript@7.1.2
-        version: typescript@7.1.2
-      vitest:
-        specifier: 4.1.12
-        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
+  .: {}
 
   apps/server:
     dependencies:
@@ -575,6 +493,93 @@ importers:
       node-forge:
         specifier: 'catalog:'
         version: 1.4.3
+
+  tooling:
+    devDependencies:
+      '@arethetypeswrong/core':
+        specifier: 0.18.5
+        version: 0.18.5
+      '@biomejs/biome':
+        specifier: 2.6.8
+        version: 2.6.8
+      '@changesets/cli':
+        specifier: 2.31.1
+        version: 2.31.1(@types/node@20.19.43)
+      '@lic/client':
+        specifier: workspace:*
+        version: link:../packages/client
+      '@lic/consensus':
+        specifier: workspace:*
+        version: link:../packages/consensus
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../packages/core
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../packages/interfaces
+      '@lic/protocol':
+        specifier: workspace:*
+        version: link:../packages/protocol
+      '@lic/server':
+        specifier: workspace:*
+        version: link:../apps/server
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../packages/testkit
+      '@lic/transport-tcp':
+        specifier: workspace:*
+        version: link:../packages/transport-tcp
+      '@types/node':
+        specifier: 20.19.43
+        version: 20.19.43
+      '@typescript-eslint/parser':
+        specifier: 8.73.0
+        version: 8.73.0(eslint@10.15.0(jiti@2.7.0))(typescript@6.0.3)
+      '@vitest/coverage-v8':
+        specifier: 4.1.12
+        version: 4.1.12(vitest@4.1.12)
+      dependency-cruiser:
+        specifier: 17.4.3
+        version: 17.4.3
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.27.7
+      eslint:
+        specifier: 10.15.0
+        version: 10.15.0(jiti@2.7.0)
+      knip:
+        specifier: 6.44.2
+        version: 6.44.2
+      oxlint:
+        specifier: 1.99.0
+        version: 1.99.0(oxlint-tsgolint@7.1.2000)
+      oxlint-tsgolint:
+        specifier: 7.1.2000
+        version: 7.1.2000
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+      postject:
+        specifier: 1.0.0-alpha.6
+        version: 1.0.0-alpha.6
+      publint:
+        specifier: 0.3.25
+        version: 0.3.25
+      tsup:
+        specifier: 8.5.1
+        version: 8.5.1(jiti@2.7.0)(postcss@8.5.33)(typescript@6.0.3)(yaml@2.9.1)
+      turbo:
+        specifier: 2.11.11
+        version: 2.11.11
+      typescript:
+        specifier: 6.0.3
+        version: 6.0.3
+      typescript-native:
+        specifier: npm:typescript@7.1.2
+        version: typescript@7.1.2
+      vitest:
+        specifier: 4.1.12
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
 
 packages:
 
@@ -2114,6 +2119,10 @@ packages:
     resolution: {integrity: sha512-NOKm8xhkzAjzFx8B2v5OAHT+u5pRQc2UCa2Vq9jYL/31o2wi9mxBA7LIFs3sV5VSC49z6pEhfbMULvShKj26WA==}
     engines: {node: '>= 6'}
 
+  commander@9.5.0:
+    resolution: {integrity: sha512-KRs7WVDKg86PWiuAqhDrAQnTXZKraVcCc6vFdL14qrZ/DcWwuRo7VoiYXalXO7S5GKpqYiVEwCbgFDfxNHKJBQ==}
+    engines: {node: ^12.20.0 || >=14}
+
   confbox@0.1.8:
     resolution: {integrity: sha512-RMtmw0iFkeR4YV+fUOSucriAQNb9g8zFR52MWCtl+cCZOFRNL6zeB395vPzFhEjjn4fMxXudmELnl/KF/WrK6w==}
 
@@ -2841,6 +2850,11 @@ packages:
   postcss@8.5.33:
     resolution: {integrity: sha512-RVHEU9/Pp1Fnjr/MpAJsZoADukCKhfIi15OunEYiGktIkYLkPVvC1sioWolGDS7XByMTx9m/IGbro0Js13zhnQ==}
     engines: {node: ^10 || ^12 || >=14}
+
+  postject@1.0.0-alpha.6:
+    resolution: {integrity: sha512-b9Eb8h2eVqNE8edvKdwqkrY6O7kAwmI8kcnBv1NScolYJbo59XUF0noFq+lxbC1yN20bmC0WBEbDC5H/7ASb0A==}
+    engines: {node: '>=14.0.0'}
+    hasBin: true
 
   prelude-ls@1.2.1:
     resolution: {integrity: sha512-vkcDPrRZo1QZLbn5RLGPpg/WmIQ65qoWWhcGKf/b5eplkkarX0m9z8ppCat4mlOqUsWpyNuYgO3VRyrYHSzX5g==}
@@ -4389,11 +4403,11 @@ snapshots:
 
   acorn-loose@8.5.2:
     dependencies:
-      acorn: 8.16.0
+      acorn: 8.19.0
 
   acorn-walk@8.3.5:
     dependencies:
-      acorn: 8.16.0
+      acorn: 8.19.0
 
   acorn@8.16.0: {}
 
@@ -4493,6 +4507,8 @@ snapshots:
   commander@14.0.3: {}
 
   commander@4.1.1: {}
+
+  commander@9.5.0: {}
 
   confbox@0.1.8: {}
 
@@ -5250,6 +5266,10 @@ snapshots:
       nanoid: 3.3.20
       picocolors: 1.1.1
       source-map-js: 1.2.4
+
+  postject@1.0.0-alpha.6:
+    dependencies:
+      commander: 9.5.0
 
   prelude-ls@1.2.1: {}
 

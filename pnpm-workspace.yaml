@@ -2,6 +2,32 @@ packages:
   - packages/*
   - apps/*
   - examples/*
+  - tooling
+
+# The root is the package that npm installs from git, and npm would install its devDependencies first. So the tools belong to
+# tooling/package.json, and those that all folders use are linked into the root.
+publicHoistPattern:
+  - '@biomejs/biome'
+  - '@changesets/cli'
+  - '@lic/*'
+  - '@types/node'
+  - '@typescript-eslint/parser'
+  - '@vitest/coverage-v8'
+  - 'dependency-cruiser'
+  - 'esbuild'
+  - 'eslint'
+  - 'knip'
+  - 'oxlint'
+  - 'oxlint-tsgolint'
+  - 'pnpm'
+  - 'postject'
+  - 'tsup'
+  - 'turbo'
+  - 'typescript'
+  - 'typescript-native'
+  - 'vitest'
+# A change of that list installs anew, also where no terminal can confirm it.
+confirmModulesPurge: false
 
 # One pin for each dependency that packages share: write "catalog:" in their package.json.
 catalog:

@@ -25,6 +25,8 @@ const debianPackages = {
   strace: 'strace',
   faketime: 'faketime',
   chromium: 'chromium',
+  mmdebstrap: 'mmdebstrap',
+  'docker-compose': 'docker-compose',
 };
 
 /** Where LIC_CI is set no test may be skipped for what it needs, so that is installed. What fails here fails there, by name. */

@@ -1,7 +1,10 @@
 import { capture } from './process.mjs';
 
-/** Checks the types of everything and writes the declarations. The native compiler needs a fifth of the time; tools still import the other one. */
-export const types = /** @type {const} */ (['node', 'node_modules/typescript-native/bin/tsc', '-b']);
+/** The native compiler needs a fifth of the time; tools still import the other one. */
+export const compiler = 'node_modules/typescript-native/bin/tsc';
+
+/** Checks the types of everything and writes the declarations. */
+export const types = /** @type {const} */ (['node', compiler, '-b']);
 
 /**
  * What is checked without running our code, by name. Each needs the build only where it says so.

@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { root } from './process.mjs';
 
 /** The folders of all packages, as absolute paths. @returns {string[]} */
@@ -10,11 +10,40 @@ export const packageFolders = () =>
 
 /** @typedef {Record<string, string>} Dependencies */
 
+/** @typedef {string | { [condition: string]: Target }} Target Where an entry of `exports` or `imports` leads. */
+
 /**
- * What a folder's package.json says.
- *
- * @param {string} folder
- * @returns {{ name: string; version: string; private?: boolean; license?: string; type?: string;
- *   engines?: { node?: string }; dependencies?: Dependencies; devDependencies?: Dependencies }}
+ * @typedef {{ name: string; version: string; private?: boolean; license?: string; type?: string; engines?: { node?: string };
+ *   bin?: Record<string, string>; files?: string[]; sideEffects?: boolean; exports?: Record<string, Target>; imports?: Record<string, Target>;
+ *   dependencies?: Dependencies; devDependencies?: Dependencies }} Manifest
  */
+
+/** What a folder's package.json says. @param {string} folder @returns {Manifest} */
 export const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+
+/** The folders of the packages that are published. */
+export const publishedFolders = () => packageFolders().filter((folder) => manifestOf(folder).private !== true);
+
+/** The folders in which a package's direct dependencies are installed. @param {string} folder */
+export const dependenciesOf = (folder) =>
+  Object.keys(manifestOf(folder).dependencies ?? {}).map((name) => installed(name, folder));
+
+/** @param {string} name @param {string} from @returns {string} */
+const installed = (name, from) => {
+  const path = join(from, 'node_modules', name);
+  if (existsSync(path)) return realpathSync(path);
+  if (dirname(from) === from) throw new Error(`${name} is not installed`);
+  return installed(name, dirname(from));
+};
+
+/**
+ * These packages' folders, and those of all that they need at run time.
+ *
+ * @param {readonly string[]} folders
+ * @param {(folder: string) => boolean} [isFollowed]
+ */
+export const withDependencies = (folders, isFollowed = () => true) => {
+  const found = new Set(folders);
+  for (const folder of found) for (const other of dependenciesOf(folder).filter(isFollowed)) found.add(other);
+  return [...found];
+};

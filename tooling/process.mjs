@@ -101,3 +101,13 @@ export const capture = async (command, args) => {
  */
 export const attach = async (command, args, env = {}) =>
   (await launch(command, args, { env: { ...environment, ...env }, stdio: 'inherit' })) ?? 1;
+
+/** A step of a command has failed, and the message says all that the user needs. */
+export class StepError extends Error {}
+
+/** As {@link capture}, but resolves to the output, and throws it where the command fails. @param {string} command @param {readonly string[]} args */
+export const succeed = async (command, args) => {
+  const { ok, output } = await capture(command, args);
+  if (!ok) throw new StepError(`This failed: ${command} ${args.join(' ')}\n${output}`.trimEnd());
+  return output;
+};

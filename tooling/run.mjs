@@ -1,13 +1,13 @@
 // Every command of the root package.json: `node tooling/run.mjs COMMAND [ARGS]`.
 import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { bootstrap } from './bootstrap.mjs';
 
 bootstrap();
 
 // Only now are there dependencies to import.
-const { attach, capture, root } = await import('./process.mjs');
-const { packageFolders } = await import('./packages.mjs');
+const { attach, capture, root, StepError } = await import('./process.mjs');
+const { packageFolders, publishedFolders } = await import('./packages.mjs');
 
 /** Bundles every package, in silence where that works: what runs afterwards may print for a script. */
 const bundle = async () => {
@@ -18,11 +18,11 @@ const bundle = async () => {
   return ok ? 0 : 1;
 };
 
-/** Bundles, and writes the declarations, which is the type check. */
-const build = async () => {
+/** Bundles, and writes the declarations, which is the type check. @param {readonly string[]} [folders] Default: all. */
+const build = async (folders = []) => {
   const { types } = await import('./checks.mjs');
   const [command, ...args] = types;
-  const [code, checked] = await Promise.all([bundle(), capture(command, args)]);
+  const [code, checked] = await Promise.all([bundle(), capture(command, [...args, ...folders])]);
   if (!checked.ok) console.error(checked.output.trimEnd());
   return code !== 0 || !checked.ok ? 1 : 0;
 };
@@ -72,6 +72,32 @@ const test = async (...args) => {
   return conclude({ 'npm test': (await bundle()) === 0 ? await runTests(args) : notBuilt });
 };
 
+/**
+ * A command that makes something to ship. Its argument is the folder to write to.
+ *
+ * @param {keyof typeof import('./release/commands.mjs')} name
+ * @param {{ needsBuild: boolean }} options
+ * @returns {(...args: string[]) => Promise<number>}
+ */
+const ships =
+  (name, { needsBuild }) =>
+  async (folder = join(root, 'release'), ...rest) => {
+    if (folder.startsWith('-') || rest.length > 0) {
+      console.error(`Usage: npm run ${name} [-- FOLDER]`);
+      return 2;
+    }
+    if (needsBuild && (await build(publishedFolders().filter((path) => path.startsWith(join(root, 'packages'))))) !== 0)
+      return 1;
+    try {
+      await (await import('./release/commands.mjs'))[name](resolve(process.env.INIT_CWD ?? '.', folder));
+      return 0;
+    } catch (error) {
+      if (!(error instanceof StepError)) throw error;
+      console.error(error.message);
+      return 1;
+    }
+  };
+
 /** @type {Record<string, (...args: string[]) => Promise<number>>} */
 const commands = {
   start: (...args) =>
@@ -79,7 +105,13 @@ const commands = {
   test,
   'test:long': async (...args) => conclude({ 'npm run test:long': await testLong(args) }),
   ci: async () => conclude({ 'npm test': await testAndCheck(), 'npm run test:long': await testLong([]) }),
-  build,
+  build: () => build(),
+  prepare: ships('prepare', { needsBuild: true }),
+  pack: ships('pack', { needsBuild: true }),
+  binary: ships('binary', { needsBuild: false }),
+  deb: ships('deb', { needsBuild: false }),
+  release: ships('release', { needsBuild: true }),
+  bump: ships('bump', { needsBuild: false }),
   check,
   sim: (...args) => runBuilt('packages/simulator/dist/main.js', ...args),
   bench: (...args) => runBuilt('apps/server/dist/bench/main.js', ...args),
@@ -90,7 +122,7 @@ const commands = {
   model: async (...args) => (await import('./models.mjs')).checkModels(args),
   format: (...args) => attach('biome', ['check', '--write', ...(args.length > 0 ? args : ['.'])]),
   clean: async () => {
-    const made = packageFolders().map((folder) => join(folder, 'dist'));
+    const made = [root, ...packageFolders()].map((folder) => join(folder, 'dist'));
     for (const folder of [...made, join(root, 'node_modules/.experimental-vitest-cache')])
       rmSync(folder, { recursive: true, force: true });
     return 0;

@@ -1,61 +1,42 @@
-// Lists the packages of others that the published ones bring along, as a software bill of materials (CycloneDX 1.6).
-import { readFileSync, writeFileSync } from 'node:fs';
+// Lists the packages of others that the published ones bring along: as a software bill of materials (CycloneDX 1.6), and with their license texts.
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { manifestOf, packageFolders } from './packages.mjs';
-import { capture } from './process.mjs';
+import { manifestOf, packageFolders, publishedFolders, withDependencies } from './packages.mjs';
+import { root } from './process.mjs';
 
-/**
- * What `pnpm list` says of an installed package.
- *
- * @typedef {{ version: string; path: string; dependencies?: Record<string, Installed> }} Installed
- */
+/** @typedef {{ name: string; version: string; license?: string; folder: string }} Component */
 
-/** @typedef {{ name: string; version: string; license: string | undefined }} Component */
-
-/**
- * All packages of others, by name and version.
- *
- * @returns {Promise<Component[]>}
- */
-export const listComponents = async () => {
-  const published = packageFolders()
-    .map(manifestOf)
-    .filter((manifest) => manifest.private !== true);
-  const filters = published.map(({ name }) => `--filter=${name}`);
-  const { ok, output } = await capture('pnpm', [...filters, 'list', '--prod', '--json', '--depth', 'Infinity']);
-  if (!ok) throw new Error(`pnpm list failed: ${output}`);
-  /** @type {Map<string, Component>} */
-  const found = new Map();
-  /** @param {Record<string, Installed> | undefined} dependencies */
-  const add = (dependencies = {}) => {
-    for (const { path, dependencies: deeper } of Object.values(dependencies)) {
-      const { name, version, license } = /** @type {Component} */ (
-        JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'))
-      );
-      if (!published.some((own) => own.name === name)) found.set(`${name}@${version}`, { name, version, license });
-      add(deeper);
-    }
-  };
-  for (const { dependencies } of /** @type {Installed[]} */ (JSON.parse(output))) add(dependencies);
-  return [...found.values()].sort((one, other) => one.name.localeCompare(other.name));
+/** All packages of others that those in these folders need, by name. @param {readonly string[]} folders @returns {Component[]} */
+export const componentsOf = (folders) => {
+  const own = packageFolders();
+  return withDependencies(folders)
+    .filter((folder) => !own.includes(folder))
+    .map((folder) => ({ ...manifestOf(folder), folder }))
+    .sort((one, other) => one.name.localeCompare(other.name));
 };
 
-/** `npm run sbom -- FILE`. @param {string} [file] */
-export const writeSbom = async (file = 'lic.cdx.json') => {
-  const { version } = manifestOf(packageFolders().find((folder) => folder.endsWith('apps/server')) ?? '');
-  const components = (await listComponents()).map(({ name, version, license }) => ({
-    type: 'library',
-    'bom-ref': purlOf(name, version),
-    name,
-    version,
-    purl: purlOf(name, version),
-    ...(license === undefined ? {} : { licenses: [{ expression: license }] }),
-  }));
+/** The license texts of packages, as one text. @param {readonly Component[]} components */
+export const noticesOf = (components) => {
+  const sections = components.map(({ name, version, license, folder }) => {
+    const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file));
+    const texts = files.map((file) => readFileSync(join(folder, file), 'utf8').trim());
+    return [`== ${name} ${version} (${license ?? 'see the text'})`, ...texts].join('\n\n');
+  });
+  return `This software contains code of the following projects.\n\n${sections.join('\n\n')}\n`;
+};
+
+/** `npm run sbom -- FILE`. @param {string} [file] @param {{ node?: string }} [contained] The version of Node, where that is shipped, too. */
+export const writeSbom = (file = 'lic.cdx.json', { node } = {}) => {
+  const components = componentsOf(publishedFolders()).map((component) =>
+    entryOf('library', `npm/${component.name.replace('@', '%40')}`, component),
+  );
+  if (node !== undefined)
+    components.push(entryOf('platform', 'generic/node', { name: 'node', version: node, license: 'MIT' }));
   const sbom = {
     bomFormat: 'CycloneDX',
     specVersion: '1.6',
     version: 1,
-    metadata: { component: { type: 'application', name: 'lic', version } },
+    metadata: { component: { type: 'application', name: 'lic', version: manifestOf(root).version } },
     components,
   };
   writeFileSync(file, `${JSON.stringify(sbom, null, 2)}\n`);
@@ -63,5 +44,15 @@ export const writeSbom = async (file = 'lic.cdx.json') => {
   return 0;
 };
 
-/** @param {string} name @param {string} version */
-const purlOf = (name, version) => `pkg:npm/${name.replace('@', '%40')}@${version}`;
+/** @param {string} type @param {string} id The package URL's type and name. @param {Omit<Component, 'folder'>} component */
+const entryOf = (type, id, { name, version, license }) => {
+  const purl = `pkg:${id}@${version}`;
+  return {
+    type,
+    'bom-ref': purl,
+    name,
+    version,
+    purl,
+    ...(license === undefined ? {} : { licenses: [{ expression: license }] }),
+  };
+};

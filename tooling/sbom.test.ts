@@ -2,7 +2,8 @@ import { readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { listComponents, writeSbom } from './sbom.mjs';
+import { publishedFolders } from './packages.mjs';
+import { componentsOf, writeSbom } from './sbom.mjs';
 
 /** The first versions without a known weakness, and the newest advisory on the ones before. */
 const soundFrom = {
@@ -18,8 +19,8 @@ function isAtLeast(version: string, least: string): boolean {
   return at === -1 || (is[at] ?? 0) > (wanted[at] ?? 0);
 }
 
-it('no package with a known weakness is brought along', async () => {
-  const components = await listComponents();
+it('no package with a known weakness is brought along', () => {
+  const components = componentsOf(publishedFolders());
   for (const [name, { version: least, advisory }] of Object.entries(soundFrom)) {
     const versions = components.filter((one) => one.name === name).map(({ version }) => version);
     expect(versions, name).not.toEqual([]);
@@ -30,9 +31,9 @@ it('no package with a known weakness is brought along', async () => {
   }
 });
 
-it('the bill of materials names every package with its version and license', async () => {
+it('the bill of materials names every package with its version and license', () => {
   const file = join(tmpdir(), `lic-sbom-${process.pid}.json`);
-  await writeSbom(file);
+  writeSbom(file);
   const { components } = JSON.parse(readFileSync(file, 'utf8')) as { components: readonly Record<string, unknown>[] };
   rmSync(file);
   expect(components).toContainEqual(

@@ -1,3 +1,4 @@
+import { existsSync, realpathSync } from 'node:fs';
 import { quoted } from './triad/typed-path.ts';
 
 const isSingleExecutable = (): boolean => process.getBuiltinModule('node:sea').isSea();
@@ -9,5 +10,8 @@ export function ownCommand(...args: readonly string[]): readonly [program: strin
 
 /** What the user types to start this `lic`, for hints. */
 export function typedCommand(): string {
-  return isSingleExecutable() ? quoted(process.argv0) : 'npx --no lic';
+  if (isSingleExecutable()) return quoted(process.argv0);
+  // A checkout has this link, since npx takes seconds there.
+  const isLinkedHere = existsSync('lic') && realpathSync('lic') === realpathSync(process.argv[1] ?? '.');
+  return isLinkedHere ? './lic' : 'npx --no lic';
 }

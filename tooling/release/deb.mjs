@@ -1,0 +1,90 @@
+// `npm run deb`: the single executable with the files of packaging/debian, as a Debian package.
+import { createHash } from 'node:crypto';
+import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { manifestOf } from '../packages.mjs';
+import { root, succeed } from '../process.mjs';
+import { binaryNotices, makeBinary } from './binary.mjs';
+import { inTemporaryFolder, write } from './files.mjs';
+import { writeManual } from './manual.mjs';
+
+/** Where the files of the repository are installed. */
+const layout = {
+  'packaging/debian/scripts': 'DEBIAN',
+  'packaging/debian/config.yaml': 'etc/lic/config.yaml',
+  'packaging/debian/lic-agent.default': 'etc/default/lic-agent',
+  'packaging/debian/lic.service': 'lib/systemd/system/lic.service',
+  'packaging/debian/lic@.service': 'lib/systemd/system/lic@.service',
+  'packaging/debian/lic-agent.service': 'lib/systemd/system/lic-agent.service',
+};
+
+const executable = /^(usr\/bin\/|DEBIAN\/(post|pre))/;
+
+/**
+ * Writes the package into a folder, and returns its path.
+ *
+ * @param {string} destination
+ * @param {string} [binary] The executable, if it is made already.
+ */
+export const makeDeb = (destination, binary) =>
+  inTemporaryFolder(async (tree) => {
+    const architecture = (await succeed('dpkg', ['--print-architecture'])).trim();
+    // In Debian's order of versions a tilde marks a pre-release.
+    const version = manifestOf(root).version.replace('-', '~');
+    if (binary === undefined) await makeBinary(join(tree, 'usr/bin'));
+    else cpSync(binary, join(tree, 'usr/bin/lic'));
+    for (const [from, to] of Object.entries(layout)) place(from, join(tree, to));
+    writeDocumentation(join(tree, 'usr/share/doc/lic'));
+    writeControl(tree, { Version: version, Architecture: architecture });
+    for (const path of ['.', ...pathsIn(tree)])
+      chmodSync(join(tree, path), statSync(join(tree, path)).isDirectory() || executable.test(path) ? 0o755 : 0o644);
+    mkdirSync(destination, { recursive: true });
+    const deb = join(destination, `lic_${version}_${architecture}.deb`);
+    // Higher levels take five times as long for a tenth less.
+    await succeed('dpkg-deb', ['--root-owner-group', '-Zxz', '-z1', '--build', tree, deb]);
+    return deb;
+  });
+
+/** Copies a file or folder. A unit ends with its section `[Service]`, and gets the restrictions that all share. @param {string} from @param {string} to */
+const place = (from, to) => {
+  if (from.endsWith('.service')) write(to, `${read(from)}\n${read('packaging/debian/hardening.conf')}`);
+  else cpSync(join(root, from), to, { recursive: true });
+};
+
+/** @param {string} folder */
+const writeDocumentation = (folder) => {
+  writeManual(root, folder);
+  const own = 'lic is under the Apache License 2.0: /usr/share/common-licenses/Apache-2.0.';
+  write(join(folder, 'copyright'), `${own}\n\n${binaryNotices()}`);
+  write(join(folder, 'changelog.gz'), gzipSync(read('apps/server/CHANGELOG.md'), { level: 9 }));
+};
+
+/** @param {string} tree @param {Record<string, string>} fields */
+const writeControl = (tree, fields) => {
+  const files = pathsIn(tree).filter((path) => !path.startsWith('DEBIAN') && statSync(join(tree, path)).isFile());
+  const sizeKiB = files.reduce((sum, path) => sum + Math.ceil(statSync(join(tree, path)).size / 1024), 0);
+  const { DEBFULLNAME: name = 'lic', DEBEMAIL: email = 'root@localhost' } = process.env;
+  const all = Object.entries({ ...fields, 'Installed-Size': sizeKiB, Maintainer: `${name} <${email}>` });
+  /** @param {string} file @param {readonly string[]} lines */
+  const writeLines = (file, lines) => write(join(tree, 'DEBIAN', file), `${lines.join('\n')}\n`);
+  const md5 = (/** @type {string} */ path) =>
+    createHash('md5')
+      .update(readFileSync(join(tree, path)))
+      .digest('hex');
+  writeLines('control', [read('packaging/debian/control').trim(), ...all.map((field) => field.join(': '))]);
+  writeLines(
+    'conffiles',
+    files.flatMap((path) => (path.startsWith('etc/') ? `/${path}` : [])),
+  );
+  writeLines(
+    'md5sums',
+    files.flatMap((path) => (path.startsWith('etc/') ? [] : `${md5(path)}  ${path}`)),
+  );
+};
+
+/** @param {string} path From the repository's root. */
+const read = (path) => readFileSync(join(root, path), 'utf8');
+
+/** @param {string} folder */
+const pathsIn = (folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
