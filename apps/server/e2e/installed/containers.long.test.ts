@@ -1,0 +1,76 @@
+// No container engine takes part: the image's last stage is built in a chroot, and each service runs there with its volumes.
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { until } from '../triad-under-test.ts';
+import { buildMsMax, releaseFolder, repository } from './artifacts.ts';
+import { DebianSystem, type Launch, whyNoDebian } from './debian-system.ts';
+import { sh } from './shell.ts';
+
+interface Service {
+  readonly entrypoint?: readonly string[];
+  readonly command?: readonly string[];
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly volumes: readonly string[];
+  readonly read_only?: boolean;
+}
+
+const folder = join(repository, 'packaging/docker');
+const lastStage =
+  readFileSync(join(repository, 'Dockerfile'), 'utf8')
+    .replaceAll('\\\n', '')
+    .split(/^FROM /m)
+    .at(-1) ?? '';
+const instructions = (name: string) =>
+  [...lastStage.matchAll(new RegExp(`^${name} (.+)$`, 'gm'))].map(([, rest = '']) => rest);
+
+async function buildImage(system: DebianSystem): Promise<void> {
+  const mounts = { '/release': await releaseFolder() };
+  for (const paths of instructions('COPY --from=build'))
+    await system.sh(`mkdir -p ${/\S+(?=\/[^/ ]*$)/.exec(paths)?.[0]} && cp ${paths}`, { mounts });
+  for (const script of instructions('RUN')) await system.sh(script);
+}
+
+async function launchOf(system: DebianSystem, service: Service): Promise<Launch> {
+  const mounts: Record<string, string> = {};
+  for (const [source = '', path = ''] of service.volumes.map((volume) => volume.split(':'))) {
+    const volume = system.at(`/srv/${source === '.' ? 'project' : source}`);
+    // A new named volume begins as a copy of the image's folder.
+    if (!existsSync(volume)) await sh(`cp -a '${source === '.' ? folder : system.at(path)}' ${volume}`, folder);
+    mounts[path] = volume;
+  }
+  return { user: instructions('USER').at(-1), env: service.environment, isReadOnly: service.read_only, mounts };
+}
+
+it('Compose accepts the file', async ({ skip }) => {
+  skip(spawnSync('docker-compose', ['version']).status !== 0, 'needs docker-compose');
+  expect(await sh('docker-compose -f compose.yaml config --services', folder)).toContain('secondary-2');
+});
+
+it('the services form a triad that survives the loss of a server', { timeout: buildMsMax }, async ({ skip }) => {
+  skip(whyNoDebian !== undefined, whyNoDebian);
+  await using system = await DebianSystem.make();
+  await buildImage(system);
+  const { setup, ...servers }: Record<'setup' | 'primary', Service> = parse(
+    readFileSync(join(folder, 'compose.yaml'), 'utf8'),
+    { merge: true },
+  ).services;
+  appendFileSync(system.at('/etc/hosts'), `127.0.0.1 ${Object.keys(servers).join(' ')}\n`);
+  const entrypoint: readonly string[] = JSON.parse(instructions('ENTRYPOINT').join());
+  const start = async (service: Service) =>
+    system.start([...(service.entrypoint ?? entrypoint), ...(service.command ?? [])], await launchOf(system, service));
+  const job = async () =>
+    system.sh('lic run --feature compare -- echo seated', await launchOf(system, servers.primary));
+
+  for (const up of ['first', 'second']) {
+    const setUp = await start(setup);
+    expect(await setUp.ended(), setUp.lines.join('\n')).toBe(0);
+    const [primary, ...others] = await Promise.all(Object.values(servers).map(start));
+    expect(await until(`a seat after the ${up} start`, job)).toBe('seated\n');
+    await primary?.stop('SIGKILL');
+    expect(await until('a seat without the primary', job)).toBe('seated\n');
+    expect(await Promise.all(others.map((server) => server.stop('SIGTERM')))).toEqual([0, 0]);
+  }
+});

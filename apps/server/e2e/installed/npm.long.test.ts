@@ -1,0 +1,159 @@
+// Installs by npm into empty folders, which have nothing of the checkout.
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { productVersion } from '../../src/product-version.ts';
+import { RunningProcess } from '../../src/testing/lic-process.ts';
+import { TemporaryFolder } from '../../src/testing/temporary-folder.ts';
+import { freeBasePort } from '../triad-under-test.ts';
+import { buildMsMax, madeOnce, releaseFolder, repository, snapshot } from './artifacts.ts';
+import { sh } from './shell.ts';
+
+const install = 'npm init -y && npm install --prefer-offline --no-audit --no-fund';
+
+/** Test runners and the compiler of a vendor. They are kept apart, so that their dependencies can't stand in for a missing one of ours. */
+const vendorTools = () =>
+  madeOnce('vendor-tools', (folder) =>
+    sh(`${install} jest@29.7.0 vitest@4.1.12 typescript@5.9.3 @types/node@20.19.43`, folder),
+  );
+
+/** A product that takes a seat over each transport. Its arguments are the vendor's key and the first port of the triad. */
+const product = `
+import { createClient } from '@lic/client';
+import { fileBorrowStore } from '@lic/client/node';
+import { startTestServer } from '@lic/server/testing';
+import { tcp } from '@lic/transport-tcp';
+import { ws } from '@lic/transport-ws';
+
+async function main([vendorKey, port]: string[]) {
+  for (const [scheme, offset] of [['tcp', 0], ['ws', 1]] as const) {
+    const servers = [0, 10, 20].map((step) => scheme + '://127.0.0.1:' + (Number(port) + step + offset));
+    const client = createClient({ servers, transports: [tcp(), ws()], vendorKey, identity: { user: 'ann', host: 'pc' } });
+    console.log(scheme, await client.withLicense('compare', async (grant) => grant.version));
+    await client.close();
+  }
+}
+// @ts-expect-error
+() => createClient({ servers: 1 });
+// @ts-expect-error
+() => fileBorrowStore(1);
+// @ts-expect-error
+() => startTestServer({ features: [{ name: 1 }] });
+void main(process.argv.slice(2));
+`;
+
+const ways = [
+  {
+    way: 'from git',
+    source: async () => `git+file://${await snapshot()}`,
+    adapt: (code: string) => code.replaceAll(/@lic\/[\w-]+/g, 'lic'),
+  },
+  { way: 'from tarballs', source: async () => `${await releaseFolder()}/*.tgz`, adapt: (code: string) => code },
+];
+
+describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ way, source, adapt }) => {
+  let folder: TemporaryFolder;
+  let tools: string;
+  const run = (script: string) => sh(`PATH=${tools}/.bin:$PATH\n${script}`, folder.path);
+
+  beforeAll(async () => {
+    folder = await TemporaryFolder.make();
+    tools = join(await vendorTools(), 'node_modules');
+    await sh(`${install} ${await source()}`, folder.path);
+  }, buildMsMax);
+  afterAll(() => folder[Symbol.asyncDispose]());
+
+  it('lic triad serves a typed product, as an ES module and as CommonJS', async () => {
+    expect(await run('npx --no -- lic --version')).toBe(`${productVersion}\n`);
+    for (const name of ['product.mts', 'product.cts']) writeFileSync(folder.at(name), adapt(product));
+    await run(`tsc --strict --target es2022 --module node16 --typeRoots ${tools}/@types --types node product.?ts`);
+
+    const port = String(await freeBasePort());
+    await using triad = new RunningProcess(
+      folder.at('node_modules/.bin/lic'),
+      'triad',
+      '--dir',
+      folder.at('lic-triad'),
+      '--base-port',
+      port,
+    );
+    await triad.line('The triad runs.');
+    for (const program of ['product.mjs', 'product.cjs', '--no-experimental-require-module product.cjs'])
+      expect(await run(`node ${program} $(cat lic-triad/vendor/vendor.pub) ${port}`)).toBe('tcp 12.0\nws 12.0\n');
+    const [, example = ''] = /```js\n(.*?)```/s.exec(readFileSync(join(repository, 'README.md'), 'utf8')) ?? [];
+    writeFileSync(
+      folder.at('readme.mjs'),
+      example.replaceAll(/74\d1/g, (usual) => String(Number(port) + Number(usual) - 7411)),
+    );
+    if (way === 'from git') expect(await run('node readme.mjs')).toBe('at work under a seat\n');
+    expect(await triad.stop('SIGINT')).toBe(0);
+  });
+
+  it('import and require give the same classes', async () => {
+    const same =
+      "import('@lic/client').then((module) => console.log(module.DenialError === require('@lic/client').DenialError))";
+    expect(await run(`node -e "${adapt(same)}"`)).toBe('true\n');
+  });
+
+  it('a page compiles and bundles without Node', async () => {
+    writeFileSync(
+      folder.at('page.ts'),
+      adapt("export { createClient } from '@lic/client';\nexport { ws } from '@lic/transport-ws';"),
+    );
+    await run('tsc --strict --noEmit --target es2022 --module preserve --customConditions browser page.ts');
+    await run(`${repository}/node_modules/.bin/esbuild --bundle --platform=browser --outfile=page.js page.ts`);
+  });
+
+  it.each([
+    'jest --no-cache --testRegex vendor-tests/jest.cjs',
+    'node --test vendor-tests/node-test.mjs',
+    'vitest run --no-cache',
+  ])("a vendor's tests pass with the test server: %s", async (command) => {
+    const tests = folder.at('vendor-tests');
+    cpSync(join(import.meta.dirname, '../vendor-tests'), tests, { recursive: true });
+    for (const path of readdirSync(tests).map((name) => join(tests, name)))
+      writeFileSync(path, adapt(readFileSync(path, 'utf8')));
+    await run(command);
+  });
+});
+
+describe('a release', { timeout: buildMsMax }, () => {
+  it('has checksums of all files, and a bill of materials with Node', async () => {
+    const folder = await releaseFolder();
+    const checked = (await sh('sha256sum --check SHA256SUMS', folder)).match(/^.+(?=: OK$)/gm) ?? [];
+    expect([...checked, 'SHA256SUMS'].sort()).toEqual(readdirSync(folder).sort());
+    expect(readFileSync(join(folder, 'lic.cdx.json'), 'utf8')).toContain('pkg:generic/node@');
+  });
+
+  it('has packages with a license text, a README that says how to install them, and no dead links', async () => {
+    await using folder = await TemporaryFolder.make();
+    await sh(
+      `for file in ${await releaseFolder()}/*.tgz; do tar -xf $file && mv package $(basename $file); done`,
+      folder.path,
+    );
+    for (const name of readdirSync(folder.path)) {
+      expect(readFileSync(folder.at(name, 'LICENSE'), 'utf8')).toContain('Apache License');
+      expect(readFileSync(folder.at(name, 'README.md'), 'utf8').slice(0, 500), name).toContain('npm install');
+    }
+    const pages = readdirSync(folder.path, { recursive: true, encoding: 'utf8' }).filter((path) =>
+      path.endsWith('.md'),
+    );
+    const targets = pages.flatMap((page) =>
+      (readFileSync(folder.at(page), 'utf8').match(/(?<=\]\()(?!https?:|mailto:)[^)#\s]+/g) ?? []).map((link) =>
+        join(dirname(page), link),
+      ),
+    );
+    expect(targets.filter((target) => !existsSync(folder.at(target)))).toEqual([]);
+  });
+
+  it('has a client that installs with the tarballs that are listed for it', async () => {
+    await using folder = await TemporaryFolder.make();
+    const list = await sh(
+      `node -e "import('./tooling/release/pack.mjs').then((pack) => console.log(...pack.tarballsNeeded()))"`,
+      repository,
+    );
+    await sh(`${install} ${await releaseFolder()}/${/@lic\/client +(\S+)/.exec(list)?.[1]}`, folder.path);
+    expect(readdirSync(folder.at('node_modules/@lic'))).not.toContain('server');
+    expect(await sh(`node -p "typeof require('@lic/client').createClient"`, folder.path)).toBe('function\n');
+  });
+});

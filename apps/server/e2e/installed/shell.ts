@@ -1,0 +1,29 @@
+import { execFile } from 'node:child_process';
+import { delimiter } from 'node:path';
+
+/** The environment without what npm, vitest and this repository have added. Settings of the package registry stay. */
+const env = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(
+      ([name]) =>
+        !/^(LIC_|VITEST|INIT_CWD|NODE_(PATH|ENV)|npm_(?!config)|npm_config_(local_prefix|user_agent))/.test(name),
+    ),
+  ),
+  PATH: process.env.PATH?.split(delimiter)
+    .filter((folder) => !folder.includes('node_modules'))
+    .join(delimiter),
+  NO_COLOR: '1',
+};
+
+/** Runs a program, and resolves to its standard output. Rejects with all of its output if it fails. */
+export function outputOf([program = '', ...args]: readonly string[], cwd?: string): Promise<string> {
+  return new Promise((resolve, reject) => {
+    execFile(program, args, { cwd, env, maxBuffer: 2 ** 26 }, (error, stdout) => {
+      if (error === null) resolve(stdout);
+      else reject(new Error(`${error.message}\n${stdout}`));
+    }).stdin?.end();
+  });
+}
+
+/** Runs a script in a folder. Builds leave the processors to the servers of other tests. */
+export const sh = (script: string, cwd: string): Promise<string> => outputOf(['nice', 'bash', '-ec', script], cwd);
