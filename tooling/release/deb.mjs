@@ -17,6 +17,7 @@ const layout = {
   'packaging/debian/lic.service': 'lib/systemd/system/lic.service',
   'packaging/debian/lic@.service': 'lib/systemd/system/lic@.service',
   'packaging/debian/lic-agent.service': 'lib/systemd/system/lic-agent.service',
+  monitoring: 'usr/share/lic/monitoring',
 };
 
 const executable = /^(usr\/bin\/|DEBIAN\/(post|pre))/;
