@@ -22,6 +22,7 @@ import { newPassphrase } from '../keys/passphrase.ts';
 import { commandSigner } from '../keys/signer-command.ts';
 import { readSigningKey } from '../keys/signing-key.ts';
 import { showFeatures } from '../output/feature-terms.ts';
+import { standaloneText } from '../output/license-kind.ts';
 import { plain, print, printError, printTable, style } from '../output/print.ts';
 import { replaceFile } from '../serve/license-file.ts';
 import { usageError } from '../usage-error.ts';
@@ -131,6 +132,7 @@ export async function sign(terms: string, options: SignOptions): Promise<number>
   const license = parseLicense(text);
   if (options.json === true) print(JSON.stringify({ id: license.id, hash: licenseHash(license), file: options.out }));
   else print(`Signed ${options.out}: license ${license.id}`);
+  if (license.servers.length === 0) printError(plain(`Note: This is a ${standaloneText(license)}.`));
   const limit = needsSharedLog(license);
   if (limit !== null) printError(`Note: ${limit}`);
   return 0;
@@ -168,11 +170,14 @@ function showLicense(license: License, isVerified: boolean): void {
       ? `Signature ${style('green', 'good')} (${license.signature.alg}, key ${license.signature.keyId})`
       : `Signature ${style('yellow', 'not checked')}: use --key PUB (${license.signature.alg}, key ${license.signature.keyId})`,
   );
-  print('');
-  printTable(
-    ['RANK', 'SERVER', 'ADDRESS', 'HOST ID'],
-    license.servers.map(({ rank, name, address, hostId }) => [String(rank), name, address, hostId ?? 'any']),
-  );
+  if (license.servers.length === 0) print(plain(`Kind      ${standaloneText(license)}`));
+  else {
+    print('');
+    printTable(
+      ['RANK', 'SERVER', 'ADDRESS', 'HOST ID'],
+      license.servers.map(({ rank, name, address, hostId }) => [String(rank), name, address, hostId ?? 'any']),
+    );
+  }
   print('');
   showFeatures(license.features, runtime.now());
 }

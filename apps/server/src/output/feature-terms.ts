@@ -29,7 +29,7 @@ export function showFeatures(features: readonly LicenseFeature[], nowMs: number)
       feature.version,
       feature.partOf === undefined ? countText(feature) : `${feature.count} of ${feature.partOf}`,
       feature.startsAt === undefined ? '-' : startText(featureStartMs(feature)),
-      untilText(feature, nowMs),
+      feature.days === undefined ? untilText(feature, nowMs) : trialText(feature, nowMs),
     ]),
   );
   for (const feature of features) {
@@ -40,6 +40,11 @@ export function showFeatures(features: readonly LicenseFeature[], nowMs: number)
     ])
       print(style('dim', plain(text)));
   }
+}
+
+function trialText(feature: LicenseFeature, nowMs: number): string {
+  const days = `${feature.days} ${feature.days === 1 ? 'day' : 'days'} from first use`;
+  return feature.expiresAt === undefined ? days : `${days}, at the latest ${untilText(feature, nowMs)}`;
 }
 
 function untilText(feature: LicenseFeature, nowMs: number): string {
@@ -64,9 +69,9 @@ function useTerms({ borrow, named, sharedBy, sharersMax, overdraft, vendorData }
 }
 
 function timeTerms(feature: LicenseFeature) {
-  const { expiresAt, graceDays, supportedUntil, lingerSeconds, minimumSeconds, leaseSeconds, reclaim } = feature;
+  const { days, graceDays, supportedUntil, lingerSeconds, minimumSeconds, leaseSeconds, reclaim } = feature;
   return [
-    expiresAt && graceDays && `days of grace until ${endText(featureGraceEndMs(feature))}`,
+    graceDays && (days ? `days of grace: ${graceDays}` : `days of grace until ${endText(featureGraceEndMs(feature))}`),
     supportedUntil && `for releases until ${endText(featureEndMs({ expiresAt: supportedUntil }))}`,
     lingerSeconds && `a seat stays taken for ${span(lingerSeconds)} after its checkin`,
     minimumSeconds && `a seat is taken for at least ${span(minimumSeconds)}`,

@@ -34,6 +34,13 @@ it('takes --servers before LIC_SERVERS', async () => {
   expect(await addresses({ servers: 'tls://b:1' })).toEqual(['tls://b:1']);
 });
 
+it('reads LIC_SERVERS as products do', async () => {
+  vi.stubEnv('LIC_SERVERS', 'a,7421@b');
+  expect(await addresses({})).toEqual(['tls://a:7411', 'tls://b:7421']);
+  vi.stubEnv('LIC_SERVERS', 'a:0');
+  await expect(addresses({})).rejects.toMatchObject({ code: 'USAGE' });
+});
+
 it.each(['a:7411', 'http://a:1', 'tcp://a', 'tcp://a:0', 'tcp://a:7411,', 'tcp://a:99999'])(
   'refuses --servers %s',
   async (servers) => {

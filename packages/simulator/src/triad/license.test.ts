@@ -3,7 +3,7 @@ import { joinLicenses, licenseLimits } from '@lic/core';
 import { commandBytesMax } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
-import { keyPair, vendor } from '../cluster/cluster-license.ts';
+import { keyPair, signFor, vendor } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 
 const more = [{ name: 'compare', version: '12.0', count: 5, leaseSeconds: 10 }];
@@ -70,6 +70,10 @@ describe('a reload', () => {
     expect(await reload(cluster, first, tampered)).toMatchObject({
       code: 'LICENSE_REFUSED',
       details: { server: 'primary', reason: 'LICENSE_SIGNATURE' },
+    });
+    expect(await reload(cluster, first, await signFor([], { id: 'trial' }))).toMatchObject({
+      code: 'LICENSE_REFUSED',
+      message: expect.stringContaining('names no servers'),
     });
     second.licenseFile = 'not a license';
     expect(await reload(cluster, second)).toMatchObject({

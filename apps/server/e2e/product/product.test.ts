@@ -1,0 +1,85 @@
+import { once } from 'node:events';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { openLicense } from '@lic/client';
+import { fileLicenseStore, hostHere } from '@lic/client/node';
+import { build } from 'esbuild';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { startTestServer, type TestServer } from '../../src/test-server/index.ts';
+import { RunningProcess } from '../../src/testing/lic-process.ts';
+import { lic } from '../../src/testing/printed.ts';
+import { TemporaryFolder } from '../../src/testing/temporary-folder.ts';
+
+let folder: TemporaryFolder;
+const product = (...args: readonly string[]) => new RunningProcess(process.execPath, folder.at('product.cjs'), ...args);
+/** Longer than a test, so no seat is freed by its hold. */
+const feature = { name: 'compare', version: '1.0', count: 1, leaseSeconds: 3_600 };
+
+beforeAll(async () => {
+  folder = await TemporaryFolder.make();
+  await build({
+    entryPoints: [join(import.meta.dirname, 'product.ts')],
+    outfile: folder.at('product.cjs'),
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    conditions: ['@lic/source'],
+  });
+});
+afterAll(() => folder[Symbol.asyncDispose]());
+
+describe('a product gives its seat back, and keeps its exit code', () => {
+  const expectFree = (server: TestServer) =>
+    expect(server.client().checkout('compare', { wait: 60_000 })).resolves.toBeDefined();
+
+  it.each([
+    ['exit', 'webServers', 7],
+    ['throw', 'servers', 1],
+  ] as const)('on %s, with %s', async (ending, servers, code) => {
+    await using server = await startTestServer({ features: [feature] });
+    expect(await product(server.vendorKey, ...server[servers], ending).ended()).toBe(code);
+    await expectFree(server);
+  });
+
+  it('when its worker exits', async () => {
+    await using server = await startTestServer({ features: [feature] });
+    const argv = [server.vendorKey, ...server.servers, 'exit'];
+    expect(await once(new Worker(folder.at('product.cjs'), { argv, execArgv: [] }), 'exit')).toEqual([7]);
+    await expectFree(server);
+  });
+});
+
+it('lic checkout does not wait for a server that refuses connections', async () => {
+  await using server = await startTestServer({ features: [feature] });
+  await server.kill();
+  const { code, stdout } = await lic('checkout', 'compare', '--servers', ...server.servers, '--json');
+  expect([code, stdout]).toEqual([1, expect.stringContaining('No license server could be reached. ')]);
+});
+
+it('a trial is signed, inspected, and used by one process at a time', async () => {
+  const { hostId } = await hostHere();
+  const [terms, file] = [folder.at('terms.json'), folder.at('trial.lic')];
+  await writeFile(
+    terms,
+    JSON.stringify({ vendor: 'acme', licensee: 'Ann', servers: [], hostId, features: [{ ...feature, days: 30 }] }),
+  );
+  await lic('keygen', '-o', folder.path);
+  expect((await lic('sign', terms, '-k', folder.at('vendor.key'), '-o', file)).stderr).toContain('needs no servers');
+  const { stdout } = await lic('inspect', file);
+  expect(stdout).toContain('trial license');
+  expect(stdout).toContain('30 days from first use');
+  expect(stdout).toContain(hostId ?? 'any machine');
+
+  const vendorKey = await readFile(folder.at('vendor.pub'), 'utf8');
+  await using other = product(vendorKey, file);
+  await other.line('holding');
+  await using license = await openLicense({
+    text: await readFile(file),
+    vendorKey,
+    store: fileLicenseStore(`${file}.store`),
+  });
+  await expect(license.checkout('compare')).rejects.toMatchObject({ code: 'NO_SEATS' });
+  await other.stop('SIGKILL');
+  expect((await license.checkout('compare')).holds).toBe(true);
+});
