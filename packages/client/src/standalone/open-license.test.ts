@@ -142,7 +142,7 @@ describe('processes that share a store', () => {
     const { start } = await machineWith(
       { sharedBy: ['user'], vendorData: 'pro' },
       { name: 'credits', count: 5, tokens },
-      { name: 'export', count: 3, metered: 'day' },
+      { name: 'export', count: 3, metered: 'day', days: 7 },
     );
     const [one, other] = [await start(), await start()];
     const { share } = await one.checkout('compare');
@@ -158,6 +158,7 @@ describe('processes that share a store', () => {
     expect((await one.consume('export', { count: 3 })).left).toBe(0);
     expect(await codeOf(other.consume('export'))).toBe('USED_UP');
     expect((await (await start(1)).consume('export')).left).toBe(2);
+    expect(await codeOf((await start(7)).consume('export'))).toBe('EXPIRED');
   });
 });
 

@@ -9,6 +9,7 @@ const meteredFields: ReadonlySet<string> = new Set([
   'metered',
   'startsAt',
   'expiresAt',
+  'days',
   'graceDays',
   'overdraft',
   'supportedUntil',
