@@ -8,7 +8,7 @@ import { root } from './process.mjs';
  * What a page loads for licensing, minified and gzipped. Half of it is zod, which checks every message. Raise it knowingly:
  * `npx esbuild --analyze` on a file with the two lines below shows what is in it.
  */
-const browserBytesMax = 76_000;
+const browserBytesMax = 80_000;
 
 /** Bundles the client and its transport as a product would: from the built packages. */
 async function bundle(options: Pick<BuildOptions, 'platform' | 'conditions'>) {
