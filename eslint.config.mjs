@@ -81,6 +81,7 @@ const oneRuntime = {
 
 const exempt = [
   'packages/runtime/**',
+  'apps/server/src/test-server/unfaked-runtime.ts',
   ...testFileGlobs,
   '**/*.config.ts',
   '**/bench/**',

@@ -41,6 +41,7 @@ describe.each([...folderOf])('%s', (name, folder) => {
     const { references = [] } = read(`${folder}/tsconfig.json`);
     const referenced = references.map(({ path }: { path: string }) => join(folder, path));
     const dependencies = [...ours(manifest.dependencies), ...ours(manifest.devDependencies)];
-    expect(referenced.sort()).toEqual(dependencies.sort());
+    // The server's project emits nothing, so it can't be referenced. Tests of the examples read its sources.
+    expect(referenced.sort()).toEqual(dependencies.filter((one) => one !== 'apps/server').sort());
   });
 });

@@ -1,4 +1,3 @@
-/* eslint-disable no-restricted-imports -- This file is a runtime. */
 import { performance } from 'node:perf_hooks';
 import * as timers from 'node:timers';
 import type { Runtime } from '@lic/interfaces';
