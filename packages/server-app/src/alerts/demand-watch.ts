@@ -76,7 +76,7 @@ export class DemandWatch {
       .slice(0, alertLimits.firingPerCodeMax)
       .filter(({ sinceMs }) => nowMs - sinceMs >= poolFullMs)
       .map(({ feature, name }) =>
-        notice('POOL_FULL', `Nothing of ${name} has been free for more than ${span(poolFullMs)}.`, {
+        notice('POOL_FULL', `${name} has been fully in use for more than ${span(poolFullMs)}.`, {
           about: name,
           feature,
         }),
