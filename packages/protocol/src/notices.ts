@@ -18,9 +18,9 @@ export function noticeAt(server: string, one: Notice): Notice {
   return { ...one, id: `${one.id}@${server}`, server };
 }
 
-/** A notice of an earlier release, which has only sentences. Their numbers change while the cause lasts. */
+/** A notice of an earlier release, which has only sentences. Counts in them change while the cause lasts. */
 export function noticeFromSentence(sentence: string): Notice {
-  return notice('OTHER', sentence, { about: sentence.replaceAll(/\b(?<!-)\d+\b/g, '#') });
+  return notice('OTHER', sentence, { about: sentence.replaceAll(/(?<=^| )\d+(?=[.:]?(?: |$))/g, '#') });
 }
 
 /** The text of a notice, after the name of its server. */

@@ -84,6 +84,12 @@ it('names no rank of a server in control that the license in force has replaced'
   );
 });
 
+it('says for each address why no server was reached', () => {
+  const notices = ['tcp://10.0.0.1:7411: refused', 'tcp://10.0.0.2:7411: refused'];
+  const text = shownFor([{ state: 'unreachable' }, { state: 'unreachable' }], { quorum: false, notices });
+  expect(text).toContain(`unknown.\n! ${notices.join('\n! ')}\n\n`);
+});
+
 it('gives advice for the report of an earlier release, which has only states and sentences', () => {
   const text = shownFor([{}, { state: 'unreachable' }, { trouble: 'No space left for the log.' }], {
     notices: ['Old words.'],
