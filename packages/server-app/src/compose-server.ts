@@ -228,7 +228,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     ...context,
     addresses: options.checksAddresses === true ? new AddressCheck({ ...context, transports }) : undefined,
     control: () => server.member?.control.gained,
-    notices: () => [...relayWatch.notices(), ...demand.notices()],
+    notices: () => [...relayWatch.notices(hub.relayed()), ...demand.notices()],
     areNamesPublic: options.areNamesPublic,
     relayed: () => hub.relayed(),
     relayedBy: (session) => sessions()?.relayedBy(session),
@@ -236,10 +236,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
   const alerts = new AlertService({ ...context, demand, report: () => reports.report(true) });
   const relays = new Relays({
     ...context,
-    accept: (connection, relayedBy) => {
-      relayWatch.accepted(connection, relayedBy.peer);
-      hub.acceptRelayed(connection, relayedBy);
-    },
+    accept: (connection, relayedBy) => hub.acceptRelayed(connection, relayedBy),
     onEnded: (client) => announcer.relayEnded(client),
   });
   const announcer = new LeaderAnnouncer({ status, relays, broadcast: (message) => hub.broadcast(message) });
@@ -283,7 +280,10 @@ export function composeServer({ options, transports, backend, supervisor, recove
       },
       greeted: (link, welcome) => announcer.tellNewcomer(link, welcome),
       mayBeLong: (sender) => administrators.mayBeLong(sender),
-      message: (link, message): Promise<void> | undefined => router.receive(link, message),
+      message: (link, message): Promise<void> | undefined => {
+        if (link.relayedBy !== undefined) relayWatch.heard(link.relayedBy);
+        return router.receive(link, message);
+      },
       closed: (link, reason) => {
         relays.closed(link);
         sessions()?.linkClosed(link, reason);

@@ -95,7 +95,7 @@ describe('a client that reaches a stand-by alone', () => {
     await cluster.during(Promise.all([client.checkout('compare'), direct.checkout('compare')]));
     await cluster.run(170_000);
     expect((await cluster.status(cluster.server(1))).notices).toEqual([]);
-    await cluster.run(11_000);
+    await cluster.run(35_000);
     for (const server of cluster.servers) {
       const report = await cluster.status(server);
       expect(new Set(relayedBy(report))).toEqual(new Set(['secondary-1', undefined]));
@@ -104,6 +104,14 @@ describe('a client that reaches a stand-by alone', () => {
         expect.stringContaining('1 client reaches primary only through secondary-1: is a firewall'),
       ]);
     }
+  });
+
+  it('is no reason for a notice if it has been idle since the way is free again', async () => {
+    const { cluster, client } = await barred('primary', 'secondary-2');
+    await cluster.during((await cluster.during(client.checkout('compare'))).checkin());
+    cluster.network.heal();
+    await cluster.run(181_000);
+    expect((await cluster.status(cluster.server(1))).notices).toEqual([]);
   });
 
   it('goes over to the server in control once it can, and nothing is lost on the way', async () => {
