@@ -12,7 +12,9 @@ const folders = (names) => `^(${names.join('|')})/`;
 
 /** The two rules of one package: what its sources may import, and what its tests may import besides. */
 const importTable = Object.entries(mayImport).flatMap(([folder, allowed]) => {
-  const never = Object.keys(mayImport).filter((name) => !/^packages\/(?!simulator)/.test(name) && name !== folder);
+  const never = Object.keys(mayImport).filter(
+    (name) => !/^(packages\/(?!simulator)|apps\/console$)/.test(name) && name !== folder,
+  );
   /** @type {(name: string, from: object, to: object) => import('dependency-cruiser').IForbiddenRuleType} */
   const rule = (name, from, to) => ({
     name: `${folder.split('/')[1]}-${name}`,

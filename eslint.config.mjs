@@ -82,6 +82,7 @@ const oneRuntime = {
 const exempt = [
   'packages/runtime/**',
   'apps/server/src/test-server/unfaked-runtime.ts',
+  'apps/console/src/page/clock.ts',
   ...testFileGlobs,
   '**/*.config.ts',
   '**/bench/**',
@@ -93,7 +94,7 @@ const exempt = [
 export default defineConfig(
   { ignores: ['**/dist/**', '**/coverage/**', '**/fixture/**', '**/*.mjs', '**/*.js'] },
   {
-    files: ['**/*.ts'],
+    files: ['**/*.{ts,tsx}'],
     ignores: exempt,
     linterOptions: { reportUnusedDisableDirectives: 'error' },
     languageOptions: { parser },
@@ -109,7 +110,7 @@ export default defineConfig(
     },
   },
   {
-    files: browserPackages.map((name) => `packages/${name}/src/**`),
+    files: [...browserPackages.map((name) => `packages/${name}/src/**`), 'apps/console/src/**'],
     ignores: [...exempt, '**/node.ts', '**/node/**'],
     rules: { 'no-restricted-globals': ['error', ...restrictedGlobals([...timers, 'performance']), ...nodeGlobals] },
   },

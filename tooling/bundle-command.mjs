@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
+import { bundleConsole } from './bundle-console.mjs';
 import { root } from './process.mjs';
 
 /** The folder of the package `@lic/server`. */
@@ -18,6 +19,7 @@ export const commandScript = 'dist/command/lic.cjs';
  * @param {string} [folder] Another folder than the package's gets a copy of `bin`, too.
  */
 export const bundleCommand = async (folder = serverFolder) => {
+  await bundleConsole();
   const { outputFiles } = await build({
     absWorkingDir: root,
     entryPoints: [join(serverFolder, 'src/main.ts')],

@@ -20,6 +20,7 @@ export const mayImport = {
   'packages/server-app': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/http-api': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/simulator': 'everything',
+  'apps/console': ['packages/interfaces', 'packages/protocol', 'packages/http-api'],
   'apps/server': 'everything',
   'examples/browser-compare': ['packages/client', 'packages/transport-ws'],
   'examples/compare-service': ['packages/client', 'packages/transport-tcp', 'packages/transport-ws'],

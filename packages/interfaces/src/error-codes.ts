@@ -94,6 +94,7 @@ export const errorCodes = [
   'NOT_OPEN_YET',
   'NOT_READY',
   'NO_AGENT',
+  'NO_ANSWER',
   'NO_QUORUM',
   'NO_SEATS',
   'NO_SERVER',

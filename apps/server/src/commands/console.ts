@@ -1,3 +1,4 @@
+import { consoleFiles } from '@lic/console';
 import { httpApi } from '@lic/http-api';
 import { serveLocally } from '../console/local-console.ts';
 import { openBrowser } from '../console/open-browser.ts';
@@ -16,7 +17,11 @@ export interface ConsoleOptions extends AdminOptions {
 /** `lic console`: serves the console on this machine until it is interrupted. */
 export async function openConsole(options: ConsoleOptions): Promise<number> {
   using triad = new TriadLink(await resolveServers(options), await resolveAccess(options));
-  await using local = await serveLocally(httpApi({ version: productVersion }), triad, options.port ?? 0);
+  await using local = await serveLocally(
+    httpApi({ version: productVersion, assets: consoleFiles }),
+    triad,
+    options.port ?? 0,
+  );
   const stopped = new Promise((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, resolve);
   });

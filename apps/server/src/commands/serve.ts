@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { consoleFiles } from '@lic/console';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { readServerConfig, type ServerConfig } from '../config/server-config.ts';
@@ -38,7 +39,13 @@ export async function serve(options: ServeOptions): Promise<number> {
   if (config.allowShortLeases) logger.warn('leases under 10 s are honoured (allowShortLeases): for tests only');
   const compose = async () => {
     live = await LiveSettings.read(config);
-    return composeServer(config, { isNew: options.new === true, logger, live, usageReader: processReader });
+    return composeServer(config, {
+      isNew: options.new === true,
+      logger,
+      live,
+      usageReader: processReader,
+      assets: consoleFiles,
+    });
   };
   const server = await oncePossible(compose, { runtime, logger, stopped });
   const started = server.start();

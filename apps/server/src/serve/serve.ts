@@ -1,6 +1,6 @@
 import { nodeFileSystem } from '@lic/consensus';
 import { ed25519Scheme } from '@lic/core';
-import { httpApi } from '@lic/http-api';
+import { type HttpApiOptions, httpApi } from '@lic/http-api';
 import { type ConsensusTiming, errorMessage, type Logger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { type ClientLimits, createServer, type Server, type UsageReader } from '@lic/server-app';
@@ -25,6 +25,8 @@ export async function composeServer(
     readonly live?: LiveSettings;
     /** Makes the reader of the usage record. Only `lic` itself can start another process for it. */
     readonly usageReader?: (folder: string) => UsageReader;
+    /** The files of the console, which only `lic` itself contains. */
+    readonly assets?: HttpApiOptions['assets'];
   },
 ): Promise<Server> {
   const { license, vendorKey, identity, data } = config;
@@ -42,7 +44,7 @@ export async function composeServer(
     logger: options.logger,
     transports: live.transports,
     meter: metrics,
-    http: httpApi({ version: productVersion, metrics: () => metrics.text() }),
+    http: httpApi({ version: productVersion, metrics: () => metrics.text(), assets: options.assets }),
     ...(await logOptions(config)),
     scheme: ed25519Scheme,
     identity: await usable('identity', identity, 'a key file made by lic identity', readIdentity(identity)),

@@ -1,0 +1,111 @@
+import type {
+  ActPage,
+  DenialPage,
+  Failure,
+  GrantPage,
+  History,
+  Licenses,
+  Me,
+  Outcome,
+  QueuePage,
+  Usage,
+} from '@lic/http-api';
+import { LicError } from '@lic/interfaces';
+import type { ControlRequest } from '@lic/protocol';
+import { createParser, type EventSourceMessage } from 'eventsource-parser';
+
+/** What each path of the API answers. */
+export interface Answers {
+  readonly me: Me;
+  readonly licenses: Licenses;
+  readonly grants: GrantPage;
+  readonly queue: QueuePage;
+  readonly denials: DenialPage;
+  readonly history: History;
+  readonly usage: Usage;
+  readonly acts: ActPage;
+}
+
+/** Parameters of an address. Empty ones are left out, and a list repeats its name. */
+export type Query = Readonly<Record<string, string | number | readonly string[] | undefined>>;
+
+export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
+
+/** A query with its question mark; empty if it has no parameters. */
+export function queryText(query: Query): string {
+  const pairs = Object.entries(query).flatMap(([name, value = '']) =>
+    value === '' ? [] : [value].flat().map((one) => [name, String(one)]),
+  );
+  return pairs.length === 0 ? '' : `?${new URLSearchParams(pairs)}`;
+}
+
+/** Whether nobody can read along on the way to this address: it has TLS, or is on this machine. */
+export function isPrivate(address: string): boolean {
+  const { protocol, hostname } = new URL(address);
+  return protocol === 'https:' || /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
+}
+
+/** The HTTP API of one server. Requests fail with the server's `LicError`, or with `NO_ANSWER`. */
+export class Endpoint {
+  /** Ends with a slash. */
+  readonly address: string;
+  readonly #fetch: Fetch;
+  readonly #headers: Readonly<Record<string, string>>;
+
+  /** The token is sent only if the address {@link isPrivate}. */
+  constructor(fetch: Fetch, address: string, token?: string) {
+    this.address = address;
+    this.#fetch = fetch;
+    this.#headers = token !== undefined && isPrivate(address) ? { authorization: `Bearer ${token}` } : {};
+  }
+
+  get hasToken(): boolean {
+    return 'authorization' in this.#headers;
+  }
+
+  async get<Path extends keyof Answers>(path: Path, query: Query, signal?: AbortSignal): Promise<Answers[Path]> {
+    return bodyOf(await this.#request(path + queryText(query), { signal }));
+  }
+
+  async usageCsv(query: Query): Promise<Blob> {
+    return (await this.#request(`usage.csv${queryText(query)}`, {})).blob();
+  }
+
+  async admin({ verb, ...fields }: ControlRequest, signal?: AbortSignal): Promise<Outcome> {
+    const body = new Blob([JSON.stringify(fields)], { type: 'application/json' });
+    return bodyOf(await this.#request(`admin/${verb}`, { method: 'POST', body, signal }));
+  }
+
+  /** Yields the events in each part of the stream that arrives. A sign of life has none. `EventSource` can't send a token. */
+  async *events(signal: AbortSignal): AsyncGenerator<readonly EventSourceMessage[]> {
+    const { body } = await this.#request('events', { signal });
+    if (body === null) return;
+    const events: EventSourceMessage[] = [];
+    const parser = createParser({ onEvent: (event) => events.push(event) });
+    const decoder = new TextDecoder();
+    const reader = body.getReader();
+    for (let part = await reader.read(); !part.done; part = await reader.read()) {
+      parser.feed(decoder.decode(part.value, { stream: true }));
+      yield events.splice(0);
+    }
+  }
+
+  async #request(path: string, init: RequestInit): Promise<Response> {
+    const url = `${this.address}api/v1/${path}`;
+    const response = await this.#fetch(url, { ...init, headers: this.#headers, credentials: 'omit' }).catch(
+      (cause: unknown) => {
+        throw new LicError('NO_ANSWER', 'The server did not answer.', { cause, retryable: true });
+      },
+    );
+    if (response.ok) return response;
+    // A proxy in between answers in its own way.
+    const failure = await bodyOf<Failure>(response).catch((): Partial<Failure> => ({}));
+    const { code = 'NO_ANSWER', message = `The answer has HTTP status ${response.status}.`, ...options } = failure;
+    throw new LicError(code, message, options);
+  }
+}
+
+/** Servers make their answers from the schemas that these types come from. Checking them again would triple the size of the page. */
+function bodyOf<Body>(response: Response): Promise<Body> {
+  return response.json() as Promise<Body>;
+}

@@ -1,0 +1,40 @@
+import type { StatusEvent } from '@lic/http-api';
+
+export type Pool = StatusEvent['pools'][number];
+
+export const poolKey = ({ feature, version }: Pick<Pool, 'feature' | 'version'>): string => `${feature} ${version}`;
+
+/** Replaces the pools that have changed. Without any it returns the same list, so nothing is sorted again. */
+export function withChangedPools(pools: Pool[], changed: readonly Pool[]): Pool[] {
+  if (changed.length === 0) return pools;
+  const byKey = new Map(changed.map((pool) => [poolKey(pool), pool]));
+  return pools.map((pool) => byKey.get(poolKey(pool)) ?? pool);
+}
+
+/** The pools whose names have all the words, in any case. A suite and a pool of tokens are found by their features too. */
+export function findPools(pools: readonly Pool[], search: string): readonly Pool[] {
+  const words = search.toLowerCase().split(/\s+/);
+  return pools.filter((pool) => {
+    const text = [poolKey(pool), ...coveredBy(pool)].join(' ').toLowerCase();
+    return words.every((word) => text.includes(word));
+  });
+}
+
+/** The other features that take seats of this pool. */
+export function coveredBy({ suite = [], tokens = [] }: Pool): readonly string[] {
+  return [...suite, ...tokens].map(({ name }) => name);
+}
+
+/** The part of the licensed seats that is in use or waited for: above 1 with a queue. */
+export function demandOf({ count, inUse, queued }: Pool): number {
+  return count === 'uncounted' || count === 0 ? 0 : (inUse + queued) / count;
+}
+
+const names = new Intl.Collator('en', { numeric: true });
+const endMsOf = ({ expiresAt }: Pool) => (expiresAt === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(expiresAt));
+
+export const poolOrders = {
+  name: (a, b) => names.compare(a.feature, b.feature),
+  demand: (a, b) => demandOf(b) - demandOf(a),
+  end: (a, b) => endMsOf(a) - endMsOf(b),
+} satisfies Record<string, (a: Pool, b: Pool) => number>;

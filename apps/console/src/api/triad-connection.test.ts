@@ -1,0 +1,100 @@
+import { createVirtualWorld } from '@lic/testkit';
+import { expect, it } from 'vitest';
+import { connectionLimits, TriadConnection } from './triad-connection.ts';
+
+// The tests in apps/server/e2e/console have real servers. These are for the failures that are hard to arrange there.
+
+const { silenceMs, withoutQuorumMs } = connectionLimits;
+
+function setUp(origins = ['https://a', 'https://b', 'https://c']) {
+  const world = createVirtualWorld({ seed: 1 });
+  const clock = world.runtime('page');
+  const servers = origins.map((origin) => ({ origin, quorum: true, isSilent: false, knowsToken: true, tokensSeen: 0 }));
+  const streamOf = (server: (typeof servers)[number], signal?: AbortSignal | null) =>
+    new ReadableStream<Uint8Array>({
+      start(controller) {
+        signal?.addEventListener('abort', () => controller.error(signal.reason));
+        const send = () => {
+          if (signal?.aborted || server.isSilent) return;
+          controller.enqueue(
+            new TextEncoder().encode(`event: status\ndata: {"quorum":${server.quorum},"pools":[]}\n\n`),
+          );
+          clock.setTimer(1_000, send);
+        };
+        send();
+      },
+    });
+  const connection = new TriadConnection({
+    home: `${origins[0]}/`,
+    clock,
+    async fetch(url, { headers, signal }) {
+      const server = servers.find(({ origin }) => url.startsWith(origin))!;
+      const hasToken = new Headers(headers).has('authorization');
+      if (hasToken) server.tokensSeen++;
+      if (hasToken && !server.knowsToken) return Response.json({ code: 'UNAUTHORIZED' }, { status: 401 });
+      return url.endsWith('/me')
+        ? Response.json({ server: server.origin, origins })
+        : new Response(streamOf(server, signal));
+    },
+  });
+  return { world, connection, servers, first: servers[0]! };
+}
+
+it('leaves a server that is cut off from the other two', async () => {
+  const { world, connection, first } = setUp();
+  first.quorum = false;
+  connection.start();
+  await world.run({ forMs: 10 * withoutQuorumMs });
+  expect(connection.current.me.server).toBe('https://b');
+  expect(connection.status.value?.quorum).toBe(true);
+});
+
+it('stays with its server through an election', async () => {
+  const { world, connection, first } = setUp();
+  first.quorum = false;
+  connection.start();
+  await world.run({ forMs: withoutQuorumMs / 2 });
+  first.quorum = true;
+  await world.run({ forMs: 10 * withoutQuorumMs });
+  expect(connection.current.me.server).toBe('https://a');
+});
+
+it('says soon that its report is old when all servers fall silent', async () => {
+  const { world, connection, servers, first } = setUp();
+  connection.start();
+  await world.run({ forMs: 500 });
+  for (const server of servers) server.isSilent = true;
+  await world.run({ forMs: 2 * silenceMs });
+  expect(connection.outage.value).toBeDefined();
+  first.isSilent = false;
+  await world.run({ forMs: 3 * silenceMs });
+  expect(connection.outage.value).toBeUndefined();
+});
+
+it('sends no token to a server of the triad without TLS', async () => {
+  const { world, connection, servers, first } = setUp(['http://127.0.0.1', 'http://b']);
+  first.isSilent = true;
+  connection.setToken('secret');
+  await world.run({ forMs: 2 * silenceMs });
+  expect(connection.current).toMatchObject({ me: { server: 'http://b' }, isTokenUnused: true });
+  expect(servers.map(({ tokensSeen }) => tokensSeen > 0)).toEqual([true, false]);
+});
+
+it('does not repeat a token that was refused', async () => {
+  const { world, connection, servers } = setUp();
+  for (const server of servers) Object.assign(server, { knowsToken: false, quorum: false });
+  connection.setToken('secret');
+  await world.run({ forMs: 10 * withoutQuorumMs });
+  expect(servers.map(({ tokensSeen }) => tokensSeen)).toEqual([1, 1, 1]);
+});
+
+it('tries a token again once a restarted server has a quorum, and knows the administrators', async () => {
+  const { world, connection, first } = setUp();
+  Object.assign(first, { knowsToken: false, quorum: false });
+  connection.setToken('secret');
+  await world.run({ forMs: 500 });
+  expect(connection.current.isTokenUnused).toBe(true);
+  Object.assign(first, { knowsToken: true, quorum: true });
+  await world.run({ forMs: silenceMs });
+  expect(connection.current.isTokenUnused).toBe(false);
+});

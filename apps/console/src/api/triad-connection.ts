@@ -1,0 +1,185 @@
+import type { Me, Outcome, StatusEvent } from '@lic/http-api';
+import { errorCode, errorMessage, LicError, type Runtime, type Timer } from '@lic/interfaces';
+import type { ControlRequest } from '@lic/protocol';
+import { batch, computed, signal } from '@preact/signals';
+import { Endpoint, type Fetch } from './endpoint.ts';
+import { withChangedPools } from './pools.ts';
+
+export const connectionLimits = {
+  /** A server gives a sign of life every second. One that is silent for so long counts as lost. */
+  silenceMs: 6_000,
+  /** A server without a quorum may be the only one that is cut off, so the others are asked after this time. */
+  withoutQuorumMs: 5_000,
+  /** Before the next server is tried. */
+  nextServerMs: 100,
+  /** The same, once all of them have failed. */
+  retryMs: 1_000,
+} as const;
+
+const tokenRefusals = ['UNAUTHORIZED', 'TLS_REQUIRED', 'ORIGIN_REFUSED'];
+
+/** The time for which the page follows one server. */
+export interface Session {
+  readonly endpoint: Endpoint;
+  readonly me: Me;
+  /** The reader has a token, but this server has refused it or has no TLS. */
+  readonly isTokenUnused: boolean;
+  /** Aborted when the session ends. */
+  readonly signal: AbortSignal;
+}
+
+export interface ConnectionOptions {
+  /** Where the page was loaded from, with a slash at its end. */
+  readonly home: string;
+  readonly fetch: Fetch;
+  readonly clock: Pick<Runtime, 'now' | 'setTimer'>;
+}
+
+/** Follows the event stream of one server of the triad, and goes on with another when that one is lost or cut off. */
+export class TriadConnection {
+  /** The latest report. It stays while no server answers. */
+  readonly status = signal<StatusEvent | undefined>(undefined);
+  /** Changes when a list may have changed, which takes an entry in the log. Reports change more often, with clocks and disks. */
+  readonly revision = computed(() => this.status.value?.servers.map(({ lastApplied }) => lastApplied).join());
+  readonly session = signal<Session | undefined>(undefined);
+  /** Set once all servers have failed in a row, or two were silent: why, and when one was last heard. */
+  readonly outage = signal<{ readonly reason: string; readonly heardMs: number | undefined } | undefined>(undefined);
+  readonly token = signal<string | undefined>(undefined);
+
+  readonly #options: ConnectionOptions;
+  /** The first one is followed, or tried next. */
+  #addresses: readonly string[];
+  /** Servers that have refused the token. They do not get it again, because they lock out who keeps guessing. */
+  readonly #refusing = new Set<string>();
+  #attempt: AbortController | undefined;
+  #pause: Timer | undefined;
+  #failures = 0;
+  #heardMs: number | undefined;
+
+  constructor(options: ConnectionOptions) {
+    this.#options = options;
+    this.#addresses = [options.home];
+  }
+
+  /** Connects, in place of any connection that there is. */
+  start(): void {
+    this.stop();
+    const attempt = new AbortController();
+    this.#attempt = attempt;
+    void this.#follow(attempt).then(
+      () => this.#tryNext(attempt, 'The server has ended the connection.'),
+      (error: unknown) => this.#tryNext(attempt, errorMessage(error)),
+    );
+  }
+
+  stop(): void {
+    this.#pause?.cancel();
+    this.#attempt?.abort();
+    this.#attempt = undefined;
+  }
+
+  get isStopped(): boolean {
+    return this.#attempt === undefined;
+  }
+
+  /** Goes on with this token, or without one. */
+  setToken(token: string | undefined): void {
+    this.token.value = token;
+    this.#refusing.clear();
+    this.start();
+  }
+
+  /** Throws `UNAUTHORIZED`, and changes nothing, unless the server knows the token. */
+  async signIn(token: string): Promise<void> {
+    if (!/^[!-~]+$/.test(token)) throw new LicError('UNAUTHORIZED', 'A token is one line without spaces.');
+    await new Endpoint(this.#options.fetch, this.current.endpoint.address, token).get('me', {}, this.current.signal);
+    this.setToken(token);
+  }
+
+  /** Sends a verb once. It is not repeated at another server, since it may have been carried out. */
+  admin(request: ControlRequest): Promise<Outcome> {
+    return this.current.endpoint.admin(request, this.current.signal);
+  }
+
+  /** The latest session. Throws `NO_ANSWER` before the first one. */
+  get current(): Session {
+    const session = this.session.value;
+    if (session === undefined) throw new LicError('NO_ANSWER', 'No server has answered yet.', { retryable: true });
+    return session;
+  }
+
+  async #follow(attempt: AbortController): Promise<void> {
+    const { clock, home } = this.#options;
+    const [address = home] = this.#addresses;
+    const token = this.#refusing.has(address) ? undefined : this.token.value;
+    const leaveIn = (delayMs: number) => clock.setTimer(delayMs, () => attempt.abort());
+    let silence = leaveIn(connectionLimits.silenceMs);
+    let withoutQuorum: Timer | undefined;
+    try {
+      const session = await this.#open(address, token, attempt.signal);
+      for await (const events of session.endpoint.events(attempt.signal)) {
+        silence.cancel();
+        silence = leaveIn(connectionLimits.silenceMs);
+        this.#heardMs = clock.now();
+        for (const { event, data } of events)
+          if (event === 'status' || event === 'change') this.#take(session, event, JSON.parse(data) as StatusEvent);
+        if (this.status.value?.quorum === false && session.me.origins.length > 1)
+          withoutQuorum ??= leaveIn(connectionLimits.withoutQuorumMs);
+        else {
+          withoutQuorum?.cancel();
+          withoutQuorum = undefined;
+        }
+      }
+    } finally {
+      silence.cancel();
+      withoutQuorum?.cancel();
+    }
+  }
+
+  /** A server that refuses the token still shows what everybody may see. */
+  async #open(address: string, token: string | undefined, signal: AbortSignal): Promise<Session> {
+    const { home, fetch } = this.#options;
+    const endpoint = new Endpoint(fetch, address, token);
+    try {
+      const me = await endpoint.get('me', {}, signal);
+      const all = [...new Set([home, ...me.origins.map((origin) => `${origin}/`), address])];
+      this.#addresses = rotated(all, all.indexOf(address));
+      return { endpoint, me, signal, isTokenUnused: this.token.value !== undefined && !endpoint.hasToken };
+    } catch (error) {
+      if (token === undefined || !tokenRefusals.includes(errorCode(error))) throw error;
+      const session = await this.#open(address, undefined, signal);
+      this.#refusing.add(address);
+      return session;
+    }
+  }
+
+  #take(session: Session, event: 'status' | 'change', report: StatusEvent): void {
+    const pools = event === 'status' ? report.pools : withChangedPools(this.status.value?.pools ?? [], report.pools);
+    const isQuorumBack = report.quorum && (this.status.value?.quorum === false || this.outage.value !== undefined);
+    this.#failures = 0;
+    batch(() => {
+      this.status.value = { ...report, pools };
+      this.session.value = session;
+      this.outage.value = undefined;
+    });
+    // A restarted server knows no administrators until it has a quorum.
+    if (isQuorumBack && this.#refusing.size > 0) this.setToken(this.token.value);
+  }
+
+  #tryNext(attempt: AbortController, reason: string): void {
+    if (attempt !== this.#attempt) return;
+    attempt.abort();
+    const { clock } = this.#options;
+    const { silenceMs, retryMs, nextServerMs } = connectionLimits;
+    // The end of a stream counts too, so its server has been tried again by then.
+    const haveAllFailed = ++this.#failures > this.#addresses.length;
+    const isLongAgo = clock.now() - (this.#heardMs ?? Infinity) > 2 * silenceMs;
+    if (haveAllFailed || isLongAgo) this.outage.value = { reason, heardMs: this.#heardMs };
+    this.#addresses = rotated(this.#addresses, 1);
+    this.#pause = clock.setTimer(haveAllFailed ? retryMs : nextServerMs, () => this.start());
+  }
+}
+
+function rotated(all: readonly string[], first: number): readonly string[] {
+  return [...all.slice(first), ...all.slice(0, first)];
+}

@@ -1,0 +1,56 @@
+import * as z from 'zod/mini';
+
+// The protocol leaves the result of a verb untyped. These are the fields that the page reads.
+
+const seats = z.union([z.number(), z.literal('uncounted')]);
+const texts = z.array(z.string());
+const holder = { user: z.string(), host: z.string(), feature: z.string() };
+
+/** Of `reload` with `dryRun`, unless the license is in force already. */
+export const reloadPreviewSchema = z.object({
+  added: texts,
+  replaced: texts,
+  removed: texts,
+  pools: z.array(
+    z.object({
+      feature: z.string(),
+      version: z.string(),
+      before: seats,
+      after: seats,
+      inUse: z.number(),
+      over: z.number(),
+      ends: z.optional(z.boolean()),
+      inGrace: z.optional(z.boolean()),
+      drops: z.optional(texts),
+    }),
+  ),
+  grantsEnding: z.optional(z.number()),
+  holders: z.array(z.object({ ...holder, count: z.number() })),
+});
+
+export const policyIssuesSchema = z.array(z.object({ line: z.number(), message: z.string() }));
+
+/** Of `policyCheck`. */
+export const policyPreviewSchema = z.object({
+  added: texts,
+  removed: texts,
+  areGroupsChanged: z.boolean(),
+  denied: z.array(z.object({ ...holder, rule: z.object({ line: z.number(), text: z.string() }) })),
+  deniedCount: z.number(),
+  remarks: z._default(policyIssuesSchema, []),
+});
+
+/** Of `policyShow`. */
+export const policySchema = z.object({ text: z.nullable(z.string()) });
+
+/** Of `names`. */
+export const namedSeatsSchema = z.object({
+  seats: z.array(
+    z.object({ version: z.string(), user: z.string(), since: z.string(), isFree: z.optional(z.boolean()) }),
+  ),
+  cut: z.boolean(),
+});
+
+export type ReloadPreview = z.infer<typeof reloadPreviewSchema>;
+export type PolicyPreview = z.infer<typeof policyPreviewSchema>;
+export type PolicyIssues = z.infer<typeof policyIssuesSchema>;

@@ -1,0 +1,19 @@
+import type { Runtime } from '@lic/interfaces';
+import { signal } from '@preact/signals';
+
+const tickMs = 10_000;
+
+/** The browser's clock. `@lic/runtime` starts a worker in a hidden page, which the Content-Security-Policy forbids. */
+export const clock: Pick<Runtime, 'now' | 'setTimer'> = {
+  now: () => Date.now(),
+  setTimer(delayMs, callback) {
+    const timer = setTimeout(callback, delayMs);
+    return { cancel: () => clearTimeout(timer) };
+  },
+};
+
+/** The time, for texts such as "for 5 min". */
+export const nowMs = signal(clock.now());
+setInterval(() => {
+  nowMs.value = clock.now();
+}, tickMs);

@@ -1,0 +1,34 @@
+import { signal } from '@preact/signals';
+import { type Query, queryText } from '../api/endpoint.ts';
+
+export type ViewName = 'overview' | 'seats' | 'holders' | 'usage' | 'license' | 'servers' | 'search';
+
+/** What the address says after `#/`. Filters are part of it, so a link shows others the same. */
+export const route = signal(readAddress());
+
+export const linkTo = (view: ViewName, query: Query = {}): string => `#/${view}${queryText(query)}`;
+
+/** Changes parameters of this view, without a new entry in the browser's history. */
+export function setParameters(changes: Query): void {
+  const { view, parameters } = route.value;
+  history.replaceState(null, '', `#/${view}${queryText({ ...parameters, ...changes })}`);
+  update();
+}
+
+export function goTo(view: ViewName, query?: Query): void {
+  history.pushState(null, '', linkTo(view, query));
+  update();
+}
+
+export function followAddress(): void {
+  addEventListener('hashchange', update);
+}
+
+function update(): void {
+  route.value = readAddress();
+}
+
+function readAddress(): { readonly view: string; readonly parameters: Readonly<Record<string, string>> } {
+  const [, view = 'overview', query] = /^#\/(\w+)(\?.*)?$/.exec(location.hash) ?? [];
+  return { view, parameters: Object.fromEntries(new URLSearchParams(query)) };
+}

@@ -1,0 +1,85 @@
+import { isLicError, type Timer } from '@lic/interfaces';
+import { useEffect, useState } from 'preact/hooks';
+import type { Answers, Endpoint, Query } from '../api/endpoint.ts';
+import { clock } from './clock.ts';
+import { connection } from './connection.ts';
+
+/** After a refusal that says that a retry can help. */
+const retryMs = 2_000;
+/** A changed question waits so long for the next keystroke. */
+const typingMs = 120;
+
+export interface Answer<Value> {
+  readonly value?: Value;
+  readonly error?: unknown;
+  /** The question has changed, and `value` still answers the one before. */
+  readonly isPending: boolean;
+}
+
+export interface AnswerOptions {
+  /** Asks again whenever the event stream tells of a change. Default: true. */
+  readonly isLive?: boolean;
+}
+
+/**
+ * Asks the followed server, and again when `key` or the server changes. Changes that come in during a request lead to one more
+ * request, so a slow server gets no pile of them.
+ */
+export function useAnswer<Value>(
+  key: string,
+  ask: (endpoint: Endpoint, signal: AbortSignal) => Promise<Value>,
+  { isLive = true }: AnswerOptions = {},
+): Answer<Value> {
+  const session = connection.current;
+  const [state, setState] = useState<{ key?: string; value?: Value; error?: unknown }>({});
+
+  useEffect(() => {
+    const unmounted = new AbortController();
+    const signal = AbortSignal.any([unmounted.signal, session.signal]);
+    let isBusy = true;
+    let timer: Timer;
+    const run = async (): Promise<void> => {
+      if (signal.aborted) return;
+      isBusy = true;
+      const asked = connection.revision.peek();
+      try {
+        const value = await ask(session.endpoint, signal);
+        if (!signal.aborted) setState({ key, value });
+      } catch (error) {
+        if (!signal.aborted) setState((before) => ({ ...(before.key === key ? before : { key }), error }));
+        if (isLicError(error) && error.retryable) return runIn(retryMs);
+      }
+      if (isLive && asked !== connection.revision.peek()) return runIn(0);
+      isBusy = false;
+    };
+    const runIn = (delayMs: number): void => {
+      timer = clock.setTimer(delayMs, () => void run());
+    };
+    runIn(state.key === undefined ? 0 : typingMs);
+    const unsubscribe = connection.revision.subscribe(() => {
+      if (isLive && !isBusy) void run();
+    });
+    return () => {
+      unmounted.abort();
+      timer.cancel();
+      unsubscribe();
+    };
+  }, [key, session, isLive]);
+
+  return { ...state, isPending: state.key !== key };
+}
+
+/** {@link useAnswer} for a path of the API. */
+export function useQuery<Path extends keyof Answers>(
+  path: Path,
+  query: Query,
+  options?: AnswerOptions,
+): Answer<Answers[Path]> {
+  return useAnswer(JSON.stringify([path, query]), (endpoint, signal) => endpoint.get(path, query, signal), options);
+}
+
+/** The licenses in force. */
+export function useLicenses(): Answer<Answers['licenses']> {
+  const hash = connection.status.value?.licenseHash ?? '';
+  return useAnswer(hash, (endpoint, signal) => endpoint.get('licenses', {}, signal), { isLive: false });
+}

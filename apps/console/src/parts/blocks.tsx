@@ -1,0 +1,66 @@
+import type { NoticeSeverity } from '@lic/protocol';
+import type { ComponentChildren } from 'preact';
+import { useId } from 'preact/hooks';
+import { Icon } from './icon.tsx';
+
+export type Tone = NoticeSeverity | 'good';
+
+export interface Parent {
+  readonly children?: ComponentChildren;
+}
+
+interface CardProps extends Parent {
+  readonly title: string;
+  /** A line below the title. */
+  readonly note?: ComponentChildren;
+  /** Stands opposite the title. */
+  readonly aside?: ComponentChildren;
+  readonly isMarked?: boolean;
+}
+
+export function Card({ title, note, aside, isMarked, children }: CardProps) {
+  const id = useId();
+  return (
+    <section class={isMarked ? 'card marked' : 'card'} aria-labelledby={id}>
+      <div class="spread">
+        <div class="card-title">
+          <h2 id={id}>{title}</h2>
+          {note && <p class="muted">{note}</p>}
+        </div>
+        {aside}
+      </div>
+      {children}
+    </section>
+  );
+}
+
+export function Badge({ tone = 'neutral', children }: Parent & { readonly tone?: Tone | 'neutral' }) {
+  return (
+    <span class="badge" data-tone={tone}>
+      {children}
+    </span>
+  );
+}
+
+/** With `isAlert` screen readers say it as soon as it appears. */
+export function Callout({ tone, isAlert, children }: Parent & { readonly tone: Tone; readonly isAlert?: boolean }) {
+  return (
+    <div class="callout" data-tone={tone} role={isAlert ? 'alert' : undefined}>
+      <Icon name={tone} />
+      <div>{children}</div>
+    </div>
+  );
+}
+
+/** One large number in a `<dl class="figures">`. The children explain it. */
+export function Figure({ label, value, children }: Parent & { readonly label: string; readonly value: string }) {
+  return (
+    <div class="card">
+      <dt>{label}</dt>
+      <dd class="figure">{value}</dd>
+      <dd>
+        <small>{children}</small>
+      </dd>
+    </div>
+  );
+}

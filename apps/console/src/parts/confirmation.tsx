@@ -1,0 +1,138 @@
+import { errorCode, plain } from '@lic/interfaces';
+import type { ControlRequest } from '@lic/protocol';
+import { signal } from '@preact/signals';
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { connection } from '../page/connection.ts';
+import { route } from '../page/route.ts';
+import { useTask } from '../page/use-task.ts';
+import { Failure } from './loaded.tsx';
+import { Message } from './texts.tsx';
+
+/** Something that is done only after the reader has seen what it will do. */
+export interface Action {
+  /** The text of its buttons. */
+  readonly verb: string;
+  readonly title: string;
+  readonly effect: ComponentChildren;
+  /** Somebody loses something by it. */
+  readonly isHarmful?: boolean;
+  /** A text that it needs. */
+  readonly input?: { readonly label: string; readonly initial?: string; readonly isSecret?: boolean };
+  /** Answers the message to show, if there is one. */
+  run(input: string): Promise<string | undefined>;
+}
+
+// Both outlive the row that they came from, which a live list may remove at any time.
+const pending = signal<Action | undefined>(undefined);
+const outcome = signal<string | undefined>(undefined);
+
+function dismiss(): void {
+  outcome.value = undefined;
+}
+
+/** Sends a verb, and answers the server's message. */
+export const send = async (request: ControlRequest): Promise<string> => (await connection.admin(request)).message;
+
+/** Opens the confirmation of an action. */
+export function ActionButton({
+  action,
+  look = 'small',
+}: {
+  readonly action: Action;
+  readonly look?: 'small' | 'primary' | 'plain';
+}) {
+  const open = () => {
+    dismiss();
+    pending.value = action;
+  };
+  return (
+    <button type="button" class={look} aria-label={plain(action.title)} aria-haspopup="dialog" onClick={open}>
+      {action.verb}
+    </button>
+  );
+}
+
+/** The open confirmation, and what came of the last one. */
+export function Confirmations() {
+  useLayoutEffect(() => route.subscribe(dismiss), []);
+  return (
+    <>
+      {pending.value && <Dialog action={pending.value} />}
+      <div class="toast" role="status">
+        {outcome.value && (
+          <div>
+            <p>
+              <Message text={outcome.value} />
+            </p>
+            <button type="button" class="small" onClick={dismiss}>
+              Close
+            </button>
+          </div>
+        )}
+      </div>
+    </>
+  );
+}
+
+function Dialog({ action }: { readonly action: Action }) {
+  const { verb, title, effect, isHarmful, input } = action;
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [text, setText] = useState(input?.initial ?? '');
+  const task = useTask();
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+
+  const close = () => dialog.current?.close();
+  const submit = (event: Event) => {
+    event.preventDefault();
+    if (task.isRunning) return;
+    task.run(async () => {
+      outcome.value = await action.run(text.trim());
+      close();
+    });
+  };
+  const forget = () => {
+    pending.value = undefined;
+  };
+  // What was sent can't be cancelled, so the dialog stays for the answer.
+  const stayWhileRunning = (event: Event) => task.isRunning && event.preventDefault();
+  return (
+    <dialog
+      ref={dialog}
+      aria-labelledby="dialog-title"
+      aria-describedby="dialog-effect"
+      onClose={forget}
+      onCancel={stayWhileRunning}
+    >
+      <form class="stack" onSubmit={submit}>
+        <h2 id="dialog-title">{plain(title)}</h2>
+        <p id="dialog-effect">{effect}</p>
+        {input && (
+          <label class="field">
+            <span>{input.label}</span>
+            <input
+              {...(input.isSecret ? { type: 'password' } : { type: 'text' })}
+              required
+              maxLength={256}
+              autocomplete="off"
+              value={text}
+              onInput={(event) => setText(event.currentTarget.value)}
+            />
+          </label>
+        )}
+        <Failure error={task.error} />
+        {errorCode(task.error) === 'NO_ANSWER' && (
+          <p>The request may have arrived all the same. Look at the page before you repeat it.</p>
+        )}
+        <div class="row">
+          <button type="button" disabled={task.isRunning} onClick={close}>
+            Cancel
+          </button>
+          <button type="submit" class={isHarmful ? 'danger' : 'primary'} aria-disabled={task.isRunning}>
+            {verb}
+          </button>
+        </div>
+      </form>
+    </dialog>
+  );
+}

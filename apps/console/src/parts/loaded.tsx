@@ -1,0 +1,30 @@
+import { errorMessage } from '@lic/interfaces';
+import type { ComponentChildren } from 'preact';
+import type { Answer } from '../page/use-answer.ts';
+import { Callout } from './blocks.tsx';
+import { Message } from './texts.tsx';
+
+/** Shows an error, if there is one. */
+export function Failure({ error }: { readonly error: unknown }) {
+  if (error === undefined) return null;
+  return (
+    <Callout tone="critical" isAlert>
+      <Message text={errorMessage(error)} />
+    </Callout>
+  );
+}
+
+interface LoadedProps<Value> {
+  readonly answer: Answer<Value>;
+  readonly children: (value: Value) => ComponentChildren;
+}
+
+/** Shows an answer, or why there is none. The answer to an earlier question fades if the new one takes long. */
+export function Loaded<Value>({ answer: { value, error, isPending }, children }: LoadedProps<Value>) {
+  return (
+    <div class="loaded" aria-busy={isPending}>
+      <Failure error={error} />
+      {value === undefined ? isPending && <p class="empty">Loading…</p> : children(value)}
+    </div>
+  );
+}

@@ -1,0 +1,62 @@
+import { plain } from '@lic/interfaces';
+import { nowMs } from '../page/clock.ts';
+import { connection } from '../page/connection.ts';
+import { linkTo } from '../page/route.ts';
+import { momentTexts } from '../text/times.ts';
+
+/** A name that somebody else chose. Its hidden characters are shown, and its direction does not affect the text around it. */
+export function Name({ text }: { readonly text: string }) {
+  return <bdi>{plain(text)}</bdi>;
+}
+
+/** A user, and the host below. */
+export function Person({ user, host }: { readonly user: string; readonly host: string }) {
+  if (!connection.current.me.seesNames) return <span class="muted">Name hidden</span>;
+  return (
+    <>
+      <b>
+        <Name text={user} />
+      </b>{' '}
+      <small class="below">
+        <Name text={host} />
+      </small>
+    </>
+  );
+}
+
+/** A feature that links to its holders, or to `href`. */
+export function Feature({
+  feature,
+  version,
+  href = linkTo('holders', { feature }),
+}: {
+  readonly feature: string;
+  readonly version?: string;
+  readonly href?: string;
+}) {
+  return (
+    <a href={href}>
+      <b>
+        <Name text={feature} />
+      </b>{' '}
+      <small>{plain(version ?? '')}</small>
+    </a>
+  );
+}
+
+/** A message of a server, in which commands stand between backticks. */
+export function Message({ text }: { readonly text: string }) {
+  const parts = plain(text.replaceAll('\n', ' ')).split(/`([^`]+)`/);
+  return <>{parts.map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}</>;
+}
+
+/** A moment in the reader's zone, with UTC beside it. */
+export function Moment({ at }: { readonly at: string | number }) {
+  const date = new Date(at);
+  const { local, utc } = momentTexts(date.getTime(), nowMs.value);
+  return (
+    <time dateTime={date.toISOString()}>
+      <span>{local}</span> <small>({utc})</small>
+    </time>
+  );
+}

@@ -1,0 +1,130 @@
+import { useEffect, useErrorBoundary, useRef } from 'preact/hooks';
+import { connection, isThroughCommand } from '../page/connection.ts';
+import { linkTo, route } from '../page/route.ts';
+import { useLicenses } from '../page/use-answer.ts';
+import { Callout, type Parent } from '../parts/blocks.tsx';
+import { Confirmations } from '../parts/confirmation.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { Message, Moment, Name } from '../parts/texts.tsx';
+import { readerZone } from '../text/times.ts';
+import { Tools } from './tools.tsx';
+import { menu, type View, viewNamed } from './views.ts';
+
+/** The whole page: menu, tools, and the view that the address names. */
+export function Shell() {
+  const view = viewNamed(route.value.view);
+  const status = connection.status.value;
+  const heading = useRef<HTMLHeadingElement>(null);
+  useEffect(() => {
+    document.title = `${view.label} · lic console`;
+  }, [view]);
+  useEffect(() => {
+    // A link loads no new document, so the page does what a browser would do then.
+    const begin = () => {
+      heading.current?.focus();
+      scrollTo(0, 0);
+    };
+    addEventListener('hashchange', begin);
+    return () => removeEventListener('hashchange', begin);
+  }, []);
+
+  return (
+    <div class="shell">
+      <header class="side">
+        <button type="button" class="skip" onClick={() => heading.current?.focus()}>
+          Skip to the content
+        </button>
+        <div>
+          <div class="brand">
+            <p>
+              <b>lic console</b> {status && <Licensee />}
+            </p>
+          </div>
+          <Menu current={view} />
+          {status && <Source />}
+        </div>
+      </header>
+      {status && <Tools status={status} />}
+      <main>
+        <h1 ref={heading} tabIndex={-1}>
+          {view.heading}
+        </h1>
+        <ConnectionTrouble />
+        {status && (
+          // What was loaded with a right is dropped with it.
+          <Contained key={`${view.name} ${connection.current.me.role}`}>
+            <view.Content status={status} />
+          </Contained>
+        )}
+        <Confirmations />
+      </main>
+    </div>
+  );
+}
+
+function Menu({ current }: { readonly current: View }) {
+  return (
+    <nav class="menu" aria-label="Views">
+      {menu.map(({ name, label }) => (
+        <a key={name} href={linkTo(name)} aria-current={name === current.name ? 'page' : undefined}>
+          <Icon name={name} />
+          {label}
+        </a>
+      ))}
+    </nav>
+  );
+}
+
+function Licensee() {
+  return (
+    <small class="below">
+      <Name text={useLicenses().value?.licenses[0]?.licensee ?? ''} />
+    </small>
+  );
+}
+
+function Source() {
+  const from = isThroughCommand() ? 'through lic console' : `from ${connection.current.me.server}`;
+  return (
+    <p class="source">
+      <span class="below">{connection.outage.value ? 'Not connected' : `Live ${from}`}</span>
+      Times in {readerZone}
+    </p>
+  );
+}
+
+function ConnectionTrouble() {
+  const outage = connection.outage.value;
+  const me = connection.session.value?.me;
+  if (outage !== undefined)
+    return (
+      <Callout tone="critical" isAlert>
+        <b>The page reaches no server, and keeps trying.</b>{' '}
+        {outage.heardMs === undefined ? (
+          <Message text={outage.reason} />
+        ) : (
+          <>
+            What it shows is from <Moment at={outage.heardMs} />.
+          </>
+        )}
+      </Callout>
+    );
+  if (me === undefined) return <p class="empty">Connecting…</p>;
+  if (!connection.current.isTokenUnused) return null;
+  return (
+    <Callout tone="warning" isAlert>
+      <b>Your token does not count at {me.server}.</b> An <code>admin.token</code> counts at its own server only. A
+      secret from <code>lic admin add</code> counts at every server with TLS, until its right ends.
+    </Callout>
+  );
+}
+
+/** A page may stay open while the servers are upgraded. A view that can't read their answers leaves the others working. */
+function Contained({ children }: Parent) {
+  if (useErrorBoundary(reportError)[0] === undefined) return <>{children}</>;
+  return (
+    <Callout tone="critical" isAlert>
+      This view can't be shown. Reload the page: the servers may have been upgraded.
+    </Callout>
+  );
+}

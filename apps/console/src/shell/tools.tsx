@@ -1,0 +1,81 @@
+import type { StatusEvent } from '@lic/http-api';
+import { useEffect, useRef } from 'preact/hooks';
+import { connection, isThroughCommand } from '../page/connection.ts';
+import { goTo, linkTo, route, setParameters } from '../page/route.ts';
+import { switchTheme } from '../page/theme.ts';
+import { Badge } from '../parts/blocks.tsx';
+import { ActionButton } from '../parts/confirmation.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { maySignIn, signIn } from '../parts/rights.tsx';
+import { verdictOn } from '../views/overview/verdict.ts';
+
+/** What stands above every view. */
+export function Tools({ status }: { readonly status: StatusEvent }) {
+  const { tone, title } = verdictOn(status, connection.outage.value === undefined);
+  return (
+    <section class="tools" aria-label="Tools">
+      <Search />
+      <a href={linkTo('overview')} aria-live="polite">
+        <Badge tone={tone}>{title}</Badge>
+      </a>
+      <button
+        type="button"
+        class="quiet"
+        aria-label="Switch between light and dark"
+        title="Light or dark"
+        onClick={switchTheme}
+      >
+        <Icon name="theme" />
+      </button>
+      <Account />
+    </section>
+  );
+}
+
+function Search() {
+  const input = useRef<HTMLInputElement>(null);
+  useEffect(() => {
+    const focusOnSlash = (event: KeyboardEvent) => {
+      if (event.key !== '/' || document.activeElement?.matches('input, textarea')) return;
+      event.preventDefault();
+      input.current?.focus();
+    };
+    addEventListener('keydown', focusOnSlash);
+    return () => removeEventListener('keydown', focusOnSlash);
+  }, []);
+  const search = (q: string) => (route.value.view === 'search' ? setParameters({ q }) : goTo('search', { q }));
+  return (
+    <search class="search">
+      <Icon name="search" />
+      <input
+        ref={input}
+        type="search"
+        aria-label="Find a feature, user or host"
+        aria-keyshortcuts="/"
+        placeholder="Find a feature, user or host"
+        maxLength={256}
+        value={route.value.parameters['q'] ?? ''}
+        onInput={(event) => search(event.currentTarget.value)}
+      />
+    </search>
+  );
+}
+
+function Account() {
+  const { name, role } = connection.current.me;
+  return (
+    <>
+      {role !== null && (
+        <p>
+          <b>{name}</b> <small>{role}</small>
+        </p>
+      )}
+      {role === null && maySignIn() && <ActionButton action={signIn} look="plain" />}
+      {connection.token.value !== undefined && !isThroughCommand() && (
+        <button type="button" onClick={() => connection.setToken(undefined)}>
+          Sign out
+        </button>
+      )}
+    </>
+  );
+}

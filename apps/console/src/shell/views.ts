@@ -1,0 +1,33 @@
+import type { StatusEvent } from '@lic/http-api';
+import type { FunctionComponent } from 'preact';
+import type { ViewName } from '../page/route.ts';
+import { HoldersView } from '../views/holders/holders-view.tsx';
+import { LicenseView } from '../views/license/license-view.tsx';
+import { OverviewView } from '../views/overview/overview-view.tsx';
+import { SearchView } from '../views/seats/search-view.tsx';
+import { SeatsView } from '../views/seats/seats-view.tsx';
+import { ServersView } from '../views/servers/servers-view.tsx';
+import { UsageView } from '../views/usage/usage-view.tsx';
+
+export interface View {
+  readonly name: ViewName;
+  /** In the menu, and in the title of the tab. */
+  readonly label: string;
+  readonly heading: string;
+  readonly Content: FunctionComponent<{ readonly status: StatusEvent }>;
+}
+
+/** In the order in which people ask. */
+export const menu: readonly [View, ...View[]] = [
+  { name: 'overview', label: 'Overview', heading: 'Is all well?', Content: OverviewView },
+  { name: 'seats', label: 'Seats', heading: 'Is there a seat for me?', Content: SeatsView },
+  { name: 'holders', label: 'Holders', heading: 'Who has it?', Content: HoldersView },
+  { name: 'usage', label: 'Usage', heading: 'Do we need more?', Content: UsageView },
+  { name: 'license', label: 'License', heading: 'License and policy', Content: LicenseView },
+  { name: 'servers', label: 'Servers', heading: 'Servers', Content: ServersView },
+];
+
+const search: View = { name: 'search', label: 'Search', heading: 'Search', Content: SearchView };
+
+/** An unknown name leads to the overview. */
+export const viewNamed = (name: string): View => [...menu, search].find((view) => view.name === name) ?? menu[0];

@@ -1,0 +1,53 @@
+import { countText, numberText } from './numbers.ts';
+
+const minuteMs = 60_000;
+const hourMs = 60 * minuteMs;
+export const dayMs = 24 * hourMs;
+
+export const readerZone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+const styles = {
+  time: { hour: '2-digit', minute: '2-digit' },
+  day: { day: 'numeric', month: 'short' },
+  weekday: { weekday: 'short', day: 'numeric', month: 'short' },
+  date: { day: 'numeric', month: 'short', year: 'numeric' },
+  month: { month: 'short', year: 'numeric' },
+} satisfies Record<string, Intl.DateTimeFormatOptions>;
+
+/** Making a format takes far longer than using it. */
+const formats = new Map<string, Intl.DateTimeFormat>();
+
+export function timeText(ms: number, style: keyof typeof styles, timeZone: string): string {
+  const key = `${style} ${timeZone}`;
+  const format = formats.get(key) ?? new Intl.DateTimeFormat('en-GB', { ...styles[style], timeZone });
+  formats.set(key, format);
+  return format.format(ms);
+}
+
+/** A moment in a zone and in UTC. The year is left out within a month of now, and the day in UTC if it is the same. */
+export function momentTexts(ms: number, nowMs: number, zone = readerZone): { local: string; utc: string } {
+  const style = Math.abs(ms - nowMs) < 31 * dayMs ? 'day' : 'date';
+  const [day, utcDay] = [timeText(ms, style, zone), timeText(ms, style, 'UTC')];
+  const [time, utcTime] = [timeText(ms, 'time', zone), timeText(ms, 'time', 'UTC')];
+  if (time === utcTime) return { local: `${day}, ${time}`, utc: 'UTC' };
+  return { local: `${day}, ${time}`, utc: `${day === utcDay ? '' : `${utcDay}, `}${utcTime} UTC` };
+}
+
+/** The reader's day of a date, as `2026-12-17`. */
+export function dayOf(date: Date): string {
+  return new Date(date.getTime() - date.getTimezoneOffset() * minuteMs).toISOString().slice(0, 10);
+}
+
+/** A length of time in hours and minutes. Sums of working time are not told in days, which would be taken for working days. */
+export function durationText(ms: number): string {
+  if (ms > 0 && ms < minuteMs) return 'under 1 min';
+  const minutes = Math.floor(ms / minuteMs);
+  if (minutes < 60) return `${minutes} min`;
+  if (minutes % 60 === 0 || ms >= dayMs) return `${numberText(Math.round(minutes / 60))} h`;
+  return `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+}
+
+/** The time between two moments. The reader's clock may be behind that of the servers, so it can come out negative. */
+export function elapsedText(ms: number): string {
+  return ms < 2 * dayMs ? durationText(Math.max(1, ms)) : countText(Math.floor(ms / dayMs), 'day');
+}

@@ -1,0 +1,99 @@
+import { plain } from '@lic/interfaces';
+import { type Pool, poolKey } from '../../api/pools.ts';
+import { namedSeatsSchema } from '../../api/verb-results.ts';
+import { hasRole } from '../../page/connection.ts';
+import { useAnswer } from '../../page/use-answer.ts';
+import { Card } from '../../parts/blocks.tsx';
+import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
+import { Loaded } from '../../parts/loaded.tsx';
+import { Restricted } from '../../parts/rights.tsx';
+import { type Column, Table } from '../../parts/table.tsx';
+import { Moment, Name } from '../../parts/texts.tsx';
+import { numberText } from '../../text/numbers.ts';
+
+type SeatColumn = Column<{ readonly user: string; readonly since: string }>;
+
+const columns: readonly SeatColumn[] = [
+  {
+    title: 'User',
+    cell: ({ user }) => (
+      <b>
+        <Name text={user} />
+      </b>
+    ),
+  },
+  { title: 'Since', cell: ({ since }) => <Moment at={since} /> },
+];
+
+/** The owners of a pool's seats; nothing for a pool without named users. */
+export function NamedUsers({ pool }: { readonly pool: Pool }) {
+  const { named, count } = pool;
+  if (named === undefined) return null;
+  return (
+    <Card
+      title={`Named users of ${plain(poolKey(pool))}`}
+      note={
+        <>
+          {numberText(named.seats)} of {numberText(count)} seats have a user. {numberText(named.changesLeft)} may go to
+          another user before <Moment at={named.until} />.
+        </>
+      }
+      aside={hasRole('operator') && <ActionButton action={nameUser(pool)} look="plain" />}
+    >
+      <Restricted needs="viewer" to="see the named users">
+        <Owners pool={pool} />
+      </Restricted>
+    </Card>
+  );
+}
+
+function Owners({ pool }: { readonly pool: Pool }) {
+  const { feature, version } = pool;
+  const answer = useAnswer(feature, async (endpoint, signal) =>
+    namedSeatsSchema.parse((await endpoint.admin({ verb: 'names', feature }, signal)).result),
+  );
+  const actions: SeatColumn = {
+    title: 'Actions',
+    kind: 'actions',
+    cell: ({ user }) => (
+      <div class="row">
+        <ActionButton action={freeSeat(pool, user)} />
+      </div>
+    ),
+  };
+  return (
+    <Loaded answer={answer}>
+      {({ seats, cut }) => (
+        <>
+          <Table
+            label={`Named users of ${version}`}
+            rows={seats.filter((seat) => seat.version === version && !seat.isFree)}
+            columns={hasRole('operator') ? [...columns, actions] : columns}
+            keyOf={({ user }) => user}
+            empty="No seat has a user yet."
+          />
+          {cut && <small>Only the first {numberText(seats.length)} are listed.</small>}
+        </>
+      )}
+    </Loaded>
+  );
+}
+
+const nameUser = ({ feature, version }: Pool): Action => ({
+  verb: 'Name a user',
+  title: `Name a user of ${feature}`,
+  effect:
+    'The user gets a seat that nobody else can take. If it had another user before, this uses one of the changes that the license allows.',
+  input: { label: 'User' },
+  run: (user) => send({ verb: 'name', feature, version, user }),
+});
+
+const freeSeat = ({ feature, version }: Pool, user: string): Action => ({
+  verb: 'Free the seat',
+  title: `Free the seat of ${user}`,
+  effect: plain(
+    `${user} loses the seat of ${feature}, and is told to stop. Whoever is named or asks next may have it, if the license allows another change.`,
+  ),
+  isHarmful: true,
+  run: () => send({ verb: 'name', feature, version, free: user }),
+});

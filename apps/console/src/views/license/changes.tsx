@@ -1,0 +1,22 @@
+import { Name } from '../../parts/texts.tsx';
+
+const kinds = [
+  ['added', 'good'],
+  ['replaced', 'warning'],
+  ['removed', 'critical'],
+] as const;
+
+/** Licenses or rules that come and go, one in a line. */
+export function Changes(lists: Partial<Record<(typeof kinds)[number][0], readonly string[]>>) {
+  return (
+    <ul class="changes">
+      {kinds.flatMap(([kind, tone]) =>
+        lists[kind]?.map((text) => (
+          <li key={kind + text} data-tone={tone}>
+            <b>{kind}</b> <Name text={text} />
+          </li>
+        )),
+      )}
+    </ul>
+  );
+}

@@ -1,0 +1,85 @@
+import type { ReloadPreview } from '../../api/verb-results.ts';
+import { Badge, Callout } from '../../parts/blocks.tsx';
+import { type Column, Table } from '../../parts/table.tsx';
+import { Name, Person } from '../../parts/texts.tsx';
+import { countText, numberText, sumOf } from '../../text/numbers.ts';
+import { Changes } from './changes.tsx';
+
+type PoolChange = ReloadPreview['pools'][number];
+
+const poolColumns: readonly Column<PoolChange>[] = [
+  {
+    title: 'Feature',
+    cell: ({ feature, version }) => (
+      <>
+        <b>
+          <Name text={feature} />
+        </b>{' '}
+        <small>{version}</small>
+      </>
+    ),
+  },
+  { title: 'Seats now', cell: ({ before }) => numberText(before) },
+  { title: 'Afterwards', cell: ({ after }) => <b>{numberText(after)}</b> },
+  { title: 'In use', cell: ({ inUse }) => numberText(inUse) },
+  { title: 'Effect', cell: effectOf },
+];
+
+const holderColumns: readonly Column<ReloadPreview['holders'][number]>[] = [
+  { title: 'User and host', cell: ({ user, host }) => <Person user={user} host={host} /> },
+  { title: 'Feature', cell: ({ feature }) => <Name text={feature} /> },
+  { title: 'Seats', kind: 'number', cell: ({ count }) => numberText(count) },
+];
+
+/** What `lic reload --dry-run` prints. */
+export function LicensePreview({ preview }: { readonly preview: ReloadPreview }) {
+  const { pools, holders, ...ids } = preview;
+  const loss = lossText(preview);
+  return (
+    <>
+      {loss && (
+        <Callout tone="critical">
+          <b>{loss}</b>
+        </Callout>
+      )}
+      <Changes {...ids} />
+      <Table
+        label="Changed features"
+        rows={pools.toSorted((a, b) => b.over - a.over)}
+        columns={poolColumns}
+        empty="No number of seats changes."
+      />
+      {holders.length > 0 && (
+        <>
+          <h3>Holders of the features that shrink or end</h3>
+          <Table label="Affected holders" rows={holders} columns={holderColumns} limit={5} empty="" />
+        </>
+      )}
+    </>
+  );
+}
+
+/** Says how many grants a reload ends; undefined if none. */
+export function lossText({ pools, grantsEnding }: ReloadPreview): string | undefined {
+  // A server of an earlier release counts seats only.
+  const lost = grantsEnding ?? sumOf(pools, ({ ends, inUse }) => (ends ? inUse : 0));
+  return lost === 0 ? undefined : `This license ends ${countText(lost, 'grant')} in use.`;
+}
+
+function effectOf({ ends, drops, over, inGrace }: PoolChange) {
+  if (ends) return <Badge tone="critical">Its grants end</Badge>;
+  if (drops)
+    return (
+      <>
+        <Badge tone="critical">Covers less</Badge> <small class="below">Grants of {drops.join(', ')} end</small>
+      </>
+    );
+  if (over > 0)
+    return (
+      <>
+        <Badge tone="warning">{numberText(over)} too many</Badge>{' '}
+        <small class="below">They stay until they are checked in</small>
+      </>
+    );
+  return inGrace ? <Badge tone="warning">Days of grace only</Badge> : <span class="muted">No holder is affected</span>;
+}

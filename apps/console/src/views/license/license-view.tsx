@@ -1,0 +1,69 @@
+import type { StatusEvent } from '@lic/http-api';
+import { useMemo } from 'preact/hooks';
+import { type Pool, poolKey, poolOrders } from '../../api/pools.ts';
+import { useLicenses } from '../../page/use-answer.ts';
+import { Card } from '../../parts/blocks.tsx';
+import { Loaded } from '../../parts/loaded.tsx';
+import { Restricted } from '../../parts/rights.tsx';
+import { type Column, Table } from '../../parts/table.tsx';
+import { Moment, Name } from '../../parts/texts.tsx';
+import { numberText } from '../../text/numbers.ts';
+import { featureColumn, timeLeftColumn } from '../seats/pool-table.tsx';
+import { NewLicense } from './new-license.tsx';
+import { Policy } from './policy.tsx';
+
+const columns: readonly Column<Pool>[] = [
+  featureColumn,
+  {
+    title: 'Licensed',
+    cell: ({ count, overdraft }) => `${numberText(count)}${overdraft ? ` + ${numberText(overdraft)} overdraft` : ''}`,
+  },
+  // The last valid moment has the day that the license names; the end itself is midnight of the next one.
+  {
+    title: 'Valid until',
+    kind: 'prose',
+    cell: ({ expiresAt }) => expiresAt && <Moment at={Date.parse(expiresAt) - 1} />,
+  },
+  timeLeftColumn,
+];
+
+export function LicenseView({ status: { pools } }: { readonly status: StatusEvent }) {
+  const byEnd = useMemo(() => pools.toSorted(poolOrders.end), [pools]);
+  return (
+    <>
+      <Card title="License in force">
+        <Loaded answer={useLicenses()}>
+          {({ licenses }) => (
+            <ul class="muted">
+              {licenses.map(({ id, vendor, licensee, issuedAt }) => (
+                <li key={id}>
+                  <code>
+                    <Name text={id} />
+                  </code>{' '}
+                  from <Name text={vendor} /> for <Name text={licensee} />, issued <Moment at={issuedAt} />
+                </li>
+              ))}
+            </ul>
+          )}
+        </Loaded>
+        <Table
+          label="Licensed features"
+          rows={byEnd}
+          columns={columns}
+          keyOf={poolKey}
+          empty="No license is in force yet."
+        />
+      </Card>
+      <Card title="New license" note="You see what would change before anything does">
+        <Restricted needs="admin" to="preview and load a license">
+          <NewLicense />
+        </Restricted>
+      </Card>
+      <Card title="Policy" note="Who may have seats, and how many">
+        <Restricted needs="viewer" to="see the policy">
+          <Policy />
+        </Restricted>
+      </Card>
+    </>
+  );
+}

@@ -1,0 +1,68 @@
+import type { PolicyIssues, PolicyPreview } from '../../api/verb-results.ts';
+import { Callout, type Tone } from '../../parts/blocks.tsx';
+import { type Column, Table } from '../../parts/table.tsx';
+import { Message, Name, Person } from '../../parts/texts.tsx';
+import { countText } from '../../text/numbers.ts';
+import { Changes } from './changes.tsx';
+
+const columns: readonly Column<PolicyPreview['denied'][number]>[] = [
+  { title: 'User and host', cell: ({ user, host }) => <Person user={user} host={host} /> },
+  { title: 'Feature', cell: ({ feature }) => <Name text={feature} /> },
+  {
+    title: 'Rule',
+    kind: 'prose',
+    cell: ({ rule }) => (
+      <>
+        Line {rule.line}{' '}
+        <small class="below">
+          <Name text={rule.text} />
+        </small>
+      </>
+    ),
+  },
+];
+
+/** What `lic policy check` prints. */
+export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
+  const { added, removed, areGroupsChanged, denied, remarks } = preview;
+  return (
+    <>
+      <Callout tone={denied.length > 0 ? 'warning' : 'good'} isAlert>
+        {deniedText(preview)}
+      </Callout>
+      <Changes added={added} removed={removed} replaced={areGroupsChanged ? ['the groups'] : []} />
+      {denied.length > 0 && <Table label="Who would be denied" rows={denied} columns={columns} limit={5} empty="" />}
+      {remarks.length > 0 && (
+        <Issues tone="info" title="These rules have no effect under this license." issues={remarks} />
+      )}
+    </>
+  );
+}
+
+export function Issues({
+  tone,
+  title,
+  issues,
+}: {
+  readonly tone: Tone;
+  readonly title: string;
+  readonly issues: PolicyIssues;
+}) {
+  return (
+    <Callout tone={tone} isAlert>
+      <b>{title}</b>
+      <ul>
+        {issues.map(({ line, message }) => (
+          <li key={`${line} ${message}`}>
+            Line {line}: <Message text={message} />
+          </li>
+        ))}
+      </ul>
+    </Callout>
+  );
+}
+
+export function deniedText({ deniedCount }: PolicyPreview): string {
+  if (deniedCount === 0) return 'Nobody who holds or waits now would be denied.';
+  return `${countText(deniedCount, 'user who holds or waits', 'users who hold or wait')} now would be denied. Holders keep what they have, and get no more.`;
+}

@@ -1,0 +1,125 @@
+import { isLicError } from '@lic/interfaces';
+import { signal } from '@preact/signals';
+import { useMemo, useRef } from 'preact/hooks';
+import { type PolicyPreview, policyIssuesSchema, policyPreviewSchema, policySchema } from '../../api/verb-results.ts';
+import { connection, hasRole } from '../../page/connection.ts';
+import { useAnswer } from '../../page/use-answer.ts';
+import { useTask } from '../../page/use-task.ts';
+import { Callout } from '../../parts/blocks.tsx';
+import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
+import { Failure, Loaded } from '../../parts/loaded.tsx';
+import { deniedText, Issues, PolicyTrial } from './policy-trial.tsx';
+
+const firstLines = `policy: 1
+# features:
+#   '*':
+#     max:
+#       - { user: '*', count: 2 }
+`;
+
+/** The edited text, and the policy that was in force when editing began. It is kept while the reader looks at other views. */
+const draft = signal<{ readonly text: string; readonly base: string | null } | undefined>(undefined);
+
+/** The policy in force, to be edited, tried and applied. */
+export function Policy() {
+  const answer = useAnswer('policy', async (endpoint, signal) =>
+    policySchema.parse((await endpoint.admin({ verb: 'policyShow' }, signal)).result),
+  );
+  return <Loaded answer={answer}>{({ text }) => <PolicyForm inForce={text} />}</Loaded>;
+}
+
+function PolicyForm({ inForce }: { readonly inForce: string | null }) {
+  const { text, base } =
+    draft.value === undefined || draft.value.text === inForce
+      ? { text: inForce ?? firstLines, base: inForce }
+      : draft.value;
+  const trial = useTask<{ readonly text: string; readonly preview: PolicyPreview }>();
+  const edit = (edited?: string) => {
+    draft.value = edited === undefined ? undefined : { text: edited, base };
+    trial.reset();
+  };
+  const check = () =>
+    trial.run(async () => ({
+      text,
+      preview: policyPreviewSchema.parse((await connection.admin({ verb: 'policyCheck', text })).result),
+    }));
+  const preview = trial.value?.text === text ? trial.value.preview : undefined;
+  const issues = isLicError(trial.error) ? policyIssuesSchema.safeParse(trial.error.details['issues']).data : undefined;
+  return (
+    <div class="halves">
+      <Editor text={text} onEdit={edit} />
+      <div class="stack trial">
+        <div class="row">
+          <button type="button" aria-disabled={trial.isRunning} onClick={check}>
+            Who would be denied now?
+          </button>
+          {preview && text !== inForce && hasRole('admin') && (
+            <ActionButton look="primary" action={apply(text, preview, edit)} />
+          )}
+          {draft.value && (
+            <button type="button" class="quiet" onClick={() => edit()}>
+              Discard changes
+            </button>
+          )}
+        </div>
+        {base !== inForce && (
+          <Callout tone="warning" isAlert>
+            Another policy has come into force since you began to edit. Yours would replace it.
+          </Callout>
+        )}
+        {issues ? (
+          <Issues tone="critical" title="This policy would be refused." issues={issues} />
+        ) : (
+          <Failure error={trial.error} />
+        )}
+        {preview && <PolicyTrial preview={preview} />}
+        {preview === undefined && trial.error === undefined && (
+          <p class="muted">
+            {inForce === null && 'No policy is in force: the license alone decides. '}
+            Edit the text, and try it against all who hold or wait now. Nothing changes until an admin applies it.
+          </p>
+        )}
+      </div>
+    </div>
+  );
+}
+
+/** A text with the numbers of its lines, by which denials and errors name rules. */
+function Editor({ text, onEdit }: { readonly text: string; readonly onEdit: (text: string) => void }) {
+  const gutter = useRef<HTMLPreElement>(null);
+  const numbers = useMemo(
+    () =>
+      text
+        .split('\n')
+        .map((_line, index) => index + 1)
+        .join('\n'),
+    [text],
+  );
+  return (
+    <div class="editor">
+      <pre ref={gutter} aria-hidden="true">
+        {numbers}
+      </pre>
+      <textarea
+        aria-label="Policy, in YAML"
+        spellcheck={false}
+        autocapitalize="off"
+        value={text}
+        onInput={(event) => onEdit(event.currentTarget.value)}
+        onScroll={(event) => gutter.current?.scrollTo(0, event.currentTarget.scrollTop)}
+      />
+    </div>
+  );
+}
+
+const apply = (text: string, preview: PolicyPreview, onApplied: () => void): Action => ({
+  verb: 'Apply',
+  title: 'Apply the policy',
+  effect: `It replaces the policy in force, on all servers. ${deniedText(preview)}`,
+  isHarmful: preview.deniedCount > 0,
+  async run() {
+    const message = await send({ verb: 'policyApply', text });
+    onApplied();
+    return message;
+  },
+});

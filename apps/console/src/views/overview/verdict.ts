@@ -1,0 +1,31 @@
+import type { StatusEvent } from '@lic/http-api';
+import type { NoticeSeverity } from '@lic/protocol';
+import { countText } from '../../text/numbers.ts';
+
+export interface Verdict {
+  readonly tone: NoticeSeverity | 'good';
+  readonly title: string;
+  readonly text: string;
+}
+
+export type Health = Pick<StatusEvent, 'quorum' | 'degraded' | 'open' | 'noticeDetails'>;
+
+/** The answer to "Is all well?". It is good only if the report is current and nothing needs anybody. */
+export function verdictOn({ quorum, degraded, open, noticeDetails = [] }: Health, isCurrent: boolean): Verdict {
+  if (!isCurrent) return { tone: 'critical', title: 'No connection', text: 'The state of the servers is unknown.' };
+  if (!quorum)
+    return {
+      tone: 'critical',
+      title: 'No quorum',
+      text: 'Nothing new is granted. Held seats last until their leases end.',
+    };
+  const pressing = noticeDetails.filter(({ severity }) => severity !== 'info');
+  const text = `${countText(pressing.length, 'notice needs', 'notices need')} an administrator.`;
+  if (pressing.some(({ severity }) => severity === 'critical'))
+    return { tone: 'critical', title: 'Action needed', text };
+  if (!open)
+    return { tone: 'warning', title: 'Not open yet', text: 'Checkouts open once nobody can hold a seat from before.' };
+  if (degraded) return { tone: 'warning', title: 'Degraded', text: 'Seats are granted, but no other server may fail.' };
+  if (pressing.length > 0) return { tone: 'warning', title: 'Needs attention', text };
+  return { tone: 'good', title: 'All is well', text: 'Seats are granted, and nothing needs an administrator.' };
+}

@@ -1,0 +1,112 @@
+import { plain } from '@lic/interfaces';
+import { coveredBy, type Pool, poolKey } from '../../api/pools.ts';
+import { nowMs } from '../../page/clock.ts';
+import { connection } from '../../page/connection.ts';
+import { useAnswer } from '../../page/use-answer.ts';
+import { Badge } from '../../parts/blocks.tsx';
+import { Meter, Sparkline } from '../../parts/gauges.tsx';
+import { type Column, pageOf, TablePage, usePaging } from '../../parts/table.tsx';
+import { Feature } from '../../parts/texts.tsx';
+import { numberText } from '../../text/numbers.ts';
+import { availabilityOf, timeLeftOf } from './availability.ts';
+
+const coveredShown = 3;
+/** The lines move on by a step in this time, even if nothing happens. */
+const historyStepMs = 5 * 60_000;
+
+interface PoolTableProps {
+  readonly pools: readonly Pool[];
+  /** What selects and orders the pools. */
+  readonly filter?: string;
+  readonly limit?: number;
+}
+
+/** Pools with their use. Histories are loaded for the visible page only. */
+export function PoolTable({ pools, filter, limit = 25 }: PoolTableProps) {
+  const paging = usePaging(limit, filter);
+  const rows = pageOf(pools, paging);
+  const feature = [...new Set(rows.map((pool) => pool.feature))].sort();
+  const key = JSON.stringify([feature, Math.floor(nowMs.value / historyStepMs)]);
+  const history = useAnswer(key, (endpoint, signal) => endpoint.get('history', { feature }, signal));
+  const histories = new Map(history.value?.pools.map((pool) => [poolKey(pool), pool.peaks]));
+  const line = (pool: Pool) => {
+    const peaks = pool.metered ? undefined : histories.get(poolKey(pool));
+    return peaks && <Sparkline peaks={peaks} licensed={pool.count === 'uncounted' ? 0 : pool.count} />;
+  };
+  const columns: readonly Column<Pool>[] = [
+    featureColumn,
+    { title: 'Now', cell: availability },
+    { title: 'In use', cell: inUse },
+    { title: 'Waiting', kind: 'number', cell: ({ queued }) => countCell(queued) },
+    { title: 'Borrowed', kind: 'number', cell: ({ borrowed = 0 }) => countCell(borrowed) },
+    { title: 'Last 8 hours', kind: 'line', cell: line },
+    timeLeftColumn,
+  ];
+  return (
+    <TablePage
+      label="Features"
+      columns={columns}
+      rows={rows}
+      keyOf={poolKey}
+      total={pools.length}
+      paging={paging}
+      empty="No feature was found."
+    />
+  );
+}
+
+export const featureColumn: Column<Pool> = {
+  title: 'Feature',
+  cell: (pool) => (
+    <>
+      <Feature feature={pool.feature} version={pool.version} /> <small class="below">{kindText(pool)}</small>
+    </>
+  ),
+};
+
+export const timeLeftColumn: Column<Pool> = {
+  title: 'Time left',
+  kind: 'number',
+  cell(pool) {
+    const { tone, text } = timeLeftOf(pool, licenseTimeMs());
+    return tone === 'neutral' ? <span class="muted">{text}</span> : <Badge tone={tone}>{text}</Badge>;
+  },
+};
+
+/** Licenses end by the time of the servers, whatever the reader's clock says. */
+function licenseTimeMs(): number {
+  const time = connection.status.value?.licenseTime;
+  return typeof time === 'string' ? Date.parse(time) : nowMs.value;
+}
+
+function availability(pool: Pool) {
+  const status = connection.status.value;
+  if (status === undefined || connection.outage.value !== undefined) return <Badge>Unknown</Badge>;
+  const { tone, text } = availabilityOf(pool, licenseTimeMs(), status);
+  return <Badge tone={tone}>{text}</Badge>;
+}
+
+function inUse({ inUse, count }: Pool) {
+  if (count === 'uncounted') return <b>{numberText(inUse)}</b>;
+  return (
+    <>
+      <b>{numberText(inUse)}</b> <span class="muted">of {numberText(count)}</span>
+      <Meter share={inUse / Math.max(1, count)} isFull={inUse >= count} />
+    </>
+  );
+}
+
+function countCell(count: number) {
+  return count === 0 ? <span class="muted">0</span> : <b>{numberText(count)}</b>;
+}
+
+/** What a pool counts, unless it is plain seats. */
+function kindText(pool: Pool): string {
+  const { metered, named, suite } = pool;
+  if (metered !== undefined) return metered === 'once' ? 'Units' : `Units a ${metered}`;
+  if (named !== undefined) return 'Named users';
+  const covered = coveredBy(pool);
+  if (covered.length === 0) return '';
+  const more = covered.length > coveredShown ? ` and ${covered.length - coveredShown} more` : '';
+  return `${suite === undefined ? 'Tokens for' : 'Suite of'} ${plain(covered.slice(0, coveredShown).join(', '))}${more}`;
+}

@@ -1,0 +1,28 @@
+import type { StatusEvent } from '@lic/http-api';
+import { useMemo } from 'preact/hooks';
+import { poolOrders } from '../../api/pools.ts';
+import { route, setParameters } from '../../page/route.ts';
+import { Card } from '../../parts/blocks.tsx';
+import { Choice } from '../../parts/choice.tsx';
+import { countText } from '../../text/numbers.ts';
+import { PoolTable } from './pool-table.tsx';
+
+const orders = [
+  ['name', 'By name'],
+  ['demand', 'Busiest first'],
+  ['end', 'Ending first'],
+] as const;
+
+export function SeatsView({ status: { pools } }: { readonly status: StatusEvent }) {
+  const [order] = orders.find(([name]) => name === route.value.parameters['order']) ?? orders[0];
+  const sorted = useMemo(() => pools.toSorted(poolOrders[order]), [pools, order]);
+  return (
+    <Card
+      title={countText(pools.length, 'feature')}
+      note="Choose one to see who has it"
+      aside={<Choice label="Order" options={orders} chosen={order} onChoose={(order) => setParameters({ order })} />}
+    >
+      <PoolTable pools={sorted} filter={order} />
+    </Card>
+  );
+}

@@ -1,0 +1,58 @@
+import type { StatusEvent } from '@lic/http-api';
+import { plain } from '@lic/interfaces';
+import { controlReasonText } from '@lic/protocol';
+import { connection } from '../../page/connection.ts';
+import { Badge, Card, type Parent, type Tone } from '../../parts/blocks.tsx';
+import { Moment } from '../../parts/texts.tsx';
+
+export type Server = StatusEvent['servers'][number];
+
+const states: Record<Server['state'], { readonly label: string; readonly tone?: Tone; readonly duty: string }> = {
+  'in-control': { label: 'In control', tone: 'info', duty: 'Grants the seats.' },
+  standby: { label: 'Stand-by', duty: 'Keeps a copy of every grant, to take over if needed.' },
+  candidate: { label: 'Candidate', tone: 'warning', duty: 'Asks the others for their votes.' },
+  forming: { label: 'Forming', tone: 'warning', duty: 'Waits for the others, to form the triad.' },
+  learner: { label: 'Joining', tone: 'warning', duty: 'Receives the log, and has no vote yet.' },
+  isolated: { label: 'Isolated', tone: 'critical', duty: 'Runs, but reaches no quorum.' },
+  fenced: { label: 'Fenced', tone: 'critical', duty: 'Runs, but takes no part.' },
+  unreachable: { label: 'Unreachable', tone: 'critical', duty: 'Does not answer the other servers.' },
+};
+
+/** A server with its name, rank and state. */
+export function ServerCard({ server: { name, rank, state, drained }, children }: Parent & { readonly server: Server }) {
+  const isKnown = connection.outage.value === undefined;
+  const badges = (
+    <div class="row">
+      {drained && <Badge tone="warning">Drained</Badge>}
+      {isKnown ? <Badge tone={states[state].tone}>{states[state].label}</Badge> : <Badge>Unknown</Badge>}
+    </div>
+  );
+  return (
+    <Card
+      title={plain(name)}
+      note={<small>Rank {rank}</small>}
+      aside={badges}
+      isMarked={isKnown && state === 'in-control'}
+    >
+      {children}
+    </Card>
+  );
+}
+
+/** What a server does. For the one in control: since when, and why. */
+export function Duty({
+  server,
+  status: { control, inControl },
+}: {
+  readonly server: Server;
+  readonly status: StatusEvent;
+}) {
+  if (server.rank === inControl && control !== undefined)
+    return (
+      <p>
+        Since <Moment at={control.since} />, because {plain(controlReasonText(control))}.
+      </p>
+    );
+  const isResting = server.drained && server.state === 'standby';
+  return <p class="muted">{isResting ? 'Votes, but stands for no election.' : states[server.state].duty}</p>;
+}

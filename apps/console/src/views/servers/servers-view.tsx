@@ -1,0 +1,128 @@
+import type { StatusEvent } from '@lic/http-api';
+import { Fragment } from 'preact';
+import { connection, hasRole } from '../../page/connection.ts';
+import { Callout, Card } from '../../parts/blocks.tsx';
+import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
+import { Restricted } from '../../parts/rights.tsx';
+import { type Column, type RowOf, ServerTable } from '../../parts/table.tsx';
+import { Message, Moment, Name } from '../../parts/texts.tsx';
+import { bytesText, numberText } from '../../text/numbers.ts';
+import { type Server, ServerCard } from './server-card.tsx';
+
+/** An act is recorded before it is carried out, so it is worded as a request. Other verbs are shown by their names. */
+const verbTexts: Readonly<Record<string, string>> = {
+  drain: 'Drain a server',
+  undrain: 'Undrain a server',
+  transfer: 'Transfer control',
+  reload: 'Load a license',
+  policyApply: 'Apply a policy',
+  revoke: 'Revoke grants',
+  remove: 'Remove a holder',
+  return: 'Return a borrow',
+  name: 'Change named users',
+  adminAdd: 'Add an administrator',
+  adminRemove: 'Remove an administrator',
+  timeAccept: 'Accept the time',
+};
+
+const actColumns: readonly Column<RowOf<'acts'>>[] = [
+  { title: 'When', cell: ({ at, done = at }) => <Moment at={done} /> },
+  {
+    title: 'Who',
+    cell: ({ by }) => (
+      <b>
+        <Name text={by} />
+      </b>
+    ),
+  },
+  { title: 'Request', cell: ({ verb }) => verbTexts[verb] ?? <code>{verb}</code> },
+  { title: 'About', kind: 'prose', cell: ({ about }) => about !== '' && <Name text={about} /> },
+];
+
+export function ServersView({ status: { servers, quorum } }: { readonly status: StatusEvent }) {
+  return (
+    <>
+      <div class="triad">
+        {servers.map((server) => (
+          <ServerCard key={server.name} server={server}>
+            <Facts server={server} />
+            {server.trouble && (
+              <Callout tone="warning">
+                <Message text={server.trouble} />
+              </Callout>
+            )}
+            {quorum && hasRole('operator') && (
+              <div class="row">
+                <ActionButton action={server.drained ? undrain(server) : drain(server)} />
+                {server.state === 'standby' && !server.drained && <ActionButton action={transferTo(server)} />}
+              </div>
+            )}
+          </ServerCard>
+        ))}
+      </div>
+      <Card title="Who did what" note="From the usage record, newest first">
+        <Restricted needs="viewer" to="see what administrators did">
+          <ServerTable
+            label="Acts"
+            path="acts"
+            query={{}}
+            columns={actColumns}
+            empty="No administrator has done anything yet."
+          />
+        </Restricted>
+      </Card>
+    </>
+  );
+}
+
+function Facts({ server }: { readonly server: Server }) {
+  const known = <Value,>(value: Value | undefined, text: (value: Value) => string) =>
+    value === undefined ? '–' : text(value);
+  const facts = {
+    Version: known(server.version, String),
+    Clients: known(server.clients, numberText),
+    'Log position': known(server.lastApplied, numberText),
+    'Disk free': known(server.diskFreeBytes, bytesText),
+    'Clock offset':
+      server.name === connection.current.me.server
+        ? 'reference'
+        : known(server.clockOffsetMs, (ms) => `${ms > 0 ? '+' : ''}${numberText(ms)} ms`),
+    Process: known(server.pid, String),
+    Addresses: server.addresses.map((address) => (
+      <span key={address} class="below">
+        {address}
+      </span>
+    )),
+  };
+  return (
+    <dl class="facts">
+      {Object.entries(facts).map(([label, value]) => (
+        <Fragment key={label}>
+          <dt>{label}</dt>
+          <dd>{value}</dd>
+        </Fragment>
+      ))}
+    </dl>
+  );
+}
+
+const drain = ({ name, state }: Server): Action => ({
+  verb: 'Drain',
+  title: `Drain ${name}`,
+  effect: `${state === 'in-control' ? 'Control moves to another server, and clients keep their seats. ' : ''}${name} goes on voting, but stands for no election until it is undrained.`,
+  run: () => send({ verb: 'drain', server: name }),
+});
+
+const undrain = ({ name }: Server): Action => ({
+  verb: 'Undrain',
+  title: `Undrain ${name}`,
+  effect: `${name} may take control again.`,
+  run: () => send({ verb: 'undrain', server: name }),
+});
+
+const transferTo = ({ name }: Server): Action => ({
+  verb: 'Transfer control',
+  title: `Transfer control to ${name}`,
+  effect: `Clients move to ${name}, and keep their seats. Failback is suspended until the next unplanned change of control.`,
+  run: () => send({ verb: 'transfer', to: name }),
+});

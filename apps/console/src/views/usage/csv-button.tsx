@@ -1,0 +1,35 @@
+import { connection } from '../../page/connection.ts';
+import { useTask } from '../../page/use-task.ts';
+import { Failure } from '../../parts/loaded.tsx';
+import type { Period } from './period.ts';
+
+interface CsvProps {
+  readonly table: 'pools' | 'periods' | 'heat' | 'users' | 'projects' | 'units';
+  readonly query: Period & { readonly feature?: string };
+}
+
+/** Saves a table of the report. A plain link could not send the token. */
+export function CsvButton({ table, query }: CsvProps) {
+  const task = useTask();
+  const save = async () => {
+    const link = document.createElement('a');
+    link.href = URL.createObjectURL(await connection.current.endpoint.usageCsv({ ...query, table }));
+    link.download = `${query.feature ?? 'usage'}-${table}-${query.from}-${query.to}.csv`;
+    link.click();
+    URL.revokeObjectURL(link.href);
+  };
+  return (
+    <>
+      <button
+        type="button"
+        class="small"
+        aria-label={`Save CSV of ${table}`}
+        aria-disabled={task.isRunning}
+        onClick={() => task.isRunning || task.run(save)}
+      >
+        CSV
+      </button>
+      <Failure error={task.error} />
+    </>
+  );
+}

@@ -1,0 +1,36 @@
+import { dayMs, dayOf, readerZone } from '../../text/times.ts';
+
+/** Longer periods are shown by month. */
+const daysShownMax = 100;
+
+/** The first and the last day, in the reader's zone, as the API takes them. */
+export type Period = {
+  readonly from: string;
+  readonly to: string;
+  readonly per: 'day' | 'month';
+  readonly zone: string;
+};
+
+/** The first days of the usual periods that end today, each with its name. */
+export function usualPeriods(nowMs: number) {
+  const now = new Date(nowMs);
+  const lastDays = (days: number) =>
+    [dayOf(new Date(now.getFullYear(), now.getMonth(), now.getDate() - days + 1)), `${days} days`] as const;
+  return [
+    lastDays(7),
+    lastDays(30),
+    lastDays(90),
+    [dayOf(new Date(now.getFullYear(), now.getMonth() - 11)), '12 months'],
+  ] as const;
+}
+
+/** The period that an address names, by default the last 30 days. */
+export function periodOf(parameters: Readonly<Record<string, string>>, nowMs: number): Period {
+  const { from = usualPeriods(nowMs)[1][0], to = dayOf(new Date(nowMs)) } = parameters;
+  return {
+    from,
+    to,
+    per: Date.parse(to) - Date.parse(from) < daysShownMax * dayMs ? 'day' : 'month',
+    zone: readerZone,
+  };
+}

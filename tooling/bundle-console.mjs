@@ -1,0 +1,52 @@
+// Bundles the console, and writes its files as one module: a server that is a single executable has no files to read.
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { basename, extname, join } from 'node:path';
+import { build } from 'esbuild';
+import { root } from './process.mjs';
+
+/** @type {Record<string, string>} */
+const mediaTypes = {
+  '.html': 'text/html; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.svg': 'image/svg+xml',
+};
+
+const folder = join(root, 'apps/console');
+
+/** Writes the module that `@lic/console` exports, from the sources. */
+export const bundleConsole = async () => {
+  const { outputFiles } = await build({
+    absWorkingDir: folder,
+    entryPoints: ['src/main.tsx', 'src/styles/console.css', 'src/logo.svg'],
+    entryNames: '[name]-[hash]',
+    assetNames: '[name]-[hash]',
+    loader: { '.svg': 'copy' },
+    outdir: 'assets',
+    write: false,
+    bundle: true,
+    minify: true,
+    format: 'esm',
+    target: ['chrome123', 'firefox128', 'safari17.5'],
+    conditions: ['@lic/source'],
+    logLevel: 'warning',
+  });
+
+  const files = outputFiles.map(({ path, text }) => ({ path: `assets/${basename(path)}`, text }));
+  const page = files.reduce(
+    (html, { path }) => html.replace(path.replace(/-\w+\./, '.'), path),
+    await readFile(join(folder, 'src/index.html'), 'utf8'),
+  );
+  const assets = Object.fromEntries(
+    [{ path: '', text: page }, ...files].map(({ path, text }) => [
+      `/${path}`,
+      { type: mediaTypes[extname(path) || '.html'], text },
+    ]),
+  );
+
+  // Another build may read the module at this moment, so it is replaced in one step.
+  const target = join(folder, 'dist/files.js');
+  await mkdir(join(folder, 'dist'), { recursive: true });
+  await writeFile(`${target}.${process.pid}`, `export const consoleFiles = ${JSON.stringify(assets)};\n`);
+  await rename(`${target}.${process.pid}`, target);
+};
