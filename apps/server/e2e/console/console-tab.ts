@@ -1,0 +1,84 @@
+import type { Locator, Page } from 'playwright-core';
+
+/** The text as it is laid out, with white space between cells. */
+// biome-ignore lint/performance/useDomNodeTextContent: `textContent` would join the numbers of neighbouring cells.
+export const textOf = (locator: Locator): Promise<string> => locator.innerText();
+
+/** The console in a tab. Everything is found by its role and name, as with a screen reader. */
+export class ConsoleTab implements AsyncDisposable {
+  readonly page: Page;
+  /** Uncaught errors, and what the Content-Security-Policy has refused. */
+  readonly faults: string[] = [];
+  /** The address of every request. */
+  readonly requests: URL[] = [];
+
+  constructor(page: Page) {
+    this.page = page;
+    page.on('pageerror', (error) => this.faults.push(error.message));
+    page.on('console', (message) => /Content.Security.Policy/.test(message.text()) && this.faults.push(message.text()));
+    page.on('request', (request) => this.requests.push(new URL(request.url())));
+  }
+
+  button(name: string): Locator {
+    return this.page.getByRole('button', { name, exact: true }).first();
+  }
+
+  card(name: string): Locator {
+    return this.page.getByRole('region', { name, exact: true });
+  }
+
+  /** The first row of a table that has this text. */
+  row(table: string, hasText: string | RegExp): Locator {
+    return this.page.getByRole('table', { name: table, exact: true }).getByRole('row').filter({ hasText }).first();
+  }
+
+  /** Waits for a text. */
+  shows(text: string | RegExp): Promise<void> {
+    return this.page.getByText(text).first().waitFor();
+  }
+
+  /** Opens a view from the menu, and waits until it has loaded. */
+  async go(view: string): Promise<void> {
+    const link = this.page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name: view });
+    await link.click();
+    await link.and(this.page.locator('[aria-current]')).waitFor();
+    await this.loaded();
+  }
+
+  async loaded(): Promise<void> {
+    await this.page.getByRole('searchbox').waitFor();
+    await this.page.locator('[aria-busy=true]').first().waitFor({ state: 'detached' });
+  }
+
+  /** Presses a button and confirms. Answers what the dialog said. */
+  async confirm(button: string, input?: string): Promise<string> {
+    await this.button(button).click();
+    const dialog = this.page.getByRole('dialog');
+    const said = await textOf(dialog);
+    if (input !== undefined) await dialog.locator('input').fill(input);
+    await dialog.locator('[type=submit]').click();
+    await dialog.waitFor({ state: 'detached' });
+    return said;
+  }
+
+  async signIn(token: string): Promise<void> {
+    await this.confirm('Sign in', token);
+    await this.card('Tools')
+      .getByText(/^(viewer|operator|admin)$/)
+      .waitFor();
+  }
+
+  /** Drops a file on the page, as from a file manager. */
+  async drop(path: string): Promise<void> {
+    const session = await this.page.context().newCDPSession(this.page);
+    const data = { items: [], files: [path], dragOperationsMask: 1 };
+    for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
+      await session.send('Input.dispatchDragEvent', { type, x: 200, y: 300, data });
+  }
+
+  /** Closes the tab, and throws if the page had a fault. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.page.context().close();
+    if (this.faults.length > 0) throw new Error(this.faults.join('\n'));
+  }
+}

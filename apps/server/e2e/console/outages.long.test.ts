@@ -1,0 +1,47 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { LicProcess } from '../../src/testing/lic-process.ts';
+import { needsChromium } from '../browser/chromium.ts';
+import { Site } from './site.ts';
+
+describe.skipIf(needsChromium !== '')(`the console of servers with TLS${needsChromium}`, () => {
+  let site: Site;
+  beforeAll(async () => {
+    site = await Site.start([{ name: 'compare', version: '12.0', count: 2 }], ['failback=sticky'], 'wss');
+  });
+  afterAll(() => site?.[Symbol.asyncDispose]());
+
+  it('goes on through `lic console` when the server in control is killed', async () => {
+    const { triad } = site;
+    const inControl = await triad.whole();
+    await using command = new LicProcess('console', '--dir', triad.triadPath, '--no-open', '--json');
+    const { url } = JSON.parse(await command.line('"url"'));
+    await using withoutSecret = await site.open(new URL(url).origin);
+    await withoutSecret.shows('Open the whole address');
+
+    await using tab = await site.open(url);
+    await tab.shows('All is well');
+    expect(tab.page.url()).not.toContain('token');
+    triad.killServer(inControl);
+    await tab.shows(/because .* was lost/);
+    triad.startServer(inControl);
+    await tab.shows('All is well');
+    await tab.go('License');
+    await tab.shows('No policy is in force');
+  });
+
+  it('leaves a server that hangs, tells of a lost quorum and of no server at all, and comes back', async () => {
+    const { triad } = site;
+    await using tab = await site.open(site.urlOf(1), { ignoreHTTPSErrors: true });
+    await tab.signIn(await site.addAdministrator('olga', 'admin'));
+    triad.pauseServer(1);
+    await tab.shows(/Live from secondary/).finally(() => triad.killServer(1));
+    triad.killServer(2);
+    await tab.shows('No quorum');
+    triad.killServer(3);
+    await tab.shows('The page reaches no server');
+
+    for (const { rank } of triad.servers) triad.startServer(rank);
+    await tab.shows('All is well');
+    await tab.card('Tools').getByText('olga').waitFor();
+  });
+});

@@ -1,0 +1,88 @@
+import { randomBytes } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type Client, createClient } from '@lic/client';
+import { type AdminRole, adminKeyOf, parseTerms, signLicenseWith } from '@lic/core';
+import type { AdminRequest } from '@lic/protocol';
+import { tcp } from '@lic/transport-tcp';
+import type { Browser, BrowserContextOptions } from 'playwright-core';
+import { readSigningKey } from '../../src/keys/signing-key.ts';
+import { askAdmin } from '../../src/servers/ask.ts';
+import { resolveAccess, resolveServers } from '../../src/servers/server-list.ts';
+import { folderPaths } from '../../src/triad/folder-license.ts';
+import { launchChromium } from '../browser/chromium.ts';
+import { TriadUnderTest } from '../triad-under-test.ts';
+import { ConsoleTab } from './console-tab.ts';
+
+/** A customer's site: three real servers, products that hold seats, and a browser. */
+export class Site implements AsyncDisposable {
+  readonly triad: TriadUnderTest;
+  readonly #browser: Browser;
+  readonly #clients: Client[] = [];
+
+  private constructor(triad: TriadUnderTest, browser: Browser) {
+    this.triad = triad;
+    this.#browser = browser;
+  }
+
+  static async start(...triad: Parameters<typeof TriadUnderTest.start>): Promise<Site> {
+    return new Site(...(await Promise.all([TriadUnderTest.start(...triad), launchChromium()])));
+  }
+
+  /** The address of the console at a server. */
+  urlOf(rank: number): string {
+    const [address = ''] = [...this.triad.addresses('ws', rank), ...this.triad.addresses('wss', rank)];
+    return `${address.replace('ws', 'http')}/`;
+  }
+
+  /** Opens a tab that shares nothing with the others. */
+  async open(url = this.urlOf(1), options: BrowserContextOptions = {}): Promise<ConsoleTab> {
+    const context = await this.#browser.newContext({ timezoneId: 'Europe/Berlin', ...options });
+    context.setDefaultTimeout(60_000);
+    const tab = new ConsoleTab(await context.newPage());
+    await tab.page.goto(url);
+    return tab;
+  }
+
+  client(user: string, host = `${user}-ws`, project?: string): Client {
+    const { vendorKey } = this.triad;
+    const client = createClient({
+      servers: this.triad.addresses('tcp'),
+      transports: [tcp()],
+      vendorKey,
+      identity: { user, host, project },
+    });
+    this.#clients.push(client);
+    return client;
+  }
+
+  async admin(request: AdminRequest): Promise<Readonly<Record<string, unknown>>> {
+    const options = { dir: this.triad.triadPath };
+    return (await askAdmin(await resolveServers(options), await resolveAccess(options), request)).result;
+  }
+
+  /** Answers the secret. */
+  async addAdministrator(name: string, role: AdminRole): Promise<string> {
+    const secret = randomBytes(32).toString('base64url');
+    await this.admin({ verb: 'adminAdd', name, role, key: (await adminKeyOf(secret)).publicKey });
+    return secret;
+  }
+
+  /** Signs another license for these servers, and answers the path of its file. */
+  async signLicense(id: string, features: readonly object[]): Promise<string> {
+    const paths = folderPaths(this.triad.triadPath);
+    const { vendor, servers, licensee } = JSON.parse(await readFile(paths.license, 'utf8'));
+    const terms = parseTerms({ vendor, servers, licensee, features });
+    const path = join(this.triad.directory, `${id}.lic`);
+    await writeFile(
+      path,
+      await signLicenseWith(await readSigningKey(paths.vendorKey), { terms, id, issuedAt: new Date().toISOString() }),
+    );
+    return path;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.allSettled([this.#browser.close(), ...this.#clients.map((client) => client.close())]);
+    await this.triad[Symbol.asyncDispose]();
+  }
+}
