@@ -233,7 +233,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     relayed: () => hub.relayed(),
     relayedBy: (session) => sessions()?.relayedBy(session),
   });
-  const alerts = new AlertService({ ...context, demand, report: () => reports.report(true) });
+  const alerts = new AlertService({ ...context, demand, report: () => reports.brief() });
   const relays = new Relays({
     ...context,
     accept: (connection, relayedBy) => hub.acceptRelayed(connection, relayedBy),

@@ -29,7 +29,7 @@ export interface ServerReadings {
 /** The dependencies of {@link readServer}. */
 interface ReadServer extends ServerContext {
   readonly hub: { readonly size: number };
-  readonly reports: { report(isFull: boolean): Promise<StatusReport> };
+  readonly reports: { brief(): Promise<StatusReport> };
 }
 
 /** A stand-by asks nobody, so it answers at once while the server in control is lost. */
@@ -43,7 +43,7 @@ export async function readServer({
   clock,
   hub,
 }: ReadServer): Promise<ServerReadings> {
-  const notices = status.isServing ? noticesOf(await reports.report(true)) : [];
+  const notices = status.isServing ? noticesOf(await reports.brief()) : [];
   const summary = ledger.summary();
   const license = ledger.license();
   const nowMs = Math.max(summary.licenseTimeMs, clock.stampMs());

@@ -99,6 +99,11 @@ export class StatusService {
     return isFull ? report.fullText : report.maskedText;
   }
 
+  /** A report for its notices. The server in control leaves out pools and grants, which take long with many features. */
+  brief(): Promise<StatusReport> {
+    return this.#parts.status.view().state === 'in-control' ? this.#own(false) : this.report(true);
+  }
+
   async #report(): Promise<StatusReport> {
     const { status, peers, calls } = this.#parts;
     const { state, leader } = status.view();
@@ -113,7 +118,7 @@ export class StatusService {
     return this.#build(false);
   }
 
-  async #own(): Promise<StatusReport> {
+  async #own(hasSeats = true): Promise<StatusReport> {
     const { consensus } = this.#parts.status;
     const isFresh =
       consensus !== undefined &&
@@ -122,7 +127,7 @@ export class StatusService {
         () => false,
       ));
     if (isFresh) this.#freshMs = this.#parts.runtime.now();
-    return this.#build(isFresh);
+    return this.#build(isFresh, hasSeats);
   }
 
   /** Asks all servers. Those that do not answer, or can't be understood, are left out. */
@@ -142,7 +147,7 @@ export class StatusService {
     return gathered;
   }
 
-  async #build(isFresh: boolean): Promise<StatusReport> {
+  async #build(isFresh: boolean, hasSeats = true): Promise<StatusReport> {
     const { ledger, clock, status, roster, relayedBy } = this.#parts;
     const gathered = await this.#gather();
     const { servers } = roster;
@@ -155,7 +160,7 @@ export class StatusService {
     const license = ledger.license();
     const timeMs = Math.max(summary.licenseTimeMs, clock.stampMs());
     const grants = [];
-    for (const grant of ledger.grants()) {
+    for (const grant of hasSeats ? ledger.grants() : []) {
       if (grants.length === statusLimits.grantsMax) break;
       grants.push(grantInReport(grant, nameOf(relayedBy(grant.session))));
     }
@@ -185,7 +190,7 @@ export class StatusService {
       stateHash: common?.hash ?? null,
       hashIndex: common?.index ?? null,
       servers: rows,
-      pools: ledger.pools().map((pool) => poolInReport(pool, license, timeMs)),
+      pools: hasSeats ? ledger.pools().map((pool) => poolInReport(pool, license, timeMs)) : [],
       grants,
       grantsCut: summary.grants > grants.length,
       sessions: summary.sessions,
