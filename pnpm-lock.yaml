@@ -542,6 +542,9 @@ importers:
       '@lic/consensus':
         specifier: workspace:*
         version: link:../packages/consensus
+      '@lic/consensus-etcd':
+        specifier: workspace:*
+        version: link:../packages/consensus-etcd
       '@lic/core':
         specifier: workspace:*
         version: link:../packages/core
@@ -551,6 +554,9 @@ importers:
       '@lic/protocol':
         specifier: workspace:*
         version: link:../packages/protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../packages/runtime
       '@lic/server':
         specifier: workspace:*
         version: link:../apps/server
@@ -560,6 +566,9 @@ importers:
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../packages/transport-tcp
+      '@lic/transport-ws':
+        specifier: workspace:*
+        version: link:../packages/transport-ws
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43

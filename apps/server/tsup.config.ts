@@ -17,22 +17,20 @@ export default [
       'bench/flood-process': 'bench/flood/flood-process.ts',
       'bench/floor': 'bench/floor/main.ts',
       'bench/floor-with-ledger': 'bench/floor/with-ledger.ts',
-      'matrix/main': 'e2e/matrix/main.ts',
-      // Here, where it finds the command and what that depends on.
-      'fault-lab/main': '../../tooling/fault-lab/main.ts',
-      'fault-lab/desk': '../../tooling/fault-lab/desks/main.ts',
-      'fault-lab/stranger': '../../tooling/fault-lab/stranger/main.ts',
     },
   },
   {
     ...common,
     external,
     entry: {
-      main: '../../tooling/soak/main.ts',
+      'fault-lab': '../../tooling/fault-lab/main.ts',
+      matrix: '../../tooling/fault-lab/matrix/main.ts',
+      soak: '../../tooling/soak/main.ts',
+      stranger: '../../tooling/fault-lab/stranger/main.ts',
       desk: '../../tooling/fault-lab/desks/main.ts',
       'heap-probe': '../../tooling/soak/watch/heap-probe.ts',
     },
-    // Parts of the fault lab look for their files beside themselves, so it has a folder to itself.
-    outDir: 'dist/soak',
+    // The labs look for their programs beside themselves, and for the command in this package.
+    outDir: 'dist/labs',
   },
 ];

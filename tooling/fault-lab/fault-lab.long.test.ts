@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
-import { faultLab } from './command.test.fixture.ts';
+import { runLab } from './command.test.fixture.ts';
 import { missingForFaultLab } from './requirements.ts';
 
 const missing = missingForFaultLab();
 
 describe.skipIf(missing !== '')(`the fault lab${missing === '' ? '' : ` (${missing})`}`, () => {
   it('finds no broken promise in two minutes, which meet most kinds of faults', { timeout: 600_000 }, async () => {
-    const { code, text } = await faultLab('--minutes', '2');
+    const { code, text } = await runLab('fault-lab', '--minutes', '2');
     expect(text).toContain('Every promise was kept.');
     expect(code).toBe(0);
   });
 
   it('finds that servers with a bug sell more seats than there are', { timeout: 400_000 }, async () => {
     // The plan of this seed begins with an act that leaves the servers alone.
-    const { code, text } = await faultLab('--minutes', '0.05', '--seed', '10', '--bug', 'seat-oversold');
+    const { code, text } = await runLab('fault-lab', '--minutes', '0.05', '--seed', '10', '--bug', 'seat-oversold');
     expect(text).toMatch(/^BROKEN /m);
     expect(code).toBe(1);
   });

@@ -1,6 +1,8 @@
-import { LabTriad, type LabTriadParts, serverNames } from '../../apps/server/e2e/lab-triad.ts';
+import { type LocalCluster, startLocalCluster } from '@lic/consensus-etcd/local-cluster';
+import { errorMessage } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
 import { NetworkLab } from '../../apps/server/e2e/network-lab.ts';
-import { readVendorKey } from '../../apps/server/src/keys/key-files.ts';
+import { type ServersOptions, serverNames, TriadUnderTest } from '../../apps/server/e2e/triad-under-test.ts';
 import { TemporaryFolder } from '../../apps/server/src/testing/temporary-folder.ts';
 import { Desks, type DesksParts } from './desks/desks.ts';
 import { LogArchive } from './judge/log-archive.ts';
@@ -9,12 +11,12 @@ import { LabDisks } from './servers/lab-disks.ts';
 
 /** Options of a lab. */
 export interface LabParts
-  extends Pick<LabTriadParts, 'settings'>,
+  extends Pick<ServersOptions, 'settings' | 'scheme' | 'lab' | 'dataOf'>,
     Pick<DesksParts, 'names' | 'seed' | 'features' | 'clients' | 'pace' | 'writes'> {
   /** Features of the license. Default: those that products ask for. */
   readonly licensed?: readonly object[];
-  /** The size of each server's disk. */
-  readonly diskBytes?: number;
+  /** Default: `raft`. */
+  readonly engine?: 'raft' | 'etcd';
   /**
    * The command that runs `lic`, and Node options for the clients. `folder` is for files that are removed with the lab.
    * Default: the usual command and no options.
@@ -22,36 +24,57 @@ export interface LabParts
   readonly programs?: (
     folder: string,
   ) => Promise<{ readonly lic?: readonly string[]; readonly node?: readonly string[] }>;
+}
+
+/** Options of {@link withNemesis}. */
+export interface NemesisLabParts extends LabParts {
+  /** The size of each server's disk. */
+  readonly diskBytes?: number;
   readonly say: (what: string) => void;
 }
 
-/** Three real servers, their running products, and the nemesis that injects faults. */
+/** Three real servers and their running products. */
 export interface Lab {
   readonly folder: string;
-  readonly triad: LabTriad;
+  readonly triad: TriadUnderTest;
   readonly desks: Desks;
   readonly logs: LogArchive;
-  readonly nemesis: Nemesis;
+  readonly etcd: LocalCluster | undefined;
 }
 
 /** Starts a lab, runs a scenario in it, and removes everything that the lab has created on this machine. */
 export async function inLab<Found>(parts: LabParts, scenario: (lab: Lab) => Promise<Found>): Promise<Found> {
-  const { names, features, licensed = features, settings = {}, diskBytes, programs, say, ...clients } = parts;
-  using lab = new NetworkLab([...serverNames, ...names]);
-  using disks = new LabDisks(diskBytes);
+  const { lab, dataOf, scheme = 'tcp', licensed: features = parts.features } = parts;
   await using temporary = await TemporaryFolder.make();
   const { path: folder } = temporary;
-  const { lic, node = [] } = (await programs?.(folder)) ?? {};
-  await using triad = await LabTriad.start({
-    lab,
-    features: licensed,
-    dataOf: (name) => disks.dataOf(name),
-    settings,
-    start: () => (lic === undefined ? {} : { lic }),
+  const { lic, node } = (await parts.programs?.(folder)) ?? {};
+  await using etcd = parts.engine === 'etcd' ? await startLocalCluster({ runtime }) : undefined;
+  const settings = { ...parts.settings, consensus: etcd && { kind: 'etcd', endpoints: etcd.endpoints } };
+  const commandOf = () => lic;
+  await using triad = await TriadUnderTest.startServers({ lab, dataOf, commandOf, features, scheme, settings });
+  await using desks = new Desks({
+    ...parts,
+    folder,
+    node,
+    servers: triad.addresses(scheme),
+    vendorKey: triad.vendorKey,
   });
-  const logs = new LogArchive(disks, clients.writes === 'notes');
-  const vendorKey = await readVendorKey(triad.vendorKey);
-  const desks = new Desks({ ...clients, lab, names, features, folder, node, servers: triad.addresses, vendorKey });
-  desks.startAll();
-  return await scenario({ folder, triad, desks, logs, nemesis: new Nemesis({ lab, triad, desks, disks, logs, say }) });
+  for (const name of desks.names) desks.start(name);
+  try {
+    return await scenario({ folder, triad, desks, etcd, logs: new LogArchive(triad, parts.writes === 'notes') });
+  } catch (cause) {
+    throw new Error(`${errorMessage(cause)}\n${await triad.logs()}`, { cause });
+  }
+}
+
+/** {@link inLab} with a network namespace for each host and a disk for each server, which a nemesis can break. Needs root. */
+export async function withNemesis<Found>(
+  { diskBytes, say, ...parts }: NemesisLabParts,
+  scenario: (lab: Lab, nemesis: Nemesis) => Promise<Found>,
+): Promise<Found> {
+  using lab = new NetworkLab([...serverNames, ...parts.names]);
+  using disks = new LabDisks(diskBytes);
+  return await inLab({ ...parts, lab, dataOf: (name) => disks.dataOf(name) }, (running) =>
+    scenario(running, new Nemesis({ ...running, lab, disks, say })),
+  );
 }

@@ -51,7 +51,7 @@ async function main(): Promise<number> {
     }
     console.log(`BROKEN ${violation.message}`);
   } catch (error) {
-    console.log(`FAILED ${error instanceof Error ? error.stack : String(error)}`);
+    console.log('FAILED', error);
   }
   console.log(`The same plan again: ${again}`);
   return 1;

@@ -1,12 +1,11 @@
-import { serverNames } from '../../apps/server/e2e/lab-triad.ts';
 import type { HistoryRecord } from '../../packages/simulator/src/history/history-record.ts';
 import { labPace } from './desks/pace.ts';
 import { historyOfClients } from './judge/client-history.ts';
-import { gatherLog } from './judge/evidence.ts';
+import { gatherEvidence } from './judge/evidence.ts';
 import { type Judgement, judge } from './judge/judge.ts';
-import { inLab, type LabParts } from './lab.ts';
+import { type NemesisLabParts, withNemesis } from './lab.ts';
 import { type FaultKind, planActs } from './nemesis/plan.ts';
-import { recover, stopServers } from './recovery.ts';
+import { recover } from './recovery.ts';
 import { licWith } from './servers/planted-server.ts';
 
 /** Options of a run. */
@@ -41,15 +40,13 @@ const features = [
 ];
 /** Often enough that servers are refilled by snapshot as well as by log. */
 const snapshotEntries = 300;
-/** The lines of each server's log that are shown after a timeout. */
-const logLines = 12;
 
 /**
  * Runs three real servers and their products under the faults of a seed, heals them, and judges the run. Throws if they
  * do not recover.
  */
 export function runFaultLab({ seed, forMs, only, bug, say, onHistory }: RunParts): Promise<RunReport> {
-  const parts: LabParts = {
+  const parts: NemesisLabParts = {
     seed,
     names: deskNames,
     features,
@@ -60,7 +57,7 @@ export function runFaultLab({ seed, forMs, only, bug, say, onHistory }: RunParts
     programs: async (folder) => (bug === undefined ? {} : { lic: await licWith(bug, folder) }),
     say,
   };
-  return inLab(parts, async ({ triad, desks, logs, nemesis }) => {
+  return withNemesis(parts, async (lab, nemesis) => {
     try {
       const endMs = performance.now() + forMs;
       for (const act of planActs(seed, deskNames, only)) {
@@ -68,18 +65,14 @@ export function runFaultLab({ seed, forMs, only, bug, say, onHistory }: RunParts
         if (performance.now() >= endMs) break;
       }
       say('everything is healed: all must recover');
-      const status = await recover(triad, desks, features);
-      await stopServers(triad);
-      const notes = desks.notes();
-      say(`judging ${notes.length} notes`);
-      const judgement = judge({ notes, status, ...gatherLog(logs, serverNames[0]) });
+      const evidence = await gatherEvidence(lab, await recover(lab, features));
+      say(`judging ${evidence.notes.length} notes`);
+      const judgement = judge(evidence);
       onHistory(judgement.history);
-      const calls = notes.filter(({ kind }) => kind === 'call').length;
+      const calls = evidence.notes.filter(({ kind }) => kind === 'call').length;
       return { ...judgement, faults: nemesis.counts, refused: nemesis.refused.summary(), calls };
     } catch (error) {
-      for (const name of serverNames)
-        say(`the end of the log of ${name}:\n${triad.logOf(name).slice(-logLines).join('\n')}`);
-      onHistory(historyOfClients(desks.notes()));
+      onHistory(historyOfClients(lab.desks.notes()));
       throw error;
     }
   });

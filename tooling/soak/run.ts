@@ -1,7 +1,7 @@
 import { sharedMs } from '../../apps/server/bench/processes.ts';
-import { serverNames } from '../../apps/server/e2e/lab-triad.ts';
+import { serverNames } from '../../apps/server/e2e/triad-under-test.ts';
 import { licCommand } from '../../apps/server/src/testing/lic-process.ts';
-import { inLab, type LabParts } from '../fault-lab/lab.ts';
+import { type NemesisLabParts, withNemesis } from '../fault-lab/lab.ts';
 import type { Act } from '../fault-lab/nemesis/plan.ts';
 import { recover } from '../fault-lab/recovery.ts';
 import { lastingActs, soakActs } from './load/soak-acts.ts';
@@ -40,7 +40,7 @@ export function runSoak({ seed, forMs, clients, write }: SoakParts): Promise<voi
   const nowMs = (): number => sharedMs() - startedMs;
   const say = (what: string): void => write({ atMs: nowMs(), kind: 'event', what });
   const find = (what: string): void => write({ atMs: nowMs(), kind: 'finding', what });
-  const parts: LabParts = {
+  const parts: NemesisLabParts = {
     seed,
     names: deskNames,
     licensed: soakFeatures,
@@ -58,7 +58,7 @@ export function runSoak({ seed, forMs, clients, write }: SoakParts): Promise<voi
     },
     say,
   };
-  return inLab(parts, async ({ folder, triad, desks, nemesis }) => {
+  return withNemesis(parts, async ({ folder, triad, desks }, nemesis) => {
     // The soak's clock starts once the servers are up.
     startedMs = sharedMs();
     const watch = new Watch({ triad, desks, folder, write, startedMs });
@@ -85,7 +85,7 @@ export function runSoak({ seed, forMs, clients, write }: SoakParts): Promise<voi
         if (triad.pidOf(name) !== pids[at]) find(`${name} ended by itself:\n${triad.logOf(name).slice(-5).join('\n')}`);
       await play('last storm', soakActs(seed + 2, deskNames), forMs);
       write({ atMs: nowMs(), kind: 'part', part: 'recovery' });
-      const status = await recover(triad, desks, heldFeatures, recoveryMsMax);
+      const status = await recover({ triad, desks }, heldFeatures, recoveryMsMax);
       write({
         atMs: nowMs(),
         kind: 'end',

@@ -1,8 +1,7 @@
 import type { StatusReport } from '@lic/protocol';
 import { expect, it } from 'vitest';
-import { LabTriad, serverNames } from './lab-triad.ts';
 import { missingForNetworkLab, NetworkLab } from './network-lab.ts';
-import { until } from './triad-under-test.ts';
+import { serverNames, TriadUnderTest, until } from './triad-under-test.ts';
 
 const leaseSeconds = 6;
 
@@ -12,10 +11,11 @@ it('a laptop behind a firewall keeps its seat through a stand-by, a failover and
   const missing = missingForNetworkLab();
   if (missing !== '') skip(missing);
   using lab = new NetworkLab([...serverNames, 'laptop']);
-  await using triad = await LabTriad.start({
+  await using triad = await TriadUnderTest.startServers({
     lab,
     features: [{ name: 'compare', version: '12.0', count: 2, leaseSeconds }],
   });
+  await triad.until('the primary is in control', ({ inControl }) => inControl === 1);
   /** The one grant, once it is as expected. */
   const grant = (what: string, isSo: (grant: StatusReport['grants'][number]) => boolean) =>
     until(`the grant ${what}`, async () => (await triad.status()).grants.find(isSo));
@@ -45,7 +45,7 @@ it('a laptop behind a firewall keeps its seat through a stand-by, a failover and
 
   // The server in control dies, and the next one can't be reached either.
   lab.part(['laptop'], ['secondary-1']);
-  await changing(() => triad.kill('primary'));
+  await changing(() => triad.stopServer('primary', 'SIGKILL'));
   await grant('stands', (one) => one.id === id);
 
   expect(await checkout.stop('SIGINT')).toBe(0);

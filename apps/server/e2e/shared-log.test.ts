@@ -1,10 +1,11 @@
-import { type Client, createClient, type Grant, isDenialError } from '@lic/client';
+import { type Client, createClient, isDenialError } from '@lic/client';
 import { type LocalCluster, startLocalCluster, whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { errorCode } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { tcp } from '@lic/transport-tcp';
 import { describe, expect, it } from 'vitest';
 import { runLic, standStill, TriadUnderTest, until } from './triad-under-test.ts';
+import { Witness } from './witness.ts';
 
 const clientCount = 12;
 /** Longer than a failover takes on a busy machine. */
@@ -41,29 +42,6 @@ class Intruder {
   }
 }
 
-/** What becomes of grants that nobody gives back. */
-class Witness {
-  readonly misfortunes: string[] = [];
-  readonly grants: readonly Grant[];
-  #resumed = new Set<Grant>();
-
-  constructor(grants: readonly Grant[]) {
-    this.grants = grants;
-    for (const grant of grants) {
-      grant.on('resumed', () => this.#resumed.add(grant));
-      grant.on('lost', () => this.misfortunes.push('lost'));
-      grant.on('ended', ({ code }) => this.misfortunes.push(`ended: ${code}`));
-    }
-  }
-
-  /** All sessions go on elsewhere after `deed`. */
-  async resumeAfter(deed: () => unknown): Promise<void> {
-    this.#resumed = new Set();
-    await deed();
-    await until('every grant has resumed', async () => (this.#resumed.size === this.grants.length ? true : undefined));
-  }
-}
-
 const missing = whyNoLocalCluster();
 const title = `license servers on an etcd cluster${missing === undefined ? '' : ` (${missing})`}`;
 
@@ -89,7 +67,8 @@ describe.skipIf(missing !== undefined)(title, () => {
     await using cluster = await startLocalCluster({ runtime });
     await using triad = await start(cluster);
     const clients = Array.from({ length: clientCount }, (_, at) => client(triad, `user-${at}`));
-    const witness = new Witness(await Promise.all(clients.map((one) => one.checkout('compare'))));
+    const witness = new Witness();
+    await Promise.all(clients.map(async (one) => witness.add(await one.checkout('compare'))));
     const intruder = new Intruder(client(triad, 'intruder'));
 
     // etcd loses its leader.
@@ -122,10 +101,8 @@ describe.skipIf(missing !== undefined)(title, () => {
     await standStill(2 * leaseMs);
     triad.resumeServer(rank);
 
-    await until('all servers have the same state', async () => {
-      const { servers, degraded, stateHash } = await triad.status();
-      return !degraded && servers.every((server) => server.stateHash === stateHash) ? true : undefined;
-    });
+    await triad.whole();
+    await triad.agreed();
     await intruder.stop();
     expect(witness.misfortunes).toEqual([]);
     expect([...intruder.answers.keys()]).toEqual(['NO_SEATS']);
@@ -145,12 +122,9 @@ describe.skipIf(missing !== undefined)(title, () => {
     const grant = await holder.checkout('compare', { count: clientCount });
     const ended = new Promise((resolve) => grant.on('ended', resolve));
     // One server alone serves: another one that came only now would find nothing, and begin a triad of its own.
-    await until('all servers take part', async () => ((await triad.status()).degraded ? undefined : true));
+    await triad.until('all servers take part', ({ degraded }) => !degraded);
     await deleteAll(cluster.endpoints[0]!, 'lic/');
-    await until('all servers are fenced', async () => {
-      const { servers } = await triad.status();
-      return servers.every(({ state }) => state === 'fenced') ? true : undefined;
-    });
+    await triad.until('all servers are fenced', ({ servers }) => servers.every(({ state }) => state === 'fenced'));
 
     const admin = (...args: string[]) => runLic([...args, '--json', '--dir', triad.triadPath]);
     expect(await admin('recover', 'secondary-1', '--yes')).toMatchObject({ code: 0 });
@@ -159,7 +133,7 @@ describe.skipIf(missing !== undefined)(title, () => {
     await expect(other.checkout('compare')).rejects.toMatchObject({ code: 'NOT_OPEN_YET' });
     expect(await ended).toMatchObject({ code: 'recovered' });
     for (const name of ['primary', 'secondary-2']) expect(await admin('repair', name)).toMatchObject({ code: 0 });
-    await until('all servers take part', async () => ((await triad.status()).degraded ? undefined : true));
+    await triad.until('all servers take part', ({ degraded }) => !degraded);
     await Promise.all([holder.close(), other.close()]);
   });
 });

@@ -1,19 +1,48 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, createWriteStream, existsSync, openSync } from 'node:fs';
+import { appendFileSync, createWriteStream, existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { StatusReport } from '@lic/protocol';
 import { statusReport } from '../src/commands/status.ts';
-import { isAlive, lic } from '../src/testing/lic-process.ts';
+import { isAlive, lic, licCommand, RunningProcess } from '../src/testing/lic-process.ts';
+import { chooseLicense } from '../src/triad/folder-license.ts';
+import type { NetworkLab } from './network-lab.ts';
 
-/** What an address begins with. */
+/** The URL scheme of an address. */
 export type Scheme = 'tcp' | 'tls' | 'ws' | 'wss';
 
-const names = ['primary', 'secondary-1', 'secondary-2'];
+/** By rank. */
+export const serverNames = ['primary', 'secondary-1', 'secondary-2'] as const;
+
+/** A server's rank or name. */
+type ServerId = number | string;
+
+/** Where and how the processes of servers run. */
+export interface Placement {
+  /** Has a host with the name of each server. Default: loopback, which needs no root. */
+  readonly lab?: NetworkLab;
+  /** The data folder of a server. Default: beside its configuration. */
+  readonly dataOf?: (server: string) => string;
+  /** The command line that runs `lic` for a server. Default: Node with {@link TriadUnderTest.lic}. */
+  readonly commandOf?: (server: string) => readonly string[] | undefined;
+}
+
+/** Options of {@link TriadUnderTest.startServers}. */
+export interface ServersOptions extends Placement {
+  /** As in the terms of a license. */
+  readonly features: readonly object[];
+  /** Further keys of every server's configuration. */
+  readonly settings?: object;
+  /** Default: `tcp`. */
+  readonly scheme?: Scheme;
+}
+
+/** Generous, because servers may run under a tracer on a busy machine. */
+const formedMsMax = 180_000;
 
 /** A server as `lic triad --json` names it. */
 export interface ReadyServer {
@@ -24,7 +53,7 @@ export interface ReadyServer {
   readonly config: string;
 }
 
-/** What a `lic` command came to. */
+/** The result of a `lic` command. */
 export interface Outcome {
   readonly code: number;
   readonly stdout: string;
@@ -43,7 +72,7 @@ export function runLic(
     const child = execFile(process.execPath, [command, ...args], options, (error, stdout, stderr) => {
       resolve({ code: typeof error?.code === 'number' ? error.code : error === null ? 0 : 1, stdout, stderr });
     });
-    // A command that ended without reading is not in need of it.
+    // A command may end without reading its input.
     child.stdin?.on('error', () => {}).end(input);
   });
 }
@@ -51,7 +80,7 @@ export function runLic(
 /** After each probe {@link until} pauses this many times as long as the probe took, so that its caller does not keep the processors busy. */
 const pausePerProbe = 10;
 
-/** Asks again and again until `probe` answers something; fails with what it saw last. Never waits without a bound. */
+/** Polls until `probe` returns a value. Throws after `boundMs`, with the last error of `probe` as the cause. */
 export async function until<Value>(
   what: string,
   probe: () => Promise<Value | undefined>,
@@ -74,7 +103,7 @@ export async function until<Value>(
   throw new Error(`waited ${boundMs} ms in vain for: ${what}`, { cause: last });
 }
 
-/** Lets real time go by: only where standing still for so long is itself what is tried. Else wait for an event with {@link until}. */
+/** Sleeps in real time. Only for tests of the delay itself: otherwise wait for an event with {@link until}. */
 export function standStill(forMs: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, forMs));
 }
@@ -100,7 +129,7 @@ function isFree(port: number): Promise<boolean> {
   });
 }
 
-/** Three real servers on real disks, begun by `lic triad` and then killed, started and stopped one by one. */
+/** Three real servers on real disks, which can be killed, paused and restarted one by one. */
 export class TriadUnderTest implements AsyncDisposable {
   readonly directory: string;
   readonly basePort: number;
@@ -110,7 +139,9 @@ export class TriadUnderTest implements AsyncDisposable {
   #settings: readonly string[] = [];
   #env: NodeJS.ProcessEnv = {};
   #triad: ChildProcess | undefined;
-  readonly #children = new Map<number, ChildProcess>();
+  #placement: Placement = {};
+  /** By process id: the servers that this process has started, each with a promise of its end. */
+  readonly #children = new Map<number, { readonly child: ChildProcess; readonly ended: Promise<unknown> }>();
   servers: readonly ReadyServer[] = [];
   vendorKey = '';
 
@@ -119,7 +150,7 @@ export class TriadUnderTest implements AsyncDisposable {
     this.basePort = basePort;
   }
 
-  /** With a `scheme` clients and servers talk over that one alone. `command`: see {@link TriadUnderTest.lic}. */
+  /** Starts them with `lic triad`. With a `scheme`, clients and servers use no other. `command`: see {@link TriadUnderTest.lic}. */
   static async start(
     features: readonly object[],
     settings: readonly string[],
@@ -127,9 +158,7 @@ export class TriadUnderTest implements AsyncDisposable {
     env: NodeJS.ProcessEnv = {},
     command = lic,
   ): Promise<TriadUnderTest> {
-    const triad = new TriadUnderTest(await mkdtemp(join(tmpdir(), 'lic-e2e-')), await freeBasePort());
-    const servers = names.map((name, index) => ({ rank: index + 1, name }));
-    await writeFile(triad.#termsPath, JSON.stringify({ vendor: 'acme', licensee: 'Test', servers, features }));
+    const triad = await TriadUnderTest.#withTerms(features);
     triad.#settings = settings.flatMap((setting) => ['--set', setting]);
     triad.#env = env;
     triad.lic = command;
@@ -138,14 +167,38 @@ export class TriadUnderTest implements AsyncDisposable {
     return triad;
   }
 
-  /**
-   * Three servers on what a `lic triad` of any version has left in the folder `triad` of `directory`. That is theirs from now on, and removed in
-   * the end.
-   */
+  /** Starts each with `lic serve`, so that it can have its own host, disk and command line. Waits until all take part. */
+  static async startServers({
+    features,
+    settings,
+    scheme = 'tcp',
+    ...placement
+  }: ServersOptions): Promise<TriadUnderTest> {
+    const triad = await TriadUnderTest.#withTerms(features);
+    triad.#placement = placement;
+    try {
+      await triad.#configure(scheme, settings);
+      for (const name of serverNames) triad.startServer(name, [], ['--new']);
+      await triad.until('the triad has formed', ({ open, degraded }) => open && !degraded, formedMsMax);
+      return triad;
+    } catch (cause) {
+      await using failed = triad;
+      throw new Error(`the servers did not start:\n${await failed.logs()}`, { cause });
+    }
+  }
+
+  /** Starts them on the folder `triad` that a `lic triad` of any version has left in `directory`. Disposal removes `directory`. */
   static async reopen(directory: string, scheme: Scheme): Promise<TriadUnderTest> {
     const triad = new TriadUnderTest(directory, await freeBasePort());
     triad.#talkOver(scheme);
     await triad.startAll();
+    return triad;
+  }
+
+  static async #withTerms(features: readonly object[]): Promise<TriadUnderTest> {
+    const triad = new TriadUnderTest(await mkdtemp(join(tmpdir(), 'lic-e2e-')), await freeBasePort());
+    const servers = serverNames.map((name, index) => ({ rank: index + 1, name }));
+    await writeFile(triad.#termsPath, JSON.stringify({ vendor: 'acme', licensee: 'Test', servers, features }));
     return triad;
   }
 
@@ -185,12 +238,12 @@ export class TriadUnderTest implements AsyncDisposable {
     this.vendorKey = ready.vendorKey;
   }
 
-  /** SIGINT to `lic triad`, as Ctrl-C sends it; answers its exit code. */
+  /** SIGINT to `lic triad`, as Ctrl-C sends it. Returns its exit code. */
   stopAll(): Promise<number | null> {
     return this.#endOf((child) => child.kill('SIGINT'));
   }
 
-  /** What `lic triad` sees when this process is killed; answers its exit code. */
+  /** Closes the standard input of `lic triad`, as the death of this process would. Returns its exit code. */
   abandon(): Promise<number | null> {
     return this.#endOf((child) => child.stdin?.end());
   }
@@ -206,57 +259,89 @@ export class TriadUnderTest implements AsyncDisposable {
 
   /** `kill -9`. */
   killServer(rank: number): void {
-    process.kill(this.#pidOf(rank), 'SIGKILL');
+    process.kill(this.pidOf(rank), 'SIGKILL');
   }
 
-  /** SIGSTOP: its process stands still, and its connections stay open. */
+  /** SIGSTOP: the process is paused, and its connections stay open. */
   pauseServer(rank: number): void {
-    process.kill(this.#pidOf(rank), 'SIGSTOP');
+    process.kill(this.pidOf(rank), 'SIGSTOP');
   }
 
   /** SIGCONT. */
   resumeServer(rank: number): void {
-    process.kill(this.#pidOf(rank), 'SIGCONT');
+    process.kill(this.pidOf(rank), 'SIGCONT');
   }
 
-  /** `kill -9` of all servers at once, and the wait for the end of `lic triad`, which has none left. */
+  /** `kill -9` of all servers at once. Waits for their end, and for that of `lic triad`. */
   async cutPower(): Promise<void> {
-    const triad = this.#triad;
-    const ended = triad === undefined || triad.exitCode !== null ? undefined : once(triad, 'exit');
-    for (const { rank } of this.servers) this.killServer(rank);
-    await ended;
+    await Promise.all([this.#endOf(() => {}), ...this.servers.map(({ rank }) => this.stopServer(rank, 'SIGKILL'))]);
   }
 
-  /** SIGTERM, and the wait for the end. */
-  async stopServer(rank: number): Promise<void> {
-    const pid = this.#pidOf(rank);
-    process.kill(pid, 'SIGTERM');
-    await until(`server ${rank} has ended`, async () => (isAlive(pid) ? undefined : true));
+  /** Sends the signal if the server runs, and waits for its end. */
+  async stopServer(id: ServerId, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+    const pid = this.pidOf(id);
+    if (this.isUp(id)) process.kill(pid, signal);
+    if (signal === 'SIGKILL') await this.#children.get(pid)?.ended;
+    await until(`server ${id} has ended`, async () => (this.isUp(id) ? undefined : true));
   }
 
-  /** Starts one server alone, as the person would who reads what `lic triad` printed. */
-  startServer(rank: number): void {
-    const server = this.servers.find((one) => one.rank === rank);
-    if (server === undefined) throw new Error(`no server of rank ${rank}`);
-    const log = openSync(join(dirname(server.config), 'server.log'), 'a');
-    const args = [this.lic, 'serve', '-c', server.config, '--exit-with-parent'];
-    const child = spawn(process.execPath, args, { stdio: ['pipe', log, log] });
-    closeSync(log);
-    this.#children.set(rank, child);
-    this.servers = this.servers.map((one) => (one.rank === rank ? { ...one, pid: child.pid ?? 0 } : one));
+  /** Starts one server with `lic serve` and these flags. `under`: a command prefix, such as `env` or `strace` with its options. */
+  startServer(id: ServerId, under: readonly string[] = [], flags: readonly string[] = []): void {
+    const { name, config } = this.#server(id);
+    const program = this.#placement.commandOf?.(name) ?? [process.execPath, this.lic];
+    const [command, ...args] = [...this.#enter(name), ...under, ...program, 'serve', '-c', config];
+    // Linux shares processors by session, so each server has its own, as under `lic triad`. A lab's host starts one itself.
+    const detached = this.#placement.lab === undefined;
+    const child = spawn(command, [...args, '--exit-with-parent', ...flags], { detached });
+    // This process writes the log, so that a file-size limit of the server does not cut it.
+    for (const output of [child.stdout, child.stderr])
+      output.on('data', (text: Buffer) => appendFileSync(this.#logPath(name), text));
+    const pid = child.pid ?? Number.NaN;
+    this.#children.set(pid, { child, ended: once(child, 'close') });
+    this.servers = this.servers.map((one) => (one.name === name ? { ...one, pid } : one));
   }
 
-  addresses(scheme: Scheme, rank?: number): readonly string[] {
-    const servers = this.servers.filter((server) => rank === undefined || server.rank === rank);
+  /** The id of a server's newest process. */
+  pidOf(id: ServerId): number {
+    return this.#server(id).pid;
+  }
+
+  /** Whether a server's process exists, paused or not. */
+  isUp(id: ServerId): boolean {
+    const child = this.#children.get(this.pidOf(id))?.child;
+    return child === undefined ? isAlive(this.pidOf(id)) : child.exitCode === null && child.signalCode === null;
+  }
+
+  /** The data folder of a server. */
+  dataOf(name: string): string {
+    return this.#placement.dataOf?.(name) ?? join(this.triadPath, name, 'data');
+  }
+
+  /** Starts a `lic` command for these servers on a host of the lab. */
+  run(host: string, ...args: readonly string[]): RunningProcess {
+    const [command, ...rest] = [...this.#enter(host), ...licCommand, ...args, '--dir', this.triadPath];
+    return new RunningProcess(command, ...rest);
+  }
+
+  addresses(scheme: Scheme, id?: ServerId): readonly string[] {
+    const servers = id === undefined ? this.servers : [this.#server(id)];
     return servers.flatMap((server) => server.addresses.filter((address) => address.startsWith(`${scheme}:`)));
   }
 
-  /** What `lic status --json` prints, with every server's own admin token; asked from this process, since a new one costs half a second. */
-  status(): Promise<StatusReport> {
-    return statusReport({ dir: this.triadPath });
+  /** What `lic status --json` prints. A new process costs half a second, so only the network of a lab gets one. */
+  async status(): Promise<StatusReport> {
+    if (this.#placement.lab === undefined) return statusReport({ dir: this.triadPath });
+    const asked = this.run('secondary-2', 'status', '--json');
+    await asked.ended();
+    return JSON.parse(await asked.line('"quorum"')) as StatusReport;
   }
 
-  /** Awaits that all servers take part; answers which one is in control. */
+  /** Waits for a status of which `holds` is true. */
+  until(what: string, holds: (status: StatusReport) => boolean, boundMs?: number): Promise<StatusReport> {
+    return until(what, () => this.status().then((status) => (holds(status) ? status : undefined)), boundMs);
+  }
+
+  /** Waits until all servers take part. Returns the rank of the one in control. */
   whole(): Promise<number> {
     return until('all servers take part and one is in control', async () => {
       const { degraded, inControl } = await this.status();
@@ -264,18 +349,21 @@ export class TriadUnderTest implements AsyncDisposable {
     });
   }
 
-  /** Awaits that all servers have applied the whole log, with one and the same state. Nobody may be at work. */
+  /** Waits until all servers have applied the whole log, with the same state. Clients must be idle. */
   agreed(): Promise<StatusReport> {
-    return until('all servers have the same state', async () => {
-      const status = await this.status();
-      const isSame = status.servers.every(({ stateHash }) => stateHash !== undefined && stateHash === status.stateHash);
-      return isSame ? status : undefined;
-    });
+    return this.until('all servers have the same state', ({ servers, stateHash }) =>
+      servers.every((server) => server.stateHash === stateHash),
+    );
+  }
+
+  /** The lines that a server has logged, over all its processes. */
+  logOf(name: string): readonly string[] {
+    return readFileSync(this.#logPath(name), { encoding: 'utf8', flag: 'a+' }).trimEnd().split('\n');
   }
 
   /** The ends of all logs. */
   async logs(): Promise<string> {
-    const paths = [join(this.directory, 'triad.log'), ...names.map((name) => join(this.triadPath, name, 'server.log'))];
+    const paths = [join(this.directory, 'triad.log'), ...serverNames.map((name) => this.#logPath(name))];
     const texts = paths.map(async (path) => {
       const log = await readFile(path, 'utf8').catch(() => '(none)');
       return `--- ${path}\n${log.split('\n').slice(-15).join('\n')}`;
@@ -285,28 +373,52 @@ export class TriadUnderTest implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stopAll();
-    for (const child of this.#children.values()) {
-      if (child.exitCode === null && child.signalCode === null) {
-        const ended = once(child, 'exit');
-        child.kill('SIGKILL');
-        await ended;
-      }
-    }
+    for (const { child } of this.#children.values()) child.kill('SIGKILL');
+    for (const { ended } of this.#children.values()) await ended;
     await rm(this.directory, { recursive: true, force: true });
   }
 
-  #talkOver(scheme: Scheme): void {
-    const servers = names.map((name, index) => {
-      const port = this.basePort + 10 * index + (scheme === 'ws' || scheme === 'wss' ? 1 : 0);
-      return { name, addresses: [`${scheme}://127.0.0.1:${port}`] };
+  /** Writes the folder that `lic triad` would, with the addresses and data folders of the placement. */
+  async #configure(scheme: Scheme, settings: object = {}): Promise<void> {
+    const addressOf = (rank: number): string => this.#addressOf(scheme, rank);
+    const { license, text, vendorKey } = await chooseLicense({
+      directory: this.triadPath,
+      terms: this.#termsPath,
+      addressOf,
     });
+    this.vendorKey = vendorKey;
+    const files = { license: 'license.json', vendorKey: '../vendor/vendor.pub', identity: 'identity.key' };
+    for (const { rank, name } of license.servers) {
+      const [config, listen] = [join(this.triadPath, name, 'config.yaml'), [addressOf(rank)]];
+      const keys = { ...files, data: this.dataOf(name), listen, allowShortLeases: true, logLevel: 'warn', ...settings };
+      await writeFile(join(this.triadPath, name, files.license), text);
+      await writeFile(config, JSON.stringify(keys));
+      this.servers = [...this.servers, { rank, name, pid: Number.NaN, addresses: listen, config }];
+    }
+  }
+
+  #talkOver(scheme: Scheme): void {
+    const servers = serverNames.map((name, index) => ({ name, addresses: [this.#addressOf(scheme, index + 1)] }));
     this.#settings = [...this.#settings, '--set', `servers=${JSON.stringify(servers)}`];
     if (scheme === 'tls' || scheme === 'wss') this.#settings = [...this.#settings, '--tls'];
   }
 
-  #pidOf(rank: number): number {
-    const pid = this.servers.find((server) => server.rank === rank)?.pid;
-    if (pid === undefined) throw new Error(`no server of rank ${rank}`);
-    return pid;
+  #addressOf(scheme: Scheme, rank: number): string {
+    const host = this.#placement.lab?.host(serverNames[rank - 1] ?? '').address ?? '127.0.0.1';
+    return `${scheme}://${host}:${this.basePort + 10 * (rank - 1) + (scheme.startsWith('ws') ? 1 : 0)}`;
+  }
+
+  #enter(host: string): readonly string[] {
+    return this.#placement.lab?.host(host).enter ?? [];
+  }
+
+  #logPath(name: string): string {
+    return join(this.triadPath, name, 'server.log');
+  }
+
+  #server(id: ServerId): ReadyServer {
+    const server = this.servers.find(({ rank, name }) => id === rank || id === name);
+    if (server === undefined) throw new Error(`there is no server ${id}`);
+    return server;
   }
 }

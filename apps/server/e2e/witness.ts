@@ -1,7 +1,7 @@
 import type { Grant } from '@lic/client';
 import { until } from './triad-under-test.ts';
 
-/** What happened to the grants that nobody gave back. */
+/** Records the resumes and losses of grants that a test keeps. */
 export class Witness {
   readonly grants: Grant[] = [];
   readonly misfortunes: string[] = [];
@@ -18,7 +18,14 @@ export class Witness {
     this.#resumed = new Set();
   }
 
-  /** Awaits that every grant has resumed since {@link forgetResumes}. Throws as soon as one can't any more. */
+  /** Injects a fault, and waits until every grant has resumed. */
+  async resumeAfter(inject: () => unknown): Promise<void> {
+    this.forgetResumes();
+    await inject();
+    await this.allResumed();
+  }
+
+  /** Waits until every grant has resumed since {@link forgetResumes}. Throws as soon as one is lost. */
   async allResumed(): Promise<void> {
     const isOver = () => this.#resumed.size === this.grants.length || this.misfortunes.length > 0;
     await until('every grant has resumed', async () => isOver() || undefined);

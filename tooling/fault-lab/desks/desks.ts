@@ -16,7 +16,7 @@ const program = fileURLToPath(new URL('./desk.js', import.meta.url));
 /** Options of {@link Desks}. */
 export interface DesksParts
   extends Pick<DeskPlan, 'servers' | 'vendorKey' | 'features' | 'clients' | 'pace' | 'writes'> {
-  readonly lab: NetworkLab;
+  readonly lab?: NetworkLab;
   /** Hosts of the lab. */
   readonly names: readonly string[];
   readonly seed: number;
@@ -35,7 +35,7 @@ interface Life {
 /**
  * Client hosts. Each runs several products in one process, which can be killed, paused and restarted like a machine.
  */
-export class Desks {
+export class Desks implements AsyncDisposable {
   readonly #parts: DesksParts;
   readonly #lives: Life[] = [];
   readonly #now = new Map<string, Life>();
@@ -46,10 +46,6 @@ export class Desks {
 
   get names(): readonly string[] {
     return this.#parts.names;
-  }
-
-  startAll(): void {
-    for (const name of this.names) this.start(name);
   }
 
   /** Starts a process with new products for the desk. */
@@ -68,7 +64,13 @@ export class Desks {
       features,
       notes: join(folder, `${name}.notes`),
     };
-    const [command, ...args] = [...lab.host(desk).enter, process.execPath, ...node, program, JSON.stringify(plan)];
+    const [command, ...args] = [
+      ...(lab?.host(desk).enter ?? []),
+      process.execPath,
+      ...node,
+      program,
+      JSON.stringify(plan),
+    ];
     const life: Life = { plan, process: new RunningProcess(command, ...args), killedMs: undefined };
     this.#lives.push(life);
     this.#now.set(desk, life);
@@ -83,11 +85,8 @@ export class Desks {
   /** Returns a function that resumes the process. */
   pause(desk: string): () => void {
     const { process: running } = this.#now.get(desk) as Life;
-    if (!running.isRunning) return () => {};
-    process.kill(running.pid, 'SIGSTOP');
-    return () => {
-      if (running.isRunning) process.kill(running.pid, 'SIGCONT');
-    };
+    running.signal('SIGSTOP');
+    return () => running.signal('SIGCONT');
   }
 
   /** The process id of a desk's newest process. */
@@ -115,6 +114,10 @@ export class Desks {
   /** All notes, in real-time order. */
   notes(): readonly Note[] {
     return this.#lives.flatMap(notesOf).toSorted((a, b) => a.atMs - b.atMs);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const { process: running } of this.#lives) await running[Symbol.asyncDispose]();
   }
 }
 

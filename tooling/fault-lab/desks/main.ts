@@ -1,6 +1,7 @@
 /** The process of a desk: several products on one host, until it is told to end. */
 import { openSync, writeSync } from 'node:fs';
 import { seededRandom } from '@lic/testkit';
+import { isAlive } from '../../../apps/server/src/testing/lic-process.ts';
 import type { DeskPlan } from './desk-plan.ts';
 import { HeldWatch } from './held-watch.ts';
 import type { Note } from './note.ts';
@@ -23,12 +24,13 @@ const places = Array.from({ length: plan.clients }, (_, at) => {
   return new Place({ name, plan, random: random.fork(name), watch, write, nextCall: () => calls++ });
 });
 for (const place of places) place.start();
-const looking = setInterval(() => watch.look(), plan.pace.lookMs);
-const tallying = plan.writes === 'tallies' ? setInterval(() => writeLine(tally.take()), tallyEveryMs) : undefined;
+setInterval(() => watch.look(), plan.pace.lookMs);
+if (plan.writes === 'tallies') setInterval(() => writeLine(tally.take()), tallyEveryMs);
+// A desk must not outlive a lab that was killed.
+const { ppid } = process;
+setInterval(() => isAlive(ppid) || process.exit(1), 1_000);
 process.once('SIGTERM', () => {
   void Promise.all(places.map((place) => place.stop())).then(() => {
-    clearInterval(looking);
-    clearInterval(tallying);
     watch.look();
     if (plan.writes === 'tallies') writeLine(tally.take());
     process.exit(0);

@@ -13,6 +13,8 @@ export type Note = { readonly atMs: number } & (
    */
   | { readonly kind: 'held'; readonly client: string; readonly grant: string; readonly value: boolean }
   | { readonly kind: 'ended'; readonly client: string; readonly grant: string; readonly code: EndReason }
+  /** A kept grant is held over a new connection. */
+  | { readonly kind: 'resumed'; readonly grant: string }
   | { readonly kind: 'died'; readonly client: string }
   /** An outcome that no call may have. */
   | { readonly kind: 'unexpected'; readonly client: string; readonly what: string }

@@ -12,6 +12,10 @@ export interface Pace {
   readonly longHoldShare: number;
   /** How long half of the checkouts may wait in the queue, ms. The others don't wait. */
   readonly waitMsMax: number;
+  /** If set, every request waits this long for a server and in the queue, and none may fail. */
+  readonly patienceMs?: number;
+  /** Features of which a client keeps a seat until it closes, once for each mention. None of these may be lost. */
+  readonly keeps?: readonly string[];
   /** After how long a client closes, and another takes its place, ms; undefined: never. */
   readonly lifeMsMax?: number;
   /** The interval at which clients are polled for the grants that they hold. */

@@ -1,7 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, createClient, type Grant, isDenialError } from '@lic/client';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
 import { tcp } from '@lic/transport-tcp';
+import { ws } from '@lic/transport-ws';
 import { sharedMs } from '../../../apps/server/bench/processes.ts';
 import type { ClientCall, ClientOutcome } from '../../../packages/simulator/src/simulation/client-calls.ts';
 import type { DeskPlan } from './desk-plan.ts';
@@ -23,20 +25,21 @@ const expectedCodes = new Set(['NO_QUORUM', 'NO_SERVER', 'BUSY', 'CLOSED']);
 /** The denials that a checkout may get. */
 const expectedDenials = new Set(['NO_SEATS', 'WAIT_OVER', 'USED_UP']);
 
-const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-
 /** A program with the real client library: takes seats, works a while and gives them back, and writes down what it was told. */
 export class Product {
   readonly #parts: ProductParts;
   readonly #client: Client;
+  readonly #loops: Promise<void>[] = [];
   #isWorking = true;
+  #isClosing = false;
 
   constructor(parts: ProductParts) {
     const { name, plan } = parts;
     this.#parts = parts;
     this.#client = createClient({
       servers: plan.servers,
-      transports: [tcp()],
+      transports: [tcp(), ws()],
+      controlWaitMs: plan.pace.patienceMs,
       vendorKey: plan.vendorKey,
       // The servers' records identify the holder by its host.
       identity: { user: 'lab', host: name },
@@ -44,12 +47,16 @@ export class Product {
   }
 
   start(): void {
-    for (let at = 0; at < this.#parts.plan.pace.atOnce; at++) void this.#work(this.#parts.random.fork(`thread-${at}`));
+    const { plan, random } = this.#parts;
+    for (const feature of plan.pace.keeps ?? []) void this.#keep(feature);
+    for (let at = 0; at < plan.pace.atOnce; at++) this.#loops.push(this.#work(random.fork(`thread-${at}`)));
   }
 
-  /** Takes nothing more, and gives back what it has. */
+  /** Takes nothing more, and gives back what it has. Operations that must not fail are completed first. */
   async stop(): Promise<void> {
     this.#isWorking = false;
+    if (this.#parts.plan.pace.patienceMs !== undefined) await Promise.all(this.#loops);
+    this.#isClosing = true;
     await this.#client.close();
   }
 
@@ -65,18 +72,31 @@ export class Product {
     const { name: feature, count: seats, metered } = random.pick(features);
     const count = random.between(1, Math.min(2, seats));
     if (metered !== undefined) return await this.#consume(feature, count);
-    const waitMs = random.chance(0.5) ? Math.round(random.float() * pace.waitMsMax) : 0;
+    const waitMs = pace.patienceMs ?? (random.chance(0.5) ? Math.round(random.float() * pace.waitMsMax) : 0);
     const holdMs = random.float() * (random.chance(pace.longHoldShare) ? pace.longHoldMsMax : pace.holdMsMax);
+    const grant = await this.#checkout(feature, count, waitMs);
+    if (grant !== undefined) await this.#hold(grant, holdMs);
+  }
+
+  async #keep(feature: string): Promise<void> {
+    const grant = await this.#checkout(feature, 1, 0);
+    if (grant === undefined) return;
+    grant.on('resumed', () => this.#parts.write({ atMs: sharedMs(), kind: 'resumed', grant: grant.id }));
+    grant.on('lost', () => this.#unexpected(`the loss of ${grant.id}`));
+    await this.#hold(grant);
+    if (!this.#isClosing) this.#unexpected(`the end of ${grant.id}: ${grant.ended?.code}`);
+  }
+
+  async #checkout(feature: string, count: number, waitMs: number): Promise<Grant | undefined> {
     const call = this.#begin({ kind: 'checkout', feature, count, countMin: count, waitMs, grant: undefined });
-    let grant: Grant;
     try {
-      grant = await this.#client.checkout(feature, { count, wait: waitMs, display: markOf(call.id) });
+      const grant = await this.#client.checkout(feature, { count, wait: waitMs, display: markOf(call.id) });
+      this.#end(call, { kind: 'granted', grant: grant.id, version: grant.version, count: grant.count });
+      return grant;
     } catch (error) {
       this.#failed(call, error);
-      return;
+      return undefined;
     }
-    this.#end(call, { kind: 'granted', grant: grant.id, version: grant.version, count: grant.count });
-    await this.#hold(grant, holdMs);
   }
 
   /** A consumption holds nothing, so only its answer is checked. */
@@ -88,7 +108,8 @@ export class Product {
     }
   }
 
-  async #hold(grant: Grant, holdMs: number): Promise<void> {
+  /** Without `holdMs`, until the grant ends. */
+  async #hold(grant: Grant, holdMs?: number): Promise<void> {
     const { name: client, watch, write } = this.#parts;
     const { id, feature, count } = grant;
     watch.add(client, grant);
@@ -99,7 +120,7 @@ export class Product {
         resolve();
       });
     });
-    await Promise.race([sleep(holdMs), ended]);
+    await (holdMs === undefined ? ended : Promise.race([sleep(holdMs), ended]));
     // An ended grant is checked in without a request.
     if (grant.ended !== undefined) return;
     watch.look();
@@ -109,7 +130,7 @@ export class Product {
       watch.look();
       await givenBack;
       // A closing client may stop waiting before the answer, so the outcome is unknown.
-      this.#end(call, this.#isWorking ? { kind: 'done' } : { kind: 'unknown', code: 'CLOSED' });
+      this.#end(call, this.#isClosing ? { kind: 'unknown', code: 'CLOSED' } : { kind: 'done' });
     } catch (error) {
       this.#failed(call, error);
     }
@@ -123,8 +144,12 @@ export class Product {
   /** Records an unexpected error. */
   #judge(error: unknown, asked: string): void {
     const code = errorCode(error);
-    if ((isDenialError(error) ? expectedDenials : expectedCodes).has(code)) return;
-    const what = `${code} for ${asked}: ${errorMessage(error)}`;
+    const mayFail = this.#parts.plan.pace.patienceMs === undefined;
+    if (mayFail && (isDenialError(error) ? expectedDenials : expectedCodes).has(code)) return;
+    this.#unexpected(`${code} for ${asked}: ${errorMessage(error)}`);
+  }
+
+  #unexpected(what: string): void {
     this.#parts.write({ atMs: sharedMs(), kind: 'unexpected', client: this.#parts.name, what });
   }
 

@@ -2,10 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { createClient } from '@lic/client';
 import { tcp } from '@lic/transport-tcp';
 import { describe, expect, it } from 'vitest';
-import { LabTriad, type StartOptions, serverNames } from '../../../apps/server/e2e/lab-triad.ts';
-import { readVendorKey } from '../../../apps/server/src/keys/key-files.ts';
+import { serverNames, TriadUnderTest } from '../../../apps/server/e2e/triad-under-test.ts';
+import { licCommand } from '../../../apps/server/src/testing/lic-process.ts';
 import { TemporaryFolder } from '../../../apps/server/src/testing/temporary-folder.ts';
-import { loopbackHosts } from '../servers/loopback-hosts.ts';
 import { licWith } from '../servers/planted-server.ts';
 import { type Proof, proveDurability } from './proof.ts';
 import { missingForSystemCalls, readSystemCalls, tracingTo } from './system-calls.ts';
@@ -14,18 +13,17 @@ const missing = missingForSystemCalls();
 const grants = 30;
 
 /** Seats are taken and given back while the system calls of all three servers are written down. */
-async function traceServers(folder: TemporaryFolder, options: Pick<StartOptions, 'lic'> = {}): Promise<Proof> {
+async function traceServers(folder: TemporaryFolder, lic: readonly string[] = licCommand): Promise<Proof> {
   const traceOf = (name: string): string => folder.at(`${name}.strace`);
   {
-    await using triad = await LabTriad.start({
-      lab: loopbackHosts(),
+    await using triad = await TriadUnderTest.startServers({
       features: [{ name: 'compare', version: '12.0', count: 5 }],
-      start: (name) => ({ ...options, under: tracingTo(traceOf(name)) }),
+      commandOf: (name) => [...tracingTo(traceOf(name)), ...lic],
     });
     await using client = createClient({
-      servers: triad.addresses,
+      servers: triad.addresses('tcp'),
       transports: [tcp()],
-      vendorKey: await readVendorKey(triad.vendorKey),
+      vendorKey: triad.vendorKey,
       identity: { user: 'ann', host: 'desk' },
     });
     for (let at = 0; at < grants; at++) await client.withLicense('compare', () => {});
@@ -47,7 +45,7 @@ describe.skipIf(missing !== '')(`what servers acknowledge${missing === '' ? '' :
 
   it('is found not to be where servers leave that sync out', { timeout: 400_000 }, async () => {
     await using folder = await TemporaryFolder.make();
-    const { early } = await traceServers(folder, { lic: await licWith('write-without-sync', folder.path) });
+    const { early } = await traceServers(folder, await licWith('write-without-sync', folder.path));
     expect(early.length).toBeGreaterThan(grants);
   });
 });

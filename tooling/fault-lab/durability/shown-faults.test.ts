@@ -1,13 +1,12 @@
+import { readFileSync } from 'node:fs';
 import { type Client, connectTo, createClient, type ServerConnection } from '@lic/client';
 import type { StatusReport } from '@lic/protocol';
 import { tcp } from '@lic/transport-tcp';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { LabTriad } from '../../../apps/server/e2e/lab-triad.ts';
-import { until } from '../../../apps/server/e2e/triad-under-test.ts';
-import { readVendorKey } from '../../../apps/server/src/keys/key-files.ts';
+import { TriadUnderTest, until } from '../../../apps/server/e2e/triad-under-test.ts';
+import { adminTokenPath } from '../../../apps/server/src/serve/admin-token.ts';
 import { writtenBytes } from '../nemesis/disk-faults.ts';
 import { LabDisks } from '../servers/lab-disks.ts';
-import { loopbackHosts } from '../servers/loopback-hosts.ts';
 import { limitProcess } from '../servers/process-limits.ts';
 import { missingForSmallDisk } from '../servers/small-disk.ts';
 import { isWhole, statusOf } from '../servers/wellbeing.ts';
@@ -23,21 +22,20 @@ const policiesMax = 400;
 
 describe.skipIf(missing !== '')(`a server whose machine fails it${missing === '' ? '' : ` (${missing})`}`, () => {
   let disks: LabDisks;
-  let triad: LabTriad;
+  let triad: TriadUnderTest;
   let client: Client;
   /** To a server that nothing is done to. */
   let witness: ServerConnection;
 
   beforeAll(async () => {
     disks = new LabDisks();
-    triad = await LabTriad.start({
-      lab: loopbackHosts(),
+    triad = await TriadUnderTest.startServers({
       features: [{ name: 'compare', version: '12.0', count: 5 }],
       dataOf: (name) => disks.dataOf(name),
     });
-    const trust = { vendorKey: await readVendorKey(triad.vendorKey), transports: [tcp()] };
-    client = createClient({ ...trust, servers: triad.addresses, identity: { user: 'ann', host: 'desk' } });
-    witness = await connectTo(triad.addresses[2] as string, { ...trust, answerTimeoutMs: 30_000 });
+    const trust = { vendorKey: triad.vendorKey, transports: [tcp()] };
+    client = createClient({ ...trust, servers: triad.addresses('tcp'), identity: { user: 'ann', host: 'desk' } });
+    witness = await connectTo(triad.addresses('tcp')[2] as string, { ...trust, answerTimeoutMs: 30_000 });
   }, 2 * boundMs);
 
   afterAll(async () => {
@@ -60,9 +58,9 @@ describe.skipIf(missing !== '')(`a server whose machine fails it${missing === ''
   const troubleOf = (report: StatusReport, server: string) => statusOf(report, server).trouble;
   const work = () => client.withLicense('compare', () => {});
 
-  /** Writes into the log, beyond the files that were made ahead, until a server says what the matter is. Answers that. */
+  /** Writes into the log, beyond the files that were made ahead, until a server reports a problem. Returns its text. */
   async function fillLog(server: string): Promise<string | undefined> {
-    const token = await triad.tokenOf('secondary-2');
+    const token = readFileSync(adminTokenPath(triad.dataOf('secondary-2')), 'utf8').trim();
     for (let written = 0; written < policiesMax; written++) {
       const trouble = troubleOf(await witness.status(), server);
       if (trouble !== undefined) return trouble;
@@ -75,7 +73,7 @@ describe.skipIf(missing !== '')(`a server whose machine fails it${missing === ''
   it(
     'says that its disk is full, hands control over, and goes on when there is room',
     async () => {
-      expect((await whole()).inControl).toBe(1);
+      await status('the primary is in control', (report) => isWhole(report) && report.inControl === 1);
       disks.of('primary').fill();
       expect(await fillLog('primary')).toMatch(/^No space left for the log in .*ENOSPC/);
       await status('another is in control', ({ inControl }) => inControl !== null && inControl !== 1);
@@ -118,7 +116,7 @@ describe.skipIf(missing !== '')(`a server whose machine fails it${missing === ''
     'waits for a disk that is read-only when it starts',
     async () => {
       await whole();
-      await triad.kill('secondary-1');
+      await triad.stopServer('secondary-1', 'SIGKILL');
       disks.of('secondary-1').setReadOnly(true);
       triad.startServer('secondary-1');
       await until(
@@ -137,7 +135,7 @@ describe.skipIf(missing !== '')(`a server whose machine fails it${missing === ''
     'has an alarm where its clock is an hour off, and moves nobody else',
     async () => {
       await whole();
-      await triad.kill('secondary-1');
+      await triad.stopServer('secondary-1', 'SIGKILL');
       triad.startServer('secondary-1', withClockOff('+1h'));
       const report = await status('a clock alarm', (one) => statusOf(one, 'secondary-1').clockAlarm === true);
       expect(Math.abs((statusOf(report, 'secondary-1').clockOffsetMs ?? 0) - hourMs)).toBeLessThan(hourMs / 60);

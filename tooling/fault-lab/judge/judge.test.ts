@@ -79,7 +79,7 @@ function usualRun(): Run {
 const brokenBy = (evidence: Evidence): string | undefined => judge(evidence).violation?.message;
 
 describe('the judge', () => {
-  it('finds nothing where nothing is wrong, and answers the history', () => {
+  it('finds nothing where nothing is wrong, and returns the history', () => {
     const { violation, history, entries, grants } = judge(usualRun().evidence);
     expect(violation).toBeUndefined();
     expect({ entries, grants }).toEqual({ entries: 5, grants: 2 });
@@ -121,6 +121,15 @@ describe('the judge', () => {
     expect(brokenBy(run.evidence)).toContain('history: b was denied compare: NO_SEATS');
   });
 
+  it('finds a checkin that was confirmed and left its seat taken', () => {
+    const run = new Run();
+    const a = run.client('a');
+    const grant = run.take(a, 'a');
+    run.note({ kind: 'held', client: 'a', grant, value: false });
+    run.answer(run.call('a', grant), { kind: 'done' });
+    expect(brokenBy(run.evidence)).toContain(grant);
+  });
+
   it('finds a server that made something else of the log', () => {
     const { status, ...rest } = usualRun().evidence;
     const [first, ...others] = status.servers;
@@ -128,7 +137,7 @@ describe('the judge', () => {
     expect(brokenBy({ ...rest, status: odd })).toContain('I9: a had state odd at entry 5');
   });
 
-  it('passes on what no call may come to', () => {
+  it('reports an unexpected outcome of a call', () => {
     const run = usualRun();
     run.note({ kind: 'unexpected', client: 'b', what: 'INTERNAL for the checkout of 1 of compare' });
     expect(brokenBy(run.evidence)).toBe('bug: b got INTERNAL for the checkout of 1 of compare');

@@ -160,6 +160,8 @@ class Playback {
         this.#beliefs.forget(note.client);
         this.history.died(note.client);
         break;
+      case 'resumed':
+        break;
       case 'unexpected':
         fail('bug', `${note.client} got ${note.what}`);
     }

@@ -1,7 +1,6 @@
 import { existsSync, linkSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { serverNames } from '../../../apps/server/e2e/lab-triad.ts';
-import type { LabDisks } from '../servers/lab-disks.ts';
+import { serverNames, type TriadUnderTest } from '../../../apps/server/e2e/triad-under-test.ts';
 import { type Piece, readPiece } from './whole-log.ts';
 
 /**
@@ -9,23 +8,23 @@ import { type Piece, readPiece } from './whole-log.ts';
  * its beginning. So each segment gets a hard link, which outlasts its deletion.
  */
 export class LogArchive {
-  readonly #disks: LabDisks;
+  readonly #triad: TriadUnderTest;
   readonly #isNeeded: boolean;
   readonly #pieces: Piece[] = [];
 
   /** `isNeeded`: whether the archive will be read. */
-  constructor(disks: LabDisks, isNeeded: boolean) {
-    this.#disks = disks;
+  constructor(triad: TriadUnderTest, isNeeded: boolean) {
+    this.#triad = triad;
     this.#isNeeded = isNeeded;
   }
 
   /** Must be called often enough that no segment is created and deleted between two calls. */
   keep(name: string): void {
     if (!this.#isNeeded) return;
-    const kept = join(this.#disks.of(name).path, 'kept');
+    const kept = join(this.#triad.dataOf(name), '../kept');
     mkdirSync(kept, { recursive: true });
     const known = new Set(readdirSync(kept));
-    for (const segment of segmentsIn(this.#disks.logOf(name))) {
+    for (const segment of segmentsIn(this.#triad.dataOf(name))) {
       // The inode number, because file names are reused.
       const number = String(statSync(segment, { throwIfNoEntry: false })?.ino);
       if (!known.delete(number) && number !== 'undefined') linkSync(segment, join(kept, number));
@@ -42,7 +41,7 @@ export class LogArchive {
 
   /** The current segments of a server's log. */
   now(name: string): readonly Piece[] {
-    return piecesOf(name, segmentsIn(this.#disks.logOf(name)));
+    return piecesOf(name, segmentsIn(this.#triad.dataOf(name)));
   }
 
   /** All segments that any log ever had. */
@@ -52,7 +51,8 @@ export class LogArchive {
   }
 }
 
-function segmentsIn(folder: string): readonly string[] {
+function segmentsIn(data: string): readonly string[] {
+  const folder = join(data, 'log');
   // A server whose disk was emptied has not created the folder yet.
   if (!existsSync(folder)) return [];
   const files = readdirSync(folder).filter((file) => file.endsWith('.seg'));

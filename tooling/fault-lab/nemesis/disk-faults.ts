@@ -17,7 +17,7 @@ export function diskFaults(
 ): Record<'diskFull' | 'fileTooLarge' | 'noHandles' | 'refusedCalls', FaultDeed> {
   return {
     diskFull: async ({ server, restarts }) => {
-      if (restarts) await triad.kill(server);
+      if (restarts) await triad.stopServer(server, 'SIGKILL');
       const disk = disks.of(server);
       disk.fill();
       // The server then starts on a full disk.
@@ -35,12 +35,12 @@ export function diskFaults(
     refusedCalls: async ({ server, restarts }) => {
       if (!triad.isUp(server)) return healedWithAct;
       if (!restarts) return refused.begin(triad.pidOf(server));
-      await triad.kill(server);
+      await triad.stopServer(server, 'SIGKILL');
       const { under, count } = refused.fromStart();
       triad.startServer(server, under);
       // The end of the act restarts the server without tracing.
       return async () => {
-        await triad.kill(server);
+        await triad.stopServer(server, 'SIGKILL');
         count();
       };
     },

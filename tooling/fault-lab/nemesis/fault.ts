@@ -1,5 +1,5 @@
-import type { LabTriad } from '../../../apps/server/e2e/lab-triad.ts';
 import type { NetworkLab } from '../../../apps/server/e2e/network-lab.ts';
+import type { TriadUnderTest } from '../../../apps/server/e2e/triad-under-test.ts';
 import type { Desks } from '../desks/desks.ts';
 import type { LogArchive } from '../judge/log-archive.ts';
 import type { LabDisks } from '../servers/lab-disks.ts';
@@ -8,7 +8,7 @@ import type { PlannedFault } from './plan.ts';
 /** What faults act on. */
 export interface FaultTools {
   readonly lab: NetworkLab;
-  readonly triad: LabTriad;
+  readonly triad: TriadUnderTest;
   readonly desks: Desks;
   readonly disks: LabDisks;
   /** Updated before a server loses its data, and after each act. */

@@ -17,12 +17,7 @@ const damagedByte = 8_192;
  */
 export function memoryFaults(tools: FaultTools): Record<'restored' | 'emptied' | 'damaged', FaultDeed> {
   const { triad, disks, logs, say } = tools;
-  const whole = (): Promise<true> =>
-    until(
-      'all three servers are in sync, with a vote',
-      async () => isWhole(await triad.status()) || undefined,
-      admittedMsMax,
-    );
+  const whole = () => triad.until('all three servers are in sync, with a vote', isWhole, admittedMsMax);
 
   /** Waits until a server can vote again. Repairs it if it reports that it needs an operator. */
   const admitted = async (server: string): Promise<void> => {
@@ -31,7 +26,7 @@ export function memoryFaults(tools: FaultTools): Record<'restored' | 'emptied' |
       async () => {
         const { state, trouble, member } = statusOf(await triad.status(), server);
         if (state === 'learner' && trouble !== undefined) {
-          const code = await triad.administer(server, 'repair');
+          const code = await triad.run(server, 'repair', server).ended();
           say(`lic repair ${server}: ${code === 0 ? 'done' : 'not yet'} (${trouble})`);
         }
         return (member === 'voter' && (state === 'standby' || state === 'in-control')) || undefined;
@@ -41,7 +36,7 @@ export function memoryFaults(tools: FaultTools): Record<'restored' | 'emptied' |
   };
 
   const whileDown = async (server: string, change: (data: string) => void): Promise<void> => {
-    await triad.kill(server);
+    await triad.stopServer(server, 'SIGKILL');
     logs.keep(server);
     change(triad.dataOf(server));
     triad.startServer(server);

@@ -1,5 +1,4 @@
-import { serverNames } from '../../../apps/server/e2e/lab-triad.ts';
-import { standStill } from '../../../apps/server/e2e/triad-under-test.ts';
+import { serverNames, standStill } from '../../../apps/server/e2e/triad-under-test.ts';
 import { RefusedCalls } from '../servers/refused-calls.ts';
 import { diskFaults } from './disk-faults.ts';
 import type { FaultDeed, FaultTools, Heal } from './fault.ts';

@@ -1,4 +1,4 @@
-import { serverNames } from '../../../apps/server/e2e/lab-triad.ts';
+import { serverNames } from '../../../apps/server/e2e/triad-under-test.ts';
 import { type FaultDeed, type FaultTools, healedWithAct } from './fault.ts';
 
 /** Network faults. The end of an act heals all of them. */

@@ -1,5 +1,5 @@
 import { type SeededRandom, seededRandom } from '@lic/testkit';
-import { serverNames } from '../../../apps/server/e2e/lab-triad.ts';
+import { serverNames } from '../../../apps/server/e2e/triad-under-test.ts';
 
 /** Faults that destroy no data. A triad recovers from any combination of them, at any time. */
 export const passingFaults = [

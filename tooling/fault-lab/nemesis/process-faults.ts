@@ -1,4 +1,3 @@
-import { serverNames } from '../../../apps/server/e2e/lab-triad.ts';
 import { withClockOff } from '../servers/wrong-clock.ts';
 import { type FaultDeed, type FaultTools, healedWithAct } from './fault.ts';
 
@@ -9,11 +8,11 @@ export function processFaults({
 }: FaultTools): Record<'kill' | 'powerCut' | 'pause' | 'clockOff' | 'killDesk' | 'pauseDesk', FaultDeed> {
   return {
     kill: async ({ server }) => {
-      await triad.kill(server);
+      await triad.stopServer(server, 'SIGKILL');
       return healedWithAct;
     },
     powerCut: async () => {
-      await Promise.all(serverNames.map((name) => triad.kill(name)));
+      await triad.cutPower();
       return healedWithAct;
     },
     pause: ({ server }) => {
@@ -25,10 +24,10 @@ export function processFaults({
       };
     },
     clockOff: async ({ server, restarts }) => {
-      await triad.kill(server);
+      await triad.stopServer(server, 'SIGKILL');
       triad.startServer(server, withClockOff(restarts ? '+1h' : '-1h'));
       // The end of the act restarts the server with the machine's own clock.
-      return () => triad.kill(server);
+      return () => triad.stopServer(server, 'SIGKILL');
     },
     killDesk: async ({ desk }) => {
       await desks.kill(desk);

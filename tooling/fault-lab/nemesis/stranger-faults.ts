@@ -9,7 +9,7 @@ const program = fileURLToPath(new URL('./stranger.js', import.meta.url));
 export function strangerFaults({ lab, triad }: FaultTools): Record<'flood', FaultDeed> {
   return {
     flood: ({ server, desk }) => {
-      const address = triad.addresses.find((each) => new URL(each).hostname === lab.host(server).address) ?? '';
+      const [address = ''] = triad.addresses('tcp', server);
       const [command, ...args] = [...lab.host(desk).enter, process.execPath, program, address];
       const stranger = new RunningProcess(command, ...args);
       return async () => {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { serverNames } from '../../../apps/server/e2e/lab-triad.ts';
+import { serverNames } from '../../../apps/server/e2e/triad-under-test.ts';
 import { SmallDisk } from './small-disk.ts';
 
 /** Room for a log of some minutes, a copy of it, and what its server has dropped just now. */

@@ -104,8 +104,7 @@ async function lic(...args: readonly string[]): Promise<void> {
 }
 
 async function pidInControl(triad: TriadUnderTest): Promise<number> {
-  const rank = await triad.whole();
-  return triad.servers.find((server) => server.rank === rank)?.pid ?? 0;
+  return triad.pidOf(await triad.whole());
 }
 
 const residentOf = (pid: number): number => watchProcess(pid, '')?.residentBytes ?? Number.NaN;

@@ -2,8 +2,7 @@ import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { sharedMs } from '../../../apps/server/bench/processes.ts';
-import type { LabTriad } from '../../../apps/server/e2e/lab-triad.ts';
-import { serverNames } from '../../../apps/server/e2e/lab-triad.ts';
+import { serverNames, type TriadUnderTest } from '../../../apps/server/e2e/triad-under-test.ts';
 import type { Desks } from '../../fault-lab/desks/desks.ts';
 import type { TallyLine } from '../../fault-lab/desks/tally.ts';
 import type { SoakLine } from '../soak-record.ts';
@@ -15,7 +14,7 @@ const everyMs = 10_000;
 
 /** Dependencies of a {@link Watch}. */
 export interface WatchParts {
-  readonly triad: LabTriad;
+  readonly triad: TriadUnderTest;
   readonly desks: Desks;
   /** The folder in which processes record their heap size. */
   readonly folder: string;

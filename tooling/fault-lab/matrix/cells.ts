@@ -1,4 +1,4 @@
-import type { Scheme } from '../triad-under-test.ts';
+import type { Scheme } from '../../../apps/server/e2e/triad-under-test.ts';
 
 const engines = ['raft', 'etcd'] as const;
 /** The URL scheme of each transport, without and with TLS. */

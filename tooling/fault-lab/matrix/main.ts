@@ -1,13 +1,13 @@
 /**
- * `npm run matrix`: one story on every combination of engine, transport and security, with real servers on this machine. docs/testing.md says
+ * `npm run matrix`: one scenario on every combination of engine, transport and security, with real servers on this machine. docs/testing.md says
  * what happens in it.
  */
 import { parseArgs } from 'node:util';
 import { whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { errorMessage } from '@lic/interfaces';
-import { print, printError, style } from '../../src/output/print.ts';
+import { print, printError, style } from '../../../apps/server/src/output/print.ts';
 import { type Cell, cells, cellsWith } from './cells.ts';
-import { type Outcome, play } from './story.ts';
+import { type Outcome, play } from './scenario.ts';
 
 const { values, positionals: words } = parseArgs({ allowPositionals: true, options: { json: { type: 'boolean' } } });
 const isJson = values.json === true;

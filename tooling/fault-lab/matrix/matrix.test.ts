@@ -1,7 +1,7 @@
 import { whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { expect, it } from 'vitest';
-import { cells } from './matrix/cells.ts';
-import { play } from './matrix/story.ts';
+import { runLab } from '../command.test.fixture.ts';
+import { cells } from './cells.ts';
 
 const missing = whyNoLocalCluster();
 
@@ -13,6 +13,10 @@ for (const cell of played) {
   it.skipIf(reason !== undefined)(
     `no seat is lost or granted twice on ${cell.name}${reason === undefined ? '' : ` (${reason})`}`,
     { timeout: 240_000 },
-    async () => expect((await play(cell)).stateHash).toMatch(/^[0-9a-f]{32}$/),
+    async () => {
+      const { code, text } = await runLab('matrix', ...cell.name.split(' '));
+      expect(text).toMatch(/passed.* state [0-9a-f]{8}/);
+      expect(code).toBe(0);
+    },
   );
 }
