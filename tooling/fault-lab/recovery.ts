@@ -1,7 +1,7 @@
 import type { StatusReport } from '@lic/protocol';
 import type { DeskFeature } from './desks/desk-plan.ts';
 import type { Lab } from './lab.ts';
-import { isWhole } from './servers/wellbeing.ts';
+import { isHealthy } from './servers/health.ts';
 
 /** The time limit for recovering after the last fault, on a busy machine. */
 const recoveryMsMax = 180_000;
@@ -15,18 +15,18 @@ export async function recover(
   features: readonly DeskFeature[],
   withinMs: number = recoveryMsMax,
 ): Promise<StatusReport> {
-  const wholeStatus = (what: string, isSo: (status: StatusReport) => boolean): Promise<StatusReport> =>
-    triad.until(what, (status) => isWhole(status) && isSo(status), withinMs);
-  await wholeStatus('all servers are in sync, with a vote each', () => true);
+  const healthyStatus = (what: string, holds: (status: StatusReport) => boolean): Promise<StatusReport> =>
+    triad.until(what, (status) => isHealthy(status) && holds(status), withinMs);
+  await healthyStatus('all servers are in sync, with a vote each', () => true);
   await desks.close(withinMs);
   // The seats of killed clients have to be reclaimed first.
-  await wholeStatus('nobody has a seat', ({ grants }) => grants.length === 0);
+  await healthyStatus('nobody has a seat', ({ grants }) => grants.length === 0);
   for (const { name, count } of features) {
     await using all = triad.run('desk-1', 'checkout', name, '--count', String(count), '--wait', '30', '--json');
     await all.line('"granted":true');
     await all.stop('SIGINT');
   }
-  return await wholeStatus('all servers are in one state', isOneState);
+  return await healthyStatus('all servers are in one state', isOneState);
 }
 
 function isOneState({ servers, grants }: StatusReport): boolean {

@@ -2,13 +2,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 
-/** Listens with room for one connection that nobody takes. */
+/** Listens with a backlog of one, and accepts nothing. */
 const listens = `require('node:net').createServer().listen({ port: Number(process.argv[1]), host: process.argv[2], backlog: 1 }, () => console.log('up'))`;
 
-/** So many connections fill such a listener: Linux has room for one more than it is told. */
+/** The connections that fill the backlog: Linux allows one more than requested. */
 const connectionsToFill = 2;
 
-/** An address of this machine that drops the packets of whoever dials it, as a firewall does: the process behind it is stopped, and its queue full. */
+/** An address of this machine that drops incoming packets, as a firewall does: the process behind it is stopped, and its queue full. */
 export class BlackHole implements Disposable {
   readonly #end: () => void;
 

@@ -2,20 +2,20 @@ import { type CheckoutOptions, type Client, isDenialError } from '@lic/client';
 import { errorCode } from '@lic/interfaces';
 import { standStill, until } from './triad-under-test.ts';
 
-/** What an operation of a {@link Load} is like. */
+/** Options of a {@link Load}. */
 export interface LoadOptions {
-  /** How long each has its seat, ms. Default: no longer than it takes to count it. */
+  /** How long each operation holds its seat. Default: not at all. */
   readonly holdMs?: number;
   readonly checkout?: CheckoutOptions;
 }
 
-/** Between two operations of a client, ms: what is tried is that they go on, not how many there are. */
+/** Between two operations of a client. Tests check progress, not throughput. */
 const pauseMs = 100;
 
-/** Operations on a feature of their own all the while, until it is stopped or a client closed: what they come to, and that they go on. */
+/** Takes and returns seats of `merge` until it is stopped or its clients close, and counts the outcomes. */
 export class Load {
   operations = 0;
-  /** The most that were under way at one moment, each under a seat that its client believed to have. */
+  /** The most seats that clients believed to hold at once. */
   atOnceMax = 0;
   readonly denials: string[] = [];
   readonly errors: string[] = [];
@@ -29,7 +29,7 @@ export class Load {
     this.#loops = clients.map((client) => this.#run(client));
   }
 
-  /** Awaits so many operations more. */
+  /** Waits for this many further operations. */
   async goesOn(operations: number): Promise<void> {
     const wanted = this.operations + operations;
     await until('operations go on', async () => (this.operations >= wanted ? true : undefined));

@@ -6,7 +6,7 @@ const missing = missingForNetworkLab();
 
 const namespaces = (): string => execFileSync('ip', ['netns', 'list'], { encoding: 'utf8' });
 
-/** What dialling a port of `to` at which nobody listens comes to: a refusal is an answer, silence is none. */
+/** Dials a closed port of `to`. A refusal shows that packets arrive. */
 function dial(from: LabHost, to: LabHost): string {
   const script = `
     const socket = require('node:net').connect(9, '${to.address}');
@@ -40,7 +40,7 @@ describe.skipIf(missing !== '')(`a network lab${missing === '' ? '' : ` (${missi
     using lab = new NetworkLab(['a', 'b', 'c']);
     const [a, b, c] = ['a', 'b', 'c'].map((name) => lab.host(name)) as [LabHost, LabHost, LabHost];
     expect(dial(a, b)).toBe('ECONNREFUSED');
-    // The way back is enough to keep an answer from coming.
+    // A cut of the return path is enough to lose the answer.
     lab.cut('b', 'a');
     expect(dial(a, b)).toBe('silence');
     expect(dial(a, c)).toBe('ECONNREFUSED');

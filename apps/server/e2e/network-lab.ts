@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { isAlive } from '../src/testing/lic-process.ts';
 
-/** Why there can be no {@link NetworkLab} here; empty: there can. */
+/** What this machine lacks for a {@link NetworkLab}. Empty if nothing. */
 export function missingForNetworkLab(): string {
   if (spawnSync('ip', ['-V']).status !== 0) return "needs ip (Debian's package iproute2)";
   const probe = `${namePrefix}${process.pid}-probe`;
@@ -15,22 +15,22 @@ export interface LabHost {
   readonly name: string;
   /** IPv4. */
   readonly address: string;
-  /** What to put before a command, so that it runs there. */
+  /** The prefix that runs a command on this host. */
   readonly enter: readonly string[];
 }
 
-/** What goes to a slow host is late by so much, ms: more than a round, less than an election timeout. */
-const lateMs = 200;
-/** Less than the work of a busy triad needs, so that it piles up; what waits for longer than the last number is dropped. */
-const thinLine = ['rate', '256kbit', 'burst', '8kb', 'latency', '2s'];
+/** The delay of packets to a slow host: more than a round, less than an election timeout. */
+const delayMs = 200;
+/** Less bandwidth than a busy triad needs, so that packets queue. Those that wait longer than `latency` are dropped. */
+const lowBandwidth = ['rate', '256kbit', 'burst', '8kb', 'latency', '2s'];
 
-/** All namespaces begin so, then comes the id of the process that made them. */
+/** The prefix of all namespaces. It is followed by the id of the process that made them. */
 const namePrefix = 'lic-lab-';
 
 /**
  * Machines on a network of their own, on this one: each is a network namespace with one interface, joined by a router that drops what the test
- * wants dropped. Processes there are real, and so is the silence: nobody is told that a packet is gone. All of it lies apart from the
- * network of this machine, so labs neither meet each other nor anything else.
+ * wants dropped. Senders are not told that a packet was dropped. A lab is isolated from the
+ * network of this machine and from other labs.
  *
  * Disposing of a lab ends all processes in it and removes it. So does the end of this process; what one that was killed has left is removed when the
  * next lab is made.
@@ -64,7 +64,7 @@ export class NetworkLab implements Disposable {
     return host;
   }
 
-  /** From now on packets from each of `hosts` to each of `others`, and back, vanish. */
+  /** Drops packets between `hosts` and `others`, in both directions. */
   part(hosts: readonly string[], others: readonly string[]): void {
     for (const host of hosts)
       for (const other of others) {
@@ -73,7 +73,7 @@ export class NetworkLab implements Disposable {
       }
   }
 
-  /** From now on packets from one host to the other vanish; those back still arrive. */
+  /** Drops packets from one host to the other, in this direction only. */
   cut(from: string, to: string): void {
     const way = ['from', this.host(from).address, 'to', this.host(to).address];
     if (this.#cuts.has(way.join(' '))) return;
@@ -81,17 +81,17 @@ export class NetworkLab implements Disposable {
     this.#cuts.add(way.join(' '));
   }
 
-  /** From now on whatever goes to this host comes late: by {@link lateMs}, or, where the kernel can't do that, as over a thin line. */
+  /** Delays packets to this host by {@link delayMs}. If the kernel lacks netem, limits the bandwidth instead. */
   slow(name: string): void {
     const port = this.#portOf(this.host(name));
     if (this.#slowed.has(port)) return;
     const qdisc = ['-n', this.#router, 'qdisc', 'add', 'dev', port, 'root'];
-    const late = spawnSync('tc', [...qdisc, 'netem', 'delay', `${lateMs}ms`]);
-    if (late.status !== 0) execFileSync('tc', [...qdisc, 'tbf', ...thinLine], { stdio: 'pipe' });
+    const late = spawnSync('tc', [...qdisc, 'netem', 'delay', `${delayMs}ms`]);
+    if (late.status !== 0) execFileSync('tc', [...qdisc, 'tbf', ...lowBandwidth], { stdio: 'pipe' });
     this.#slowed.add(port);
   }
 
-  /** Everything arrives again, and at once. */
+  /** Removes all cuts and delays. */
   heal(): void {
     for (const way of this.#cuts) ip('-n', this.#router, 'rule', 'del', 'blackhole', ...way.split(' '));
     this.#cuts.clear();

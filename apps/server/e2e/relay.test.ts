@@ -17,8 +17,8 @@ it('a laptop behind a firewall keeps its seat through a stand-by, a failover and
   });
   await triad.until('the primary is in control', ({ inControl }) => inControl === 1);
   /** The one grant, once it is as expected. */
-  const grant = (what: string, isSo: (grant: StatusReport['grants'][number]) => boolean) =>
-    until(`the grant ${what}`, async () => (await triad.status()).grants.find(isSo));
+  const grant = (what: string, holds: (grant: StatusReport['grants'][number]) => boolean) =>
+    until(`the grant ${what}`, async () => (await triad.status()).grants.find(holds));
   const isRelayed = ({ relayedBy }: { readonly relayedBy?: string | undefined }) => relayedBy !== undefined;
 
   // Packets to the server in control are dropped: the first seat comes through a stand-by, and heartbeats keep it.
@@ -39,7 +39,7 @@ it('a laptop behind a firewall keeps its seat through a stand-by, a failover and
   await changing(() => lab.heal());
   await grant('is held directly', (one) => !isRelayed(one));
 
-  // It closes on an open connection, without a word.
+  // The firewall silently drops the packets of an open connection.
   await changing(() => lab.part(['laptop'], ['primary']));
   await grant('is relayed again', isRelayed);
 

@@ -42,7 +42,7 @@ const talkative = `for s in INT HUP QUIT USR1 USR2 WINCH CONT; do trap "echo got
 trap "echo bye; exit 3" TERM; echo pid $$; while :; do sleep 0.05; done`;
 const pidOf = async (run: LicProcess): Promise<number> => Number((await run.line('pid ')).slice(4));
 
-/** Runs an agent while `work` does, and lets all that is started meanwhile know of it. */
+/** Runs an agent during `work`. Processes that start meanwhile use it. */
 async function withAgent(work: (agent: LicProcess, socket: string) => Promise<void>): Promise<void> {
   const socket = join(triad.directory, 'sockets', 'agent.sock');
   vi.stubEnv('LIC_AGENT', socket);
@@ -225,7 +225,7 @@ it.skipIf(missing('python3'))(
         status: 1,
         stderr: expect.stringContaining('"nothing"') as string,
       });
-      // It is the program itself that holds the seat: killed, it holds nothing.
+      // The program itself holds the seat, so killing it frees the seat.
       const held = spawn('python3', ['-c', exampleIn('python'), 'single', 'sh', '-c', 'echo at work; exec sleep 60']);
       await once(held.stdout, 'data');
       expect((await runLic(['run', '--feature', 'single', '--', 'true'])).code).toBe(124);

@@ -13,7 +13,7 @@ const leaseMs = 10_000;
 /** Between two requests of the {@link Intruder}, ms. */
 const pauseMs = 50;
 
-/** Nobody else may ever get a seat while all are held: asks for one again and again, and notes what it is answered. */
+/** Keeps asking for a seat while all are held, and counts the answers. It must never get one. */
 class Intruder {
   readonly #client: Client;
   readonly answers = new Map<string, number>();
@@ -95,7 +95,7 @@ describe.skipIf(missing !== undefined)(title, () => {
     other.start();
     await other.healthy(20_000);
 
-    // It stands still for longer than any lease, and wakes up in the belief to be in control.
+    // It is paused for longer than any lease, and resumes as a stale leader.
     rank = await inControl(triad, rank);
     await witness.resumeAfter(() => triad.pauseServer(rank));
     await standStill(2 * leaseMs);
@@ -104,10 +104,10 @@ describe.skipIf(missing !== undefined)(title, () => {
     await triad.whole();
     await triad.agreed();
     await intruder.stop();
-    expect(witness.misfortunes).toEqual([]);
+    expect(witness.losses).toEqual([]);
     expect([...intruder.answers.keys()]).toEqual(['NO_SEATS']);
     const { pools, notices } = await triad.status();
-    // A server that stood still has let links wait: that is told for a minute.
+    // The pause has stalled links, which is reported for a minute.
     const others = notices.filter((notice) => !notice.includes('A link with'));
     expect([pools[0]?.inUse, others]).toEqual([clientCount, []]);
     await Promise.all(clients.map((one) => one.close()));

@@ -53,11 +53,11 @@ it('holds 200 seats through kill -9, the loss of two servers and a restart of al
   expect(ids.size, 'no grant is doubled').toBe(held);
   const load = new Load(clients);
 
-  // The server in control dies without a word.
+  // The server in control crashes.
   witness.forgetResumes();
   triad.killServer(1);
   await witness.allResumed();
-  expect(witness.misfortunes, 'nothing is lost').toEqual([]);
+  expect(witness.losses, 'nothing is lost').toEqual([]);
   expect(new Set(await heldIds()), 'the same grants stand').toEqual(ids);
 
   // The last seats can be taken, and not one more.
@@ -112,7 +112,7 @@ it('holds 200 seats through kill -9, the loss of two servers and a restart of al
   witness.forgetResumes();
   await triad.startAll();
   await witness.allResumed();
-  expect(witness.misfortunes).toEqual([]);
+  expect(witness.losses).toEqual([]);
   expect(new Set(await heldIds())).toEqual(ids);
 
   // Everything is given back, and all three agree on what is left.
@@ -121,7 +121,7 @@ it('holds 200 seats through kill -9, the loss of two servers and a restart of al
   const evenly = async () => {
     const status = await triad.status();
     const indexes = new Set(status.servers.map(({ lastApplied }) => lastApplied));
-    // A client waits a second for the answer to its goodbye. Where that was not heard, its session ends after its hold.
+    // A client waits a second for the answer to its goodbye. If the goodbye was lost, its session ends after its hold.
     const isOver = status.sessions === 0 && status.servers.every(({ state }) => state !== 'unreachable');
     return isOver && indexes.size === 1 ? status : undefined;
   };
@@ -130,7 +130,7 @@ it('holds 200 seats through kill -9, the loss of two servers and a restart of al
   expect(end.degraded).toBe(false);
   expect(end.pools.map(({ inUse }) => inUse)).toEqual([0, 0]);
 
-  // Whoever started them is killed: no server is left behind.
+  // The parent process is killed: no server is left behind.
   expect(await triad.abandon()).toBe(0);
   for (const { pid } of triad.servers) expect(() => process.kill(pid, 0)).toThrow('ESRCH');
 });

@@ -30,7 +30,7 @@ it('reports one history from the servers, over a failover, and verifies it on ea
     users: [{ user: 'ana', grants: 2 }],
     record: { holds: true, first: { record: 1 }, licenses: 1 },
   });
-  // Whoever was away has the same record as soon as it is back.
+  // A server that was down has the same record as soon as it is back.
   triad.startServer(1);
   const { record, hash } = result.record.last;
   for (const { name } of triad.servers)

@@ -4,14 +4,14 @@ import { until } from './triad-under-test.ts';
 /** Records the resumes and losses of grants that a test keeps. */
 export class Witness {
   readonly grants: Grant[] = [];
-  readonly misfortunes: string[] = [];
+  readonly losses: string[] = [];
   #resumed = new Set<string>();
 
   add(grant: Grant): void {
     this.grants.push(grant);
     grant.on('resumed', () => this.#resumed.add(grant.id));
-    grant.on('lost', () => this.misfortunes.push(`${grant.id} was lost`));
-    grant.on('ended', ({ code }) => this.misfortunes.push(`${grant.id} ended: ${code}`));
+    grant.on('lost', () => this.losses.push(`${grant.id} was lost`));
+    grant.on('ended', ({ code }) => this.losses.push(`${grant.id} ended: ${code}`));
   }
 
   forgetResumes(): void {
@@ -27,8 +27,8 @@ export class Witness {
 
   /** Waits until every grant has resumed since {@link forgetResumes}. Throws as soon as one is lost. */
   async allResumed(): Promise<void> {
-    const isOver = () => this.#resumed.size === this.grants.length || this.misfortunes.length > 0;
+    const isOver = () => this.#resumed.size === this.grants.length || this.losses.length > 0;
     await until('every grant has resumed', async () => isOver() || undefined);
-    if (this.misfortunes.length > 0) throw new Error(`not every grant has resumed: ${this.misfortunes.join(', ')}`);
+    if (this.losses.length > 0) throw new Error(`not every grant has resumed: ${this.losses.join(', ')}`);
   }
 }

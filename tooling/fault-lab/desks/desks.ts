@@ -9,7 +9,7 @@ import type { DeskPlan } from './desk-plan.ts';
 import type { Note } from './note.ts';
 
 /** More calls than one process of a desk ever makes. */
-const callsPerLife = 1_000_000;
+const callsPerProcess = 1_000_000;
 /** The bundle beside this one. */
 const program = fileURLToPath(new URL('./desk.js', import.meta.url));
 
@@ -26,7 +26,7 @@ export interface DesksParts
   readonly node?: readonly string[];
 }
 
-interface Life {
+interface DeskProcess {
   readonly plan: DeskPlan;
   readonly process: RunningProcess;
   killedMs: number | undefined;
@@ -37,8 +37,8 @@ interface Life {
  */
 export class Desks implements AsyncDisposable {
   readonly #parts: DesksParts;
-  readonly #lives: Life[] = [];
-  readonly #now = new Map<string, Life>();
+  readonly #processes: DeskProcess[] = [];
+  readonly #current = new Map<string, DeskProcess>();
 
   constructor(parts: DesksParts) {
     this.#parts = parts;
@@ -51,14 +51,14 @@ export class Desks implements AsyncDisposable {
   /** Starts a process with new products for the desk. */
   start(desk: string): void {
     const { lab, folder, seed, node = [], servers, vendorKey, features, clients, pace, writes } = this.#parts;
-    const name = `${desk}.${this.#lives.length + 1}`;
+    const name = `${desk}.${this.#processes.length + 1}`;
     const plan: DeskPlan = {
       name,
       clients,
       pace,
       writes,
       seed: `${seed}/${name}`,
-      firstCall: this.#lives.length * callsPerLife + 1,
+      firstCall: this.#processes.length * callsPerProcess + 1,
       servers,
       vendorKey,
       features,
@@ -71,57 +71,57 @@ export class Desks implements AsyncDisposable {
       program,
       JSON.stringify(plan),
     ];
-    const life: Life = { plan, process: new RunningProcess(command, ...args), killedMs: undefined };
-    this.#lives.push(life);
-    this.#now.set(desk, life);
+    const current: DeskProcess = { plan, process: new RunningProcess(command, ...args), killedMs: undefined };
+    this.#processes.push(current);
+    this.#current.set(desk, current);
   }
 
   async kill(desk: string): Promise<void> {
-    const life = this.#now.get(desk) as Life;
-    life.killedMs = sharedMs();
-    await life.process.stop('SIGKILL');
+    const current = this.#current.get(desk) as DeskProcess;
+    current.killedMs = sharedMs();
+    await current.process.stop('SIGKILL');
   }
 
   /** Returns a function that resumes the process. */
   pause(desk: string): () => void {
-    const { process: running } = this.#now.get(desk) as Life;
+    const { process: running } = this.#current.get(desk) as DeskProcess;
     running.signal('SIGSTOP');
     return () => running.signal('SIGCONT');
   }
 
   /** The process id of a desk's newest process. */
   pidOf(desk: string): number {
-    return (this.#now.get(desk) as Life).process.pid;
+    return (this.#current.get(desk) as DeskProcess).process.pid;
   }
 
   /** The notes file of a desk's newest process. */
   fileOf(desk: string): string {
-    return (this.#now.get(desk) as Life).plan.notes;
+    return (this.#current.get(desk) as DeskProcess).plan.notes;
   }
 
   /**
    * Lets all products give back what they have and close their clients. Throws if one has not ended within `boundMs`.
    */
   async close(boundMs: number): Promise<void> {
-    const lives = [...this.#now.values()];
-    for (const { process: running } of lives) process.kill(running.pid, 'SIGTERM');
-    const areClosed = async () => lives.every(({ process: running }) => !running.isRunning) || undefined;
+    const processes = [...this.#current.values()];
+    for (const { process: running } of processes) process.kill(running.pid, 'SIGTERM');
+    const areClosed = async () => processes.every(({ process: running }) => !running.isRunning) || undefined;
     await until('all clients are closed', areClosed, boundMs);
-    for (const { process: running, plan } of lives)
+    for (const { process: running, plan } of processes)
       if (running.lines.length > 0) throw new Error(`${plan.name} said:\n${running.lines.join('\n')}`);
   }
 
   /** All notes, in real-time order. */
   notes(): readonly Note[] {
-    return this.#lives.flatMap(notesOf).toSorted((a, b) => a.atMs - b.atMs);
+    return this.#processes.flatMap(notesOf).toSorted((a, b) => a.atMs - b.atMs);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const { process: running } of this.#lives) await running[Symbol.asyncDispose]();
+    for (const { process: running } of this.#processes) await running[Symbol.asyncDispose]();
   }
 }
 
-function notesOf({ plan, killedMs }: Life): readonly Note[] {
+function notesOf({ plan, killedMs }: DeskProcess): readonly Note[] {
   const text = existsSync(plan.notes) ? readFileSync(plan.notes, 'utf8') : '';
   // A desk that still works, or was killed, may have written half of the last line.
   const notes = text

@@ -2,10 +2,10 @@
 import { openSync, writeSync } from 'node:fs';
 import { seededRandom } from '@lic/testkit';
 import { isAlive } from '../../../apps/server/src/testing/lic-process.ts';
+import { ClientSlot } from './client-slot.ts';
 import type { DeskPlan } from './desk-plan.ts';
 import { HeldWatch } from './held-watch.ts';
 import type { Note } from './note.ts';
-import { Place } from './place.ts';
 import { Tally, tallyEveryMs } from './tally.ts';
 
 const plan = JSON.parse(process.argv[2] ?? '') as DeskPlan;
@@ -19,18 +19,18 @@ const write = plan.writes === 'notes' ? writeLine : (note: Note) => tally.add(no
 const watch = new HeldWatch(write);
 let calls = plan.firstCall;
 const random = seededRandom(plan.seed);
-const places = Array.from({ length: plan.clients }, (_, at) => {
+const slots = Array.from({ length: plan.clients }, (_, at) => {
   const name = `${plan.name}/${at + 1}`;
-  return new Place({ name, plan, random: random.fork(name), watch, write, nextCall: () => calls++ });
+  return new ClientSlot({ name, plan, random: random.fork(name), watch, write, nextCall: () => calls++ });
 });
-for (const place of places) place.start();
+for (const slot of slots) slot.start();
 setInterval(() => watch.look(), plan.pace.lookMs);
 if (plan.writes === 'tallies') setInterval(() => writeLine(tally.take()), tallyEveryMs);
 // A desk must not outlive a lab that was killed.
 const { ppid } = process;
 setInterval(() => isAlive(ppid) || process.exit(1), 1_000);
 process.once('SIGTERM', () => {
-  void Promise.all(places.map((place) => place.stop())).then(() => {
+  void Promise.all(slots.map((slot) => slot.stop())).then(() => {
     watch.look();
     if (plan.writes === 'tallies') writeLine(tally.take());
     process.exit(0);

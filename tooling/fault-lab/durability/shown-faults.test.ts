@@ -6,10 +6,10 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TriadUnderTest, until } from '../../../apps/server/e2e/triad-under-test.ts';
 import { adminTokenPath } from '../../../apps/server/src/serve/admin-token.ts';
 import { writtenBytes } from '../nemesis/disk-faults.ts';
+import { isHealthy, statusOf } from '../servers/health.ts';
 import { LabDisks } from '../servers/lab-disks.ts';
 import { limitProcess } from '../servers/process-limits.ts';
 import { missingForSmallDisk } from '../servers/small-disk.ts';
-import { isWhole, statusOf } from '../servers/wellbeing.ts';
 import { missingForWrongClock, withClockOff } from '../servers/wrong-clock.ts';
 
 const missing = missingForSmallDisk() || missingForWrongClock();
@@ -45,16 +45,16 @@ describe.skipIf(missing !== '')(`a server whose machine fails it${missing === ''
     disks?.[Symbol.dispose]();
   });
 
-  const status = (what: string, isSo: (report: StatusReport) => boolean | Promise<boolean>): Promise<StatusReport> =>
+  const status = (what: string, holds: (report: StatusReport) => boolean | Promise<boolean>): Promise<StatusReport> =>
     until(
       what,
       async () => {
         const report = await witness.status();
-        return (await isSo(report)) ? report : undefined;
+        return (await holds(report)) ? report : undefined;
       },
       boundMs,
     );
-  const whole = () => status('all servers are in sync', isWhole);
+  const whole = () => status('all servers are in sync', isHealthy);
   const troubleOf = (report: StatusReport, server: string) => statusOf(report, server).trouble;
   const work = () => client.withLicense('compare', () => {});
 
@@ -73,7 +73,7 @@ describe.skipIf(missing !== '')(`a server whose machine fails it${missing === ''
   it(
     'says that its disk is full, hands control over, and goes on when there is room',
     async () => {
-      await status('the primary is in control', (report) => isWhole(report) && report.inControl === 1);
+      await status('the primary is in control', (report) => isHealthy(report) && report.inControl === 1);
       disks.of('primary').fill();
       expect(await fillLog('primary')).toMatch(/^No space left for the log in .*ENOSPC/);
       await status('another is in control', ({ inControl }) => inControl !== null && inControl !== 1);

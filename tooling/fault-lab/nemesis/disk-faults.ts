@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { inspectSegment } from '@lic/consensus';
 import { limitProcess } from '../servers/process-limits.ts';
 import type { RefusedCalls } from '../servers/refused-calls.ts';
-import { type FaultDeed, type FaultTools, healedWithAct } from './fault.ts';
+import { type FaultTools, healedWithAct, type Injector } from './fault.ts';
 
 /** A write that goes past the limit is cut in the middle of a record. Bytes. */
 const restBytes = 100;
@@ -14,7 +14,7 @@ const handles = 3;
 export function diskFaults(
   { triad, disks }: FaultTools,
   refused: RefusedCalls,
-): Record<'diskFull' | 'fileTooLarge' | 'noHandles' | 'refusedCalls', FaultDeed> {
+): Record<'diskFull' | 'fileTooLarge' | 'noHandles' | 'refusedCalls', Injector> {
   return {
     diskFull: async ({ server, restarts }) => {
       if (restarts) await triad.stopServer(server, 'SIGKILL');

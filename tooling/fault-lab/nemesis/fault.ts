@@ -20,7 +20,7 @@ export interface FaultTools {
 export type Heal = () => Promise<void> | void;
 
 /** Injects one fault. Returns a function that undoes it. */
-export type FaultDeed = (fault: PlannedFault) => Promise<Heal> | Heal;
+export type Injector = (fault: PlannedFault) => Promise<Heal> | Heal;
 
 /** For faults that the end of every act undoes: cut or slow links, and stopped servers. */
 export const healedWithAct: Heal = () => {};

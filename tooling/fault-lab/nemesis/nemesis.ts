@@ -1,8 +1,8 @@
 import { serverNames, standStill } from '../../../apps/server/e2e/triad-under-test.ts';
 import { RefusedCalls } from '../servers/refused-calls.ts';
+import { dataLossFaults } from './data-loss-faults.ts';
 import { diskFaults } from './disk-faults.ts';
-import type { FaultDeed, FaultTools, Heal } from './fault.ts';
-import { memoryFaults } from './memory-faults.ts';
+import type { FaultTools, Heal, Injector } from './fault.ts';
 import { networkFaults } from './network-faults.ts';
 import type { Act, FaultKind, PlannedFault } from './plan.ts';
 import { processFaults } from './process-faults.ts';
@@ -14,15 +14,15 @@ export class Nemesis {
   readonly counts = new Map<FaultKind, number>();
   readonly refused = new RefusedCalls();
   readonly #tools: FaultTools;
-  readonly #deeds: Record<FaultKind, FaultDeed>;
+  readonly #injectors: Record<FaultKind, Injector>;
 
   constructor(tools: FaultTools) {
     this.#tools = tools;
-    this.#deeds = {
+    this.#injectors = {
       ...processFaults(tools),
       ...networkFaults(tools),
       ...diskFaults(tools, this.refused),
-      ...memoryFaults(tools),
+      ...dataLossFaults(tools),
       ...strangerFaults(tools),
     };
   }
@@ -35,7 +35,7 @@ export class Nemesis {
       await standStill(fault.afterMs - passedMs);
       passedMs = fault.afterMs;
       this.#tools.say(textOf(fault));
-      heals.push(await this.#deeds[fault.kind](fault));
+      heals.push(await this.#injectors[fault.kind](fault));
       this.counts.set(fault.kind, (this.counts.get(fault.kind) ?? 0) + 1);
     }
     await standStill(lastsMs);

@@ -1,11 +1,11 @@
 import { serverNames } from '../../../apps/server/e2e/triad-under-test.ts';
-import { type FaultDeed, type FaultTools, healedWithAct } from './fault.ts';
+import { type FaultTools, healedWithAct, type Injector } from './fault.ts';
 
 /** Network faults. The end of an act heals all of them. */
 export function networkFaults({
   lab,
   desks,
-}: FaultTools): Record<'isolate' | 'part' | 'oneWay' | 'slow' | 'cutDesk', FaultDeed> {
+}: FaultTools): Record<'isolate' | 'part' | 'oneWay' | 'slow' | 'cutDesk', Injector> {
   const othersThan = (server: string): readonly string[] => serverNames.filter((name) => name !== server);
   const lasting = (cut: () => void) => {
     cut();

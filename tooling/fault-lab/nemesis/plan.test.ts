@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Act, faultKinds, planActs, takesMemory } from './plan.ts';
+import { type Act, destroysData, faultKinds, planActs } from './plan.ts';
 
 const desks = ['desk-1', 'desk-2'];
 
@@ -27,11 +27,11 @@ it('does everything once before anything comes again, in any order', () => {
   }
 });
 
-it('never takes a memory while anything else goes wrong', () => {
+it('never destroys data during another fault', () => {
   const acts = Array.from({ length: 50 }, (_, seed) => actsOf(seed, 40)).flat();
   const several = acts.filter(({ faults }) => faults.length > 1);
   expect(several.length).toBeGreaterThan(100);
-  expect(several.flatMap(({ faults }) => faults).filter(({ kind }) => takesMemory(kind))).toEqual([]);
+  expect(several.flatMap(({ faults }) => faults).filter(({ kind }) => destroysData(kind))).toEqual([]);
 });
 
 it('hits different servers within an act', () => {

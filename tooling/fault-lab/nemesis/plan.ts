@@ -2,7 +2,7 @@ import { type SeededRandom, seededRandom } from '@lic/testkit';
 import { serverNames } from '../../../apps/server/e2e/triad-under-test.ts';
 
 /** Faults that destroy no data. A triad recovers from any combination of them, at any time. */
-export const passingFaults = [
+export const transientFaults = [
   'kill',
   'powerCut',
   'pause',
@@ -22,10 +22,10 @@ export const passingFaults = [
 ] as const;
 
 /** Faults that destroy a server's data: one at a time, and only while the two others are in sync. */
-export const memoryFaults = ['restored', 'emptied', 'damaged'] as const;
+export const dataLossFaults = ['restored', 'emptied', 'damaged'] as const;
 
 /** Everything that the nemesis does. tooling/fault-lab/README.md has a row for each. */
-export const faultKinds = [...passingFaults, ...memoryFaults] as const;
+export const faultKinds = [...transientFaults, ...dataLossFaults] as const;
 
 /** One of {@link faultKinds}. */
 export type FaultKind = (typeof faultKinds)[number];
@@ -72,7 +72,7 @@ export function* planActs(
     const first = deck.shift() as FaultKind;
     const kinds = [first];
     const wanted = random.between(1, atOnceMax);
-    while (!takesMemory(first) && kinds.length < wanted && deck[0] !== undefined && !takesMemory(deck[0]))
+    while (!destroysData(first) && kinds.length < wanted && deck[0] !== undefined && !destroysData(deck[0]))
       kinds.push(deck.shift() as FaultKind);
     const servers = shuffled(serverNames, random);
     const faults = kinds.map((kind, at): PlannedFault => {
@@ -88,9 +88,9 @@ export function* planActs(
   }
 }
 
-/** Whether a fault is one of {@link memoryFaults}. */
-export function takesMemory(kind: FaultKind): boolean {
-  return (memoryFaults as readonly FaultKind[]).includes(kind);
+/** Whether a fault is one of {@link dataLossFaults}. */
+export function destroysData(kind: FaultKind): boolean {
+  return (dataLossFaults as readonly FaultKind[]).includes(kind);
 }
 
 function shuffled<Item>(items: readonly Item[], random: SeededRandom): Item[] {

@@ -1,11 +1,11 @@
 import { withClockOff } from '../servers/wrong-clock.ts';
-import { type FaultDeed, type FaultTools, healedWithAct } from './fault.ts';
+import { type FaultTools, healedWithAct, type Injector } from './fault.ts';
 
 /** Faults of server and desk processes. */
 export function processFaults({
   triad,
   desks,
-}: FaultTools): Record<'kill' | 'powerCut' | 'pause' | 'clockOff' | 'killDesk' | 'pauseDesk', FaultDeed> {
+}: FaultTools): Record<'kill' | 'powerCut' | 'pause' | 'clockOff' | 'killDesk' | 'pauseDesk', Injector> {
   return {
     kill: async ({ server }) => {
       await triad.stopServer(server, 'SIGKILL');

@@ -1,12 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import { RunningProcess } from '../../../apps/server/src/testing/lic-process.ts';
-import type { FaultDeed, FaultTools } from './fault.ts';
+import type { FaultTools, Injector } from './fault.ts';
 
 /** The bundle beside this one. */
 const program = fileURLToPath(new URL('./stranger.js', import.meta.url));
 
 /** A hostile client floods a server from one of the desks, until the act is over or it ends by itself. */
-export function strangerFaults({ lab, triad }: FaultTools): Record<'flood', FaultDeed> {
+export function strangerFaults({ lab, triad }: FaultTools): Record<'flood', Injector> {
   return {
     flood: ({ server, desk }) => {
       const [address = ''] = triad.addresses('tcp', server);

@@ -6,20 +6,20 @@ import { join } from 'node:path';
 import { standStill } from '../../../apps/server/e2e/triad-under-test.ts';
 
 /** Every error that `systemErrorKind` counts as temporary. */
-export const passingErrors = [
+export const transientErrors = [
   ...['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS', 'EAGAIN', 'EINTR', 'EBUSY', 'ETIMEDOUT', 'EROFS'],
   ...['ENOSPC', 'EDQUOT', 'EFBIG'],
 ];
 const socketErrors = ['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM'];
 /** A server's system calls for disk and network, each with its possible errors. */
 const refusals: Readonly<Record<string, readonly string[]>> = {
-  openat: passingErrors,
-  pread64: passingErrors,
-  pwrite64: passingErrors,
-  fdatasync: passingErrors,
-  rename: passingErrors,
-  unlink: passingErrors,
-  getdents64: passingErrors,
+  openat: transientErrors,
+  pread64: transientErrors,
+  pwrite64: transientErrors,
+  fdatasync: transientErrors,
+  rename: transientErrors,
+  unlink: transientErrors,
+  getdents64: transientErrors,
   socket: socketErrors,
   accept4: socketErrors,
 };

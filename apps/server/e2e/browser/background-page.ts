@@ -1,8 +1,8 @@
 import type { Browser } from 'playwright-core';
 
-/** A page that nobody sees, since another lies before it in the same window. */
+/** A page in a background tab. */
 export interface BackgroundPage {
-  /** What an expression comes to in the page, awaited. */
+  /** Evaluates an expression in the page, and awaits its value. */
   evaluate<Value>(expression: string): Promise<Value>;
 }
 

@@ -6,7 +6,7 @@ const path = spawnSync('which', ['chromium'], { encoding: 'utf8' }).stdout.trim(
 /** Part of the names of tests that need Chromium; they are skipped where it is missing. */
 export const needsChromium = path === '' ? ' (needs chromium)' : '';
 
-/** Lets a page in the background be treated as one, after 2 s instead of 5 minutes: Playwright would rather have it that it never is. */
+/** Throttles background pages after 2 s instead of 5 minutes. By default Playwright turns throttling off. */
 const backgroundArguments = {
   ignoreDefaultArgs: [
     '--disable-background-timer-throttling',
@@ -16,7 +16,7 @@ const backgroundArguments = {
   args: ['--enable-features=IntensiveWakeUpThrottling:grace_period_seconds/2'],
 };
 
-/** Starts a Chromium of its own, which calls nobody but the pages' servers. */
+/** Starts a Chromium of its own, which connects only to the pages' servers. */
 export function launchChromium({ throttlesBackground = false } = {}): Promise<Browser> {
   const { ignoreDefaultArgs, args } = throttlesBackground ? backgroundArguments : { ignoreDefaultArgs: [], args: [] };
   return chromium.launch({

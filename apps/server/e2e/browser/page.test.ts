@@ -69,7 +69,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     expect((await triad.status()).grants.map(({ id }) => id)).toEqual([grant]);
     triad.startServer(inControl as number);
 
-    // Without its word the seat would stay taken for the lease, a minute.
+    // Without its goodbye the seat would stay taken for the lease, a minute.
     await page.close();
     await until('the seat is free', async () => ((await inUse('compare')) === 0 ? true : undefined), 20_000);
   });

@@ -12,7 +12,7 @@ export interface Release {
 /** The oldest first. */
 export const releases: readonly Release[] = [{ commit: '2bdd233df199728e985bf163e0c27d901dd33f25', ledgerVersion: 5 }];
 
-/** How a release is called in tests and samples. */
+/** The name of a release in tests and samples. */
 export const nameOf = ({ commit }: Release): string => commit.slice(0, 7);
 
 /** Command, servers and client of one version. */
@@ -23,7 +23,7 @@ export interface Version {
   readonly library: typeof libraryOfToday;
 }
 
-/** What the sources here are. */
+/** The version in the working tree. */
 export const today: Version = { name: 'today', lic, library: libraryOfToday };
 
 /** A release as it was, built from the git history at its first use. */

@@ -11,7 +11,7 @@ const play = async (client: Version, servers: Version, scheme: Scheme): Promise<
   await administer(client, triad);
 };
 
-/** Over both where there is time for it. */
+/** A long run uses both schemes. */
 const over = (scheme: Scheme): readonly Scheme[] => (process.env.LIC_LONG === '1' ? ['tcp', 'tls'] : [scheme]);
 
 describeEachRelease((released) => {

@@ -69,7 +69,7 @@ describeEachRelease((released) => {
     expect(servers.map(({ addresses }) => addresses[0])).toEqual(triad.addresses('tcp').map(withTls));
     triad.servers = triad.servers.map((server) => ({ ...server, addresses: server.addresses.map(withTls) }));
     const renewed = await comeIn('tls');
-    expect(witness.misfortunes).toEqual([]);
+    expect(witness.losses).toEqual([]);
     const held = witness.grants.slice(old.length).map(({ id }) => id);
     await Promise.all(old.map((client) => client.close()));
     await until('nobody is left without TLS', async () => {

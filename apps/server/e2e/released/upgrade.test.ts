@@ -34,7 +34,7 @@ async function heldIn(triad: TriadUnderTest): Promise<readonly string[]> {
     .sort();
 }
 
-/** All that is held. Through which server a client comes may change with a start. */
+/** All grants, without their relays, which a restart may change. */
 async function grantsOf(triad: TriadUnderTest): Promise<readonly object[]> {
   return (await triad.status()).grants.map(({ relayedBy: _relayedBy, ...grant }) => grant);
 }
@@ -54,7 +54,7 @@ describeEachRelease((released, { ledgerVersion }) => {
   }, async () => {
     await using triad = await TriadUnderTest.start(features, ['failback=sticky'], 'tcp', {}, released().lic);
     const { clients, witness, held } = await comeIn(triad, [released(), today]);
-    // One seat for all of them: two who have it at once are one too many.
+    // All clients share one seat, so that any double grant shows.
     const load = new Load(clients, { holdMs, checkout: { wait: patienceMs } });
     const steps: readonly (readonly [rank: number, version: Version])[] = [
       [1, today],
@@ -79,7 +79,7 @@ describeEachRelease((released, { ledgerVersion }) => {
       await load.goesOn(clients.length);
     }
     await load.stop();
-    expect([witness.misfortunes, load.errors, load.denials, load.atOnceMax]).toEqual([[], [], [], 1]);
+    expect([witness.losses, load.errors, load.denials, load.atOnceMax]).toEqual([[], [], [], 1]);
     await Promise.all(clients.map((client) => client.close()));
     expect(await triad.agreed()).toMatchObject({ sessions: 0, grants: [] });
   });

@@ -21,7 +21,7 @@ const productOf = ({ library }: Version, triad: TriadUnderTest, user: string, ve
     controlWaitMs: patienceMs,
   });
 
-/** The servers' configurations name this file: each is started again with what it has now. */
+/** Rewrites the file of vendor keys that the configurations name, and restarts each server. */
 async function teachServers(triad: TriadUnderTest, keys: readonly string[]): Promise<void> {
   await writeFile(join(triad.triadPath, 'vendor', 'vendor.pub'), keys.map((key) => `${key}\n`).join(''));
   for (const { rank } of triad.servers) {
@@ -64,7 +64,7 @@ describeEachRelease((released) => {
 
     // Now all are updated, and the vendor signs with the new key.
     await before.close();
-    witness.misfortunes.length = 0;
+    witness.losses.length = 0;
     const reload = await runLic(['reload', await signAgain(triad, privateKeyFile), '--dir', triad.triadPath]);
     expect(reload).toMatchObject({ code: 0 });
     await using late = productOf(released(), triad, 'cem', old);
@@ -77,7 +77,7 @@ describeEachRelease((released) => {
       expect(await product.checkout('compare')).toMatchObject({ holds: true });
     }
     expect(witness.grants[1]).toMatchObject({ holds: true });
-    expect(witness.misfortunes).toEqual([]);
+    expect(witness.losses).toEqual([]);
     expect((await triad.status()).notices).toEqual([]);
     const verify = (...keys: readonly string[]) =>
       runLic(['report', 'verify', '--dir', triad.triadPath, '--vendor-key', keys.join('\n')]);

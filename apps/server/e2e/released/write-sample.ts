@@ -8,7 +8,7 @@ const dayMs = 86_400_000;
 /** Servers sign the usage record ten minutes after its first record. */
 const signedMsMax = 720_000;
 
-/** A feature for each thing that a license can say of seats. */
+/** A feature for each kind of license term. */
 const features = [
   {
     name: 'compare',
@@ -25,7 +25,7 @@ const features = [
   { name: 'starter', version: '1.0', count: 2, package: [{ name: 'plot', version: '1.0', seats: 2 }] },
 ];
 
-/** Every key that the configuration of a server without files of others can have. */
+/** Every configuration key that needs no further file. */
 const settings = [
   'profile={round: 100ms, electionTimeoutMin: 500ms, electionTimeoutMax: 1s}',
   'lease=2m',

@@ -62,7 +62,7 @@ export function declareSuites(runner: SuiteRunner, node: NodeSide): void {
     });
 }
 
-/** A runner that gives each case with its whole name, to `describe` and `it` or to whom it concerns. */
+/** A runner that passes each case, with its full name, to a callback. */
 export function namingRunner(
   describe: (name: string, body: () => void) => void,
   it: (name: string, fullName: string, body: () => Promise<void>) => void,

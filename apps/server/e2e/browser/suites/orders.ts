@@ -15,7 +15,7 @@ export type Order =
   | { readonly order: 'send'; readonly connection: number }
   | { readonly order: 'read' | 'close' | 'abort'; readonly connection: number };
 
-/** What comes of it. */
+/** The results of orders. */
 export type News =
   | { readonly news: 'listening'; readonly listener: number; readonly address: string }
   | { readonly news: 'refused'; readonly listener: number; readonly code: string; readonly message: string }

@@ -10,10 +10,10 @@ export function statusOf({ servers }: StatusReport, name: string): ServerStatus 
 }
 
 /** Whether all servers take part with a vote, and none reports a problem. */
-export function isWhole({ servers, quorum }: StatusReport): boolean {
-  return quorum && servers.every(isWell);
+export function isHealthy({ servers, quorum }: StatusReport): boolean {
+  return quorum && servers.every(isHealthyServer);
 }
 
-function isWell({ state, member, trouble }: ServerStatus): boolean {
+function isHealthyServer({ state, member, trouble }: ServerStatus): boolean {
   return (state === 'standby' || state === 'in-control') && member === 'voter' && trouble === undefined;
 }

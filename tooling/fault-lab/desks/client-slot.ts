@@ -1,7 +1,7 @@
 import { Product, type ProductParts } from './product.ts';
 
 /** A slot for one client at a time. If the pace limits a client's lifetime, the next client replaces it. */
-export class Place {
+export class ClientSlot {
   readonly #parts: ProductParts;
   #product: Product | undefined;
   #leaving: NodeJS.Timeout | undefined;

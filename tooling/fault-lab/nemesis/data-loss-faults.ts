@@ -1,8 +1,8 @@
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { standStill, until } from '../../../apps/server/e2e/triad-under-test.ts';
-import { isWhole, statusOf } from '../servers/wellbeing.ts';
-import { type FaultDeed, type FaultTools, healedWithAct } from './fault.ts';
+import { isHealthy, statusOf } from '../servers/health.ts';
+import { type FaultTools, healedWithAct, type Injector } from './fault.ts';
 
 /** The time limit for a server to regain its vote or to catch up, on a busy machine. */
 const admittedMsMax = 180_000;
@@ -15,9 +15,9 @@ const damagedByte = 8_192;
  * Faults that destroy a server's data. A triad can't recover from two at once, so each waits until all three servers
  * are in sync and can vote, and lasts until the server can vote again.
  */
-export function memoryFaults(tools: FaultTools): Record<'restored' | 'emptied' | 'damaged', FaultDeed> {
+export function dataLossFaults(tools: FaultTools): Record<'restored' | 'emptied' | 'damaged', Injector> {
   const { triad, disks, logs, say } = tools;
-  const whole = () => triad.until('all three servers are in sync, with a vote', isWhole, admittedMsMax);
+  const whole = () => triad.until('all three servers are in sync, with a vote', isHealthy, admittedMsMax);
 
   /** Waits until a server can vote again. Repairs it if it reports that it needs an operator. */
   const admitted = async (server: string): Promise<void> => {
