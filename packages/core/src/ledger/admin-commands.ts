@@ -5,8 +5,8 @@ import { isOneServerAtMost, type ServerChanges, serverChanges } from '../license
 import type {
   DrainCommand,
   ExtendLeasesCommand,
+  InitializeCommand,
   InstallCommand,
-  OpenCommand,
   RaiseVersionCommand,
 } from './commands.ts';
 import type { LedgerState } from './ledger-state.ts';
@@ -19,7 +19,7 @@ import { ok, rejected } from './replies.ts';
 import type { LedgerReply } from './results.ts';
 
 /** The first entry: license, license time (no limit on this step), settings, and the rules in force. */
-export function applyOpen(state: LedgerState, command: OpenCommand): LedgerReply {
+export function applyInitialize(state: LedgerState, command: InitializeCommand): LedgerReply {
   if (state.license !== null)
     return rejected('FORMED_ALREADY', 'The triad is formed: load another license with "lic reload".');
   if (!knowsVersion(state.known, command.ledgerVersion)) return rejectVersion(state, command.ledgerVersion);
@@ -39,12 +39,12 @@ export function applyOpen(state: LedgerState, command: OpenCommand): LedgerReply
   fitPools(state, license, state.settings);
   sweep(state, ledgerLimits.endsPerCommandMax);
   state.events.push({ kind: 'licenseInstalled', licenseHash: command.licenseHash });
-  if (command.isNew) applyOpened(state);
+  if (command.isNew) applyEnableCheckouts(state);
   return ok;
 }
 
 /** Checkouts may begin: one longest hold was waited, or nothing older can hold seats. */
-export function applyOpened(state: LedgerState): LedgerReply {
+export function applyEnableCheckouts(state: LedgerState): LedgerReply {
   if (!state.isOpen) {
     state.events.push({ kind: 'opened' });
     state.areOffersOpen = true;

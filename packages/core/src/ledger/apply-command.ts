@@ -2,10 +2,10 @@ import type { AddedLine } from '../usage/chain.ts';
 import { usageRecordOf } from '../usage/recorded-events.ts';
 import {
   applyDrain,
+  applyEnableCheckouts,
   applyExtendLeases,
+  applyInitialize,
   applyInstall,
-  applyOpen,
-  applyOpened,
   applyRaiseVersion,
   applyRecover,
 } from './admin-commands.ts';
@@ -38,7 +38,7 @@ export const notFormed = rejected('NOT_FORMED', 'The first command opens the led
 
 /** Applies one command: first advances license time, then carries the command out. Has no effect outside `state`. */
 export function applyCommand(state: LedgerState, command: LedgerCommand): LedgerResult {
-  const reply = command.kind === 'open' ? applyOpen(state, command) : applyFormed(state, command);
+  const reply = command.kind === 'open' ? applyInitialize(state, command) : applyFormed(state, command);
   serveOffers(state);
   const events = state.settle();
   return { reply, events, lines: state.version < termsVersion ? noLines : linesOf(state, events) };
@@ -86,7 +86,7 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
     case 'name':
       return applyName(state, command);
     case 'opened':
-      return applyOpened(state);
+      return applyEnableCheckouts(state);
     case 'recover':
       return applyRecover(state);
     case 'install':

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeCommand, encodeCommand } from './command-codec.ts';
-import { LedgerRig, openCommand } from './testing/ledger-rig.ts';
+import { initializeCommand, LedgerRig } from './testing/ledger-rig.ts';
 
 const rig = () => new LedgerRig([{ name: 'compare', count: 1 }]);
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 
 describe('a command in the log', () => {
   it('comes back as it went', () => {
-    const open = openCommand([{ name: 'compare', count: 1 }]);
+    const open = initializeCommand([{ name: 'compare', count: 1 }]);
     expect(decodeCommand(encodeCommand(open))).toEqual(open);
   });
 

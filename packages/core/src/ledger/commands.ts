@@ -434,8 +434,12 @@ export interface CheckoutItem extends Checked<typeof item> {}
  */
 export interface SessionRequest extends Stamped, Checked<typeof request> {}
 
-export type OpenCommand = CommandOf<'open'>;
-export type OpenedCommand = CommandOf<'opened'>;
+export type InitializeCommand = CommandOf<'open'>;
+export type EnableCheckoutsCommand = CommandOf<'opened'>;
+/** @deprecated Use `InitializeCommand`. */
+export type OpenCommand = InitializeCommand;
+/** @deprecated Use `EnableCheckoutsCommand`. */
+export type OpenedCommand = EnableCheckoutsCommand;
 export type RecoverCommand = CommandOf<'recover'>;
 export type InstallCommand = CommandOf<'install'>;
 export type CheckoutCommand = CommandOf<'checkout'>;

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { applyCommand } from './apply-command.ts';
 import type { LedgerCommand } from './commands.ts';
 import { LedgerState } from './ledger-state.ts';
-import { openCommand, secretHash, sessionId, startMs } from './testing/ledger-rig.ts';
+import { initializeCommand, secretHash, sessionId, startMs } from './testing/ledger-rig.ts';
 
 const at = startMs;
 const render = { name: 'render', count: 1_000_000, metered: 'day' } as const;
@@ -10,7 +10,7 @@ const render = { name: 'render', count: 1_000_000, metered: 'day' } as const;
 /** A state with `grants` grants, five to a session, and a queue of `queued`. */
 function crowd(grants: number, queued: number): LedgerState {
   const state = new LedgerState();
-  applyCommand(state, openCommand([{ name: 'compare', count: grants }, render]));
+  applyCommand(state, initializeCommand([{ name: 'compare', count: grants }, render]));
   for (let i = 0; i < grants; i++) applyCommand(state, checkout(`s${Math.floor(i / 5)}`, 1 + (i % 5)));
   for (let i = 0; i < grants / 5; i++) applyCommand(state, consume(`s${i}`, 6));
   for (let i = 0; i < queued; i++) applyCommand(state, { ...checkout(`w${i}`, 1), waitMs: 60_000 + i });

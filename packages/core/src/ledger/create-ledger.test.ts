@@ -5,9 +5,9 @@ import { ledgerVersions } from './ledger-versions.ts';
 import {
   anyHash,
   defaultHoldMs,
+  initializeCommand,
   LedgerRig,
   licenseText,
-  openCommand,
   startMs,
   testSettings,
 } from './testing/ledger-rig.ts';
@@ -60,7 +60,7 @@ describe('an opened ledger', () => {
 });
 
 describe('prepare', () => {
-  const open = openCommand([{ name: 'compare', count: 1 }]);
+  const open = initializeCommand([{ name: 'compare', count: 1 }]);
 
   it('has the license verified, and its hash compared', async () => {
     const verified: string[] = [];
@@ -108,7 +108,7 @@ describe('before open', () => {
   it('rejects a license that is none, and stays unopened', () => {
     const ledger = createLedger({ verifyLicense: () => undefined });
     const hash = ledger.hash();
-    const reply = ledger.apply(1, encodeCommand(openCommand([], { license: '{' }))).reply;
+    const reply = ledger.apply(1, encodeCommand(initializeCommand([], { license: '{' }))).reply;
     expect(reply).toMatchObject({ kind: 'rejected', code: 'LICENSE_INVALID' });
     expect(ledger.hash()).toBe(hash);
   });

@@ -8,7 +8,7 @@ import { administratorBy } from './administrators.ts';
 import { applyCommand, notFormed } from './apply-command.ts';
 import { borrowBy } from './borrows.ts';
 import { decodeCommand } from './command-codec.ts';
-import type { InstallCommand, LedgerCommand, OpenCommand } from './commands.ts';
+import type { InitializeCommand, InstallCommand, LedgerCommand } from './commands.ts';
 import { forecast } from './forecast.ts';
 import { serialOf } from './ids.ts';
 import type { Ledger } from './ledger-contract.ts';
@@ -206,7 +206,7 @@ function versionNeeded(state: LedgerState, command: LedgerCommand): number | und
   return state.version === 0 ? undefined : state.version;
 }
 
-async function verify(options: LedgerOptions, command: OpenCommand | InstallCommand): Promise<void> {
+async function verify(options: LedgerOptions, command: InitializeCommand | InstallCommand): Promise<void> {
   const { license, others = [], licenseHash } = command;
   const hashes: string[] = [];
   for (const text of [license, ...others]) {

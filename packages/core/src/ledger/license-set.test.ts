@@ -4,7 +4,7 @@ import { parseLicense } from '../license/parse-license.ts';
 import { licenseHash } from '../license/sign-license.ts';
 import { encodeCommand } from './command-codec.ts';
 import { createLedger } from './create-ledger.ts';
-import { anyHash, LedgerRig, licenseText, openCommand, type TestFeature } from './testing/ledger-rig.ts';
+import { anyHash, initializeCommand, LedgerRig, licenseText, type TestFeature } from './testing/ledger-rig.ts';
 
 const compare: TestFeature = { name: 'compare', count: 2 };
 const second = (features: readonly TestFeature[], changes = {}) =>
@@ -100,7 +100,7 @@ describe('several license files', () => {
     });
     const texts = [licenseText([compare]), second([compare])];
     const hashes = texts.map((text) => licenseHash(parseLicense(text)));
-    const command = { ...openCommand([compare]), others: texts.slice(1), licenseHash: licenseSetHash(hashes) };
+    const command = { ...initializeCommand([compare]), others: texts.slice(1), licenseHash: licenseSetHash(hashes) };
     await ledger.prepare(encodeCommand(command));
     expect(seen).toEqual(texts);
     await expect(ledger.prepare(encodeCommand({ ...command, licenseHash: hashes[0]! }))).rejects.toMatchObject({

@@ -12,9 +12,9 @@ import { ok, rejected } from './replies.ts';
 import type { LedgerReply } from './results.ts';
 
 /**
- * Another policy. Nobody is evicted: who has more than it lets keeps it, and gets no more until it fits. Those who wait and are shut out
- * now are denied. O(grants + queue places) of the features whose seats some rule counts, as no other command is: a policy changes
- * rarely, and counting what it does not ask for would cost every grant.
+ * Replaces the policy. No grant ends: a holder above a new limit keeps its seats and gets no more. Queued checkouts that the policy
+ * excludes are denied. Unlike other commands, it is O(grants + queue places) of the features that rules count. A policy changes
+ * rarely, and keeping tallies that no rule needs would slow every checkout.
  */
 export function applyPolicy(state: LedgerState, { text, document }: PolicyCommand): LedgerReply {
   if (state.version < termsVersion)
@@ -32,7 +32,7 @@ export function applyPolicy(state: LedgerState, { text, document }: PolicyComman
         for (let grant = pool.firstGrant; grant !== undefined; grant = grant.next) countGrant(state, grant);
   if (policy !== undefined) for (const borrow of state.borrows.walk()) countGrant(state, seatsOf(borrow));
   for (const { checkouts: entries } of state.queued) for (const entry of entries) countQueued(state, entry);
-  // Also brings the queues into the order of their priorities.
+  // Also sorts the queues by priority.
   fitPools(state, state.license!, state.settings!);
   sweep(state, ledgerLimits.endsPerCommandMax);
   state.events.push({ kind: 'policyChanged' });

@@ -3,7 +3,7 @@ import type { PolicyDocument } from '../policy/document.ts';
 import { applyCommand } from './apply-command.ts';
 import { LedgerState } from './ledger-state.ts';
 import { type PolicyPreview, previewPolicy } from './policy-report.ts';
-import { openCommand, secretHash, sessionId, startMs } from './testing/ledger-rig.ts';
+import { initializeCommand, secretHash, sessionId, startMs } from './testing/ledger-rig.ts';
 
 const grants = 2_000;
 const rule = { line: 3, feature: 'compare', kind: 'max', by: 'user', name: '*', count: 1 } as const;
@@ -11,7 +11,7 @@ const document: PolicyDocument = { groups: {}, hostGroups: {}, rules: [rule] };
 
 function crowd(): LedgerState {
   const state = new LedgerState();
-  applyCommand(state, openCommand([{ name: 'compare', count: 2 * grants }]));
+  applyCommand(state, initializeCommand([{ name: 'compare', count: 2 * grants }]));
   for (let i = 0; i < grants; i++) takeAs(state, `u${i}`, 1);
   takeAs(state, 'u0', 2);
   return state;

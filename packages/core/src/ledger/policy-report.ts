@@ -24,7 +24,7 @@ export interface PolicyDenial {
   readonly feature: string;
   readonly code: 'EXCLUDED' | 'NOT_INCLUDED' | 'MAX_REACHED' | 'BORROW_NOT_ALLOWED';
   readonly rule: RuleView;
-  /** `MAX_REACHED`: seats that are held and waited for, of as many as the rule lets. */
+  /** `MAX_REACHED`: the held and queued seats that the rule counts. */
   readonly has?: number;
 }
 
@@ -38,15 +38,15 @@ export interface PolicyPreview {
   readonly deniedCount: number;
 }
 
-/** What the policy in force comes to for somebody. */
+/** The effect of the current policy on one client. */
 export interface PolicyExplanation {
   readonly allowed: boolean;
   readonly code?: PolicyDenial['code'];
-  /** The rule that decides; absent where none does. */
+  /** The rule that decides; absent if none does. */
   readonly rule?: RuleView;
   readonly limits: readonly (RuleView & { readonly has: number; readonly max: number })[];
   readonly reserved: readonly (RuleView & { readonly unused: number })[];
-  /** Free seats that are kept for others. */
+  /** Free seats that are reserved for others. */
   readonly keptForOthers: number;
   readonly priority: number;
   readonly priorityRule?: RuleView;
@@ -54,16 +54,16 @@ export interface PolicyExplanation {
   readonly lingerMs?: number;
   readonly overdraft?: number;
   readonly borrow?: BorrowRule;
-  /** The rule that does not let them borrow. */
+  /** The rule that forbids the client to borrow. */
   readonly borrowBarredBy?: RuleView;
 }
 
-/** Grants that are looked at between two points at which the work can be left: less than a millisecond's. */
+/** Records checked between two yields: less than a millisecond of work. */
 const looksPerStep = 128;
 
 /**
- * Looks at everybody who holds, borrows or waits, as of its first step, without changing anything. O(grants + queue places), in steps: the
- * caller lets others run between them, and the ledger goes on.
+ * Checks all grants, borrows and queued checkouts against a policy, as of the first step. Changes nothing. O(grants + queue places).
+ * The ledger may apply commands between the steps.
  */
 export function* previewPolicy(state: LedgerState, document: PolicyDocument): Generator<void, PolicyPreview> {
   const view = new FrozenView(state);
@@ -150,7 +150,7 @@ class Looking {
   }
 }
 
-/** With many rules each of these steps is some milliseconds' work. */
+/** With many rules, each step takes some milliseconds. */
 function* changesOf(
   state: LedgerState,
   document: PolicyDocument,
@@ -171,7 +171,7 @@ function* changesOf(
   };
 }
 
-/** Which rules are for somebody, and which of them decides. */
+/** Which rules match a client, and which of them decides. */
 export function explainPolicy(state: LedgerState, feature: string, asker: Asker): PolicyExplanation {
   const nothing = { allowed: true, limits: [], reserved: [], keptForOthers: 0, priority: 0 };
   if (state.policy === undefined) return nothing;

@@ -7,7 +7,7 @@ import type { LedgerState } from './ledger-state.ts';
 import { type Claim, type Claimant, type Grant, type Pool, type QueuedCheckout, seatsAsked } from './records.ts';
 import type { Denial } from './results.ts';
 
-/** The client, as far as rules can tell. */
+/** The attributes of a client that rules match. */
 type Asking = Pick<Claimant, 'session' | 'display' | 'address'>;
 
 /** Seats as rules count them: those of a grant, or borrowed ones. */
@@ -17,12 +17,12 @@ export function askerOf({ session: { user, host, project, product }, display, ad
   return { user, host, project, product, display, address };
 }
 
-/** What the policy says of somebody; undefined where there is none. */
+/** The policy's verdict on a client; undefined without a policy. */
 export function judge(state: LedgerState, feature: string, asking: Asking): Verdict | undefined {
   return state.policy?.judge(feature, askerOf(asking));
 }
 
-/** Counts a grant for all rules that are for its holder. The same is taken out again by `uncountGrant`. */
+/** Counts a grant in all rules that match its holder. `uncountGrant` reverses this. */
 export function countGrant(state: LedgerState, grant: Taken): void {
   changeTallies(state, grant, 'add');
 }
@@ -31,7 +31,7 @@ export function uncountGrant(state: LedgerState, grant: Taken): void {
   changeTallies(state, grant, 'remove');
 }
 
-/** Rules on the pool's feature count its seats. Those on the feature that was asked for, where it is another, count what was asked for. */
+/** Rules on the pool's feature count its seats. If a suite or tokens serve the request, rules on the requested feature count the requested seats. */
 function changeTallies(state: LedgerState, grant: Taken, change: 'add' | 'remove'): void {
   if (state.policy === undefined) return;
   const { count, covered, share, pool } = grant;
@@ -45,7 +45,7 @@ function changeTallies(state: LedgerState, grant: Taken, change: 'add' | 'remove
     counted.tally[change](subject, seatsAsked(grant), share?.serial);
 }
 
-/** Seats that the reservations of the feature keep from this claim. */
+/** Unused seats of the feature that are reserved for other clients. */
 export function keptFrom(state: LedgerState, feature: string, claim: Asking): number {
   const kept = state.policy?.of(feature).reservations.kept ?? 0;
   return kept === 0 ? 0 : kept - ownReserved(state, feature, claim);
@@ -57,7 +57,7 @@ export function ownReserved(state: LedgerState, feature: string, claim: Asking):
   return judge(state, feature, claim)!.reserve.reduce((sum, { counted }) => sum + unusedOf(counted), 0);
 }
 
-/** Seats that the `max` rules let somebody have besides what is held and waited for. */
+/** Seats that the `max` rules allow a client beyond those held and queued. */
 export function seatsLet(verdict: Verdict | undefined): number {
   if (verdict === undefined) return Number.POSITIVE_INFINITY;
   return verdict.max.reduce(
@@ -66,7 +66,7 @@ export function seatsLet(verdict: Verdict | undefined): number {
   );
 }
 
-/** The first `max` rule that the claim would go beyond with seats of this pool: it may have a part in them already. */
+/** The first `max` rule that the claim would exceed in this pool. Seats that it already shares count once. */
 export function firstExceeded(verdict: Verdict | undefined, pool: Pool, claim: Claim): Counted | undefined {
   if (verdict === undefined || verdict.max.length === 0) return undefined;
   const key = holderKey(pool, claim);
@@ -74,7 +74,7 @@ export function firstExceeded(verdict: Verdict | undefined, pool: Pool, claim: C
   return firstBeyond(verdict, claim.count, share);
 }
 
-/** The first `max` rule that lets somebody have no so many seats more; `share`: of one that they may have a part in already. */
+/** The first `max` rule that `seats` more would exceed. `share`: the serial of a share whose seats may be counted already. */
 export function firstBeyond(verdict: Verdict | undefined, seats: number, share?: number): Counted | undefined {
   return verdict?.max.find(({ counted: { tally, count }, subject }) => {
     const more = tally.more(subject, seats, share);
@@ -82,7 +82,7 @@ export function firstBeyond(verdict: Verdict | undefined, seats: number, share?:
   });
 }
 
-/** What keeps somebody out of the feature whatever is free. `name`: whose rules these are, where not those of what was asked for. */
+/** The denial by an `exclude` or `include` rule, if any. `name`: the feature of the rules, if not the requested one. */
 export function denyAccess(
   verdict: Verdict | undefined,
   request: SeatRequest,
@@ -100,13 +100,13 @@ export function denyAccess(
   return deny('NOT_INCLUDED', request, what, { rule: policyRule(rule) });
 }
 
-/** Whether the policy keeps a queue place out by now. */
+/** Whether the current policy excludes a queued checkout. */
 export function isShutOut(state: LedgerState, entry: QueuedCheckout): boolean {
   const verdict = judge(state, entry.feature.name, entry);
   return verdict !== undefined && (verdict.excludedBy ?? verdict.notIncludedBy) !== undefined;
 }
 
-/** Denies what goes beyond a `max` rule. */
+/** Denies a request that exceeds a `max` rule. */
 export function denyMax(
   { counted: { rule, count, tally }, subject }: Counted,
   request: SeatRequest,
@@ -126,12 +126,12 @@ export function keeperFrom(state: LedgerState, feature: string, claim: Asking): 
   return keeper && viewRule(keeper.rule);
 }
 
-/** How long a grant of the feature may be idle; undefined: any time. */
+/** How long a grant of the feature may be idle; undefined: no limit. */
 function idleMsOf(state: LedgerState, feature: string): number | undefined {
   return state.policy?.setting(feature, 'idle')?.ms;
 }
 
-/** How long this grant may be idle: rules on what was asked for and on what it takes hold both. */
+/** How long this grant may be idle: the lower of the limits for the requested feature and for its pool. */
 export function idleMsOfGrant(state: LedgerState, { pool, covered }: Grant): number | undefined {
   const ofPool = idleMsOf(state, pool.featureName);
   const ofAsked = covered === undefined ? undefined : idleMsOf(state, covered.feature);
@@ -155,7 +155,7 @@ export function denyBorrower(
   return deny('BORROW_NOT_ALLOWED', request, why, { rule: policyRule(rule) });
 }
 
-/** What the policy says of borrowing the feature, with the rule that says it. */
+/** The policy's limits on borrowing the feature, with their rule. */
 export function borrowLimitsOf(
   state: LedgerState,
   feature: string,

@@ -21,13 +21,13 @@ export interface SeatsTaken {
 export interface GrantView {
   /** Unique in the triad's life. */
   readonly id: string;
-  /** '' where no session holds it: *lingering*, *borrowed*. */
+  /** Empty if no session holds it: *lingering*, *borrowed*. */
   readonly session: string;
   readonly feature: string;
-  /** The licensed version that it is of. */
+  /** The licensed version of its pool. */
   readonly version: string;
   readonly count: number;
-  /** The seats of a suite, or the tokens, that it takes; absent where it has seats of the feature itself. */
+  /** The seats of a suite, or the tokens, that it takes; absent if it has seats of the feature itself. */
   readonly takes?: SeatsTaken;
   readonly user: string;
   readonly host: string;
@@ -43,15 +43,15 @@ export interface GrantView {
   readonly expiresAtMs?: number;
   /** Taken after the licensed period was over, in its days of grace. */
   readonly inGrace?: true;
-  /** With it more seats were taken than are licensed. */
+  /** This grant took the pool above its licensed count. */
   readonly overdraft?: true;
-  /** What the license has for the product. */
+  /** The vendor's data for the product, from the license. */
   readonly vendorData?: string;
-  /** Grants that name the same share have the same seats; it is the id of the first that did. */
+  /** Grants with the same share use the same seats. Its value is the id of the first of them. */
   readonly share?: string;
-  /** License time at which it ends, where that is known: *lingering*, *borrowed*. */
+  /** License time at which it ends, if known: *lingering*, *borrowed*. */
   readonly untilMs?: number;
-  /** Where it is `ending`: why, and the operator's words if any. */
+  /** In the state `ending`: the reason, and the operator's note. */
   readonly ending?: { readonly reason: EndReason; readonly note?: string };
   /** The sequence number of the checkout that took it. */
   readonly checkoutSeq: number;
@@ -67,75 +67,75 @@ export interface QueueView {
   readonly checkoutSeq: number;
   /** From 1. */
   readonly position: number;
-  /** License time at which it gives up, UTC milliseconds. */
+  /** License time at which the wait ends, UTC milliseconds. */
   readonly untilMs: number;
 }
 
 /** A queue place that can be served now. */
 export interface AssignableView extends QueueView {
-  /** The serial of the pool that can, for `assign`; absent: any. */
+  /** The serial of the pool that can serve it, for `assign`; absent: any. */
   readonly pool?: number;
 }
 
 /** Units of a metered feature that were used up. */
 export interface ConsumptionView {
   readonly feature: string;
-  /** The licensed version of the pool that they are of. */
+  /** The licensed version of their pool. */
   readonly version: string;
   readonly count: number;
-  /** What was left of the pool then, within its count. */
+  /** The licensed units that remained afterwards. */
   readonly left: number;
-  /** License time at which the counter begins anew, UTC milliseconds; absent: never. */
+  /** License time at which the counter resets, UTC milliseconds; absent: never. */
   readonly resetsAtMs?: number;
-  /** With it more units were used than are licensed. */
+  /** This consumption took the pool above its licensed count. */
   readonly overdraft?: true;
   /** Used after the licensed period was over, in its days of grace. */
   readonly inGrace?: true;
 }
 
-/** The seats of a feature, or its units: of a metered one `inUse` says how many were used in the period, and `free` how many are left. */
+/** The seats or units of a feature. If it is metered, `inUse` is the units used in the period, and `free` the rest. */
 export interface PoolView extends PoolOrigin {
   readonly feature: string;
   readonly version: string;
   readonly count: number | 'uncounted';
   readonly inUse: number;
-  /** `null` where uncounted; never negative (after a license shrank it is 0). */
+  /** `null` if uncounted; never negative (after a license shrank it is 0). */
   readonly free: number | null;
-  /** Over what its units are counted; absent where it has seats. */
+  /** The period over which units are counted; absent for a pool of seats. */
   readonly metered?: CounterPeriod;
-  /** License time at which a metered one begins anew; absent: never. */
+  /** License time at which the counter of a metered pool resets; absent: never. */
   readonly resetsAtMs?: number;
-  /** Seats that are borrowed; absent where none is. */
+  /** Borrowed seats; absent if 0. */
   readonly borrowed?: number;
-  /** Seats above the count that may be taken, too; absent where none may. */
+  /** Seats allowed above the count; absent if 0. */
   readonly overdraft?: number;
-  /** How many of them are taken; absent where none is. */
+  /** Overdraft seats in use; absent if 0. */
   readonly overdrawn?: number;
-  /** Waiting entries that this pool could serve: with several versions of a feature they count in each that would do. */
+  /** Queued checkouts that this pool could serve. A checkout that fits several versions counts in each of their pools. */
   readonly queued: number;
   /** License time at which the licensed period is over, or null. */
   readonly expiresAtMs: number | null;
-  /** License time at which the days of grace are over, too; absent where there are none. */
+  /** License time at which the days of grace are over; absent if there are none. */
   readonly graceUntilMs?: number;
   /** The licensed period is over, and the days of grace are not. */
   readonly inGrace?: true;
-  /** Where each seat is one user's: how many have a user, and how many may go to another one before when. */
+  /** For named users: the assigned seats, and the reassignments that remain until `untilMs`. */
   readonly named?: { readonly seats: number; readonly changesLeft: number; readonly untilMs: number };
 }
 
-/** A seat that is one user's. */
+/** The seat of a named user. */
 export interface NamedSeatView {
   readonly feature: string;
   readonly version: string;
-  /** Whose it is or, where it is free, whose it was last. */
+  /** Its user, or its last user if it is free. */
   readonly user: string;
-  /** License time since when, UTC milliseconds. */
+  /** License time of its assignment, UTC milliseconds. */
   readonly sinceMs: number;
-  /** Freed by an administrator: another user may have it, as a change. */
+  /** Freed by an administrator. Assigning it to another user counts as a change. */
   readonly isFree?: true;
 }
 
-/** Somebody who may administer the servers. */
+/** An administrator of the servers. */
 export interface Administrator {
   readonly name: string;
   /** Public key. */
@@ -145,11 +145,11 @@ export interface Administrator {
   readonly untilMs?: number;
 }
 
-/** What the license says of a pool besides its own seats. */
+/** The packages, suite and tokens that the license relates to a pool. */
 export interface PoolOrigin {
-  /** Seats that packages bring, by package; those of each are in `count`. */
+  /** Seats from packages, by package. `count` includes them. */
   readonly packages?: readonly { readonly name: string; readonly count: number | 'uncounted' }[];
-  /** Features that a seat of this suite is good for. */
+  /** Features that a seat of this suite covers. */
   readonly suite?: readonly { readonly name: string; readonly version: string }[];
   /** Features that take tokens of this pool, and how many each seat of them takes. */
   readonly tokens?: readonly { readonly name: string; readonly version: string; readonly tokens: number }[];
@@ -160,7 +160,7 @@ export interface SessionView {
   readonly epoch: number;
   readonly user: string;
   readonly host: string;
-  /** Of its grants and queue places, else of the default lease: the shortest lease sets the heartbeat's pace. */
+  /** The shortest lease of its grants and queue places, or the default lease. It sets the heartbeat interval. */
   readonly leaseMsMin: number;
   /** Its longest hold: silence this long ends the session. */
   readonly holdMsMax: number;
@@ -168,12 +168,12 @@ export interface SessionView {
   readonly holdMsMin: number;
 }
 
-/** What decided: a field of the license, a line of the policy, or a limit or state of the servers. */
+/** The cause of a denial: a field of the license, a line of the policy, or a limit or state of the servers. */
 export interface DenialRule {
   readonly source: DenialCodeEntry['source'];
   /** `features[compare].count`; `line 12`; the limit's name. */
   readonly where: string;
-  /** What stands there. */
+  /** The text of the rule. */
   readonly text: string;
 }
 
@@ -184,17 +184,17 @@ export interface Denial {
   /** One sentence for people: what, why, what can be done. */
   readonly message: string;
   readonly requested: number;
-  /** The rule that decided; absent in the words of servers that do not know it yet. */
+  /** The rule that decided; older servers omit it. */
   readonly rule?: DenialRule;
-  /** License time from which on more seats are known to be free or usable, UTC milliseconds: an end of lingering or of a borrow, a beginning. */
+  /** License time at which more seats become available, UTC milliseconds: lingering or a borrow ends, or a licensed period begins. */
   readonly earliestMs?: number;
-  /** The pool's seats, where there is a pool. */
+  /** The pool's seats, if there is a pool. */
   readonly count?: number;
-  /** Seats above the count that may be taken, too. */
+  /** Seats allowed above the count. */
   readonly overdraft?: number;
   readonly inUse?: number;
   readonly queued?: number;
-  /** Who holds the seats: at most `denialHoldersMax`, longest first. Named users (`NOT_NAMED`) have theirs on any host: it is ''. */
+  /** The holders of the seats: at most `denialHoldersMax`, longest first. Named users (`NOT_NAMED`) have an empty host. */
   readonly holders?: readonly {
     readonly user: string;
     readonly host: string;
@@ -211,18 +211,18 @@ export interface Denial {
 
 /** Why a request of a session was refused as a whole. */
 export type RefusalCode =
-  /** What it obtained, or its session, has ended: `reason` says why. Final. */
+  /** The request's grant or queue place, or its session, has ended: `reason` says why. Final. */
   | 'ENDED'
   /** A newer connection of the session exists. */
   | 'SUPERSEDED'
-  /** The session is not known, and this is not its first request: never run. */
+  /** The session is not known, and this is not its first request. It was not executed. */
   | 'UNKNOWN_SESSION'
   /** Unknown grant, wrong secret, a sequence number that was dropped or skips one; a cancelled checkout; malformed. */
   | 'REFUSED';
 
-/** What `apply` answers to the one who proposed. */
+/** The reply of `apply` to the proposer. */
 export type LedgerReply =
-  /** `more`: of a checkout of several features; a repeat has those that still stand. */
+  /** `more`: the other grants of a checkout of several features. A retry gets those that have not ended. */
   | {
       readonly kind: 'granted';
       readonly epoch: number;
@@ -236,7 +236,7 @@ export type LedgerReply =
   | {
       readonly kind: 'resumed';
       readonly epoch: number;
-      /** All that still stands; what is not in it has ended. */
+      /** The session's current grants. All others have ended. */
       readonly grants: readonly GrantView[];
       readonly queue: readonly QueueView[];
       /** Ended grants whose end the client may not know yet, as far as remembered. */
@@ -255,7 +255,7 @@ export type LedgerReply =
   | { readonly kind: 'ok' }
   | { readonly kind: 'rejected'; readonly code: string; readonly message: string };
 
-/** Who was denied what, and why. `version`: the one asked for. */
+/** A denied request. `version` is the requested one. */
 export interface DeniedRequest {
   readonly code: DenialCode;
   readonly feature: string;
@@ -268,19 +268,19 @@ export interface DeniedRequest {
 /** @deprecated Use `DeniedRequest`. */
 export type DeniedWish = DeniedRequest;
 
-/** What changed, in order. Every server sees the same; the one in control tells clients. */
+/** A change of state. All servers see the same events in the same order, and the one in control notifies clients. */
 export type LedgerEvent =
-  /** `place`: the queue place that it was. */
+  /** `place`: its former queue place. */
   | { readonly kind: 'granted'; readonly grant: GrantView; readonly fromQueue: boolean; readonly place?: string }
   | { readonly kind: 'queued'; readonly entry: QueueView; readonly user: string; readonly host: string }
-  /** From ledger version 5 on. `times`: so many denials alike since this was said last. */
+  /** From ledger version 5 on. `times`: the number of equal denials since the last such event. */
   | ({ readonly kind: 'denied'; readonly times: number } & DeniedRequest)
   | { readonly kind: 'ending'; readonly grant: GrantView }
   | { readonly kind: 'ended'; readonly grant: GrantView; readonly reason: EndReason; readonly note?: string }
-  /** A grant has ended, but its seats, or some of them, stay taken until `untilMs`; then, or when their holder takes them again, `lingered`. Said again with what is left where the holder takes some. */
+  /** A grant has ended, but seats stay taken until `untilMs` or until their holder retakes them; `lingered` follows. Repeated with the rest if the holder retakes some. */
   | { readonly kind: 'lingering'; readonly grant: GrantView }
   | { readonly kind: 'lingered'; readonly grant: GrantView }
-  /** A queue place ended without a grant. `denial`: what a repeat of the checkout hears, where that is a denial. */
+  /** A queue place ended without a grant. `denial`: the reply to a retry of the checkout, if it is a denial. */
   | {
       readonly kind: 'unqueued';
       readonly entry: QueueView;
@@ -298,18 +298,18 @@ export type LedgerEvent =
       readonly user: string;
       readonly host: string;
     }
-  /** Units were given back that their client never heard of. */
+  /** Units were refunded, because their client never got the reply. */
   | { readonly kind: 'unconsumed'; readonly feature: string; readonly version: string; readonly count: number }
   | { readonly kind: 'policyChanged' }
-  /** A seat is this user's from now on. `from`: whose it was before; absent: it was nobody's, or this user's. */
+  /** A seat was assigned to a user. `from`: its previous user, if that was another one. */
   | { readonly kind: 'seatNamed'; readonly seat: NamedSeatView; readonly from?: string }
   | { readonly kind: 'seatFreed'; readonly seat: NamedSeatView }
   | { readonly kind: 'opened' }
   /** Checkouts are closed, and sessions that are not known any more have ended. */
   | { readonly kind: 'recovered' }
-  /** A right was given, or taken where there is no `role`. */
+  /** A role was granted, or revoked if `role` is absent. */
   | ({ readonly kind: 'administrator'; readonly name: string } & Partial<Omit<Administrator, 'name'>>)
-  /** An administrator acts. `by`: the name, or the key where nobody has it any more. `about`: the request in short. `doneMs`: it was carried out before, then. */
+  /** An administrative act. `by`: the administrator's name, or the key if it was removed. `about`: a summary. `doneMs`: its time, if it is recorded afterwards. */
   | {
       readonly kind: 'act';
       readonly by: string;
@@ -327,11 +327,11 @@ export type LedgerEvent =
       readonly signature: string;
     };
 
-/** What `apply` gives. */
+/** The result of `apply`. */
 export interface LedgerResult {
   readonly reply: LedgerReply;
   readonly events: readonly LedgerEvent[];
-  /** What the command adds to the usage record; nothing before ledger version 5. */
+  /** The lines that the command adds to the usage record; nothing before ledger version 5. */
   readonly lines: readonly AddedLine[];
 }
 

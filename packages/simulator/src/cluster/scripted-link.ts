@@ -16,15 +16,15 @@ type Message<T extends ServerMessage['t']> = Extract<ServerMessage, { t: T }>;
 /** An answer that belongs to a request by its id. */
 export type Answer = Extract<ServerMessage, { id?: number | undefined }>;
 
-/** What a hello may say. */
+/** The optional fields of a hello. */
 export type HelloOptions = Pick<Extract<ClientMessage, { t: 'hello' }>, 'licenseHash' | 'relay' | 'receipt'>;
 
-/** What a link is opened with. */
+/** Dependencies of a {@link ScriptedLink}. */
 export interface ScriptedLinkParts {
   readonly network: Pick<MemoryNetwork, 'transport'>;
   readonly host: string;
   readonly runtime: VirtualRuntime;
-  /** Lets time go by until `holds` does; throws where it never does. */
+  /** Advances virtual time until `holds` returns true. Throws on a timeout. */
   readonly until: (what: string, holds: () => boolean, withinMs?: number) => Promise<unknown>;
 }
 
@@ -32,7 +32,7 @@ export interface ScriptedLinkParts {
 export class ScriptedLink {
   readonly host: string;
   readonly runtime: VirtualRuntime;
-  /** Everything heard, oldest first. */
+  /** All received messages, oldest first. */
   readonly heard: ServerMessage[] = [];
   readonly #heardMs: number[] = [];
   /** Why the connection ended; undefined while it is open. */
@@ -61,7 +61,7 @@ export class ScriptedLink {
     return new ScriptedLink(await transport.dial(address), parts);
   }
 
-  /** When messages of that kind were heard, on the link's own clock, ms. */
+  /** When messages of that kind were received, on the link's own clock, ms. */
   heardMs(t: ServerMessage['t']): readonly number[] {
     return this.#heardMs.filter((_, at) => this.heard[at]?.t === t);
   }
@@ -78,17 +78,17 @@ export class ScriptedLink {
     this.#connection.send(text);
   }
 
-  /** Ends in order, as a client that exits. */
+  /** Closes gracefully, like a client that exits. */
   close(): void {
     this.#connection.close();
   }
 
-  /** Ends by a reset. */
+  /** Resets the connection. */
   abort(): void {
     this.#connection.abort();
   }
 
-  /** `licenseHash`: of a license that this client has verified before. `relay`: stand-bys are to pass on what it asks. */
+  /** `licenseHash`: of a license that this client has verified before. `relay`: asks a stand-by to relay requests. */
   async hello({ licenseHash, relay, receipt }: HelloOptions = {}): Promise<Message<'welcome'>> {
     this.send({
       t: 'hello',
@@ -102,7 +102,7 @@ export class ScriptedLink {
     return this.next('welcome');
   }
 
-  /** The first message of that kind from now on (or, with `from`, from that place in `heard` on). */
+  /** Waits for the next message of that kind. `from`: the index in `heard` at which the search begins. */
   async next<T extends ServerMessage['t']>(
     t: T,
     options: {

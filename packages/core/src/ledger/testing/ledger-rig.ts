@@ -4,9 +4,9 @@ import type {
   BorrowCommand,
   CheckoutCommand,
   ConsumeCommand,
+  InitializeCommand,
   LedgerCommand,
   LedgerSettings,
-  OpenCommand,
   SessionOpening,
 } from '../commands.ts';
 import { createLedger } from '../create-ledger.ts';
@@ -71,7 +71,10 @@ export const testSettings: LedgerSettings = { leaseMs: 60_000, drift: 0.01, marg
 /** The hold of a 60 s lease under `testSettings`. */
 export const defaultHoldMs = 61_600;
 
-export function openCommand(features: readonly TestFeature[], changes: Partial<OpenCommand> = {}): OpenCommand {
+export function initializeCommand(
+  features: readonly TestFeature[],
+  changes: Partial<InitializeCommand> = {},
+): InitializeCommand {
   return {
     kind: 'open',
     at: startMs,
@@ -105,8 +108,8 @@ export class LedgerRig {
   /** The applied commands, for replay on another ledger. */
   readonly log: Uint8Array[] = [];
 
-  constructor(features: readonly TestFeature[], open: Partial<OpenCommand> = {}) {
-    this.run(openCommand(features, open));
+  constructor(features: readonly TestFeature[], open: Partial<InitializeCommand> = {}) {
+    this.run(initializeCommand(features, open));
   }
 
   /** Applies a command at the rig's time. */

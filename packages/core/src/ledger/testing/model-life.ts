@@ -3,7 +3,7 @@ import type { LedgerCommand } from '../commands.ts';
 import { createLedger } from '../create-ledger.ts';
 import type { LedgerReply, LedgerResult } from '../results.ts';
 import { LedgerKeys } from './ledger-keys.ts';
-import { openCommand, startMs, testSettings } from './ledger-rig.ts';
+import { initializeCommand, startMs, testSettings } from './ledger-rig.ts';
 import { features } from './model-licenses.ts';
 import type { ModelReply } from './model-replies.ts';
 import { ReferenceModel } from './reference-model.ts';
@@ -23,7 +23,7 @@ const beginningMs = startMs - 30_000;
 
 /** A ledger and the reference model, which get the same commands. */
 export class ModelLife {
-  readonly #open = openCommand(features, {
+  readonly #open = initializeCommand(features, {
     at: beginningMs,
     settings: { ...testSettings, borrowMarginMs: 10_000 },
   });

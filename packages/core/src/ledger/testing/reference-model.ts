@@ -1,4 +1,4 @@
-import type { AssignCommand, InstallCommand, LedgerCommand, OpenCommand, RevokeCommand } from '../commands.ts';
+import type { AssignCommand, InitializeCommand, InstallCommand, LedgerCommand, RevokeCommand } from '../commands.ts';
 import { denial } from './model-reasons.ts';
 import type { Held } from './model-records.ts';
 import { type ModelReply, rejected } from './model-replies.ts';
@@ -19,7 +19,7 @@ export type ModelCommand = Exclude<LedgerCommand, AssignCommand> | (AssignComman
  * state. It has no limits, and ends everything due at once. Ids in commands are keys.
  */
 export class ReferenceModel extends ModelRequests {
-  constructor(command: OpenCommand) {
+  constructor(command: InitializeCommand) {
     super(featuresOf(command), Math.floor(command.at), command.settings);
     this.isOpen = command.isNew;
   }
@@ -159,7 +159,7 @@ export class ReferenceModel extends ModelRequests {
 }
 
 /** The features of a command's license files, except those of superseded files. */
-function featuresOf({ license, others = [] }: OpenCommand | InstallCommand): readonly ModelFeature[] {
+function featuresOf({ license, others = [] }: InitializeCommand | InstallCommand): readonly ModelFeature[] {
   const licenses = [license, ...others].map((text) => JSON.parse(text) as ModelLicense);
   const superseded = licenses.flatMap(({ supersedes = [] }) => supersedes);
   return licenses.filter(({ id }) => !superseded.includes(id)).flatMap(({ features }) => features);
