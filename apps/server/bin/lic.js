@@ -13,7 +13,8 @@ const filename = join(folder, 'lic.cjs');
 async function main() {
   if (!fs.existsSync(filename)) {
     process.stderr.write('lic: not built yet: npm run build\n');
-    return 2;
+    process.exitCode = 2;
+    return;
   }
   const source = fs.readFileSync(filename, 'latin1');
   // V8 would accept the cache of any source of the same length, so the name has the hash from the script's first line.
@@ -27,7 +28,7 @@ async function main() {
     await bundle.exports.preload();
     writeCache(cachePath, script.createCachedData());
   }
-  return bundle.exports.run(process.argv.slice(2));
+  await bundle.exports.start();
 }
 
 /** A cache fits only the V8 flags that it was made with, so a start with flags writes none. */
@@ -60,8 +61,4 @@ function attempt(work) {
   }
 }
 
-// Node's own code for a top-level await that never settles: a verb that is left unfinished must not look like a success.
-process.exitCode = 13;
-void main().then((code) => {
-  process.exitCode = code;
-});
+void main();

@@ -32,6 +32,16 @@ export async function run(args: readonly string[]): Promise<number> {
   }
 }
 
+/** Runs `lic` as this process, with its arguments and exit code. */
+export async function start(): Promise<void> {
+  const args = process.argv.slice(2);
+  // A job checks a handful of messages, so compiling their schemas costs more than it saves. This tells zod so without loading it.
+  if (args[0] === 'run') Object.assign(globalThis, { __zod_globalConfig: { jitless: true } });
+  // As Node ends where a top-level await never settles: an unfinished verb must not look like a success.
+  process.exitCode = 13;
+  process.exitCode = await run(args);
+}
+
 /** Loads the modules of a short job, so that the code cache has them compiled. */
 export async function preload(): Promise<void> {
   buildProgram(() => {});

@@ -1,2 +1,6 @@
-/** Makes code of a schema that checks the same, several times as fast. Where code may not be made of text, it stays as it is. */
-export { compile } from 'zod';
+import * as z from 'zod';
+
+/** Makes code of a schema that checks the same, several times as fast. It stays as it is where code may not be made of text, or zod is `jitless`. */
+export function compile<Schema extends z.ZodType>(schema: Schema): Schema {
+  return z.config().jitless === true ? schema : z.compile(schema);
+}
