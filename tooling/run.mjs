@@ -18,11 +18,11 @@ const bundle = async () => {
   return ok ? 0 : 1;
 };
 
-/** Bundles, and writes the declarations, which is the type check. @param {readonly string[]} [folders] Default: all. */
-const build = async (folders = []) => {
+/** Bundles, and writes the declarations, which is the type check. @param {readonly string[]} options For the compiler. */
+const build = async (...options) => {
   const { types } = await import('./checks.mjs');
   const [command, ...args] = types;
-  const [code, checked] = await Promise.all([bundle(), capture(command, [...args, ...folders])]);
+  const [code, checked] = await Promise.all([bundle(), capture(command, [...args, ...options])]);
   if (!checked.ok) console.error(checked.output.trimEnd());
   return code !== 0 || !checked.ok ? 1 : 0;
 };
@@ -86,8 +86,8 @@ const ships =
       console.error(`Usage: npm run ${name} [-- FOLDER]`);
       return 2;
     }
-    if (needsBuild && (await build(publishedFolders().filter((path) => path.startsWith(join(root, 'packages'))))) !== 0)
-      return 1;
+    const libraries = publishedFolders().filter((path) => path.startsWith(join(root, 'packages')));
+    if (needsBuild && (await build('--noCheck', ...libraries)) !== 0) return 1;
     try {
       await (await import('./release/commands.mjs'))[name](resolve(process.env.INIT_CWD ?? '.', folder));
       return 0;

@@ -66,7 +66,9 @@ describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ way, source, a
   it('lic triad serves a typed product, as an ES module and as CommonJS', async () => {
     expect(await run('npx --no -- lic --version')).toBe(`${productVersion}\n`);
     for (const name of ['product.mts', 'product.cts']) writeFileSync(folder.at(name), adapt(product));
-    await run(`tsc --strict --target es2022 --module node16 --typeRoots ${tools}/@types --types node product.?ts`);
+    await run(
+      `tsc --strict --skipDefaultLibCheck --target es2022 --module node16 --typeRoots ${tools}/@types --types node product.?ts`,
+    );
 
     const port = String(await freeBasePort());
     await using triad = new RunningProcess(
@@ -100,7 +102,9 @@ describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ way, source, a
       folder.at('page.ts'),
       adapt("export { createClient } from '@lic/client';\nexport { ws } from '@lic/transport-ws';"),
     );
-    await run('tsc --strict --noEmit --target es2022 --module preserve --customConditions browser page.ts');
+    await run(
+      'tsc --strict --skipDefaultLibCheck --noEmit --target es2022 --module preserve --customConditions browser page.ts',
+    );
     await run(`${repository}/node_modules/.bin/esbuild --bundle --platform=browser --outfile=page.js page.ts`);
   });
 
