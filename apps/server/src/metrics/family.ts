@@ -39,7 +39,9 @@ export function* writeFamilies<Source>(families: readonly Family<Source>[], sour
 }
 
 function labelsText(names: readonly string[], values: readonly string[]): string {
-  if (values.length === 0) return '';
-  const escaped = (value: string) => value.replaceAll(/["\\\n]/g, (char) => (char === '\n' ? '\\n' : `\\${char}`));
-  return `{${values.map((value, at) => `${names[at]}="${escaped(value)}"`).join(',')}}`;
+  return values.length === 0 ? '' : `{${values.map((value, at) => `${names[at]}="${escaped(value)}"`).join(',')}}`;
+}
+
+function escaped(value: string): string {
+  return /["\\\n]/.test(value) ? value.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n') : value;
 }

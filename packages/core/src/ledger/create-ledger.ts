@@ -120,7 +120,8 @@ export function createLedger(options: LedgerOptions): Ledger {
     license: () => state.license,
     licenseText: () => (state.license === null ? null : state.licenseText),
     licenseTexts: () => (state.license === null ? [] : [state.licenseText, ...state.otherTexts]),
-    pools: () => viewPools(state),
+    pools: () => [...viewPools(state)],
+    walkPools: () => viewPools(state),
     session(id) {
       const session = state.sessionsById.get(id);
       return session === undefined ? undefined : viewSession(session, state.leases);
@@ -228,13 +229,12 @@ function unknownVersion(version: number, { min, max }: LedgerVersionRange): LicE
   );
 }
 
-function viewPools(state: LedgerState): readonly PoolView[] {
+function viewPools(state: LedgerState): IterableIterator<PoolView> {
   const removed: Pool[] = [];
   for (const pool of state.pools.walk()) if (pool.isRemoved && isTaken(pool)) removed.push(pool);
-  return [...state.licensed, ...removed].map((pool) => ({
-    ...viewPool(pool, state.timeMs),
-    ...viewUnits(state, pool),
-  }));
+  return map([...state.licensed, ...removed], (pool) =>
+    Object.assign(viewPool(pool, state.timeMs), viewUnits(state, pool)),
+  );
 }
 
 /** Names the pool if features share pools, since seats of another pool may be kept for a checkout further ahead. */

@@ -42,6 +42,8 @@ export interface Ledger extends StateMachine<LedgerResult> {
   licenseTexts(): readonly string[];
   /** In the license's order, then removed ones that still have grants (count 0). O(pools). */
   pools(): readonly PoolView[];
+  /** The same, walked lazily. Commands may be applied meanwhile: each pool is shown as it is when it is reached. */
+  walkPools(): IterableIterator<PoolView>;
   session(id: string): SessionView | undefined;
   /** Ids of all sessions; O(n) to walk, in order of their beginning. */
   sessionIds(): IterableIterator<string>;

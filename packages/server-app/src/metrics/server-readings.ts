@@ -1,6 +1,7 @@
 import type { LedgerSummary, PoolView } from '@lic/core';
 import type { ConsensusStatus } from '@lic/interfaces';
 import { type Notice, noticesOf, type StatusReport } from '@lic/protocol';
+import { inSlices } from '../admin/slices.ts';
 import { usableFromMs } from '../license/pool-periods.ts';
 import type { ServerContext } from '../server-context.ts';
 
@@ -34,6 +35,7 @@ interface ReadServer extends ServerContext {
 
 /** A stand-by asks nobody, so it answers at once while the server in control is lost. */
 export async function readServer({
+  runtime,
   status,
   reports,
   ledger,
@@ -44,6 +46,7 @@ export async function readServer({
   hub,
 }: ReadServer): Promise<ServerReadings> {
   const notices = status.isServing ? noticesOf(await reports.brief()) : [];
+  const pools = await inSlices(runtime, collect(ledger.walkPools()));
   const summary = ledger.summary();
   const license = ledger.license();
   const nowMs = Math.max(summary.licenseTimeMs, clock.stampMs());
@@ -54,7 +57,7 @@ export async function readServer({
     consensus: status.consensus?.status(),
     summary,
     nowMs,
-    pools: ledger.pools(),
+    pools,
     isUsable: (pool) => usableFromMs(license, pool, nowMs) === nowMs,
     connections: hub.size,
     peers: roster.servers
@@ -66,4 +69,12 @@ export async function readServer({
       })),
     notices: notices.map(({ code, severity, server }) => ({ code, severity, server })),
   };
+}
+
+const poolsPerStep = 100;
+
+function* collect(pools: Iterable<PoolView>): Generator<void, readonly PoolView[]> {
+  const all: PoolView[] = [];
+  for (const pool of pools) if (all.push(pool) % poolsPerStep === 0) yield;
+  return all;
 }
