@@ -44,7 +44,8 @@ describe.skipIf(!hasVenv)(
       folder = await TemporaryFolder.make();
       await run('python3', ['-m', 'venv', folder.at('venv')]);
       await python(['-m', 'pip', 'install', sources]);
-      triad = await TriadUnderTest.start(features, [], 'tls');
+      // With long timeouts, control moves only when a test wants it to.
+      triad = await TriadUnderTest.start(features, ['profile=wan'], 'tls');
     });
     afterAll(async () => {
       await triad[Symbol.asyncDispose]();

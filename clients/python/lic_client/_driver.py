@@ -77,9 +77,12 @@ class Driver:
 
     def _run(self) -> None:
         self._loop.run_forever()
-        self._servers.drop(lambda _: True)
-        if tasks := asyncio.all_tasks(self._loop):
-            self._loop.run_until_complete(asyncio.wait(tasks))
+        # Before Python 3.12 a task can miss its cancellation in `wait_for`.
+        while tasks := asyncio.all_tasks(self._loop):
+            self._servers.drop(lambda _: True)
+            self._loop.run_until_complete(asyncio.wait(tasks, timeout=BUSY_TICK_S))
+        # Transports close their sockets one turn later.
+        self._loop.run_until_complete(asyncio.sleep(0))
         self._loop.close()
         self.watchers.stop()
 

@@ -37,6 +37,18 @@ class Link:
 
     @classmethod
     async def open(cls, connected: socket.socket, address: Address) -> Link:
+        # Cancelled right after the TLS handshake, asyncio would keep the socket until the server answers its end.
+        opening = asyncio.create_task(cls._open(connected, address))
+        try:
+            return await asyncio.shield(opening)
+        except asyncio.CancelledError:
+            with suppress(OSError):
+                connected.shutdown(socket.SHUT_RDWR)
+            opening.add_done_callback(_close_unused)
+            raise
+
+    @classmethod
+    async def _open(cls, connected: socket.socket, address: Address) -> Link:
         if address.scheme == "tcp":
             return cls(*await asyncio.open_connection(sock=connected))
         # Servers make their own certificates. `greet` verifies that the server has signed the one that was shown.
@@ -112,6 +124,6 @@ async def connect(address: Address) -> socket.socket:
         raise
 
 
-def _close_unused(result: Future[socket.socket]) -> None:
+def _close_unused(result: Future[socket.socket] | asyncio.Future[Link]) -> None:
     if result.exception() is None:
         result.result().close()

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import os
+import select
 import signal
 import socket
 import subprocess
@@ -16,7 +18,7 @@ from typing import Iterator
 from unittest import mock
 
 from lic_client import Client, Denied, LicenseError, NotTrusted, Seat, SeatLost, _link
-from lic_client._addresses import Address
+from lic_client._addresses import Address, parse_address
 from lic_client._encoding import Message
 
 TRIAD = json.loads(os.environ["LIC_TRIAD"])
@@ -110,6 +112,26 @@ class Healthy(TriadCase):
 
     def test_a_proxy_that_ends_tls_is_not_trusted(self) -> None:
         self.assertRaisesRegex(NotTrusted, "certificate", self.client([TRIAD["proxy"]]).seat, "many")
+
+    def test_a_dial_that_is_cancelled_at_any_step_leaves_no_socket_open(self) -> None:
+        address = parse_address(TRIAD["servers"][2])
+
+        async def cancel_after(turns: int, connected: socket.socket) -> None:
+            dial = asyncio.create_task(_link.Link.open(connected, address))
+            for _ in range(turns):
+                await asyncio.sleep(0)
+                select.select([connected], [], [], 0.02)
+            # A server that does not answer the end of TLS must not keep the socket open.
+            with frozen(TRIAD["pids"][2]):
+                if not dial.cancel():
+                    dial.result().close()
+                await asyncio.wait({dial, *asyncio.all_tasks()} - {asyncio.current_task()})
+                await asyncio.sleep(0)
+
+        for turns in range(1, 10):
+            with self.subTest(turns), socket.create_connection((address.host, address.port)) as connected:
+                asyncio.run(cancel_after(turns, connected))
+                self.assertEqual(connected.fileno(), -1)
 
     def test_any_one_address_is_enough(self) -> None:
         for address in TRIAD["servers"]:
