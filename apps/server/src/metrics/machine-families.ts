@@ -1,7 +1,11 @@
 import { readdir, readFile, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
+import { runtime } from '@lic/runtime';
 import { type Family, single } from './family.ts';
+
+/** `lic serve` loads this module as it starts. */
+const startSeconds = Math.floor(runtime.now() / 1000);
 
 /** Reads what needs system calls, without blocking. What this system can't tell is undefined. */
 export async function readMachine(dataFolder: string) {
@@ -31,9 +35,7 @@ export const machineFamilies: readonly Family<Awaited<ReturnType<typeof readMach
   single('lic_disk_size_bytes', 'Size of that disk.', ({ disk }) => disk && disk.blocks * disk.bsize),
   single('process_cpu_seconds_total', 'Processor time, user and system.', ({ cpu }) => (cpu.user + cpu.system) / 1e6),
   single('process_resident_memory_bytes', 'Resident memory.', () => process.memoryUsage.rss()),
-  single('process_start_time_seconds', 'Start of the process, in Unix time.', () =>
-    Math.round(performance.timeOrigin / 1000),
-  ),
+  single('process_start_time_seconds', 'Start of the process, in Unix time.', () => startSeconds),
   single('process_open_fds', 'Open files and sockets, on Linux.', (machine) => machine.openFiles),
   single('process_max_fds', 'The limit of open files and sockets, on Linux.', (machine) => machine.openFilesMax),
   single('nodejs_heap_size_used_bytes', 'Used JavaScript heap.', ({ heap }) => heap.used_heap_size),
