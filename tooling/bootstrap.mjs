@@ -1,6 +1,6 @@
 // Runs on a fresh clone, with nothing but Node and npm: imports only what Node brings.
 import { spawnSync } from 'node:child_process';
-import { readFileSync, statSync, utimesSync } from 'node:fs';
+import { readFileSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { installNewerEtcd } from './newer-etcd.mjs';
 import { installNode24 } from './node-24.mjs';
 
@@ -54,6 +54,9 @@ export const bootstrap = () => {
 };
 
 const installDependencies = () => {
+  // A plain `npm install` removes the packages, but leaves pnpm's record of them.
+  if (changedMs(new URL('node_modules/turbo/package.json', root)) === 0)
+    for (const path of [installed, new URL('node_modules/.pnpm', root)]) rmSync(path, { recursive: true, force: true });
   if (changedMs(installed) >= changedMs(new URL('pnpm-lock.yaml', root)) && changedMs(installed) > 0) return;
   const { packageManager } = JSON.parse(readFileSync(new URL('package.json', root), 'utf8'));
   console.log(`Installing dependencies with ${packageManager}`);

@@ -36,10 +36,14 @@ export function snapshot(): Promise<string> {
   });
 }
 
-/** The folder that `npm run release` fills in a fresh clone. `LIC_RELEASE` names one that is made already. */
+/** A fresh clone in which `npm run release` has run. */
+export function builtClone(): Promise<string> {
+  return madeOnce('clone', async (folder) => sh(`git clone -q '${await snapshot()}' . && npm run release`, folder));
+}
+
+/** The folder that `npm run release` fills. `LIC_RELEASE` names one that is made already. */
 export async function releaseFolder(): Promise<string> {
-  const make = async (folder: string) => sh(`git clone -q '${await snapshot()}' . && npm run release`, folder);
-  return process.env.LIC_RELEASE ?? join(await madeOnce('clone', make), 'release');
+  return process.env.LIC_RELEASE ?? join(await builtClone(), 'release');
 }
 
 /** The package that `npm run deb` makes. `LIC_DEB` names one that is made already. */

@@ -6,7 +6,7 @@ import { productVersion } from '../../src/product-version.ts';
 import { RunningProcess } from '../../src/testing/lic-process.ts';
 import { TemporaryFolder } from '../../src/testing/temporary-folder.ts';
 import { freeBasePort } from '../triad-under-test.ts';
-import { buildMsMax, madeOnce, releaseFolder, repository, snapshot } from './artifacts.ts';
+import { buildMsMax, builtClone, madeOnce, releaseFolder, repository, snapshot } from './artifacts.ts';
 import { sh } from './shell.ts';
 
 const install = 'npm init -y && npm install --prefer-offline --no-audit --no-fund';
@@ -119,6 +119,14 @@ describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ way, source, a
       writeFileSync(path, adapt(readFileSync(path, 'utf8')));
     await run(command);
   });
+});
+
+it('a clone still works after a plain npm install, which removes what pnpm has installed', {
+  timeout: buildMsMax,
+}, async () => {
+  const script =
+    'npm install --ignore-scripts --no-audit && npm run sbom && node_modules/.bin/vitest --version && npx --no -- lic --version';
+  expect((await sh(script, await builtClone())).trim().split('\n').at(-1)).toBe(productVersion);
 });
 
 describe('a release', { timeout: buildMsMax }, () => {
