@@ -16,7 +16,10 @@ import { packAll } from './release/pack.mjs';
 const problemsOf = async (tarball) => {
   const bytes = new Uint8Array(tarball);
   const { messages, pkg } = await publint({ pack: { tarball: bytes.buffer }, strict: true });
-  const found = messages.map((message) => formatMessage(message, pkg, { color: false }) ?? message.code);
+  // Unlike `exports`, Node does read `imports` from the nearest package.json, which is that of dist/cjs.
+  const found = messages
+    .filter(({ code }) => code !== 'NESTED_PACKAGE_JSON_FIELD_IGNORED')
+    .map((message) => formatMessage(message, pkg, { color: false }) ?? message.code);
   const analysis = await checkPackage(createPackageFromTarballData(bytes));
   if (analysis.types === false) return [...found, 'It has no types.'];
   return [...found, ...analysis.problems.map((problem) => JSON.stringify(problem))];

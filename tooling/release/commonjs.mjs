@@ -1,9 +1,9 @@
 // Derives a package's CommonJS build from its ES modules, for Jest and for TypeScript's `module: node16`. It lies in `dist/cjs`, whose
 // package.json makes the same file names, declarations included, mean CommonJS.
-import { cpSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { dirname, join, relative, sep } from 'node:path';
 import { build } from 'esbuild';
-import { writeJson } from './files.mjs';
+import { write, writeJson } from './files.mjs';
 
 /** @typedef {import('../packages.mjs').Manifest} Manifest */
 /** @typedef {import('../packages.mjs').Target} Target */
@@ -34,7 +34,7 @@ export const writeCommonJs = async ({ from, to }, manifest, files) => {
     plugins: [fileByFile(from)],
   });
   for (const file of files.filter((name) => name.endsWith('.d.ts')))
-    cpSync(join(to, file), join(to, file.replace('dist', 'dist/cjs')));
+    write(join(to, file.replace('dist', 'dist/cjs')), declarationOf(from, file, manifest));
   const { sideEffects, imports } = manifest;
   writeJson(join(to, 'dist/cjs/package.json'), {
     type: 'commonjs',
@@ -42,6 +42,22 @@ export const writeCommonJs = async ({ from, to }, manifest, files) => {
     imports: imports && moved(imports, './'),
   });
 };
+
+/**
+ * A declaration file with paths in place of subpath imports (`#crypto`), which `moduleResolution: node10` does not know.
+ *
+ * @param {string} folder
+ * @param {string} file
+ * @param {Manifest} manifest
+ */
+const declarationOf = (folder, file, { imports = {} }) =>
+  Object.entries(imports).reduce(
+    (text, [name, target]) => {
+      const path = relative(dirname(file), typesOf(target)).replaceAll(sep, '/').replace('.d.ts', '.js');
+      return text.replaceAll(`'${name}'`, `'./${path}'`);
+    },
+    readFileSync(join(folder, file), 'utf8'),
+  );
 
 /** Keeps all imports but those of {@link inlined}, so that the entry points go on sharing their classes and state. @param {string} folder @returns {import('esbuild').Plugin} */
 const fileByFile = (folder) => ({
