@@ -7,5 +7,5 @@ const asset = (name) => Buffer.from(/** @type {ArrayBuffer} */ (getRawAsset(name
 
 const bundle = /** @type {{ exports: typeof import('../../apps/server/src/main.ts') }} */ ({});
 const script = new Script(asset('script').toString('latin1'), { filename: 'lic.cjs', cachedData: asset('cache') });
-script.runInThisContext()(bundle, require);
+/** @type {(module: object, load: typeof require) => void} */ (script.runInThisContext())(bundle, require);
 void bundle.exports.start();
