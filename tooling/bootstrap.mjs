@@ -1,4 +1,4 @@
-// Runs on a fresh clone, with nothing but Node and npm: imports only what Node brings.
+// Runs on a fresh clone, so it imports only Node's built-in modules.
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { installNewerEtcd } from './newer-etcd.mjs';
@@ -7,10 +7,10 @@ import { installNode24 } from './node-24.mjs';
 const root = new URL('../', import.meta.url);
 const installed = new URL('node_modules/.modules.yaml', root);
 
-/** The time of a file's last change in milliseconds; 0 where there is no such file. @param {URL} file */
+/** A file's modification time in milliseconds, or 0 if it does not exist. @param {URL} file */
 const changedMs = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
-/** What tests need besides Node, by command: the Debian package that brings it. Without it those tests are skipped. */
+/** The Debian package for each command that some tests need. Without the command, those tests are skipped. */
 const debianPackages = {
   spin: 'spin',
   cc: 'gcc',
@@ -29,7 +29,7 @@ const debianPackages = {
   'docker-compose': 'docker-compose',
 };
 
-/** Where LIC_CI is set no test may be skipped for what it needs, so that is installed. What fails here fails there, by name. */
+/** Installs the programs that tests need, because CI allows no skips. If an installation fails, its tests fail later. */
 const installForTests = () => {
   const wanted = Object.entries(debianPackages)
     .filter(([command]) => spawnSync('which', [command], { stdio: 'ignore' }).status !== 0)
@@ -44,7 +44,7 @@ const installForTests = () => {
     console.error(`Installing ${wanted.join(', ')} failed: the tests that need it will be skipped, which fails them.`);
 };
 
-/** Installs the dependencies that the lockfile names, unless they are in place. Ends the process where that fails. */
+/** Installs the lockfile's dependencies unless they are up to date. Exits if that fails. */
 export const bootstrap = () => {
   if (process.env.LIC_CI === '1') installForTests();
   installDependencies();
@@ -69,7 +69,7 @@ const installDependencies = () => {
     console.error(`Installing failed (${error?.message ?? `exit code ${status}`}). It needs npm and its registry.`);
     process.exit(1);
   }
-  // Where nothing had to change pnpm leaves the file as old as it was, and the next command would install again.
+  // pnpm does not touch the file if nothing changed, and the next command would install again.
   const now = new Date();
   utimesSync(installed, now, now);
 };

@@ -1,4 +1,5 @@
-// Bundles `lic` with all that it depends on into one script: loading some hundred modules would be most of a short command's time.
+// Bundles `lic` and its dependencies into one script. Loading hundreds of modules would dominate a short command's
+// time.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -51,6 +52,11 @@ export const bundleCommand = async (folder = serverFolder) => {
   });
 };
 
-/** ASCII needs no decoding, and half of the memory. esbuild leaves other characters in comments and regular expressions. @param {string} code */
+/**
+ * Escapes non-ASCII characters, which esbuild leaves in comments and regular expressions. ASCII source needs no
+ * decoding and half the memory.
+ *
+ * @param {string} code
+ */
 const asAscii = (code) =>
   code.replaceAll(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);

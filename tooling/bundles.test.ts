@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { root } from './process.mjs';
 
 /**
- * What a page loads for licensing, minified and gzipped. Half of it is zod, which checks every message. Raise it knowingly:
- * `npx esbuild --analyze` on a file with the two lines below shows what is in it.
+ * The size limit of the client in a browser, minified and gzipped. Half of it is zod. Before raising it, run `npx
+ * esbuild --analyze` on a file with the two lines below.
  */
 const browserBytesMax = 80_000;
 

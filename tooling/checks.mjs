@@ -1,13 +1,13 @@
 import { capture } from './process.mjs';
 
-/** The native compiler needs a fifth of the time; tools still import the other one. */
+/** The native compiler is five times faster. Other tools still import the JavaScript one. */
 export const compiler = 'node_modules/typescript-native/bin/tsc';
 
 /** Checks the types of everything and writes the declarations. */
 export const types = /** @type {const} */ (['node', compiler, '-b']);
 
 /**
- * What is checked without running our code, by name. Each needs the build only where it says so.
+ * The static checks, by name.
  *
  * @type {Record<string, readonly [command: string, ...args: string[]]>}
  */
@@ -18,14 +18,14 @@ const checks = {
   globals: ['eslint', '.'],
   boundaries: ['depcruise', 'packages', 'apps', 'examples'],
   'dead-code': ['knip', '--no-config-hints'],
-  // Reads what the build and `types` wrote.
+  // Reads the output of the build and of `types`.
   packaging: ['node', 'tooling/packaging.mjs'],
 };
 
 const parallel = 2;
 
 /**
- * Runs checks, two at a time, and prints each as it ends: a line where it is fine, its whole output where it is not.
+ * Runs checks, two at a time. Prints one line for a check that passes, and the whole output of one that fails.
  *
  * @param {readonly string[]} names The checks to run, all where there is none.
  * @param {(text: string) => void} [print]

@@ -18,7 +18,7 @@ function headingsOf(page: string): readonly string[] {
   return [...text.matchAll(/^#+ +(.+)$/gm)].map(([, heading]) => heading as string);
 }
 
-/** What GitHub makes of the headings of a page. */
+/** The anchors that GitHub generates for a page's headings. */
 function anchorsOf(page: string): readonly string[] {
   return headingsOf(page).map((heading) =>
     heading
@@ -48,14 +48,14 @@ const sources = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '*
 
 it('comments and messages name only pages and headings that are there', () => {
   const wrong = sources.flatMap((path) => {
-    // A comment may break a line within what it names.
+    // A reference may be wrapped over two comment lines.
     const text = readFileSync(join(root, path), 'utf8').replaceAll(/\n\s*(?:\*|\/\/) /g, ' ');
     const named = text.matchAll(
       /(?<![\w./-])((?:docs|packages|apps|examples|tooling)\/[\w./-]+\.md)(?:, ([A-Z][^)"\n]*)\))?/g,
     );
     return [...named].flatMap(([cited, page = '', heading]) => {
       if (!existsSync(join(root, page))) return [`${path}: ${cited}`];
-      // The rules of the guarantees have numbers, and a test of their own.
+      // guarantees.test.ts checks the numbered rules.
       if (heading === undefined || page === 'docs/guarantees.md') return [];
       return headingsOf(join(root, page)).includes(heading) ? [] : [`${path}: ${cited}`];
     });

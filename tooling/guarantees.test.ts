@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 const root = resolve(import.meta.dirname, '..');
 const page = readFileSync(join(root, 'docs/guarantees.md'), 'utf8');
 
-/** The rules of the page by their heading, such as `L3 Hold`, with what stands below it. */
+/** The text of each rule by its heading, such as `L3 Hold`. */
 const rules = new Map<string, string>();
 for (const section of page.split(/^(?=##)/m)) {
   const rule = /^### ([A-Z]\d .+)$/m.exec(section)?.[1];
@@ -20,7 +20,7 @@ const sources = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '*
   .split('\n')
   .filter((path) => path !== '' && existsSync(join(root, path)));
 
-/** What `pattern` finds in the sources and `isWrong` holds against it, with the file. Comments may break a citation. */
+/** The matches of `pattern` in the sources for which `isWrong` holds, each with its file. A citation may be wrapped. */
 function wrongCitations(pattern: RegExp, isWrong: (found: string) => boolean): readonly string[] {
   return sources.flatMap((path) => {
     const text = readFileSync(join(root, path), 'utf8').replaceAll(/\n\s*(?:\*|\/\/) /g, ' ');

@@ -7,7 +7,7 @@ import { capture, root } from './process.mjs';
 
 const eslint = new ESLint({ cwd: root });
 
-/** The rules of this repository that a text would break if it stood in that file. */
+/** The repository's lint rules that a text would break in that file. */
 const broken = async (filePath: string, text: string): Promise<string[]> => {
   const [result] = await eslint.lintText(text, { filePath, warnIgnored: false });
   return (result?.messages ?? []).map(({ ruleId, message }) => ruleId ?? message);

@@ -7,7 +7,8 @@ import { root } from './process.mjs';
 const folder = join(root, 'packages/consensus/model');
 
 /**
- * What must come of each model and variant (packages/consensus/model/README.md): `verified` in every state, or `refuted` with a counterexample.
+ * The expected result of each model and variant (packages/consensus/model/README.md): `verified` in every state, or
+ * `refuted` with a counterexample.
  *
  * @type {readonly { model: string; define: string; expected: 'verified' | 'refuted' }[]}
  */
@@ -28,7 +29,7 @@ export const modelRuns = [
   { model: 're-admission', define: 'AMNESIAC_VOTES', expected: 'refuted' },
 ];
 
-/** What is missing to check models; '' where nothing is. @returns {string} */
+/** The tools that are missing to check models. Empty if none is. @returns {string} */
 export const missingForModels = () => {
   const isThere = (/** @type {string} */ command, /** @type {string} */ option) =>
     spawnSync(command, [option], { stdio: 'ignore' }).status === 0;
@@ -51,7 +52,7 @@ const run = (cwd, command, args) => {
 };
 
 /**
- * Looks at every state that a model can be in. Breadth first, so that a counterexample is as short as can be.
+ * Explores all states of a model. The search is breadth first, so a counterexample is as short as possible.
  *
  * @param {string} model The name of its file, without `.pml`.
  * @param {string} define A variant, as `NAME` or `NAME=NUMBER`; '' for the model as it is.
@@ -72,7 +73,7 @@ export const checkModel = (model, define) => {
       if (errors !== '1') throw new Error(`${model} ${define} was not looked at to its end:\n${output}`);
     }
     if (errors === '0') return { outcome: 'verified', states, counterexample: [] };
-    // spin itself ends with a code other than 0 where the trail ends at a broken promise.
+    // spin exits with a non-zero code if the trail ends at a failed assertion.
     const { stdout } = spawnSync('spin', ['-T', '-t', ...defines, file], { cwd, encoding: 'utf8' });
     const lines = stdout.split('\n');
     const end = lines.findIndex((line) => line.startsWith('spin: trail ends'));
@@ -88,7 +89,7 @@ export const checkModel = (model, define) => {
 };
 
 /**
- * Checks all models, or those whose name or variant is among `names`, and prints what came of each.
+ * Checks all models, or those whose name or variant is in `names`, and prints each result.
  *
  * @param {readonly string[]} names
  * @returns {number} An exit code: 1 where one is not as expected, 2 where something is missing.

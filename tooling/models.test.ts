@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkModel, missingForModels, modelRuns } from './models.mjs';
 
 const missing = missingForModels();
-/** A short run checks what the models promise, a long one also that each of their rules is needed. */
+/** The short run checks the models' properties. The long run also checks that each of their rules is necessary. */
 const runs = modelRuns.filter(({ define }) => process.env.LIC_LONG === '1' || define === '' || define === 'NO_ROUND');
 
 describe.skipIf(missing !== '')(`models of packages/consensus/model${missing === '' ? '' : ` (${missing})`}`, () => {

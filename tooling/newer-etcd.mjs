@@ -1,10 +1,10 @@
-// Imports only what Node brings: it is needed before anything is installed.
+// Runs before anything is installed, so it imports only Node's built-in modules.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Has etcd 3.5, whose errors have another form than those of 3.4; this machine's own release may be older. */
+/** This Debian release has etcd 3.5, whose errors differ from those of 3.4. */
 const release = 'trixie';
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 const folder = fileURLToPath(new URL('../node_modules/.debian-etcd', import.meta.url));
@@ -12,11 +12,14 @@ const folder = fileURLToPath(new URL('../node_modules/.debian-etcd', import.meta
 /** Part of the tests runs once more with this folder first on the PATH. */
 export const newerEtcdFolder = join(folder, 'usr/bin');
 
-/** What a skip of its tests gives as its reason; '' where it is there. */
+/** The reason for skipping its tests. Empty if it is installed. */
 export const missingNewerEtcd = () =>
   existsSync(join(newerEtcdFolder, 'etcd')) ? '' : 'needs etcd 3.5: node tooling/newer-etcd.mjs, on Debian';
 
-/** Unpacks the package of a newer Debian, beside what the system has installed. What fails here fails the tests that need it. */
+/**
+ * Unpacks the package of a newer Debian release without installing it. If that fails, the tests that need it fail
+ * later.
+ */
 export const installNewerEtcd = () => {
   if (missingNewerEtcd() === '') return;
   console.log('Installing etcd 3.5 for the tests');
@@ -32,7 +35,7 @@ export const installNewerEtcd = () => {
     return stdout.toString();
   };
   try {
-    // From where this machine has its own packages.
+    // Uses the package source of this machine.
     const [mirror] = run('apt-get', 'indextargets', '--format', '$(REPO_URI)', 'Label: Debian').split('\n');
     writeFileSync(join(aptFolder, 'sources.list'), `deb [signed-by=${keyring}] ${mirror} ${release} main\n`);
     const settings = [

@@ -1,19 +1,19 @@
-// Imports only what Node brings: it is needed before anything is installed.
+// Runs before anything is installed, so it imports only Node's built-in modules.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** Part of the tests runs on Node 24 besides; the rest on whatever Node started them. */
+/** Some tests also run on Node 24. */
 const folder = fileURLToPath(new URL('../node_modules/.conda-node-24', import.meta.url));
 const install = ['create', '--yes', '--prefix', folder, '--override-channels', '--channel', 'conda-forge', 'nodejs=24'];
 
-/** The binary, where it is installed. */
+/** The path of the installed binary. */
 export const node24 = `${folder}/bin/node`;
 
-/** What a skip of its tests gives as its reason; '' where it is there. */
+/** The reason for skipping its tests. Empty if it is installed. */
 export const missingNode24 = () => (existsSync(node24) ? '' : `needs Node 24: micromamba ${install.join(' ')}`);
 
-/** Installs conda-forge's build. What fails here fails the tests that need it. */
+/** Installs conda-forge's build. If that fails, the tests that need it fail later. */
 export const installNode24 = () => {
   if (missingNode24() === '') return;
   console.log('Installing Node 24 for the tests');

@@ -18,7 +18,7 @@ export const packageFolders = () =>
  *   dependencies?: Dependencies; devDependencies?: Dependencies }} Manifest
  */
 
-/** What a folder's package.json says. @param {string} folder @returns {Manifest} */
+/** Reads a folder's package.json. @param {string} folder @returns {Manifest} */
 export const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 
 /** The folders of the packages that are published. */
@@ -37,7 +37,7 @@ const installed = (name, from) => {
 };
 
 /**
- * These packages' folders, and those of all that they need at run time.
+ * The folders of these packages and of all their run-time dependencies.
  *
  * @param {readonly string[]} folders
  * @param {(folder: string) => boolean} [isFollowed]

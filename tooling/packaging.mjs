@@ -1,4 +1,4 @@
-// Packs every package as it would be published, and checks that what comes out can be imported, with its types.
+// Packs every package as for publishing, and checks that the result can be imported with its types.
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
@@ -8,7 +8,7 @@ import { inTemporaryFolder } from './release/files.mjs';
 import { packAll } from './release/pack.mjs';
 
 /**
- * What is wrong with a packed package, in sentences.
+ * Lists the problems of a packed package.
  *
  * @param {Buffer} tarball
  * @returns {Promise<string[]>}

@@ -1,9 +1,9 @@
-// npm runs this when it installs the repository from git, or packs it. It also runs when the checkout's dependencies are installed, and
-// when npx links the checkout's command: then nothing is to be built.
+// npm runs this when it installs the repository from git, or packs it. It also runs, and builds nothing, when a
+// checkout's dependencies are installed or npx links the checkout's command.
 const { npm_command: command, npm_config_user_agent: agent = '' } = process.env;
 
 if (command !== 'exec' && !agent.startsWith('pnpm/')) {
-  // They describe the installation that this is a part of, and would misdirect that of the build tools.
+  // These variables describe the outer installation, and would misdirect the installation of the build tools.
   for (const name of ['global', 'location', 'prefix', 'omit', 'production', 'force', 'dry_run'])
     delete process.env[`npm_config_${name}`];
   delete process.env.NODE_ENV;

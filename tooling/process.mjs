@@ -18,14 +18,14 @@ const children = new Set();
 let stopping = false;
 
 /**
- * Signals are for the commands, which alone know how to stop in order; this process ends once they have. Ctrl-C reaches
- * them without help, as it goes to the whole group of processes.
+ * Forwards signals to the child processes, which shut down cleanly; this process exits after them. Ctrl-C needs no
+ * forwarding, because it goes to the whole process group.
  */
 const leaveSignalsToChildren = () => {
   if (process.listeners('SIGTERM').includes(onTerminate)) return;
   process.on('SIGTERM', onTerminate);
   process.on('SIGINT', onInterrupt);
-  // npm passes SIGTERM on to a shell, which dies of it and tells nobody.
+  // npm forwards SIGTERM to a shell, which dies without passing it on.
   const parent = process.ppid;
   setInterval(() => {
     if (process.ppid !== parent) onTerminate();
@@ -42,7 +42,7 @@ const onTerminate = () => {
 };
 
 /**
- * Runs a command from the root and resolves to its exit code, null where it could not be run or a signal ended it.
+ * Runs a command from the root. Resolves to its exit code, or null if it did not start or a signal ended it.
  *
  * @param {string} command
  * @param {readonly string[]} args
@@ -56,7 +56,7 @@ const launch = (command, args, options, onOutput) =>
     const child = spawn(command, args, { cwd: root, ...options });
     children.add(child);
     if (onOutput !== undefined) {
-      // What nobody watches leaves the processors to tests that run meanwhile, whose servers have to answer in time.
+      // Background commands get a low priority, so that the servers of concurrent tests answer in time.
       if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
       child.stdout?.on('data', onOutput);
       child.stderr?.on('data', onOutput);
@@ -73,8 +73,7 @@ const launch = (command, args, options, onOutput) =>
   });
 
 /**
- * Runs a command from the root, its output kept until it has ended. Asked to stop, this process ends with the command:
- * what was to come after it is no longer wanted.
+ * Runs a command from the root and captures its output. After a stop signal, this process exits when the command does.
  *
  * @param {string} command
  * @param {readonly string[]} args
@@ -102,10 +101,15 @@ export const capture = async (command, args) => {
 export const attach = async (command, args, env = {}) =>
   (await launch(command, args, { env: { ...environment, ...env }, stdio: 'inherit' })) ?? 1;
 
-/** A step of a command has failed, and the message says all that the user needs. */
+/** A step of a command has failed. The message is printed without a stack trace. */
 export class StepError extends Error {}
 
-/** As {@link capture}, but resolves to the output, and throws it where the command fails. @param {string} command @param {readonly string[]} args */
+/**
+ * Like {@link capture}, but resolves to the output, and throws it if the command fails.
+ *
+ * @param {string} command
+ * @param {readonly string[]} args
+ */
 export const succeed = async (command, args) => {
   const { ok, output } = await capture(command, args);
   if (!ok) throw new StepError(`This failed: ${command} ${args.join(' ')}\n${output}`.trimEnd());

@@ -5,11 +5,11 @@ import { bootstrap } from './bootstrap.mjs';
 
 bootstrap();
 
-// Only now are there dependencies to import.
+// These modules need the installed dependencies.
 const { attach, capture, root, StepError } = await import('./process.mjs');
 const { packageFolders, publishedFolders } = await import('./packages.mjs');
 
-/** Bundles every package, in silence where that works: what runs afterwards may print for a script. */
+/** Bundles every package. Silent on success, because a script may parse the output of the next step. */
 const bundle = async () => {
   console.error('Building');
   const { ok, output } = await capture('turbo', ['run', 'build', '--output-logs=errors-only']);
@@ -18,7 +18,11 @@ const bundle = async () => {
   return ok ? 0 : 1;
 };
 
-/** Bundles, and writes the declarations, which is the type check. @param {readonly string[]} options For the compiler. */
+/**
+ * Bundles, and writes the declarations, which also checks the types.
+ *
+ * @param {readonly string[]} options For the compiler.
+ */
 const build = async (...options) => {
   const { types } = await import('./checks.mjs');
   const [command, ...args] = types;
@@ -35,7 +39,11 @@ const runBuilt = async (script, ...args) => (await bundle()) || attach(process.e
 /** @type {Outcome} */
 const notBuilt = { passed: 0, failed: [{ name: 'the build: its output is above', message: '' }], skipped: [] };
 
-/** Every test once, and all checks meanwhile, for CI: tests with servers leave processors idle. @returns {Promise<Outcome>} */
+/**
+ * Runs all tests and, for CI, all checks at the same time: tests with servers leave processors idle.
+ *
+ * @returns {Promise<Outcome>}
+ */
 const testAndCheck = async () => {
   const { runChecks } = await import('./checks.mjs');
   const { runTests } = await import('./tests.mjs');
@@ -53,27 +61,31 @@ const testLong = async (args) => {
   return (await bundle()) === 0 ? runLongTests(args) : notBuilt;
 };
 
-/** Prints what came of each command, and answers the exit code. @param {Record<string, Outcome>} outcomes */
+/** Prints the outcome of each command, and returns the exit code. @param {Record<string, Outcome>} outcomes */
 const conclude = async (outcomes) => {
   const { summary } = await import('./tests.mjs');
   for (const [name, outcome] of Object.entries(outcomes)) console.log(`\n${summary(name, outcome)}`);
   return Object.values(outcomes).every(({ passed, failed }) => failed.length === 0 && passed > 0) ? 0 : 1;
 };
 
-/** Runs the named checks; without a name all of them. @param {readonly string[]} names */
+/** Runs the named checks, or all of them. @param {readonly string[]} names */
 const check = async (...names) => {
   const { runChecks } = await import('./checks.mjs');
   return (await bundle()) !== 0 || (await runChecks(names)).length > 0 ? 1 : 0;
 };
 
-/** Runs the tests that are named to vitest; without arguments all but the long ones. @param {readonly string[]} args */
+/**
+ * Passes the arguments to vitest. Without arguments, runs all tests but the long ones.
+ *
+ * @param {readonly string[]} args
+ */
 const test = async (...args) => {
   const { runTests } = await import('./tests.mjs');
   return conclude({ 'npm test': (await bundle()) === 0 ? await runTests(args) : notBuilt });
 };
 
 /**
- * A command that makes something to ship. Its argument is the folder to write to.
+ * A command that builds a release artifact. Its argument is the output folder.
  *
  * @param {keyof typeof import('./release/commands.mjs')} name
  * @param {{ needsBuild: boolean }} options

@@ -1,4 +1,5 @@
-// Lists the packages of others that the published ones bring along: as a software bill of materials (CycloneDX 1.6), and with their license texts.
+// Lists the third-party dependencies of the published packages, as a software bill of materials (CycloneDX 1.6) and
+// with their license texts.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { manifestOf, packageFolders, publishedFolders, withDependencies } from './packages.mjs';
@@ -6,7 +7,12 @@ import { root } from './process.mjs';
 
 /** @typedef {{ name: string; version: string; license?: string; folder: string }} Component */
 
-/** All packages of others that those in these folders need, by name. @param {readonly string[]} folders @returns {Component[]} */
+/**
+ * The third-party dependencies of the packages in these folders, sorted by name.
+ *
+ * @param {readonly string[]} folders
+ * @returns {Component[]}
+ */
 export const componentsOf = (folders) => {
   const own = packageFolders();
   return withDependencies(folders)

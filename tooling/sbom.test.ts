@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { publishedFolders } from './packages.mjs';
 import { componentsOf, writeSbom } from './sbom.mjs';
 
-/** The first versions without a known weakness, and the newest advisory on the ones before. */
+/** The first version of each package without a known vulnerability, and the latest advisory for older ones. */
 const soundFrom = {
   ws: { version: '8.21.0', advisory: 'GHSA-96hv-2xvq-fx4p' },
   'node-forge': { version: '1.4.0', advisory: 'CVE-2026-33896' },

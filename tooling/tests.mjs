@@ -11,8 +11,8 @@ import { attach, root } from './process.mjs';
 const isCi = process.env.LIC_CI === '1';
 
 /**
- * Judges the skipped tests. A skip must give its reason. Where LIC_CI is set everything that a test may need is installed,
- * so a test that was skipped for what it needs has failed.
+ * Turns invalid skips into failures. A skip must give its reason. In CI (LIC_CI) every program is installed, so a skip
+ * for a missing one is a failure too.
  *
  * @param {Outcome} outcome
  * @param {{ ci: boolean; filtered: boolean }} run `filtered`: only some tests were asked for, so the others owe no reason.
@@ -31,7 +31,7 @@ export const judge = ({ passed, failed, skipped }, { ci, filtered }) => {
   };
 };
 
-/** What depends on Node itself, crypto, sockets and timers, and a whole triad with its clients. */
+/** Tests that depend on Node's crypto, sockets and timers, and one whole triad with clients. */
 const testsOnNode24 = [
   'packages/runtime',
   'packages/core/src/crypto',
@@ -41,10 +41,10 @@ const testsOnNode24 = [
   'apps/server/e2e/triad.test.ts',
 ];
 
-/** What depends on the version of etcd: the form of its errors, and who may do what. */
+/** Tests that depend on etcd's version: its error format and its permissions. */
 const testsOnNewerEtcd = ['packages/consensus-etcd/src/gateway'];
 
-/** The test files that search for longer where LIC_LONG is set, and those that run only there. */
+/** The test files that search longer with LIC_LONG, and those that run only with it. */
 const longTests = () =>
   ['packages', 'apps', 'tooling']
     .flatMap((folder) => readdirSync(join(root, folder), { recursive: true }).map((name) => join(folder, String(name))))
@@ -55,7 +55,7 @@ const longTests = () =>
     );
 
 /**
- * Runs vitest and judges what came of it.
+ * Runs vitest and returns the judged outcome.
  *
  * @param {readonly string[]} args For vitest: filters and options.
  * @param {{ node?: string; env?: Record<string, string> }} [on] The binary that runs it; its environment besides this one.
@@ -71,7 +71,7 @@ const runVitest = async (args, { node = process.execPath, env = {} } = {}) => {
       ...env,
     });
     const outcome = judge(JSON.parse(readFileSync(file, 'utf8')), { ci: isCi, filtered: args.length > 0 });
-    // Vitest may know of more that went wrong than its tests tell.
+    // Vitest can fail although no test did.
     return code !== 0 && outcome.failed.length === 0
       ? { ...outcome, failed: [{ name: `vitest ended with ${code}`, message: '' }] }
       : outcome;
@@ -83,7 +83,7 @@ const runVitest = async (args, { node = process.execPath, env = {} } = {}) => {
 };
 
 /**
- * Runs a part of the tests once more, on something newer.
+ * Runs some tests again on a newer version of a program.
  *
  * @param {string} what
  * @param {string} reason Why that can't be done here; '' where it can.
@@ -98,11 +98,12 @@ const runAgain = async (what, reason, run) => {
   return { ...outcome, failed: outcome.failed.map((test) => ({ ...test, name: `${what}: ${test.name}` })) };
 };
 
-/** Runs the tests of all packages, or those that `args` name for vitest. @param {readonly string[]} args */
+/** Runs all tests, or those that `args` select. @param {readonly string[]} args */
 export const runTests = (args) => runVitest(args);
 
 /**
- * Runs the long searches, and a part of the tests on a newer Node and a newer etcd; with `args` only the searches that they name for vitest.
+ * Runs the long searches, and some tests on a newer Node and a newer etcd. With `args`, runs only the selected
+ * searches.
  *
  * @param {readonly string[]} args
  * @returns {Promise<Outcome>}
@@ -123,10 +124,10 @@ export const runLongTests = async (args) => {
   };
 };
 
-/** Of the message of a failed test so many lines are printed, the last ones: where it holds a program's output, that ends with the reason. */
+/** Only the end of a failure's message is printed, because a program's output ends with the reason. */
 const messageLinesMax = 40;
 const lineCharactersMax = 400;
-/** Where more tests failed, most have the same reason. */
+/** If more tests fail, most have the same cause. */
 const messagesMax = 20;
 
 /** @param {Failure} failure */
@@ -141,8 +142,8 @@ const explain = ({ name, message }) => {
 };
 
 /**
- * What is printed of a run in the end: tests that were skipped with their reasons, how many there were, the names of those that failed, and then
- * their messages, so that the end of a log says what went wrong.
+ * The summary of a run: skipped tests with their reasons, the counts, the failed tests and their messages. It is
+ * printed last, so that the end of a log explains a failure.
  *
  * @param {string} name The command.
  * @param {Outcome} outcome

@@ -1,7 +1,7 @@
 import type { Options } from 'tsup';
 
 /**
- * How every package is bundled: JavaScript only, declarations come from one `tsc -b` at the root.
+ * The bundler's options for every package. It writes JavaScript only; declarations come from one `tsc -b` at the root.
  *
  * Nothing is cleaned, since a removed declaration would leave `tsc -b` believing that it is up to date; `npm run clean`
  * removes both. Subpath imports (`#crypto`) stay imports, so that the consumer's conditions choose between them.
@@ -16,7 +16,7 @@ export const preset = (options: Pick<Options, 'entry' | 'platform' | 'noExternal
   clean: false,
   silent: true,
   removeNodeProtocol: false,
-  // What bundles does not work from within a bundle.
+  // Bundlers don't work when they are bundled themselves.
   external: [/^node:/, /^#/, 'esbuild'],
   ...options,
 });

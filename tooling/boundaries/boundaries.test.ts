@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { root } from '../process.mjs';
 
-/** Files of a small repository that breaks the import table, each with the rules that it must break; none: it is fine. */
+/** The files of a sample repository, each with the import rules that it breaks. */
 const files: Record<string, readonly [source: string, ...rules: string[]]> = {
   'packages/interfaces/src/index.ts': ['export {};'],
   'packages/interfaces/src/events.ts': [

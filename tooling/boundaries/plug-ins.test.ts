@@ -31,12 +31,12 @@ test('an import is found in whatever way a built file names it, also in files th
   expect(builtImports(folder)).toEqual(['@lic/awaited', '@lic/exported', '@lic/imported']);
 });
 
-/** What a package names from outside itself, in all of its built files that its users can load. */
+/** The external imports of all built files that a package exposes. */
 function builtImports(folder: string): readonly string[] {
   const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { readonly exports: object };
   const files = new Set(builtEntries(exports).map((path) => join(folder, path)));
   const outside = new Set<string>();
-  // A set goes on to what is added meanwhile.
+  // Iterating a set also visits the items added meanwhile.
   for (const file of files)
     for (const { fileName } of ts.preProcessFile(readFileSync(file, 'utf8'), true, true).importedFiles)
       if (fileName.startsWith('.')) files.add(join(dirname(file), fileName));

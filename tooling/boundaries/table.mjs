@@ -1,6 +1,6 @@
 /**
- * Who may import whom: each package with those of ours that its sources may name. Only where this says "everything" is a
- * concrete transport or consensus named, and nothing imports those.
+ * The workspace packages that each package may import. Only packages marked "everything" name a concrete transport or
+ * consensus engine, and no package imports them.
  *
  * @type {Record<string, readonly string[] | 'everything'>}
  */
@@ -27,10 +27,10 @@ export const mayImport = {
   'examples/unix-transport': ['packages/interfaces'],
 };
 
-/** What tests may import besides: the compliance suites and the real runtime, which import the contracts alone. */
+/** Tests may also import the compliance suites and the real runtime, which depend only on the contracts. */
 export const testsMayImport = ['packages/testkit', 'packages/runtime'];
 
-/** What the tests of an example may import: all that its reader may install. */
+/** Tests of an example may import every published package. */
 export const testsOfExamplesMayImport = Object.keys(mayImport).filter(
   (folder) => !folder.startsWith('examples/') && folder !== 'packages/simulator',
 );
@@ -39,8 +39,8 @@ export const testsOfExamplesMayImport = Object.keys(mayImport).filter(
 export const browserPackages = ['interfaces', 'runtime', 'core', 'protocol', 'client', 'sockets', 'transport-ws'];
 
 /**
- * Which files are tests or serve only them: `x.test.ts`, `x.test.fixture.ts`, and all in a folder `testing`, `e2e` or `bench`.
- * They are not published, and may import what tests may.
+ * Tests and test support: `x.test.ts`, `x.test.fixture.ts`, and the folders `testing`, `e2e` and `bench`. They are not
+ * published, and follow the import rules for tests.
  */
 export const testFile = '[.]test[.]|/(testing|e2e|bench)/';
 export const testFileGlobs = ['**/*.test.ts', '**/*.test.*.ts', '**/testing/**', '**/e2e/**', '**/bench/**'];

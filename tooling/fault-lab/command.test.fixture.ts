@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { RunningProcess } from '../../apps/server/src/testing/lic-process.ts';
 
-/** What `npm run NAME` prints with these options, and its exit code. Needs the build. */
+/** Runs `npm run NAME`, and returns its output and exit code. Needs the build. */
 export async function runLab(
   name: 'fault-lab' | 'matrix',
   ...args: readonly string[]

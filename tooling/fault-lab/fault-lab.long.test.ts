@@ -12,7 +12,7 @@ describe.skipIf(missing !== '')(`the fault lab${missing === '' ? '' : ` (${missi
   });
 
   it('finds that servers with a bug sell more seats than there are', { timeout: 400_000 }, async () => {
-    // The plan of this seed begins with an act that leaves the servers alone.
+    // The first act of this seed's plan does not affect the servers.
     const { code, text } = await runLab('fault-lab', '--minutes', '0.05', '--seed', '10', '--bug', 'seat-oversold');
     expect(text).toMatch(/^BROKEN /m);
     expect(code).toBe(1);

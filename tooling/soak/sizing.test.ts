@@ -5,7 +5,7 @@ const page = readFileSync(new URL('../../docs/operations.md', import.meta.url), 
 
 const benchmarks = readFileSync(new URL('../../docs/benchmarks.md', import.meta.url), 'utf8');
 
-/** What the page says that a thing costs, in the unit that it has there. */
+/** The cost that the page states for an item, in the page's unit. */
 function cost(name: string): number {
   const value = new RegExp(`^\\| \`${name}\` \\| ([\\d.]+) `, 'm').exec(page)?.[1];
   if (value === undefined) throw new Error(`docs/operations.md has no cost of ${name}`);

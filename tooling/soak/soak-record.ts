@@ -4,10 +4,7 @@ import type { TallyLine } from '../fault-lab/desks/tally.ts';
 import type { DiskFacts, LedgerFacts } from './watch/disk-watch.ts';
 import type { ProcessFacts } from './watch/process-watch.ts';
 
-/**
- * The parts of a soak. In the first and the last anything may happen to servers; in between nothing ends their processes, so that what leaks
- * adds up.
- */
+/** The phases of a soak. Servers may be killed only in the first and the last, so that leaks add up in between. */
 export type Part = 'storm' | 'lasting' | 'last storm' | 'recovery';
 
 /** One line of a soak's record. `atMs`: since its start. */

@@ -2,20 +2,20 @@ import { writeFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import type { Reporter, SerializedError, TestCase, TestModule } from 'vitest/node';
 
-/** A test, or whatever else of a run failed. */
+/** A failed test, or another failure of a run. */
 export interface Failure {
   readonly name: string;
-  /** What is known of the reason, in lines; '' where the name says it all. */
+  /** The cause, in lines. Empty if the name says enough. */
   readonly message: string;
 }
 
-/** A test that did not run, and why: its own note, or what its name says it needs; '' where neither says. */
+/** A skipped test. The reason is its skip note, or the `(needs …)` in its name, or empty. */
 export interface Skipped {
   readonly name: string;
   readonly reason: string;
 }
 
-/** What came of a whole run. */
+/** The outcome of a whole run. */
 export interface Outcome {
   readonly passed: number;
   readonly failed: readonly Failure[];
@@ -25,7 +25,7 @@ export interface Outcome {
 /** "etcd (needs etcd-server) > elects": the words in brackets are the reason. */
 const needs = /\((needs [^)]+)\)/;
 
-/** Whether a test was skipped since a hook around it threw: nobody chose to skip it. */
+/** Whether a test was skipped because an enclosing hook threw. */
 const hookFailed = (test: TestCase): boolean => {
   for (let parent: TestCase['parent'] = test.parent; ; parent = parent.parent) {
     if (parent.errors().length > 0) return true;
@@ -40,8 +40,8 @@ const messageOf = (errors: readonly SerializedError[]): string =>
     .join('\n');
 
 /**
- * Counts a run's tests. Whatever keeps a test from being counted fails: a file that can't be loaded, a hook that throws,
- * an error outside of any test, a test that a stopped run never came to.
+ * Counts a run's tests. These count as failures too: a file that can't be loaded, a hook that throws, an error outside
+ * of any test, and a test that an aborted run did not reach.
  */
 export const outcomeOf = (modules: readonly TestModule[], errors: readonly SerializedError[]): Outcome => {
   let passed = 0;

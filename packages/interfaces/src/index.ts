@@ -1,5 +1,5 @@
 /**
- * The contracts of lic, and what all implementations share: errors, fair queues, and the escaping of foreign text.
+ * The contracts of lic, and what all implementations share: errors, fair queues, and the escaping of untrusted text.
  *
  * @packageDocumentation
  */

@@ -124,7 +124,7 @@ export class EngineConsensus<Result> implements Consensus<Result> {
     const { target } = this.#handover;
     if (target !== null) throw consensusErrors.transferFailed(to, `it is being handed to ${target} already`);
     context.logger.info('control is being handed over', { to });
-    // What listeners propose now still goes into the log.
+    // Commands that listeners propose now still reach the log.
     for (const listener of this.#listeners) listener.onTransferring?.(to);
     const decided = this.#handover.begin(to);
     engine.transfer(to);

@@ -31,7 +31,7 @@ export interface Engine {
   read(): number;
   /** Offers control to another member, after all that was appended before. */
   transfer(to: PeerId): void;
-  /** Puts other members in force while in control. Returns why that is refused, or null. */
+  /** Changes the members while in control. Returns the reason for a refusal, or null. */
   changeMembers(members: readonly ConfiguredMember[]): string | null;
   suspend(why: string | null): void;
   setElectable(on: boolean): void;
@@ -46,7 +46,7 @@ export interface EngineEvents<Result> {
   onApplied(entry: LogEntry, result: Result): void;
   /** Read rounds up to this one are confirmed, and what was committed then is applied. */
   onReads(throughRound: number): void;
-  /** Nobody took the control that was offered. */
+  /** No server accepted the handover. */
   onTransferFailed(why?: string): void;
   /** A property of the engine may have changed. */
   onChange(): void;

@@ -1,5 +1,6 @@
 /**
- * What consensus engines share: applying a log to a state machine, and answering those who propose, read and hand over control.
+ * Code shared by the consensus engines: applies a log to a state machine, and tracks proposals, read barriers and
+ * handovers.
  *
  * @packageDocumentation
  */

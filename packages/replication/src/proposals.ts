@@ -82,7 +82,7 @@ export class Proposals<Result> {
     resolve({ index, result });
   }
 
-  /** The handover failed: returns what was held back. */
+  /** The handover failed. Returns the commands that were held back. */
   takeHeld(): readonly Proposal<Result>[] {
     const held = this.#held;
     this.#held = [];
@@ -90,7 +90,7 @@ export class Proposals<Result> {
     return held;
   }
 
-  /** Control is lost: what was sent may yet be applied, the rest surely is not. */
+  /** Control is lost. Sent commands may still be applied; the others certainly are not. */
   fail(why: string, notTaken: LicError): void {
     const pending = this.#pending.slice(this.#next) as Proposal<Result>[];
     const sentCount = this.#places.length - this.#next;

@@ -99,9 +99,7 @@ export class Desks implements AsyncDisposable {
     return (this.#current.get(desk) as DeskProcess).plan.notes;
   }
 
-  /**
-   * Lets all products give back what they have and close their clients. Throws if one has not ended within `boundMs`.
-   */
+  /** Makes all products check in their seats and close their clients. Throws if one has not ended within `boundMs`. */
   async close(boundMs: number): Promise<void> {
     const processes = [...this.#current.values()];
     for (const { process: running } of processes) process.kill(running.pid, 'SIGTERM');
@@ -123,7 +121,7 @@ export class Desks implements AsyncDisposable {
 
 function notesOf({ plan, killedMs }: DeskProcess): readonly Note[] {
   const text = existsSync(plan.notes) ? readFileSync(plan.notes, 'utf8') : '';
-  // A desk that still works, or was killed, may have written half of the last line.
+  // A desk that is running or was killed may have written only part of the last line.
   const notes = text
     .split('\n')
     .slice(0, -1)

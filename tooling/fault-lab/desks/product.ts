@@ -25,7 +25,10 @@ const expectedCodes = new Set(['NO_QUORUM', 'NO_SERVER', 'BUSY', 'CLOSED']);
 /** The denials that a checkout may get. */
 const expectedDenials = new Set(['NO_SEATS', 'WAIT_OVER', 'USED_UP']);
 
-/** A program with the real client library: takes seats, works a while and gives them back, and writes down what it was told. */
+/**
+ * A program with the real client library. It takes seats, holds them for a while, returns them, and records every
+ * answer.
+ */
 export class Product {
   readonly #parts: ProductParts;
   readonly #client: Client;
@@ -52,7 +55,7 @@ export class Product {
     for (let at = 0; at < plan.pace.atOnce; at++) this.#loops.push(this.#work(random.fork(`thread-${at}`)));
   }
 
-  /** Takes nothing more, and gives back what it has. Operations that must not fail are completed first. */
+  /** Stops taking seats, and returns those it holds. Operations that must not fail are completed first. */
   async stop(): Promise<void> {
     this.#isWorking = false;
     if (this.#parts.plan.pace.patienceMs !== undefined) await Promise.all(this.#loops);
@@ -153,7 +156,7 @@ export class Product {
     this.#parts.write({ atMs: sharedMs(), kind: 'unexpected', client: this.#parts.name, what });
   }
 
-  /** Written down before the call is made. */
+  /** Recorded before the call is made. */
   #begin(call: Omit<ClientCall, 'id' | 'client'>): ClientCall {
     const { name: client, nextCall, write } = this.#parts;
     const made: ClientCall = { ...call, id: nextCall(), client };
@@ -161,7 +164,7 @@ export class Product {
     return made;
   }
 
-  /** Written down after its answer has come. */
+  /** Recorded after the answer has arrived. */
   #end(call: ClientCall, outcome: ClientOutcome): void {
     this.#parts.write({ atMs: sharedMs(), kind: 'return', call, outcome });
   }

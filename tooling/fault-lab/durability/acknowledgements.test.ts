@@ -12,7 +12,7 @@ import { missingForSystemCalls, readSystemCalls, tracingTo } from './system-call
 const missing = missingForSystemCalls();
 const grants = 30;
 
-/** Seats are taken and given back while the system calls of all three servers are written down. */
+/** Checks seats out and in while the system calls of all three servers are traced. */
 async function traceServers(folder: TemporaryFolder, lic: readonly string[] = licCommand): Promise<Proof> {
   const traceOf = (name: string): string => folder.at(`${name}.strace`);
   {

@@ -12,7 +12,7 @@ import type { SystemCall } from './system-calls.ts';
 /** A message in which a server promised durability. */
 export type Acknowledgement = { readonly atSeconds: number } & (
   | {
-      /** To the one in control: its log equals that one's up to this entry. */ readonly kind: 'entries';
+      /** Sent to the leader: the follower's log matches up to this entry. */ readonly kind: 'entries';
       readonly upTo: number;
     }
   | { /** To a client. */ readonly kind: 'grant'; readonly grant: string }
@@ -34,7 +34,7 @@ export function acknowledgements(calls: readonly SystemCall[]): readonly Acknowl
   return found;
 }
 
-/** Reads what goes out through one socket. */
+/** Parses the data written to one socket. */
 class SocketReader {
   #atSeconds = 0;
   #found: Acknowledgement[] = [];

@@ -15,16 +15,16 @@ import { missingForWrongClock, withClockOff } from '../servers/wrong-clock.ts';
 const missing = missingForSmallDisk() || missingForWrongClock();
 const boundMs = 180_000;
 const hourMs = 3_600_000;
-/** A policy of the largest size, which says nothing: it fills the log. */
+/** A policy of the largest size without rules. It only fills the log. */
 const largePolicy = `policy: 1\n#${'x'.repeat(399_900)}\n`;
-/** Several times as many as fit into the segments that are made ahead. */
+/** Several times the capacity of the preallocated segments. */
 const policiesMax = 400;
 
 describe.skipIf(missing !== '')(`a server whose machine fails it${missing === '' ? '' : ` (${missing})`}`, () => {
   let disks: LabDisks;
   let triad: TriadUnderTest;
   let client: Client;
-  /** To a server that nothing is done to. */
+  /** Sent to a server without faults. */
   let witness: ServerConnection;
 
   beforeAll(async () => {
@@ -58,7 +58,7 @@ describe.skipIf(missing !== '')(`a server whose machine fails it${missing === ''
   const troubleOf = (report: StatusReport, server: string) => statusOf(report, server).trouble;
   const work = () => client.withLicense('compare', () => {});
 
-  /** Writes into the log, beyond the files that were made ahead, until a server reports a problem. Returns its text. */
+  /** Writes to the log, beyond the preallocated files, until a server reports a problem. Returns the report. */
   async function fillLog(server: string): Promise<string | undefined> {
     const token = readFileSync(adminTokenPath(triad.dataOf('secondary-2')), 'utf8').trim();
     for (let written = 0; written < policiesMax; written++) {

@@ -8,7 +8,7 @@ import { type Evidence, judge } from './judge.ts';
 
 const servers = ['a', 'b', 'c'];
 
-/** A run in which one seat goes from hand to hand: what its clients wrote down, beside the log that it had. */
+/** A run in which one seat passes from client to client: the clients' notes and the log. */
 class Run {
   readonly rig = new LedgerRig([{ name: 'compare', count: 1, leaseSeconds: 10 }]);
   readonly notes: Note[] = [];

@@ -13,11 +13,11 @@ import { type Outcome, placeEntries } from './placing.ts';
 
 /** The records of a run. */
 export interface Evidence {
-  /** What clients asked, were told and believed, in real order. */
+  /** The clients' requests, answers and beliefs, in real-time order. */
   readonly notes: readonly Note[];
   /** The triad's log from its first entry on. */
   readonly log: readonly LogEntry[];
-  /** On how many servers' disks an entry has ever been. */
+  /** The number of servers that have ever had an entry on disk. */
   readonly copiesOf: (entry: LogEntry) => number;
   /** The servers' final status. */
   readonly status: { readonly servers: readonly StatedHash[] };
@@ -37,7 +37,7 @@ export interface Judgement {
 
 const quorum = 2;
 
-/** A client's belief in a grant, as its desk wrote it down. */
+/** A client's recorded belief that it holds a grant. */
 type Belief = { -readonly [Key in keyof Believed]: Believed[Key] };
 
 /** Replays a real run through the simulator's checks: applies the log again, interleaved with the clients' notes. */
@@ -109,7 +109,7 @@ class Playback {
       released: (grant) => this.#beliefs.release(grant),
       copiesOf: () => this.#copiesOf(this.#entry as LogEntry),
       nowMs,
-      // When control changed hands is not known to the millisecond, so the queue's order is left to the simulator.
+      // The exact time of a change of control is unknown, so only the simulator checks the queue's order.
       control: () => undefined,
       onEntry: (entry) => {
         this.history.applied(entry);
@@ -168,7 +168,7 @@ class Playback {
     this.#look();
   }
 
-  /** The servers' own hashes must be those of the log that they had (I9). */
+  /** The servers' own hashes must match those of the replayed log (I9). */
   compareHashes({ servers }: Evidence['status']): void {
     for (const { name, stateHash, hashIndex } of servers) {
       if (stateHash === undefined || hashIndex === undefined) fail('I9', `${name} gave no state hash in the end`);

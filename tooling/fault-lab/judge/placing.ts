@@ -8,7 +8,7 @@ export interface Outcome {
   readonly mark: string | undefined;
 }
 
-/** Ends of which a client is told only when they are in the log. */
+/** End reasons that a client learns only after they are in the log. */
 const toldAfterwards = new Set(['reclaimed', 'disconnected', 'expired', 'recovered']);
 
 /**

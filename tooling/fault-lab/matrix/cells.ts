@@ -4,11 +4,11 @@ const engines = ['raft', 'etcd'] as const;
 /** The URL scheme of each transport, without and with TLS. */
 const transports = { tcp: { plain: 'tcp', tls: 'tls' }, ws: { plain: 'ws', tls: 'wss' } } as const;
 
-/** One combination of what a triad may be made of. */
+/** One combination of engine, transport and security. */
 export interface Cell {
   readonly name: string;
   readonly engine: (typeof engines)[number];
-  /** What clients and servers talk over, all of them. */
+  /** The URL scheme of all clients and servers. */
   readonly scheme: Scheme;
 }
 

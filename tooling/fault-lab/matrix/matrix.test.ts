@@ -5,7 +5,7 @@ import { cells } from './cells.ts';
 
 const missing = whyNoLocalCluster();
 
-/** A short run plays one; other tests have servers on etcd, and plain TCP. */
+/** The short run tests one cell. Other tests cover etcd and plain TCP. */
 const played = process.env.LIC_LONG === '1' ? cells : cells.filter(({ name }) => name === 'raft ws tls');
 
 for (const cell of played) {

@@ -27,7 +27,7 @@ export class Nemesis {
     };
   }
 
-  /** Plays one act, and heals all that it did. */
+  /** Injects the faults of one act, and then heals them. */
   async play({ faults, lastsMs, restMs }: Act): Promise<void> {
     const heals: Heal[] = [];
     let passedMs = 0;

@@ -24,7 +24,7 @@ export const transientFaults = [
 /** Faults that destroy a server's data: one at a time, and only while the two others are in sync. */
 export const dataLossFaults = ['restored', 'emptied', 'damaged'] as const;
 
-/** Everything that the nemesis does. tooling/fault-lab/README.md has a row for each. */
+/** All kinds of faults. tooling/fault-lab/README.md has a row for each. */
 export const faultKinds = [...transientFaults, ...dataLossFaults] as const;
 
 /** One of {@link faultKinds}. */

@@ -2,7 +2,7 @@ import type { StatusReport } from '@lic/protocol';
 
 type ServerStatus = StatusReport['servers'][number];
 
-/** What `lic status` says of one server. */
+/** One server's entry in `lic status`. */
 export function statusOf({ servers }: StatusReport, name: string): ServerStatus {
   const server = servers.find((one) => one.name === name);
   if (server === undefined) throw new Error(`lic status does not know ${name}`);

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { serverNames } from '../../../apps/server/e2e/triad-under-test.ts';
 import { SmallDisk } from './small-disk.ts';
 
-/** Room for a log of some minutes, a copy of it, and what its server has dropped just now. */
+/** Room for a few minutes of log, a copy of it, and recently compacted segments. */
 const diskBytes = 256 * 1_048_576;
 
 /** A disk of its own for each server. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { plantedBugs } from '../../../packages/simulator/src/planted/planted-bugs.ts';
 import { bundleWith } from '../../../packages/simulator/src/planted/planted-bundle.ts';
 
-/** What runs `lic` with one of the simulator's bugs in it. Throws where there is no such bug. */
+/** Builds a `lic` command with one of the simulator's planted bugs. Throws if there is no such bug. */
 export async function licWith(bugName: string, folder: string): Promise<readonly string[]> {
   const bug = plantedBugs.find(({ name }) => name === bugName);
   if (bug === undefined)

@@ -114,7 +114,7 @@ function tracing(file: string, pairs: readonly string[]): readonly string[] {
   return ['-f', '-q', '-o', file, '-e', 'signal=none', '-e', `trace=${calls.map(([call]) => call).join()}`, ...inject];
 }
 
-/** Call and error of each line that `strace` has written of a refused call. */
+/** Parses the call and the error of each injected failure from the output of `strace`. */
 function refusedIn(file: string): readonly string[] {
   if (!existsSync(file)) return [];
   const lines = readFileSync(file, 'utf8').matchAll(/(\w+)(?:\(| resumed).* (E\w+) .*\(INJECTED\)$/gm);

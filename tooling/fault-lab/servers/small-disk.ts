@@ -11,7 +11,7 @@ const fillerName = 'filler';
 /** The sizes in bytes of the writes that fill the disk completely. */
 const fillerSteps = [1_048_576, 4_096, 1];
 
-/** Why there can be no {@link SmallDisk} here; empty: there can. */
+/** Why a {@link SmallDisk} can't be mounted here. Empty if it can. */
 export function missingForSmallDisk(): string {
   try {
     new SmallDisk('probe', 1_048_576)[Symbol.dispose]();

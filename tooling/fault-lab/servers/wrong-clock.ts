@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 
-/** Why no process can be given a wrong clock here; empty: it can. */
+/** Why a process can't be given a wrong clock here. Empty if it can. */
 export function missingForWrongClock(): string {
   return spawnSync('faketime', ['--version']).status === 0 ? '' : "needs faketime (Debian's package faketime)";
 }

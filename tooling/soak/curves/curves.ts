@@ -9,12 +9,12 @@ import { entryBytesIn, watchDisk } from '../watch/disk-watch.ts';
 import { watchProcess } from '../watch/process-watch.ts';
 import { type CommandBytes, type CurveName, measureWork, type Point } from './point.ts';
 
-/** What is measured, and where it ends: a process has at most 20 000 connections on many a machine. */
+/** The quantities that are varied, and their limits. Many machines allow a process only 20 000 connections. */
 export const curveSizes: Readonly<Record<CurveName, readonly number[]>> = {
   grants: [1_000, 10_000, 100_000, 1_000_000],
-  // None: what a server takes by itself.
+  // Zero measures the server's base cost.
   clients: [0, 100, 1_000, 5_000, 20_000],
-  // One license has no more.
+  // The limit of one license.
   features: [1, 10, 100, 1_000, 10_000],
 };
 
@@ -23,11 +23,11 @@ type Told = (measured: Point | CommandBytes) => void;
 const version = '12.0';
 const seats = { name: 'compare', version, count: 1_000 };
 const settings = ['failback=sticky'];
-/** For which a server is watched that has nothing to do but to answer heartbeats, ms: longer than they are apart. */
+/** How long a server is observed while it only answers heartbeats, ms. Longer than their interval. */
 const idleMs = 20_000;
 const licensedMsMax = 120_000;
 
-/** How a triad does with ever more of one thing, and all else alike. */
+/** Measures a triad while one quantity grows and all others stay the same. */
 export const measureCurve: Readonly<Record<CurveName, (told: Told) => Promise<void>>> = {
   grants: async (told) => {
     const held = { name: heldFeature, version, count: 1_000_000, leaseSeconds: 86_400 };
@@ -72,7 +72,7 @@ export const measureCurve: Readonly<Record<CurveName, (told: Told) => Promise<vo
   },
 };
 
-/** Of a triad whose log was not compacted yet, or just once. */
+/** Valid while the log has been compacted at most once. */
 async function commandBytes(triad: TriadUnderTest): Promise<CommandBytes> {
   const { servers } = await triad.status();
   const data = join(triad.triadPath, servers[0]?.name ?? '', 'data');

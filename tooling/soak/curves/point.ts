@@ -28,7 +28,7 @@ export interface Point {
   readonly snapshotBytes?: number;
 }
 
-/** What a committed command leaves on each server's disk, on average, bytes. */
+/** The average disk space of a committed command on each server, bytes. */
 export interface CommandBytes {
   /** In the log, until that is compacted. */
   readonly log: number;

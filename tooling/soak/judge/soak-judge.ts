@@ -16,10 +16,10 @@ export interface Verdict {
  */
 const warmUpShare = 0.2;
 const megabyte = 1e6;
-/** A desk whose process lasts as long as those of the servers. The last desks are killed now and then. */
+/** A desk whose process lives as long as the servers do. The last desks are killed now and then. */
 const lastingDesk = 'desk-1';
 
-/** Judges a record: what was found on the way, whether everybody recovered, and what grew. */
+/** Judges a record: violations during the run, the final recovery, and growth. */
 export function judgeSoak(lines: readonly SoakLine[]): Verdict {
   const findings = lines.flatMap((line) => {
     if (line.kind === 'finding') return [line.what];

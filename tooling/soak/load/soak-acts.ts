@@ -14,7 +14,7 @@ const endsServers: ReadonlySet<FaultKind> = new Set([
 /** The fault-free time between acts. */
 const restMs = { min: 10_000, max: 40_000 };
 
-/** What the nemesis does in a soak: its usual acts, each followed by a rest in which thousands of clients come back. */
+/** The faults of a soak: the usual acts, each followed by a pause in which thousands of clients reconnect. */
 export function* soakActs(seed: number, desks: readonly string[]): Generator<Act, never> {
   const random = seededRandom(seed).fork('soak');
   for (const act of planActs(seed, desks)) yield { ...act, restMs: random.between(restMs.min, restMs.max) };
@@ -22,8 +22,8 @@ export function* soakActs(seed: number, desks: readonly string[]): Generator<Act
 }
 
 /**
- * The same without faults that end a server's process, so that leaks add up. Of the desks only the last is killed, so
- * the first shows what leaks at the clients.
+ * The same without faults that end a server's process, so that leaks add up. Only the last desk is killed, so the first
+ * one shows leaks in the client.
  */
 export function* lastingActs(seed: number, desks: readonly string[]): Generator<Act, never> {
   const mortal = desks.at(-1) as string;

@@ -2,7 +2,7 @@ import type { Pace } from '../../fault-lab/desks/pace.ts';
 
 const secondMs = 1_000;
 
-/** Many people at work: each client takes a seat about twice a minute, and after some minutes another takes its place. */
+/** An office workload: each client takes a seat about twice a minute, and is replaced after a few minutes. */
 export const soakPace: Pace = {
   atOnce: 2,
   thinkMsMax: 120 * secondMs,

@@ -1,6 +1,6 @@
 /**
- * Loaded into a process before its program (`node --expose-gc --import URL?folder=FOLDER`): collects all garbage now and then, and writes
- * down how much of the heap is left.
+ * Preloaded into a process (`node --expose-gc --import URL?folder=FOLDER`). Periodically collects garbage and records
+ * the heap size.
  */
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -17,7 +17,7 @@ export interface ProcessFacts {
 /** The bundle beside this one. */
 const probe = new URL('./heap-probe.js', import.meta.url);
 
-/** Options of Node for a process that {@link watchProcess} looks at. */
+/** The Node options for a process that {@link watchProcess} samples. */
 export function watchedBy(folder: string): readonly string[] {
   const url = new URL(probe);
   url.searchParams.set('folder', folder);
