@@ -95,11 +95,11 @@ export interface Member extends MemberContext {
   readonly signer: UsageSigner;
   /** Components that work by themselves. They are started before consensus, and stopped before it. */
   readonly tasks: readonly { start?(): void; stop(): void }[];
-  /** Looks whether peers have shown that the data folder is an older copy, and then finds them by the license file. */
+  /** Checks whether peers have shown that the data folder is an older copy, and then finds them by the license file. */
   followCopy(): Promise<void>;
 }
 
-/** Clients count as a crowd once one waits longer to be heard, ms. */
+/** Clients count as a crowd once one of them waits longer than this, ms. */
 const crowdedMsMin = 100;
 /** With so many sessions without a connection, their clients may all reconnect at once. */
 const returningMin = 1_000;
@@ -110,7 +110,7 @@ const refilledText = 'Its state differed from that of the other servers, so it h
 const keptText = 'An operator has named this process of two with one identity.';
 const lostText = 'Its triad goes on as another instance, of which it holds nothing yet.';
 
-/** Makes all components that a server has from its start on. Nothing is dialled, read or written yet. */
+/** Creates the components that a server has from its start. Nothing is dialled, read or written yet. */
 export function composeServer({ options, transports, backend, supervisor, recovery }: ServerParts): ComposedServer {
   const { runtime, logger, identity, scheme, timing, settings } = options;
   const { isShared } = backend;
@@ -310,7 +310,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
   return server;
 }
 
-/** Makes the components that a server has as a member of its triad. It takes no part before `consensus.start`. */
+/** Creates the components that a server has as a member of its triad. It takes no part before `consensus.start`. */
 export function composeMember(
   server: ComposedServer,
   joined: JoinedLog,
@@ -381,7 +381,7 @@ export function composeMember(
     borrows,
     isNew: joined.formed.isNew,
     recovery,
-    // With a shared log one server may be all there is, so nobody is waited for.
+    // With a shared log this may be the only server, so it waits for no other.
     versionKnownByAll: () => versions.knownByAll(isShared ? 0 : undefined),
   });
   const signer = new UsageSigner(context);

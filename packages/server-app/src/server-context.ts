@@ -10,7 +10,7 @@ import type { ServerOptions } from './server-options.ts';
 import type { ServerFacts } from './status/server-facts.ts';
 import type { ServerStatus } from './status/server-status.ts';
 
-/** What the components of one server share, from its start on. `compose-server.ts` makes it. */
+/** The context that all components of a server share. `compose-server.ts` creates it. */
 export interface ServerContext {
   /** Some of them are getters, since the configuration may be read anew: take them from here when they are needed. */
   readonly options: ServerOptions;
@@ -20,7 +20,7 @@ export interface ServerContext {
   readonly self: PeerId;
   /** Random, of this run of the server: tells two processes with one identity apart. */
   readonly bootId: string;
-  /** The log lies in a service that all servers share (docs/architecture.md, Where the log lies). */
+  /** The log is in a service that all servers share (docs/architecture.md, Where the log lies). */
   readonly isShared: boolean;
   readonly ledger: Ledger;
   readonly license: LicenseService;
@@ -36,7 +36,7 @@ export interface ServerContext {
   readonly isCrowded: () => boolean;
 }
 
-/** What they share besides once the server has joined its triad. */
+/** The additional context of a server that has joined its triad. */
 export interface MemberContext extends ServerContext {
   readonly consensus: Consensus<LedgerResult>;
   readonly propose: Propose;

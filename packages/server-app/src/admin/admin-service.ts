@@ -60,12 +60,15 @@ export class AdminService {
         { retryable: true },
       );
     }
-    // Older servers don't know who it is by. They know only the tokens of servers, too.
+    // Older servers know no named administrators, and expect no sender.
     const forwarded = areActsKnown(ledger) ? { by, request: complete } : complete;
     return outcomeSchema.parse(await calls.call(leader, 'admin.run', forwarded, forwardMs));
   }
 
-  /** Has the server in control record an act that this one carries out itself. May be repeated. Rejects where none has recorded it, and as `UNAUTHORIZED`. */
+  /**
+   * Asks the server in control to record an act that this server carries out itself. Idempotent. Rejects if the act was
+   * not recorded, or with `UNAUTHORIZED`.
+   */
   async record(act: OwnAct): Promise<void> {
     const { status, calls, self } = this.#context;
     const { state, leader } = status.view();

@@ -17,19 +17,19 @@ import { FailedAttempts } from './failed-attempts.ts';
 
 type Claim = AdminMessage | StatusMessage;
 
-/** Those who sent their token itself are named for so long, ms. */
+/** How long senders of the plain token are reported, ms. */
 const toldMs = 24 * 60 * 60_000;
-/** Addresses of them that are remembered. */
+/** The number of their addresses that are remembered. */
 const sendersMax = 100;
 
 /**
- * Recognises requests of administrators: by a signature that is worth nothing on another connection, at another server or a second time, or by the token
- * itself, which `lic` of the first release sends (docs/protocol.md, Administrators).
+ * Authenticates administrative requests. A signature is valid once, on one connection to one server. `lic` of the first
+ * release sends the token itself (docs/protocol.md, Administrators).
  */
 export class Administrators {
   readonly #context: Pick<ServerContext, 'options' | 'runtime' | 'self' | 'ledger'>;
   readonly #attempts: FailedAttempts;
-  /** Who sent the token itself from where, and when, monotonic. */
+  /** The senders of the plain token, with address and monotonic time. */
   readonly #senders = new Map<string, number>();
   /** The newest id that was signed on each connection. */
   readonly #newestId = new WeakMap<ClientLink, number>();

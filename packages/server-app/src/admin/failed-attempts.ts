@@ -1,13 +1,13 @@
 import { LicError, type Logger, type Runtime } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 
-/** How requests are slowed down that claim to be an administrator's and are not. */
+/** Rate limits of failed administrative requests. */
 export const attemptLimits = {
   /** Failures of one address that have no consequences: a verb with the token of another server is one. */
   freeMax: 10,
   /** An address that has not failed for so long begins anew, ms. */
   forgottenMs: 10 * 60_000,
-  /** What each further attempt of that address waits for those before it, ms. */
+  /** The interval between further attempts of that address, ms. */
   pauseMs: 1_000,
   /** An attempt that would have to wait longer is refused, ms. */
   waitMsMax: 10_000,
@@ -30,7 +30,7 @@ export interface FailedAttempt {
   readonly address: string;
   /** The verb, or `status`. */
   readonly what: string;
-  /** The public key of a signed request, where nobody here has it. That is not worth a line in the log, unless there are many. */
+  /** The public key of a signed request, if it is unknown here. Such failures are logged only if there are many. */
   readonly unknownKey?: string | undefined;
 }
 

@@ -69,7 +69,7 @@ export class OwnActs {
       logger.warn('an administrative act waits for a quorum to record it', { ...act });
       if (this.#waiting.length >= waitingMax) return;
       this.#waiting = [...this.#waiting, { ...act, doneMs: Math.round(runtime.now()) }];
-      // The act has to be possible also where the disk is the trouble.
+      // The act must be possible even if the disk fails.
       await this.#write().catch(() => {});
       this.#later(retryMs);
     });
@@ -90,7 +90,7 @@ export class OwnActs {
         await this.#parts.record(act);
         const all = this.#waiting;
         this.#waiting = all.slice(1);
-        // The next one may only be proposed once this one is not proposed again, whatever happens.
+        // The next act is proposed only once this one will never be proposed again.
         await this.#write().catch((error: unknown) => {
           this.#waiting = all;
           throw error;

@@ -26,7 +26,7 @@ export interface RecoveryVerbs {
 export interface RecoveryContext extends Pick<ServerContext, 'runtime' | 'self' | 'license' | 'status'> {
   /** Resolves when this server has formed or found its triad. */
   readonly joined: Promise<void>;
-  /** Restarts this server, a peer round later: whoever asked is answered first. */
+  /** Restarts this server after one peer round, so that the caller is answered first. */
   restart(request: RestartRequest): void;
   /** Says in the log that entries may be lost. Throws where this server is not in control. */
   recover(): Promise<void>;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { inSlices, sliceMs } from './slices.ts';
 
-/** Time goes by only as the work says, and timers fire when the test lets them. */
+/** Time advances only by the work's own steps, and the test fires the timers. */
 function scriptedRuntime() {
   let nowMs = 0;
   const timers: (() => void)[] = [];

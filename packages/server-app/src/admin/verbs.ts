@@ -8,7 +8,7 @@ import type { MemberContext } from '../server-context.ts';
 import type { BorrowService } from '../sessions/borrow-service.ts';
 import type { RequestContext } from '../sessions/session-commands.ts';
 
-/** What a verb came to, as it goes from server to server. */
+/** The outcome of a verb, as servers forward it. */
 export const outcomeSchema = z.object({ message: z.string(), result: z.record(z.string(), z.unknown()) });
 
 /** The outcome of a verb: a sentence for people and facts for scripts. */
@@ -22,7 +22,7 @@ export interface VerbContext extends MemberContext {
   /** Says in the log that it has lost entries. */
   readonly recover: () => Promise<void>;
   readonly control: FailbackController;
-  /** What the ledger would have to know of a checkout of these features that came now. */
+  /** The context of a checkout of these features at this moment. */
   readonly contextOf: (features: readonly string[]) => RequestContext;
   /** Proposes a command. Throws a `LicError` where the ledger rejects it, and what `Propose` throws. */
   readonly commit: (command: Unstamped) => Promise<void>;

@@ -6,7 +6,7 @@ import type { AlertChannel } from './alert-options.ts';
 export const alertEntriesSchema = z.array(
   z.object({
     notice: noticeSchema,
-    /** `replaced`: it is gone because another notice took its place, so nobody is told. */
+    /** `replaced`: another notice took its place, so no resolution is sent. */
     state: z.enum(['firing', 'resolved', 'replaced']),
     sinceMs: z.number(),
     /** When the state began. It grows with each change, so the higher of two entries is the newer. */
@@ -29,7 +29,7 @@ export const alertLimits = {
   resolvedMsMax: dayMs,
 } as const;
 
-/** What the sender sees at one look. */
+/** One observation of the sender. */
 export interface Observation {
   readonly present: readonly Notice[];
   /** Whether the absence of a notice shows that its cause is gone. */
@@ -41,8 +41,8 @@ export interface Observation {
 }
 
 /**
- * Which alerts fire, and who has been told. Servers merge their books in any order with the same result. So alerts need no quorum, and a new sender goes on
- * where the last one stopped. Pure.
+ * The firing alerts, and the channels that have received them. Servers merge their books in any order with the same
+ * result. So alerts need no quorum, and a new sender continues where the last one stopped. Pure.
  */
 export class AlertBook {
   readonly #entries = new Map<string, AlertEntry>();
@@ -84,7 +84,7 @@ export class AlertBook {
     for (const notice of present) if (this.#isNews(notice)) change(notice, 'firing');
   }
 
-  /** Another server is the sender: what this one has seen gets out of date. */
+  /** Discards this server's observations, because another server is the sender. */
   pause(): void {
     this.#differing.clear();
     this.#observation = undefined;

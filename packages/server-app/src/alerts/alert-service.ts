@@ -19,7 +19,7 @@ export interface AlertServiceParts extends ServerContext {
 const shareSchema = z.object({ entries: alertEntriesSchema, canSend: z.boolean(), sending: z.array(z.string()) });
 type Share = z.infer<typeof shareSchema>;
 
-/** The pause between two looks is a third of `afterMs` within these bounds, ms. */
+/** The polling interval is a third of `afterMs`, within these bounds, ms. */
 const lookMs = { min: 100, max: 10_000 } as const;
 /** How long a peer may take for its share, and how long a stopping server waits for its receivers, ms. */
 const waitMs = 2_000;
@@ -174,7 +174,7 @@ export class AlertService extends PeriodicTask {
     const { state, leader } = status.view();
     if (state === 'in-control') return true;
     if (leader !== null && leader !== self && others.get(leader)?.canSend !== false) return false;
-    // A server that was replaced has no quorum, and nobody needs to hear of that.
+    // A replaced server has no quorum, which is no cause for an alert.
     if (!roster.isServer(self)) return false;
     return [...others].every(([id, { canSend }]) => !canSend || roster.rankOf(self) < roster.rankOf(id));
   }

@@ -40,7 +40,7 @@ export interface ClientRouterParts extends Pick<ServerContext, 'logger' | 'statu
   readonly relays: Pick<Relays, 'pass'>;
 }
 
-/** Whoever gets the answer to a verb: a client, or a caller of the HTTP plug-in. */
+/** The receiver of a verb's answer: a client, or a caller of the HTTP plug-in. */
 type Asker = Pick<ClientLink, 'remote' | 'address' | 'send'>;
 type Request = Exclude<ClientMessage, HelloMessage>;
 /** A message that only a server in control answers. */

@@ -34,7 +34,7 @@ interface Said extends Speaker {
 
 const newcomer = { servesSession: false };
 
-/** Somebody with so many things to say, each of which takes `workMs`. */
+/** A connection with waiting messages, each of which takes `workMs`. */
 function speaker(
   name: string,
   address: string,
@@ -65,7 +65,7 @@ it('lets what comes while there is time be taken at once, and no more than that 
     turns.worked();
   }
   expect(turns.mayWorkNow(newcomer)).toBe(false);
-  // Others had as much time since.
+  // Other work has had as much time since.
   spentMs += turnLimits.workMsMax;
   expect(turns.mayWorkNow(newcomer)).toBe(true);
 });

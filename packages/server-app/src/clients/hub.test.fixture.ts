@@ -40,7 +40,7 @@ export class TestConnection implements Connection {
 
   setKeepAlive(): void {}
 
-  /** The client says something. */
+  /** Sends a message as the client. */
   receive(frame: Frame): void {
     this.#receiver?.(frame);
   }
@@ -58,7 +58,7 @@ export interface TestHub {
   readonly messages: { readonly link: ClientLink; readonly message: ClientMessage }[];
   readonly ends: { readonly link: ClientLink; readonly reason: CloseReason }[];
   readonly peers: Connection[];
-  /** What greets clients; may be set to something that fails. */
+  /** Greets clients. A test may replace it with one that fails. */
   welcome: () => Promise<WelcomeMessage>;
   /** Settles when the server has answered what it is told. */
   answered: Promise<void> | undefined;

@@ -43,7 +43,7 @@ describe('the agreed clock', () => {
   });
 });
 
-/** A server that looks at its clocks now and then. */
+/** A server that reads its clocks periodically. */
 class Story {
   state: ClockState = clockAtStart;
   monotonicMs = 0;
@@ -66,7 +66,7 @@ class Story {
     return noon + this.monotonicMs;
   }
 
-  /** Lets time go by, looking every second, and says what the last look said. */
+  /** Advances time, reads the clocks every second, and returns the last decision. */
   after(ms: number): ClockDecision {
     for (const endMs = this.monotonicMs + ms; this.monotonicMs < endMs; ) {
       this.monotonicMs = Math.min(this.monotonicMs + second, endMs);
@@ -249,7 +249,7 @@ const offMs = fc.oneof(
   fc.integer({ min: -5 * hour, max: 5 * hour }),
   fc.constantFrom(-100 * 365 * 24 * hour, 100 * 365 * 24 * hour, 0, hour, -hour),
 );
-/** How the world goes on: which clocks can be read, what they say, how long it lasts, whether something is applied. */
+/** One random step: the readable clocks, their values, the duration, and whether a command is applied. */
 const turn = fc.record({
   offsMs: fc.array(offMs, { minLength: 1, maxLength: 3 }),
   forMs: fc.oneof(fc.integer({ min: 0, max: 5_000 }), fc.integer({ min: 0, max: 20 * minute })),
@@ -295,9 +295,9 @@ describe('whatever the clocks say', () => {
     fc.assert(
       fc.property(lies, honest, honest, fc.nat(2), (turns, ownMs, otherMs, liar) => {
         const story = new Story({ offsMs: [ownMs, otherMs, 0] });
-        // It begins with all three heard: the median lies between honest clocks.
+        // All three clocks are read first, so the median lies between the correct ones.
         for (const { lieMs, isHeard, isOtherHeard, forMs } of turns) {
-          // The server that looks may be the liar itself.
+          // The deciding server may have the wrong clock itself.
           const clocks =
             liar === 0
               ? [lieMs, ownMs, otherMs]
@@ -308,7 +308,7 @@ describe('whatever the clocks say', () => {
           if (stampMs === 0) continue;
           story.apply();
           expect(stampMs).toBeLessThanOrEqual(story.trueMs + Math.max(ownMs, otherMs));
-          // All honest clocks heard: it is between them, but for what was stamped before.
+          // With all correct clocks read, the time lies between them, unless an earlier stamp is higher.
           if (isAgreed && clocks.length === 3)
             expect(stampMs).toBeGreaterThanOrEqual(Math.floor(story.trueMs + Math.min(ownMs, otherMs)));
         }

@@ -141,7 +141,7 @@ describe('the clock of a triad', () => {
     a?.runtime.stepWall(3 * hour);
     await hall.run(10_000);
     expect(Math.abs((a?.clock.stampMs() ?? 0) - beforeMs - 10_000)).toBeLessThan(5);
-    // And its own clock is what is wrong.
+    // Its own clock is the wrong one.
     expect(a?.clock.alarm).toBe(true);
   });
 

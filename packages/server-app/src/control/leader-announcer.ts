@@ -5,7 +5,7 @@ import type { ServerStatus } from '../status/server-status.ts';
 
 type ControlMessage = Extract<ServerMessage, { t: 'control' }>;
 
-/** Where an announcement comes from, and whom it goes to. */
+/** The source and the receivers of announcements. */
 export interface LeaderAnnouncerParts {
   readonly status: ServerStatus;
   readonly relays: Pick<Relays, 'isOpen'>;

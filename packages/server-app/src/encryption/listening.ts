@@ -14,7 +14,7 @@ export type Listening = z.infer<typeof listeningSchema>;
 /** Schemes without TLS, each with the one that has it: `tcp` and `tls`. */
 export type SchemePairs = ReadonlyMap<string, string>;
 
-/** What servers are that don't say how they listen: their addresses are right as they are written. */
+/** The default for servers that don't report how they listen: their addresses are used as written. */
 export const listensAsWritten: Listening = { encrypted: [], acceptsPlain: false };
 
 export function schemePairsOf(transports: readonly Transport[]): SchemePairs {

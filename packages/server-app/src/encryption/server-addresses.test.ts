@@ -10,7 +10,7 @@ const written = ['tcp://lic2:7411', 'ws://lic2:7412'];
 const withTls = ['tls://lic2:7411', 'wss://lic2:7412'];
 const other = { id: 'other', name: 'secondary', rank: 2, addresses: written };
 
-/** A server that listens so, and is linked with another one that answers so. */
+/** A server with these listeners, linked to a peer that reports `answer`. */
 async function serverOn(listen: readonly string[], acceptsPlain: boolean, answer?: Listening | Error) {
   const addresses = new ServerAddresses('self', transports, { listen, acceptsPlain });
   let linked = (): void => {};

@@ -70,7 +70,7 @@ describe('forming with two of three', () => {
     hosts.server(1).override.activate();
     await hosts.until(() => hosts.record(2)?.offer !== undefined, 3_000);
     hosts.crash(2, 'nothing');
-    // The word is over, and what followed from it is not.
+    // The override has expired, but the offer stands.
     await hosts.world.run({ forMs: 6_000 });
     await hosts.start(0);
     await hosts.world.run({ forMs: 3_000 });
@@ -98,7 +98,7 @@ describe('forming with two of three', () => {
     await hosts.until(() => hosts.allUpJoined(), 30_000);
     const instances = everyone.map((at) => hosts.record(at)?.formed?.formation.instance);
     expect(new Set(instances).size).toBe(1);
-    // Two whose folders count: they can elect.
+    // Two servers with a vote are enough for an election.
     const formed = hosts.record(0)?.formed?.formation.members ?? [];
     const counted = everyone.filter((at) => formed[at]?.incarnation === hosts.record(at)?.incarnation);
     expect(counted.length).toBeGreaterThanOrEqual(2);

@@ -6,7 +6,7 @@ import { FolderRecordStore } from './folder-record-store.ts';
 import { FormationOverride } from './formation-override.ts';
 import { formTriad, type JoinedTriad } from './forming.ts';
 
-/** What one process of one server is started with. */
+/** The options of one server process. */
 export interface FormingOptions {
   readonly runtime: Runtime;
   readonly logger: Logger;
@@ -23,12 +23,12 @@ export interface FormingOptions {
 /** A process that forms its triad. */
 export interface FormingServer {
   readonly peers: TriadPeers;
-  /** What came of it. */
+  /** The outcome. */
   joined: JoinedTriad | undefined;
   failure: unknown;
-  /** What it waited for, one after the other. */
+  /** The reasons for waiting, in order. */
   readonly reasons: string[];
-  /** The operator's, at this server. */
+  /** This server's `lic form`. */
   readonly override: FormationOverride;
   abort(): void;
 }

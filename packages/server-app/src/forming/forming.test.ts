@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 const everyone = [0, 1, 2] as const;
 
-/** The one formation that all have, each a member of it with its own folder. */
+/** Checks that all servers have the same formation, each with its own folder, and returns it. */
 function expectOneTriad(hall: FormingHosts): void {
   const first = hall.servers.get(0)?.joined?.formed;
   expect(first?.formation.members.map(({ id }) => id)).toEqual(members.endpoints.map(({ id }) => id));
@@ -90,7 +90,7 @@ describe('forming', () => {
       expect(hall.record(at)?.offer).toBeUndefined();
     }
     expect(hall.servers.get(1)?.reasons.at(-1)).toMatch(/^the data folder holds a log/);
-    // Nothing was written there: somebody may still want what is in it.
+    // Nothing was written there, because the folder's data may still be needed.
     expect(hall.record(1)).toBeUndefined();
   });
 
@@ -239,7 +239,7 @@ describe('a folder that has lost something', () => {
     await hall.until(() => hall.servers.get(2)?.peers.isUp(members.endpoints[1]?.id ?? '') === true);
     await hall.world.run({ forMs: 2_000 });
     const { joined, reasons } = hall.servers.get(2) as FormingServer;
-    // Whichever it met first it may have joined; having met both it joins neither.
+    // It may have joined the triad that it met first. After meeting both it joins neither.
     if (joined === undefined) expect(reasons.at(-1)).toMatch(/^a and b belong to two triads/);
     expect(hall.servers.get(0)?.peers.isUp(members.endpoints[1]?.id ?? '')).toBe(false);
   });
@@ -253,7 +253,7 @@ describe('a folder that has lost something', () => {
 });
 
 describe('crashes while forming', () => {
-  /** Runs a forming that goes wrong somewhere; what must hold at every step is checked at every step. Ends with all joined. */
+  /** Forms a triad under random faults, and checks the invariants at every step. In the end all servers have joined. */
   async function form(seed: number | string, goWrong: (hall: FormingHosts) => Promise<void>): Promise<FormingHosts> {
     const hall = new FormingHosts(members, seed);
     hall.world.onEvent(() => {
@@ -273,7 +273,10 @@ describe('crashes while forming', () => {
     return hall;
   }
 
-  /** Crashes, restarts and breaks connections. Answers which server lost its disk, if `losesDisk` let one. */
+  /**
+   * Crashes and restarts servers and breaks connections. Returns the server that lost its disk, if `losesDisk` allows
+   * one.
+   */
   async function crashAround(hall: FormingHosts, losesDisk: boolean): Promise<number | undefined> {
     const random = hall.world.random.fork('crashes');
     let emptied: number | undefined;

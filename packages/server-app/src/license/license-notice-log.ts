@@ -5,7 +5,7 @@ import { featureEndings } from './feature-endings.ts';
 
 type Parts = Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'clock' | 'license' | 'consensus'>;
 
-/** The pause between two looks, ms. */
+/** The polling interval, ms. */
 const lookMs = 60_000;
 /** The pause while the log is being read, in peer rounds. */
 const readingRounds = 20;
@@ -18,7 +18,7 @@ export class LicenseNoticeLog extends PeriodicTask {
   readonly #parts: Parts;
   readonly #readingMs: number;
   #logged: readonly string[] = [];
-  /** The end of the log at the last look. Infinite while no server in control was known. */
+  /** The end of the log at the last poll. Infinite while no server in control was known. */
   #endIndex = Infinity;
 
   constructor(parts: Parts & Pick<MemberContext, 'timing'>) {

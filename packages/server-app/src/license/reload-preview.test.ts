@@ -111,7 +111,7 @@ it('counts what may be used now: nothing of a period to come, and of days of gra
     { count: 5, startsAt: '2026-07-01' },
     { count: 6, expiresAt: '2026-06-10', graceDays: 14 },
   ]);
-  // Of several files: no one text has the same version twice.
+  // Uses several files, because one file can't have the same version twice.
   const files = { filesBefore: [], filesAfter: [] };
   expect(preview(inForce, more, files).pools).toMatchObject([{ before: 10, after: 6, over: 0, inGrace: true }]);
   const withPast = license([{ count: 10 }, { count: 2, expiresAt: '2026-06-01' }]);

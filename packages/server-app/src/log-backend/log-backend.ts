@@ -7,7 +7,7 @@ import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { RestartRequest } from '../supervisor/restart-request.ts';
 
-/** Where the log lies: all that differs between a disk of each server and a service that they share. */
+/** All that differs between a log on each server's disk and a log in a shared service. */
 export interface LogBackend {
   readonly isShared: boolean;
   /** The triad instance that this server is known to belong to; null before it has formed. */

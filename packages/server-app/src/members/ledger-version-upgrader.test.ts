@@ -13,7 +13,10 @@ afterEach(() => {
   for (const upgrader of running.splice(0)) upgrader.stop();
 });
 
-/** An upgrader at `a`, which knows up to version 3 while 1 is in force; `others` say so much. */
+/**
+ * An upgrader at `a`, which knows versions up to 3 while 1 is in force. `others` are the versions that its peers
+ * report.
+ */
 async function proposalsOf(
   others: Record<string, number | 'silent' | 'away'>,
   more: Partial<ConsensusStatus> = {},

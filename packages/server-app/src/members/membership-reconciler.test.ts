@@ -11,7 +11,7 @@ const timing = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 
 const voter = (id: string, incarnation = `${id}1`): ConfiguredMember => ({ id, incarnation, voter: true });
 const refused = new LicError('MEMBERS_REFUSED', 'Not yet.', { retryable: true });
 
-/** A reconciler at server `a` of three, on a consensus that does as it is told. */
+/** A reconciler at server `a` of three, on a fake consensus. */
 function setUp() {
   const world = createVirtualWorld({ seed: 1 });
   const roster = new PeerRoster(() => {});
@@ -33,7 +33,7 @@ function setUp() {
         { id: 'c', incarnation: 'c2', matchIndex: 5_000, active: true },
       ],
     } as unknown as ConsensusStatus,
-    /** When it was asked for what, ms. */
+    /** The requested changes with their times, ms. */
     asked: [] as [number, readonly ConfiguredMember[]][],
     answer: async (_members: readonly ConfiguredMember[]): Promise<void> => {},
     handovers: 0,
@@ -114,7 +114,7 @@ describe('the reconciler of members', () => {
     expect(times.slice(0, 6)).toEqual([100, 200, 400, 800, 1_600, 3_200]);
     expect(times.length).toBeLessThan(11);
     expect(state.logger.lines.filter(({ level }) => level === 'info')).toHaveLength(1);
-    // And at once again after the next success.
+    // A success resets the pause.
     state.answer = async () => {};
     const before = state.asked.length;
     await run(2_000);

@@ -123,7 +123,7 @@ describe('the next step', () => {
   });
 });
 
-/** How a server is: its folder's life, and whether it answers and is caught up. */
+/** A server's incarnation, and whether it answers and is caught up. */
 type Condition = 'away' | 'behind' | 'here' | 'lost disk, behind' | 'lost disk, here';
 const conditions: readonly Condition[] = ['away', 'behind', 'here', 'lost disk, behind', 'lost disk, here'];
 
@@ -152,13 +152,13 @@ function quorums(voters: readonly string[]): readonly ReadonlySet<string>[] {
   return all;
 }
 
-/** What must hold of each step, whatever the servers are like. */
+/** The invariants of each step, in any state of the servers. */
 function checkStep(facts: MemberFacts, members: readonly ConfiguredMember[]): void {
   const [before, after] = [votersOf(facts.members), votersOf(members)];
   const gone = before.filter((each) => !after.includes(each));
   const come = after.filter((each) => !before.includes(each));
   expect(Math.max(gone.length, come.length)).toBeLessThanOrEqual(1);
-  // The one in control goes on voting.
+  // The leader stays a voter.
   expect(after.some((each) => each.startsWith(`${facts.self} `))).toBe(true);
   const alive = new Set([
     ...after.filter((each) => each.startsWith(`${facts.self} `)),
@@ -167,7 +167,7 @@ function checkStep(facts: MemberFacts, members: readonly ConfiguredMember[]): vo
   if (come.length === 1) expect(alive.has(come[0] ?? '')).toBe(true);
   const isNewLife = gone.length === 1 && come.length === 1;
   if (isNewLife) {
-    // Then two quorums may share nothing but the folder that was lost: so all others have to acknowledge, without it.
+    // Two quorums may overlap only in the lost folder, so all other servers have to acknowledge.
     expect(gone[0]?.split(' ')[0]).toBe(come[0]?.split(' ')[0]);
     for (const each of before) if (each !== gone[0]) expect(alive.has(each)).toBe(true);
     return;
@@ -175,7 +175,7 @@ function checkStep(facts: MemberFacts, members: readonly ConfiguredMember[]): vo
   for (const one of quorums(before)) {
     for (const other of quorums(after)) expect([...one].some((each) => other.has(each))).toBe(true);
   }
-  // It can be committed, by the servers that answer now, under both.
+  // The servers that answer now are a quorum of both configurations.
   if (gone.length + come.length > 0) {
     for (const voters of [before, after]) {
       expect(voters.filter((each) => alive.has(each)).length).toBeGreaterThan(voters.length / 2);

@@ -59,7 +59,7 @@ describe('links', () => {
 
   it('are taken from the file of a server without a log, until a license in force names all of them', () => {
     const { roster, told } = rosterOf(second, Number.POSITIVE_INFINITY);
-    // The log is filled from its beginning, by one that came with a later license.
+    // A server that a later license added refills the log from its beginning.
     roster.licensed(first);
     roster.configured(configured('abc', { appliedIndex: 2 }));
     expect(told.at(-1)).toBe('abcd');

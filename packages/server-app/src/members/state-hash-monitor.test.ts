@@ -12,7 +12,7 @@ const timing = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 
 const ids = ['a', 'b', 'c'] as const;
 type Id = (typeof ids)[number];
 
-/** Three servers, each with its monitor, that reach each other's calls at once. `a` is in control. */
+/** Three servers with their monitors and instant calls. `a` is in control. */
 class Trio {
   readonly world = createVirtualWorld({ seed: 1 });
   readonly hashes: Record<Id, string> = { a: 'x', b: 'x', c: 'x' };

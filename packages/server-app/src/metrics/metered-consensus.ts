@@ -4,7 +4,7 @@ import type { ServerMeter } from './server-meter.ts';
 
 type Proposing = Pick<Consensus<LedgerResult>, 'propose' | 'readBarrier'>;
 
-/** Tells a meter how long each proposal takes, and what it comes to. */
+/** Reports the duration and the outcome of each proposal to a meter. */
 export function meteredConsensus(
   consensus: Proposing,
   meter: ServerMeter,

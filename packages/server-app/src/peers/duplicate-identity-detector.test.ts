@@ -14,11 +14,11 @@ beforeAll(async () => {
 interface Watched extends TestServer {
   readonly watch: DuplicateIdentityDetector;
   readonly bootId: string;
-  /** What it was told: that it is in conflict, and that it is kept. */
+  /** The reported conflicts, and whether this process was kept. */
   readonly told: string[];
 }
 
-/** Servers with their watches, each process on a host of its own. */
+/** Servers with their detectors, each process on its own host. */
 class Watches {
   readonly world: VirtualWorld = createVirtualWorld({ seed: 1 });
   readonly network: MemoryNetwork = createMemoryNetwork({ world: this.world, latency: { minMs: 0.1, maxMs: 0.5 } });
@@ -94,7 +94,7 @@ describe('two processes of one server, each linked to another peer', () => {
       expect(server.watch.notices().map(noticeLine)).toEqual([expect.stringContaining('boot-c-2 and boot-x-3')]);
     }
     await watches.run(10_000);
-    // Told once, and not taken back when one of them ends: an operator decides.
+    // The conflict is reported once, and stays when one process ends: an operator decides.
     watches.network.killHost('x');
     await watches.run(10_000);
     expect(c.told).toHaveLength(1);
@@ -119,7 +119,7 @@ describe('two processes of one server, each linked to another peer', () => {
       expect(b.peers.refusals()).toMatchObject([
         { code: 'IDENTITY_IN_USE', message: expect.stringContaining('operator') },
       ]);
-      // Once it has ended, another process of the server is as good as any.
+      // After it has ended, a new process of that server is accepted.
       watches.network.killHost('x');
       watches.network.killHost('c');
       const again = await watches.start('c');
@@ -153,7 +153,7 @@ describe('a server that is restarted', () => {
     }
   });
 
-  // Whichever of the two tells the other first: each tells when something has changed, and every five seconds.
+  // Either may report first: each does on a change, and every five seconds.
   it.each([2_000, 5_300, 5_500, 6_400])(
     'is no clone where one peer has not noticed the end of the old process yet (after %d ms)',
     async (afterMs) => {
@@ -162,7 +162,7 @@ describe('a server that is restarted', () => {
       const [a, b] = [await watches.start('a'), await watches.start('b')];
       const old = await watches.start('c');
       await watches.run(afterMs);
-      // The machine is replaced by one that `a` does not reach, and `a` hears nothing of the old one's end.
+      // The machine is replaced by one that `a` can't reach, and `a` does not notice the old one's end.
       watches.network.killHost('c', { seenAs: 'silence' });
       const again = await watches.start('c', 'x');
       await watches.until(() => again.links.has('b'));

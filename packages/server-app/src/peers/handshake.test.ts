@@ -31,7 +31,7 @@ beforeAll(async () => {
 
 const nonce = (fill: number) => Buffer.alloc(32, fill).toString('base64url');
 
-/** Somebody at the door: sends raw frames and keeps what comes back. */
+/** An unauthenticated caller that sends raw frames and records the answers. */
 interface Caller {
   readonly frames: Uint8Array[];
   readonly ends: string[];
@@ -79,7 +79,7 @@ class Fixture {
     return { frames, ends, refusal, send: (frame) => void connection.send(frame) };
   }
 
-  /** Stands between whoever dials `mem://host:1` and `to`, and may change what goes through. */
+  /** A proxy from `mem://host:1` to `to`, which may change the frames. */
   async intercept(
     host: string,
     to: string,
@@ -106,7 +106,7 @@ class Fixture {
   }
 }
 
-/** A server of the triad alone at its place, with a fixture around it. */
+/** One server of the triad, without peers. */
 async function alone(
   options: Parameters<Fixture['start']>[1] = {},
 ): Promise<{ fixture: Fixture; a: TestServer; codes(): string[] }> {
@@ -150,7 +150,7 @@ describe('a peer handshake', () => {
     expect(caller.frames.at(-1)?.[0]).toBe(frameType.up);
     expect(a.events).toEqual(['up b']);
 
-    // From here on it is believed, but not everything is taken from it.
+    // From here on it is authenticated, but its frames are still checked.
     caller.send(encodeBytes(frameType.data, Uint8Array.of(5, 1, 2, 3)));
     await fixture.world.run({ forMs: 10 });
     expect(a.events.slice(1)).toEqual(['end b protocol']);
@@ -205,7 +205,7 @@ describe('a peer handshake', () => {
     expect(a.events).toEqual([]);
     expect(fixture.network.connectionCount()).toBe(0);
     expect(a.peers.refusals().length).toBeLessThanOrEqual(32);
-    // The log is not the stranger's to fill.
+    // An unauthenticated caller must not be able to fill the log.
     expect(a.logger.lines.filter(({ level }) => level === 'warn').length).toBeLessThan(30);
   });
 
@@ -264,7 +264,7 @@ describe('a peer handshake', () => {
       strangers.push(caller);
     }
     await fixture.world.run({ forMs: 5 });
-    // The oldest had to go.
+    // The oldest connection was closed.
     expect(strangers.findIndex(({ ends }) => ends.length === 0)).toBe(5);
     const b = await fixture.start(1, { members: withAddress(0, 'mem://nowhere:1') });
     expect(b.events).toEqual([]);
@@ -278,7 +278,7 @@ describe('a peer handshake', () => {
 describe('an attacker', () => {
   it('gets nothing for a handshake that was recorded', async () => {
     const fixture = new Fixture();
-    // b reaches a through somebody who writes down everything.
+    // b reaches a through a proxy that records all frames.
     const recorded = await fixture.intercept('m', 'mem://a:1', (frame) => frame);
     const a = await fixture.start(0, { members: withAddress(1, 'mem://nowhere:1') });
     await fixture.start(1, { members: withAddress(0, 'mem://m:1') });
@@ -358,7 +358,7 @@ describe('an attacker', () => {
       await fixture.world.run({ forMs: 500 });
       expect([...a.events, ...b.events]).toEqual([]);
       const codes = a.peers.refusals().map(({ code }) => code);
-      // Unchanged it is not for a; changed, b finds that not what it said was signed, and does not sign anything.
+      // Unchanged, the hello is not for a. Changed, b sees a signature over another hello, and signs nothing.
       expect(codes).toEqual([to === keyOf(0) ? 'PEER_SAYS_PROOF_INVALID' : 'WRONG_RECEIVER']);
       fixture.network.killHost('a');
       fixture.network.killHost('b');

@@ -9,7 +9,7 @@ beforeAll(async () => {
   members = await makeMembers(ed25519Scheme);
 });
 
-/** Counts up on every link, and checks that what comes on each is the other end's count, from 0, without a gap. */
+/** Sends a counter on every link, and checks that the peer's counter arrives from 0 without a gap. */
 function count(server: TestServer, runtime: VirtualRuntime, failures: string[]): void {
   const current = new Map<string, PeerLink>();
   server.peers.channel('count').onLink((link) => {
@@ -89,7 +89,7 @@ it.each([...Array(8).keys()])('links survive whatever the network and the proces
     expect(failures).toEqual([]);
   }
 
-  // Whatever happened: once nothing happens any more, all are linked, each pair by one connection.
+  // Once the faults stop, each pair is linked by exactly one connection.
   network.heal();
   network.setConnectionLoss(0);
   for (const at of [0, 1, 2]) {

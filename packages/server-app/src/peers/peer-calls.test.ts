@@ -117,7 +117,7 @@ describe('calls among servers', () => {
       reason: { code: 'PEER_BUSY', retryable: true },
     });
     await settled(Promise.all(pending), 1_000);
-    // The other side still works on the first ones, although nobody waits for them.
+    // The peer still works on the first calls, although they have timed out.
     expect(await settled(a.call(idB, 'never', null, 500))).toMatchObject({ reason: { code: 'PEER_BUSY' } });
 
     const large = 'x'.repeat(callLimits.messageBytesMax);

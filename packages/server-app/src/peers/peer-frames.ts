@@ -120,7 +120,7 @@ export function certificatePart(certificateSha256: string | undefined): readonly
   return certificateSha256 === undefined ? [] : [new TextEncoder().encode(certificateSha256)];
 }
 
-/** Who opened the connection, and who accepted it. */
+/** The side that opened the connection, and the side that accepted it. */
 export type HandshakeRole = 'initiator' | 'responder';
 
 /** A frame of one type with raw bytes behind it. */

@@ -40,7 +40,7 @@ export async function makeMembers(scheme: SignatureScheme, count = 3): Promise<T
   return { identities, endpoints };
 }
 
-/** A logger that keeps what it is told. */
+/** A logger that records its lines. */
 export function keepingLogger(): Logger & {
   readonly lines: { level: string; message: string; fields: LogFields | undefined }[];
 } {
@@ -57,7 +57,7 @@ export function keepingLogger(): Logger & {
   return logger;
 }
 
-/** Listens, and tells clients from peers as a server does. Answers the connections that spoke text first. */
+/** Listens, and tells clients from peers as a server does. Returns the connections whose first frame was text. */
 export async function listenFor(
   peers: TriadPeers,
   transport: ReturnType<TransportFactory>,
@@ -72,7 +72,7 @@ export async function listenFor(
   return transport.listen(address, { onConnection });
 }
 
-/** What one process of one server is started with. */
+/** The options of one server process. */
 export interface StartOptions extends Partial<TriadPeersOptions> {
   readonly runtime: Runtime;
   readonly transport: TransportFactory;
@@ -82,7 +82,7 @@ export interface StartOptions extends Partial<TriadPeersOptions> {
   readonly at: number;
 }
 
-/** A process with its links, and everything that channel `test` and the network told it. */
+/** A process with its links, and the events of the network and of channel `test`. */
 export interface TestServer {
   readonly id: PeerId;
   readonly peers: TriadPeers;
@@ -92,7 +92,7 @@ export interface TestServer {
   /** The current link to each peer, by name. */
   readonly links: Map<string, PeerLink>;
   say(to: string, text: string): void;
-  /** Connections of its transport that are open, to whomever. */
+  /** All open connections of its transport. */
   openConnections(): number;
 }
 

@@ -15,7 +15,7 @@ beforeAll(async () => {
   members = await makeMembers(ed25519Scheme);
 });
 
-/** The three hosts of a triad in a world of their own. */
+/** The three hosts of a triad in their own virtual world. */
 class Triad {
   readonly world: VirtualWorld;
   readonly network: MemoryNetwork;
@@ -100,7 +100,7 @@ describe('links', () => {
       expect([...server.links.keys()].sort()).toEqual(others);
       expect(server.events.filter((event) => event.startsWith('lost'))).toEqual([]);
     }
-    // One connection per pair is left: whatever came twice was closed.
+    // One connection per pair is left; duplicates were closed.
     expect(triad.network.connectionCount()).toBe(3);
     for (let at = 0; at < 100; at++) a.say('b', String(at));
     b.say('a', 'back');
@@ -113,7 +113,7 @@ describe('links', () => {
   it.each([...Array(20).keys()])('agree on the same one of two when both dial at once (seed %i)', async (seed) => {
     const triad = new Triad(seed);
     const [a, b] = await triad.startAll();
-    // What one sends is heard by the other, both ways: they use the same connection.
+    // Frames arrive in both directions, so both use the same connection.
     a.say('b', 'ping');
     b.say('a', 'pong');
     await triad.world.run({ forMs: 100 });
@@ -156,7 +156,7 @@ describe('links', () => {
     expect(c.events.slice(-2).sort()).toEqual(['end a local', 'end b local']);
     await Promise.all([a.peers.stop(), b.peers.stop(), triad.world.run({ forMs: 2_000 })]);
     expect(triad.network.connectionCount()).toBe(0);
-    // No timer goes on for ever.
+    // No timer is left.
     await triad.world.run();
   });
 
@@ -299,7 +299,7 @@ describe('a peer that comes back', () => {
     const [a, b] = await triad.startAll();
     triad.network.halfOpen('a', 'b');
     await triad.world.run({ forMs: 20_500 });
-    // Who dialled finds out; to the other one the new link takes the place of the old.
+    // The dialling side notices the loss. At the other side the new link replaces the old one.
     const ends = [...a.events, ...b.events].filter((event) => event.startsWith('end '));
     expect(new Set(ends.map((event) => event.split(' ')[2]))).toEqual(new Set(['replaced', 'timeout']));
     expect(ends).toHaveLength(2);
@@ -345,7 +345,7 @@ describe('of two links to one process', () => {
     expect(await isAlive).toBe(false);
     const [deafName, awareName] = [members.endpoints[deaf]?.name, members.endpoints[aware]?.name];
     expect(atAware.events.slice(-2)).toEqual([`end ${deafName} timeout`, `up ${deafName}`]);
-    // To the other one it never was a loss: the new link came before the end of the old one.
+    // The other side saw no loss, because the new link came before the old one ended.
     expect(atDeaf.events.slice(-2)).toEqual([`up ${awareName}`, `end ${awareName} replaced`]);
     expect([...atDeaf.events, ...atAware.events].filter((event) => event.startsWith('lost'))).toEqual([]);
     atDeaf.say(awareName ?? '', 'hello');
@@ -355,7 +355,7 @@ describe('of two links to one process', () => {
 });
 
 describe('two processes with one identity', () => {
-  // The peers of a choose among links, those of c don't, b has one of each.
+  // Server a chooses both of its links, b one, and c none.
   it.each(['a', 'b', 'c'])('the second is refused, told, and taken when the first has gone (%s)', async (name) => {
     const triad = new Triad();
     const all = await triad.startAll();
@@ -391,7 +391,7 @@ describe('two processes with one identity', () => {
     await triad.until(() => clone.links.has('b'));
     triad.network.heal();
     await triad.until(() => c.peers.identityInUse && clone.peers.identityInUse, 3_000);
-    // It stays so, not now and then.
+    // The state is stable.
     let isSometimesFree = false;
     triad.world.onEvent(() => {
       isSometimesFree ||= !c.peers.identityInUse || !clone.peers.identityInUse;

@@ -11,7 +11,7 @@ type LinkEndReason = Parameters<Parameters<PeerLink['onClose']>[0]>[0];
 export class TestPeerLink implements PeerLink {
   readonly bootId = 'boot';
   readonly peer: string;
-  /** It takes no more than the frame that fills it. */
+  /** It accepts no frame after the one that fills it. */
   isFull = false;
   /** The sizes of all frames that it took, bytes. */
   readonly sent: Uint8Array[] = [];
@@ -57,7 +57,7 @@ export class TestPeerLink implements PeerLink {
   }
 }
 
-/** A client of the stand-by, with all that it was told. */
+/** A client of the stand-by, with the messages that it received. */
 export interface TestClient extends ClientLink {
   readonly told: string[];
 }
@@ -100,7 +100,7 @@ export interface TestRelays {
   readonly up: TestPeerLink;
   readonly down: TestPeerLink;
   readonly served: TestServed[];
-  /** Clients of the stand-by whose relay has ended, and not by their own doing. */
+  /** Clients whose relay has ended although they are still connected. */
   readonly ended: ClientLink[];
 }
 

@@ -10,7 +10,7 @@ const session = 'A'.repeat(22);
 const heartbeat: Asked = { t: 'heartbeat', session, epoch: 1, number: 1 };
 /** A request of about so many bytes. */
 const present = (id: number, bytes = 10): Asked => ({ t: 'present', id, token: 'x'.repeat(bytes) });
-/** Lets those go on who have waited for the link. */
+/** Wakes the senders that wait for the link. */
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 let test: TestRelays;

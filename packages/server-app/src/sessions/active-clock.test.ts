@@ -29,7 +29,7 @@ it('leaves a stall longer than the margin out, whoever reads first after it', as
   await world.run({ forMs: 30_000 });
   runtime.resume();
   await world.run({ forMs: 1 });
-  // What it may count of the stall is at most the pause between two looks.
+  // It counts at most one polling interval of the stall.
   expect(firstReadMs - beforeMs).toBeLessThanOrEqual(251);
   await world.run({ forMs: 2_000 });
   expect(clock.now() - beforeMs).toBeLessThanOrEqual(2_251);

@@ -1,13 +1,13 @@
 import type { Runtime } from '@lic/interfaces';
 import { PeriodicTask } from '../periodic-task.ts';
 
-/** How often the clock looks whether the event loop stood still, ms: a fraction of the margin within these bounds. */
+/** How often the clock checks for a stall of the event loop, ms: a fraction of the margin, within these bounds. */
 const lookMsMin = 10;
 const lookMsMax = 250;
 
 /**
- * For how long at most waiting clients stop the clock, ms. They get it back at a tenth of the pace: otherwise a stranger who keeps a crowd
- * waiting would keep the seats of clients that have died.
+ * The longest time for which waiting clients stop the clock, ms. This budget refills at a tenth of real time. Otherwise
+ * a flood could keep the seats of dead clients for ever.
  */
 export const crowdMsMax = 60_000;
 const crowdRegainedPart = 0.1;
@@ -32,7 +32,7 @@ export class ActiveClock extends PeriodicTask {
     this.#runtime = runtime;
     this.#isCrowded = isCrowded;
     this.#lookMs = Math.min(lookMsMax, Math.max(lookMsMin, marginMs / 4));
-    // Between two looks nobody may have read the clock.
+    // The clock may not have been read since the last check.
     this.#stallMsMin = Math.max(marginMs, 2 * this.#lookMs);
     this.#lastMs = runtime.monotonic();
   }

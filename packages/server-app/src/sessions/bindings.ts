@@ -6,7 +6,7 @@ export interface Binding {
   readonly epoch: number;
 }
 
-/** How much time a server takes for each client that reconnects, ms, and from how much together clients are told. */
+/** The server's time for each reconnecting client, ms, and the total above which clients are told of it. */
 const returnCosts = { plainMs: 2, encryptedMs: 8, toldFromMs: 5_000 } as const;
 
 /** Which session is bound to which connection, for one term. */

@@ -28,7 +28,7 @@ function watching(limitMs: number | undefined): { readonly watch: IdleMonitor; r
   const watch = new IdleMonitor({
     logger: silentLogger,
     ledger: { grant: (id) => grants.find((grant) => grant.id === id), idleMsFor: () => limitMs },
-    // Never answered: the first one stays under way.
+    // The proposal never settles, so the first one stays under way.
     propose: (command) => {
       proposed.push(command);
       return new Promise<LedgerResult>(() => {});

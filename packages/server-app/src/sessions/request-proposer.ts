@@ -68,7 +68,7 @@ export class RequestProposer {
     return undefined;
   }
 
-  /** What the ledger has to know of a request for these features that comes now from `address`. */
+  /** The context of a request for these features from `address` at this moment. */
   contextOf(features: readonly string[], address?: string): RequestContext {
     const { queue, isHalted } = this.#parts;
     return { isPastQueue: features.every((feature) => queue.mayPass(feature)), isHalted: isHalted(), address };

@@ -6,7 +6,10 @@ import type { ClientLink } from '../clients/client-link.ts';
 import { Bindings } from './bindings.ts';
 import { SeatAssigner, type SeatAssignerParts } from './seat-assigner.ts';
 
-/** A new term, with a free seat and a queue whose second is bound. Answers when the second is served, ms after the term began. */
+/**
+ * A new term with a free seat, and a queue in which only the second session is bound. Returns when that one is served,
+ * in ms since the term began.
+ */
 async function servedPastHead(crowdedMs: number): Promise<number> {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('server');

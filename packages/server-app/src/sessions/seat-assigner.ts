@@ -47,7 +47,7 @@ export class SeatAssigner {
     this.#haltedTimer?.cancel();
   }
 
-  /** A command is being proposed that may add somebody to the queue of this feature who can be served. */
+  /** A command is being proposed that may add a servable checkout to the queue of this feature. */
   entering(feature: string): void {
     this.#entering.set(feature, (this.#entering.get(feature) ?? 0) + 1);
   }
@@ -59,7 +59,7 @@ export class SeatAssigner {
     else this.#entering.delete(feature);
   }
 
-  /** Whether a new checkout may overtake the queue of the feature, because nobody in it can be served now. */
+  /** Whether a new checkout may overtake the queue of the feature, because no queued checkout can be served now. */
   mayPass(feature: string): boolean {
     const { ledger, bindings } = this.#parts;
     if (this.#isHeadAwaited || ledger.summary().queued === 0) return false;

@@ -57,7 +57,7 @@ export function replyMessage(asked: Answered & { readonly id: number }, reply: L
   }
 }
 
-/** What the ledger advises whoever is denied, and what helps where the holders are masked. */
+/** The ledger's advice in a denial, and its replacement if the holders are masked. */
 const advice = {
   shown: 'or ask one of the holders to check in.',
   masked: 'or ask the administrator, who can see the holders.',

@@ -196,7 +196,7 @@ export class SessionService {
     this.#receipts.renew();
   }
 
-  /** What the ledger would have to know of a request for these features that came now. */
+  /** The context of a request for these features at this moment. */
   contextOf(features: readonly string[]): RequestContext {
     return this.#proposer.contextOf(features);
   }

@@ -21,7 +21,7 @@ export const serverFactsSchema = z.object({
   diskFreeBytes: z.number().optional(),
   /** The highest ledger version that it knows. Servers without the field know only that of their release. */
   ledgerVersionMax: z.int().optional(),
-  /** Who is connected without TLS, where the addresses have it. Servers by their keys. */
+  /** The connections without TLS at addresses that have it. Servers are listed by key. */
   plain: z.object({ clients: z.int(), servers: z.array(z.string()).readonly() }).optional(),
   /** The web pages that clients run in. */
   origins: z.array(z.object({ origin: z.string(), connections: z.int() })).optional(),

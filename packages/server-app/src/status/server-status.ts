@@ -22,7 +22,7 @@ export interface ServerStatusParts {
   readonly clock: Pick<TriadClock, 'alarm'>;
 }
 
-/** The state of one server, which all its components read. Whoever changes something that {@link ServerStatus.view} follows from calls `changed`. */
+/** The observable state of one server. A component that changes an input of {@link ServerStatus.view} calls `changed`. */
 export class ServerStatus {
   /** Undefined until the server has joined its triad. */
   consensus: Pick<Consensus<unknown>, 'status' | 'readBarrier'> | undefined;
@@ -34,7 +34,7 @@ export class ServerStatus {
   failure: { readonly code: string; readonly message: string } | null = null;
   /** Peers have found another process with this server's identity, and no operator has named one yet. */
   hasDuplicate = false;
-  /** Set once it serves nobody any more. */
+  /** Set once the server has stopped serving. */
   ending: { readonly why: string; readonly isRestarting: boolean } | undefined;
   readonly #parts: ServerStatusParts;
   readonly #listeners: (() => void)[] = [];

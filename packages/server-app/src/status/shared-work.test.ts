@@ -2,7 +2,7 @@ import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { SharedWork } from './shared-work.ts';
 
-/** Work that takes 10 ms, at most every 100 ms; each run answers when it began. */
+/** Work that takes 10 ms, at most every 100 ms. Each run returns its start time. */
 function setUp() {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('a');

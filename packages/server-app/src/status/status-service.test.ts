@@ -89,7 +89,7 @@ it('is masked and written once, however many ask', async () => {
   const asked = Promise.all(Array.from({ length: 60_000 }, (_, i) => reports.reportText(i % 2 === 0)));
   await world.run({ forMs: 2 * statusLimits.everyMs });
   const texts = await asked;
-  // The one that began with the first question, and the one for all who came after that.
+  // One run for the first call, and one for all later calls.
   expect(made).toBe(2);
   expect(new Set(texts).size).toBe(1);
   expect(JSON.parse(texts[0]!)).toMatchObject({ quorum: true, inControl: 1 });

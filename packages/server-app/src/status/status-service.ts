@@ -199,7 +199,7 @@ export class StatusService {
     };
   }
 
-  /** Logs a difference once for each index, since nobody may look at the status. */
+  /** Logs a difference once for each index, in case the status is not watched. */
   #noteDifference(index: number): void {
     if (index === this.#toldDifference) return;
     this.#toldDifference = index;
