@@ -35,7 +35,8 @@ it('lends by the book, and through the loss of the server in control', { timeout
       ).toBe(true);
   }
 
-  // Borrowed, then the server that lent is killed: the next one counts it, takes it back, and its token holds with no server at all.
+  // Borrows a seat and kills the lending server. The next server counts the seat and takes it back. The token is valid
+  // without any server.
   const store = fileBorrowStore(join(triad.directory, 'laptop', 'compare.borrow'));
   const clientOf = () =>
     createClient({

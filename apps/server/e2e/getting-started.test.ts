@@ -9,7 +9,7 @@ import { TemporaryFolder } from '../src/testing/temporary-folder.ts';
 import { freeBasePort, until } from './triad-under-test.ts';
 
 const page = readFileSync(new URL('../../../docs/getting-started.md', import.meta.url), 'utf8');
-/** The block that the page calls so. */
+/** The code block with this name in the page. */
 const block = (name: string): string => new RegExp(`\`\`\`\\w+ ${name}\n(.*?)\`\`\``, 's').exec(page)?.[1] ?? '';
 
 it('docs/getting-started.md leads to three servers that grant seats', { timeout: 120_000 }, async () => {

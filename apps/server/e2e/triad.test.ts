@@ -69,7 +69,7 @@ it('holds 200 seats through kill -9, the loss of two servers and a restart of al
   });
   await Promise.all(last.map((grant) => grant.checkin()));
 
-  // It comes back, and control with it.
+  // It restarts, and control fails back.
   triad.startServer(1);
   await inControl(1);
   expect(new Set(await heldIds())).toEqual(ids);
@@ -77,7 +77,7 @@ it('holds 200 seats through kill -9, the loss of two servers and a restart of al
   expect(load.errors, 'no operation failed in all this').toEqual([]);
   expect(load.denials, 'no operation was denied in all this').toEqual([]);
 
-  // Two die: nothing new is granted, nothing is taken away.
+  // Two servers die: nothing is granted, and nothing is taken away.
   await load.stop();
   triad.killServer(2);
   triad.killServer(3);
@@ -98,7 +98,7 @@ it('holds 200 seats through kill -9, the loss of two servers and a restart of al
   await expect(hasty.checkout('compare')).rejects.toMatchObject({ code: 'NO_QUORUM' });
   expect(witness.grants.every((grant) => grant.holds)).toBe(true);
 
-  // One comes back: the quorum with it.
+  // One restarts, which restores the quorum.
   witness.forgetResumes();
   triad.startServer(2);
   await until('the quorum is back', async () => ((await triad.status()).quorum ? true : undefined));

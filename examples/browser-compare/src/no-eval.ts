@@ -1,5 +1,5 @@
 import { config } from 'zod';
 
-// The client checks messages with zod, which is faster where a page allows `eval`, and asks by trying. This page's policy forbids
-// it, and the browser would report the attempt. It has to be said before the client is imported.
+// The client checks messages with zod, which probes whether the page allows `eval`. This page's policy forbids it, and
+// the browser would report the probe. So it is turned off before the client is imported.
 config({ jitless: true });

@@ -13,13 +13,13 @@ const settings = (await (await fetch('settings.json')).json()) as { servers: str
 const client = createClient({
   ...settings,
   transports: [ws()],
-  // A browser knows neither its user nor its machine: a product says whom it has logged in.
+  // A browser knows neither its user nor its machine, so a product passes the user who has logged in.
   identity: { user: 'visitor', host: 'browser' },
   agent: 'browser-compare',
 });
 let grant: Grant | undefined;
 
-/** Adds a line to what the license client has told. */
+/** Adds a line to the page's log of license events. */
 function tell(event: string, words: string): void {
   const item = document.createElement('li');
   item.dataset['event'] = event;
@@ -30,7 +30,7 @@ function tell(event: string, words: string): void {
   show();
 }
 
-/** The product works exactly while the seat is its own. */
+/** The product is enabled only while it holds the seat. */
 function show(): void {
   const state = grant?.state ?? 'ended';
   element('state').dataset['state'] = state;
@@ -73,6 +73,6 @@ addEventListener('pagehide', () => void client.close());
 // A page that the browser has kept comes back with a client that is closed.
 addEventListener('pageshow', ({ persisted }) => persisted && location.reload());
 
-// To play with, in the console.
+// For experiments in the browser's console.
 Object.assign(globalThis, { client, seat: () => grant });
 show();

@@ -22,8 +22,8 @@ export interface CompareServiceOptions {
 }
 
 /**
- * The product: `POST /compare` takes a seat when the operation starts and gives it back when it ends.
- * 429 with the denial's facts where all seats are in use; 503 where no server is in control.
+ * The product. `POST /compare` holds a seat during the operation. It answers 429 with the denial's facts if all seats
+ * are in use, and 503 if no server is in control.
  */
 export function createCompareService({ client, feature }: CompareServiceOptions): Hono {
   const service = new Hono();

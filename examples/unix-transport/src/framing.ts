@@ -1,6 +1,6 @@
 /**
- * What a frame is. `end` says that its sender closes in order: a stream that ends without it was cut off. `broken` is never sent: it
- * stands for what is no frame.
+ * The kinds of frames. `end` announces an orderly close: a stream that ends without it was cut off. `broken` is never
+ * sent, and stands for invalid bytes.
  */
 export const kinds = { broken: 0, text: 1, binary: 2, end: 3 } as const;
 

@@ -6,7 +6,7 @@ const folder = join(import.meta.dirname, '..');
 
 /** Runs node here, on the built packages. */
 function node(...args: string[]): { readonly status: number | null; readonly output: string } {
-  // Where this test runs in a process of node's own runner, that one would speak to it in a language of theirs.
+  // Under `node --test`, the child would otherwise report in the runner's internal format.
   const { NODE_TEST_CONTEXT: _, NODE_OPTIONS: __, ...env } = process.env;
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: folder, env, encoding: 'utf8' });
   return { status, output: stdout + stderr };

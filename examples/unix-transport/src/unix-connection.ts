@@ -14,7 +14,7 @@ import { Decoder, encode, kinds } from './framing.ts';
 export interface UnixLimits {
   /** A frame's bytes, text as UTF-8. */
   readonly frameBytesMax: number;
-  /** `send` answers `false` while more is buffered. */
+  /** `send` returns `false` while more is buffered. */
   readonly highWaterBytes: number;
   /** `drained` resolves once no more is buffered. */
   readonly lowWaterBytes: number;
@@ -26,13 +26,13 @@ export interface UnixLimits {
 
 /** What a connection needs besides its socket. */
 export interface UnixConnectionParts {
-  /** Of the side that listens: the one that dials has none. */
+  /** The listener's address. The dialling side has none. */
   readonly address: string;
   readonly limits: UnixLimits;
   readonly runtime: Runtime;
 }
 
-/** One end of a Unix socket, as the contract wants it. */
+/** One end of a Unix socket as a `Connection`. */
 export class UnixConnection implements Connection {
   readonly remote: RemoteEnd;
   readonly #socket: Socket;
@@ -50,7 +50,7 @@ export class UnixConnection implements Connection {
     this.#socket = socket;
     this.#limits = limits;
     this.#runtime = runtime;
-    // A socket that fails closes as well: one word of it is enough.
+    // A socket that fails also closes, so only the close is handled.
     socket.on('error', () => {});
     socket.on('close', () => this.#finish('reset', `the connection to ${address} was cut off`));
   }
@@ -82,7 +82,7 @@ export class UnixConnection implements Connection {
   onFrame(receiver: (frame: Frame) => void): void {
     const isFirst = this.#receiver === undefined;
     this.#receiver = receiver;
-    // A socket that nobody listens to reads nothing: so the other side feels that this one is not ready.
+    // A socket without a listener reads nothing, so the other side gets backpressure.
     if (isFirst) this.#socket.on('data', (chunk) => this.#read(chunk));
   }
 
@@ -100,7 +100,7 @@ export class UnixConnection implements Connection {
     if (this.#isOver) return;
     this.#isClosing = true;
     this.#socket.end(encode(kinds.end));
-    // Whatever still comes is read and dropped, or the other side's end would never be seen.
+    // Further data is read and dropped. Otherwise the other side's end would never be seen.
     this.#socket.resume();
     const linger = this.#runtime.setTimer(this.#limits.lingerMsMax, () => this.abort(), { keepAlive: false });
     this.onClose(() => linger.cancel());
@@ -116,7 +116,7 @@ export class UnixConnection implements Connection {
     else queueMicrotask(() => listener(reason));
   }
 
-  /** The end, whoever wants it. Only the first counts, and this side's own wish comes before what it sets off. */
+  /** Ends the connection. Only the first cause counts, so a local close takes precedence over its effects. */
   #finish(kind: CloseKind, message: string): void {
     if (this.#reason !== undefined) return;
     const reason = this.#isClosing ? { kind: 'local' as const, message: 'closed by this side' } : { kind, message };

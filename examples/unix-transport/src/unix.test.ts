@@ -15,7 +15,7 @@ testTransport(
       seesOrderlyEnd: true,
       // An address is a path.
       hasPorts: false,
-      // Both ends are on one machine: neither is lost without a word, and a dial is answered at once.
+      // Both ends are on one machine, so no end goes unnoticed, and a dial is answered at once.
       canHalfOpen: false,
       seesRefusal: true,
       canHangDial: false,

@@ -4,7 +4,7 @@ import { createConnection, createServer, type Socket } from 'node:net';
 import { errorCode, errorMessage, LicError, type TransportFactory } from '@lic/interfaces';
 import { UnixConnection, type UnixLimits } from './unix-connection.ts';
 
-/** What {@link unix} takes. */
+/** Options of {@link unix}. */
 export interface UnixOptions extends Partial<UnixLimits> {
   /** Connections accepted at once, where `listen` names no other bound. */
   readonly connectionsMax?: number;
@@ -57,7 +57,8 @@ export function unix(options: UnixOptions = {}): TransportFactory {
       return {
         address,
         async close() {
-          // The path is free at once. Node would call back when the last connection has ended: they live on.
+          // The path is free at once. Node would call back only after the last connection has ended, but connections
+          // stay open.
           server.close();
         },
       };
@@ -85,7 +86,7 @@ async function connect(path: string, signal?: AbortSignal): Promise<Socket> {
   }
 }
 
-/** A process that was killed leaves the file of its socket behind. Where nobody listens there any more, it goes. */
+/** A killed process leaves its socket file behind. The file is removed if no process listens there. */
 async function removeAbandoned(path: string): Promise<void> {
   const isSocket = await stat(path).then(
     (found) => found.isSocket(),

@@ -39,7 +39,7 @@ export function queryText(query: Query): string {
   return pairs.length === 0 ? '' : `?${new URLSearchParams(pairs)}`;
 }
 
-/** Whether nobody can read along on the way to this address: it has TLS, or is on this machine. */
+/** Whether the connection to this address is confidential: it has TLS, or stays on this machine. */
 export function isPrivate(address: string): boolean {
   const { protocol, hostname } = new URL(address);
   return protocol === 'https:' || /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);

@@ -49,7 +49,7 @@ export class TriadConnection {
   readonly #options: ConnectionOptions;
   /** The first one is followed, or tried next. */
   #addresses: readonly string[];
-  /** Servers that have refused the token. They do not get it again, because they lock out who keeps guessing. */
+  /** Servers that have refused the token. It is not sent again, because they slow down repeated failures. */
   readonly #refusing = new Set<string>();
   #attempt: AbortController | undefined;
   #pause: Timer | undefined;

@@ -7,7 +7,7 @@ export function restoreTheme(): void {
   dataset['theme'] = kept.read() ?? 'system';
 }
 
-/** Switches between light and dark. Who switches back to what the system has, follows the system again. */
+/** Switches between light and dark. Switching back to the system's theme follows the system again. */
 export function switchTheme(): void {
   const other = matchMedia('(prefers-color-scheme: dark)').matches ? 'light' : 'dark';
   dataset['theme'] = dataset['theme'] === other ? 'system' : other;

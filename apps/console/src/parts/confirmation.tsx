@@ -15,7 +15,7 @@ export interface Action {
   readonly verb: string;
   readonly title: string;
   readonly effect: ComponentChildren;
-  /** Somebody loses something by it. */
+  /** It takes something away from a user. */
   readonly isHarmful?: boolean;
   /** A text that it needs. */
   readonly input?: { readonly label: string; readonly initial?: string; readonly isSecret?: boolean };
@@ -53,7 +53,7 @@ export function ActionButton({
   );
 }
 
-/** The open confirmation, and what came of the last one. */
+/** The open confirmation, and the outcome of the last one. */
 export function Confirmations() {
   useLayoutEffect(() => route.subscribe(dismiss), []);
   return (

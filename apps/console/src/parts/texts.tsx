@@ -4,7 +4,7 @@ import { connection } from '../page/connection.ts';
 import { linkTo } from '../page/route.ts';
 import { momentTexts } from '../text/times.ts';
 
-/** A name that somebody else chose. Its hidden characters are shown, and its direction does not affect the text around it. */
+/** An untrusted name. Its hidden characters are shown, and its direction does not affect the text around it. */
 export function Name({ text }: { readonly text: string }) {
   return <bdi>{plain(text)}</bdi>;
 }

@@ -6,7 +6,7 @@ import { openInBackground } from './background-page.ts';
 import { launchChromium, needsChromium } from './chromium.ts';
 import { type ServedPage, serveExamplePage } from './example-page.ts';
 
-// What the example page gives to its console.
+// The objects that the example page exposes for the browser's console.
 declare const client: Client;
 declare const seat: () => Grant | undefined;
 /** Set by {@link takeNap}. */
@@ -74,7 +74,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     await until('the seat is free', async () => ((await inUse('compare')) === 0 ? true : undefined), 20_000);
   });
 
-  /** What the page says where it can't take a seat. */
+  /** The page's message if it gets no seat. */
   const failureIn = async (page: Page): Promise<string> => {
     await page.getByRole('button', { name: 'Take a seat' }).click();
     return (await page.locator('[data-event=failed]').textContent()) ?? '';
@@ -89,7 +89,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
 
   it('says at once that it may dial no ws: address where it was loaded over https', async () => {
     const page = await browser.newPage();
-    // Nobody needs a certificate for a page that never leaves the browser.
+    // The page never leaves the browser, so it needs no certificate.
     await page.route('https://product.test/**', async (route) => {
       const { pathname } = new URL(route.request().url());
       const response = await fetch(served.url + pathname);
@@ -101,7 +101,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     await page.close();
   });
 
-  /** Takes a seat in a page, and notes there what its holder is told. */
+  /** Takes a seat in a page, and records the grant's events there. */
   const takeNap = async (page: Page, feature = 'nap'): Promise<void> => {
     await page.evaluate(async (wanted) => {
       const grant = await client.checkout(wanted);
@@ -154,7 +154,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     await page.close();
   });
 
-  // Both of these mostly wait, each with a browser of its own, so they do it at once.
+  // Both tests mostly wait, each with its own browser, so they run concurrently.
   it.concurrent('is told the end when it wakes after the servers have given its seat to others', async () => {
     const page = await openPage();
     await takeNap(page);

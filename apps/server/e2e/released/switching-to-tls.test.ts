@@ -28,7 +28,7 @@ async function restartWith(
 
 const withTls = (address: string): string => address.replace(/^tcp:/, 'tls:').replace(/^ws:/, 'wss:');
 
-/** Who is connected without TLS, by the report: clients in all, and servers by name. */
+/** The connections without TLS in the report: the number of clients, and the servers by name. */
 async function plainIn(triad: TriadUnderTest) {
   const plain = (await triad.status()).servers.flatMap((server) => server.plain ?? []);
   const servers = [...new Set(plain.flatMap((one) => one.servers))].sort();

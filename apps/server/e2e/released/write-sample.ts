@@ -107,7 +107,7 @@ export async function writeSample({ lic, library }: Version, folder: string): Pr
   await triad.cutPower();
   giveUp.abort();
   await waiting;
-  // What servers log is read by people, not by servers.
+  // Servers never read their own logs, so the sample has none.
   const filter = (path: string): boolean => !path.endsWith('.log');
   await cp(triad.triadPath, join(folder, 'triad'), { recursive: true, filter });
   await packLogs(folder);

@@ -5,7 +5,7 @@ import { Agent, jobsMax, stopWaitMs } from './agent.ts';
 import { idleClientsMax } from './clients.ts';
 import type { Job } from './job.ts';
 
-/** An agent on virtual time, before a pool with so many seats. */
+/** An agent on virtual time, with a fake pool of this many seats. */
 class Farm {
   readonly world: VirtualWorld = createVirtualWorld({ seed: 1 });
   readonly pool: FakePool;
@@ -16,7 +16,7 @@ class Farm {
     this.agent = new Agent({ runtime: this.world.runtime('agent'), keepMs, clientFor: () => this.pool.client() });
   }
 
-  /** A job that asks, with all that it is told. */
+  /** A job that requests seats, with the lines that it receives. */
   async job(request: object = {}): Promise<FakeJob> {
     const job = new FakeJob(this.agent);
     job.ask({ v: 1, t: 'checkout', features: ['compare'], ...request });

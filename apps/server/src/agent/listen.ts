@@ -54,7 +54,7 @@ function serve(agent: Agent, socket: Socket): void {
   socket.on('error', () => {});
 }
 
-/** Whoever can write to the folder can replace the socket. */
+/** Any user who can write to the folder could replace the socket. */
 async function makeSafeFolder(folder: string): Promise<void> {
   await makeFolder(folder);
   const { uid, mode } = await stat(folder);

@@ -27,7 +27,7 @@ it('writes terms that can be signed once the key is filled in, and loaded togeth
   for (const name of ['terms', 'terms-2']) {
     const sign = () =>
       lic('sign', folder.at(`${name}.json`), '-k', folder.at('vendor', 'vendor.key'), '-o', folder.at(name));
-    // A license nobody could serve is not signed: the refusal names the field.
+    // Terms that no server could serve are not signed. The refusal names the field.
     expect(await sign()).toMatchObject({ code: 1, stderr: expect.stringContaining('servers[0].key') });
     const terms = JSON.parse(await readFile(folder.at(`${name}.json`), 'utf8')) as Terms;
     const servers = terms.servers.map((server) => ({ ...server, key: identity.key }));

@@ -33,7 +33,7 @@ it('names the first record that is wrong, with its file and line, and ends with 
   expect(code).toBe(1);
   expect(stdout).toContain(`${folder.at(files[1] ?? '')}, line ${line}\n`);
   expect(stdout).toContain('(CHANGED)');
-  // What can still be told is told.
+  // The valid records are still reported.
   const report = await lic('report', folder.path);
   expect(report).toMatchObject({ code: 1, stderr: expect.stringContaining('(CHANGED)') });
   expect(report.stdout).toContain('compare');

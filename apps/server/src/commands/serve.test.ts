@@ -77,7 +77,7 @@ it('reads token, certificate and log level anew on SIGHUP, and goes on', { timeo
   server.signal('SIGHUP');
   await server.line('nothing has changed');
   expect(await server.stop('SIGTERM')).toBe(0);
-  // Of the level info, which is not logged any more.
+  // This line has the level info, which is no longer logged.
   expect(server.lines.some((line) => line.includes('"stopped"'))).toBe(false);
 });
 
@@ -90,7 +90,7 @@ it('says first and last why it could not start, and exits with 2', { timeout }, 
   expect(missing.lines.join('\n')).toMatch(
     /^lic: .*\n {2}license: .*a\.lic.*there is no such file\. \(CONFIG_INVALID\)$/,
   );
-  // There mkdir with all folders above never ends.
+  // A recursive mkdir never returns there.
   await configure('info', { data: process.platform === 'linux' ? '/proc/nowhere/data' : folder.at('a.txt', 'data') });
   await writeFile(folder.at('a.txt'), '');
   const nowhere = new LicProcess('serve', '-c', folder.at('lic.json'));

@@ -151,7 +151,7 @@ function poolRow(pool: StatusReport['pools'][number], report: StatusReport): rea
   ];
 }
 
-/** Who is connected to a server without TLS while it is switched to it, and from which web pages. */
+/** Prints the connections without TLS while servers are being switched to it, and the web pages of clients. */
 function connectionTexts({ name, plain: open, origins = [] }: StatusReport['servers'][number]): readonly string[] {
   const pages = origins.map(({ origin, connections }) => `${plain(origin)} (${connections})`);
   return [

@@ -7,7 +7,7 @@ import { isAlive, LicProcess } from '../testing/lic-process.ts';
 import { lic } from '../testing/printed.ts';
 import { TemporaryFolder } from '../testing/temporary-folder.ts';
 
-// Each test goes on from where the one before left the triad: three processes are dear.
+// The tests share one triad and run in order, because starting three processes is slow.
 
 const basePort = 29_511;
 const names = ['primary', 'secondary-1', 'secondary-2'];
@@ -69,7 +69,7 @@ async function json(...args: readonly string[]): Promise<{ readonly code: number
   return { code, answer: JSON.parse(stdout) };
 }
 
-/** Turns one bit over in the middle of what a log's first segment holds. */
+/** Flips one bit in the middle of the first segment's data. */
 async function flipBit(directory: string): Promise<{ readonly file: string; readonly offset: number }> {
   const [file = ''] = (await readdir(directory)).filter((name) => name.endsWith('.seg')).sort();
   const bytes = await readFile(join(directory, file));
@@ -306,7 +306,7 @@ it('refills a server whose log has a wrong bit, in its process, at an operatorâ€
   expect(offset - Number(from)).toBeGreaterThanOrEqual(0);
   expect(await json('recover', 'primary')).toMatchObject({ code: 2, answer: { ok: false, code: 'NOT_CONFIRMED' } });
   expect(await json('recover', 'primary', '--yes')).toMatchObject({ code: 1, answer: { code: 'RECOVER_NOT_NEEDED' } });
-  // Nobody says which: only one is in trouble.
+  // No server is named, because only one needs a repair.
   expect(await json('repair')).toMatchObject({ code: 0, answer: { ok: true, server: 'primary', repair: 'refill' } });
   await inControl(1);
   const [mended] = (await status()).servers;

@@ -66,7 +66,7 @@ it.skipIf(whyNoOpenssl !== '')(`the script in docs/licensing.md signs${whyNoOpen
   expect(await inspect()).toMatchObject({ code: 0 });
 });
 
-/** A terminal at which somebody types a line whenever a question stands there. */
+/** A fake terminal that types a line for each prompt. */
 function terminal(...lines: readonly string[]) {
   const keyboard = Object.assign(new PassThrough(), { isTTY: true });
   const typing = [...lines];

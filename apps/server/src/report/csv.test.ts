@@ -13,7 +13,7 @@ const denied: UnchainedRecord = {
   host: 'ws7',
 };
 
-/** What a reader of RFC 4180 makes of a line. */
+/** Parses a line by RFC 4180. */
 const cellsOf = (line: string): readonly string[] =>
   [...line.matchAll(/(?:"((?:[^"]|"")*)"|([^",\r\n]*))(?:,|\r\n$)/g)].map(([, quoted, bare]) =>
     quoted === undefined ? (bare ?? '') : quoted.replaceAll('""', '"'),

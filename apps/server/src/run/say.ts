@@ -8,6 +8,6 @@ export function say(text: string): void {
   try {
     writeSync(2, `lic: ${text}\n`);
   } catch {
-    // Nobody reads it, and the program continues.
+    // The reader is gone, and the program continues.
   }
 }

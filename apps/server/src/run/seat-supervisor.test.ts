@@ -6,7 +6,7 @@ import type { SeatRequest } from '../seats/seat-options.ts';
 import { FakePool } from '../testing/fake-pool.ts';
 import { SeatSupervisor } from './seat-supervisor.ts';
 
-/** A program under its seat, before a pool with so many. */
+/** A supervised program, with a fake pool of this many seats. */
 async function keep(seats: number, options: { readonly offlineMs?: number } = {}) {
   const world = createVirtualWorld({ seed: 1 });
   const pool = new FakePool(seats);

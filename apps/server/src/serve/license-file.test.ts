@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { TemporaryFolder } from '../testing/temporary-folder.ts';
 import { licenseFiles } from './license-file.ts';
 
-/** A license that can be read; nobody looks at its signature here. */
+/** A license that can be parsed. Its signature is not checked here. */
 const license = (id: string, count: number, supersedes: readonly string[] = []) =>
   JSON.stringify({
     lic: 1,

@@ -6,12 +6,12 @@ import type { ServerConfig } from '../config/server-config.ts';
 import type { LiveSettings } from './live-settings.ts';
 
 const dayMs = 86_400_000;
-/** An administrator is told of the end of his certificate so long before, ms. */
+/** How long before a certificate expires the administrator is warned, ms. */
 const expiryNoticeMs = 30 * dayMs;
 /** The interval at which the log is told of what has become due, ms. */
 const lookMs = dayMs / 24;
 
-/** What an administrator has to know of how his server listens: without TLS, or with a certificate that ends soon. */
+/** Notices on how the server listens: without TLS, or with a certificate that expires soon. */
 export class ListeningNotices {
   readonly #runtime: Runtime;
   readonly #config: Pick<ServerConfig, 'listen' | 'plain'>;

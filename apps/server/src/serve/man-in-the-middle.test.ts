@@ -12,7 +12,7 @@ import { prepareTriadFolder } from '../triad/triad-folder.ts';
 import { composeServer } from './serve.ts';
 
 const names = ['primary', 'secondary-1', 'secondary-2'];
-/** All that a test has begun; what came last ends first. */
+/** Resources of the test, disposed of in reverse order. */
 class Fixture implements AsyncDisposable {
   readonly #kept: AsyncDisposable[] = [];
 
@@ -39,7 +39,7 @@ it('a man in the middle who opens TLS and relays everything is caught by clients
   await using fixture = new Fixture();
   const men = await Promise.all(names.map(async () => fixture.keep(await ManInTheMiddle.stand(certificate))));
 
-  // Three servers with certificates that they made themselves. All who dial them, dial him.
+  // Three servers with self-signed certificates, each behind a proxy.
   const triad = await prepareTriadFolder({
     directory: folder.at('triad'),
     terms: folder.at('terms.json'),
@@ -67,7 +67,7 @@ it('a man in the middle who opens TLS and relays everything is caught by clients
       createClient({ servers: addresses, transports, vendorKey, identity: { user: 'ann', host: 'desk-1' } }),
     );
 
-  // As long as he only passes TLS on he is a wire.
+  // While the proxy only forwards TLS, everything works.
   const grant = await newClient().checkout('compare');
 
   for (const man of men) {

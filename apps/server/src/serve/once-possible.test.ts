@@ -15,7 +15,7 @@ function reading(code: string, times: number) {
   return () => usable('identity', 'key.pem', 'a key file', read());
 }
 
-/** Time goes by at once. */
+/** Timers fire at once. */
 const runtime = {
   setTimer(_delayMs: number, callback: () => void) {
     queueMicrotask(callback);

@@ -15,7 +15,10 @@ const stranger = 'https://elsewhere.example.com';
 
 type Answer = Readonly<Record<string, unknown>>;
 
-/** A page of that origin, or a program without one: with what the server has sent first, and its answer to each request. */
+/**
+ * Connects as a page of that origin, or as a program. Returns the server's first message and its answer to each
+ * request.
+ */
 async function open(address: string, origin?: string) {
   const socket = new WebSocket(address, origin === undefined ? {} : { origin });
   const received: Answer[] = [];

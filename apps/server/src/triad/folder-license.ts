@@ -42,7 +42,7 @@ export interface LicenseChoice {
   readonly directory: string;
   readonly terms?: string;
   readonly license?: readonly string[];
-  /** Who signed `license`: a key or its file. */
+  /** The vendor key that signed `license`, or its file. */
   readonly vendorKey?: string;
   /** The default address of a server, for a license that is signed here. */
   readonly addressOf: (rank: number) => string;

@@ -91,7 +91,7 @@ const denialColumns: readonly Column<RowOf<'denials'>>[] = [
   },
 ];
 
-/** Who holds, waits, and was denied: all of them, those of one feature, or those that a search finds. */
+/** Lists holders, queued checkouts and denials: all, those of one feature, or those that a search finds. */
 export function HolderLists({ feature, q }: { readonly feature?: string; readonly q?: string }) {
   const query = { feature, q };
   const nobody = (does: string) => (q ? 'Nothing was found.' : `Nobody ${does}.`);

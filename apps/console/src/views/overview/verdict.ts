@@ -10,7 +10,7 @@ export interface Verdict {
 
 export type Health = Pick<StatusEvent, 'quorum' | 'degraded' | 'open' | 'noticeDetails'>;
 
-/** The answer to "Is all well?". It is good only if the report is current and nothing needs anybody. */
+/** The overall state. It is good only if the report is current and has no notice that needs action. */
 export function verdictOn({ quorum, degraded, open, noticeDetails = [] }: Health, isCurrent: boolean): Verdict {
   if (!isCurrent) return { tone: 'critical', title: 'No connection', text: 'The state of the servers is unknown.' };
   if (!quorum)

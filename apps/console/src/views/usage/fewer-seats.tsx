@@ -9,7 +9,7 @@ import { Loaded } from '../../parts/loaded.tsx';
 import { countText } from '../../text/numbers.ts';
 import { durationText } from '../../text/times.ts';
 
-/** Who would have waited with fewer than `seats`; at first with a tenth fewer. `pool` is its key. */
+/** The users who would have waited with only `seats`, by default a tenth fewer. `pool` is the pool's key. */
 export function FewerSeats({
   query,
   pool,

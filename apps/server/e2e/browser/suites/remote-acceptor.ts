@@ -40,8 +40,8 @@ class RemoteConnection implements Connection {
   }
 
   /**
-   * The other process says how it ended. Who closes both sides at once does so here before either end is known: the order to close may still come
-   * there behind the other side's own close, which has a connection to itself.
+   * The other process reports how the connection ended. If a test closes both sides at once, the order to close may
+   * arrive after the other side's own close, which travels on another connection.
    */
   end(reason: CloseReason): void {
     const isAtOnce = this.#isClosed && reason.kind === 'orderly';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { importLicense } from './import-license.ts';
 
-/** What lines come to: terms and notes. They are of the vendor `acmed`. */
+/** Imports lines of the vendor `acmed`, and returns terms and notes. */
 const imported = (...lines: readonly string[]) => {
   const result = importLicense(lines.join('\n'));
   if (result === undefined) throw new Error('Not a license file of FlexNet');
@@ -269,7 +269,7 @@ describe('lines', () => {
     expect(importLicense(lines.join(end))?.terms.features).toMatchObject([{ name: 'f', count: 5 }]);
   });
 
-  // Each goes on with the line that supersedes the first: where that is lost, seats are sold twice.
+  // Each case continues with a superseding line. If that line were lost, seats would count twice.
   it.each([
     ['doubled carriage returns', '\r\r\n', ['2.0 permanent 7 \\', '  SUPERSEDE ISSUED=1-jan-2021 SIGN=0']],
     ['an empty line behind a backslash', '\n', ['2.0 permanent 7 \\', '', '  SUPERSEDE ISSUED=1-jan-2021 SIGN=0']],
@@ -440,7 +440,7 @@ it('takes any text: nothing is thrown, and what comes of it can be signed once k
 });
 
 it('accounts for each line: it is in the terms, or in a note', () => {
-  // Each line sells a feature of its own, and some are spoilt: whatever is not in the terms has to be in a note.
+  // Each line licenses its own feature, and some are corrupted. Every line must be in the terms or in a note.
   const line = fc.tuple(fc.array(word, { maxLength: 3 }), fc.boolean());
   fc.assert(
     fc.property(fc.array(line, { maxLength: 8 }), (lines) => {

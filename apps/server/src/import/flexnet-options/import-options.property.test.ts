@@ -79,13 +79,13 @@ const access = fc.oneof(
   joined(fc.constantFrom('INCLUDEALL', 'EXCLUDEALL'), somebody),
 );
 
-/** Whether a line's `TYPE name` is for them, by FlexNet's rules. */
+/** Whether a line's `TYPE name` matches the client, by FlexNet's rules. */
 function isFor(type: string, name: string, user: string, host: string): boolean {
   const members = groupLines.find((group) => group.startsWith(`${type} ${name} `))?.split(' ') ?? [name];
   return members.includes(type.startsWith('HOST') ? host : user);
 }
 
-/** Whether the lines let somebody use a feature: who is excluded may not, and where there is a list, only who is on it. */
+/** Whether the lines allow a client to use a feature: it is not excluded, and it is on the include list if there is one. */
 function isLetByFlexnet(lines: readonly string[], feature: string, user: string, host: string): boolean {
   const own = lines
     .map((one) => one.replace('ALL ', ` ${feature} `).split(' '))

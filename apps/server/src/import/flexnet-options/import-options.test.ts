@@ -42,7 +42,7 @@ describe('a line', () => {
     [['GROUP g ann bob', 'MAX 3 cad GROUP g'], ['cad: max group g 3']],
     [['MAX 3 cad USER ann', 'MAX 2 cad USER ann'], ['cad: max user ann 2'], ['2 MAX']],
     [['MAX 0 cad USER ann'], ['cad: exclude user ann'], ['1 MAX']],
-    // The first line that is for somebody counts.
+    // The first matching line counts.
     [
       ['MAX 3 cad USER ann', 'MAX 1 cad USER ALL_USERS'],
       ['cad: max user ann 3', 'cad: max user * 1'],
@@ -77,7 +77,7 @@ describe('a line', () => {
     [['EXCLUDE cad USER an*'], [], ['1 EXCLUDE']],
     [['EXCLUDE cad TEAM ann'], [], ['1 EXCLUDE']],
     [['EXCLUDE cad GROUP nobody'], [], ['1 EXCLUDE']],
-    // Lists: deny beats allow, and who is on that of all features is on that of each.
+    // Lists: deny beats allow, and the list for all features extends each feature's own.
     [
       ['INCLUDE cad USER ann', 'EXCLUDE cad USER ann'],
       ['cad: exclude user ann', 'cad: include address 0.0.0.0'],
