@@ -49,7 +49,7 @@ describe('a client that borrows', () => {
     const client = clientOf(served);
     const borrowed = await served.run(client.borrow('compare', { store, for: hourMs, count: 2 }));
     expect(borrowed).toMatchObject({ feature: 'compare', version: '12.0', count: 2, user: 'ann', host });
-    // By the servers' time, a moment of which goes by until it is decided.
+    // Measured in license time, which advances a little until the borrow is decided.
     expect(borrowed.untilMs - borrowed.sinceMs).toBeGreaterThan(hourMs - 1000);
     await served.run(client.close());
     expect(served.triad.ledger.summary().sessions).toBe(0);
@@ -57,7 +57,7 @@ describe('a client that borrows', () => {
     expect([open.holds, seatsOf(served)]).toEqual([true, 2]);
     const later = clientOf(served);
     await served.run(later.returnBorrow(store));
-    // What was open here is over before the servers hear of it.
+    // The local borrow ends before the servers are told.
     expect([open.holds, open.signal.aborted, seatsOf(served), store.text]).toEqual([false, true, 0, undefined]);
     await open.close();
     expect(store.text).toBeUndefined();
@@ -129,7 +129,7 @@ describe('a client that borrows', () => {
     await served.world.run({ until: () => (served.triad.received.get('return') ?? 0) > 0, forMs: 5_000 });
     await served.world.run({ forMs: 100 });
     expect(seatsOf(served)).toBe(0);
-    // The same store, the same client: not the id that is on its way back.
+    // The same store and client, but a new id: the old one is being returned.
     expect(await served.run(client.borrow('compare', { store, for: hourMs }))).toMatchObject({ count: 1 });
     expect(seatsOf(served)).toBe(1);
   });
@@ -226,7 +226,7 @@ describe('a client that borrows', () => {
   test('never costs a second seat, whatever crashes on the way', { timeout: 60_000 }, async () => {
     const step = fc.record({
       what: fc.constantFrom('borrow' as const, 'other' as const, 'return' as const),
-      /** The process dies at the so-manieth change of its store. */
+      /** The process dies at the nth change of its store. */
       crashAt: fc.option(fc.nat(3), { nil: undefined }),
       /** Control moves, and what was not answered yet is committed or lost. */
       movesAfterMs: fc.option(fc.nat(20), { nil: undefined }),

@@ -96,7 +96,7 @@ export class Borrowing {
   /** Makes room for another borrow. An earlier request without an answer is returned first, whatever its outcome. */
   async #empty(store: BorrowStore): Promise<void> {
     const kept = await loadBorrow(store).catch((error: unknown) => {
-      // Nobody can use a damaged borrow.
+      // A damaged borrow can't be used, so it may be replaced.
       if (isLicError(error, 'BORROW_INVALID')) return undefined;
       throw error;
     });

@@ -301,7 +301,7 @@ describe('the process', () => {
     expect(connections.at(-1)).toBe(true);
     await served.world.run({ forMs: 5_000 });
     expect(timers).not.toContain(false);
-    // Whoever takes the next seat right away is not let go in between.
+    // A checkout that follows at once keeps the process alive in between.
     const next = await served.run(grant.checkin().then(() => client.checkout('compare')));
     await served.world.run({ forMs: 1 });
     expect(connections).not.toContain(false);

@@ -104,7 +104,7 @@ describe('a client that consumes', () => {
           );
           told += used?.count ?? 0;
         }
-        // What was given up goes back in the background.
+        // Aborted units are returned in the background.
         await world.run({ forMs: 30_000 });
         expect(usedOf(served)).toBe(told);
       }),

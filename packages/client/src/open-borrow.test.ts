@@ -19,7 +19,7 @@ const license = await signLicense({
   issuedAt: '2026-01-01T00:00:00Z',
 });
 
-/** A store in memory that counts what it is asked. */
+/** A store in memory that counts its calls. */
 function memoryStore(): BorrowStore & { text: string | undefined } {
   const store = {
     text: undefined as string | undefined,
@@ -59,7 +59,7 @@ async function borrowed() {
   );
   await keepBorrow(store, { token, markMs: sinceMs });
   const open = (host = 'laptop') => openBorrow({ store, vendorKey: vendor.publicKey, host, runtime });
-  /** Time goes on, whether or not anything happens. */
+  /** Advances time. */
   const pass = async (ms: number): Promise<void> => {
     let isOver = false;
     world.schedule(ms, () => {

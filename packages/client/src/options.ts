@@ -15,7 +15,7 @@ export type TrustOptions =
    */
   | { readonly insecure: true; readonly vendorKey?: undefined };
 
-/** Who uses the seats. The servers don't verify it: policy rules on these fields trust the client. */
+/** The user of the seats. The servers don't verify it: policy rules on these fields trust the client. */
 export interface Identity {
   readonly user: string;
   readonly host: string;

@@ -38,7 +38,7 @@ test('the example type-checks and runs', async () => {
   expect(compared).toEqual(['left', 'right', 'false', '1 held']);
   expect(served.triad.ledger.summary()).toMatchObject({ grants: 0, sessions: 0 });
 
-  // What stands in the README stands here, line by line, but for addresses and key.
+  // The README's example, line by line, with other addresses and another key.
   const lines = (text: string): string[] => text.split('\n').map((line) => line.trim());
   const here = lines(readFileSync(new URL(import.meta.url), 'utf8'));
   const example = lines(/```ts\n(.*?)```/s.exec(readme)?.[1] ?? 'no example');

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { httpApi } from './http-api.ts';
 import { httpLimits } from './limits.ts';
 
-// What needs clients on other machines, or virtual time. The tests of `lic serve` ask a real server.
+// Tests that need remote addresses or virtual time. The tests of `lic serve` use a real server.
 
 const reportWith = (...inUse: number[]): StatusReport => ({
   ...{ quorum: true, stale: false, degraded: false, inControl: 1, term: 1, open: true, sessions: 0, grantsCut: false },

@@ -70,7 +70,7 @@ const reasonCharsMax = 500;
 
 const adminOpening = /^\{"t":"admin","id":(\d{1,15}),(?:"token":"([^"\\]{1,128})"|"proof":\{"key":"([^"\\]{1,128})")/;
 
-/** Who has sent a long message: by the secret itself, or by the public key that it will be checked with. */
+/** The sender of a long message: the secret itself, or the public key that verifies the message. */
 export type LongSender = { readonly id: number } & ({ readonly token: string } | { readonly key: string });
 
 /**

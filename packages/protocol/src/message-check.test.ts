@@ -12,7 +12,7 @@ const lines = readdirSync(folder)
   .flatMap((name) => readFileSync(new URL(name, folder), 'utf8').trim().split('\n'))
   .map((line) => JSON.parse(line) as { readonly client?: object; readonly server?: object });
 
-/** Sets one field somewhere within a message, known or not, to anything, or takes it away. */
+/** Sets one known or unknown field of a message to a random value, or removes it. */
 function spoil(message: object, at: number, value: unknown): object {
   const copy = structuredClone(message);
   const objects: object[] = [copy];

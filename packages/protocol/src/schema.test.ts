@@ -14,7 +14,7 @@ describe('the published JSON Schemas are those of the code', () => {
     ['server-message', serverMessageSchema],
   ] as const)('%s.json', (name, schema) => {
     const file = new URL(`../schema/${name}.json`, import.meta.url);
-    // As input: what a server adds one day is no error.
+    // As input, so that fields which later servers add are no error.
     const published = {
       $id: `urn:lic:protocol:${protocolVersions.max}:${name}`,
       ...z.toJSONSchema(schema, { io: 'input' }),

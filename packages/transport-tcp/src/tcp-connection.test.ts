@@ -7,7 +7,7 @@ import type { TcpOptions } from './index.ts';
 import { tcp } from './tcp.ts';
 
 interface RawPair {
-  /** What a stranger holds. */
+  /** The other end, as a plain socket. */
   readonly raw: Socket;
   readonly connection: Connection;
   readonly frames: Frame[];
@@ -161,7 +161,7 @@ it('reads nothing while it is told not to, and all of it afterwards', () =>
       heard = text;
     });
     raw.write(frame(1, 'held back'));
-    // What was sent later on another connection has arrived by then.
+    // A frame that was sent later on another connection has arrived by then.
     await rawPair({}, async (other) => {
       const next = hears(other.connection);
       other.raw.write(frame(1, 'read'));

@@ -62,7 +62,7 @@ for (const { name, scheme, wrap } of [
             async silentAddress() {
               const server = scheme === 'tcp' ? createServer() : createTlsServer(tls.listen);
               servers.push(server);
-              // It reads all and says nothing.
+              // It reads everything and never answers.
               server.on(scheme === 'tcp' ? 'connection' : 'secureConnection', (socket: Socket) => {
                 sockets.push(socket.resume().on('error', () => {}));
               });
@@ -99,7 +99,7 @@ describe('tls', () => {
     stranger.on('error', () => {});
     const connection = await next;
     connection.onFrame(() => {});
-    // Whether close_notify comes with it Node does not tell: a FIN alone anybody on the way could send.
+    // Node does not report close_notify, and any device on the way could send a bare FIN.
     stranger.end();
     const kind = await new Promise((resolve) => connection.onClose((reason) => resolve(reason.kind)));
     expect(kind).toBe('reset');
@@ -175,7 +175,7 @@ describe('tls', () => {
       expect(accepted.at(-1)?.remote.address.split(':')[0]).toBe(address.split(':')[0]);
       expect(accepted.at(-1)?.certificateSha256 !== undefined).toBe(address === listener.address);
     }
-    // Who says nothing has the last place until it is dropped.
+    // A silent connection takes the last place until it is dropped.
     const silent = connectTcp(Number(listener.address.split(':').at(-1)), '127.0.0.1').on('error', () => {});
     const end = once(silent.resume(), 'close');
     await once(silent, 'connect');

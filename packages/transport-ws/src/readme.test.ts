@@ -27,7 +27,7 @@ describe('README', () => {
     await vi.waitFor(() => expect(console.log).toHaveBeenCalledTimes(2));
     expect(console.log.mock.calls).toEqual([['hello'], ['local', 'closed by this side']]);
     await listener.close();
-    // What stands in the README stands here, line by line.
+    // The README's example, line by line.
     const lines = (text: string): string[] => text.split('\n').map((line) => line.trim());
     const here = lines(readFileSync(new URL(import.meta.url), 'utf8'));
     const example = lines(/```ts\n(.*?)```/s.exec(readme)?.[1] ?? 'no example');

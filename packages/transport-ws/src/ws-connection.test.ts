@@ -16,7 +16,7 @@ import { ws } from './node/ws.ts';
 import type { WsOptions } from './node.ts';
 
 interface StrangerPair {
-  /** What any other WebSocket client holds. */
+  /** The other end, as a plain WebSocket client. */
   readonly stranger: WebSocket;
   readonly connection: Connection;
   readonly frames: Frame[];
@@ -56,7 +56,7 @@ function withStranger(options: WsOptions, body: (pair: StrangerPair) => Promise<
   });
 }
 
-/** The socket under a WebSocket of ws, which has no name for it in public. */
+/** The socket under a WebSocket, which ws does not expose. */
 function socketOf(webSocket: WebSocket): Socket {
   return (webSocket as unknown as { _socket: Socket })._socket;
 }
@@ -183,7 +183,7 @@ it('reads nothing while it is told not to, and all of it afterwards', () =>
       heard = text;
     });
     stranger.send('held back');
-    // What was sent later on another connection has arrived by then.
+    // A frame that was sent later on another connection has arrived by then.
     await withStranger({}, async (other) => {
       const next = hears(other.connection);
       other.stranger.send('read');

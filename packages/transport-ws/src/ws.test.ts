@@ -53,7 +53,7 @@ for (const { name, scheme, wrap } of [
             async silentAddress() {
               const server = scheme === 'ws' ? createHttpServer() : createHttpsServer(tls.listen);
               servers.push(server);
-              // It reads all and says nothing, not even pong.
+              // It reads everything and never answers, not even a ping.
               new WebSocketServer({ server, autoPong: false }).on('connection', (webSocket) =>
                 webSockets.push(webSocket),
               );

@@ -127,7 +127,7 @@ function takeAnswer(
         conversation.questions.tell({ t: 'return', borrow: request.body.borrow }, clocks.monotonicMs);
       break;
     case 'consumed':
-      // Nobody waits for these units: give them back.
+      // The call was aborted, so the units are given back.
       if (request?.body.t === 'consume' && !checkouts.consumed(request, request.body.consumption, message.consumption))
         conversation.questions.tell({ t: 'return', borrow: request.body.consumption }, clocks.monotonicMs);
       break;

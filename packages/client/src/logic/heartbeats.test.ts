@@ -18,7 +18,10 @@ class Crowd {
     this.members = sentMs.map((ms) => ({ heartbeats: new Heartbeats(() => undefined), sentMs: ms, number: 0 }));
   }
 
-  /** Each sends its next one, which the server answers at the end of the round. Gives when those after them are due. */
+  /**
+   * Each client sends its next heartbeat, which is answered at the end of the round. Returns when the following ones
+   * are due.
+   */
   beat(): number[] {
     return this.members.map((member) => {
       const { heartbeats, sentMs } = member;

@@ -7,7 +7,7 @@ function serving(): { world: LogicWorld; client: LogicClient } {
   return { world, client: world.client() };
 }
 
-/** What each heartbeat said of idle grants. */
+/** The idle times in each heartbeat. */
 const idleTold = (client: LogicClient): unknown[] =>
   client.sent.filter(({ message }) => message.t === 'heartbeat').map(({ message }) => message.idle);
 

@@ -137,7 +137,7 @@ describe('a lease', () => {
   test('is computed from the clocks when asked, not by a timer', () => {
     const { world, client } = serving();
     const grant = client.hold();
-    // The process stands still: nothing is stepped, yet the answer is right.
+    // The logic gets no step, as in a paused process, but `holds` follows the clocks.
     world.nowMs += leaseMs;
     expect([client.holds(grant), client.stateOf(grant)]).toEqual([false, 'lost']);
   });

@@ -60,7 +60,7 @@ test('of two stand-bys the nearer one relays, and one that is drained or has an 
 test('the next search begins where a server was nearest', () => {
   const { world, client } = reached(1, [30, 30, 2]);
   client.hold();
-  // Its server dies while nobody else is in control: all are found.
+  // Its server dies while no other is in control, so all servers are dialled.
   world.triad.kill(1);
   world.run(2_000);
   world.triad.giveControl(2);

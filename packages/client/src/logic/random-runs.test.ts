@@ -8,7 +8,7 @@ const leaseMs = 4_000;
 const runs = Number(process.env.LIC_CLIENT_RUNS ?? 60);
 const firstSeed = Number(process.env.LIC_CLIENT_SEED ?? 1);
 
-/** One random life of some clients and their triad; what must always hold is checked after every event. */
+/** One random run of some clients and their triad. The invariants are checked after every event. */
 export class RandomRun {
   readonly world: LogicWorld;
   readonly #calls = new Map<LogicClient, CallId[]>();
@@ -204,7 +204,7 @@ export class RandomRun {
     }
   }
 
-  /** Nothing is left behind at the servers, and nobody holds what the servers don't know. */
+  /** The servers hold nothing more, and no client holds a grant that they don't know. */
   #checkEmpty(): void {
     const context = `seed ${this.#seed}`;
     expect([...this.world.triad.ledger.grants()], context).toEqual([]);
@@ -217,7 +217,7 @@ export class RandomRun {
   }
 }
 
-/** What a grant's holder may be told, in which order. */
+/** The allowed order of a grant's events. */
 function checkEvents(events: readonly GrantEvent[], isEnded: boolean, context: string): void {
   // A grant may be given while the clocks part, or while a resume is under way.
   let state = 'new' as 'new' | 'holding' | 'reconnecting' | 'lost' | 'ended';

@@ -99,7 +99,7 @@ describe('exactly once', () => {
       expect(Math.max(...pauses)).toBeLessThan(3_100);
     }
     expect(new Set(asked.map((times) => times[1])).size).toBe(clients.length);
-    // It is not forgotten: what it waited with is over with the first answer.
+    // The first answer ends the wait.
     world.triad.refuseWith = null;
     world.run(3_100);
     expect(clients.map((client) => client.heldSeats())).toEqual([2, 2, 2, 2]);
@@ -227,7 +227,7 @@ describe('exactly once', () => {
     world.run(100);
     refuse(beats()[0]!);
     expect(grant.holding.end).toBe(null);
-    // What is said of one that is awaited counts; and nobody knows then what becomes of a checkin that is under way.
+    // The answer to an awaited request counts, and leaves the outcome of a pending checkin unknown.
     const sent = beats().length;
     world.commitMs = 5_000;
     world.runUntil(() => beats().length > sent);

@@ -24,7 +24,7 @@ export type SeatRequest = Without<
   keyof SessionRequest
 >;
 
-/** Who has opened a license. */
+/** The process that has opened a license. */
 export interface Opener {
   /** Its key among the stored sessions. */
   readonly id: string;

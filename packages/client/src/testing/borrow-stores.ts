@@ -1,13 +1,13 @@
 import type { BorrowStore } from '../kept-borrow.ts';
 
-/** A store in memory whose text a test may look at, and that may fail. */
+/** A store in memory, whose text a test can read, and which can fail. */
 export interface MemoryStore extends BorrowStore {
   text: string | undefined;
-  /** Called before each change of it; may throw, or change nothing else. */
+  /** Called before each change. May throw. */
   before: (what: 'save' | 'remove') => void;
 }
 
-/** Makes one that keeps nothing yet. */
+/** Creates an empty store. */
 export function memoryStore(): MemoryStore {
   const store: MemoryStore = {
     text: undefined,

@@ -14,7 +14,7 @@ import type { FakeTriad } from './fake-triad.ts';
 export type Unstamped = LedgerCommand extends infer C ? (C extends LedgerCommand ? Omit<C, 'at'> : never) : never;
 export type HeartbeatMessage = Extract<ClientMessage, { t: 'heartbeat' }>;
 export type HeartbeatRefusal = Extract<ServerMessage, { t: 'heartbeatRefused' }>['code'];
-/** What goes through the log in a session. */
+/** The requests of a session that go through the log. */
 export type LogMessage = Exclude<
   ClientMessage,
   { t: 'hello' | 'status' | 'admin' | 'heartbeat' | 'return' | 'present' }
@@ -22,7 +22,7 @@ export type LogMessage = Exclude<
 
 export const isOpening = (message: LogMessage): boolean => 'opening' in message && message.opening !== undefined;
 
-/** The epoch under which the message binds its session to the connection that it came on, where it does. */
+/** The epoch under which the message binds its session to its connection, if it does. */
 export function bindsBy(message: LogMessage, reply: LedgerReply | undefined): number | undefined {
   if (reply === undefined || reply.kind === 'refused' || !('epoch' in reply)) return undefined;
   return message.t === 'resume' || isOpening(message) ? reply.epoch : undefined;

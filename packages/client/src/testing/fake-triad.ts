@@ -44,7 +44,7 @@ export interface FakeServer {
   readonly key: string;
   readonly address: string;
   isUp: boolean;
-  /** It says that others are the better choice. */
+  /** It asks clients to avoid it. */
   isAvoided: boolean;
   state: ServerState;
   readonly connections: Set<FakeConnection>;
@@ -53,7 +53,7 @@ export interface FakeServer {
 export interface FakeTriadOptions {
   readonly nowMs: () => number;
   schedule(delayMs: number, run: () => void): Timer;
-  /** The license in force; its signature is looked at by clients only. */
+  /** The license in force. Only clients check its signature. */
   readonly license: string;
   readonly licenseHash: string;
   readonly servers: readonly { readonly name: string; readonly key: string; readonly address: string }[];
@@ -69,21 +69,21 @@ type BorrowedMessage = Extract<ClientMessage, { t: 'return' | 'present' }>;
 const drift = 0.01;
 
 /**
- * Three license servers in one object, on the real ledger: control is given and taken by the test, and a commit that control
- * leaves behind is lost or stands, as the test says. Bindings, holds, queues and answers follow docs/guarantees.md.
+ * Three license servers in one object, on the real ledger. The test moves control, and decides whether uncommitted
+ * commands survive. Bindings, holds, queues and answers follow docs/guarantees.md.
  */
 export class FakeTriad {
   readonly ledger: Ledger = createLedger({ verifyLicense: () => undefined });
   readonly servers: readonly FakeServer[];
-  /** Requests that were refused for good; a right client causes none. */
+  /** Requests that were refused finally. A correct client causes none. */
   readonly refusals: string[] = [];
   /** Session requests received, by type. */
   readonly received = new Map<string, number>();
   term = 0;
   inControl: FakeServer | null = null;
-  /** Whether a majority acknowledges what the one in control proposes. */
+  /** Whether a majority acknowledges proposals. */
   hasQuorum = true;
-  /** Whether what is under way when control is lost is committed by the next one all the same. */
+  /** Whether the next server in control commits the commands that were pending when control was lost. */
   keepsPending = true;
   /** Servers answer requests with this instead of carrying them out. */
   refuseWith: ErrorCode | null = null;
@@ -123,7 +123,7 @@ export class FakeTriad {
     return this.servers[rank - 1] as FakeServer;
   }
 
-  /** Gives control to a server, in a new term; null: nobody has it. */
+  /** Gives control to a server, in a new term. Null: no server has it. */
   giveControl(rank: number | null): void {
     for (const command of [...this.#pending]) {
       this.#pending.delete(command);
@@ -137,7 +137,7 @@ export class FakeTriad {
     this.#tellControl();
   }
 
-  /** From now on stand-bys pass on to the one in control, or don't. */
+  /** Sets whether stand-bys relay to the server in control. */
   set relays(on: boolean) {
     this.#isRelaying = on;
     this.#tellControl();
@@ -236,7 +236,7 @@ export class FakeTriad {
     }
   }
 
-  /** Reclaims what has been silent too long. To be called often. */
+  /** Reclaims sessions whose hold has passed. Must be called often. */
   reclaim(): void {
     if (this.inControl === null || !this.hasQuorum) return;
     const nowMs = this.#options.nowMs();
@@ -257,7 +257,7 @@ export class FakeTriad {
     this.apply({ kind: 'tick' });
   }
 
-  /** Commits at once and tells those whom it concerns. */
+  /** Commits at once, and notifies the affected clients. */
   apply(command: Unstamped): LedgerReply {
     const at = Date.UTC(2026, 5, 1) + Math.floor(this.#options.nowMs());
     const { reply, events } = this.ledger.apply(++this.#index, encodeCommand({ ...command, at }));
@@ -366,20 +366,20 @@ export class FakeTriad {
       this.#hasPutOff = true;
       return putOff;
     }
-    // Where there is no session the ledger says so.
+    // The ledger itself refuses an unknown session.
     const needsBinding =
       message.t !== 'resume' && !isOpening(message) && this.ledger.session(message.session) !== undefined;
     return needsBinding && !this.#isBound(message.session, connection, message.epoch) ? 'RESUME' : null;
   }
 
-  /** A checkin may find its grant ended and forgotten; a number comes too early where the one before it was put off. */
+  /** A checkin may find its grant ended and forgotten. A number comes too early if the request before it was postponed. */
   #isExcused(type: string, message: string): boolean {
     return (
       (type === 'checkin' && message.includes('holds no grant')) || (this.#hasPutOff && message.includes('skips one'))
     );
   }
 
-  /** Commits after a while; `undefined`: control was lost meanwhile, and it may stand or not. */
+  /** Commits after a delay. Resolves to `undefined` if control was lost meanwhile, so that the outcome is unknown. */
   #commit(command: Unstamped, then: (reply: LedgerReply | undefined) => void): void {
     const { term } = this;
     const nowMs = this.#options.nowMs();

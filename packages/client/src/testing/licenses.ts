@@ -8,7 +8,7 @@ export interface TestFeature {
   readonly borrow?: { readonly longestSeconds: number; readonly countMax: number };
 }
 
-/** Three servers of which nobody has the private keys. */
+/** Three servers without private keys. */
 export const fakeServers = ['primary', 'secondary', 'tertiary'].map((name, at) => ({
   name,
   key: `ed25519:${'ABC'[at]?.repeat(43)}`,

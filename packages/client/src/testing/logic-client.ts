@@ -13,7 +13,7 @@ interface FakeLink {
   readonly rank: number;
   isOpen: boolean;
   isDialling: boolean;
-  /** Frames vanish in both directions, and nobody is told. */
+  /** Frames are dropped silently in both directions. */
   isDead: boolean;
   upMs: number;
   downMs: number;
@@ -27,7 +27,7 @@ export type Outcome =
   | { readonly kind: 'answered' }
   | { readonly kind: 'failed'; readonly failure: Failure };
 
-/** A grant with all that its holder was told. */
+/** A grant with all its events. */
 export interface LogicGrant {
   readonly holding: Holding;
   readonly events: GrantEvent[];
@@ -57,7 +57,7 @@ export class LogicClient {
   /** The dial to these ranks fails with this code. */
   readonly refuses = new Map<number, string>();
   wakes = 0;
-  /** How long a frame, or a dial, is on its way to or from the server of that rank. */
+  /** The one-way delay of frames and dials to the server of that rank. */
   latencyMs: (rank: number) => number;
   readonly #world: LogicWorld;
   #nextCall = 1;
@@ -159,7 +159,7 @@ export class LogicClient {
     for (const [id, link] of [...this.links]) if (link.rank === rank && link.isOpen) this.#drop(id, link, 'reset');
   }
 
-  /** Every open connection to the server goes dead without a word. */
+  /** All open connections to the server start to drop frames silently. */
   deaden(rank: number): void {
     for (const link of this.links.values()) if (link.rank === rank) link.isDead = true;
   }
@@ -245,7 +245,7 @@ export class LogicClient {
   }
 
   #settle(call: CallId, outcome: Outcome): void {
-    // A checkin that failed after its wait goes on, and its end is of no interest to anybody.
+    // A checkin that failed after its wait continues, and its outcome is ignored.
     const before = this.outcomes.get(call);
     if (before !== undefined) throw new Error(`call ${call} was settled twice: ${JSON.stringify([before, outcome])}`);
     this.outcomes.set(call, outcome);

@@ -19,11 +19,11 @@ export interface LogicWorldOptions {
   readonly marginMs?: number;
   readonly latencyMs?: number;
   readonly timing?: Partial<LogicTiming>;
-  /** What clients are given; default: one address of each server. */
+  /** The clients' addresses. Default: one for each server. */
   readonly addresses?: readonly string[];
 }
 
-/** Clients' logic and a fake triad on virtual time, one event after the other, no promises anywhere. */
+/** The logic of clients and a fake triad on virtual time. Events run one after the other, without promises. */
 export class LogicWorld {
   readonly random: SeededRandom;
   readonly triad: FakeTriad;
@@ -90,7 +90,7 @@ export class LogicWorld {
     this.nowMs = endMs;
   }
 
-  /** Lets time go by until `isTrue`, at most so long; throws where that does not come. */
+  /** Advances time until `isTrue`. Throws if the limit passes first. */
   runUntil(isTrue: () => boolean, mostMs = 30_000): void {
     const endMs = this.nowMs + mostMs;
     while (!isTrue()) {

@@ -21,7 +21,7 @@ export interface ServedTriad {
   readonly triad: FakeTriad;
   readonly vendorKey: string;
   readonly addresses: readonly string[];
-  /** May change what a server says of itself before it is sent; signed before. */
+  /** May change a welcome after it was signed. */
   tamper: (welcome: WelcomeMessage) => WelcomeMessage;
   /** The hellos received, in order. */
   readonly hellos: { readonly rank: number; readonly licenseHash: string | undefined }[];

@@ -6,7 +6,7 @@ import * as node from './node.ts';
 import { publicKeyFromPem, publicKeyToDer } from './public-key.ts';
 import * as web from './web.ts';
 
-// node-forge is slow: on a machine with other work to do this takes its time.
+// node-forge is slow, especially on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
 
 // node-forge is written in JavaScript from the specifications, so it shares no code with OpenSSL or with Web Crypto.

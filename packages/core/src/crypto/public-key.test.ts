@@ -8,7 +8,7 @@ import { ed25519Scheme, rsaPssScheme } from './node.ts';
 import { encodePem } from './pem.ts';
 import { algOf, publicKeyFromDer, publicKeyFromPem, publicKeyToDer, publicKeyToPem } from './public-key.ts';
 
-// Making RSA keys is a matter of luck: on a machine with other work to do it can take seconds.
+// Generating RSA keys can take seconds on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
 
 const message = new TextEncoder().encode('message');

@@ -10,7 +10,7 @@ import {
 import { describe, expect, it, vi } from 'vitest';
 import { ed25519Scheme, rsaPssScheme } from './node.ts';
 
-// Making RSA keys is a matter of luck: on a machine with other work to do it can take seconds.
+// Generating RSA keys can take seconds on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
 
 type BreakScheme = (inner: SignatureScheme) => Partial<SignatureScheme>;
@@ -29,7 +29,7 @@ const schemes = {
   },
 };
 
-/** The suite's cases on a scheme that is broken so. */
+/** Runs the suite's cases on a scheme with this defect. */
 function casesOf(alg: SignatureScheme['alg'], breakScheme: BreakScheme = () => ({})): CollectedCase[] {
   const scheme = { ...schemes[alg], ...breakScheme(schemes[alg]) };
   return collectCases((runner) =>
@@ -44,7 +44,7 @@ function casesOf(alg: SignatureScheme['alg'], breakScheme: BreakScheme = () => (
 
 const more = (message: Uint8Array): Uint8Array => Uint8Array.of(...message, 0);
 
-/** Signs and verifies in a way of its own: it agrees with itself, and with nobody else. */
+/** Verifies its own signatures, but is compatible with no other implementation. */
 const dialect: BreakScheme = (inner) => ({
   sign: (pem, message) => inner.sign(pem, more(message)),
   verify: (key, message, signature) => inner.verify(key, more(message), signature),

@@ -3,7 +3,7 @@ import { describe, it, vi } from 'vitest';
 import * as node from './node.ts';
 import * as web from './web.ts';
 
-// Making RSA keys is a matter of luck: on a machine with other work to do it can take seconds.
+// Generating RSA keys can take seconds on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
 
 for (const { name, makeScheme, makeReference, settlesAtOnce } of [

@@ -147,7 +147,7 @@ describe('the key cache', () => {
     parse('64');
     expect(parse('0')).toBe(first);
     expect(parsed).toHaveLength(65);
-    // The one used longest ago had to go.
+    // The least recently used key was evicted.
     parse('1');
     expect(parsed).toHaveLength(66);
   });

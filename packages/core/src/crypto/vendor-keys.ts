@@ -25,7 +25,7 @@ const keysIn = (text: unknown): readonly string[] => {
     return invalidPublicKey(`expected a text, got a value of type ${typeof text} (read a file as "utf8")`);
   return (text.match(keyPattern) ?? []).map((word) => {
     if (word.startsWith('-----BEGIN ')) return publicKeyFromPem(word);
-    // No key has a dot, private ones neither: only what has one is shown.
+    // Only a text with a dot is shown. No key has one, so a private key is never printed.
     if (!/^(ed25519|rsa):/.test(word) && word.includes('.'))
       return invalidPublicKey(`"${word.slice(0, nameCharsShown)}" is the name of a file; pass the text in it`);
     publicKeyToDer(word);

@@ -105,7 +105,10 @@ describe('canonicalize, by the vectors of RFC 8785', () => {
   });
 });
 
-/** RFC 8785 once more, from its text, sharing nothing with the package: an explicit stack and an explicit comparison. */
+/**
+ * A second implementation of RFC 8785, which shares no code with the package. It has an explicit stack and an explicit
+ * comparison.
+ */
 const independently = (root: unknown): string => {
   const byUnits = (a: string, b: string): number => {
     for (let i = 0; i < Math.min(a.length, b.length); i += 1) {

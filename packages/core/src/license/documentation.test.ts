@@ -12,7 +12,7 @@ import { parseLicense } from './parse-license.ts';
 import { sampleTerms, sampleVendor } from './sample-license.test.data.ts';
 import { licenseHash, signLicense, verifyLicense } from './sign-license.ts';
 
-// Other programs are started here: on a machine with other work to do that takes its time.
+// These tests start other programs, which is slow on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
 
 const page = readFileSync(new URL('../../../../docs/reference/license-file.md', import.meta.url), 'utf8');

@@ -17,7 +17,7 @@ const issuesOf = (parse: () => unknown): readonly LicenseIssue[] => {
   }
 };
 
-/** A copy of the license in which what stands at a path is another value; undefined takes it out. */
+/** A copy of the license with another value at a path. Undefined removes the field. */
 const licenseWith = (path: readonly (string | number)[], value: unknown): string => {
   const copy = structuredClone(license) as unknown as Record<string | number, unknown>;
   const parent = path.slice(0, -1).reduce((outer, step) => outer[step] as typeof copy, copy);

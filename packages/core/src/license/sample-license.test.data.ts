@@ -2,7 +2,7 @@ import { ed25519Scheme } from '#crypto';
 import type { Terms } from './license.ts';
 import { signLicense } from './sign-license.ts';
 
-// What the tests of this folder start from. No product code imports this.
+// Sample data for the tests of this folder. No product code imports it.
 
 const keyPair = (fill: number) => ed25519Scheme.generate(new Uint8Array(32).fill(fill));
 
@@ -18,7 +18,7 @@ const servers: Terms['servers'] = sampleIdentities.map(({ publicKey }, i) => ({
   key: publicKey,
 }));
 
-/** Terms that are in order. A fresh copy each time, with these fields instead of its own. */
+/** A fresh copy of valid terms, with these fields replaced. */
 export const sampleTerms = (changes: Partial<Terms> = {}): Terms =>
   structuredClone({
     vendor: 'acme',

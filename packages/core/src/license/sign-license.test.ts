@@ -21,7 +21,7 @@ const rsaVendor = {
 };
 const options = { terms: sampleTerms(), id: 'ACME-2026-0042', issuedAt: '2026-11-24T00:00:00Z' };
 
-/** What the documentation says is signed, put together by hand. */
+/** The signed bytes as the documentation describes them, assembled independently. */
 const signedText = (signed: License): string => {
   const { value: _, ...rest } = signed.signature;
   return canonicalize({ ...signed, signature: rest });

@@ -76,7 +76,7 @@ export const signLicenseWith = async (signer: LicenseSigner, license: UnsignedLi
   };
   const value = encodeBase64url(await signer.sign(signedBytes(unsigned)));
   const text = `${JSON.stringify({ ...unsigned, signature: { ...signature, value } }, null, 2)}\n`;
-  // Nothing leaves here that would be refused elsewhere: not a text that is too large, nor a signature spoilt by a fault.
+  // Verifies the result, so that neither a text that is too large nor a corrupted signature is returned.
   await verifyLicense(text, publicKey);
   return text;
 };

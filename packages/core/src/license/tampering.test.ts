@@ -6,10 +6,10 @@ import { parseLicense } from './parse-license.ts';
 import { sampleLicense, sampleTerms, sampleVendor } from './sample-license.test.data.ts';
 import { verifyLicense } from './sign-license.ts';
 
-// Thousands of signatures are verified here: on a machine with other work to do that takes its time.
+// These tests verify thousands of signatures, which is slow on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
 
-// One server, so that there are fewer positions; every field that may be there is.
+// One server, so that there are fewer positions. All optional fields are present.
 const [server] = sampleTerms().servers;
 const text = await sampleLicense({ servers: [{ ...server!, hostId: 'machine:0123' }] });
 const bytes = new TextEncoder().encode(text);

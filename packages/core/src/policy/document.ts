@@ -61,7 +61,7 @@ export interface PolicyDocument {
   readonly ignoreCase?: true;
 }
 
-/** Who requests seats, by the properties that rules can match; '' if unknown. */
+/** The requester of seats, by the properties that rules can match; '' if unknown. */
 export interface Asker {
   readonly user: string;
   readonly host: string;

@@ -46,7 +46,7 @@ const asker: fc.Arbitrary<Asker> = fc.record({
   address: fc.constantFrom('', '10.1.2.3', '10.2.0.1', '::ffff:10.1.9.9', '2001:db8::1', '2001:db9::1', 'fe80::1%eth0'),
 });
 
-/** The rules of one part of the policy that are for the asker, by looking at each of them. */
+/** The rules of one part of the policy that match the asker, by linear search. */
 function scan(rules: readonly PolicyRule[], feature: string, who: Asker): readonly PolicyRule[] {
   const own = rules.filter((one) => one.feature === feature);
   const isNamed = ({ by, name = '' }: PolicyRule) => {
@@ -106,7 +106,7 @@ it('comes to what looking at every rule comes to', () => {
   );
 });
 
-/** Rules that tell when they are looked at. */
+/** Rules that count how often they are read. */
 function watched(count: number, look: () => void): PolicyDocument {
   const rules = Array.from({ length: count }, (_, at) => ({
     line: at + 1,

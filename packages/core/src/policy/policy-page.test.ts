@@ -78,7 +78,7 @@ describe('docs/policy-and-usage.md', () => {
   });
 });
 
-/** As the server in control does while somebody waits for what is free. */
+/** Assigns free seats to queued checkouts, as the server in control does. */
 function serveQueue(rig: LedgerRig): void {
   for (const entry of rig.ledger.assignable(() => true))
     rig.run({ kind: 'assign', entry: entry.id, epoch: rig.ledger.session(entry.session)!.epoch });

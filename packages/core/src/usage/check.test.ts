@@ -27,7 +27,7 @@ const { lines } = (
 const check = (texts: readonly string[], options: UsageCheckOptions & { isOpen?: boolean } = {}) =>
   checkUsage([{ source: 'a.jsonl', line: 1, texts, isOpen: options.isOpen ?? false }], { vendorKey, ...options });
 
-/** Lines changed by somebody: what is at `at` (an index) is replaced. */
+/** A copy of the lines in which the one at index `at` is replaced. */
 const spliced = (at: number, remove: number, ...added: readonly string[]) => lines.toSpliced(at, remove, ...added);
 const line = (record: number): string => lines[record - 1] ?? '';
 
@@ -118,7 +118,7 @@ type Finding = {
   readonly among?: readonly number[];
 };
 
-/** What somebody did, the lines that came of it, and what the check says. */
+/** Each kind of tampering, the resulting lines, and the expected finding. */
 const tamperings: readonly (readonly [string, readonly string[], Finding])[] = [
   [
     'a count was changed',

@@ -10,7 +10,7 @@ import { chainStart, hashesOf } from './chain.ts';
 import { readUsageFileName, usageFileName } from './files.ts';
 import type { UsageLine } from './records.ts';
 
-/** What a ledger that applies the whole log adds to the record. */
+/** The records that a ledger adds when it applies the whole log. */
 function recordOf(log: readonly Uint8Array[]): LedgerResult['lines'] {
   const ledger = createLedger({ verifyLicense: () => undefined });
   return log.flatMap((bytes, at) => ledger.apply(at + 1, bytes).lines);
@@ -56,7 +56,7 @@ describe('the usage record', () => {
           previous = hashes.found;
         });
         expect(ledger.usage()).toMatchObject({ records: lines.length, hash: previous });
-        // Whoever goes on from a snapshot writes what the others do.
+        // A server that continues from a snapshot writes the same records as the others.
         const from = cut % log.length;
         const first = createLedger({ verifyLicense: () => undefined });
         log.slice(0, from).forEach((bytes, at) => void first.apply(at + 1, bytes));

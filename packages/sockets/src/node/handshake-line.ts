@@ -16,7 +16,7 @@ export const handshakeLimits = {
   peersUnderWayMax: 8,
   /** Connections that have waited longer come last, ms. Some clients give up after five seconds, which would waste the handshake. */
   freshMsMax: 3_000,
-  /** Whoever has waited longer does not give up, ms. These connections take turns with fresh ones. */
+  /** Clients that have waited longer than this do not give up, ms. Their connections take turns with fresh ones. */
   givingUpMsMax: 6_000,
   /** A stand-by with so many waiting clients serves only those that do not give up: most of the others are served by the server in control, and leave. */
   standbyCrowdMin: 64,

@@ -13,7 +13,7 @@ const knowing =
       addresses.map((address) => ({ address, family: isIP(address) })),
     );
 
-/** Dials a name whose addresses are `addresses`; somebody listens at `listening` alone. Answers where it came out. */
+/** Dials a name that resolves to `addresses`, of which only `listening` accepts. Returns the address that was reached. */
 async function dial(listening: string, ...addresses: readonly string[]): Promise<string | undefined> {
   const server = createServer((socket) => socket.end());
   await new Promise<void>((resolve) => server.listen(0, listening, resolve));

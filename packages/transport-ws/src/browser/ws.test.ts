@@ -11,7 +11,7 @@ import { ws } from './ws.ts';
 class PlatformWebSocket extends WebSocketOfWs {
   constructor(address: string) {
     super(address);
-    // An event emitter of Node's ends the process where nobody listens for errors; a browser's does not.
+    // Node's event emitter ends the process on an unhandled error, but a browser's does not.
     this.on('error', () => {});
   }
 }

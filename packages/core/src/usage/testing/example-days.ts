@@ -62,7 +62,7 @@ export async function exampleDays(): Promise<ReadonlyMap<string, string>> {
   return filesOf(rig.log);
 }
 
-/** What a server writes that applies this log. */
+/** The lines that a server writes when it applies this log. */
 function filesOf(log: readonly Uint8Array[]): ReadonlyMap<string, string> {
   const ledger = createLedger({ verifyLicense: () => undefined });
   const files = new Map<string, string>();

@@ -53,7 +53,7 @@ export class SampleRecord {
   }
 }
 
-/** The lines with new numbers and hashes from `from` on (an index), as a forger makes them who knows how the chain is made. */
+/** Renumbers and rehashes the lines from index `from` on, as a forger who knows the format would. */
 export function rechained(lines: readonly string[], from: number): readonly string[] {
   let hash = from === 0 ? chainStart : (JSON.parse(lines[from - 1]!) as { hash: string }).hash;
   return lines.map((line, index) => {
