@@ -5,7 +5,7 @@ import { missingForFaultLab } from './requirements.ts';
 const missing = missingForFaultLab();
 
 describe.skipIf(missing !== '')(`the fault lab${missing === '' ? '' : ` (${missing})`}`, () => {
-  it('finds no broken promise in two minutes, which meet most kinds of faults', { timeout: 600_000 }, async () => {
+  it('finds no violation in two minutes, which cover most kinds of faults', { timeout: 600_000 }, async () => {
     const { code, text } = await runLab('fault-lab', '--minutes', '2');
     expect(text).toContain('Every promise was kept.');
     expect(code).toBe(0);

@@ -22,7 +22,7 @@ function rowsBelow(heading: string): readonly (readonly number[])[] {
     .map((line) => [...line.matchAll(/\| ([\d.,]+)/g)].map(([, value = '']) => Number(value.replaceAll(',', ''))));
 }
 
-it('docs/operations.md has sums that come out', () => {
+it('docs/operations.md has correct sums', () => {
   const rows = rowsBelow('People | operations an hour');
   expect(rows.length).toBeGreaterThan(3);
   for (const [people = 0, operations = 0, ...rest] of rows) {

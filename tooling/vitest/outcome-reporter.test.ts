@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { root } from '../process.mjs';
 
-test('whatever does not pass is counted with its message, and a skip carries its reason', () => {
+test('every failure is counted with its message, and a skip carries its reason', () => {
   const folder = mkdtempSync(join(tmpdir(), 'lic-outcome-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'outcome.json');

@@ -18,7 +18,7 @@ const features = [
   { name: 'merge', version: '12.0', count: 1 },
 ];
 
-it('lends by the book, and through the loss of the server in control', { timeout: 120_000 }, async () => {
+it('borrows as the manual shows, and through the loss of the server in control', { timeout: 120_000 }, async () => {
   await using triad = await TriadUnderTest.start(features, []);
   const env = { LIC_BORROWS: join(triad.directory, 'borrows'), NO_COLOR: '1' };
   const run = (command: string) => runLic(command.replace('--dir triad', `--dir ${triad.triadPath}`).split(' '), env);

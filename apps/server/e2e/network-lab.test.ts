@@ -36,7 +36,7 @@ function send(from: LabHost, to: LabHost): number {
 }
 
 describe.skipIf(missing !== '')(`a network lab${missing === '' ? '' : ` (${missing})`}`, () => {
-  it('joins its hosts, drops what is cut without a word, and heals', () => {
+  it('connects its hosts, silently drops packets on cut links, and heals', () => {
     using lab = new NetworkLab(['a', 'b', 'c']);
     const [a, b, c] = ['a', 'b', 'c'].map((name) => lab.host(name)) as [LabHost, LabHost, LabHost];
     expect(dial(a, b)).toBe('ECONNREFUSED');

@@ -55,7 +55,7 @@ async function withAgent(work: (agent: LicProcess, socket: string) => Promise<vo
   }
 }
 
-it('gives a program its input, output and exit code, and has codes of its own where there is none', {
+it('passes input, output and exit code of a program through, and has its own exit codes if none runs', {
   timeout,
 }, async () => {
   const build = ['--feature', 'build'];

@@ -19,7 +19,7 @@ const post = (client: Client, body: unknown) =>
 const documents = { format: 'json', left: '{"a":1}', right: '{"a":2}' };
 
 describe('the compare service', () => {
-  it('compares under a seat, and gives it back whatever comes of it', async () => {
+  it('compares under a seat, and returns it whatever the outcome', async () => {
     const client = server.client();
     const answer = await post(client, documents);
     expect(answer.status).toBe(200);

@@ -64,7 +64,7 @@ describe('a client that borrows', () => {
     await served.run(later.returnBorrow(store));
   });
 
-  test('says until when, where it does not say for how long', async () => {
+  test('accepts an end time instead of a duration', async () => {
     const served = await serving();
     const store = memoryStore();
     const until = new Date(Date.UTC(2026, 5, 1) + hourMs);
@@ -117,7 +117,7 @@ describe('a client that borrows', () => {
     expect((await openOf(served, store)).holds).toBe(true);
   });
 
-  test('gives back what it was lent after it was told to give up', async () => {
+  test('returns a borrow that was granted after an abort', async () => {
     const served = await serving();
     const store = memoryStore();
     const giveUp = new AbortController();
@@ -146,7 +146,7 @@ describe('a client that borrows', () => {
     expect([open.holds, store.text]).toEqual([false, undefined]);
   });
 
-  test('asks nobody after it was told to give up while it looked at its store', async () => {
+  test('sends no request if it is aborted while it reads its store', async () => {
     const served = await serving();
     const store = memoryStore();
     const giveUp = new AbortController();
@@ -191,7 +191,7 @@ describe('a client that borrows', () => {
     expect([seatsOf(served), served.triad.ledger.summary().sessions]).toEqual([0, 0]);
   });
 
-  test('finds out later what became of a borrow that no server could answer', async () => {
+  test('later resolves a borrow that no server could answer', async () => {
     const served = await serving();
     const store = memoryStore();
     const asked = clientOf(served).borrow('compare', { store, for: hourMs });

@@ -94,7 +94,7 @@ describe('a client over real frames', () => {
     expect(failure).toMatchObject({ code: 'INVALID_ARGUMENT', details: { argument } });
   });
 
-  test('withLicense holds a seat for one operation, whatever comes of it', async () => {
+  test('withLicense holds a seat for one operation, whatever its outcome', async () => {
     const served = await serving();
     const client = clientOf(served);
     const seats: number[] = [];

@@ -60,7 +60,7 @@ describe('a client that consumes', () => {
     expect(usedOf(served)).toBe(5);
   });
 
-  test('gives back what it gave up before it heard of it', async () => {
+  test('returns units that were used after an abort', async () => {
     const served = await serving();
     const giveUp = new AbortController();
     const asked = clientOf(served).consume('render', { count: 5, signal: giveUp.signal });
@@ -72,7 +72,7 @@ describe('a client that consumes', () => {
     expect(usedOf(served)).toBe(0);
   });
 
-  test('uses what it was told, no more and no less, whatever becomes of servers and sessions', {
+  test('uses exactly the reported units, whatever happens to servers and sessions', {
     timeout: 120_000,
   }, async () => {
     const step = fc.record({

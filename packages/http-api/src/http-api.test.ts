@@ -111,7 +111,7 @@ it('serves a page compressed, once, and lets it reach only the servers', async (
   expect(await answer('/', { headers: { 'if-none-match': headers['etag'] ?? '' } })).toMatchObject({ status: 304 });
 });
 
-it('keeps the text of a bug to itself, and refuses what is no request', async () => {
+it('hides the text of an internal error, and refuses malformed requests', async () => {
   const { answer } = setUp();
   const { status, body } = await answer('/api/v1/grants');
   expect([status, body.includes('secret')]).toEqual([500, false]);

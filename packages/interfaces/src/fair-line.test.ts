@@ -15,7 +15,7 @@ it('lets keys take turns, and keeps the order of each', () => {
   expect(line.size).toBe(0);
 });
 
-it('has whoever comes anew wait for one turn of each other key', () => {
+it('makes a new key wait for one turn of each other key', () => {
   const line = new FairLine<string>();
   for (let at = 0; at < 1_000; at++) line.add('crowd', `crowd ${at}`);
   line.next();
@@ -23,7 +23,7 @@ it('has whoever comes anew wait for one turn of each other key', () => {
   expect([line.next(), line.next()]).toEqual(['crowd 1', 'one']);
 });
 
-it('forgets who has left, and keeps the place of who is added twice', () => {
+it('forgets removed items, and keeps the place of an item that is added twice', () => {
   const line = new FairLine<string>();
   for (const item of ['a1', 'a2', 'a1']) line.add('a', item);
   expect([line.size, line.waiting('a')]).toEqual([2, 2]);

@@ -14,7 +14,7 @@ function setUp() {
   return { done, turns: new FairTurns({ setTimer }, shares) };
 }
 
-it('each piece has its own turn, keys take turns, and a failure stops nobody', async () => {
+it('each piece has its own turn, keys take turns, and a failure does not stop others', async () => {
   const { done, turns } = setUp();
   const failed = turns.run('a', () => Promise.reject(new Error('broken')));
   const others = ['a', 'a', 'a', 'b'].map((key) => turns.run(key, () => done.push(key)));

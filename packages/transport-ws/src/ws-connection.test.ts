@@ -131,7 +131,7 @@ describe('ws connection and a stranger', () => {
 });
 
 describe('ws listener', () => {
-  it('tells who asks in plain HTTP what the port is for', () =>
+  it('answers plain HTTP with the purpose of the port', () =>
     listening({}, async ({ address }) => {
       const call = request(address.replace('ws:', 'http:')).end();
       const [response] = (await once(call, 'response')) as [IncomingMessage];

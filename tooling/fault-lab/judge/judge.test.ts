@@ -130,7 +130,7 @@ describe('the judge', () => {
     expect(brokenBy(run.evidence)).toContain(grant);
   });
 
-  it('finds a server that made something else of the log', () => {
+  it('finds a server whose state differs from the replayed log', () => {
     const { status, ...rest } = usualRun().evidence;
     const [first, ...others] = status.servers;
     const odd = { ...status, servers: [{ ...first, stateHash: 'odd' }, ...others] } as Evidence['status'];

@@ -34,6 +34,6 @@ it.each([
   );
 });
 
-it('tells nothing by a few values', () => {
+it('reports nothing from too few values', () => {
   expect(judgeGrowth(heap([1, 1, 1]))).toMatch(/seen 3 times, and 8 are needed/);
 });

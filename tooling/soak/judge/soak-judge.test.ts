@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { type Leaks, madeUpRecord } from './record.test.fixture.ts';
 import { judgeSoak } from './soak-judge.ts';
 
-it('finds nothing where nothing is', () => {
+it('finds nothing in a healthy record', () => {
   expect(judgeSoak(madeUpRecord()).findings).toEqual([]);
 });
 
@@ -35,7 +35,7 @@ it('passes on what was found on the way, and what clients were told', () => {
   expect(judgeSoak(record).findings).toEqual(['primary ended by itself', 'a client got ENDED']);
 });
 
-it('wants one state in the end', () => {
+it('requires equal states in the end', () => {
   const record = madeUpRecord().filter(({ kind }) => kind !== 'end');
   expect(judgeSoak(record).findings).toEqual(['the triad did not come to one state in the end']);
 });

@@ -22,6 +22,6 @@ it('ends no process that is watched for leaks, whatever the seed', () => {
   }
 });
 
-it('lets everybody come back between acts', () => {
+it('lets all clients reconnect between acts', () => {
   for (const { restMs } of first(soakActs(1, desks), 100)) expect(restMs).toBeGreaterThanOrEqual(10_000);
 });

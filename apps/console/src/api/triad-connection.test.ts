@@ -59,7 +59,7 @@ it('stays with its server through an election', async () => {
   expect(connection.current.me.server).toBe('https://a');
 });
 
-it('says soon that its report is old when all servers fall silent', async () => {
+it('marks its report as old soon after all servers fall silent', async () => {
   const { world, connection, servers, first } = setUp();
   connection.start();
   await world.run({ forMs: 500 });

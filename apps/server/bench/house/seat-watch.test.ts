@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { addUp } from './messages.ts';
 import { SeatWatch } from './seat-watch.ts';
 
-it('says when the last one has a seat, and when somebody is without one again', () => {
+it('reports when all clients have a seat, and when one loses it', () => {
   const words: (readonly [boolean, number])[] = [];
   const watch = new SeatWatch(2, 0, (have, atMs) => words.push([have, atMs]));
   watch.has(0, 10);
@@ -20,7 +20,7 @@ it('says when the last one has a seat, and when somebody is without one again', 
   expect(watch.tally(80)).toMatchObject({ missing: 0, lost: 1, longestMs: 30 });
 });
 
-it('counts anew after a restart, and takes nobody to have a seat', () => {
+it('starts from zero after a restart', () => {
   const watch = new SeatWatch(3, 0, () => {});
   watch.has(0, 10);
   watch.lost(0, 20);

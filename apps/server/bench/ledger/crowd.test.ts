@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { Crowd } from './crowd.ts';
 import { policyOfManyRules } from './rules.ts';
 
-it('has a policy of ten thousand rules that is right, and bars none of its crowd', () => {
+it('has a valid policy of ten thousand rules that denies none of its clients', () => {
   const text = policyOfManyRules();
   const document = parsePolicy(text);
   const crowd = new Crowd(1_000);

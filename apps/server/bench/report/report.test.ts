@@ -24,7 +24,7 @@ it('takes a goal as missed where nothing was measured', () => {
   expect(report.ratios[0]?.met).toBe(false);
 });
 
-it('shows three digits that count', () => {
+it('rounds to three significant digits', () => {
   expect([0.0987, 0.1004, 1.794, 44.61, 28_136.2].map(shownNumber)).toEqual([
     '0.0987',
     '0.1',

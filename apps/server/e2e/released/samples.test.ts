@@ -52,7 +52,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       }
     };
 
-    it.each(servers)('in the log and the snapshots of %s comes to the same state', async (server) => {
+    it.each(servers)('replays to the same state from the log and the snapshots of %s', async (server) => {
       await using folder = await TemporaryFolder.make();
       await cp(join(sample, 'triad', server), folder.path, { recursive: true });
       await unpackLogs(folder.path);
@@ -107,7 +107,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       await expect(at(until)).rejects.toMatchObject({ code: 'BORROW_OVER' });
     });
 
-    it('is gone on from by three servers of today', { timeout: 60_000 }, async () => {
+    it('starts three current servers', { timeout: 60_000 }, async () => {
       const folder = await TemporaryFolder.make();
       await cp(sample, folder.path, { recursive: true });
       await unpackLogs(folder.path);

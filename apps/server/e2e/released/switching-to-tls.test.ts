@@ -36,7 +36,7 @@ async function plainIn(triad: TriadUnderTest) {
 }
 
 describeEachRelease((released) => {
-  it('is switched to TLS server by server while seats are held, and to nothing else in the end', {
+  it('is switched to TLS server by server while seats are held, and then refuses plain connections', {
     timeout: 180_000,
   }, async () => {
     await using triad = await TriadUnderTest.start(features, ['failback=sticky'], 'tcp');

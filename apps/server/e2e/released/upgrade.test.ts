@@ -84,7 +84,7 @@ describeEachRelease((released, { ledgerVersion }) => {
     expect(await triad.agreed()).toMatchObject({ sessions: 0, grants: [] });
   });
 
-  it('leaves stored data that today opens whole', { timeout: 90_000 }, async () => {
+  it('leaves stored data that the current version reads completely', { timeout: 90_000 }, async () => {
     const settings = ['failback=sticky', 'snapshotEntries=20'];
     await using triad = await TriadUnderTest.start(features, settings, 'tcp', {}, released().lic);
     const ask = async (...args: readonly string[]): Promise<unknown> => {

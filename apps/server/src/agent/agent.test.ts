@@ -52,7 +52,7 @@ class FakeJob {
 const granted = (id: string) => expect.objectContaining({ granted: true, grant: expect.objectContaining({ id }) });
 const refused = (code: string) => expect.objectContaining({ granted: false, code });
 
-it('holds a seat for as long as the connection of a job lives, and tells it what happens to it', async () => {
+it("holds a seat while the job's connection is open, and reports its events", async () => {
   const farm = new Farm(1);
   const first = await farm.job();
   const second = await farm.job();
@@ -105,7 +105,7 @@ it('passes a seat on for so long after its grant, then gives it back, whoever ha
   expect(farm.pool.inUse).toBe(0);
 });
 
-it('keeps nothing past a queue, nor from a job that asks for it in other words', async () => {
+it('keeps no seat while others queue, or when a different request needs the feature', async () => {
   const farm = new Farm(1, 60_000);
   const first = await farm.job();
   const waiting = await farm.job({ waitMs: 60_000 });
@@ -164,7 +164,7 @@ it('takes one request on a connection, and no more jobs than it can hold', async
   expect(new FakeJob(farm.agent).answers).toEqual([refused('AGENT_BUSY')]);
 });
 
-it('stops in order: refuses who waits, lets short jobs end, and tells the others', async () => {
+it('stops in order: refuses waiting jobs, lets short jobs end, and notifies the others', async () => {
   const farm = new Farm(2, 1_000);
   const [short, long, waiting] = [await farm.job(), await farm.job(), await farm.job({ waitMs: 60_000 })];
   let isStopped = false;

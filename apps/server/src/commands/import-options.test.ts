@@ -34,7 +34,7 @@ it('knows packages from the license, and says where it takes letters for those o
   expect(await lic('import', 'flexnet-options', options, '--license', options)).toMatchObject({ code: 2, stdout: '' });
 });
 
-it('exits with 2 for files that are not what they are given for', async () => {
+it('exits with 2 for files of the wrong kind', async () => {
   await using folder = await TemporaryFolder.make();
   await writeFile(folder.at('other.yaml'), 'policy: 1\n');
   for (const name of ['other.yaml', 'missing.opt'])

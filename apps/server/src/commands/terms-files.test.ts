@@ -52,7 +52,7 @@ function bombLine(name: string, at: number): string {
   return `${name}: &${name} [${Array.from({ length: 9 }, () => `*${before}`).join(', ')}]`;
 }
 
-it('signs no text that nobody has filled in', async () => {
+it('refuses to sign terms with placeholders', async () => {
   await using folder = await TemporaryFolder.make();
   await lic('keygen', '-o', folder.path);
   for (const [field, text] of [

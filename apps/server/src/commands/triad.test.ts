@@ -292,7 +292,7 @@ it('does not start a killed child again, and says how; a second triad is refused
   expect(await primary.stop('SIGTERM'), 'SIGTERM hands control over first').toBe(0);
 });
 
-it('refills a server whose log has a wrong bit, in its process, at an operatorâ€™s word', { timeout }, async () => {
+it('refills a server with a damaged log after lic repair, without a new process', { timeout }, async () => {
   const { file, offset } = await flipBit(folder.at('t', 'primary', 'data', 'log'));
   await using primary = new LicProcess('serve', '-c', folder.at('t', 'primary', 'config.yaml'), '--json');
   await primary.line('"ready"');
@@ -316,7 +316,7 @@ it('refills a server whose log has a wrong bit, in its process, at an operatorâ€
   expect(await primary.stop('SIGTERM')).toBe(0);
 });
 
-it('takes its children along where it is killed, and goes on from the disk at other ports', { timeout }, async () => {
+it('stops its servers when it is killed, and restarts from their disks at other ports', { timeout }, async () => {
   await using holder = holding();
   const { grant } = JSON.parse(await holder.line('"granted":true')) as { grant: { id: string } };
   // A crashed client: its seat stays taken until its hold has passed.

@@ -134,7 +134,7 @@ it('says in a dry run whose seats shrink, and keeps each license in its file', {
   expect(await holder.stop('SIGINT')).toBe(0);
 });
 
-it('explains what a checkout would come to, for somebody else, without taking anything', { timeout }, async () => {
+it("explains the outcome of another user's checkout without taking a seat", { timeout }, async () => {
   await using holder = holding('compare', '--count', '3');
   await holder.line('"granted":true');
   expect(await json('explain', 'compare', 'merge', '--count', '9', '--count-min', '1')).toEqual({
@@ -318,7 +318,7 @@ it('removes a dead holder by user and host, and says where there is none', { tim
   expect(holder.lines.at(-1)).toContain('"code":"removed"');
 });
 
-it('gives somebody a right that a secret of their own proves, takes it, and lists who did what', {
+it('adds and removes an administrator, and lists the recorded acts', {
   timeout,
 }, async () => {
   const secret = folder.at('ann.secret');
@@ -361,7 +361,7 @@ it.each([
   expect([code, stdout + stderr]).toEqual([2, expect.stringContaining(why)]);
 });
 
-it('does nothing for who has no token, or a wrong one', { timeout }, async () => {
+it('refuses requests with a missing or wrong token', { timeout }, async () => {
   await writeFile(folder.at('wrong.token'), 'wrong');
   const verbs = [
     ['explain', 'compare'],

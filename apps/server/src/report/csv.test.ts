@@ -28,7 +28,7 @@ it('has a cell for each column, and lines that end as RFC 4180 says', () => {
   expect(cellsOf(csvLine(denied))).toHaveLength(cellsOf(csvHead).length);
 });
 
-it.each(['a,b', 'say "ana"', 'Köln'])('gives back %j', (user) => {
+it.each(['a,b', 'say "ana"', 'Köln'])('round-trips %j', (user) => {
   expect(userIn(csvLine({ ...denied, user }))).toBe(user);
 });
 
@@ -58,7 +58,7 @@ it('has one column for why a grant and why a queue place ended', () => {
   expect(cellsOf(csvLine(record))[Object.keys(csvColumns).indexOf('reason')]).toBe('cancelled');
 });
 
-it('says of what suite or tokens seats are', () => {
+it('names the suite or tokens that the seats are from', () => {
   const takes = { feature: 'units', version: '1.0', count: 4 };
   const seats = { grant: 'g1', feature: 'mesh', version: '3.0', count: 1, user: 'ana', host: 'h', inUse: 4, seats: 10 };
   expect(csvLine({ n: 8, at: '', kind: 'granted', ...seats, takes })).toMatch(/,units,4,,,,,,\r\n$/);

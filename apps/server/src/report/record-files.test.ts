@@ -25,7 +25,7 @@ describe('files of a usage record', () => {
     expect(await textsOf(folder.at('usage', 'notes.txt'))).toEqual(['x']);
   });
 
-  it('that are none, or not there, are errors of usage', async () => {
+  it('that are missing or of another kind are usage errors', async () => {
     await using folder = await TemporaryFolder.make();
     await expect(textsOf(folder.path)).rejects.toMatchObject({ code: 'USAGE' });
     await expect(textsOf(folder.at('missing.jsonl'))).rejects.toMatchObject({ code: 'USAGE' });
@@ -39,7 +39,7 @@ const piecesOf = async function* (...pieces: readonly (string | Uint8Array)[]) {
 };
 
 describe('lines', () => {
-  it('are whole, wherever the pieces end that they come in', async () => {
+  it('are joined across chunk boundaries', async () => {
     const text = 'äöü\n{"n":2}\n\nlast';
     const bytes = Buffer.from(text);
     for (let end = 0; end <= bytes.length; end++) {
@@ -56,7 +56,7 @@ describe('lines', () => {
     expect(lines).toEqual([{ source: 'a', line: 1, texts: ['\uFFFDa\uFFFD', 'b'] }]);
   });
 
-  it('are not read for ever: past the longest that there may be it ends', async () => {
+  it('are refused beyond the maximum length', async () => {
     let read = 0;
     const endless = async function* () {
       for (;;) {

@@ -66,7 +66,7 @@ describe('a report', () => {
     ]);
   });
 
-  it('counts of a part of the time what was held in it, whenever that began or ended', () => {
+  it('counts the seats held in a period, whenever their grants began or ended', () => {
     const span = { fromMs: Date.parse(since(11)), toMs: Date.parse(since(13)) };
     const { from, to, pools, users } = summary(day, { span });
     expect([from, to]).toEqual([since(11), since(13)]);
@@ -77,7 +77,7 @@ describe('a report', () => {
     ]);
   });
 
-  it('goes on to the present where it is known that nothing came since', () => {
+  it('extends to the present if no later record exists', () => {
     const now = Date.parse(since(12));
     expect(summary([granted(9, 'ana', 2)], {}, now)).toMatchObject({
       to: since(12),
@@ -91,7 +91,7 @@ describe('a report', () => {
     });
   });
 
-  it('has a time in which something was held, though nothing happened in it', () => {
+  it('includes a period with held seats and no records', () => {
     const span = { fromMs: Date.parse(since(24)), toMs: Number.POSITIVE_INFINITY };
     const held = { from: since(24), to: since(30), users: [{ user: 'ana', seatMs: 6 * hourMs }] };
     expect(summary([granted(9, 'ana', 1)], { span }, Date.parse(since(30)))).toMatchObject(held);
@@ -145,7 +145,7 @@ describe('a report', () => {
     ]);
   });
 
-  it('lists the longest waits, what came of them, and who waits still', () => {
+  it('lists the longest waits with their outcomes, including unfinished ones', () => {
     const queued = (hour: number, place: string, user: string) =>
       at(hour, { kind: 'queued', place, feature: 'compare', count: 1, user, host: 'h', until: since(90) });
     const short = Array.from({ length: 12 }, (_, index) => [

@@ -26,14 +26,14 @@ async function keep(seats: number, options: { readonly offlineMs?: number } = {}
   return { world, pool, told, supervisor };
 }
 
-it('says nothing of a failover, but to who wants to know', async () => {
+it('reports a failover only as a detail', async () => {
   const { pool, told } = await keep(1);
   pool.grants[0]?.tell('reconnecting', {});
   pool.grants[0]?.tell('resumed', {});
   expect(told).toEqual([expect.stringMatching(/^note looking for/), expect.stringMatching(/^note resumed/)]);
 });
 
-it.each(['revoked', 'removed', 'idle'] as const)('takes %s for the last word', async (code) => {
+it.each(['revoked', 'removed', 'idle'] as const)('treats %s as final', async (code) => {
   const { world, pool, told } = await keep(2);
   pool.grants[0]?.tell('ended', { code, note: 'maintenance' });
   await world.settle();

@@ -114,7 +114,7 @@ it('shows a viewer who holds, who waits, who was denied by which rule, and the u
   expect(await read('usage.csv?table=users')).toMatch(/feature,user,.*\r\ncompare,'=holly,1,1,/);
 });
 
-it('tells nobody else a name, not even by a search or over the wire', async () => {
+it('shows no name to other callers, not even through a search', async () => {
   const names = /holly|walter|dennis|desk|"session"/;
   await using wire = await served.connect();
   for (const verb of ['grants', 'queue', 'denials'] as const) {

@@ -82,7 +82,7 @@ it('writes files anew that are all gone, and says which of them is missing where
   expect(await shown()).toEqual([license('a', 1), license('b', 1)]);
 });
 
-it('goes on with what a crash broke off, before anybody reads some of both', async () => {
+it('completes a write that a crash interrupted before the next read', async () => {
   await using folder = await TemporaryFolder.make();
   const { files, paths, shown } = await twoFiles(folder);
   // The second can't be written: its place is taken by a folder.

@@ -25,11 +25,11 @@ const runtime = {
 const parts = { runtime, logger: silentLogger };
 const never = new Promise<never>(() => {});
 
-it('waits for what passes, and goes on', async () => {
+it('retries after a temporary error', async () => {
   expect(await oncePossible(reading('EMFILE', 1), { ...parts, stopped: never })).toBe(2);
 });
 
-it('refuses at once what does not pass', async () => {
+it('fails at once on a permanent error', async () => {
   const refused = oncePossible(reading('ENOENT', 1), { ...parts, stopped: never });
   await expect(refused).rejects.toMatchObject({ code: 'CONFIG_INVALID', message: expect.stringContaining('key.pem') });
 });

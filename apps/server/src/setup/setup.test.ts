@@ -114,7 +114,7 @@ describe('lic init', () => {
 });
 
 describe('lic serve --check', () => {
-  it('writes nothing, and takes the running server for no error', async () => {
+  it('writes nothing, and accepts that the server is running', async () => {
     await site.init(2);
     expect((await check()).code).toBe(0);
     expect(await readdir(site.at(2))).not.toContain('data');

@@ -64,7 +64,7 @@ it('goes on with the license that is there, at other ports where that is said', 
   expect(config.lease).toBe(20_000);
 });
 
-it('signs terms that differ for a reload, and is content once most servers have them', async () => {
+it('signs changed terms for a reload, until most servers have them', async () => {
   await using folder = await TemporaryFolder.make();
   const first = await signedFolder(folder, 2);
   const second = await signedFolder(folder, 3);

@@ -69,7 +69,7 @@ it('sums up by the days and hours of a zone, with seats that were taken before t
   expect(inNepal?.heat?.peak[0]?.slice(12, 16)).toEqual([1, 2, 3, 1]);
 });
 
-it('says who would have waited with fewer seats, which nobody does for a seat that is shared', async () => {
+it('reports who would have waited with fewer seats, except for shared seats', async () => {
   const reader = await readerOf([...week, takes('26 10:00', 'ann again', 1, { share: 'g1' })]);
   const waits = async (fewer: number) => (await reader.summary({ fewer, nowMs })).pools[0]?.fewer;
   expect(await waits(1)).toEqual({

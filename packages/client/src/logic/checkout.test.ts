@@ -155,7 +155,7 @@ describe('a checkout that is given up', () => {
     expect(world.triad.ledger.summary().queued).toBe(0);
   });
 
-  test('under way is seen through, and its seat given back', () => {
+  test('under way is completed, and its seat returned', () => {
     const world = serving();
     const client = world.client();
     const call = client.checkout();
@@ -209,7 +209,7 @@ describe('without a server in control', () => {
   });
 
   test.each(['SERVER_NOT_TRUSTED', 'PROTOCOL_UNSUPPORTED', 'CRYPTO_UNSUPPORTED', 'ADDRESS_INVALID'])(
-    'what waiting can not mend fails it at once: %s at every server',
+    'a permanent error fails it at once: %s at every server',
     (code) => {
       const world = serving();
       const client = world.client();
@@ -241,7 +241,7 @@ describe('without a server in control', () => {
 });
 
 describe('a session that holds nothing', () => {
-  test('sends no heartbeats and keeps nobody alive', () => {
+  test('sends no heartbeats and does not keep the process alive', () => {
     const world = serving();
     const client = world.client();
     client.checkin(client.hold());
@@ -302,7 +302,7 @@ describe('a session that holds nothing', () => {
   });
 });
 
-describe('questions that belong to no session', () => {
+describe('requests without a session', () => {
   test('status is answered by any server, also without one in control', () => {
     const world = new LogicWorld();
     const client = world.client();

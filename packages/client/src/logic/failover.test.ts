@@ -220,7 +220,7 @@ describe('where servers are', () => {
     expect(ann?.filter((atMs) => bob?.includes(atMs))).toEqual([]);
   });
 
-  test('a connection that is dead without a word is replaced once another server names it in control', () => {
+  test('a silently dead connection is replaced once another server names its server in control', () => {
     const world = new LogicWorld();
     const client = world.client();
     const call = client.checkout();
@@ -248,7 +248,7 @@ describe('where servers are', () => {
     expect(told(grant)).toEqual(['reconnecting', 'resumed']);
   });
 
-  test('a server in control that answers nothing, and nothing anew, is asked through a stand-by', () => {
+  test('a server in control that stays silent after a new dial is reached through a stand-by', () => {
     const world = serving();
     world.triad.relays = true;
     const client = world.client();

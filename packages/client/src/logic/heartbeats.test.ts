@@ -44,7 +44,7 @@ test('clients whose heartbeats were answered together send the next ones togethe
   expect(new Set(crowd.beat())).toEqual(new Set([15_800, 15_900]));
 });
 
-test('a crowd that began in one moment is spread out by and by', () => {
+test('a crowd that began at the same moment spreads out over time', () => {
   const crowd = new Crowd(
     minute,
     Array.from({ length: 500 }, () => 1_000),

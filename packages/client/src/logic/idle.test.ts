@@ -33,7 +33,7 @@ test('a product that reports no activity is never idle', () => {
   expect(idleTold(client)).toEqual([undefined, undefined]);
 });
 
-test('commands that keep the lease do not keep the word of who is idle from the servers', () => {
+test('idle times are reported even while commands keep the lease', () => {
   const { world, client } = serving();
   const grant = client.hold();
   client.logic.active(grant.holding, client.clocks);

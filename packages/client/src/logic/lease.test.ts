@@ -109,7 +109,7 @@ describe('a lease', () => {
     expect(holdings.holds(holding, { monotonicMs: 180, wallMs: 3_600_110 })).toBe(false);
   });
 
-  test('that was lost stands again after a resume', () => {
+  test('that was lost is valid again after a resume', () => {
     const { world, client } = serving();
     const grant = client.hold();
     world.triad.giveControl(null);
@@ -223,7 +223,7 @@ describe('when the clocks part by more than a second', () => {
     expect(told(grant)).toEqual(['reconnecting', 'resumed']);
   });
 
-  test('less than that is no parting', () => {
+  test('a smaller difference has no effect', () => {
     const { world, client } = serving();
     const grant = client.hold();
     for (let at = 0; at < 20; at++) {

@@ -28,7 +28,7 @@ test('a first server that refuses, or has a bad address, costs no more than its 
   expect(world.nowMs).toBeLessThan(12);
 });
 
-test('of the server in control that was lost nobody waits for: the others are dialled at once', () => {
+test('a lost server in control is not waited for: the others are dialled at once', () => {
   const { world, client } = reached(1, [1, 1, 1]);
   client.hold();
   const lostMs = world.nowMs + 1;

@@ -232,7 +232,7 @@ function checkEvents(events: readonly GrantEvent[], isEnded: boolean, context: s
   expect(state === 'ended', context).toBe(isEnded);
 }
 
-describe('random lives', () => {
+describe('random runs', () => {
   test.each(Array.from({ length: runs }, (_, at) => firstSeed + at))('seed %i', (seed) => {
     new RandomRun(seed).run();
   });

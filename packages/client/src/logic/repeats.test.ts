@@ -64,7 +64,7 @@ describe('exactly once', () => {
     },
   );
 
-  test('a server that has too much to do is asked again, in order', () => {
+  test('a busy server is asked again, in order', () => {
     const world = serving(seats(5));
     const client = world.client();
     client.hold();
@@ -77,7 +77,7 @@ describe('exactly once', () => {
     expect(client.dialled).toHaveLength(1);
   });
 
-  test('servers that have too much to do are asked ever more rarely, and by no two clients in step', () => {
+  test('busy servers are asked with growing, randomised pauses', () => {
     const world = serving(seats(40));
     const clients = ['a', 'b', 'c', 'd'].map((name) => world.client(name));
     for (const client of clients) client.hold();
@@ -105,7 +105,7 @@ describe('exactly once', () => {
     expect(clients.map((client) => client.heldSeats())).toEqual([2, 2, 2, 2]);
   });
 
-  test('requests behind one that was put off come too early, and go again behind it', () => {
+  test('requests behind a postponed one are refused as too early, and repeated after it', () => {
     const world = serving(seats(5));
     const client = world.client();
     client.hold();
@@ -181,7 +181,7 @@ describe('exactly once', () => {
     world.runUntil(() => client.stateOf(grant) === 'holding');
   });
 
-  test('a server that takes longer than it should for every commit is worked with all the same', () => {
+  test('a server that is slow on every commit is still used', () => {
     const world = serving(seats(50));
     const client = world.client();
     const grant = client.hold();
@@ -198,7 +198,7 @@ describe('exactly once', () => {
     expect(client.sent.filter(({ message }) => message.t === 'resume')).toHaveLength(resumes);
   });
 
-  test('a word on an earlier connection that it is superseded says nothing of the session', () => {
+  test('SUPERSEDED on an earlier connection does not affect the session', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -213,7 +213,7 @@ describe('exactly once', () => {
     expect(grant.holding.end).toBe(null);
   });
 
-  test('a late word on a heartbeat under an earlier binding of the same connection says nothing of the session', () => {
+  test('a late heartbeat refusal from an earlier binding does not affect the session', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -250,7 +250,7 @@ describe('exactly once', () => {
     expect(client.sent.filter(({ message }) => message.t === 'acknowledge')).toHaveLength(1);
   });
 
-  test('a server that always has too much to do fails the call by its name', () => {
+  test('a server that stays busy fails the call with BUSY', () => {
     const world = serving();
     const client = world.client();
     client.hold();
@@ -315,7 +315,7 @@ describe('an answer from before the newest binding', () => {
 });
 
 describe('bounds', () => {
-  test('a server that has too much to do is asked again at intervals, not at once', () => {
+  test('a busy server is asked again at intervals, not at once', () => {
     const world = serving();
     const client = world.client();
     client.hold();
@@ -331,7 +331,7 @@ describe('bounds', () => {
     expect(client.sent.length - before).toBeLessThan(7);
   });
 
-  test('addresses that are learned are forgotten, the oldest first, the product own never', () => {
+  test('learned addresses are evicted oldest first, configured ones never', () => {
     const book = new AddressBook({
       addresses: ['mem://own:1'],
       schemes: ['mem'],

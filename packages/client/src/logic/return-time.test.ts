@@ -10,7 +10,7 @@ function returnTime(): ReturnTime {
   return new ReturnTime(entropy);
 }
 
-it('lets a client of few look for its servers at once', () => {
+it('lets a client search at once if there are few clients', () => {
   const time = returnTime();
   expect(time.afterLoss(5, leaseMs)).toBe(5);
   expect(time.nextMs(5)).toBe(Infinity);

@@ -92,7 +92,7 @@ describe('a checkout of several features', () => {
     expect([...world.triad.ledger.grants()]).toHaveLength(3);
   });
 
-  test('that nobody waits for any more gives all of it back', () => {
+  test('that was aborted returns all its seats', () => {
     const world = serving();
     const client = world.client();
     const call = client.checkout(both);

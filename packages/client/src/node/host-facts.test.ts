@@ -41,7 +41,7 @@ it('reads the facts of a Linux machine: built-in cards also when they are down, 
   });
 });
 
-it('reads nothing where nothing is', async () => {
+it('returns no facts if the files are missing', async () => {
   const folder = testFolder();
   expect(await readLinuxFacts(folder)).toEqual({ cards: [], disks: [] });
 });

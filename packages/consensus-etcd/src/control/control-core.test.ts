@@ -87,7 +87,7 @@ describe('control on etcd', () => {
     expect(subject.upcoming()).toMatchObject({ step: { kind: 'challenge' }, afterMs: 500 });
   });
 
-  it('is taken without a challenge where two have just lost the one that has it, and only then', () => {
+  it('is taken without a challenge only if two servers have just lost the leader', () => {
     const subject = () => new Subject('b', 0).see({ revision: 5, holder: holder('a', 5) });
     const also = (term: number): ControlInput => ({ kind: 'alsoLost', peer: 'c', term });
     expect(subject().tell(also(5), lost('a')).upcoming().step).toMatchObject({ kind: 'depose' });
@@ -97,7 +97,7 @@ describe('control on etcd', () => {
     expect(later.tell({ kind: 'heard', term: 5 }, lost('a')).upcoming().step).toMatchObject({ kind: 'challenge' });
   });
 
-  it('is confirmed by who has it when it is challenged, once', () => {
+  it('is confirmed once by its holder when it is challenged', () => {
     const subject = new Subject('a', 0).see({ revision: 5, holder: holder('a', 5) });
     expect(subject.core.term).toBe(5);
     expect(subject.upcoming().step).toBeNull();
@@ -129,7 +129,7 @@ describe('control on etcd', () => {
     ).toBe(2_000);
   });
 
-  it('of a term that is over here, or of an earlier life, is given up at etcd, too', () => {
+  it('of an ended term, or of an earlier process, is also released in etcd', () => {
     const subject = new Subject('a', 0).see({ revision: 5, holder: holder('a', 5) }).tell({ kind: 'over' });
     expect(subject.core.term).toBe(0);
     expect(subject.upcoming().step).toEqual({ kind: 'release', term: 5 });
@@ -137,7 +137,7 @@ describe('control on etcd', () => {
     expect(reborn.upcoming()).toMatchObject({ step: { kind: 'challenge' }, afterMs: 0 });
   });
 
-  it('is not decided by one that was out of touch: what it missed is no silence of others', () => {
+  it('is not taken by a server that was disconnected and has merely missed pulses', () => {
     const subject = new Subject('b', 0).see({ revision: 5, holder: holder('a', 5) }).tell({ kind: 'fit', on: false });
     subject.now += 60_000;
     expect(subject.core.next(subject.now)).toBeNull();

@@ -13,7 +13,7 @@ describeEtcd('servers on one etcd cluster', () => {
   const servers = (namespace: string, limits = {}) =>
     new TestServers({ endpoints: cluster.endpoints, namespace, limits });
 
-  it('replace one that goes at once, long before a lease could end', async () => {
+  it('replace a stopped leader at once, long before its lease ends', async () => {
     await using triad = await servers('goes', { leaseSeconds: 60 }).start('a', 'b', 'c');
     await triad.propose('one');
     const first = await triad.decided();

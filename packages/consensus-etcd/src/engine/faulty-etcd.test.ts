@@ -71,7 +71,7 @@ describeEtcd('an etcd that fails', () => {
     expect((await triad.decided()).id).toBe('b');
   });
 
-  it('by forgetting: a late server takes a snapshot and the log behind it, and the log stays short', async () => {
+  it('by compacting: a late server reads a snapshot and the log after it, and the log stays short', async () => {
     const options = {
       endpoints: cluster.endpoints,
       namespace: 'late',
@@ -93,7 +93,7 @@ describeEtcd('an etcd that fails', () => {
     expect(triad.all[2]!.machine.texts).toEqual([...texts, 'last']);
   });
 
-  it('by forgetting what a watch was to begin with: the server reads what is there, and misses nothing', async () => {
+  it('by compacting the start of a watch: the server reads the current keys, and misses nothing', async () => {
     await using proxy = await startEtcdProxy(cluster.endpoints[0]!);
     const namespace = 'forgotten';
     await using triad = await new TestServers({ endpoints: cluster.endpoints, namespace }).start('a');

@@ -76,7 +76,7 @@ describeEtcd('processes on etcd', () => {
       await member.healthy(20_000);
     }));
 
-  it('keep every promise whatever happens to them and to the cluster, one thing after the other', () =>
+  it('keep all guarantees under a sequence of faults of servers and cluster', () =>
     underLoad('chaos', async (engines) => {
       const random = seededRandom(chaos.seed);
       const ids = ['a', 'b', 'c'];

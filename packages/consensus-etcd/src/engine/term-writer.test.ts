@@ -74,7 +74,7 @@ describeEtcd('a writer whose term is over', () => {
     expect(triad.all[0]!.machine.texts).toEqual(['one', 'two']);
   });
 
-  it('confirms nobody by a barrier alone, though all that it wrote is in the log', async () => {
+  it('confirms no read barrier, although all its writes are in the log', async () => {
     const namespace = 'barriers';
     const gateway = new Gateway(settingsOf({ endpoints: cluster.endpoints, namespace }), runtime, silentLogger);
     const keys = keysOf(namespace);

@@ -58,7 +58,7 @@ describeEtcd('etcd with TLS and passwords', () => {
     });
   };
 
-  it('serves who may', async () => {
+  it('serves authorised clients', async () => {
     expect(Buffer.from(await joining({})).toString()).toBe('record');
     await using triad = await new TestServers(options()).start('a', 'b');
     await triad.propose('one');

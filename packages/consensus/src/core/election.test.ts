@@ -143,7 +143,7 @@ describe('a candidate', () => {
     expect(a.state.votes.size).toBe(1);
   });
 
-  it('disturbs no term while it only asks whether it would win', () => {
+  it('raises no term during its pre-vote', () => {
     const a = at1();
     a.advance(20_000);
     expect(a.state.term).toBe(1);
@@ -202,7 +202,7 @@ describe('a pre-vote', () => {
     expect(a.take('c', 'preVoteReply')).toMatchObject([{ granted: false }, { granted: true }]);
   });
 
-  it('is not refused for the sake of a leader known by hearsay only, although the one before was heard lately', () => {
+  it('is not refused for a leader that is known only indirectly, although its predecessor was heard recently', () => {
     const c = at1({ id: 'c', leader: 'a' });
     c.deliver('b', reply('preVoteReply', 'b', { term: 2, granted: false, leader: 'b' }));
     expect(c.state).toMatchObject({ term: 2, leader: 'b' });
@@ -253,7 +253,7 @@ describe('a stand-by whose link to the leader closed', () => {
     expect(c.state.leader).toBe('a');
   });
 
-  it('does not take that for having heard the leader: two can not assure each other of a dead one', () => {
+  it('does not count that as hearing the leader, so two stand-bys can not keep a dead one alive', () => {
     const c = at1({ id: 'c', leader: 'a' });
     c.step({ kind: 'peerLost', peer: 'a' });
     c.deliver('b', reply('preVoteReply', 'b', { granted: false, leader: 'a' }));
@@ -285,7 +285,7 @@ describe('a stand-by whose link to the leader closed', () => {
     expect([b.state.role, b.state.term, c.state.role]).toEqual(['leader', 2, 'follower']);
   });
 
-  it('that stood back for a better rank asks for itself 20 ms later, if that one is gone', () => {
+  it('that deferred to a better rank campaigns 20 ms later if that one is gone', () => {
     const c = at1({ id: 'c', leader: 'a' });
     c.deliver('b', preVote({ target: 'c-1', position: 1 }));
     c.step({ kind: 'peerLost', peer: 'a' });
@@ -377,7 +377,7 @@ describe('rank and fitness', () => {
   });
 });
 
-it('the state is plain data: a copy of it goes on exactly alike', () => {
+it('the state is plain data: a copy behaves identically', () => {
   const a = at1();
   a.advance(600);
   a.deliver('b', reply('preVoteReply', 'b'));

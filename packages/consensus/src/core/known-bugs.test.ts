@@ -16,7 +16,7 @@ const at1 = (options: CoreHarnessOptions = {}) => new CoreHarness({ term: 1, log
 
 // Each of these bugs occurred in a production system. A ninth, a checksum error in mid-log taken for a torn tail, is in
 // log/damage.test.ts.
-describe('what others had wrong', () => {
+describe('known bugs of other implementations', () => {
   it('a vote was answered before it was durable, and given again after a crash', () => {
     const a = at1({ disk: 'manual' });
     a.deliver('b', vote);

@@ -160,7 +160,7 @@ describe('a transfer', () => {
     expect(b.wishes).toMatchObject([{ transferFailed: true }]);
   });
 
-  it('is not taken by a server that is drained, nor at the word of another than the leader', () => {
+  it('is refused by a drained server, and if it does not come from the leader', () => {
     const c = new CoreHarness({ id: 'c', term: 2, log: [1, 2], leader: 'a' });
     c.deliver('b', { type: 'timeoutNow', term: 2 });
     c.deliver('a', { type: 'timeoutNow', term: 1 });
@@ -201,7 +201,7 @@ describe('a server that may not take part (damaged, rolled back, fenced)', () =>
     expect(a.takeAll()).toEqual([]);
   });
 
-  it('says nothing any more that waited for its disk', () => {
+  it('drops the messages that waited for its disk', () => {
     const a = new CoreHarness({ term: 2, log: [1, 2], disk: 'manual' });
     const vote = { type: 'vote', term: 3, lastIndex: 9, lastTerm: 2, transfer: false } as const;
     a.deliver('b', { ...vote, target: 'a-1', incarnation: 'b-1' });

@@ -104,7 +104,7 @@ describe('a change of members', () => {
     expect(change(a, [voter('a'), voter('b')])).toMatch('handed to b');
   });
 
-  it('brings in nobody who is more than a round behind', () => {
+  it('adds no voter that is more than a round behind', () => {
     const a = inControl();
     change(a, [...formed, learner('d')]);
     has(a, 'b', 3);
@@ -118,7 +118,7 @@ describe('a change of members', () => {
     expect(change(a, [...formed, voter('d')])).toBe('in force by 8');
   });
 
-  it('brings in nobody who has acknowledged nothing: it is not vouched for yet', () => {
+  it('adds no voter that has acknowledged nothing', () => {
     const a = new CoreHarness({ term: 2, log: [1], role: 'leader' });
     has(a, 'b', 2);
     change(a, [...formed, learner('d')]);
@@ -127,7 +127,7 @@ describe('a change of members', () => {
     expect(change(a, [...formed, voter('d')])).toMatch('up to 0 of 2');
   });
 
-  it('brings in nobody who fell silent', () => {
+  it('adds no voter that has fallen silent', () => {
     const a = inControl();
     change(a, [...formed, learner('d')]);
     has(a, 'd', 3);
@@ -139,7 +139,7 @@ describe('a change of members', () => {
     expect(change(a, [...formed, voter('d')])).toMatch('does not answer');
   });
 
-  it('by which a voter goes needs nobody but a quorum of both configurations', () => {
+  it('that removes a voter needs only a quorum of both configurations', () => {
     const a = inControl();
     expect(change(a, [voter('a'), voter('b')])).toBe('in force by 3');
     expect([...a.state.peers.keys()]).toEqual(['b']);
@@ -157,7 +157,7 @@ describe('a server that lost its disk (I8)', () => {
     expect(a.state.commit).toBe(2);
   });
 
-  it('is not admitted before the other has answered a round that began after its new life was heard', () => {
+  it('is not admitted before the other server has answered a round that began after its new incarnation was seen', () => {
     const a = inControl();
     a.advance(100);
     const before = a.state.round;
@@ -177,7 +177,7 @@ describe('a server that lost its disk (I8)', () => {
     expect(change(a, readmitted)).toBe('in force by 3');
   });
 
-  it('is not admitted by a late word of its old life, which starts the waiting afresh', () => {
+  it('is not admitted after a late message of its old incarnation, which restarts the wait', () => {
     const a = inControl();
     has(a, 'c', 2, 'c-2');
     a.advance(100);
@@ -190,7 +190,7 @@ describe('a server that lost its disk (I8)', () => {
     expect(change(a, readmitted)).toBe('in force by 3');
   });
 
-  it('is admitted by a change that both others have acknowledged: its own word does not count for it', () => {
+  it('is admitted by a change that both others have acknowledged; its own acknowledgement does not count', () => {
     const a = withNewLifeOfC();
     expect(change(a, readmitted)).toBe('in force by 3');
     has(a, 'c', 3, 'c-2');
@@ -202,7 +202,7 @@ describe('a server that lost its disk (I8)', () => {
     expect(a.state.commit).toBe(4);
   });
 
-  it('confirms no round, and keeps nobody in control, before that', () => {
+  it('counts for neither rounds nor check-quorum before that', () => {
     const a = withNewLifeOfC();
     change(a, readmitted);
     const round = a.read();
@@ -245,7 +245,7 @@ describe('a server that lost its disk (I8)', () => {
     expect(change(a, readmitted)).toBe('in force by 4');
   });
 
-  it('votes under its new incarnation for whoever knows of it, and only for those', () => {
+  it('votes under its new incarnation only for candidates that know it', () => {
     const c = new CoreHarness({ id: 'c', incarnation: 'c-2', term: 2, log: [1] });
     const vote = { type: 'vote', term: 3, lastIndex: 9, lastTerm: 2, transfer: false, incarnation: 'b-1' } as const;
     c.deliver('b', { ...vote, target: 'c-1' });

@@ -17,7 +17,7 @@ const says = (message: Message) => (state: RaftState) => state.outbox.push({ to:
 const violated = (what: RegExp) =>
   expect.objectContaining({ code: 'RAFT_INVARIANT', message: expect.stringMatching(what) });
 
-describe('a server stops rather than say', () => {
+describe('a server stops instead of sending', () => {
   const vote = { type: 'voteReply', term: 3, asked: 3, granted: true, leader: null, incarnation: 'a-1' } as const;
   const ask = {
     type: 'vote',
@@ -60,7 +60,7 @@ describe('a server stops rather than say', () => {
     expect(afterwards(unproved)).toThrow(violated(/vouched/));
   });
 
-  it('that an entry is of a term that it is not of', () => {
+  it('a wrong term for an entry', () => {
     const append = {
       type: 'append',
       term: 3,
@@ -111,7 +111,7 @@ describe('a server stops where it finds', () => {
   });
 });
 
-it('a snapshot that came to the disk before its term did is no reason to go back to an older one', () => {
+it('a snapshot that reached the disk before its term does not lower the term', () => {
   const members = ['a'];
   const { disk } = new CoreHarness({ members, term: 5, snapshot: { index: 9, term: 5 } });
   const a = new CoreHarness({

@@ -117,7 +117,7 @@ describe('a leader', () => {
     expect(a.state.commit).toBe(1);
   });
 
-  it('forgets what an earlier life of a peer acknowledged', () => {
+  it('forgets what an earlier incarnation of a peer acknowledged', () => {
     const a = leader({ term: 1 });
     a.deliver('b', ack('b', 1, 1));
     a.propose('x');
@@ -189,7 +189,7 @@ describe('a leader', () => {
     expect(a.take('b', 'append')).toEqual([]);
   });
 
-  it('sends no entries over a link that has too much to carry, but rounds', () => {
+  it('sends rounds but no entries over a congested link', () => {
     const a = leader({ term: 1 });
     a.deliver('b', ack('b', 1, 1));
     a.takeAll();
@@ -201,7 +201,7 @@ describe('a leader', () => {
     expect(a.take('b', 'append')).toMatchObject([{ entries: [{ index: 2 }] }]);
   });
 
-  it('sends again what a link took with it', () => {
+  it('resends what was lost with a link', () => {
     const a = leader({ term: 1 });
     a.deliver('b', ack('b', 1, 1));
     a.propose('x');
@@ -213,7 +213,7 @@ describe('a leader', () => {
     expect(a.take('b', 'append')).toMatchObject([{ probe: true, prevIndex: 1, entries: [{ index: 2 }, { index: 3 }] }]);
   });
 
-  it('sends again where nothing comes back although the link stands', () => {
+  it('resends if no answer comes on an open link', () => {
     const a = leader({ term: 1 });
     a.takeAll();
     for (let ms = 0; ms < 2_500; ms += 100) {
@@ -257,7 +257,7 @@ describe('a follower', () => {
     expect(b.take('a')).toMatchObject([{ type: 'appendReply', term: 2, match: 1 }]);
   });
 
-  it('does not take the end of a write for more than is left of what it wrote', () => {
+  it('does not acknowledge written entries that were replaced meanwhile', () => {
     const b = new CoreHarness({ id: 'b', term: 1, log: [1], disk: 'manual' });
     b.deliver('a', append({ prevIndex: 1, prevTerm: 1, entries: [2, 3, 4].map((index) => harnessEntry(index, 1)) }));
     const replacing = [2, 3, 4].map((index) => harnessEntry(index, 2));

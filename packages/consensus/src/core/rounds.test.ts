@@ -47,7 +47,7 @@ describe('a read barrier', () => {
     expect(a.state.readsThrough).toBe(0);
   });
 
-  it('is not confirmed by another incarnation, nor by a stranger', () => {
+  it('is not confirmed by another incarnation, nor by a non-member', () => {
     const a = inControl();
     a.read();
     a.advance(100);
@@ -122,7 +122,7 @@ describe('a read barrier', () => {
     expect(a.state.readsThrough).toBe(3);
   });
 
-  it('needs nobody where one server is the quorum', () => {
+  it('needs no peer if one server is the quorum', () => {
     const a = new CoreHarness({ members: ['a'] });
     a.advance(400);
     const round = a.read();

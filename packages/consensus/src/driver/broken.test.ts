@@ -6,7 +6,7 @@ import { InputLog } from './input-log.ts';
 const code = (expected: string) => expect.objectContaining({ code: expected });
 
 describe('a server whose invariant breaks', () => {
-  it('takes no more part, says why, and reports its state and what it was told last; the others go on', async () => {
+  it('stops, and reports the reason, its state and its last inputs; the others go on', async () => {
     const errors: { text: string; fields: Record<string, unknown> }[] = [];
     const triad = await TestTriad.start('broken', {
       onError: (text, fields) => errors.push({ text, fields: fields as Record<string, unknown> }),
@@ -33,7 +33,7 @@ describe('a server whose invariant breaks', () => {
     expect(triad.leader).not.toBe(a);
   });
 
-  it('stays up, fenced, and leaves its disk alone where what it finds there breaks one at its start', async () => {
+  it('stays up, fenced, and leaves its disk unchanged if the stored data breaks an invariant at its start', async () => {
     const triad = await TestTriad.start('stored');
     const leader = await triad.decided();
     await triad.propose(leader, 'x');
@@ -65,7 +65,7 @@ describe('the log of inputs', () => {
     expect([lines[0], lines.at(-1)]).toEqual(['37 ms, stored, at 37', '100 ms, stored, at 100']);
   });
 
-  it('says what came, without what it brought', () => {
+  it('records the kind of each input, without its payload', () => {
     const inputs = new InputLog();
     const entries = [{ index: 5, term: 2, kind: 'command' as const, data: Buffer.from('secret') }];
     const append = { type: 'append', term: 2, prevIndex: 4, prevTerm: 1, commit: 3, probe: false, entries } as const;

@@ -24,7 +24,7 @@ describe('when the server in control is killed', () => {
     expect(triad.world.nowMs - before).toBeLessThan(Math.max(second, third) + 35);
   });
 
-  it('one stand-by that alone takes it for lost unseats nobody, and is first when it is', async () => {
+  it('one stand-by that wrongly suspects it deposes no leader, and campaigns first once it is lost', async () => {
     const triad = await TestTriad.start('one alone');
     const a = await triad.decided();
     triad.hub.close('a', 'c');
@@ -37,7 +37,7 @@ describe('when the server in control is killed', () => {
 });
 
 describe('links that are replaced', () => {
-  it('trouble nobody: control stays where it is, and what was under way arrives', async () => {
+  it('do not move control, and pending commands are committed', async () => {
     const triad = await TestTriad.start('replaced');
     const a = await triad.decided();
     const proposals: Promise<unknown>[] = [];

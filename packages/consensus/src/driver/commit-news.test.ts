@@ -26,7 +26,7 @@ beforeEach(() => {
   });
 });
 
-it('tells the newest commit once nothing has taken it along', async () => {
+it('sends the newest commit index if no append has carried it', async () => {
   expect(news.holds('b', append(6))).toBe(true);
   expect(news.holds('b', append(7))).toBe(true);
   expect(sent).toEqual([]);
@@ -37,7 +37,7 @@ it('tells the newest commit once nothing has taken it along', async () => {
   expect(sent).toEqual(['b 7', 'b 8']);
 });
 
-it('leaves the telling to an append that goes to the same server', async () => {
+it('sends nothing if an append goes to the same server', async () => {
   news.holds('b', append(7));
   news.holds('c', append(7));
   expect(news.holds('b', append(7, [entry]))).toBe(false);
@@ -45,7 +45,7 @@ it('leaves the telling to an append that goes to the same server', async () => {
   expect(sent).toEqual(['c 7']);
 });
 
-it('tells nothing after its end', async () => {
+it('sends nothing after stop', async () => {
   news.holds('b', append(7));
   news.stop();
   await world.run({ forMs: 10 });

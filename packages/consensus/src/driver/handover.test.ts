@@ -44,7 +44,7 @@ describe('a transfer of control', () => {
     expect(a.consensus.status().state).toBe('in-control');
   });
 
-  it('is refused where control is not, and while another goes on; to itself it is done', async () => {
+  it('is refused at a stand-by and during another transfer; to itself it succeeds at once', async () => {
     const triad = await TestTriad.start('transfer refused');
     const a = await triad.decided();
     await expect(triad.server('b').consensus.transferControl('c')).rejects.toEqual(code('NOT_IN_CONTROL'));

@@ -114,7 +114,7 @@ describe('a change of members', () => {
     );
   });
 
-  it('may yet come to be when control is lost before it is committed', async () => {
+  it('may still take effect if control is lost before it is committed', async () => {
     const triad = await TestTriad.start('unknown');
     const [a, b, c] = triad.servers as [TestServer, TestServer, TestServer];
     await triad.decided();

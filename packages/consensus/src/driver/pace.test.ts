@@ -25,11 +25,11 @@ async function readAt(rests: readonly number[]): Promise<readonly number[]> {
   return at;
 }
 
-it('rests between chunks for as long as was worked, or a multiple of it', async () => {
+it('pauses between chunks for a multiple of the time worked', async () => {
   expect(await readAt([1, 1, 1])).toEqual([0, 4, 8]);
   expect(await readAt([3, 3, 3])).toEqual([0, 8, 16]);
 });
 
-it('rests no more from when it is told so', async () => {
+it('stops pausing on request', async () => {
   expect(await readAt([1, 1, 0, 0])).toEqual([0, 4, 6, 8]);
 });

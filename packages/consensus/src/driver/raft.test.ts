@@ -80,7 +80,7 @@ describe('control', () => {
     expect(leader.events).toEqual(['gained 1']);
   });
 
-  it('is not fought over after a process stood still: what has arrived counts before time does', async () => {
+  it('is kept after a process pause: received messages are handled before timeouts', async () => {
     const triad = await TestTriad.start('stall');
     const leader = await triad.decided();
     const standby = triad.server('c');
@@ -104,7 +104,7 @@ describe('control', () => {
     expect(leader.machine.list).toEqual(['kept']);
   });
 
-  it('is alone decided by a single server', async () => {
+  it('is taken by a single server', async () => {
     const triad = await TestTriad.start('alone', { count: 1 });
     const leader = await triad.decided(300);
     expect(await triad.propose(leader, 'x')).toBe('1');
@@ -141,7 +141,7 @@ describe('a proposal', () => {
     for (const { machine } of triad.servers) expect(machine.list).toEqual(['one', 'slow:two', 'three']);
   });
 
-  it('at a stand-by fails with where control is', async () => {
+  it('at a stand-by fails with a leader hint', async () => {
     const triad = await TestTriad.start('hint');
     await triad.decided();
     const { consensus } = triad.server('b');
@@ -190,7 +190,7 @@ describe('a proposal', () => {
     await triad.settled(consensus.propose(Buffer.from('z')));
   });
 
-  it('goes by itself where batches and windows have room for one', async () => {
+  it('is committed with a batch size and a window of one', async () => {
     const one = { appendEntriesMax: 1, appendsInFlightMax: 1, appendBytesMax: 1, snapshotEntries: 10, keepEntries: 0 };
     const triad = await TestTriad.start('one by one', one);
     const { consensus } = await triad.decided();

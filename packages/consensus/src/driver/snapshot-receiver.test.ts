@@ -56,7 +56,7 @@ async function stored(): Promise<string | undefined> {
 }
 
 describe('a snapshot that is received', () => {
-  it('is on disk before it is told, and each piece is acknowledged when the disk has taken it', async () => {
+  it('is durable before it is reported, and each chunk is acknowledged after its write', async () => {
     for (const sequence of [0, 1, 2]) receiver.onChunk('b', chunk(sequence), true);
     expect(replies).toEqual([]);
     await settle();
@@ -87,7 +87,7 @@ describe('a snapshot that is received', () => {
     expect(received).toEqual([meta]);
   });
 
-  it('says to a sender that begins once more how far it is on disk', async () => {
+  it('tells a sender that restarts how much is on disk', async () => {
     for (const sequence of [0, 1]) receiver.onChunk('b', chunk(sequence), true);
     await settle();
     replies.length = 0;

@@ -23,7 +23,7 @@ describe('crashes', () => {
     }
   });
 
-  it('do not leave in memory alone what the next life believes', async () => {
+  it('do not leave recovered data in the page cache only', async () => {
     const machine = new SimulatedMachine();
     const first = machine.makeStore();
     await first.open();
@@ -40,7 +40,7 @@ describe('crashes', () => {
     expect((await machine.makeStore().open()).entries.length).toBe(found);
   });
 
-  it('right after a rename do not leave it in memory alone', async () => {
+  it('right after a rename do not leave it unsynced', async () => {
     for (let turns = 0; turns < 200; turns += turnsStep) {
       const machine = new SimulatedMachine();
       const store = machine.makeStore();

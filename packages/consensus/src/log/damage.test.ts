@@ -64,7 +64,7 @@ function verdict(contents: StoreContents): 'whole' | 'damage' | 'last batch cut'
 
 describe('damage', () => {
   it.each(['closed', 'killed'] as const)(
-    'is told from a torn tail at every byte of a log whose process was %s',
+    'is distinguished from a torn tail at every byte of a log whose process was %s',
     async (end) => {
       const machine = await smallLog(end);
       const bytes = machine.disk.read(segment);

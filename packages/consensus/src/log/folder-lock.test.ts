@@ -12,7 +12,7 @@ const identity = (over: Partial<ProcessIdentity>, alive: (other: { pid: number }
 });
 
 describe('folder lock', () => {
-  it('is taken over from the dead, whose file is removed, and is free again once released', async () => {
+  it('is taken over from a dead process, and is free again once released', async () => {
     const fileSystem = new SimulatedDisk().fileSystem();
     await lockFolder(
       fileSystem,

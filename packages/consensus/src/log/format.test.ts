@@ -55,7 +55,7 @@ describe('formats', () => {
     expect(inspectSnapshot(bytes)).toBeUndefined();
   });
 
-  it.each(names)('%s is read, and gone on from', (name) =>
+  it.each(names)('%s is read and continued', (name) =>
     inTemporaryFolder(async (folder) => {
       await cp(join(fixtures, name), folder, { recursive: true });
       const store = fileLogStore({ directory: folder, segmentBytes: 8_192 });

@@ -13,7 +13,7 @@ function machine(platform: string, started: Readonly<Record<number, string>>): P
 }
 
 describe('this process', () => {
-  it('is known from another start of its id, another boot, and one that never was', async () => {
+  it('is distinguished from an earlier process with its id, from another boot, and from an unknown process', async () => {
     const self = await currentProcess();
     expect(await self.isAlive(self)).toBe(true);
     expect(await self.isAlive({ ...self, startedAt: '1' })).toBe(false);
@@ -21,7 +21,7 @@ describe('this process', () => {
     expect(await self.isAlive({ ...self, pid: 4_194_303 })).toBe(false);
   });
 
-  it('has no half identity where the system can not be asked now: others would take it for dead', async () => {
+  it('has no partial identity if the system can not be queried: others would take it for dead', async () => {
     const error = Object.assign(new Error('EMFILE'), { code: 'EMFILE' });
     const busy = { ...machine('linux', { 7: '' }), readText: () => Promise.reject(error) };
     await expect(currentProcess(busy)).rejects.toBe(error);
@@ -38,7 +38,7 @@ describe.each([
     expect(await (await currentProcess(after)).isAlive(dead)).toBe(false);
   });
 
-  it('a living process is, and a gone one is not', async () => {
+  it('a living process counts as the owner, and a dead one does not', async () => {
     const owner = await currentProcess(machine(platform, { 7: before }));
     const beside = await currentProcess({ ...machine(platform, { 7: before, 8: later }), pid: 8 });
     expect(await beside.isAlive(owner)).toBe(true);

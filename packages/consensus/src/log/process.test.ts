@@ -74,7 +74,7 @@ describe('processes', () => {
     expect(acknowledged).toBeGreaterThan(500);
   });
 
-  it('keep others out while they live, and do not once they are dead', async () => {
+  it('lock others out until they die', async () => {
     const directory = join(folder, 'locked');
     const { writer, lines } = await startWriter(directory);
     const store = fileLogStore({ directory });

@@ -60,7 +60,7 @@ function runSeed(count: number, seed: number): CoreCluster['reached'] {
 }
 
 describe.each([3, 5, 1])('%i cores under random faults', (count) => {
-  it('keep every promise of Raft at every step, and recover', () => {
+  it('keep all safety properties of Raft at every step, and recover', () => {
     const started = performance.now();
     const reached: Record<string, number> = {};
     let ran = 0;
@@ -75,6 +75,6 @@ describe.each([3, 5, 1])('%i cores under random faults', (count) => {
   }, 3_600_000);
 });
 
-it.each(failedSeeds)('seed $seed of $count cores is mended: $was', ({ count, seed }) => {
+it.each(failedSeeds)('seed $seed of $count cores passes: $was', ({ count, seed }) => {
   runSeed(count, seed);
 });

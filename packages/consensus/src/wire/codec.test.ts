@@ -76,7 +76,7 @@ function refusedWith(frame: Uint8Array): string | undefined {
 }
 
 describe('a message', () => {
-  it.each(messages.map((message) => [message.type, message] as const))('%s comes back as it was', (_, message) => {
+  it.each(messages.map((message) => [message.type, message] as const))('%s round-trips', (_, message) => {
     expect(plain(decodeMessage(encodeMessage(message)))).toEqual(plain(message));
   });
 
@@ -137,7 +137,7 @@ describe('a message', () => {
 });
 
 describe('a configuration', () => {
-  it('comes back as it was', () => {
+  it('round-trips', () => {
     expect(decodeConfiguration(config)).toEqual(members);
   });
 

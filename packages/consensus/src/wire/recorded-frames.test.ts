@@ -57,7 +57,7 @@ const recorded: readonly (readonly [hex: string, message: Message])[] = [
   ['010f0600', { type: 'witnessAnswer', term: 6, known: null }],
 ];
 
-it.each(recorded)('the recorded frame %s is read and written as then', (hex, message) => {
+it.each(recorded)('the recorded frame %s is read and written unchanged', (hex, message) => {
   expect(structuredClone(decodeMessage(Buffer.from(hex, 'hex')))).toEqual(structuredClone(message));
   expect(Buffer.from(encodeMessage(message)).toString('hex')).toBe(hex);
 });

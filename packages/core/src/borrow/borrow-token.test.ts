@@ -39,7 +39,7 @@ describe('a borrow token', () => {
     await expect(verify(await sign())).resolves.toMatchObject(fields);
   });
 
-  it('is worth nothing once a character of it is another', async () => {
+  it('is invalid if any character is changed', async () => {
     const text = await sign();
     for (const [from, to] of [
       ['"untilMs":2000', '"untilMs":9000'],
@@ -71,7 +71,7 @@ describe('a borrow token', () => {
     await refuses(await sign({ licenses: [forged] }), 'LICENSE_SIGNATURE');
   });
 
-  it('that is none is told from one', async () => {
+  it('that is malformed is refused', async () => {
     for (const text of ['', '{}', 'null', '[]', JSON.stringify({ ...fields, licBorrow: 2, signature: '' })])
       await refuses(text, 'BORROW_INVALID');
     const text = await sign();

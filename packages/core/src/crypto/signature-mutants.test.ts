@@ -161,7 +161,7 @@ describe.each(['Ed25519', 'RSA-PSS'] as const)('signature scheme suite, %s', (al
   });
 });
 
-it('has no case that nothing breaks', () => {
+it('has a mutant for every case', () => {
   const cases = [...casesOf('Ed25519'), ...casesOf('RSA-PSS')];
   expect(casesWithoutMutant([...mutants.Ed25519, ...mutants['RSA-PSS']], cases)).toEqual([]);
 });

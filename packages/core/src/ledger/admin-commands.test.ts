@@ -55,7 +55,7 @@ describe('install', () => {
     expect(rig.pool('compare')).toBeUndefined();
   });
 
-  it('works a large pool off in bounded steps, whatever ends in between', () => {
+  it('ends the grants of a large pool in bounded steps, whatever ends in between', () => {
     const rig = new LedgerRig([
       { name: 'compare', count: 'uncounted' },
       { name: 'merge', count: 1 },
@@ -136,7 +136,7 @@ describe('install', () => {
 });
 
 describe('install with another server', () => {
-  it('takes one for one, and lets go of a drain of the one that is gone', () => {
+  it('replaces one server, and clears the drain of the removed one', () => {
     const license = (keys: readonly string[]) => ({ servers: keys.map((key, at) => server(at, key)) });
     const rig = new LedgerRig([{ name: 'compare', count: 1 }]);
     const [first, second, third] = serverKeys;

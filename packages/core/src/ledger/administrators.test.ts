@@ -66,7 +66,7 @@ describe('an administrator', () => {
     expect(add(rig, 'ben', 'viewer', { key: 'ed25519:ann' })).toMatchObject({ code: 'KEY_IN_USE' });
   });
 
-  it('stands in the state: in its hash and in snapshots', async () => {
+  it('is part of the state hash and of snapshots', async () => {
     const rig = opened();
     const before = rig.ledger.hash();
     add(rig, 'ann', 'admin');
@@ -85,7 +85,7 @@ describe('an administrator', () => {
   });
 });
 
-it('whoever has the admin.token of a server acts in its name, and all acts are in the usage record', () => {
+it("a holder of a server's admin.token acts in its name, and all acts are in the usage record", () => {
   const rig = opened();
   add(rig, 'ann', 'operator');
   const lines = [act(rig, serverKeys[1], 'admin'), act(rig, 'ed25519:ann', 'operator')].flatMap((one) => one.lines);
@@ -96,7 +96,7 @@ it('whoever has the admin.token of a server acts in its name, and all acts are i
   ]);
 });
 
-it('what a server did without a quorum is recorded once, however often it says so, and with the time', () => {
+it('an act without a quorum is recorded once, with its time, however often it is proposed', () => {
   const rig = opened();
   add(rig, 'ann', 'operator');
   const [server, other] = [serverKeys[0], serverKeys[1]];

@@ -7,7 +7,7 @@ const [, features = ''] = /```json borrow\n(.*?)```/s.exec(page) ?? [];
 const [, life = ''] = /```text borrow\n(.*?)```/s.exec(page) ?? [];
 const line = /^(?<at>\S+) (?<who>\w+) (?<verb>\w+) (?<feature>\w+)(?: (?<minutes>\d+))? +(?<outcome>\S.*)$/;
 
-it('docs/licensing.md says what borrows come to', () => {
+it('docs/licensing.md shows the outcomes of its borrows', () => {
   const rig = new LedgerRig(JSON.parse(features) as readonly TestFeature[]);
   const outcomeOf = ({ who = '', verb, feature = '', minutes }: Record<string, string | undefined>): string => {
     const borrow = sessionId(`${who}-${feature}`);

@@ -57,7 +57,7 @@ describe('borrowed seats', () => {
     expect(borrow(rig, 'ann', { host: 'other' })).toMatchObject({ kind: 'refused', code: 'REFUSED' });
   });
 
-  it('are free at once when they are returned, and who waits gets them', () => {
+  it('are free at once when they are returned, and go to the queue', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1, borrow: compare.borrow! }]);
     borrow(rig, 'ann');
     rig.client('bob').checkout('compare', { waitMs: 5000 });
@@ -182,7 +182,7 @@ describe('borrowed seats', () => {
     expect(ask('dee', { project: 'bridge' }, ends)).toMatchObject({ kind: 'borrowed' });
   });
 
-  it('that a recovery lost are taken over, though seats are missing, until they are over', () => {
+  it('that a recovery lost count again until their end, even above the licensed count', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1, borrow: compare.borrow! }]);
     const lost = {
       kind: 'acceptBorrow' as const,

@@ -14,7 +14,7 @@ function rigWith(...features: readonly TestFeature[]): LedgerRig {
   return new LedgerRig(features);
 }
 
-it('a checkout that says that states differ is denied with that, but what it had obtained before stands', () => {
+it('a checkout with `isHalted` is denied STATE_DIFFERS, but a repeat keeps its grant', () => {
   const rig = new LedgerRig([{ name: 'compare', count: 2 }]);
   const a = rig.client('a');
   const grant = a.take('compare');

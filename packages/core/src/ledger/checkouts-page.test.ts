@@ -6,7 +6,7 @@ import { LedgerRig, type TestClient } from './testing/ledger-rig.ts';
 const page = readFileSync(new URL('../../../../docs/clients.md', import.meta.url), 'utf8');
 const [life = ''] = [...page.matchAll(/```text\n(.*?)```/gs)].map(([, block]) => block);
 
-it('docs/clients.md says what its checkouts come to', () => {
+it('docs/clients.md shows the outcomes of its checkouts', () => {
   const rig = new LedgerRig([
     { name: 'build', count: 8 },
     { name: 'compare', count: 2 },

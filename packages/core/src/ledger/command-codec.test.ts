@@ -7,7 +7,7 @@ const rig = () => new LedgerRig([{ name: 'compare', count: 1 }]);
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 
 describe('a command in the log', () => {
-  it('comes back as it went', () => {
+  it('round-trips', () => {
     const open = initializeCommand([{ name: 'compare', count: 1 }]);
     expect(decodeCommand(encodeCommand(open))).toEqual(open);
   });

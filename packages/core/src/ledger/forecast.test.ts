@@ -11,7 +11,7 @@ import { type Step, stepArbitrary } from './testing/model-steps.ts';
 const runs = Number(process.env.LIC_MODEL_RUNS ?? 100);
 
 describe('the forecast of a checkout', () => {
-  it('is what the same checkout comes to next, in any state, and changes nothing', {
+  it('equals the outcome of the same checkout, in any state, and changes nothing', {
     timeout: 30_000 + 500 * runs,
   }, () => {
     const steps = (most: number) => fc.array(stepArbitrary, { maxLength: most, size: 'max' });
@@ -56,7 +56,7 @@ describe('the forecast of a checkout', () => {
     expect(foreseen).toMatchObject({ granted: true, seats: seats.map(([feature, count]) => ({ feature, count })) });
   });
 
-  it('foresees the denial of the one of several that is not to be had', () => {
+  it('predicts which of several features is denied', () => {
     const rig = new LedgerRig([
       { name: 'build', count: 8 },
       { name: 'merge', count: 1 },

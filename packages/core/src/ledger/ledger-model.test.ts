@@ -88,7 +88,7 @@ class Trial extends ModelLife {
   }
 }
 
-describe('the ledger against the rules written plainly', () => {
+describe('the ledger against its reference model', () => {
   it.each([
     ['any', stepArbitrary],
     ['shared and lingering', sharingStepArbitrary],

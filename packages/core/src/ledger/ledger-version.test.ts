@@ -62,7 +62,7 @@ describe.each([
     expect(await bytesOf(ledger)).toBe(known.snapshot);
   });
 
-  it('goes on under the newest version with all that it held, the same whether it came from the log or a snapshot', async () => {
+  it('continues under the newest version with all its state, from the log as from a snapshot', async () => {
     const [one, other] = [empty(), await restored(known)];
     for (const [at, bytes] of known.log.entries()) one.apply(at + 1, bytes);
     for (const ledger of [one, other]) {

@@ -8,7 +8,7 @@ const line =
 
 const page = readFileSync(new URL('../../../../docs/licensing.md', import.meta.url), 'utf8');
 
-it.each(['terms', 'suites'])('docs/licensing.md says what its %s come to', (name) => {
+it.each(['terms', 'suites'])('docs/licensing.md shows the outcomes of its %s', (name) => {
   const blockOf = (kind: string) => new RegExp(`\`\`\`${kind} ${name}\n(.*?)\`\`\``, 's').exec(page)?.[1] ?? '';
   const terms = blockOf('json');
   const life = blockOf('text');

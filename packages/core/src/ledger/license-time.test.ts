@@ -50,7 +50,7 @@ describe('the end of a feature', () => {
     rig.client('a').take('trial');
   });
 
-  it('leaves those waiting who another version can serve', () => {
+  it('leaves checkouts queued that another version can serve', () => {
     const rig = new LedgerRig([
       { name: 'compare', count: 1, version: '1', expiresAt: instant(5000) },
       { name: 'compare', count: 1, version: '2' },

@@ -6,7 +6,7 @@ import { LedgerRig } from './testing/ledger-rig.ts';
 const rigOf = (count: number | 'uncounted' = 'uncounted') => new LedgerRig([{ name: 'compare', count }]);
 
 describe('limits', () => {
-  it('one client has so many grants and queue places, and no more', () => {
+  it('one client has a limited number of grants and queue places', () => {
     const rig = rigOf();
     const a = rig.client('a');
     for (let i = 0; i < ledgerLimits.grantsPerSessionMax; i++) a.take('compare');
@@ -15,7 +15,7 @@ describe('limits', () => {
     a.take('compare');
   });
 
-  it('one queue has so many places, and no more', () => {
+  it('a queue has a limited number of places', () => {
     const rig = rigOf(1);
     rig.client('holder').take('compare');
     const [a, b] = [rig.client('a'), rig.client('b')];
@@ -27,7 +27,7 @@ describe('limits', () => {
     expect(b.checkout('compare', { waitMs: 60_000 })).toMatchObject({ kind: 'denied', denial });
   });
 
-  it('one session has so many results remembered: the oldest is refused, and not run again', () => {
+  it('a session remembers a limited number of results: a repeat of the oldest is refused, and not run again', () => {
     const rig = rigOf();
     const a = rig.client('a');
     const grant = a.take('compare');
@@ -42,7 +42,7 @@ describe('limits', () => {
     expect(a.checkout('compare', {}, 1)).toMatchObject({ kind: 'granted', grant: { id: grant } });
   });
 
-  it('so many ended sessions are remembered: the oldest is forgotten first', () => {
+  it('a limited number of ended sessions is remembered: the oldest is forgotten first', () => {
     const rig = rigOf();
     const clients = Array.from({ length: ledgerLimits.endedSessionsMax + 1 }, (_, i) => rig.client(`c${i}`));
     // The id of a borrow that was given back is remembered as that of a session.
@@ -69,7 +69,7 @@ describe('limits', () => {
     expect(denied.resume('r')).toMatchObject({ code: 'UNKNOWN_SESSION' });
   });
 
-  it('one command names so many grants, one name has so many characters', () => {
+  it('the grants in a command and the characters in a name are limited', () => {
     const rig = rigOf();
     const grants = Array.from({ length: ledgerLimits.grantsPerCommandMax + 1 }, (_, i) => `g${i}`);
     expect(rig.reply({ kind: 'settle', grants })).toMatchObject({ kind: 'rejected', code: 'BAD_COMMAND' });

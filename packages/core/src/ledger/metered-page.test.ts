@@ -9,7 +9,7 @@ const line = /^(?<at>\S+) +(?<who>\w+) +(?<count>\d+) (?<feature>\w+)(?:, or (?<
 
 const until = (ms: number | undefined) => (ms === undefined ? '' : ` until ${new Date(ms).toISOString().slice(0, 10)}`);
 
-it('docs/licensing.md says what consumptions come to', () => {
+it('docs/licensing.md shows the outcomes of its consumptions', () => {
   const rig = new LedgerRig(JSON.parse(features) as readonly TestFeature[]);
   const lines = life.trim().split('\n');
   const told = lines.map((text, at) => {

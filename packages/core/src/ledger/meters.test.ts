@@ -57,7 +57,7 @@ describe('units of a metered feature', () => {
     expect(rig.client('late').consume('render', { count: 3, consumption })).toMatchObject({ consumption: { left: 4 } });
   });
 
-  it('come back where their client gave up before it heard of them, and a late copy uses none', () => {
+  it('are returned if their client aborted before the answer, and a late copy uses none', () => {
     const rig = new LedgerRig([render]);
     const consumption = sessionId('mine');
     const ann = rig.client('ann');
@@ -142,8 +142,8 @@ describe('the counter', () => {
   });
 });
 
-describe('what is metered and what is not', () => {
-  it('is told apart: seats are checked out, units consumed', () => {
+describe('metered and other features', () => {
+  it('are distinguished: seats are checked out, units consumed', () => {
     const rig = new LedgerRig([render, { name: 'compare', count: 1 }]);
     const ann = rig.client('ann');
     expect(ann.checkout('render')).toMatchObject({
@@ -156,7 +156,7 @@ describe('what is metered and what is not', () => {
     expect(codeOf(ann.consume('render', { isHalted: true }))).toBe('STATE_DIFFERS');
   });
 
-  it('may change: who waits is told, who holds a seat keeps it', () => {
+  it('may change kind: queued checkouts end, and holders keep their seats', () => {
     const rig = new LedgerRig([{ name: 'render', count: 1 }]);
     const ann = rig.client('ann');
     const grant = ann.take('render');
@@ -169,7 +169,7 @@ describe('what is metered and what is not', () => {
     expect(ann.checkin(grant)).toMatchObject({ kind: 'done' });
   });
 
-  it('obeys the policy in who may use it at all', () => {
+  it("obey the policy's include and exclude rules", () => {
     const rig = new LedgerRig([render]);
     const rules = [{ line: 3, feature: 'render', kind: 'exclude' as const, by: 'user' as const, name: 'eve' }];
     rig.run({ kind: 'policy', text: '', document: { groups: {}, hostGroups: {}, rules } });

@@ -122,7 +122,7 @@ describe('an end that is not a revoke', () => {
   });
 });
 
-it('names so many features, and no more', () => {
+it('has a limited number of features', () => {
   const rig = new LedgerRig(features);
   const more = Array.from({ length: ledgerLimits.featuresPerCheckoutMax - 1 }, (_, at) => ({
     feature: `f${at}`,

@@ -9,7 +9,7 @@ const [, life = ''] = /```text named\n(.*?)```/s.exec(page) ?? [];
 const use = /^(?<at>\S+) +(?<user>\w+) on (?<host>\w+) +(?<verb>out|in) cad +(?<outcome>\S.*)$/;
 const naming = /^(?<at>\S+) +lic name cad (?<user>\w+) --free (?<free>\w+) +(?<outcome>\S.*)$/;
 
-it('docs/licensing.md says what checkouts of named users come to', () => {
+it('docs/licensing.md shows the outcomes of checkouts by named users', () => {
   const rig = new LedgerRig(parseTerms(terms).features);
   const clients = new Map<string, TestClient>();
   const clientOf = (user: string, host: string): TestClient => {

@@ -15,7 +15,7 @@ function office(feature: Partial<TestFeature> = {}) {
 }
 
 describe('seats of named users', () => {
-  it('are given to the first who come, and kept for them', () => {
+  it('are assigned to the first users, and kept for them', () => {
     const { client, rig, users } = office();
     const [ann, bob, cem] = [client('ann'), client('bob'), client('cem')];
     ann.checkin(ann.take('cad'));
@@ -45,7 +45,7 @@ describe('seats of named users', () => {
     expect(here.checkout('cad', { count: 2 })).toMatchObject({ kind: 'denied', denial: { code: 'COUNT_TOO_HIGH' } });
   });
 
-  it('serve their user who waits to have one once more, and nobody else', () => {
+  it('serve a queued checkout of their own user, and no other', () => {
     const { client, rig } = office({ sharersMax: 1 });
     const [here, there] = [client('ann', 'desk'), client('ann', 'laptop')];
     const grant = here.take('cad');
@@ -103,7 +103,7 @@ describe('changes of named users', () => {
 });
 
 describe('a seat that goes to another user', () => {
-  it('is theirs once the user before has stopped (I3), and whoever waits for it is served then', () => {
+  it('is theirs once the previous user has stopped (I3), and their queued checkout is served then', () => {
     const { client, name, rig } = office({ count: 1 });
     const [ann, bob] = [client('ann'), client('bob')];
     const grant = ann.take('cad');
@@ -125,7 +125,7 @@ describe('a seat that goes to another user', () => {
     expect(name({ free: 'ann', user: 'bob' })).toEqual({ kind: 'ok' });
   });
 
-  it('is missed by its user who waits for it: nothing would ever come free', () => {
+  it('ends the queued checkout of its previous user, which could never be served', () => {
     const { client, name } = office({ sharersMax: 1 });
     const [here, there] = [client('ann', 'desk'), client('ann', 'laptop')];
     here.take('cad');
@@ -135,7 +135,7 @@ describe('a seat that goes to another user', () => {
   });
 });
 
-describe('what an administrator says of named users', () => {
+describe("an administrator's change of named users", () => {
   it('is carried out once, and refused whole where a part of it can not be', () => {
     const { name, users } = office({ count: 1 });
     expect(name({ user: 'ann' })).toEqual({ kind: 'ok' });

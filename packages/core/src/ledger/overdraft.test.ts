@@ -37,7 +37,7 @@ describe('overdraft', () => {
     ]);
   });
 
-  it('serves who waits, and keeps its mark on the grant through a snapshot', async () => {
+  it('serves queued checkouts, and keeps its flag on the grant through a snapshot', async () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1, overdraft: 1 }]);
     const [a, b, c] = [rig.client('a'), rig.client('b'), rig.client('c')];
     a.take('compare');

@@ -7,7 +7,7 @@ describe('a checkout that takes fewer seats where there are no more', () => {
     expect(rig.client('ann').checkout('build', { count: 8, countMin: 2 })).toMatchObject({ grant: { count: 8 } });
   });
 
-  it('gets what is free, and nothing where that is less than will do', () => {
+  it('gets what is free, and nothing if that is below countMin', () => {
     const rig = new LedgerRig([{ name: 'build', count: 8 }]);
     rig.client('ann').take('build', { count: 5 });
     expect(rig.client('bob').checkout('build', { count: 8, countMin: 2 })).toMatchObject({ grant: { count: 3 } });
@@ -18,7 +18,7 @@ describe('a checkout that takes fewer seats where there are no more', () => {
     });
   });
 
-  it('may ask for more than is licensed, as long as what will do is licensed', () => {
+  it('may ask for more than is licensed, as long as countMin is licensed', () => {
     const rig = new LedgerRig([{ name: 'build', count: 4 }]);
     expect(rig.client('ann').checkout('build', { count: 9, countMin: 4 })).toMatchObject({ grant: { count: 4 } });
     expect(rig.client('bob').checkout('build', { count: 9, countMin: 5 })).toMatchObject({
@@ -42,7 +42,7 @@ describe('a checkout that takes fewer seats where there are no more', () => {
     });
   });
 
-  it('is served from the queue as soon as so many are free as will do', () => {
+  it('is served from the queue as soon as countMin seats are free', () => {
     const rig = new LedgerRig([{ name: 'build', count: 4 }]);
     const ann = rig.client('ann');
     const [first, second] = [ann.take('build', { count: 1 }), ann.take('build', { count: 3 })];
@@ -65,7 +65,7 @@ describe('a checkout that takes fewer seats where there are no more', () => {
     });
   });
 
-  it('is served from the queue with what its holder has come by, where that will do', () => {
+  it('is served from the queue with seats that its holder has obtained meanwhile, if they suffice', () => {
     const rig = new LedgerRig([{ name: 'build', count: 4, lingerSeconds: 60 }]);
     const [ann, bob] = [rig.client('ann'), rig.client('bob')];
     const grant = ann.take('build', { count: 3 });

@@ -38,7 +38,7 @@ describe('the queue', () => {
     expect(rig.ledger.queueHeads()).toEqual([...rig.ledger.queue('compare')].slice(0, 1));
   });
 
-  it('comes before everybody else who asks, unless the server says past it', () => {
+  it('comes before new checkouts, unless the command lets them pass', () => {
     const { rig, holder, held, wait } = full(pool(2));
     wait('a', { count: 2 });
     holder.checkin(held[0]!);

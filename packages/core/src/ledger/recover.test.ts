@@ -39,7 +39,7 @@ describe('recover', () => {
     expect(rig.reply(assign)).toMatchObject({ kind: 'granted' });
   });
 
-  it('serves nobody by what another holds or has lingering until checkouts are open', () => {
+  it('shares no held or lingering seat until checkouts are enabled', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1, lingerSeconds: 600 }]);
     const ada = rig.client('ada');
     const grant = ada.take('compare');

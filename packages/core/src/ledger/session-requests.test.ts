@@ -251,7 +251,7 @@ describe('epochs (I6)', () => {
 });
 
 describe('checkin', () => {
-  it('of an ended grant is done: what it wants is so', () => {
+  it('of an ended grant succeeds', () => {
     const rig = rigOf();
     const a = rig.client('a');
     const grant = a.take('compare');
@@ -271,7 +271,7 @@ describe('checkin', () => {
 });
 
 describe('cancel', () => {
-  it('gives the place back, and the checkout can not come to life again', () => {
+  it('gives up the queue place, and a repeat of the checkout does not restore it', () => {
     const rig = rigOf(1);
     const [a, b] = [rig.client('a'), rig.client('b')];
     const grant = a.take('compare');

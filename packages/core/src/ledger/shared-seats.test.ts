@@ -4,7 +4,7 @@ import { LedgerRig, licenseText, type TestFeature } from './testing/ledger-rig.t
 const compare: TestFeature = { name: 'compare', count: 2, sharedBy: ['host', 'key'], sharersMax: 2 };
 
 describe('a shared seat', () => {
-  it('counts once, until the last who share it has gone', () => {
+  it('counts once, until its last grant has ended', () => {
     const rig = new LedgerRig([compare]);
     const a = rig.client('a');
     const [one, two] = [a.take('compare', { shareKey: 'k' }), a.take('compare', { shareKey: 'k' })];
@@ -16,7 +16,7 @@ describe('a shared seat', () => {
     expect(rig.pool('compare')).toMatchObject({ inUse: 0 });
   });
 
-  it('has a seat beside it where too many share, where others agree in less, and where something is not named', () => {
+  it('is not shared beyond its limit, or if a sharing field differs or is missing', () => {
     const rig = new LedgerRig([{ ...compare, count: 9 }]);
     const a = rig.client('a');
     for (let i = 0; i < 3; i++) a.take('compare', { shareKey: 'k' });
@@ -28,7 +28,7 @@ describe('a shared seat', () => {
     expect(rig.pool('compare')).toMatchObject({ inUse: 5 });
   });
 
-  it('is as large as the largest who shares it', () => {
+  it('is as large as its largest grant', () => {
     const rig = new LedgerRig([{ ...compare, count: 3 }]);
     const a = rig.client('a');
     a.take('compare', { shareKey: 'k' });
@@ -38,7 +38,7 @@ describe('a shared seat', () => {
     expect(rig.pool('compare')).toMatchObject({ inUse: 1, free: 2 });
   });
 
-  it('lets nobody wait for more than a policy lets, though they could share: who waits has no part in it yet', () => {
+  it("does not exempt queued checkouts from the policy's limit, since they have no share yet", () => {
     const rig = new LedgerRig([compare]);
     const rules = [{ line: 2, kind: 'max', feature: 'compare', by: 'user', name: '*', count: 2 }] as const;
     rig.run({ kind: 'policy', text: 'policy: 1', document: { groups: {}, hostGroups: {}, rules } });
@@ -66,7 +66,7 @@ describe('a shared seat', () => {
     expect(rig.pool('compare')).toMatchObject({ inUse: 1, queued: 0 });
   });
 
-  it('is joined by those who wait also where the one before it is shared by enough, or has ended', () => {
+  it('is joined by queued checkouts also if the previous one is full or has ended', () => {
     for (const how of ['full', 'ended']) {
       const rig = new LedgerRig([{ ...compare, count: 5 }]);
       const [a, b] = [rig.client('a'), rig.client('a2', { host: 'host-a' })];
@@ -82,7 +82,7 @@ describe('a shared seat', () => {
     }
   });
 
-  it('stays what it was when the terms change; who comes later shares by the new ones', () => {
+  it('keeps its terms when the license changes; later checkouts share by the new ones', () => {
     const rig = new LedgerRig([compare]);
     const a = rig.client('a');
     a.take('compare', { shareKey: 'k' });

@@ -37,7 +37,7 @@ function sumOf(records: readonly LedgerRecord[]): string {
 }
 
 describe('the state hash (I9)', () => {
-  it('kept up command by command is that of the records as they are', () => {
+  it('updated incrementally equals the hash of all records', () => {
     fc.assert(
       fc.property(fc.array(eventArbitrary, { maxLength: 120, size: 'max' }), (events) => {
         const life = new RandomLife();

@@ -167,7 +167,7 @@ describe('a queue of features that share a pool', () => {
     return rig.reply({ kind: 'assign', entry: id, epoch, ...(pool === undefined ? {} : { pool }) });
   };
 
-  it('serves whoever comes first, whatever they wait for, and lets nobody small pass somebody large', () => {
+  it('is served in order across features, and lets no small request pass a large one', () => {
     const rig = new LedgerRig([tokens]);
     const a = rig.client('a');
     const held = [a.take('mesh'), a.take('mesh'), a.take('mesh')];
@@ -183,7 +183,7 @@ describe('a queue of features that share a pool', () => {
     expect(assign(rig)).toBeUndefined();
   });
 
-  it('gives no seat to somebody behind that is kept for somebody before, though they could use it', () => {
+  it('gives no seat to a later checkout while it is kept for an earlier one', () => {
     const suite = { ...studio, count: 2, sharedBy: ['key' as const] };
     const rig = new LedgerRig([suite, { name: 'packs', count: 1, tokens: [{ ...merge, tokens: 1 }] }]);
     const a = rig.client('a');
@@ -244,7 +244,7 @@ describe('a policy', () => {
     expect(rig.pool('studio')).toMatchObject({ inUse: 0 });
   });
 
-  it('is named where it keeps somebody from the only pool that is large enough', () => {
+  it('is named in a denial if it excludes the client from the only pool that is large enough', () => {
     const rig = new LedgerRig([tokens, { name: 'solve', version: '1.0', count: 1 }]);
     const rules = [{ line: 3, feature: 'tokens', kind: 'max', by: 'user', name: '*', count: 4 }] as const;
     rig.run({ kind: 'policy', text: '', document: { ...groups, rules } });

@@ -218,7 +218,7 @@ describe('canonicalize refuses', () => {
     expect(refusal(value)).toEqual({ path, problem });
   });
 
-  it('what contains itself, and what is nested deeper than 512 levels', () => {
+  it('circular references, and nesting deeper than 512 levels', () => {
     expect(refusal(itself)).toMatchObject({ problem: 'nested deeper than 512 levels, or within itself' });
     const nested = (levels: number): unknown => {
       let value: unknown = 0;

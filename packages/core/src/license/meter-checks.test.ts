@@ -48,7 +48,7 @@ describe('metered features of several licenses', () => {
     expect((await combine(render, { ...render, count: 5, expiresAt: '2030-01-01' }))().features).toHaveLength(2);
   });
 
-  it('are refused where one has seats, or where the same stock would have two lives', async () => {
+  it('are refused if one has seats, or if the same stock would have two periods', async () => {
     const { metered: _metered, ...seats } = render;
     expect(await combine(render, { ...seats, version: '2.0' })).toThrow('differ in metered of "render"');
     const stock: LicenseFeature = { ...render, metered: 'once' };

@@ -66,7 +66,7 @@ describe('terms with packages, suites and tokens', () => {
   });
 });
 
-it('packages are what is in them, and what only says again that a suite covers it is nothing', () => {
+it('packages expand to their features, and entries with partOf add nothing', () => {
   const row = { ...compare, count: 5, partOf: 'studio' };
   const features = [{ ...starter, overdraft: 1, reclaim: 'disconnect' }, studio, row] as LicenseFeature[];
   expect(unpackFeatures(features)).toEqual([

@@ -92,7 +92,7 @@ describe('a license in which a byte was tampered with', () => {
   });
 });
 
-describe('a license that a mail program has been at', () => {
+describe('a license that a mail program has reformatted', () => {
   const tokens = text.match(/"(?:[^"\\]|\\.)*"|[^\s"]+?(?=[\s",:\]}])|[{}[\],:]/g) ?? [];
 
   it.each<[string, (file: string) => string]>([

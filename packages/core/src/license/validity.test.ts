@@ -34,7 +34,7 @@ describe('the validity of a feature', () => {
     expect(['31.12.2026', '2026-02-30', '2026', ''].map(releaseMs)).toEqual(Array(4).fill(undefined));
   });
 
-  it('without them has been and is for ever', () => {
+  it('without dates is unlimited', () => {
     expect([featureStartMs({}), featureEndMs({})]).toEqual([0, Number.POSITIVE_INFINITY]);
   });
 });

@@ -265,7 +265,7 @@ describe('a policy that makes sense', () => {
     expect(wrong(...lines)).toEqual([]);
   });
 
-  it('is checked without a look at each rule for each other', () => {
+  it('is checked in less than quadratic time', () => {
     /** Processor time, which doesn't depend on what else the machine does. */
     const costOf = (rules: number): number => {
       const lines = Array.from({ length: 0.9 * rules }, (_, i) => `   - { user: u${i}, count: ${(i % 5) + 1} }`);

@@ -70,7 +70,7 @@ function scan(rules: readonly PolicyRule[], feature: string, who: Asker): readon
   return own.filter((one) => isNamed(one) || isOther(one));
 }
 
-it('comes to what looking at every rule comes to', () => {
+it('gives the same verdict as a linear search', () => {
   fc.assert(
     fc.property(fc.array(rule, { maxLength: 30 }), asker, (drawn, who) => {
       const rules = drawn.map((one, at) => ({ ...one, line: at + 1 }));
@@ -122,7 +122,7 @@ function watched(count: number, look: () => void): PolicyDocument {
   return { groups: {}, hostGroups: {}, rules };
 }
 
-it('looks at as many rules whatever their number', () => {
+it('reads the same number of rules whatever the size of the policy', () => {
   const looksOf = (count: number) => {
     let looks = 0;
     const index = new PolicyIndex(watched(count, () => looks++));

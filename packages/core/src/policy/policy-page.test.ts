@@ -33,7 +33,7 @@ describe('docs/policy-and-usage.md', () => {
     expect(told(true)).toEqual(remarks.trim().split('\n'));
   });
 
-  it.each(blocks('text'))('says what its policy comes to', (life) => {
+  it.each(blocks('text'))('shows the outcomes of its policy', (life) => {
     const rig = new LedgerRig(features);
     expect(rig.reply({ kind: 'policy', text: good, document: parsePolicy(good) })).toEqual({ kind: 'ok' });
     const clients = new Map<string, TestClient>();

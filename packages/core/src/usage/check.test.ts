@@ -31,7 +31,7 @@ const check = (texts: readonly string[], options: UsageCheckOptions & { isOpen?:
 const spliced = (at: number, remove: number, ...added: readonly string[]) => lines.toSpliced(at, remove, ...added);
 const line = (record: number): string => lines[record - 1] ?? '';
 
-describe('a usage record that holds', () => {
+describe('a valid usage record', () => {
   it('is whatever a ledger writes', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(eventArbitrary, { maxLength: 100, size: 'max' }), async (events) => {
@@ -218,7 +218,7 @@ describe('a usage record that was tampered with', () => {
   });
 });
 
-it('gives every line to whoever reads along, also behind a break', async () => {
+it('passes every line to the callback, also after an error', async () => {
   const seen: (number | undefined)[] = [];
   const { broken } = await check(spliced(2, 1, 'x'), { visit: (record) => seen.push(record?.n) });
   expect(broken).toMatchObject({ code: 'NO_RECORD', line: 3 });

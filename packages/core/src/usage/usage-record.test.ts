@@ -1,7 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLedger } from '../ledger/create-ledger.ts';
-import { boundedDenialsVersion, ledgerVersions, recordedProjectsVersion, recoverVersion, termsVersion } from '../ledger/ledger-versions.ts';
+import {
+  boundedDenialsVersion,
+  ledgerVersions,
+  recordedProjectsVersion,
+  recoverVersion,
+  termsVersion,
+} from '../ledger/ledger-versions.ts';
 import { ledgerLimits } from '../ledger/limits.ts';
 import type { LedgerResult } from '../ledger/results.ts';
 import { LedgerRig, type Unstamped } from '../ledger/testing/ledger-rig.ts';

@@ -25,14 +25,14 @@ it('a burst of failures is one line in the log, and a notice says how many there
   expect(attempts.notices().map(noticeLine)).toEqual([expect.stringContaining('100 requests from 10.1.2.3')]);
 });
 
-it('the key of another server is nothing to tell of, unless it comes again and again', () => {
+it('the key of another server is not logged, unless it is repeated often', () => {
   fail(freeMax, { unknownKey: 'a' });
   expect([warn.mock.calls.length, attempts.notices()]).toEqual([0, []]);
   fail(1, { unknownKey: 'a' });
   expect(warn).toHaveBeenCalledTimes(1);
 });
 
-it('whoever watches the status with the key of another server is never slowed down, whoever tries many keys is', () => {
+it("watching the status with another server's key is never slowed down, but trying many keys is", () => {
   fail(100 * freeMax, { what: 'status', unknownKey: 'a' });
   expect(attempts.notices()).toEqual([]);
   for (let at = 0; at < 2 * freeMax; at++) fail(1, { what: 'status', unknownKey: `guess ${at}` });

@@ -33,7 +33,7 @@ describe('a new connection', () => {
     expect(test.hub.size).toBe(1);
   });
 
-  it('has so long to say something, and no longer', async () => {
+  it('is closed if its first frame does not come in time', async () => {
     const connection = test.connect();
     await world.run({ forMs: connectionLimits.helloMsMax - 1 });
     expect(connection.closed).toBeUndefined();
@@ -133,7 +133,7 @@ describe('a greeted connection', () => {
     expect(stranger.closed).toBeDefined();
   });
 
-  it('hears what is told to all, and its end is told once', async () => {
+  it('receives broadcasts, and its end is reported once', async () => {
     const [connection, silent] = [await greeted(), test.connect()];
     test.hub.broadcast({ t: 'moving', to: null, reason: 'x' });
     expect(connection.sent).toEqual([{ t: 'moving', to: null, reason: 'x' }]);
@@ -154,7 +154,7 @@ describe('a greeted connection', () => {
 });
 
 describe('requests under way', () => {
-  it('are few while no session speaks on the connection, and the rest is taken once one does', async () => {
+  it('are few until a session is bound to the connection, and then the rest is handled', async () => {
     const connection = await greeted();
     test.answered = new Promise(() => {});
     test.limits.clientLimits = { requestsPerConnection: 20 };

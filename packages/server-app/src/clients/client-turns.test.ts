@@ -58,7 +58,7 @@ function speaker(
   };
 }
 
-it('lets what comes while there is time be taken at once, and no more than that in one turn', () => {
+it('handles messages at once while the turn has time left, and no more', () => {
   for (let workedMs = 0; workedMs < turnLimits.workMsMax; workedMs++) {
     expect(turns.mayWorkNow(newcomer)).toBe(true);
     spentMs += 1;
@@ -79,7 +79,7 @@ it('takes addresses by turns, so that one with a thousand connections delays ano
   expect(taken).toHaveLength(1_001);
 });
 
-it('has the event loop see to everything else between two turns', async () => {
+it('yields to the event loop between two turns', async () => {
   const busy = speaker('busy', 'a', { left: 5, workMs: turnLimits.workMsMax });
   turns.queue(busy);
   world.runtime('server').setTimer(0, () => taken.push('a round'));
@@ -103,7 +103,7 @@ it('has no more requests under way than it may, and goes on when one is answered
   expect(turns.longestWaitMs).toBe(0);
 });
 
-it('forgets who has left', async () => {
+it('forgets closed connections', async () => {
   const gone = speaker('gone', 'a', {});
   turns.queue(gone);
   turns.left(gone);

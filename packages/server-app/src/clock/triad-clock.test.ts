@@ -99,7 +99,7 @@ describe('the clock of a triad', () => {
     }
   });
 
-  it('is the median, seen from everywhere; who is off raises its alarm, with everyone', async () => {
+  it('is the median at every server, and all report the alarm of a server that is off', async () => {
     const hall = await makeHall({ offsetsMs: [5 * hour, 1_000, 0] });
     await hall.run(2_000);
     const trueMs = hall.servers[2]?.runtime.now() ?? 0;
@@ -118,7 +118,7 @@ describe('the clock of a triad', () => {
     for (const { changes } of hall.servers) expect(changes.count).toBeGreaterThanOrEqual(2);
   });
 
-  it('does not take the way there and back for a difference', async () => {
+  it('compensates for the round trip', async () => {
     const hall = await makeHall({ offsetsMs: [0, 7_000, 0], latencyMs: [200, 200] });
     await hall.run(5_000);
     const report = hall.servers[0]?.clock.reports().find(({ peer }) => peer === members.endpoints[1]?.id);
@@ -183,12 +183,12 @@ describe('the clock of a triad', () => {
 });
 
 describe('a clock frame', () => {
-  it('says what was said', () => {
+  it('round-trips', () => {
     expect(decodeClock(encodeQuestion(7))).toEqual({ kind: 'question', id: 7 });
     expect(decodeClock(encodeAnswer(8, 1234.5))).toEqual({ kind: 'answer', id: 8, wallMs: 1234.5 });
   });
 
-  it('is nothing where it is anything else', () => {
+  it('is ignored if it is malformed', () => {
     for (const frame of [
       new Uint8Array(),
       new Uint8Array(5),

@@ -19,7 +19,7 @@ const beginning = (incarnation: string, instance = 'one'): FormedRecord => ({
   isNew: true,
 });
 
-describe("a folder's book", () => {
+describe("the store of a folder's record", () => {
   it('keeps its incarnation from the first start on', async () => {
     const { book, disk, reopen } = await openBook();
     expect(book.kind).toBe('empty');

@@ -22,7 +22,7 @@ function expectFormedWithout(hosts: FormingHosts, absent: number): void {
 }
 
 describe('forming with two of three', () => {
-  it.each(everyone)('takes an operator’s word, at whichever is there (absent: %i)', async (absent) => {
+  it.each(everyone)('needs lic form at either of the two (absent: %i)', async (absent) => {
     for (const asked of everyone.filter((at) => at !== absent)) {
       const hosts = new FormingHosts(members);
       for (const at of everyone) if (at !== absent) await hosts.start(at);
@@ -53,7 +53,7 @@ describe('forming with two of three', () => {
     expect(incarnations).toEqual(everyone.map((at) => hosts.record(at)?.incarnation));
   });
 
-  it('is not done by one alone, and the word does not last', async () => {
+  it('is not done by one alone, and the override expires', async () => {
     const hosts = new FormingHosts(members);
     (await hosts.start(1)).override.activate();
     await hosts.world.run({ forMs: 6_000 });
@@ -63,7 +63,7 @@ describe('forming with two of three', () => {
     expect(hosts.server(1).reasons.at(-1)).toMatch(/a .*can't be reached.*lic form/);
   });
 
-  it('is gone through with once it was offered, although the third comes in between', async () => {
+  it('is completed once it was offered, although the third comes in between', async () => {
     const hosts = new FormingHosts(members);
     for (const at of [1, 2]) await hosts.start(at);
     await hosts.world.run({ forMs: 1_000 });

@@ -47,7 +47,7 @@ it('tells nothing of a feature that is renewed in time', () => {
   for (const days of [5, 0, -5]) expect(endings(days, ending, { ...compare, startsAt: '2027-01-01' })).toEqual([]);
 });
 
-it('needs nobody for a version that a newer one replaces, nor for a feature that was given up', () => {
+it('is only an info for a version that a newer one replaces, and for a feature that was given up', () => {
   expect(endings(-1, ending, { ...compare, version: '13.0' })).toMatchObject([{ severity: 'info' }]);
   const merge = { ...compare, name: 'merge' };
   expect([-1, -31].map((days) => endings(days, ending, merge)[0]?.severity)).toEqual(['critical', 'info']);

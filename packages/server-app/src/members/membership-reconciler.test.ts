@@ -107,7 +107,7 @@ describe('the reconciler of members', () => {
     expect(state.asked).toHaveLength(1);
   });
 
-  it('comes again ever later where it is refused, and says so once', async () => {
+  it('retries with growing pauses after a refusal, and logs it once', async () => {
     state.answer = () => Promise.reject(refused);
     await run(10_000);
     const times = state.asked.map(([atMs]) => atMs);
@@ -121,7 +121,7 @@ describe('the reconciler of members', () => {
     expect(state.asked.length).toBeGreaterThan(before + 2);
   });
 
-  it('hands over where it is itself to go', async () => {
+  it('hands over if it is to be removed itself', async () => {
     state.license = { servers: ['b', 'c'].map((key) => ({ key })) } as unknown as License;
     state.status = {
       ...state.status,

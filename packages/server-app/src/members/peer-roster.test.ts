@@ -100,7 +100,7 @@ describe('links', () => {
   });
 });
 
-it('ranks are those of the license in force; who is not named comes last, but is still known by name', () => {
+it('ranks are those of the license in force; a server that it does not name comes last, and keeps its name', () => {
   const { roster } = rosterOf(first);
   roster.licensed([{ ...endpoint('b', 1) }, { ...endpoint('a', 2) }, endpoint('d', 3)]);
   roster.configured(configured('abc'));

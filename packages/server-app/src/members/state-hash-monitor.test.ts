@@ -115,7 +115,7 @@ describe('states', () => {
     expect([trio.told, trio.halted()]).toEqual([[], '']);
   });
 
-  it('of which a stand-by differs: it is told, by itself finds it so, and says it; nobody else is stopped', async () => {
+  it('of which a stand-by differs: it is told, confirms it and reports it; the others go on', async () => {
     const trio = new Trio();
     trio.hashes.c = 'z';
     await trio.run(1_000);
@@ -159,7 +159,7 @@ describe('states', () => {
     expect(trio.told).toEqual(['b is odd: STATE HASH DIFFERS', 'a hands over', 'a is odd: STATE HASH DIFFERS']);
   });
 
-  it('that differ for a moment only are none', async () => {
+  it('that differ only for a moment are ignored', async () => {
     const trio = new Trio();
     trio.hashes.c = 'z';
     trio.world.schedule(150, () => {

@@ -64,7 +64,7 @@ describe('a link seen through a channel', () => {
     expect(down.announced).toEqual([]);
   });
 
-  it('says so when more waits than may: frames, or bytes', () => {
+  it('reports an overrun of waiting frames or bytes', () => {
     const many = new ChannelView(carrier().link, 'x');
     for (let at = 0; at < peerLimits.waitingFramesMax; at++) expect(many.receive(frame)).toBeUndefined();
     expect(many.receive(frame)).toMatchObject({ code: 'CHANNEL_OVERRUN' });

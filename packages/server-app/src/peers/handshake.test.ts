@@ -387,7 +387,7 @@ describe('an attacker', () => {
     expect(codes.sort()).toEqual(['FRAME_GARBAGE', 'PEER_SAYS_IDENTITY_IN_USE']);
   });
 
-  it('who answers at the address of a member with another key gets no proof', async () => {
+  it('that answers at the address of a member with another key gets no proof', async () => {
     const fixture = new Fixture();
     // The address of c leads to b.
     const a = await fixture.start(0, { members: withAddress(2, 'mem://b:1') });
@@ -397,7 +397,7 @@ describe('an attacker', () => {
     expect(a.peers.refusals().map(({ code }) => code)).toEqual(['PEER_SAYS_WRONG_RECEIVER']);
   });
 
-  it('who floods a link with an oversize control frame loses it', async () => {
+  it('that sends an oversize control frame loses its link', async () => {
     const { fixture, a } = await alone();
     const caller = await linkAs(fixture, 1);
     caller.send(encodeBytes(frameType.ping, new Uint8Array(peerLimits.controlBytesMax + 1)));
@@ -405,7 +405,7 @@ describe('an attacker', () => {
     expect(a.events).toEqual(['up b', 'end b protocol']);
   });
 
-  it('who says "replaced" and brings no other link is lost after a while', async () => {
+  it('that says "replaced" and opens no other link counts as lost after a while', async () => {
     const { fixture, a } = await alone();
     const caller = await linkAs(fixture, 1);
     caller.send(encodeControl(frameType.notice, { kind: 'replaced' }));

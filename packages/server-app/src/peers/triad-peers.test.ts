@@ -89,7 +89,7 @@ describe('links', () => {
     },
   );
 
-  it('come about once between each two servers and carry frames in order', async () => {
+  it('are made once for each pair of servers, and carry frames in order', async () => {
     const triad = new Triad();
     const [a, b, c] = await triad.startAll();
     for (const [server, others] of [
@@ -401,7 +401,7 @@ describe('two processes with one identity', () => {
     expect(a.events.filter((event) => event === 'up c')).toHaveLength(1);
   });
 
-  it('the word of a peer that has gone itself holds for some seconds only', async () => {
+  it('the notice of a peer that is gone expires after some seconds', async () => {
     const triad = new Triad();
     const [, b] = await triad.startAll();
     triad.network.partition(['b'], ['x']);

@@ -17,7 +17,7 @@ function setUp() {
   return { world, work, begunMs };
 }
 
-it('whoever asks gets what was begun after asking, and it is begun at most so often', async () => {
+it('each caller gets a run that began after its call, and runs are rate-limited', async () => {
   const { world, work, begunMs } = setUp();
   const wrong: string[] = [];
   for (let ms = 0; ms < 1_000; ms++) {
@@ -36,7 +36,7 @@ it('whoever asks gets what was begun after asking, and it is begun at most so of
   expect(begunMs.length).toBeGreaterThanOrEqual(10);
 });
 
-it('who asks alone does not wait', async () => {
+it('a single caller does not wait', async () => {
   const { world, work, begunMs } = setUp();
   void work.next();
   expect(begunMs).toHaveLength(1);

@@ -21,7 +21,7 @@ function checks(calmSinceMs: number | undefined, isSteady = true) {
   return { kept, gain, broken };
 }
 
-it('finds who lost a seat while a quorum was there for him', () => {
+it('finds a client that lost its seat while it could reach a quorum', () => {
   const { kept, broken } = checks(20_000);
   kept.lost('client-1', 'g1');
   kept.reclaimed('client-1', 'g2');

@@ -234,7 +234,7 @@ describe('it fires where', () => {
     expect(answer.again('b', tick, { reply: { kind: 'rejected', code: 'X', message: '' } }).broken).toEqual(['I9']);
   });
 
-  it('a queue serves who is not here, or passes a head that may come yet', () => {
+  it('a queue serves a disconnected session, or passes a head that may still resume', () => {
     const assign: LedgerCommand = { kind: 'assign', at: 0, entry: 'q1', epoch: 1 };
     const gone = rig();
     gone.ledger.epochs.set(session('a'), 1);

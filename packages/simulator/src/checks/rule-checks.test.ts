@@ -26,7 +26,7 @@ it('finds nothing where the ledger keeps its rules', () => {
   expect(found((result) => result)).toEqual([]);
 });
 
-it('finds a seat that is granted to somebody who has to wait', () => {
+it('finds a seat that is granted to a checkout that has to wait', () => {
   const reply = { kind: 'granted' as const, epoch: 1, grant: { id: 'g9', feature: 'compare' } as GrantView };
   expect(found((result) => ({ ...result, reply }))).toEqual([
     expect.stringMatching(/^rules: entry 5: the reply to checkout is {"kind":"granted".* model {"kind":"queued"/),

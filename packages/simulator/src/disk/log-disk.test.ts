@@ -78,7 +78,7 @@ describe('a simulated disk', () => {
     expect([bytes[0], bytes[sectorBytes]]).toEqual([2, 1]);
   });
 
-  it('shows after a failed sync what it has not, and forgets that it owes it', async () => {
+  it('reads back data that a failed sync lost, and never writes it again', async () => {
     const disk = await diskWithFile(1, 2);
     await overwrite(disk, 2, 2);
     const file = await disk.fileSystem().open(path, 'update');
@@ -93,7 +93,7 @@ describe('a simulated disk', () => {
     expect([bytes[0], bytes[sectorBytes]]).toEqual([1, 3]);
   });
 
-  it('loses comings, goings and new names of files that no sync of the folder covers', async () => {
+  it('loses created, removed and renamed files that no sync of the folder covers', async () => {
     const found = new Set<string>();
     for (let seed = 0; seed < 40; seed++) {
       const disk = await diskWithFile(seed, 1);
@@ -188,7 +188,7 @@ describe('a simulated disk', () => {
     expect([disk.entryAt(1)?.term, disk.entryAt(2)]).toEqual([7, undefined]);
   });
 
-  it('rots only where that is surely damage', async () => {
+  it('corrupts only bytes where that is certainly damage', async () => {
     for (let seed = 0; seed < 40; seed++) {
       const disk = new LogDisk(seededRandom(seed));
       const store = simulatedLogStore(disk, { segmentBytes: 8_192 });

@@ -106,7 +106,7 @@ async function callsOfOneLife(): Promise<DiskCall[]> {
   return calls;
 }
 
-describe('an error that passes', () => {
+describe('a temporary error', () => {
   it('at any call of the file system loses nothing, and nothing has to be opened anew', {
     timeout: 120_000,
   }, async () => {

@@ -246,7 +246,7 @@ describe('a failed sync', () => {
 });
 
 describe('short reads and writes', () => {
-  it('are gone on with', async () => {
+  it('are continued', async () => {
     const disk = new LogDisk(seededRandom('short'));
     const meets = ({ kind, bytes }: DiskCall): boolean => (kind === 'write' || kind === 'read') && bytes > 1;
     disk.faults.inject({ meets, times: Number.POSITIVE_INFINITY });

@@ -15,8 +15,8 @@ async function runSeed(seed: number): Promise<OrdealCounts> {
   }
 }
 
-describe('the log through crashes, faults and rot', () => {
-  it('does not break where it broke once', async () => {
+describe('the log under crashes, faults and corruption', () => {
+  it('passes the seeds that once failed', async () => {
     for (const seed of recordedSeeds) await runSeed(seed);
   });
 

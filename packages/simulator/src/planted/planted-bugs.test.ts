@@ -6,7 +6,7 @@ import { patched, repositoryRoot } from './planted-bundle.ts';
 import { tableFile, tableIn, tableLines } from './planted-record.ts';
 import { plantedSeeds } from './planted-seeds.ts';
 
-it('has names of its own for at least 49 bugs', () => {
+it('has at least 49 bugs with unique names', () => {
   const names = new Set(plantedBugs.map(({ name }) => name));
   expect(names.size).toBe(plantedBugs.length);
   expect(names.size).toBeGreaterThanOrEqual(49);

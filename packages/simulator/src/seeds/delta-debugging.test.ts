@@ -16,7 +16,7 @@ it.each([
   expect(await smallestSubset(hundred, needs(...needed), atOnce)).toEqual(needed);
 });
 
-it('leaves out no part of what is needed as a whole, and asks seldom', async () => {
+it('keeps all of a subset that is needed together, with few tests', async () => {
   let asked = 0;
   const isEven = async (subset: readonly number[]): Promise<boolean> => {
     asked++;

@@ -61,7 +61,7 @@ it.each(isLong ? regressions : [])(
   },
 );
 
-it('keeps every promise over fresh seeds, after every event of random faults, and is well again once they are healed', {
+it('keeps all invariants over fresh seeds with random faults, and recovers once they are healed', {
   timeout: 600_000,
 }, async () => {
   const { text, code } = await simulate('--seed', freshSeed(), '--seeds', seeds, '--seconds', seconds);

@@ -28,7 +28,7 @@ function simulate(...args: readonly (string | number)[]): Promise<{ readonly tex
   });
 }
 
-it('shrinks a failed run to what the planted bug needs, in a file that breaks the same promise again', {
+it('shrinks a failed run to what the planted bug needs, in a file that reproduces the violation', {
   timeout: 240_000,
 }, async () => {
   const found = await simulate('--seed', 1, '--seeds', 20, '--seconds', seconds, '--json', '--jobs', 1);

@@ -18,7 +18,7 @@ const restart = { kind: 'powerCut', atMs: 5_000, lastsMs: 1_000 } as const;
 /** One after the other, each for half a second. `npm run test:long` has five seconds of each. */
 const floods = strangerFaultKinds.map((kind, at) => ({ kind, atMs: 5_000 + at * 1_500, lastsMs: 500 }));
 
-describe('a full house keeps its seats, and control moves at a fault alone', { timeout: 120_000 }, () => {
+describe('a full house keeps its seats, and control moves only at a fault', { timeout: 120_000 }, () => {
   const crowd = { clients: 40, each: 1, seconds: 25 };
 
   it('when the server in control dies', async () => {
@@ -29,7 +29,7 @@ describe('a full house keeps its seats, and control moves at a fault alone', { t
     expect(await outcomeOf({ ...crowd, faults: [restart] })).toMatchObject({ broken: undefined, control: 2 });
   });
 
-  it('while somebody floods the server in control', async () => {
+  it('during floods at the server in control', async () => {
     const { broken, control, report } = await outcomeOf({ ...crowd, faults: floods });
     expect({ broken, control }).toEqual({ broken: undefined, control: 1 });
     expect([...report.faults.keys()]).toEqual(strangerFaultKinds);
@@ -40,7 +40,7 @@ describe('a full house keeps its seats, and control moves at a fault alone', { t
 const otherFloods = strangerFaultKinds.filter((kind) => kind !== 'floodHuge');
 
 if (process.env.LIC_LONG === '1')
-  describe('two thousand do', { timeout: 240_000 }, () => {
+  describe('two thousand clients keep their seats', { timeout: 240_000 }, () => {
     const crowd = { clients: 100, each: 20, seconds: 60 };
 
     it.each([
@@ -51,7 +51,7 @@ if (process.env.LIC_LONG === '1')
       expect(await outcomeOf({ ...crowd, faults })).toMatchObject({ broken: undefined, control });
     });
 
-    it.each(otherFloods)('while somebody floods the server in control: %s', async (kind) => {
+    it.each(otherFloods)('during a flood at the server in control: %s', async (kind) => {
       const faults = [{ kind, atMs: 5_000, lastsMs: 5_000 }];
       expect(await outcomeOf({ clients: 40, each: 20, seconds: 15, faults })).toMatchObject({
         broken: undefined,

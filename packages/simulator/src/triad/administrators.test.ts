@@ -60,7 +60,7 @@ it('a status with the token of another server leaves no line in the log', async 
   expect(refusals(first)).toEqual([]);
 });
 
-it('who sends the token itself, as lic of the first release does, is served and named', async () => {
+it('a sender of the plain token, such as lic of the first release, is served and reported', async () => {
   const cluster = await Cluster.start();
   const control = await cluster.control();
   const link = await cluster.link(control);

@@ -62,8 +62,8 @@ const step = fc.oneof(
   { weight: 2, arbitrary: fc.record({ deed: fc.constant('wait' as const), ms: fc.constantFrom(5, 200, 4_000) }) },
 );
 
-describe('whatever clients say, in whatever order', () => {
-  it('is answered once for each request; nobody gets more seats than there are, and the server lives on', async () => {
+describe('random messages of clients', () => {
+  it('are answered once each; no seat is oversold, and the server keeps running', async () => {
     const cluster = await Cluster.start({ servers: 1, features });
     const control = await cluster.control();
     const witness = await cluster.session(control);

@@ -297,30 +297,27 @@ describe('lic recover', () => {
     expect(await ask(cluster, next, { verb: 'recover' })).toMatchObject({ code: 'RECOVER_NOT_NEEDED' });
   });
 
-  it.each([100, 103, 110, 130, 200, 600])(
-    'is gone through with after a crash (%d ms after the word)',
-    async (afterMs) => {
-      const cluster = await Cluster.start();
-      const { session, grant } = await busy(cluster);
-      for (const rank of [1, 2, 3]) cluster.server(rank).kill();
-      for (const rank of [1, 2]) cluster.server(rank).disk.wipe();
-      const survivor = cluster.server(3);
-      await cluster.during(survivor.start());
-      await cluster.run(11_000);
+  it.each([100, 103, 110, 130, 200, 600])('is completed after a crash (%d ms after the command)', async (afterMs) => {
+    const cluster = await Cluster.start();
+    const { session, grant } = await busy(cluster);
+    for (const rank of [1, 2, 3]) cluster.server(rank).kill();
+    for (const rank of [1, 2]) cluster.server(rank).disk.wipe();
+    const survivor = cluster.server(3);
+    await cluster.during(survivor.start());
+    await cluster.run(11_000);
+    expect(await ask(cluster, survivor, { verb: 'recover' })).toMatchObject({ t: 'adminAnswer' });
+    await cluster.run(afterMs);
+    survivor.kill();
+    for (const server of cluster.servers) await cluster.during(server.start());
+    await cluster.run(12_000);
+    if (cluster.inControl().length === 0) {
       expect(await ask(cluster, survivor, { verb: 'recover' })).toMatchObject({ t: 'adminAnswer' });
-      await cluster.run(afterMs);
-      survivor.kill();
-      for (const server of cluster.servers) await cluster.during(server.start());
-      await cluster.run(12_000);
-      if (cluster.inControl().length === 0) {
-        expect(await ask(cluster, survivor, { verb: 'recover' })).toMatchObject({ t: 'adminAnswer' });
-      }
-      await cluster.until('all to count', () => allCount(cluster), 30_000);
-      expect(ledgerOf(cluster).grant(grant.id)).toBeDefined();
-      expect(ledgerOf(cluster).summary()).toMatchObject({ isOpen: false });
-      expect(session.id).toBeDefined();
-    },
-  );
+    }
+    await cluster.until('all to count', () => allCount(cluster), 30_000);
+    expect(ledgerOf(cluster).grant(grant.id)).toBeDefined();
+    expect(ledgerOf(cluster).summary()).toMatchObject({ isOpen: false });
+    expect(session.id).toBeDefined();
+  });
 
   it('keeps what is sound of a damaged log, also of a license with one server', async () => {
     const cluster = await Cluster.start({ servers: 1 });

@@ -183,7 +183,7 @@ describe('a server that is replaced', () => {
     expect(await (await cluster.session(await cluster.control())).checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('though it be gone: that is what it is for', async () => {
+  it('although it is down', async () => {
     const cluster = await Cluster.start();
     const old = cluster.server(2);
     wipe(old);
@@ -304,7 +304,7 @@ describe('a server that is replaced', () => {
     await expectSame(cluster, whole);
   });
 
-  it('single can not be exchanged by a reload', async () => {
+  it('can not be the only server', async () => {
     const cluster = await Cluster.start({ servers: 1 });
     const license = await signFor([await successorOf(1)], { id: 'license-2' });
     expect(await reload(cluster, license)).toMatchObject({

@@ -7,7 +7,7 @@ const entriesOf = async (cluster: Cluster): Promise<number> =>
   (await cluster.control()).server.inspect().consensus!.appliedIndex;
 
 describe('a client whose first checkout is denied', () => {
-  it.each([5, 6])('gets what it asked for behind it at once, under ledger version %d', async (max) => {
+  it.each([5, 6])('gets the checkouts queued behind it at once, under ledger version %d', async (max) => {
     const cluster = await Cluster.make();
     for (const server of cluster.servers) server.ledgerVersions = { min: 1, max };
     const control = await cluster.startAll();

@@ -51,7 +51,7 @@ describe('a queue', () => {
     expect(await c.link.next('granted', { from: cFrom })).toMatchObject({ seq: c.seq });
   });
 
-  it('lets nobody pass who asks later, with or without the wish to wait, also in the same moment', async () => {
+  it('lets no later checkout pass, whether or not it may wait, also in the same moment', async () => {
     const cluster = await Cluster.start({ features: one });
     const control = await cluster.control();
     const [a, b, c, d] = (await sessions(cluster, control, 4)) as [
@@ -112,7 +112,7 @@ describe('a queue', () => {
     expect(await b.resume(await cluster.link(control))).toMatchObject({ t: 'resumed', queue: [] });
   });
 
-  it('serves who asks anew where nobody in it is bound', async () => {
+  it('serves a new checkout if no queued session is bound', async () => {
     const cluster = await Cluster.start({ features: one });
     const control = await cluster.control();
     const [a, b, c] = (await sessions(cluster, control, 3)) as [ScriptedSession, ScriptedSession, ScriptedSession];

@@ -35,7 +35,7 @@ async function relayed(cluster: Cluster, by: ClusterServer, host?: string): Prom
 const grantsOf = (server: ClusterServer): number => server.server.inspect().ledger.summary().grants;
 const relayedBy = ({ grants }: StatusReport): (string | undefined)[] => grants.map((grant) => grant.relayedBy);
 
-describe('a stand-by that others are better than', () => {
+describe('a stand-by that asks to be avoided', () => {
   it('says so while it is drained, to those who come and to those who are there', async () => {
     const cluster = await Cluster.start({ features });
     const drained = cluster.server(2);
@@ -89,7 +89,7 @@ describe('a client that reaches a stand-by alone', () => {
     expect(cluster.world.nowMs - fromMs).toBeLessThan(50);
   });
 
-  it('is shown in the status of every server, with who passes it on and, after minutes, that something is in the way', async () => {
+  it('is shown with its relay in the status of every server, and after minutes with a notice', async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     const direct = cluster.client();
     await cluster.during(Promise.all([client.checkout('compare'), direct.checkout('compare')]));

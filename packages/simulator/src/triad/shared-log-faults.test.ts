@@ -36,7 +36,7 @@ interface Run {
 
 // If holds don't restart with a new term, or end early, each of these seeds finds oversold seats.
 it.each(process.env.LIC_LONG === '1' ? [1, 2] : [1])(
-  'no seat is held twice on a shared log, whatever its five servers suffer (seed %d)',
+  'no seat is held twice on a shared log, under random faults of its five servers (seed %d)',
   async (seed) => {
     const cluster = await Cluster.start({ log: 'shared', servers: 5, features, seed });
     const random = cluster.world.random.fork('faults');

@@ -36,7 +36,7 @@ it('a seat is not given away while a client holds it whose clock runs slow, as c
   expect(await isOversold(0.01)).toBe(true);
 });
 
-it('no promise is broken by clocks that run apart so far, whatever else goes wrong', { timeout: 300_000 }, async () => {
+it('all invariants hold with that much drift, under other faults too', { timeout: 300_000 }, async () => {
   const settings = { leaseMs: 2_000, drift: driftDefault, marginMs: 50, allowShortLeases: true, borrowMarginMs: 1_000 };
   const faults = ['drift', 'drift', 'cutClient', 'clientPause', 'isolate', 'crash'] as const;
   for (let seed = 1; seed <= seeds; seed++) {

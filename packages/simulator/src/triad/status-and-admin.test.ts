@@ -275,7 +275,7 @@ describe('remove', () => {
     expect(control.server.inspect().ledger.grant(grants[0]!.id)).toBeUndefined();
   });
 
-  it('ends the grants of one session, which the report names for who has a token', async () => {
+  it('ends the grants of one session, which the report shows to administrators', async () => {
     const cluster = await Cluster.start();
     const control = await cluster.control();
     const one = await session(cluster);

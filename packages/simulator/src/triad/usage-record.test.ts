@@ -88,7 +88,7 @@ describe('the usage record of a triad', () => {
     expect(of('ended')).toEqual(of('granted'));
   });
 
-  it('goes on where all have lost what their logs have forgotten, and keeps nobody from control meanwhile', async () => {
+  it('continues after a gap that no server can fill, without blocking control', async () => {
     const cluster = await Cluster.start({ raft });
     await cluster.control();
     await work(cluster, 30);
@@ -151,7 +151,7 @@ describe('the usage record of a triad', () => {
     expect(await verdictOn(await whole(cluster))).toMatchObject({ broken: null });
   });
 
-  it('can be read page by page from any server by whoever has its token', async () => {
+  it('can be read page by page from any server with its token', async () => {
     const cluster = await Cluster.start();
     await cluster.control();
     await work(cluster, 5);

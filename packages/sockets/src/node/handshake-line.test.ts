@@ -59,7 +59,7 @@ async function allHeard(): Promise<void> {
   begun.pop();
 }
 
-it('hands a connection over with all that it has said', async () => {
+it('hands a connection over with all bytes that were read', async () => {
   await say('a first word');
   await haveBegun(1);
   const [text] = (await once(begun[0]!.resume(), 'data')) as [Buffer];
@@ -79,7 +79,7 @@ it('has few handshakes under way, and begins the next when one has ended or its 
   expect(begun).toHaveLength(handshakeLimits.underWayMax + 2);
 });
 
-it('forgets who leaves while it waits', async () => {
+it('forgets a connection that closes while it waits', async () => {
   for (let at = 0; at < handshakeLimits.underWayMax; at++) await say('hello');
   await haveBegun(handshakeLimits.underWayMax);
   const [impatient] = [await say('impatient'), await say('patient')];
@@ -101,7 +101,7 @@ it('takes servers of the triad past a crowd of clients', async () => {
   expect(text.toString()).toContain(peerProtocol);
 });
 
-it('takes turns between fresh connections and those that do not give up, and takes last who may give up at any moment', async () => {
+it('alternates between fresh and patient connections, and takes last those that may time out', async () => {
   for (let at = 0; at < handshakeLimits.underWayMax; at++) await say('hello');
   await haveBegun(handshakeLimits.underWayMax);
   const waitingSince = async (ms: number, text: string): Promise<void> => {
@@ -126,7 +126,7 @@ it('takes turns between fresh connections and those that do not give up, and tak
   expect(order[4]).toBe('tired');
 });
 
-it('of a stand-by lets a crowd wait for the server in control, and serves who does not give up', async () => {
+it('of a stand-by lets a crowd wait for the server in control, and serves patient clients', async () => {
   isSecondary = true;
   for (let at = 0; at < handshakeLimits.underWayMax; at++) await say('hello');
   await haveBegun(handshakeLimits.underWayMax);

@@ -25,7 +25,7 @@ describe('consensus suite', () => {
     expect(await missedBy(mutant, casesOf(mutant.broken))).toEqual([]);
   });
 
-  it('has no case that nothing breaks', () => {
+  it('has a mutant for every case', () => {
     expect(casesWithoutMutant(consensusMutants, casesOf())).toEqual([]);
   });
 

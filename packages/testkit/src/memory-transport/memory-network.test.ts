@@ -393,7 +393,7 @@ describe('a process that works at what its transport does for it', () => {
     expect(answeredMs).toEqual([30, 42, 52]);
   });
 
-  it('looks after all else between two handshakes, lets peers in first, and works for nobody who has left', async () => {
+  it('yields between two handshakes, accepts peers first, and skips closed connections', async () => {
     const { world, network, runtimes } = new Fixture();
     const context = (runtime: VirtualRuntime) => ({ runtime, logger: silentLogger });
     const accepted: string[] = [];

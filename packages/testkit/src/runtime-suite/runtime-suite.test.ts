@@ -36,7 +36,7 @@ describe('runtime suite', () => {
     expect(await missedBy(mutant, casesOf(mutant.broken))).toEqual([]);
   });
 
-  it('has no case that nothing breaks', () => {
+  it('has a mutant for every case', () => {
     expect(casesWithoutMutant(runtimeMutants, casesOf())).toEqual([]);
   });
 

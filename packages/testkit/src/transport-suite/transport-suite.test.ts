@@ -45,7 +45,7 @@ describe('transport suite', () => {
     expect(await missedBy(mutant, casesOf(mutant.broken))).toEqual([]);
   });
 
-  it('has no case that nothing breaks', () => {
+  it('has a mutant for every case', () => {
     expect(casesWithoutMutant(transportMutants, casesOf())).toEqual([]);
   });
 

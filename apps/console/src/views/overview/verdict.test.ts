@@ -16,6 +16,6 @@ it.each<[Partial<Health>, string]>([
   expect(verdictOn({ ...healthy, ...change }, true).tone).toBe(tone);
 });
 
-it('is not green by an old report', () => {
+it('is not green if the report is old', () => {
   expect(verdictOn(healthy, false).tone).toBe('critical');
 });

@@ -375,7 +375,7 @@ describe('seats that are one pool here', () => {
     expect(noted(endless, counted)).toContain('2 INCREMENT');
   });
 
-  it('are not endless because one machine has them so', () => {
+  it("are not uncounted because one machine's seats are", () => {
     const bound = 'INCREMENT f acmed 1.0 permanent uncounted HOSTID=12345678 SIGN=0';
     expect(seats(bound, 'INCREMENT f acmed 1.0 permanent 3 SIGN=0')).toEqual(['f 1.0 3']);
   });
@@ -425,7 +425,7 @@ const text = fc
   .array(fc.oneof(fc.array(word, { maxLength: 9 }), sold), { maxLength: 12 })
   .map((lines) => lines.map((words) => words.join(' ')).join('\n'));
 
-it('takes any text: nothing is thrown, and what comes of it can be signed once keys are filled in', () => {
+it('never throws, and its terms can be signed once the keys are filled in', () => {
   fc.assert(
     fc.property(text, (any) => {
       const result = importLicense(any);

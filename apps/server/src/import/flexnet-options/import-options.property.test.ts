@@ -55,7 +55,7 @@ it('makes a policy of any options file, and accounts for each of its lines', () 
   );
 });
 
-it('throws on no text at all', () => {
+it('never throws, whatever the text', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (text) => {
       importOptions(`NOLOG IN\n${text}`);
@@ -110,7 +110,7 @@ function isLetByPolicy(text: string, feature: string, user: string, host: string
   return !excludes.some(isTheirs) && (list.length === 0 || list.some(isTheirs));
 }
 
-it('lets in just whom FlexNet lets in', () => {
+it('admits exactly the users whom FlexNet admits', () => {
   fc.assert(
     fc.property(fc.array(access, { maxLength: 6 }), (lines) => {
       const { policy } = importOptions([...lines, ...groupLines].join('\n'))!;

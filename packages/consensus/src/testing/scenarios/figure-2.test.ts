@@ -169,7 +169,7 @@ describe('Figure 2, Rules for servers, followers', () => {
     expect(a.state).toMatchObject({ role: 'candidate', term: 3 });
   });
 
-  it('stay so for no vote that they refused', () => {
+  it('do not reset their election timer for a refused vote', () => {
     const a = server({ term: 1, log: [1] });
     a.advance(400);
     a.deliver('b', requestVote(2, [0, 0]));

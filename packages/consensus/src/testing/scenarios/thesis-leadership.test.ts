@@ -56,7 +56,7 @@ describe('thesis 3.10, leadership transfer', () => {
     expect(net.at('a').wishes).toMatchObject([{ transferFailed: true }]);
   });
 
-  it('TimeoutNow of an older term, or from who does not lead, does nothing', () => {
+  it('TimeoutNow of an older term, or from a non-leader, does nothing', () => {
     const a = new CoreHarness({ term: 3, leader: 'b' });
     a.deliver('b', { type: 'timeoutNow', term: 2 });
     a.deliver('c', { type: 'timeoutNow', term: 3 });
@@ -165,7 +165,7 @@ describe('thesis 9.6, preventing disruptions when a server rejoins the cluster (
     expect(net.leader!.state.term).toBeGreaterThan(10);
   });
 
-  it('a pre-vote is granted to who could win: by log, and only where no leader was heard', () => {
+  it('a pre-vote is granted only to a candidate with an up-to-date log, and only if no leader was heard', () => {
     const ask = { type: 'preVote', term: 3, target: 'a-1', position: 1 } as const;
     const granted = (a: CoreHarness, lastTerm: number, lastIndex: number) => {
       a.deliver('b', { ...ask, lastTerm, lastIndex });
@@ -179,7 +179,7 @@ describe('thesis 9.6, preventing disruptions when a server rejoins the cluster (
     expect(granted(new CoreHarness({ term: 2, log: [1, 2], leader: 'c' }), 2, 2)).toBe(false);
   });
 
-  it('changes nothing at who grants it, and may be granted to several', () => {
+  it('changes no state at the voter, and may be granted to several candidates', () => {
     const a = new CoreHarness({ term: 2, log: [1, 2] });
     for (const from of ['b', 'c']) {
       a.deliver(from, { type: 'preVote', term: 3, lastTerm: 2, lastIndex: 2, target: 'a-1', position: 1 });

@@ -79,10 +79,10 @@ describe('thesis 4.1, single-server membership changes', () => {
 
 // Found after the thesis was published: two leaders may each append a configuration that differs by one server from the one committed, and
 // those two may have majorities without a server in common, unless a leader first commits an entry of its own term.
-describe('thesis 4.1, the bug in single-server changes, and its cure', () => {
+describe('thesis 4.1, the bug in single-server changes, and its fix', () => {
   const founded = ['s1', 's2', 's3', 's4'];
 
-  it('without the cure there would be two committed configurations', () => {
+  it('without the fix there would be two committed configurations', () => {
     // S1 has led term 1 and appended a configuration with S5, which reached S5 alone. S2 then leads term 2 by S3 and S4, and would remove S1.
     const withS5 = { term: 1, members: [...founded, 's5'] };
     const net = new CoreNetwork({
