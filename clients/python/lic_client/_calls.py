@@ -15,6 +15,8 @@ from .errors import Denied, LicenseError
 
 # The client ends a wait later than the servers, since their denial says more.
 WAIT_GRACE_S = 1
+# The least pause before a waiting checkout asks again whether checkouts are open.
+OPENING_PAUSE_S_MIN = 1
 
 
 @dataclass(eq=False)
@@ -46,6 +48,8 @@ class Calls:
         self.unsent: deque[Call] = deque()
         # Places in the servers' queues, by the sequence number of the checkout.
         self.queued: dict[int, Call] = {}
+        # Checkouts that wait for the servers to open. Each is repeated at its deadline.
+        self.postponed: set[Call] = set()
         self.holdings: dict[str, Holding] = {}
         self.awaited: set[Call] = set()
 
@@ -77,6 +81,7 @@ class Calls:
             return
         call.is_abandoned = True
         self.awaited.discard(call)
+        self.postponed.discard(call)
         if call in self.unsent:
             self.unsent.remove(call)
         if call.holding is not None:
@@ -96,6 +101,10 @@ class Calls:
         for call in list(self.awaited):
             if call.holding is not None and call.holding.state != "lost":
                 self.finish(call, {})
+            elif now >= call.deadline and call in self.postponed:
+                self.postponed.remove(call)
+                call.deadline = math.inf
+                self.add(call)
             elif now >= call.deadline:
                 self._fail(call, _wait_over(call) if is_bound and call in self.queued.values() else unavailable())
 
@@ -108,7 +117,7 @@ class Calls:
         elif answer["t"] == "granted":
             self._granted(call, answer["grant"])
         elif answer["t"] == "denied":
-            self.finish(call, Denied(answer["denial"]["code"], answer["denial"]["message"], answer["denial"]))
+            self._denied(call, answer["denial"])
         elif answer["t"] == "queued":
             self.queued[answer["seq"]] = call
             call.deadline = max(call.wait_until or 0, self._clock().monotonic) + WAIT_GRACE_S
@@ -162,6 +171,16 @@ class Calls:
         call.deadline = self._clock().monotonic + call.timeout_s
         if call.is_abandoned:
             self.release(call.holding, Call({}))
+
+    def _denied(self, call: Call, denial: Message) -> None:
+        """The servers have no queue before checkouts open, so a checkout that may wait so long is repeated."""
+        opens_at = self._clock().monotonic + max(denial.get("leftMs", 0) / 1000, OPENING_PAUSE_S_MIN)
+        if denial["code"] == "NOT_OPEN_YET" and not call.is_abandoned and opens_at < (call.wait_until or -math.inf):
+            call.deadline = opens_at
+            self.postponed.add(call)
+            call.news.put(1)
+        else:
+            self.finish(call, Denied(denial["code"], denial["message"], denial))
 
     def _fail(self, call: Call, error: LicenseError) -> None:
         self.abandon(call)

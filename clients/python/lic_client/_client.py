@@ -97,7 +97,7 @@ class Client:
             version: The lowest licensed version that is acceptable.
             released_at: The release date of the product, such as "2026-11-24", for licenses that cover releases.
             display, share_key: What a license may share seats by.
-            wait: For how many seconds to wait in the queue. An exception such as Ctrl-C gives the place up.
+            wait: For how many seconds to wait in the queue, or for the servers to open. Ctrl-C gives the place up.
             on_queued: Called in this thread with the position, when the checkout enters the queue.
             on_change: Called in another thread when the seat is lost, is held again, or is ended by the servers.
         """

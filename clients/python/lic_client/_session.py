@@ -70,7 +70,8 @@ class Session:
 
     @property
     def needs_server(self) -> bool:
-        return bool(self._request or self.calls.unsent or self.calls.queued or self.calls.holdings)
+        calls = self.calls
+        return bool(self._request or calls.unsent or calls.queued or calls.postponed or calls.holdings)
 
     @property
     def heartbeat_s(self) -> float:

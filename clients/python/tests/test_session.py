@@ -57,6 +57,20 @@ class Sessions(SessionCase):
         self.advance(89)
         self.assertEqual(holding.state, "holding")
 
+    def test_a_checkout_waits_for_the_servers_to_open_if_it_may_wait_so_long(self) -> None:
+        unopened = {"code": "NOT_OPEN_YET", "message": "", "leftMs": 70_000}
+        hasty, patient = self.checkout(wait=60), self.checkout(wait=100)
+        for _ in range(2):
+            self.sent("checkout")
+            self.answer("denied", epoch=0, denial=unopened)
+        self.advance(69)
+        self.assertEqual([self.news(hasty), self.news(patient), self.session.outgoing()], [["NOT_OPEN_YET"], [1], []])
+        self.advance(1)
+        self.assertEqual(self.news(patient), [])
+        self.assertEqual(self.sent("checkout")["waitMs"], 30_000)
+        self.answer("granted", grant=GRANT)
+        self.held(patient)
+
     def test_denials_and_refusals_extend_no_lease(self) -> None:
         holding = self.take()
         self.advance(10)

@@ -77,7 +77,7 @@ export interface FeatureRequest extends SeatOptions {
 
 /** Options of {@link Client.checkout}. */
 export interface CheckoutOptions extends SeatOptions {
-  /** How long to wait in the queue if no seat is free, ms, at most a day. Default 0: denied at once. */
+  /** How long to wait in the queue if no seat is free, or for servers that have not opened yet, ms, at most a day. Default 0: denied at once. */
   readonly wait?: number;
   /**
    * Rejects with `NO_SERVER` as soon as every address has been dialled in vain, as a start-up screen needs it. Default false: the call tries for
@@ -91,8 +91,8 @@ export interface CheckoutOptions extends SeatOptions {
   readonly orBorrowed?: BorrowStore;
   /** Aborts the checkout: it leaves the queue, returns seats granted meanwhile, and rejects with the signal's reason. */
   readonly signal?: AbortSignal;
-  /** Called while the checkout waits, with its position in the queue, from 1. */
-  readonly onQueued?: (place: { readonly position: number }) => void;
+  /** Called while the checkout waits, with its position in the queue, from 1. With `opensInMs` it waits for the servers to open, which have no queue yet. */
+  readonly onQueued?: (place: { readonly position: number; readonly opensInMs?: number }) => void;
 }
 
 /** Options of {@link Client.consume}. `count` and `countMin` are units. */

@@ -51,7 +51,9 @@ describe.skipIf(whyNoDebian !== undefined)('the Debian package (needs Linux, roo
     expect(server.lines.join('\n')).toMatch(/license.*vendorKey/s);
   });
 
-  it('serves after two lines of configuration, also through the agent, and updates its license file', async () => {
+  it('serves after two lines of configuration, also through the agent, and updates its license file', {
+    timeout: 300_000,
+  }, async () => {
     await sign('/etc/lic', '/etc/lic/license.lic');
     await system.sh(String.raw`sed -i 's/^#\(\w\)/\1/' /etc/lic/config.yaml`);
     await using server = await system.startUnit('lic');
@@ -60,8 +62,9 @@ describe.skipIf(whyNoDebian !== undefined)('the Debian package (needs Linux, roo
     await system.sh('env | grep ^LIC_ >>/etc/default/lic-agent', { env });
     await using agent = await system.startUnit('lic-agent');
     await agent.line('LIC_AGENT=/run/lic/agent.sock');
-    const job = 'LIC_AGENT=/run/lic/agent.sock lic run --feature compare --wait 100 -- echo seated';
-    expect(await system.sh(job, { user: 'lic' })).toBe('seated\n');
+    // Checkouts open one longest hold after a first start.
+    const job = 'LIC_AGENT=/run/lic/agent.sock lic run --feature compare --wait 200 -- echo seated 2>&1';
+    expect(await system.sh(job, { user: 'lic' })).toMatch(/^(lic: waiting .* until checkouts open .*\n)?seated\n$/);
 
     await sign('/etc/lic', '/next.lic');
     await system.sh('lic reload /next.lic --token-file /var/lib/lic/admin.token', { env });

@@ -1,6 +1,6 @@
 import { LicError, type Runtime } from '@lic/interfaces';
 import { type SeatClient, takeSeats } from '../seats/client-seats.ts';
-import { isHeld, type Purpose, type Refusal, type TakeOptions } from '../seats/held-seats.ts';
+import { isHeld, type Purpose, type QueuePlace, type Refusal, type TakeOptions } from '../seats/held-seats.ts';
 import type { SeatRequest } from '../seats/seat-options.ts';
 import { Clients } from './clients.ts';
 import { IdleSeats, type JobSeats } from './idle-seats.ts';
@@ -116,9 +116,9 @@ export class Agent {
   ): Promise<JobSeats | Refusal> {
     await this.#kept.release(wanted.features);
     const client = this.#clients.use(purpose);
-    const onQueued = (position: number): void => {
+    const onQueued = (place: QueuePlace): void => {
       void this.#kept.release(wanted.features);
-      options.onQueued(position);
+      options.onQueued(place);
     };
     const outcome = await takeSeats(client, wanted, { ...options, onQueued }).catch((error: unknown) => {
       this.#clients.release(purpose);

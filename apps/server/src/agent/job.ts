@@ -1,5 +1,12 @@
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
-import { grantedLine, type Purpose, type Refusal, type SeatEvent, type TakeOptions } from '../seats/held-seats.ts';
+import {
+  grantedLine,
+  type Purpose,
+  type QueuePlace,
+  type Refusal,
+  type SeatEvent,
+  type TakeOptions,
+} from '../seats/held-seats.ts';
 import type { SeatRequest } from '../seats/seat-options.ts';
 import type { JobSeats } from './idle-seats.ts';
 import type { AgentReport } from './report.ts';
@@ -93,9 +100,9 @@ export class Job {
     if (this.#wanted !== undefined)
       throw new LicError('INVALID_REQUEST', 'A connection may ask for seats once. Open another one for more.');
     this.#wanted = wanted;
-    const onQueued = (position: number): void => {
+    const onQueued = (place: QueuePlace): void => {
       this.#isQueued = true;
-      this.#connection.send({ event: 'queued', position });
+      this.#connection.send({ event: 'queued', ...place });
     };
     const outcome = await this.#parts.take(wanted, purpose, { signal: this.#gone.signal, onQueued });
     if ('granted' in outcome) this.#answerAtLast(outcome);

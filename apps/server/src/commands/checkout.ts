@@ -7,6 +7,7 @@ import {
   grantedLine,
   type HeldSeats,
   isHeld,
+  type QueuePlace,
   type Refusal,
   type SeatEvent,
 } from '../seats/held-seats.ts';
@@ -31,7 +32,7 @@ export async function checkout(features: readonly string[], options: CheckoutCli
   const interrupted = new AbortController();
   for (const signal of stopSignals) process.once(signal, () => interrupted.abort(new Error(signal)));
   await using source = seatSource(options, printError);
-  const onQueued = (position: number): void => showQueued(position, options);
+  const onQueued = (place: QueuePlace): void => showQueued(place, options);
   const outcome = await source
     .take(wanted, { signal: interrupted.signal, onQueued })
     .catch((error: unknown): Refusal => {
@@ -64,12 +65,10 @@ function showGranted(grants: readonly GrantFacts[], options: CheckoutCliOptions)
 }
 
 /** On standard error, since scripts expect the result in the first line. */
-function showQueued(position: number, options: CheckoutCliOptions): void {
-  printError(
-    options.json === true
-      ? JSON.stringify({ event: 'queued', position })
-      : `Waiting in the queue at position ${position} …`,
-  );
+function showQueued({ position, opensInMs }: QueuePlace, options: CheckoutCliOptions): void {
+  if (options.json === true) printError(JSON.stringify({ event: 'queued', position, opensInMs }));
+  else if (opensInMs === undefined) printError(`Waiting in the queue at position ${position} …`);
+  else printError(`Waiting: checkouts open in about ${Math.ceil(opensInMs / 1_000)} s …`);
 }
 
 /** Prints each event. Resolves to 1 when a grant has ended by itself. */

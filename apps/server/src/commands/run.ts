@@ -8,7 +8,7 @@ import { say } from '../run/say.ts';
 import { SeatSupervisor } from '../run/seat-supervisor.ts';
 import type { SignalRelay } from '../run/signals.ts';
 import { standIn } from '../run/stand-in.ts';
-import { type HeldSeats, isHeld, type Refusal } from '../seats/held-seats.ts';
+import { type HeldSeats, isHeld, type QueuePlace, type Refusal } from '../seats/held-seats.ts';
 import { type QueueOptions, type SeatRequest, seatRequestOf } from '../seats/seat-options.ts';
 import { type SeatSource, type SeatSourceOptions, seatSource } from '../seats/seat-source.ts';
 
@@ -94,10 +94,14 @@ async function accompany(
 
 const ended = (code: number): ProgramEnd => ({ code, signal: null });
 
-function queueTeller({ features }: SeatRequest): (position: number) => void {
+function queueTeller({ features }: SeatRequest): (place: QueuePlace) => void {
   let isTold = false;
-  return (position) => {
-    if (!isTold) say(`waiting for a seat of ${features.join(', ')}, at position ${position} of the queue`);
+  return ({ position, opensInMs }) => {
+    const where =
+      opensInMs === undefined
+        ? `at position ${position} of the queue`
+        : `until checkouts open in about ${Math.ceil(opensInMs / 1_000)} s`;
+    if (!isTold) say(`waiting for a seat of ${features.join(', ')}, ${where}`);
     isTold = true;
   };
 }

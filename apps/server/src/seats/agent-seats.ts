@@ -2,7 +2,7 @@ import { connect, type Socket } from 'node:net';
 import { errorCode, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { readLines } from '../agent/lines.ts';
-import type { GrantFacts, HeldSeats, Purpose, Refusal, SeatEvent, TakeOptions } from './held-seats.ts';
+import type { GrantFacts, HeldSeats, Purpose, QueuePlace, Refusal, SeatEvent, TakeOptions } from './held-seats.ts';
 import { SeatNews } from './seat-news.ts';
 import type { SeatRequest } from './seat-options.ts';
 
@@ -17,7 +17,7 @@ const agentRefusals: ReadonlySet<string> = new Set(['AGENT_STOPPING', 'AGENT_BUS
 type AgentLine =
   | { readonly granted: true; readonly grant: GrantFacts; readonly grants?: readonly GrantFacts[] }
   | Refusal
-  | { readonly event: 'queued'; readonly position: number }
+  | ({ readonly event: 'queued' } & QueuePlace)
   | SeatEvent;
 
 /** Requests seats from the agent at `path`. Rejects with `NO_AGENT` if there is none or it ends before it answers, and with the signal's reason. */
@@ -35,7 +35,7 @@ export async function takeFromAgent(
     let held: AgentSeats | undefined;
     const take = (line: AgentLine): void => {
       if (!('granted' in line)) {
-        if (line.event === 'queued') onQueued(line.position);
+        if (line.event === 'queued') onQueued(line);
         else held?.tell(line);
         return;
       }

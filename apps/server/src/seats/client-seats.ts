@@ -56,15 +56,7 @@ async function take(
       { signal, failFast },
     );
   const wait = waitMs === undefined ? {} : { wait: waitMs };
-  return [
-    await client.checkout(feature, {
-      ...seats,
-      ...wait,
-      signal,
-      failFast,
-      onQueued: ({ position }) => onQueued(position),
-    }),
-  ];
+  return [await client.checkout(feature, { ...seats, ...wait, signal, failFast, onQueued })];
 }
 
 class ClientSeats implements HeldSeats {

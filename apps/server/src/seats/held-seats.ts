@@ -44,12 +44,17 @@ export type Refusal = { readonly granted: false; readonly code: string; readonly
   Omit<WireDenial, 'code' | 'message'>
 >;
 
+/** Where a checkout waits: see `onQueued` of the client. */
+export interface QueuePlace {
+  readonly position: number;
+  readonly opensInMs?: number;
+}
+
 /** Options of a checkout. */
 export interface TakeOptions {
   /** Aborts the checkout, also in the queue. */
   readonly signal: AbortSignal;
-  /** Called with the position in the queue, from 1. */
-  onQueued(position: number): void;
+  onQueued(place: QueuePlace): void;
 }
 
 /** Whether seats were granted. */

@@ -3,14 +3,18 @@ import type { CallId, Wanted } from './inputs.ts';
 import type { Emit, Failure } from './outputs.ts';
 import type { Request } from './request-queue.ts';
 import type { Session } from './session.ts';
-import { consumptionWaitMsMax, waitGraceMs } from './timing.ts';
+import { consumptionWaitMsMax, openingPauseMsMin, waitGraceMs } from './timing.ts';
 
-/** A checkout that the product waits for. */
-interface Checkout {
+/** A product's call for seats. */
+export interface CheckoutCall {
   readonly call: CallId;
   readonly wanted: Wanted;
   /** When the product called, monotonic ms. */
   readonly startedMs: number;
+}
+
+/** A checkout that the product waits for. */
+interface Checkout extends CheckoutCall {
   /** When the search for a server in control began: at the call, or at the loss of its queue place. */
   seekingSinceMs: number;
   request: Request;
@@ -25,6 +29,8 @@ export class Checkouts {
   readonly #emit: Emit;
   readonly #byCall = new Map<CallId, Checkout>();
   readonly #queued = new Map<number, Checkout>();
+  /** Checkouts that wait for the servers to open, and when each is repeated, monotonic ms. They need no session meanwhile. */
+  readonly #postponed = new Map<CallId, CheckoutCall & { readonly untilMs: number }>();
   /** No deadline is earlier; monotonic ms. */
   #nextDeadlineMs = Infinity;
   #wantedCount = 0;
@@ -42,16 +48,29 @@ export class Checkouts {
     return this.#queued.size;
   }
 
-  get nextDeadlineMs(): number {
-    return this.#nextDeadlineMs;
+  get hasPostponed(): boolean {
+    return this.#postponed.size > 0;
   }
 
-  begin(call: CallId, wanted: Wanted, session: Session, nowMs: number, controlWaitMs: number): void {
-    const request = session.requests.add(bodyOf(wanted, wanted.waitMs), call);
+  get nextDeadlineMs(): number {
+    let nextMs = this.#nextDeadlineMs;
+    for (const { untilMs } of this.#postponed.values()) nextMs = Math.min(nextMs, untilMs);
+    return nextMs;
+  }
+
+  /** Removes the postponed checkouts that are due. The caller begins them again. */
+  takeDue(nowMs: number): CheckoutCall[] {
+    const due = [...this.#postponed.values()].filter(({ untilMs }) => untilMs <= nowMs);
+    for (const { call } of due) this.#postponed.delete(call);
+    return due;
+  }
+
+  begin({ call, wanted, startedMs }: CheckoutCall, session: Session, nowMs: number, controlWaitMs: number): void {
+    const request = session.requests.add(bodyOf(wanted, wanted.waitMs - Math.floor(nowMs - startedMs)), call);
     this.#put({
       call,
       wanted,
-      startedMs: nowMs,
+      startedMs,
       seekingSinceMs: nowMs,
       request,
       isQueued: false,
@@ -65,6 +84,7 @@ export class Checkouts {
    * given back.
    */
   abandon(call: CallId, session: Session): void {
+    this.#postponed.delete(call);
     const checkout = this.#byCall.get(call);
     if (checkout === undefined || checkout.isAbandoned) return;
     checkout.isAbandoned = true;
@@ -121,9 +141,16 @@ export class Checkouts {
     else this.#emit({ kind: 'queued', call: checkout.call, news: { position: place.position } });
   }
 
-  denied(seq: number, request: Request | undefined, denial: WireDenial): void {
+  /** The servers have no queue before checkouts open, so a checkout whose wait lasts until then is repeated from here. */
+  denied(seq: number, request: Request | undefined, denial: WireDenial, nowMs: number): void {
     const checkout = this.#take(seq, request);
-    if (checkout !== undefined) this.#fail(checkout, { code: 'DENIED', denial });
+    if (checkout === undefined || checkout.isAbandoned) return;
+    const { call, wanted, startedMs } = checkout;
+    const opensInMs = Math.max(denial.leftMs ?? 0, openingPauseMsMin);
+    if (denial.code === 'NOT_OPEN_YET' && nowMs + opensInMs < startedMs + wanted.waitMs) {
+      this.#postponed.set(call, { call, wanted, startedMs, untilMs: nowMs + opensInMs });
+      this.#emit({ kind: 'queued', call, news: { position: 1, opensInMs } });
+    } else this.#fail(checkout, { code: 'DENIED', denial });
   }
 
   /** The servers refused it finally. */
@@ -207,6 +234,7 @@ export class Checkouts {
   }
 
   failAll(failure: Failure, session: Session): void {
+    for (const { call } of this.takeDue(Infinity)) this.#emit({ kind: 'failed', call, failure });
     for (const checkout of [...this.#byCall.values()]) {
       if (checkout.isAbandoned) continue;
       this.#emit({ kind: 'failed', call: checkout.call, failure });

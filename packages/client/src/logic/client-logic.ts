@@ -3,7 +3,7 @@ import type { WelcomeMessage } from '@lic/protocol';
 import type { Identity } from '../options.ts';
 import { CallDeadlines } from './call-deadlines.ts';
 import { Checkins } from './checkins.ts';
-import { Checkouts } from './checkouts.ts';
+import { type CheckoutCall, Checkouts } from './checkouts.ts';
 import { type Conversation, takeMessage } from './conversation.ts';
 import { Entropy } from './entropy.ts';
 import type { GrantState, Holding } from './holding.ts';
@@ -154,9 +154,7 @@ export class ClientLogic {
         break;
       }
       case 'checkout':
-        this.#leaveIdleSession();
-        this.#checkouts.begin(input.call, input.wanted, this.#session, nowMs, this.#options.timing.controlWaitMs);
-        if (this.#session.bound === null) this.#links.hurry(nowMs);
+        this.#checkout({ call: input.call, wanted: input.wanted, startedMs: nowMs }, nowMs);
         break;
       case 'abandon':
         this.#checkouts.abandon(input.call, this.#session);
@@ -204,6 +202,12 @@ export class ClientLogic {
     for (const holding of session.holdings.all()) {
       if (holding.reclaim === 'disconnect') session.holdings.end(holding, 'disconnected');
     }
+  }
+
+  #checkout(checkout: CheckoutCall, nowMs: number): void {
+    this.#leaveIdleSession();
+    this.#checkouts.begin(checkout, this.#session, nowMs, this.#options.timing.controlWaitMs);
+    if (this.#session.bound === null) this.#links.hurry(nowMs);
   }
 
   #checkin(call: CallId, grant: string): void {
@@ -263,6 +267,7 @@ export class ClientLogic {
   }
 
   #expire(nowMs: number): void {
+    if (this.#checkouts.hasPostponed) for (const due of this.#checkouts.takeDue(nowMs)) this.#checkout(due, nowMs);
     this.#deadlines.expire(nowMs, this.#session);
     if (nowMs >= this.#uselessFromMs()) {
       // The checkins were not confirmed: the seats become free when their hold has passed.
@@ -321,7 +326,8 @@ export class ClientLogic {
   }
 
   #keepAlive(): void {
-    const on = this.#isWanted() || this.#checkins.size > 0 || this.#questions.size > 0 || this.#closing !== null;
+    const isPending = this.#checkouts.hasPostponed || this.#checkins.size > 0 || this.#questions.size > 0;
+    const on = this.#isWanted() || isPending || this.#closing !== null;
     if (on === this.#isKeptAlive) return;
     this.#isKeptAlive = on;
     this.#outputs.push({ kind: 'keepAlive', on });

@@ -118,7 +118,7 @@ function takeAnswer(
       checkouts.queued(message.seq, request, message.place, session, clocks.monotonicMs);
       break;
     case 'denied':
-      checkouts.denied(message.seq, request, message.denial);
+      checkouts.denied(message.seq, request, message.denial, clocks.monotonicMs);
       // The first request was denied, so no session exists. Later requests go to another one.
       if (request !== undefined && message.epoch === 0) conversation.sessionOver('sessionEnded');
       break;

@@ -32,6 +32,8 @@ export type Failure =
 export interface QueueNews {
   /** From 1. */
   readonly position: number;
+  /** The checkout waits for the servers to open, for about this long. */
+  readonly opensInMs?: number;
 }
 
 /** Outputs for connections and the process. */

@@ -49,6 +49,8 @@ export const clockPartingMsMax = 1_000;
 export const clockPartingGraceMs = 5_000;
 /** The client's limit of a queue wait is later than the server's by this, since the server's answer says more. */
 export const waitGraceMs = 1_000;
+/** The least pause before a waiting checkout asks again whether checkouts are open. They open late if control has changed meanwhile. */
+export const openingPauseMsMin = 1_000;
 /**
  * A consumption looks for a server in control at most this long, whatever `controlWaitMs` is: the servers remember it for 5 minutes
  * (`ledgerLimits.consumptionRememberedMs`), and a later repeat would use the units twice.
