@@ -35,7 +35,7 @@ it('puts the tables of a run into docs/benchmarks.md, again and again, and leave
 });
 
 it('refuses a page without a place for them', () => {
-  expect(() => withMeasured('# Benchmarks', 'kills', run)).toThrow('no place');
+  expect(() => withMeasured('# Benchmarks', 'kills', run)).toThrow('lacks the markers');
 });
 
 it('puts the headline figures of a run into README.md, and leaves the rest alone', () => {

@@ -21,9 +21,9 @@ describe('a metered feature', () => {
     const refused = fields.filter((field) => meterIssues([{ ...render, [field]: [] }]).length > 0);
     const allowed = fields.filter((field) => !refused.includes(field));
     expect(allowed).toEqual(
-      expect.arrayContaining(['startsAt', 'expiresAt', 'graceDays', 'overdraft', 'supportedUntil']),
+      expect.arrayContaining(['startsAt', 'expiresAt', 'days', 'graceDays', 'overdraft', 'supportedUntil']),
     );
-    expect(allowed).toHaveLength(9);
+    expect(allowed).toHaveLength(10);
   });
 
   it('is metered in all of its versions, over periods of their own', () => {
