@@ -122,12 +122,11 @@ it('holds 200 seats through kill -9, the loss of two servers and a restart of al
     const status = await triad.status();
     const indexes = new Set(status.servers.map(({ lastApplied }) => lastApplied));
     // A client waits a second for the answer to its goodbye. If the goodbye was lost, its session ends after its hold.
-    const isOver = status.sessions === 0 && status.servers.every(({ state }) => state !== 'unreachable');
-    return isOver && indexes.size === 1 ? status : undefined;
+    // A server is a candidate for a moment while control fails back, and the triad is degraded meanwhile.
+    return status.sessions === 0 && !status.degraded && indexes.size === 1 ? status : undefined;
   };
-  const end = await until('all sessions have ended, and all three have applied the same', evenly, holdMs);
+  const end = await until('no session is left, and all three take part and have applied the same', evenly, holdMs);
   expect(new Set(end.servers.map(({ stateHash }) => stateHash)).size, 'one state hash').toBe(1);
-  expect(end.degraded).toBe(false);
   expect(end.pools.map(({ inUse }) => inUse)).toEqual([0, 0]);
 
   // The parent process is killed: no server is left behind.
