@@ -65,6 +65,9 @@ const testLong = async (args) => {
 const conclude = async (outcomes) => {
   const { summary } = await import('./tests.mjs');
   for (const [name, outcome] of Object.entries(outcomes)) console.log(`\n${summary(name, outcome)}`);
+  // Whoever sees only the end of a long log still learns all that failed.
+  const failures = Object.values(outcomes).flatMap(({ failed }) => failed);
+  if (failures.length > 1) console.log(`\n${failures.map(({ name }) => `FAILED ${name}`).join('\n')}`);
   return Object.values(outcomes).every(({ passed, failed }) => failed.length === 0 && passed > 0) ? 0 : 1;
 };
 
