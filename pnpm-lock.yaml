@@ -77,9 +77,6 @@ importers:
 
   apps/server:
     dependencies:
-      '@axe-core/playwright':
-        specifier: 4.14.1
-        version: 4.14.1(playwright-core@1.66.0)
       '@lic/client':
         specifier: workspace:*
         version: link:../../packages/client
@@ -144,6 +141,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@axe-core/playwright':
+        specifier: 4.14.1
+        version: 4.14.1(playwright-core@1.66.0)
       '@types/node-forge':
         specifier: 'catalog:'
         version: 1.3.14

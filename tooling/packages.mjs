@@ -40,10 +40,10 @@ const installed = (name, from) => {
  * The folders of these packages and of all their run-time dependencies.
  *
  * @param {readonly string[]} folders
- * @param {(folder: string) => boolean} [isFollowed]
+ * @param {(folder: string) => readonly string[]} [direct]
  */
-export const withDependencies = (folders, isFollowed = () => true) => {
+export const withDependencies = (folders, direct = dependenciesOf) => {
   const found = new Set(folders);
-  for (const folder of found) for (const other of dependenciesOf(folder).filter(isFollowed)) found.add(other);
+  for (const folder of found) for (const other of direct(folder)) found.add(other);
   return [...found];
 };

@@ -31,6 +31,11 @@ it('no package with a known weakness is brought along', () => {
   }
 });
 
+it('no tool of the tests is brought along', () => {
+  const names = componentsOf(publishedFolders()).map(({ name }) => name);
+  expect(names.filter((name) => /playwright|axe-core|vitest|fast-check|smtp-server/.test(name))).toEqual([]);
+});
+
 it('the bill of materials names every package with its version and license', () => {
   const file = join(tmpdir(), `lic-sbom-${process.pid}.json`);
   writeSbom(file);

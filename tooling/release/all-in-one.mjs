@@ -3,10 +3,10 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { serverFolder } from '../bundle-command.mjs';
-import { dependenciesOf, manifestOf, publishedFolders, withDependencies } from '../packages.mjs';
+import { manifestOf, publishedFolders, withDependencies } from '../packages.mjs';
 import { root } from '../process.mjs';
 import { write, writeJson } from './files.mjs';
-import { stagePackage } from './stage.mjs';
+import { shippedDependenciesOf, stagePackage } from './stage.mjs';
 
 /** The packages that each entry point in the root's `exports` passes on. */
 const entryPoints = {
@@ -20,7 +20,7 @@ const entryPoints = {
 export const assembleAllInOne = async () => {
   const dist = join(root, 'dist');
   rmSync(dist, { recursive: true, force: true });
-  const folders = withDependencies([serverFolder], (folder) => manifestOf(folder).private !== true);
+  const folders = withDependencies([serverFolder], shippedDependenciesOf);
   // Of two versions of a package the first is at the top, and the other one below each package that needs it.
   const top = new Map(folders.toReversed().map((folder) => [manifestOf(folder).name, folder]));
   /** @param {string} folder @param {string} parent */
@@ -28,8 +28,8 @@ export const assembleAllInOne = async () => {
     const to = join(parent, 'node_modules', manifestOf(folder).name);
     if (publishedFolders().includes(folder)) await stagePackage(folder, to);
     else cpSync(folder, to, { recursive: true, filter: (path) => path !== join(folder, 'node_modules') });
-    for (const other of dependenciesOf(folder))
-      if (folders.includes(other) && top.get(manifestOf(other).name) !== other) await place(other, to);
+    for (const other of shippedDependenciesOf(folder))
+      if (top.get(manifestOf(other).name) !== other) await place(other, to);
   };
   for (const folder of top.values()) await place(folder, dist);
   for (const [name, packages] of Object.entries(entryPoints)) {

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { manifestOf, publishedFolders, withDependencies } from '../packages.mjs';
 import { succeed } from '../process.mjs';
 import { inTemporaryFolder } from './files.mjs';
-import { stagePackage } from './stage.mjs';
+import { shippedDependenciesOf, stagePackage } from './stage.mjs';
 
 /** Packs the built packages into a folder, and returns the paths of the tarballs. @param {string} destination */
 export const packAll = (destination) =>
@@ -23,7 +23,9 @@ export const tarballsNeeded = () => {
   const width = Math.max(...folders.map((folder) => manifestOf(folder).name.length));
   return folders.map((folder) => {
     const { name, version } = manifestOf(folder);
-    const needed = withDependencies([folder]).flatMap((other) => (folders.includes(other) ? basename(other) : []));
+    const needed = withDependencies([folder], shippedDependenciesOf).flatMap((other) =>
+      folders.includes(other) ? basename(other) : [],
+    );
     return `  ${name.padEnd(width)}  lic-${needed.length > 1 ? `{${needed.join()}}` : needed.join()}-${version}.tgz`;
   });
 };

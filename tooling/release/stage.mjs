@@ -1,5 +1,5 @@
 // Lays a built package out as it is published.
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import ts from 'typescript';
 import { commandScript, serverFolder } from '../bundle-command.mjs';
@@ -42,12 +42,22 @@ const publishedManifest = (folder) => {
   const manifest = JSON.parse(
     JSON.stringify(manifestOf(folder), (key, value) => (internal.includes(key) ? undefined : value)),
   );
-  // A private package is a part of the bundled command.
-  const versions = dependenciesOf(folder)
-    .map(manifestOf)
-    .flatMap((other) => (other.private === true ? [] : [[other.name, other.version]]));
-  return { ...manifest, dependencies: Object.fromEntries(versions) };
+  const needed = shippedDependenciesOf(folder).map(manifestOf);
+  return { ...manifest, dependencies: Object.fromEntries(needed.map(({ name, version }) => [name, version])) };
 };
+
+/** The folders of the packages that an installed package needs. The command has its own inside, so only the test server's count there. @param {string} folder */
+export const shippedDependenciesOf = (folder) => {
+  if (folder !== serverFolder) return dependenciesOf(folder);
+  const sources = join(folder, 'src/test-server');
+  const imported = readdirSync(sources)
+    .filter((name) => !unpublished.test(name))
+    .flatMap((name) => importsOf(join(sources, name)));
+  return dependenciesOf(folder).filter((other) => imported.includes(manifestOf(other).name));
+};
+
+/** @param {string} path */
+const importsOf = (path) => ts.preProcessFile(readFileSync(path, 'utf8')).importedFiles.map(({ fileName }) => fileName);
 
 /**
  * The modules and declarations that a package's entry points reach. `dist` also has tools, declarations of tests, and files of earlier builds.
@@ -59,7 +69,7 @@ const builtFiles = (folder, { exports, imports }) => {
   const entries = JSON.stringify([exports, imports]).match(/\.\/dist\/[^"]+/g) ?? [];
   const found = new Set(entries.map((entry) => join(folder, entry)));
   for (const path of found)
-    for (const { fileName } of ts.preProcessFile(readFileSync(path, 'utf8')).importedFiles) {
+    for (const fileName of importsOf(path)) {
       const name = path.endsWith('.d.ts') ? fileName.replace(/\.[jt]s$/, '.d.ts') : fileName;
       if (name.startsWith('.')) found.add(join(dirname(path), name));
     }
