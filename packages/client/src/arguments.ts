@@ -125,7 +125,7 @@ const isListOfObjects = (value: unknown): boolean => Array.isArray(value) && val
 
 export function checkName(value: string, argument: string): void {
   if (typeof value === 'string' && value.length >= 1 && value.length <= protocolLimits.nameCharsMax) return;
-  throw invalid(argument, `"${argument}" must be a text of 1 to ${protocolLimits.nameCharsMax} characters.`);
+  throw mustBe(argument, `a text of 1 to ${protocolLimits.nameCharsMax} characters`, value);
 }
 
 function checkRelease(releasedAt: string): void {
@@ -137,7 +137,7 @@ function checkRelease(releasedAt: string): void {
 }
 
 export function checkNumber(value: number, argument: string, min: number, max: number): void {
-  const isWhole = !argument.startsWith('count') || Number.isSafeInteger(value);
-  if (typeof value === 'number' && isWhole && value >= min && value <= max) return;
-  throw mustBe(argument, `a number from ${min} to ${max}`, value);
+  const isCount = argument.startsWith('count');
+  if (typeof value === 'number' && (!isCount || Number.isSafeInteger(value)) && value >= min && value <= max) return;
+  throw mustBe(argument, `a ${isCount ? 'whole ' : ''}number from ${min} to ${max}`, value);
 }

@@ -8,6 +8,7 @@ import {
   checkedRequest,
   checkedSeveral,
   checkOperation,
+  checkOptions,
   checkStore,
   invalid,
 } from './arguments.ts';
@@ -27,6 +28,7 @@ import type { CallId, Question, Wanted } from './logic/inputs.ts';
 import type { CallOutput, ClientEvent } from './logic/outputs.ts';
 import { defaultTiming } from './logic/timing.ts';
 import type { Borrowed } from './open-borrow.ts';
+import { namesOf } from './option-names.ts';
 import {
   acceptedTimeoutMsDefault,
   agentDefault,
@@ -111,6 +113,9 @@ export function createClient(options: ClientOptions): Client {
   return new LicenseClient(options);
 }
 
+const eventNames = namesOf<ClientEvents>({ connected: true, disconnected: true, moving: true, serverRefused: true });
+const statusOptions = new Set(['token']);
+
 class LicenseClient extends Emitter<ClientEvents> implements Client {
   readonly #runtime: Runtime;
   readonly #logic: ClientLogic;
@@ -126,7 +131,7 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
   constructor(options: ClientOptions) {
     const { servers, identity, runtime = platformRuntime } = options;
     const logger = checkedLogger(options.logger);
-    super(logger);
+    super(logger, eventNames);
     this.#runtime = runtime;
     this.#calls = new PendingCalls(runtime, (call) => this.#driver.input({ kind: 'abandon', call }));
     const vendorKey = checkedTrust(options);
@@ -226,8 +231,9 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
     await this.#borrowing.giveBack(store);
   }
 
-  presentBorrow(store: BorrowStore): Promise<void> {
-    return this.#borrowing.present(store);
+  async presentBorrow(store: BorrowStore): Promise<void> {
+    checkStore(store);
+    await this.#borrowing.present(store);
   }
 
   async withLicense<Result>(
@@ -241,6 +247,7 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
   }
 
   async status(options: { readonly token?: string } = {}): Promise<StatusReport> {
+    checkOptions(options, 'status', statusOptions);
     const message = await this.#ask({ t: 'status', ...options });
     return message.t === 'statusAnswer' ? message.report : unexpected(message.t);
   }

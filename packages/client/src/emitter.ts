@@ -1,8 +1,9 @@
 import { errorMessage, type Logger } from '@lic/interfaces';
+import { mustBe } from './arguments.ts';
 
 /** The public part of an emitter. `Events` maps names to the arguments of listeners. */
 export interface Listenable<Events> {
-  /** Adds a listener, unless it was added before. Listeners are called in the order of their addition. */
+  /** Adds a listener, unless it was added before. Listeners are called in the order of their addition. Throws `INVALID_ARGUMENT` for an unknown name. */
   on<Name extends keyof Events>(name: Name, listener: (event: Events[Name]) => void): this;
   off<Name extends keyof Events>(name: Name, listener: (event: Events[Name]) => void): this;
 }
@@ -12,12 +13,17 @@ export class Emitter<Events> implements Listenable<Events> {
   /** Made for the first listener: most grants have none. */
   #listeners: Map<keyof Events, Set<(event: never) => void>> | undefined;
   readonly #logger: Logger;
+  readonly #names: ReadonlySet<string>;
 
-  constructor(logger: Logger) {
+  constructor(logger: Logger, names: ReadonlySet<string>) {
     this.#logger = logger;
+    this.#names = names;
   }
 
   on<Name extends keyof Events>(name: Name, listener: (event: Events[Name]) => void): this {
+    // A product that listens for a misspelt event would never hear that its seat is gone.
+    if (!this.#names.has(String(name))) throw mustBe('event', `one of ${[...this.#names].join(', ')}`, name);
+    if (typeof listener !== 'function') throw mustBe('listener', 'a function', listener);
     this.#listeners ??= new Map();
     const listeners = this.#listeners.get(name) ?? new Set();
     listeners.add(listener);

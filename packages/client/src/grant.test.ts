@@ -1,4 +1,7 @@
-import { describe, expect, test } from 'vitest';
+import { inspect } from 'node:util';
+import { silentLogger } from '@lic/interfaces';
+import { describe, expect, test, vi } from 'vitest';
+import { createClient } from './client.ts';
 import { servedProduct } from './testing/product.ts';
 
 describe('the signal of a grant agrees with holds', () => {
@@ -28,4 +31,22 @@ describe('the signal of a grant agrees with holds', () => {
     await run(new Promise((resolve) => grant.on('resumed', resolve)));
     expect([signal.aborted, grant.signal.aborted, grant.holds]).toEqual([true, false, true]);
   });
+});
+
+test('console.log and JSON show a grant', async () => {
+  const { client, run } = await servedProduct();
+  const grant = await run(client.checkout('compare'));
+  expect(inspect(grant)).toContain("feature: 'compare'");
+  expect(JSON.parse(JSON.stringify(grant))).toMatchObject({ id: grant.id, state: 'holding' });
+});
+
+test('the logger is warned of a lost seat, and not of a checkin', async () => {
+  const { options, run, runtime } = await servedProduct();
+  const warn = vi.fn();
+  const client = createClient({ ...options, logger: { ...silentLogger, warn } });
+  await run(client.withLicense('compare', () => {}));
+  const { signal, leaseMs } = await run(client.checkout('compare'));
+  runtime.work(leaseMs);
+  expect(signal.aborted).toBe(true);
+  expect(warn.mock.calls).toMatchObject([[expect.any(String), { feature: 'compare', type: 'lost' }]]);
 });

@@ -4,6 +4,7 @@ import { clockedAbort } from './clocked-abort.ts';
 import { Emitter, type Listenable } from './emitter.ts';
 import type { GrantState, Holding } from './logic/holding.ts';
 import type { GrantEvent } from './logic/outputs.ts';
+import { namesOf } from './option-names.ts';
 
 /** Events of a grant. */
 export interface GrantEvents {
@@ -82,6 +83,8 @@ export interface GrantParts {
   checkin(grant: string): Promise<void>;
 }
 
+const eventNames = namesOf<GrantEvents>({ reconnecting: true, resumed: true, moving: true, lost: true, ended: true });
+
 /** How long disposal waits, ms. */
 const disposeWaitMs = 2_000;
 
@@ -95,7 +98,7 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   #checkin: Promise<void> | undefined;
 
   constructor(holding: Holding, parts: GrantParts) {
-    super(parts.logger);
+    super(parts.logger, eventNames);
     this.#holding = holding;
     this.#parts = parts;
   }
@@ -197,9 +200,21 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
     });
   }
 
+  /** The fields are getters, which `JSON.stringify` and Node's `console.log` would leave out. */
+  toJSON(): object {
+    const { id, feature, version, count, since, expiresAt, borrowedUntil, inGrace, leaseMs, state, ended } = this;
+    return { id, feature, version, count, since, expiresAt, borrowedUntil, inGrace, leaseMs, state, ended };
+  }
+
+  [Symbol.for('nodejs.util.inspect.custom')](): object {
+    return this.toJSON();
+  }
+
   /** Applies and emits an event of the logic. */
   take(event: GrantEvent): void {
     if (this.#abort !== undefined && !this.#parts.holds(this.#holding)) this.#abortSignal();
+    if (event.type === 'lost' || (event.type === 'ended' && event.code !== 'checkedIn'))
+      this.#parts.logger.warn('a seat is not held any more', { grant: this.id, feature: this.feature, ...event });
     this.emit(event.type, event);
   }
 

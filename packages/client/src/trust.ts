@@ -96,7 +96,7 @@ async function checkSignature(welcome: WelcomeMessage, raw: object, nonce: strin
 function distrust(welcome: WelcomeMessage, why: string, cause?: unknown): ClientError {
   return new ClientError(
     'SERVER_NOT_TRUSTED',
-    `The server "${welcome.server.name}" is not trusted: ${why}. Check that the address is that of your license server, and that its license is from this product's vendor.`,
+    `The server "${welcome.server.name}" is not trusted: ${why.replace(/\.$/, '')}. Check that the address is that of your license server, and that its license is from this product's vendor.`,
     { server: welcome.server.name, key: welcome.server.key },
     cause,
   );

@@ -39,9 +39,20 @@ describe('a mistake in JavaScript', async () => {
     ['withLicense', ['compare', {}], 'operation'],
     ['consume', ['compare', { units: 2 }], 'units'],
     ['borrow', ['compare', { for: 5 }], 'store'],
+    ['presentBorrow', ['compare.borrow'], 'store'],
+    ['status', [{ adminToken: 'a' }], 'adminToken'],
   ] as const)('%s with %j', async (call, values, argument) => {
     await expect(Reflect.apply(client[call], client, values)).rejects.toMatchObject(naming(argument, argument));
   });
+});
+
+test('a misspelt event is refused', async () => {
+  const { client, run } = await servedProduct();
+  const grant = await run(client.checkout('compare'));
+  // @ts-expect-error
+  expect(() => grant.on('end', () => {})).toThrow(expect.objectContaining(naming('event', 'lost, ended, got "end"')));
+  // @ts-expect-error
+  expect(() => client.on('connect', () => {})).toThrow(expect.objectContaining(naming('event', 'connected')));
 });
 
 describe('the stack of a rejection', () => {

@@ -9,6 +9,8 @@ import { unfakedRuntime as runtime } from './unfaked-runtime.ts';
 
 /** Starts a license server in this process, and resolves once it grants seats. Throws `INVALID_ARGUMENT`, or `LICENSE_INVALID` for wrong terms. */
 export async function startTestServer(options: TestServerOptions): Promise<TestServer> {
+  const unknown = Object.keys(Array.isArray(options) ? {} : (options ?? {})).find((name) => name !== 'features');
+  if (unknown !== undefined) throw invalid(unknown, `startTestServer has no option "${unknown}", only "features".`);
   const [vendor, identity] = await Promise.all([ed25519Scheme.generate(), ed25519Scheme.generate()]);
   const sign = (features: readonly TestFeature[]) => signFeatures(features, vendor.privateKeyPem, identity.publicKey);
   let license = await sign(options?.features);

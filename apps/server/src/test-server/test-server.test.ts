@@ -67,6 +67,8 @@ describe('a test server, while the test fakes clocks and timers', () => {
   it('names what is wrong', async () => {
     // @ts-expect-error As from JavaScript.
     await expect(startTestServer()).rejects.toThrow('"features" must be a list');
+    // @ts-expect-error As from JavaScript.
+    await expect(startTestServer({ features, port: 7411 })).rejects.toThrow('no option "port"');
     await expect(startTestServer({ features: [{ name: 'compare', count: 0 }] })).rejects.toThrow('features[0].count');
     const server = await startTestServer({ features });
     await expect(server.expire('compair')).rejects.toThrow('no feature "compair". It has compare, merge.');

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { runtime } from '@lic/runtime';
+import { mustBe } from '../arguments.ts';
 import { inTurn } from '../in-turn.ts';
 import type { BorrowStore } from '../kept-borrow.ts';
 import type { LicenseStore } from '../standalone/license-store.ts';
@@ -17,7 +18,7 @@ const forgotten = new FinalizationRegistry<string>((path) => {
  * of the file system.
  */
 export function fileBorrowStore(path: string): BorrowStore {
-  const whole = resolve(path);
+  const whole = checkedPath(path);
   const known = stores.get(whole)?.deref();
   if (known !== undefined) return known;
   // Only its owner may use or return a borrow.
@@ -29,7 +30,12 @@ export function fileBorrowStore(path: string): BorrowStore {
 
 /** The store of `openLicense` in a file, which processes may share. All their users must be able to read it, and to write its folder. */
 export function fileLicenseStore(path: string): LicenseStore {
-  return newStore(resolve(path), { file: 0o666, folder: 0o777 });
+  return newStore(checkedPath(path), { file: 0o666, folder: 0o777 });
+}
+
+function checkedPath(path: string): string {
+  if (typeof path !== 'string' || path === '') throw mustBe('path', 'the path of a file', path);
+  return resolve(path);
 }
 
 function newStore(path: string, modes: Modes): BorrowStore & LicenseStore {
