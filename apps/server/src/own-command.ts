@@ -1,4 +1,5 @@
 import { existsSync, realpathSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { quoted } from './triad/typed-path.ts';
 
 const isSingleExecutable = (): boolean => process.getBuiltinModule('node:sea').isSea();
@@ -11,7 +12,11 @@ export function ownCommand(...args: readonly string[]): readonly [program: strin
 /** What the user types to start this `lic`, for hints. */
 export function typedCommand(): string {
   if (isSingleExecutable()) return quoted(process.argv0);
+  const isThis = (path: string): boolean =>
+    existsSync(path) && realpathSync(path) === realpathSync(process.argv[1] ?? '.');
   // A checkout has this link, since npx takes seconds there.
-  const isLinkedHere = existsSync('lic') && realpathSync('lic') === realpathSync(process.argv[1] ?? '.');
-  return isLinkedHere ? './lic' : 'npx --no lic';
+  if (isThis('lic')) return './lic';
+  // npx and npm scripts add these folders for this process alone.
+  const folders = process.env['PATH']?.split(delimiter).filter((folder) => !folder.includes('node_modules')) ?? [];
+  return folders.some((folder) => isThis(join(folder, 'lic'))) ? 'lic' : 'npx --no lic';
 }

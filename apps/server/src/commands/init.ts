@@ -10,7 +10,7 @@ import { checkServer } from '../setup/check-server.ts';
 import { type DraftOptions, draftConfig, licenseName } from '../setup/draft-config.ts';
 import { hasErrors, printFindings } from '../setup/finding.ts';
 import { Questions } from '../setup/questions.ts';
-import { startCommand } from '../setup/start-command.ts';
+import { openingDelayNote, startCommand } from '../setup/start-command.ts';
 import { readLicenses } from '../triad/folder-license.ts';
 import { usageError } from '../usage-error.ts';
 
@@ -18,7 +18,7 @@ import { usageError } from '../usage-error.ts';
 export async function init(options: DraftOptions & { readonly json?: boolean }): Promise<number> {
   using questions = new Questions(process.stdin);
   const { config, force = false, json = false } = options;
-  const { name, servers, yaml, licenseText } = await draftConfig(options, questions);
+  const { name, servers, yaml, licenseText, vendorKey } = await draftConfig(options, questions);
   const license = join(dirname(config), licenseName);
   if (!force && existsSync(license) && (await readLicenses([license])).trim() !== licenseText.trim())
     throw usageError(`${license} has another license. Move it away, or replace it with --force.`);
@@ -36,9 +36,12 @@ export async function init(options: DraftOptions & { readonly json?: boolean }):
   const next = startCommand(config);
   if (json) print(JSON.stringify({ ok: true, server: name, config, license, next, findings }));
   else {
-    print(`\nWrote ${config} and ${license}. Start ${name} with:\n\n  ${next}\n`);
+    print(`\nWrote ${config} and ${license}. Start ${name} with:\n\n  ${next}\n\n${openingDelayNote}`);
     print(servers.length > 1 ? 'Do the same on the other servers. Then, from any machine:' : 'Then, from any machine:');
-    print(`\n  ${typedCommand()} status --servers ${servers.map(({ addresses }) => addresses[0]).join(',')}`);
+    const list = servers.map(({ addresses }) => addresses[0]).join(',');
+    // An RSA key is too long for a command line.
+    const key = vendorKey.startsWith('ed25519:') && !vendorKey.includes('\n') ? vendorKey : 'vendor.pub';
+    print(`\n  ${typedCommand()} status --servers ${list} --vendor-key ${key}`);
   }
   return 0;
 }

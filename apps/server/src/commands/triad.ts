@@ -8,6 +8,7 @@ import { print, printError, style } from '../output/print.ts';
 import { typedCommand } from '../own-command.ts';
 import { askStatus, bestReport, StatusWatch } from '../servers/ask.ts';
 import { type KnownServer, transportsWith } from '../servers/server-list.ts';
+import { openingDelayNote } from '../setup/start-command.ts';
 import { parseOverrides } from '../triad/overrides.ts';
 import { prepareTriadFolder, type TriadFolder } from '../triad/triad-folder.ts';
 import { startServer, type TriadProcess } from '../triad/triad-processes.ts';
@@ -38,7 +39,7 @@ export async function triad(options: TriadOptions): Promise<number> {
   if (options.terms !== undefined && options.license !== undefined)
     throw usageError('Use --terms or --license, not both.');
   const overrides: Partial<ServerConfigFile> = parseOverrides(options.set ?? []);
-  const folder = await prepareTriadFolder({ ...options, directory: options.dir, overrides });
+  const folder = await prepareTriadFolder({ ...options, directory: options.dir, overrides, checksPorts: true });
   const say = options.json === true ? printError : print;
   const warn = (text: string): void =>
     say(`${style('yellow', '!', options.json === true ? process.stderr : process.stdout)} ${text}`);
@@ -49,15 +50,16 @@ export async function triad(options: TriadOptions): Promise<number> {
   if (options.exitWithParent === true) whenParentIsGone(() => stopping.abort('parent'));
   for (const running of processes) void watch(running, stopping.signal, warn);
 
-  const inControl = await untilInControl(folder, processes, stopping.signal);
-  if (inControl === undefined && !stopping.signal.aborted) {
+  const serving = await untilInControl(folder, processes, stopping.signal);
+  if (serving === undefined && !stopping.signal.aborted) {
     await showFailure(folder, processes);
     await stopAll(processes, folder);
     return 1;
   }
-  if (inControl !== undefined) {
+  if (serving !== undefined) {
     if (options.json === true) print(readyLine(folder, processes));
-    else showReady(folder, processes, inControl);
+    else showReady(folder, processes, serving.inControl);
+    if (!folder.isNew && !serving.isOpen) warn(openingDelayNote);
   }
   const allEnded = Promise.all(processes.map(({ ended }) => ended)).then(() => 'ended' as const);
   const why = await Promise.race([aborted(stopping.signal), allEnded]);
@@ -91,12 +93,13 @@ async function untilInControl(
   folder: TriadFolder,
   processes: readonly TriadProcess[],
   stopping: AbortSignal,
-): Promise<number | undefined> {
+): Promise<{ readonly inControl: number; readonly isOpen: boolean } | undefined> {
   const deadlineMs = runtime.monotonic() + readyMsMax;
   using watch = new StatusWatch(known(folder), accessTo(folder));
   while (runtime.monotonic() < deadlineMs && !stopping.aborted && processes.some(({ isRunning }) => isRunning)) {
     const report = bestReport(await watch.ask());
-    if (report?.quorum === true && report.inControl !== null && report.licenseHash !== null) return report.inControl;
+    if (report?.quorum === true && report.inControl !== null && report.licenseHash !== null)
+      return { inControl: report.inControl, isOpen: report.open };
     await new Promise<void>((resolve) => void runtime.setTimer(askMs, resolve));
   }
   return undefined;

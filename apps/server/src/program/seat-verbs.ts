@@ -80,6 +80,7 @@ export function addSeatVerbs({ verb, runs }: CommandLine): void {
       0,
     )
     .option('--json', 'print one line of JSON once it listens')
+    .usage('[options] [-- <command> [args...]]')
     .enablePositionalOptions()
     .passThroughOptions()
     .action(runs(loadAgent, 'agent'));

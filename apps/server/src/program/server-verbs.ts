@@ -17,7 +17,7 @@ export function addServerVerbs({ verb, runs }: CommandLine): void {
     .option('--json', 'one line of JSON')
     .action(runs(() => import('../commands/init.ts'), 'init'));
   verb('serve', 'run one server')
-    .requiredOption('-c, --config <file>', 'the configuration, in YAML or JSON')
+    .option('-c, --config <file>', 'the configuration, in YAML or JSON', 'lic.yaml')
     .option(
       '--new',
       'no client can hold seats of earlier servers, so checkouts open at once; all servers must say so, on their first start only',

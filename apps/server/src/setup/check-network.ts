@@ -28,7 +28,7 @@ export async function checkListening(addresses: readonly string[], key?: string)
     } catch (error) {
       const code = errorCode(error);
       findings.push(
-        code === 'EADDRINUSE' && (await answersAt(address, key))
+        code === 'EADDRINUSE' && key !== undefined && (await answersAt(address, key))
           ? passed('listen', `${address} is in use by this server, which runs`)
           : failed('listen', error, `${address}: ${bindFailures[code] ?? "it can't be bound."}`),
       );
@@ -39,7 +39,7 @@ export async function checkListening(addresses: readonly string[], key?: string)
 }
 
 /** Also tries without TLS, since the configuration may be about to switch to it. */
-async function answersAt(bound: string, key: string | undefined): Promise<boolean> {
+async function answersAt(bound: string, key: string): Promise<boolean> {
   const local = bound.replace('//0.0.0.0:', '//127.0.0.1:').replace('//[::]:', '//[::1]:');
   const access = { insecure: true, transports: transportsWith() } as const;
   for (const address of new Set([local, local.replace(/^tls:/, 'tcp:').replace(/^wss:/, 'ws:')])) {

@@ -64,7 +64,7 @@ export async function draftConfig(options: DraftOptions, questions: Questions) {
     servers,
   };
   const kept = Object.entries(existing).filter(([key]) => !(key in written));
-  return { name: own.name, servers, licenseText, yaml: yamlOf({ ...written, ...Object.fromEntries(kept) }) };
+  return { name: own.name, servers, licenseText, vendorKey, yaml: yamlOf({ ...written, ...Object.fromEntries(kept) }) };
 }
 
 /** A configuration without a license is a sample, such as that of the Debian package. */

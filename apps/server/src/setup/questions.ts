@@ -1,3 +1,4 @@
+import { homedir } from 'node:os';
 import { createInterface, type Interface } from 'node:readline';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { Keyboard } from '../keys/passphrase.ts';
@@ -37,7 +38,7 @@ export class Questions implements Disposable {
         if (answer !== undefined) return await read(answer);
       } catch (error) {
         if (!isLicError(error)) throw error;
-        printError(`  ${plain(error.message)}`);
+        for (const line of error.message.split('\n')) printError(`  ${plain(line)}`);
       }
     }
   }
@@ -57,6 +58,10 @@ export class Questions implements Disposable {
     lines.prompt();
     const next = await typed.next();
     if (next.done === true) throw new LicError('INTERRUPTED', 'No answer was typed, and nothing was written.');
-    return next.value.trim();
+    return asShellReads(next.value.trim());
   }
 }
+
+/** People type paths as in a shell, and a terminal quotes a file that is dropped on it. */
+const asShellReads = (answer: string): string =>
+  answer.replace(/^(['"])(.*)\1$/, '$2').replace(/^~(?=\/)/, () => homedir());

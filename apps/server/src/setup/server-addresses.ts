@@ -12,7 +12,7 @@ export interface AddressedServer {
 const bracketed = (host: string): string => (isIPv6(host) ? `[${host}]` : host);
 
 /**
- * Reads a list with a host, `host:port` or address for each server, and gives each its addresses with TLS. A missing port is the license's.
+ * Reads a list with a host, `host:port`, `port@host` or address for each server, and gives each its addresses with TLS. A missing port is the license's.
  *
  * @param hasWeb Each server also listens on `wss`, one port above.
  */
@@ -38,13 +38,13 @@ export function addressServers(
 }
 
 function addressesOf(text: string, defaultPort: number, hasWeb: boolean): string[] {
-  const place = bracketed(text.replace(/^(?:tcp|tls|wss?):\/\//, ''));
+  const place = bracketed(text.replace(/^(?:tcp|tls|wss?):\/\//, '').replace(/^(\d+)@(.+)/, '$2:$1'));
   const isWebSocket = /^wss?:\/\//.test(text);
   const first = `${isWebSocket ? 'wss' : 'tls'}://${/:\d+$/.test(place) ? place : `${place}:${defaultPort}`}`;
   const addresses =
     hasWeb && !isWebSocket ? [first, `wss://${bracketed(hostIn(first))}:${portIn(first) + 1}`] : [first];
   if (addresses.every(isDialable)) return addresses;
-  throw usageError(`${JSON.stringify(text)} is not the address of a server: expected host or host:port.`);
+  throw usageError(`${JSON.stringify(text)} is not the address of a server: expected host, host:port or port@host.`);
 }
 
 /** The address to bind for one that is dialled: on all interfaces, unless it is on loopback or `bind` names one. */

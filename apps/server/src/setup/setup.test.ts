@@ -3,7 +3,7 @@ import { appendFile, chmod, readdir, readFile, rm, writeFile } from 'node:fs/pro
 import { createServer } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { LicError } from '@lic/interfaces';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readServerConfig } from '../config/server-config.ts';
 import { loadOrMakeIdentity, makeVendorKey } from '../keys/key-files.ts';
 import { CustomerSite } from '../testing/customer-site.ts';
@@ -37,6 +37,7 @@ describe('lic init', () => {
     expect(code).toBe(0);
     expect(stdout).toContain('this server is lic2, rank 2');
     expect(stdout).toContain(`serve -c ${config}`);
+    expect(stdout).toContain(`--vendor-key ${site.vendorKey}`);
     expect(await readServerConfig(config)).toMatchObject({
       license: [site.at(2, 'license.lic')],
       vendorKey: [site.vendorKey],
@@ -88,6 +89,22 @@ describe('lic init', () => {
     expect(value.yaml).toContain('listen: [tls://0.0.0.0:9000, wss://0.0.0.0:9001]');
   });
 
+  it('takes paths with ~ and in quotes, and shows a long error in lines', async () => {
+    vi.stubEnv('HOME', site.folder.path);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    await writeFile(site.folder.at('terms.json'), '{}');
+    const { stderr } = await typing(['~/terms.json', '~/acme.lic', `'${site.folder.at('vendor/vendor.pub')}'`, '']);
+    expect(stderr).toContain("can't be accepted:\n    lic: missing");
+  });
+
+  it('says that a license without servers needs none', async () => {
+    const terms = { vendor: 'acme', licensee: 'T', servers: [], features: [{ name: 'a', version: '1', count: 1 }] };
+    const [source, trial] = [site.folder.at('trial.json'), site.folder.at('trial.lic')];
+    await writeFile(source, JSON.stringify(terms));
+    await lic('sign', source, '-k', site.folder.at('vendor/vendor.key'), '-o', trial);
+    expect((await site.init(2, '--license', trial)).stderr).toContain('needs no server');
+  });
+
   it('ends where nobody answers', async () => {
     await expect(typing([])).rejects.toMatchObject({ code: 'INTERRUPTED' });
     await expect(typing([], false)).rejects.toThrow('--license FILE is missing');
@@ -97,6 +114,7 @@ describe('lic init', () => {
     const one = [{ name: 'a', address: 'tcp://old:7411' }];
     const read = (text: string) => addressServers(text, one, true)[0]?.addresses;
     expect(read('tcp://a:1000')).toEqual(['tls://a:1000', 'wss://a:1001']);
+    expect(read('1000@a')).toEqual(['tls://a:1000', 'wss://a:1001']);
     expect(read('ws://a:443')).toEqual(['wss://a:443']);
     expect(read('2001:db8::1')?.map((address) => listenAddress(address))).toEqual([
       'tls://[::]:7411',

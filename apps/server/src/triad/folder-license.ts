@@ -53,8 +53,6 @@ export interface FolderLicense {
   readonly license: License;
   readonly text: string;
   readonly vendorKey: string;
-  /** It was signed just now, so no client can hold older seats. */
-  readonly isNew: boolean;
   /** Notes for the user. */
   readonly remarks: readonly string[];
 }
@@ -74,13 +72,13 @@ export async function chooseLicense(choice: LicenseChoice): Promise<FolderLicens
   if (!(await exists(paths.license))) {
     if (choice.license !== undefined) await adoptLicense(choice.license, choice);
     else await signTerms(choice);
-    return { ...(await readFolder(choice.directory)), isNew: choice.license === undefined, remarks: [] };
+    return { ...(await readFolder(choice.directory)), remarks: [] };
   }
   await followServers(choice.directory);
   const current = await readFolder(choice.directory);
   await checkIdentities(choice.directory, current.license);
   const remark = await compare(choice, current);
-  return { ...current, isNew: false, remarks: remark === undefined ? [] : [remark] };
+  return { ...current, remarks: remark === undefined ? [] : [remark] };
 }
 
 async function readFolder(directory: string): Promise<Pick<FolderLicense, 'license' | 'text' | 'vendorKey'>> {

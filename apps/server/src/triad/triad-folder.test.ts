@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { afterEach, expect, it, vi } from 'vitest';
 import { readServerConfig } from '../config/server-config.ts';
 import { loadOrMakeIdentity } from '../keys/key-files.ts';
@@ -16,13 +18,14 @@ const terms = (count: number) => ({
   features: [{ name: 'compare', version: '12.0', count }],
 });
 
-async function signedFolder(folder: TemporaryFolder, count = 2) {
+async function signedFolder(folder: TemporaryFolder, count = 2, checksPorts = false) {
   await writeFile(folder.at('terms.json'), JSON.stringify(terms(count)));
   return prepareTriadFolder({
     directory: folder.at('t'),
     terms: folder.at('terms.json'),
     basePort: 28_111,
     overrides: {},
+    checksPorts,
   });
 }
 
@@ -45,6 +48,23 @@ it('makes a vendor key and identities, signs, and shuts the folder to others', a
     expect([inner, await modeOf(folder.at('t', inner))]).toEqual([inner, 0o700]);
   for (const name of names) expect(await modeOf(folder.at('t', name, 'identity.key'))).toBe(0o600);
   expect(await modeOf(folder.at('t', 'vendor', 'vendor.key'))).toBe(0o600);
+});
+
+it('keeps the folder out of git', async () => {
+  await using folder = await TemporaryFolder.make();
+  await signedFolder(folder);
+  expect(await readFile(folder.at('t', '.gitignore'), 'utf8')).toBe('*\n');
+});
+
+it('says that a port is in use before anything starts, so the next start is still the first', async () => {
+  await using folder = await TemporaryFolder.make();
+  {
+    await using other = createServer().listen(28_122, '127.0.0.1');
+    await once(other, 'listening');
+    await expect(signedFolder(folder, 2, true)).rejects.toThrow(/listens at ws:\/\/127.0.0.1:28122.*--base-port/);
+  }
+  expect((await signedFolder(folder)).isNew).toBe(true);
+  expect((await signedFolder(folder)).isNew).toBe(false);
 });
 
 it('goes on with the license that is there, at other ports where that is said', async () => {

@@ -8,6 +8,7 @@ import { makeFolder } from '../files/make-folder.ts';
 import { replaceFile } from '../serve/license-file.ts';
 import { askStatus } from '../servers/ask.ts';
 import { type KnownServer, transportsWith } from '../servers/server-list.ts';
+import { checkListening } from '../setup/check-network.ts';
 import { chooseLicense, exists, type FolderLicense, folderPaths, type LicenseChoice } from './folder-license.ts';
 
 /** Options of {@link prepareTriadFolder}. */
@@ -15,6 +16,8 @@ export interface TriadFolderOptions extends Omit<LicenseChoice, 'addressOf'> {
   readonly basePort: number;
   /** Over `tls` and `wss` instead of `tcp` and `ws`. */
   readonly tls?: boolean;
+  /** Throws `LISTEN_FAILED` if other programs have the ports. */
+  readonly checksPorts?: boolean;
   /** Further configuration keys for every server. */
   readonly overrides: Partial<ServerConfigFile>;
 }
@@ -31,6 +34,8 @@ export interface TriadServer {
 /** A prepared folder. */
 export interface TriadFolder extends FolderLicense {
   readonly directory: string;
+  /** Its license was signed here and never served, so no client can hold older seats. */
+  readonly isNew: boolean;
   /** By rank. */
   readonly servers: readonly TriadServer[];
 }
@@ -48,7 +53,8 @@ function addressesOf({ basePort, tls }: Pick<TriadFolderOptions, 'basePort' | 't
 /** Prepares `directory`: keys, identities, the signed license and a configuration for each server. */
 export async function prepareTriadFolder(options: TriadFolderOptions): Promise<TriadFolder> {
   const directory = resolve(options.directory);
-  await privateFolder(directory);
+  // The folder is often made inside a project, and has private keys.
+  if (await privateFolder(directory)) await replaceFile(join(directory, '.gitignore'), '*\n');
   const addressOf = (rank: number): string => addressesOf(options, rank)[0] ?? '';
   const chosen = await chooseLicense({ ...options, directory, addressOf });
   const { license, text } = chosen;
@@ -57,16 +63,20 @@ export async function prepareTriadFolder(options: TriadFolderOptions): Promise<T
   if (limit !== null && (options.overrides.consensus?.kind ?? 'raft') === 'raft')
     throw new LicError('SERVERS_NEED_SHARED_LOG', limit);
   await checkNotRunning(drafts, chosen.vendorKey);
-  for (const draft of drafts) await writeServer(draft, folderPaths(directory).serverLicense(draft.server.name), text);
   const servers = drafts.map(({ server }) => server);
-  return { ...chosen, directory, servers: servers.sort((a, b) => a.rank - b.rank) };
+  const isFirstStart = !(await Promise.all(servers.map(({ configPath }) => exists(configPath)))).includes(true);
+  if (options.checksPorts === true) await checkPorts(servers, isFirstStart);
+  for (const draft of drafts) await writeServer(draft, folderPaths(directory).serverLicense(draft.server.name), text);
+  const isNew = isFirstStart && options.license === undefined && (await exists(folderPaths(directory).vendorKey));
+  return { ...chosen, directory, isNew, servers: servers.sort((a, b) => a.rank - b.rank) };
 }
 
-/** A private folder, since it has keys and tokens. */
-async function privateFolder(path: string): Promise<void> {
+/** A private folder, since it has keys and tokens. Returns whether it was made. */
+async function privateFolder(path: string): Promise<boolean> {
   const isNew = !(await exists(path));
   await makeFolder(path);
   if (isNew) await chmod(path, 0o700);
+  return isNew;
 }
 
 /** The configuration to write for a server. */
@@ -88,6 +98,20 @@ async function checkNotRunning(drafts: readonly ServerDraft[], vendorKey: string
   if (running.length === 0) return;
   const who = running.map(({ name, address }) => `${name} at ${address}`).join(', ');
   throw new LicError('ALREADY_RUNNING', `Servers of this folder run already: ${who}. Stop them first.`);
+}
+
+/** A triad forms only with all its servers. Later those start whose ports are free. */
+async function checkPorts(servers: readonly TriadServer[], needsAll: boolean): Promise<void> {
+  const taken: string[] = [];
+  for (const { addresses } of servers) {
+    const findings = await checkListening(addresses);
+    taken.push(...addresses.filter((_, at) => findings[at]?.code === 'EADDRINUSE').slice(0, 1));
+  }
+  if (taken.length < (needsAll ? 1 : servers.length)) return;
+  throw new LicError(
+    'LISTEN_FAILED',
+    `Another program listens at ${taken.join(', ')}, perhaps another lic triad. Stop it, or choose other ports with --base-port.`,
+  );
 }
 
 function draftServer(parts: {

@@ -28,8 +28,10 @@ export const checkServerIdentity = (
     const named = license.servers.map(({ name, key }) => `${name} ${key}`);
     throw new LicError(
       'NOT_IN_LICENSE',
-      `This server is not in license ${license.id}: its identity key is ${publicKey}, expected one of ${named.join(', ')}. ` +
-        'Use the identity that the license was made for, or ask the vendor for a license with this key.',
+      named.length === 0
+        ? `License ${license.id} needs no server, and names none. Give it to the product, or ask the vendor for a license for servers.`
+        : `This server is not in license ${license.id}: its identity key is ${publicKey}, expected one of ${named.join(', ')}. ` +
+            'Use the identity that the license was made for, or ask the vendor for a license with this key.',
       { details: { publicKey, keys: license.servers.map(({ key }) => key) } },
     );
   }
