@@ -1,27 +1,29 @@
 import type { Verb } from './verbs.ts';
 
 /** Lists the administrators, as a quorum confirms them. */
-export const admins: Verb<'admins'> = async ({ ledger, consensus }) => {
+export const admins: Verb<'admins'> = async ({ ledger, consensus, clock }) => {
   await consensus.readBarrier();
-  const { licenseTimeMs } = ledger.summary();
+  const nowMs = clock.stampMs();
   const administrators = ledger.administrators().map(({ untilMs, ...one }) => ({
     ...one,
     ...(untilMs === undefined ? {} : { until: new Date(untilMs).toISOString() }),
-    ...(untilMs !== undefined && untilMs <= licenseTimeMs ? { hasEnded: true } : {}),
+    ...(untilMs !== undefined && untilMs <= nowMs ? { hasEnded: true } : {}),
   }));
   const message =
     administrators.length === 0
       ? 'There are no administrators with names. Whoever has the admin.token of a server may do everything.'
-      : `${administrators.length} administrators, and whoever has the admin.token of a server.`;
+      : `${administrators.length} administrator${administrators.length === 1 ? '' : 's'}, and whoever has the admin.token of a server.`;
   return { message, result: { administrators } };
 };
 
-export const adminAdd: Verb<'adminAdd'> = async ({ clock, commit }, { name, key, role, forMs }) => {
+export const adminAdd: Verb<'adminAdd'> = async ({ ledger, clock, commit }, { name, key, role, forMs }) => {
+  const isReplaced = ledger.administrators().some((one) => one.name === name && one.key !== key);
   const untilMs = forMs === undefined ? undefined : Math.round(clock.stampMs()) + forMs;
   await commit({ kind: 'admin', name, right: { key, role, ...(untilMs === undefined ? {} : { untilMs }) } });
   const until = untilMs === undefined ? undefined : new Date(untilMs).toISOString();
+  const end = until === undefined ? '' : ` until ${until.slice(0, 16).replace('T', ' ')} UTC`;
   return {
-    message: `${name} has the role ${role} on all servers${until === undefined ? '' : ` until ${until}`}.`,
+    message: `${name} has the role ${role} on all servers${end}.${isReplaced ? ` The earlier secret of ${name} no longer counts.` : ''}`,
     result: { name, role, ...(until === undefined ? {} : { until }) },
   };
 };

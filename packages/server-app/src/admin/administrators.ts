@@ -13,7 +13,8 @@ import type { ClientLink } from '../clients/client-link.ts';
 import { wrongToken } from '../clients/refusals.ts';
 import { isSameText } from '../clients/same-text.ts';
 import type { ServerContext } from '../server-context.ts';
-import { FailedAttempts } from './failed-attempts.ts';
+import { type FailedAttempt, FailedAttempts } from './failed-attempts.ts';
+import { ServerTokens } from './server-tokens.ts';
 
 type Claim = AdminMessage | StatusMessage;
 
@@ -27,25 +28,24 @@ const sendersMax = 100;
  * release sends the token itself (docs/protocol.md, Administrators).
  */
 export class Administrators {
-  readonly #context: Pick<ServerContext, 'options' | 'runtime' | 'self' | 'ledger'>;
+  readonly #context: ServerContext;
   readonly #attempts: FailedAttempts;
+  readonly #tokens: ServerTokens;
   /** The senders of the plain token, with address and monotonic time. */
   readonly #senders = new Map<string, number>();
   /** The newest id that was signed on each connection. */
   readonly #newestId = new WeakMap<ClientLink, number>();
-  #own = { token: '', key: '' };
 
-  constructor(context: Pick<ServerContext, 'options' | 'runtime' | 'logger' | 'self' | 'ledger'>) {
+  constructor(context: ServerContext) {
     this.#context = context;
     this.#attempts = new FailedAttempts(context);
+    this.#tokens = new ServerTokens(context);
   }
 
   /** Whether a long message may be read. It is checked as any other then. */
   mayBeLong(sender: LongSender): boolean {
     if ('token' in sender) return isSameText(sender.token, this.#context.options.adminToken);
-    // The key of another token is derived with the next request, which may be this one.
-    if (this.#own.token !== this.#context.options.adminToken || this.#own.key === sender.key) return true;
-    return this.#context.ledger.administratorBy(sender.key) !== undefined;
+    return this.#tokens.mayBeOwn(sender.key) || this.#named(sender.key) !== undefined;
   }
 
   /**
@@ -59,10 +59,10 @@ export class Administrators {
     const key = proof?.key ?? (await adminKeyOf(token ?? '')).publicKey;
     const sender = await this.#senderWith(key);
     const what = message.t === 'admin' ? message.request.verb : 'status';
-    if (sender === undefined || (proof !== undefined && !(await this.#isProved(link, message, proof)))) {
-      const unknownKey = sender === undefined ? proof?.key : undefined;
-      this.#attempts.add({ address: link.address, what, unknownKey });
-      throw new LicError('UNAUTHORIZED', sender === undefined ? wrongToken : wrongProof);
+    if (sender === undefined) throw await this.#refusal(key, { address: link.address, what, unknownKey: proof?.key });
+    if (proof !== undefined && !(await this.#isProved(link, message, proof))) {
+      this.#attempts.add({ address: link.address, what });
+      throw new LicError('UNAUTHORIZED', wrongProof);
     }
     if (proof === undefined) this.#noteSender(link.address, sender.name);
     if (message.t === 'admin') this.checkRole(sender.key, message.request.verb);
@@ -73,17 +73,16 @@ export class Administrators {
   async bearer(address: string, secret: string): Promise<{ readonly by: string; isValid(): boolean }> {
     const { options, self } = this.#context;
     await this.#attempts.turn(address);
-    const by = (await this.#senderWith((await adminKeyOf(secret)).publicKey))?.key;
-    if (by !== undefined)
-      return { by, isValid: () => (by === self ? secret === options.adminToken : this.find(by) !== undefined) };
-    this.#attempts.add({ address, what: 'HTTP' });
-    throw new LicError('UNAUTHORIZED', wrongToken);
+    const { publicKey: key } = await adminKeyOf(secret);
+    const by = (await this.#senderWith(key))?.key;
+    if (by === undefined) throw await this.#refusal(key, { address, what: 'HTTP' });
+    return { by, isValid: () => (by === self ? secret === options.adminToken : this.find(by) !== undefined) };
   }
 
   /** `by`: as {@link Administrators.check} gives it. Undefined if the right has ended. */
   find(by: string): Administrator | undefined {
-    const { self, ledger } = this.#context;
-    return by === self ? { name: 'admin.token', key: self, role: 'admin' } : ledger.administratorBy(by);
+    const { self } = this.#context;
+    return by === self ? { name: 'admin.token', key: self, role: 'admin' } : this.#named(by);
   }
 
   /** Throws `UNAUTHORIZED` unless this administrator may use the verb. */
@@ -117,12 +116,28 @@ export class Administrators {
     return true;
   }
 
-  /** The token is read from the options each time, since it may change while the server runs. */
   async #senderWith(key: string): Promise<Administrator | undefined> {
-    const { options, self, ledger } = this.#context;
-    const { adminToken: token } = options;
-    if (token !== this.#own.token) this.#own = { token, key: (await adminKeyOf(token)).publicKey };
-    return key === this.#own.key ? this.find(self) : ledger.administratorBy(key);
+    return key === (await this.#tokens.ownKey()) ? this.find(this.#context.self) : this.#named(key);
+  }
+
+  /** The ledger's time stands still while nothing is written, so the clock decides as well. */
+  #named(key: string): Administrator | undefined {
+    const { ledger, clock } = this.#context;
+    const one = ledger.administratorBy(key);
+    return one?.untilMs === undefined || clock.stampMs() < one.untilMs ? one : undefined;
+  }
+
+  /** The error for a key without a right here. It counts as a failed attempt, unless it is of another server's token. */
+  async #refusal(key: string, attempt: FailedAttempt): Promise<LicError> {
+    const peer = await this.#tokens.peerWith(key);
+    if (peer === undefined) {
+      this.#attempts.add(attempt);
+      return new LicError('UNAUTHORIZED', wrongToken);
+    }
+    return new LicError(
+      'UNAUTHORIZED',
+      `This is the admin.token of ${this.#context.roster.nameOf(peer)}, which counts there alone. Ask that server, or use the secret of an administrator.`,
+    );
   }
 
   #noteSender(address: string, name: string): void {

@@ -3,7 +3,7 @@ import { type Notice, notice } from '@lic/protocol';
 
 /** Rate limits of failed administrative requests. */
 export const attemptLimits = {
-  /** Failures of one address that have no consequences: a verb with the token of another server is one. */
+  /** Failures of one address that have no consequences. */
   freeMax: 10,
   /** An address that has not failed for so long begins anew, ms. */
   forgottenMs: 10 * 60_000,

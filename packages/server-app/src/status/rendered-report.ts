@@ -1,4 +1,4 @@
-import type { StatusReport } from '@lic/protocol';
+import { type Notice, noticeLine, type StatusReport } from '@lic/protocol';
 import { masked } from './masked.ts';
 
 /** A report for all who have asked for it: it is masked and encoded once. */
@@ -15,10 +15,11 @@ export class RenderedReport {
     this.#areNamesPublic = areNamesPublic;
   }
 
-  /** For everybody: without sessions and web pages, and users and hosts are masked unless names are public. */
+  /** For everybody: without sessions, web pages and names of administrators, and users and hosts are masked unless names are public. */
   get masked(): StatusReport {
     this.#masked ??= {
       ...this.full,
+      ...noticesForEverybody(this.full),
       servers: this.full.servers.map(({ origins: _origins, ...server }) => server),
       grants: this.full.grants.map(({ session: _session, ...grant }) => ({
         ...grant,
@@ -39,4 +40,13 @@ export class RenderedReport {
     this.#maskedText ??= JSON.stringify(this.masked);
     return this.#maskedText;
   }
+}
+
+/** `SECRET_SENT` would tell a stranger whose secret can be read on the way, and where. */
+function noticesForEverybody({ notices, noticeDetails }: StatusReport): Partial<StatusReport> {
+  if (noticeDetails === undefined) return {};
+  const shown = (one: Notice): Notice =>
+    one.code === 'SECRET_SENT' ? { ...one, text: 'A secret itself was sent. Administrators see whose.' } : one;
+  const lines = new Map(noticeDetails.map((one) => [noticeLine(one), noticeLine(shown(one))]));
+  return { notices: notices.map((line) => lines.get(line) ?? line), noticeDetails: noticeDetails.map(shown) };
 }

@@ -53,11 +53,21 @@ it('a signature is of one request, server and connection', async () => {
   expect(await link.ask(await sign())).toMatchObject({ t: 'adminAnswer' });
 });
 
-it('a status with the token of another server leaves no line in the log', async () => {
+it('the token of another server is no failed attempt, however often lic tries it here', async () => {
   const cluster = await Cluster.start();
   const [first, second] = cluster.servers as readonly [ClusterServer, ClusterServer];
-  await expect((await cluster.link(first)).status(second.adminToken)).rejects.toThrow('UNAUTHORIZED');
+  const link = await cluster.link(first);
+  await expect(link.status(second.adminToken)).rejects.toThrow('UNAUTHORIZED');
+  for (let times = 0; times < 12; times++) {
+    const refusal = { ...unauthorized, message: expect.stringContaining(`admin.token of ${second.name}`) as string };
+    expect(await link.admin(second.adminToken, { verb: 'time' })).toMatchObject(refusal);
+    expect(await link.ask({ ...drain(link.nextId()), token: second.adminToken })).toMatchObject(refusal);
+  }
   expect(refusals(first)).toEqual([]);
+  expect((await link.status(first.adminToken)).notices).toEqual([]);
+
+  for (let times = 0; times < 12; times++) await link.admin('a guess', { verb: 'time' });
+  expect((await link.status(first.adminToken)).notices).toEqual([expect.stringContaining('12 requests from')]);
 });
 
 it('a sender of the plain token, such as lic of the first release, is served and reported', async () => {
@@ -68,6 +78,9 @@ it('a sender of the plain token, such as lic of the first release, is served and
   expect(await link.ask(message)).toMatchObject({ t: 'adminAnswer' });
   const { notices } = await link.status(control.adminToken);
   expect(notices).toEqual([expect.stringContaining('The secret itself was sent with requests of admin.token from')]);
+  const forEverybody = await link.status();
+  expect(forEverybody.noticeDetails).toMatchObject([{ code: 'SECRET_SENT' }]);
+  expect(JSON.stringify(forEverybody)).not.toContain('admin.token from');
 });
 
 /** Adds an administrator whose secret is the name. */
@@ -111,14 +124,13 @@ it('an administrator has one right at all servers, which ends there at once, and
   ]);
 });
 
-it('a right ends with its time', async () => {
+it('a right ends with its time, also while nothing is written to the log', async () => {
   const cluster = await Cluster.start();
   const control = await cluster.control();
   const link = await cluster.link(control);
   await add(control, link, 'ann', 'viewer', 60_000);
   expect(await link.admin('ann', { verb: 'time' })).toMatchObject({ t: 'adminAnswer' });
   await cluster.run(61_000);
-  await link.admin(control.adminToken, { verb: 'drain', server: '3' });
   expect(await link.admin('ann', { verb: 'time' })).toMatchObject(unauthorized);
   const listed = await link.admin(control.adminToken, { verb: 'admins' });
   expect(listed).toMatchObject({ result: { administrators: [{ name: 'ann', hasEnded: true }] } });
