@@ -17,7 +17,7 @@ import { fileKinds } from '../files/file-kinds.ts';
 import { parseYaml } from '../files/parse-yaml.ts';
 import { readText } from '../files/read-file.ts';
 import { explainHost } from '../host/explain-host.ts';
-import { loadOrMakeIdentity, makeVendorKey, readVendorKey } from '../keys/key-files.ts';
+import { isKeyFile, loadOrMakeIdentity, makeVendorKey, neverOverwritten, readVendorKey } from '../keys/key-files.ts';
 import { newPassphrase } from '../keys/passphrase.ts';
 import { commandSigner } from '../keys/signer-command.ts';
 import { readSigningKey } from '../keys/signing-key.ts';
@@ -34,8 +34,10 @@ export async function keygen(options: {
   readonly passphrase?: boolean;
   readonly json?: boolean;
 }): Promise<number> {
-  const passphrase = options.passphrase === true ? await newPassphrase() : undefined;
-  const { path, publicKeyPath, publicKey } = await makeVendorKey(options.out, options.alg, passphrase);
+  const ask = options.passphrase === true ? newPassphrase : undefined;
+  const { path, publicKeyPath, publicKey } = await makeVendorKey(options.out, options.alg, ask);
+  if (ask === undefined && process.env['LIC_KEY_PASSPHRASE'])
+    printError('Note: The private key has no passphrase. LIC_KEY_PASSPHRASE is used only with --passphrase.');
   if (options.json === true) {
     print(JSON.stringify({ key: publicKey, privateKeyFile: path, publicKeyFile: publicKeyPath }));
     return 0;
@@ -112,6 +114,7 @@ export interface SignOptions {
 
 async function signerOf({ key, signer }: SignOptions): Promise<LicenseSigner> {
   if (signer === undefined) return readSigningKey(key);
+  if (signer.trim() === '') throw usageError('--signer needs a command.');
   const publicKey = await readVendorKey(key);
   if (!publicKey.includes('\n')) return commandSigner(signer, publicKey);
   throw usageError(`${key} has several public keys: name the one that the signer signs with.`);
@@ -121,6 +124,7 @@ async function signerOf({ key, signer }: SignOptions): Promise<LicenseSigner> {
 export async function sign(terms: string, options: SignOptions): Promise<number> {
   // Terms that can't be signed are refused before somebody types a passphrase.
   const parsed = parseTerms(await readTermsFile(terms));
+  if (await isKeyFile(options.out)) throw neverOverwritten(options.out);
   const text = await signLicenseWith(await signerOf(options), {
     terms: parsed,
     id: options.id ?? drawLicenseId(),

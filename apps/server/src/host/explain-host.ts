@@ -14,13 +14,18 @@ export function explainHost(facts: HostFacts): void {
   print('');
   printTable(
     ['FACT', 'COUNTS', 'HASH'],
-    known.map(([kind, hashes]) => [titles[kind], hashes.length > 0 ? 'yes' : 'no: unknown', hashes.join(' ')]),
+    known.map(([kind, hashes]) => [titles[kind], hashes.length > 0 ? 'yes' : unknownText(kind), hashes.join(' ')]),
   );
   if (known.every(([, hashes]) => hashes.length === 0)) return;
   print('');
   print('A license bound to this hostId fits as long as more than half of the facts that can be read are the same.');
   const older = singleFactIdOf(facts);
   if (older !== undefined) print(`Older servers need a host id of one fact: ${older}`);
+}
+
+function unknownText(kind: HostFactKind): string {
+  const needsRoot = kind === 'product' && process.platform === 'linux' && process.getuid?.() !== 0;
+  return needsRoot ? 'no: only root can read it' : 'no: unknown';
 }
 
 function singleFactIdOf(facts: HostFacts): string | undefined {

@@ -1,4 +1,5 @@
-import { chmod, open } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { chmod, open, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { hostHere } from '@lic/client/node';
 import { ed25519Scheme, type HostFacts, readVendorKeys, rsaPssScheme, schemeForPrivateKey } from '@lic/core';
@@ -23,13 +24,24 @@ export interface IdentityFile extends KeyFile {
   readonly hostFacts: HostFacts;
 }
 
+/** The refusal to write over the key at `path`. */
+export const neverOverwritten = (path: string): LicError =>
+  usageError(`${path} exists, and keys are never overwritten. Choose another path.`);
+
+/** Whether there is a file with a private or public key at `path`. */
+export async function isKeyFile(path: string): Promise<boolean> {
+  try {
+    return (await stat(path)).isFile() && isKeyText(await readText(path, fileKinds.key));
+  } catch {
+    return false;
+  }
+}
+
 /** Writes and syncs a new file. Throws if it exists, so that no key is overwritten. */
 export async function writeNew(path: string, text: string, mode: number): Promise<void> {
   await makeFolder(dirname(path));
   const file = await open(path, 'wx', mode).catch((error: unknown) => {
-    if (errorCode(error) === 'EEXIST')
-      throw usageError(`${path} exists, and keys are never overwritten. Choose another folder.`);
-    throw error;
+    throw errorCode(error) === 'EEXIST' ? neverOverwritten(path) : error;
   });
   try {
     await chmod(path, mode);
@@ -40,16 +52,19 @@ export async function writeNew(path: string, text: string, mode: number): Promis
   }
 }
 
-/** Makes a vendor's key pair: `vendor.key` (0600), encrypted if there is a passphrase, and `vendor.pub` in `directory`. */
+/** Makes a vendor's key pair: `vendor.key` (0600), encrypted if a passphrase can be asked for, and `vendor.pub` in `directory`. */
 export async function makeVendorKey(
   directory: string,
   alg: 'Ed25519' | 'RSA-PSS',
-  passphrase?: string,
+  askPassphrase?: () => Promise<string>,
 ): Promise<Pick<KeyFile, 'path' | 'publicKey'> & { readonly publicKeyPath: string }> {
+  const [path, publicKeyPath] = [join(directory, 'vendor.key'), join(directory, 'vendor.pub')];
+  // Both are checked first, or a new private key would be left beside the public key of another.
+  const taken = [path, publicKeyPath].find((one) => existsSync(one));
+  if (taken !== undefined) throw neverOverwritten(taken);
+  const passphrase = await askPassphrase?.();
   const { privateKeyPem, publicKey } = await (alg === 'Ed25519' ? ed25519Scheme : rsaPssScheme).generate();
-  const path = join(directory, 'vendor.key');
   await writeNew(path, passphrase === undefined ? privateKeyPem : await protectKey(privateKeyPem, passphrase), 0o600);
-  const publicKeyPath = join(directory, 'vendor.pub');
   await writeNew(publicKeyPath, `${publicKey}\n`, 0o644);
   return { path, publicKeyPath, publicKey };
 }

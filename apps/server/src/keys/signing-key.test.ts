@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { chmod, readFile, writeFile } from 'node:fs/promises';
+import { chmod, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { lic } from '../testing/printed.ts';
@@ -38,6 +38,35 @@ it.each(['Ed25519', 'RSA-PSS'])('a private key for %s is protected by a passphra
   expect(await inspect()).toMatchObject({ code: 0, stdout: expect.stringContaining('good') });
   vi.stubEnv('LIC_KEY_PASSPHRASE', 'another');
   expect(await sign('vendor.key')).toMatchObject({ code: 2, stderr: expect.stringContaining('KEY_PASSPHRASE') });
+});
+
+it('LIC_KEY_PASSPHRASE alone protects no key, and keygen says so', async () => {
+  vi.stubEnv('LIC_KEY_PASSPHRASE', 'secret');
+  expect((await lic('keygen', '-o', folder.at('v'))).stderr).toContain('has no passphrase');
+});
+
+it('no private key is made beside the public key of another', async () => {
+  await lic('keygen', '-o', folder.at('v'));
+  await rm(folder.at('v', 'vendor.key'));
+  expect(await lic('keygen', '-o', folder.at('v'))).toMatchObject({ code: 2 });
+  expect(await readdir(folder.at('v'))).toEqual(['vendor.pub']);
+});
+
+it.each(['vendor.key', 'vendor.pub'])('a license is not written over %s', async (name) => {
+  await lic('keygen', '-o', folder.at('v'));
+  const before = await readFile(folder.at('v', name), 'utf8');
+  const { code, stderr } = await sign('vendor.key', '-o', folder.at('v', name));
+  expect([code, stderr]).toEqual([2, expect.stringContaining('never overwritten')]);
+  expect(await readFile(folder.at('v', name), 'utf8')).toBe(before);
+});
+
+it('one key of the pair in place of the other is named as that', async () => {
+  vi.stubEnv('LIC_KEY_PASSPHRASE', 'secret');
+  await lic('keygen', '-o', folder.at('v'), '--passphrase');
+  const { code, stderr } = await sign('vendor.pub');
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/^lic: .* is a public key\./)]);
+  expect((await sign('vendor.key', '--signer', 'true')).stderr).toContain('keep that secret');
+  expect(await sign('vendor.pub', '--signer', '')).toMatchObject({ code: 2 });
 });
 
 const tool = 'openssl';

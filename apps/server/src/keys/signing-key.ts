@@ -4,6 +4,7 @@ import { fileKinds } from '../files/file-kinds.ts';
 import { readText } from '../files/read-file.ts';
 import { printError, style } from '../output/print.ts';
 import { typed } from '../triad/typed-path.ts';
+import { usageError } from '../usage-error.ts';
 import { privateKeyIn } from './key-files.ts';
 import { passphraseFor } from './passphrase.ts';
 import { isProtected, openProtectedKey } from './protected-key.ts';
@@ -14,6 +15,8 @@ const readByOthers = 0o044;
 /** The vendor's private key in a file, which signs licenses. Asks for its passphrase, if it has one, and warns where others can read the file. */
 export async function readSigningKey(path: string): Promise<LicenseSigner> {
   const text = await readText(path, fileKinds.key);
+  if (/^\s*(ed25519:|rsa:|-----BEGIN PUBLIC KEY)/.test(text))
+    throw usageError(`${path} is a public key. Name the private one (vendor.key), or use --signer.`, 'KEY_INVALID');
   await warnOfReaders(path);
   const pem = isProtected(text) ? openProtectedKey(text, await passphraseFor(path)) : text;
   const { publicKey, privateKeyPem } = await privateKeyIn(path, pem);

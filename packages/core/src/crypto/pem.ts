@@ -22,6 +22,8 @@ export const decodePem = (label: 'PRIVATE KEY' | 'PUBLIC KEY', pem: string): Uin
   if (typeof pem !== 'string') return fail(`a value of type ${typeof pem}`);
   const begin = /-----BEGIN ([A-Z0-9 ]{1,40})-----/.exec(pem);
   if (begin === null) return fail('text without a PEM block');
+  if (label === 'PUBLIC KEY' && begin[1]?.endsWith('PRIVATE KEY') === true)
+    return fail(`"BEGIN ${begin[1]}" (keep that secret, and use the public key: vendor.pub)`);
   if (begin[1] !== label) return fail(`"BEGIN ${begin[1]}"${remedies[begin[1] ?? ''] ?? ''}`);
   const from = begin.index + begin[0].length;
   const to = pem.indexOf(`-----END ${label}-----`, from);
