@@ -221,6 +221,8 @@ export class TriadUnderTest implements AsyncDisposable {
       String(this.basePort),
       '--json',
       '--exit-with-parent',
+      // Released commands have no TLS unless it is asked for, and don't know this option.
+      ...(this.lic === lic && !this.#settings.includes('--tls') ? ['--no-tls'] : []),
       ...this.#settings,
     ];
     const env = { ...process.env, ...this.#env };

@@ -12,7 +12,7 @@ import { createCompareService } from './service.ts';
  */
 const servers = serversFrom({
   vendor: 'acme',
-  fallback: ['tcp://127.0.0.1:7411', 'tcp://127.0.0.1:7421', 'tcp://127.0.0.1:7431'],
+  fallback: ['tls://127.0.0.1:7411', 'tls://127.0.0.1:7421', 'tls://127.0.0.1:7431'],
 });
 const vendorKey = process.env['LIC_VENDOR_KEY'];
 if (vendorKey === undefined) {

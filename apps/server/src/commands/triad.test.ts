@@ -54,9 +54,9 @@ afterAll(async () => {
 
 const here = () => ['--dir', folder.at('t')];
 const tokenOf = (name: string): string => folder.at('t', name, 'data', 'admin.token');
-const asStranger = (scheme: 'tcp' | 'ws') => [
+const asStranger = (scheme: 'tcp' | 'ws' | 'tls' | 'wss') => [
   ...['--vendor-key', folder.at('t', 'vendor', 'vendor.pub'), '--servers'],
-  [1, 11, 21].map((offset) => `${scheme}://127.0.0.1:${29_510 + offset + (scheme === 'ws' ? 1 : 0)}`).join(),
+  [1, 11, 21].map((offset) => `${scheme}://127.0.0.1:${29_510 + offset + (scheme.startsWith('ws') ? 1 : 0)}`).join(),
 ];
 const holding = (...args: readonly string[]) => new LicProcess('checkout', 'compare', '--json', ...here(), ...args);
 
@@ -96,7 +96,7 @@ it('reports who is in control and who holds what, with names for administrators 
     grants: [{ id: granted.grant.id, feature: 'compare', count: 1, state: 'active' }],
   });
   expect(report.grants[0]?.user).not.toBe('***');
-  for (const scheme of ['tcp', 'ws'] as const)
+  for (const scheme of ['tcp', 'ws', 'tls', 'wss'] as const)
     expect((await status(...asStranger(scheme))).grants).toMatchObject([{ user: '***', host: '***' }]);
   const one = await status(...asStranger('tcp'), '--token-file', tokenOf('secondary-1'));
   expect(one.grants[0]?.user, 'a token of one server is enough').not.toBe('***');
@@ -284,7 +284,7 @@ it('does not start a killed child again, and says how; a second triad is refused
   expect(degraded.stdout).toContain('unreachable');
   await using primary = new LicProcess('serve', '-c', config, '--json');
   const ready = JSON.parse(await primary.line('"ready"')) as object;
-  expect(ready).toMatchObject({ pid: primary.pid, addresses: ['tcp://127.0.0.1:29511', 'ws://127.0.0.1:29512'] });
+  expect(ready).toMatchObject({ pid: primary.pid, addresses: ['tls://127.0.0.1:29511', 'wss://127.0.0.1:29512'] });
   const second = await lic('triad', ...here(), '--base-port', '29611');
   expect(second).toMatchObject({ code: 1, stderr: expect.stringContaining('(ALREADY_RUNNING)') as string });
   await inControl(1);
@@ -329,7 +329,9 @@ it('stops its servers when it is killed, and restarts from their disks at other 
   await start(basePort + 200);
   const report = await status();
   expect(report).toMatchObject({ quorum: true, grants: [{ id: grant.id }], pools: [{ count: 5 }, { count: 1 }] });
-  expect(report.servers[2]?.addresses).toEqual(['tcp://127.0.0.1:29731', 'ws://127.0.0.1:29732']);
+  expect(report.servers[2]?.addresses).toEqual(
+    expect.arrayContaining(['tls://127.0.0.1:29731', 'wss://127.0.0.1:29732']),
+  );
   expect(
     triad.lines.some((line) => line.includes('npx --no lic reload')),
     'the old terms differ now',

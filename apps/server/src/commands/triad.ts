@@ -22,7 +22,7 @@ export interface TriadOptions {
   readonly vendorKey?: string;
   readonly dir: string;
   readonly basePort: number;
-  /** Over `tls` and `wss` instead of `tcp` and `ws`. */
+  /** True: only `tls` and `wss`. False: only `tcp` and `ws`. Absent: with TLS, and the same ports take connections without it. */
   readonly tls?: boolean;
   readonly json?: boolean;
   /** `key=value` of the servers' configuration. */
@@ -38,8 +38,22 @@ const askMs = 100;
 export async function triad(options: TriadOptions): Promise<number> {
   if (options.terms !== undefined && options.license !== undefined)
     throw usageError('Use --terms or --license, not both.');
-  const overrides: Partial<ServerConfigFile> = parseOverrides(options.set ?? []);
-  const folder = await prepareTriadFolder({ ...options, directory: options.dir, overrides, checksPorts: true });
+  const overrides: Partial<ServerConfigFile> = {
+    ...(options.tls === undefined ? { plain: 'accept' } : {}),
+    ...parseOverrides(options.set ?? []),
+  };
+  const folder = await prepareTriadFolder({
+    ...options,
+    tls: options.tls !== false,
+    directory: options.dir,
+    overrides,
+    checksPorts: true,
+  });
+  // For browsers, which refuse the certificates that servers make, and for scripts that expect `tcp` and `ws` without `--tls`.
+  const usable = (address: string): string =>
+    options.tls !== true && overrides.plain === 'accept'
+      ? address.replace(/^tls:/, 'tcp:').replace(/^wss:/, 'ws:')
+      : address;
   const say = options.json === true ? printError : print;
   const warn = (text: string): void =>
     say(`${style('yellow', '!', options.json === true ? process.stderr : process.stdout)} ${text}`);
@@ -57,8 +71,8 @@ export async function triad(options: TriadOptions): Promise<number> {
     return 1;
   }
   if (serving !== undefined) {
-    if (options.json === true) print(readyLine(folder, processes));
-    else showReady(folder, processes, serving.inControl);
+    if (options.json === true) print(readyLine(folder, processes, usable));
+    else showReady(folder, processes, { inControl: serving.inControl, usable });
     if (!folder.isNew && !serving.isOpen) warn(openingDelayNote);
   }
   const allEnded = Promise.all(processes.map(({ ended }) => ended)).then(() => 'ended' as const);
@@ -121,18 +135,26 @@ function aborted(signal: AbortSignal): Promise<'stop'> {
   });
 }
 
-function readyLine(folder: TriadFolder, processes: readonly TriadProcess[]): string {
+function readyLine(
+  folder: TriadFolder,
+  processes: readonly TriadProcess[],
+  usable: (address: string) => string,
+): string {
   const servers = processes.map(({ server: { rank, name, addresses, configPath }, pid }) => ({
     rank,
     name,
     pid,
-    addresses,
+    addresses: addresses.map(usable),
     config: configPath,
   }));
   return JSON.stringify({ ready: true, vendorKey: folder.vendorKey, servers });
 }
 
-function showReady(folder: TriadFolder, processes: readonly TriadProcess[], inControl: number): void {
+function showReady(
+  folder: TriadFolder,
+  processes: readonly TriadProcess[],
+  { inControl, usable }: { readonly inControl: number; readonly usable: (address: string) => string },
+): void {
   const { license } = folder;
   print('');
   print(
@@ -148,8 +170,9 @@ function showReady(folder: TriadFolder, processes: readonly TriadProcess[], inCo
     );
   }
   const dir = typed(folder.directory);
-  // Browsers don't trust the certificates that the servers make.
-  const plain = folder.servers.flatMap(({ addresses }) => addresses).find((address) => address.startsWith('ws:'));
+  const plain = folder.servers
+    .flatMap(({ addresses }) => addresses.map(usable))
+    .find((address) => address.startsWith('ws:'));
   print('');
   print(`Console: ${style('cyan', plain?.replace('ws', 'http') ?? `${typedCommand()} console --dir ${dir}`)}`);
   const pid = processes.find(({ server }) => server.rank === inControl)?.pid ?? 0;

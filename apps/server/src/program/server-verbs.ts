@@ -43,11 +43,12 @@ export function addServerVerbs({ verb, runs }: CommandLine): void {
     .option('--dir <dir>', 'folder for keys, licenses, data and logs', 'lic-triad')
     .option(
       '--base-port <port>',
-      'rank r listens at port + 10·(r−1) for tcp, one above for ws; it may change between starts',
+      'rank r listens at port + 10·(r−1) for tls, one above for wss; it may change between starts',
       port,
       7411,
     )
-    .option('--tls', 'the same ports over tls and wss: each server makes its own certificate')
+    .option('--tls', 'only tls and wss (default: the same ports also take tcp and ws)')
+    .option('--no-tls', 'only tcp and ws')
     .addOption(
       new Option('--set <key=value>', "a key of every server's configuration (repeatable)")
         .argParser(collect)
