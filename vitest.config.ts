@@ -21,7 +21,8 @@ export default defineConfig({
     // Half of what is left is the transformation of sources, which both projects and the next run can share.
     experimental: { fsModuleCache: true },
     // Time is virtual where it matters; this bounds what hangs, on a machine that is busy with other things.
-    testTimeout: 120_000,
+    // A search by hand takes as long as it is asked to.
+    testTimeout: process.env.LIC_RUNS === undefined ? 120_000 : 0,
     hookTimeout: 120_000,
     projects: [
       {

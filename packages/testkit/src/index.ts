@@ -59,6 +59,7 @@ export type {
   TransportLimits,
   TransportWorld,
 } from './transport-suite/transport-world.ts';
+export { type GeneratedInput, generatedInput } from './virtual/generated-input.ts';
 export { type SeededRandom, seededRandom } from './virtual/random.ts';
 export { type VirtualClockOptions, type VirtualRuntime, virtualEpochMs } from './virtual/virtual-runtime.ts';
 export { createVirtualWorld, type RunLimits, type VirtualWorld } from './virtual/virtual-world.ts';

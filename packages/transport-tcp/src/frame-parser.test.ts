@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { frameHeaderBytes, frameKind } from './frame-format.ts';
@@ -27,7 +28,7 @@ function parse(chunks: readonly Buffer[]): { frames: string[]; problem: string |
 }
 
 describe('frame parser', () => {
-  it('finds the same frames however the stream is cut', () => {
+  it('generated input: finds the same frames however the stream is cut', () => {
     const frame = fc.tuple(
       fc.constantFrom(frameKind.text, frameKind.binary),
       fc.oneof(
@@ -47,7 +48,20 @@ describe('frame parser', () => {
           frames.map(([kind, payload]) => `${kind} ${Buffer.from(payload).toString('hex')}`),
         );
       }),
-      { numRuns: 300 },
+      generatedInput(process.env, 300),
+    );
+  });
+
+  it('generated input: any bytes come to the same frames and the same refusal, whole or byte by byte', () => {
+    const frame = fc.tuple(fc.nat(12), fc.uint8Array({ maxLength: 9 })).map(([kind, bytes]) => encode(kind, bytes));
+    const pieces = fc.array(fc.oneof({ weight: 4, arbitrary: frame }, fc.uint8Array({ maxLength: 9 })));
+    fc.assert(
+      fc.property(pieces, (all) => {
+        const stream = Buffer.concat(all);
+        const { frames, problem } = parse([stream]);
+        expect(parse([...stream].map((byte) => Buffer.from([byte])))).toMatchObject({ frames, problem });
+      }),
+      generatedInput(process.env, 300),
     );
   });
 

@@ -1,20 +1,20 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { seededRandom } from '@lic/testkit';
+import { generatedInput, seededRandom } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { inspectSegment } from './segment-inspection.ts';
 import { inspectSnapshot } from './snapshot-files.ts';
 
 const folder = join(import.meta.dirname, 'fixtures/format-1');
-const rounds = process.env.LIC_LONG === '1' ? 100_000 : 500;
 
 const files = await Promise.all(
   (await readdir(folder)).filter((name) => /\.(seg|snap)$/.test(name)).map((name) => readFile(join(folder, name))),
 );
 
-it('segments and snapshots of any bytes are read up to the damage, and never throw', () => {
-  const random = seededRandom('generated-files');
-  for (let round = 0; round < rounds; round++) {
+it('generated input: segments and snapshots of any bytes are read up to the damage, and never throw', () => {
+  const { seed, numRuns } = generatedInput(process.env, 500);
+  const random = seededRandom(seed);
+  for (let round = 0; round < numRuns; round++) {
     const original = random.pick(files);
     const changed = Buffer.from(original.subarray(0, random.between(0, original.length)));
     for (let flips = random.between(0, 4); flips > 0 && changed.length > 0; flips--)

@@ -1,4 +1,4 @@
-import { seededRandom } from '@lic/testkit';
+import { generatedInput, seededRandom } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import type { Message } from '../core/messages.ts';
 import { decodeMessage, encodeMessage, isBadMessage } from './codec.ts';
@@ -90,9 +90,10 @@ describe('a message', () => {
     },
   );
 
-  it('of any bytes at all is decoded or refused, and nothing else', () => {
-    const random = seededRandom('codec');
-    for (let each = 0; each < 20_000; each += 1) {
+  it('of generated input is decoded or refused, and nothing else', () => {
+    const { seed, numRuns } = generatedInput(process.env, 20_000);
+    const random = seededRandom(seed);
+    for (let each = 0; each < numRuns; each += 1) {
       const frame = Buffer.from(encodeMessage(random.pick(messages)));
       for (let flips = random.between(1, 4); flips > 0; flips -= 1) {
         frame[random.between(0, frame.length - 1)] = random.between(0, 255);

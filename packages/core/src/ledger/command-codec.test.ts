@@ -1,3 +1,4 @@
+import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeCommand, encodeCommand } from './command-codec.ts';
@@ -70,7 +71,7 @@ describe('garbage in the log', () => {
     expect(rig().reply({ kind: 'return', borrow: '' })).toEqual({ kind: 'ok' });
   });
 
-  it('never throws, whatever the values', () => {
+  it('generated input: never throws, whatever the values', () => {
     const kinds = ['open', 'install', 'checkout', 'cancel', 'checkin', 'resume', 'goodbye', 'acknowledge', 'reclaim'];
     const others = [
       'assign',
@@ -154,6 +155,7 @@ describe('garbage in the log', () => {
       fc.property(fc.array(command, { maxLength: 20 }), (commands) => {
         for (const one of commands) on.ledger.apply(2, bytesOf(JSON.stringify(one)));
       }),
+      generatedInput(process.env, 100),
     );
     expect(on.ledger.hash()).toMatch(/^[0-9a-f]{32}$/);
   });

@@ -1,3 +1,4 @@
+import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLedger } from './create-ledger.ts';
@@ -167,6 +168,21 @@ describe('restore', () => {
       const refusal = await target.restore(given(flipped)).catch((error: { code: string }) => error.code);
       expect(['SNAPSHOT_INVALID', 'LEDGER_VERSION']).toContain(refusal ?? `accepted with byte ${at} wrong`);
     }
+    expect(shown(target)).toEqual(before);
+  });
+
+  it('generated input: refuses one with bytes cut out, added or replaced', async () => {
+    const whole = Buffer.from(await damaged((bytes) => bytes));
+    const edit = fc.tuple(fc.nat(whole.length), fc.nat(12), fc.uint8Array({ maxLength: 12 }));
+    const property = fc.asyncProperty(fc.array(edit, { minLength: 1, maxLength: 4 }), async (edits) => {
+      let bytes = whole;
+      for (const [at, removed, added] of edits)
+        bytes = Buffer.concat([bytes.subarray(0, at), added, bytes.subarray(at + removed)]);
+      fc.pre(!bytes.equals(whole));
+      const code = expect.stringMatching(/^(SNAPSHOT_INVALID|LEDGER_VERSION)$/) as string;
+      await expect(target.restore(given(bytes))).rejects.toMatchObject({ code });
+    });
+    await fc.assert(property, generatedInput(process.env, 300));
     expect(shown(target)).toEqual(before);
   });
 

@@ -1,10 +1,9 @@
+import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parsePolicy } from '../policy/parse-policy.ts';
 import { parseLicense, parseTerms } from './parse-license.ts';
 import { sampleLicense, sampleTerms } from './sample-license.test.data.ts';
-
-const settings = { seed: 23, numRuns: process.env.LIC_LONG === '1' ? 100_000 : 300 };
 
 const license = await sampleLicense();
 const policy = `policy: 1
@@ -42,7 +41,7 @@ const codeOf = (parse: () => unknown): unknown => {
   }
 };
 
-describe('text of any kind', () => {
+describe('generated input', () => {
   it.each([
     ['a license', license, parseLicense, 'LICENSE_INVALID'],
     ['terms', JSON.stringify(sampleTerms()), parseTerms, 'LICENSE_INVALID'],
@@ -54,7 +53,7 @@ describe('text of any kind', () => {
       fc.property(texts, (text) => {
         expect([undefined, code]).toContain(codeOf(() => parse(text)));
       }),
-      settings,
+      generatedInput(process.env, 300),
     );
   });
 });

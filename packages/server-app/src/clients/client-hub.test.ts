@@ -1,6 +1,6 @@
 import { LicError } from '@lic/interfaces';
 import { encodeClientMessage, protocolLimits } from '@lic/protocol';
-import { createVirtualWorld, type VirtualWorld } from '@lic/testkit';
+import { createVirtualWorld, generatedInput, type VirtualWorld } from '@lic/testkit';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { adminToken, hello, makeHub, type TestConnection, type TestHub } from './hub.test.fixture.ts';
@@ -204,7 +204,7 @@ describe('whatever a client sends', () => {
       .map(([t, fields]) => JSON.stringify({ t, ...fields })),
   );
 
-  it('is answered with an error that has a code, or understood; nothing is thrown', async () => {
+  it('generated input: is answered with an error that has a code, or understood; nothing is thrown', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(text, { maxLength: 15 }), async (texts) => {
         const connection = await greeted();
@@ -216,6 +216,7 @@ describe('whatever a client sends', () => {
           expect(message).toMatchObject({ t: 'error', code: expect.stringMatching(/^(BAD_MESSAGE|HELLO_EXPECTED)$/) });
         }
       }),
+      generatedInput(process.env, 100),
     );
   });
 });

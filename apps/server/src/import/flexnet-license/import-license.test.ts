@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { parseTerms } from '@lic/core';
+import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { importLicense } from './import-license.ts';
@@ -425,7 +426,7 @@ const text = fc
   .array(fc.oneof(fc.array(word, { maxLength: 9 }), sold), { maxLength: 12 })
   .map((lines) => lines.map((words) => words.join(' ')).join('\n'));
 
-it('never throws, and its terms can be signed once the keys are filled in', () => {
+it('generated input: never throws, and its terms can be signed once the keys are filled in', () => {
   fc.assert(
     fc.property(text, (any) => {
       const result = importLicense(any);
@@ -435,7 +436,7 @@ it('never throws, and its terms can be signed once the keys are filled in', () =
         parseTerms({ ...terms, licensee: 'Example GmbH', servers });
       }
     }),
-    { numRuns: 500 },
+    generatedInput(process.env, 500),
   );
 });
 

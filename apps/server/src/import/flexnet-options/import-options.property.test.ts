@@ -1,4 +1,5 @@
 import { parsePolicy } from '@lic/core/policy-text';
+import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { importOptions } from './import-options.ts';
@@ -40,7 +41,7 @@ const line = fc.oneof(
 );
 const file = fc.array(line, { maxLength: 25 }).map((lines) => lines.join('\n'));
 
-it('makes a policy of any options file, and accounts for each of its lines', () => {
+it('generated input: makes a policy of any options file, and accounts for each of its lines', () => {
   fc.assert(
     fc.property(file, (text) => {
       const imported = importOptions(text);
@@ -51,16 +52,17 @@ it('makes a policy of any options file, and accounts for each of its lines', () 
       const accounted = new Set([...sources.map(Number), ...notes.map(({ line: noted }) => noted)]);
       expect(readOptionsLines(text).filter(({ line: at }) => !accounted.has(at))).toEqual([]);
     }),
-    { numRuns: 300 },
+    generatedInput(process.env, 300),
   );
 });
 
-it('never throws, whatever the text', () => {
+it('generated input: never throws, whatever the text', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (text) => {
       importOptions(`NOLOG IN\n${text}`);
       importOptions(text);
     }),
+    generatedInput(process.env, 100),
   );
 });
 
