@@ -100,7 +100,7 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
         ...(trust.licenseHash === undefined ? {} : { licenseHash: trust.licenseHash }),
       }),
     );
-    const text = await inbox.first(limit.signal);
+    const text = await inbox.first(address, limit.signal);
     const welcome = readWelcome(text, address);
     await trust.check(welcome, JSON.parse(text) as object, nonce);
     checkCertificate({ welcome, remote: connection.remote });
@@ -130,7 +130,8 @@ class Inbox {
     });
   }
 
-  first(signal: AbortSignal): Promise<string> {
+  first(address: string, signal: AbortSignal): Promise<string> {
+    const hint = address.startsWith('tcp:') ? '. If the server listens with TLS, write tls:// in its address.' : '';
     return new Promise((resolve, reject) => {
       const take = (): void => {
         const frame = this.#frames.shift();
@@ -140,7 +141,9 @@ class Inbox {
       };
       signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
       this.#connection.onClose(({ message }) =>
-        reject(new ClientError('HANDSHAKE_FAILED', `The connection ended before the server's welcome: ${message}`)),
+        reject(
+          new ClientError('HANDSHAKE_FAILED', `The connection ended before the server's welcome: ${message}${hint}`),
+        ),
       );
       if (this.#frames.length > 0) take();
       else this.#onArrival = take;

@@ -17,7 +17,11 @@ const vectors = JSON.parse(readFileSync(file, 'utf8')) as readonly Vector[];
 it.each(vectors)('a welcome $name: trusted $isTrusted', async ({ vendorKey, nonce, isTrusted, welcome }) => {
   const checked = vendorTrust(vendorKey).check(welcome, welcome, nonce);
   if (isTrusted) await checked;
-  else await expect(checked).rejects.toMatchObject({ code: 'SERVER_NOT_TRUSTED' });
+  else
+    await expect(checked).rejects.toMatchObject({
+      code: 'SERVER_NOT_TRUSTED',
+      message: expect.not.stringContaining('..') as string,
+    });
 });
 
 const [own, other] = ['aa'.repeat(32), 'bb'.repeat(32)];

@@ -39,5 +39,9 @@ describeEachRelease((released) => {
       stderr: expect.stringContaining('SERVER_NOT_TRUSTED') as string,
     });
     expect(await drain(today, triad, '--vendor-key', triad.vendorKey)).toMatchObject({ code: 0 });
+    expect(await runLic(['admin', 'list', '--dir', triad.triadPath])).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('Update all servers first') as string,
+    });
   });
 });

@@ -93,7 +93,7 @@ describeEachRelease((released) => {
       identity: { user: 'late', host: 'desk' },
       controlWaitMs: 1_000,
     });
-    await expect(refused.checkout('compare')).rejects.toThrow();
+    await expect(refused.checkout('compare')).rejects.toThrow('write tls://');
     await Promise.all([refused, ...renewed].map((client) => client.close()));
   });
 });

@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { type AdminRole, adminKeyOf, adminNamePattern } from '@lic/core';
+import { protocolLimits } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { parseDurationMs } from '../config/duration.ts';
 import { writeNew } from '../keys/key-files.ts';
@@ -26,8 +27,10 @@ export async function addAdministrator(name: string, { role, expires, out, ...op
     );
   if (options.json === true && out === undefined) throw usageError('--json needs a file for the secret: -o FILE.');
   const forMs = expires === undefined ? undefined : parseDurationMs(expires);
-  if (expires !== undefined && (forMs === undefined || forMs < 1))
-    throw usageError(`--expires takes a duration such as 90d or 12h, not ${JSON.stringify(expires)}.`);
+  if (expires !== undefined && (forMs === undefined || forMs < 1 || forMs > protocolLimits.rightMsMax))
+    throw usageError(
+      `--expires takes a duration such as 90d or 12h, of at most ten years, not ${JSON.stringify(expires)}.`,
+    );
   const secret = Buffer.from(runtime.random(secretBytes)).toString('base64url');
   const { publicKey: key } = await adminKeyOf(secret);
   // Written first, so that no right is given for a secret that is lost.

@@ -66,6 +66,8 @@ it('says who is connected without TLS while servers are switched to it, and from
   expect(text).toContain('server-1: web pages: https://app.example.com (2)\n');
   expect(text).toContain('server-2: connected without TLS: nobody\n');
   expect(text).not.toContain('server-3: ');
+  const nobody = { plain: { clients: 0, servers: [] } };
+  expect(shownFor([nobody, nobody, nobody]).match(/.*without TLS.*/g)).toEqual(['Nobody is connected without TLS.']);
 });
 
 it('says that features have ended instead of "In sync" with free seats', () => {

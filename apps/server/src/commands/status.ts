@@ -3,7 +3,7 @@ import { controlReasonText, noticesOf, noticeText, type StatusReport } from '@li
 import { runtime } from '@lic/runtime';
 import { coverageTexts } from '../output/coverage.ts';
 import { countText, startText } from '../output/feature-terms.ts';
-import { plain, print, printTable, style } from '../output/print.ts';
+import { plain, print, printError, printTable, style } from '../output/print.ts';
 import { momentText, spanText } from '../output/readable.ts';
 import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../servers/ask.ts';
 import { resolveAccess, resolveServers, type ServerListOptions } from '../servers/server-list.ts';
@@ -25,6 +25,9 @@ export async function status(
 /** The best report of all servers that can be reached. */
 export async function statusReport(options: ServerListOptions): Promise<StatusReport> {
   const answers = await askStatus(await resolveServers(options), await resolveAccess(options));
+  const reports = answers.filter((answer) => 'report' in answer);
+  if (reports.some(({ server }) => server.token !== undefined) && !reports.some(({ isFull }) => isFull))
+    printError('secret not accepted: this is the report that everybody gets');
   return bestReport(answers) ?? nothingReached(answers);
 }
 
@@ -79,7 +82,7 @@ export function showStatus(report: StatusReport): void {
       plain(server.version ?? '-'),
     ]),
   );
-  for (const server of report.servers) for (const text of connectionTexts(server)) print(style('dim', text));
+  for (const text of connectionTexts(report.servers)) print(style('dim', text));
   if (report.pools.length > 0) {
     print('');
     printTable(
@@ -152,12 +155,16 @@ function poolRow(pool: StatusReport['pools'][number], report: StatusReport): rea
 }
 
 /** Prints the connections without TLS while servers are being switched to it, and the web pages of clients. */
-function connectionTexts({ name, plain: open, origins = [] }: StatusReport['servers'][number]): readonly string[] {
-  const pages = origins.map(({ origin, connections }) => `${plain(origin)} (${connections})`);
-  return [
-    ...(open === undefined ? [] : [`${plain(name)}: connected without TLS: ${openText(open)}`]),
-    ...(pages.length === 0 ? [] : [`${plain(name)}: web pages: ${pages.join(', ')}`]),
-  ];
+function connectionTexts(servers: StatusReport['servers']): readonly string[] {
+  const isNobodyLeft = servers.every(({ plain: open }) => open?.clients === 0 && open.servers.length === 0);
+  const texts = servers.flatMap(({ name, plain: open, origins = [] }) => {
+    const pages = origins.map(({ origin, connections }) => `${plain(origin)} (${connections})`);
+    return [
+      ...(open === undefined || isNobodyLeft ? [] : [`${plain(name)}: connected without TLS: ${openText(open)}`]),
+      ...(pages.length === 0 ? [] : [`${plain(name)}: web pages: ${pages.join(', ')}`]),
+    ];
+  });
+  return isNobodyLeft ? ['Nobody is connected without TLS.', ...texts] : texts;
 }
 
 function openText({ clients, servers }: NonNullable<StatusReport['servers'][number]['plain']>): string {

@@ -350,11 +350,15 @@ it('adds and removes an administrator, and lists the recorded acts', {
     { by: 'admin.token of only', verb: 'adminRemove', about: 'name: ann' },
   ]);
   expect((await lic('report', '--acts', ...here())).stdout).toMatch(/ann +undrain +server: only/);
+
+  expect((await lic('admin', 'add', 'ben', ...here())).stdout).toContain('The earlier secret of ben no longer counts.');
+  expect((await lic('status', ...asAnn)).stderr).toContain('secret not accepted');
 });
 
 it.each([
   [['add', 'ann of sales'], "can't be the name"],
   [['add', 'ann', '--expires', 'soon'], '--expires takes a duration'],
+  [['add', 'ann', '--expires', '99999d'], 'at most ten years'],
   [['add', 'ann', '--json'], '-o FILE'],
 ])('refuses lic admin %j at once', async (args, why) => {
   const { code, stdout, stderr } = await lic('admin', ...args, ...here());

@@ -13,12 +13,15 @@ export function denialLines(
       : [
           `decided by ${rule.source === 'server' ? 'the servers' : `the ${rule.source}`}: ${plain(rule.where)} = ${plain(rule.text)}`,
         ]),
-    ...holders.map(({ user, host, count, sinceMs }) => {
-      const seats = `${count} ${count === 1 ? 'seat' : 'seats'}`;
-      // A named user has a seat on any host, so there is none.
-      const who = host === '' ? plain(user) : `${plain(user)}@${plain(host)}`;
-      return `${who} has held ${seats} for ${spanText(nowMs - sinceMs)}`;
-    }),
+    // Masked holders tell nobody whom to ask.
+    ...holders
+      .filter(({ user }) => user !== '***')
+      .map(({ user, host, count, sinceMs }) => {
+        const seats = `${count} ${count === 1 ? 'seat' : 'seats'}`;
+        // A named user has a seat on any host, so there is none.
+        const who = host === '' ? plain(user) : `${plain(user)}@${plain(host)}`;
+        return `${who} has held ${seats} for ${spanText(nowMs - sinceMs)}`;
+      }),
     ...(queued === undefined || queued === 0 ? [] : [`waiting already: ${queued}`]),
     ...(earliestMs === undefined ? [] : [`more seats are free by ${new Date(earliestMs).toISOString()}`]),
   ];

@@ -17,7 +17,7 @@ export function actOf(record: UnchainedRecord): Act | undefined {
 /** Prints all acts, the newest last. */
 export function showActs(acts: readonly Act[]): void {
   if (acts.length === 0) {
-    print('No administrator did anything in that time.');
+    print('The record has no act of an administrator in that time.');
     return;
   }
   printTable(

@@ -27,7 +27,7 @@ it.each([
   [
     ['ws://[2001:db8::1]:1', 'tcp://127.0.0.1:7411'],
     'accept',
-    '`listen: [wss://[2001:db8::1]:1, tcp://127.0.0.1:7411]`',
+    '`listen: ["wss://[2001:db8::1]:1", tcp://127.0.0.1:7411]`',
   ],
 ] as const)('names the lines to write for %o', (listen, plain, lines) => {
   const notices = new ListeningNotices(newRuntime(), { listen: [...listen], plain }, { certificate: undefined });

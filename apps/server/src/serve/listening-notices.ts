@@ -50,7 +50,9 @@ export class ListeningNotices {
     const withTls = listen.map((address) =>
       open.includes(address) ? address.replace(/^tcp:/i, 'tls:').replace(/^ws:/i, 'wss:') : address,
     );
-    const lines = [`listen: [${withTls.join(', ')}]`, ...(plain === 'accept' ? [] : ['plain: accept'])];
+    // In a list of YAML the brackets of an IPv6 host need quotes.
+    const written = withTls.map((address) => (address.includes('[') ? `"${address}"` : address));
+    const lines = [`listen: [${written.join(', ')}]`, ...(plain === 'accept' ? [] : ['plain: accept'])];
     return [
       notice(
         'NO_TLS',

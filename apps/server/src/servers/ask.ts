@@ -116,7 +116,7 @@ export async function askAdmin(
 export function tokenMissing(): LicError {
   return new LicError(
     'UNAUTHORIZED',
-    'Administrative verbs need the admin token of the asked server. Use --token-file FILE (admin.token in its data folder), LIC_ADMIN_TOKEN, or --dir DIR for a triad on this machine.',
+    'This needs the secret of an administrator, or the admin token of the asked server (admin.token in its data folder). Use --token-file FILE, LIC_ADMIN_TOKEN, or --dir DIR for a triad on this machine.',
   );
 }
 
@@ -152,7 +152,11 @@ export function unwrapped(error: unknown): unknown {
   const code = refusalCode(error);
   if (code === undefined || !isLicError(error)) return error;
   const { code: _, ...details } = error.details;
-  return new LicError(code, errorMessage(error), { cause: error, details });
+  const isUnknownVerb = code === 'BAD_MESSAGE' && errorMessage(error).includes('Field "request.verb"');
+  const message = isUnknownVerb
+    ? 'The server is of an earlier release, which does not know this command. Update all servers first.'
+    : errorMessage(error);
+  return new LicError(code, message, { cause: error, details });
 }
 
 /** An error in a report: its message and its code. */

@@ -49,7 +49,7 @@ export async function resolveServers(options: ServerListOptions): Promise<readon
   const inFolder = dir === undefined ? [] : await triadServers(dir);
   const given = servers ?? (dir === undefined ? serversOfSite() : undefined);
   const said = tokenFile === undefined ? undefined : await readToken(tokenFile);
-  const otherwise = process.env['LIC_ADMIN_TOKEN'];
+  const otherwise = process.env['LIC_ADMIN_TOKEN']?.trim() || undefined;
   if (given === undefined && dir !== undefined)
     return inFolder.map((server) => ({ ...server, token: said ?? server.token ?? otherwise }));
   const addresses = given === undefined ? defaultServers : given.split(',').map((address) => address.trim());
