@@ -42,7 +42,7 @@ bool hasHeard[3];
 bool isRoundSent[3];
 bool isRoundDone[3];
 
-/* Who was elected in each term, plus 1; server 2 counts as another one in its second life. */
+/* The leader of each term, plus 1; server 2 counts as another one in its second incarnation. */
 byte elected[TERMS + 1];
 /* The latest term whose first entry is committed; the term in which the configuration was. */
 byte committedTerm = 1;
@@ -112,7 +112,7 @@ inline count(v, s) {
 }
 
 /*
- * Who put the configuration in force needs a quorum of the one before as well: with the first incarnation of server 2 gone, servers 0 and 1.
+ * The leader that appended the configuration needs a quorum of the one before as well: with the first incarnation of server 2 gone, servers 0 and 1.
  * A later leader counts by the newest alone.
  */
 #define isAgreed(s) (isReplacing[s] -> ((acknowledged[s] | (1 << s)) & 3) == 3 : acknowledged[s] != 0)
@@ -155,7 +155,7 @@ inline wipe() {
 }
 
 inline admit(s) {
-  printf("server %d appends the configuration that names the second life of server 2\n", s);
+  printf("server %d appends the configuration that names the second incarnation of server 2\n", s);
   hasConfig[s] = true;
 #ifndef NEWCOMER_COUNTS
   isReplacing[s] = true;
@@ -205,7 +205,7 @@ active proctype world() {
   ADMIT(0, 1) ADMIT(1, 0)
   :: d_step { !isWiped -> wipe() }
 #ifdef SOMETIMES
-  /* Not a promise: that this is found shows that the rest is about something. The second life of server 2 leads, and committed. */
+  /* Not a promise: that this is found shows that the rest is about something. The second incarnation of server 2 leads, and committed. */
   :: d_step { leads[2] && isWiped && inControl[2] -> assert(false) }
 #endif
   od

@@ -20,7 +20,7 @@ export interface ServerContext {
   readonly self: PeerId;
   /** Random, of this run of the server: tells two processes with one identity apart. */
   readonly bootId: string;
-  /** The log is in a service that all servers share (docs/architecture.md, Where the log lies). */
+  /** The log is in a service that all servers share (docs/architecture.md, Log backends). */
   readonly isShared: boolean;
   readonly ledger: Ledger;
   readonly license: LicenseService;

@@ -9,7 +9,7 @@ import { RealTriad, until } from './real-triad.ts';
 
 const transports = { tcp: tcp(), ws: ws() };
 
-/** Every engine with every transport: the server names none of them (docs/architecture.md, Who may import whom). And once over IPv6. */
+/** Every engine with every transport: the server names none of them (docs/architecture.md, Allowed imports). And once over IPv6. */
 const plugIns = [
   ...(['raft', 'etcd'] as const).flatMap((engine) =>
     (['tcp', 'ws'] as const).map((scheme) => ({ engine, scheme, host: '127.0.0.1' as const })),
