@@ -93,8 +93,8 @@ async function shrinkOne(command: Command, whole: Schedule, failed: SeedResult):
   }
 }
 
-function sizeLine({ seconds, faults, deeds, clients }: Schedule): string {
-  return `${seconds} s, ${faults.length} faults, ${deeds.length} actions of the operator, ${clients.length} clients`;
+function sizeLine({ seconds, faults, actions, clients }: Schedule): string {
+  return `${seconds} s, ${faults.length} faults, ${actions.length} actions of the operator, ${clients.length} clients`;
 }
 
 async function plant(command: Command): Promise<number> {

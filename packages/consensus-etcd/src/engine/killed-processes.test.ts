@@ -6,8 +6,8 @@ import { describeEtcd } from '../testing/describe-etcd.ts';
 import { buildEngineProcess, EngineProcesses } from '../testing/engine-processes.ts';
 import { until, wait } from '../testing/until.ts';
 
-/** The length and the seed of the random scenario. For a longer one: `LIC_ETCD_DEEDS=200`. */
-const chaos = { deeds: Number(process.env['LIC_ETCD_DEEDS'] ?? 8), seed: process.env['LIC_ETCD_SEED'] ?? 'etcd' };
+/** The length and the seed of the random scenario. For a longer one: `LIC_ETCD_FAULTS=200`. */
+const chaos = { faults: Number(process.env['LIC_ETCD_FAULTS'] ?? 8), seed: process.env['LIC_ETCD_SEED'] ?? 'etcd' };
 
 describeEtcd('processes on etcd', () => {
   let cluster: LocalCluster;
@@ -80,18 +80,18 @@ describeEtcd('processes on etcd', () => {
     underLoad('chaos', async (engines) => {
       const random = seededRandom(chaos.seed);
       const ids = ['a', 'b', 'c'];
-      for (let count = 0; count < chaos.deeds; count += 1) {
+      for (let count = 0; count < chaos.faults; count += 1) {
         const [id, member] = [random.pick(ids), random.pick(cluster.members)];
-        const deed = random.pick(['kill', 'pause', 'killMember', 'pauseMember', 'killBoth'] as const);
-        if (deed === 'kill' || deed === 'killBoth') await engines.kill(id);
-        if (deed === 'pause') engines.pause(id);
-        if (deed === 'killMember' || deed === 'killBoth') await member.kill();
-        if (deed === 'pauseMember') await member.pause();
+        const fault = random.pick(['kill', 'pause', 'killMember', 'pauseMember', 'killBoth'] as const);
+        if (fault === 'kill' || fault === 'killBoth') await engines.kill(id);
+        if (fault === 'pause') engines.pause(id);
+        if (fault === 'killMember' || fault === 'killBoth') await member.kill();
+        if (fault === 'pauseMember') await member.pause();
         await wait(random.between(0, 1_000));
-        if (deed === 'kill' || deed === 'killBoth') engines.start(id);
-        if (deed === 'pause') engines.resume(id);
-        if (deed === 'pauseMember') await member.resume();
-        if (deed === 'killMember' || deed === 'killBoth') member.start();
+        if (fault === 'kill' || fault === 'killBoth') engines.start(id);
+        if (fault === 'pause') engines.resume(id);
+        if (fault === 'pauseMember') await member.resume();
+        if (fault === 'killMember' || fault === 'killBoth') member.start();
         await member.healthy(20_000);
       }
     }));

@@ -2,8 +2,8 @@ import type { ClientRequest } from 'node:http';
 import { errorMessage, isLicError, LicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
 import type { EtcdSettings } from '../options.ts';
 import { Exchange } from './exchange.ts';
-import { Patience } from './patience.ts';
 import { EtcdRefusal, readAnswer } from './refusal.ts';
+import { TimeoutEstimator } from './timeout-estimator.ts';
 
 /** Longest wait for one answer of one member. Milliseconds. */
 const attemptMsMax = 2_000;
@@ -35,7 +35,7 @@ export class Gateway {
   readonly #settings: EtcdSettings;
   readonly #exchange: Exchange;
   readonly #onMoved = new Set<() => void>();
-  readonly #patience: Patience;
+  readonly #timeouts: TimeoutEstimator;
   #at: number;
   #token: Promise<string | undefined> | undefined;
   #clusterId: string | undefined;
@@ -47,7 +47,7 @@ export class Gateway {
     this.#logger = logger;
     this.#settings = settings;
     this.#exchange = new Exchange(runtime, settings.tls);
-    this.#patience = new Patience(settings.limits.attemptMs);
+    this.#timeouts = new TimeoutEstimator(settings.limits.attemptMs);
     // Spreads the servers over the members.
     this.#at = runtime.random(1)[0]! % settings.endpoints.length;
   }
@@ -89,8 +89,8 @@ export class Gateway {
         await this.#pause(Math.min(5 * 2 ** round, pauseMsMax), signal);
       const sentAt = this.#runtime.monotonic();
       if (signal?.aborted || enough?.aborted || sentAt >= end) throw silent(this.#trouble ?? 'the call was given up');
-      const patienceMs = Math.max(attemptMs, this.#patience.for(text.length)) * 2 ** Math.min(round, 10);
-      const withinMs = Math.round(Math.min(patienceMs, attemptMsMax, end - sentAt));
+      const timeoutMs = Math.max(attemptMs, this.#timeouts.for(text.length)) * 2 ** Math.min(round, 10);
+      const withinMs = Math.round(Math.min(timeoutMs, attemptMsMax, end - sentAt));
       const { endpoint } = this;
       let token: Promise<string | undefined> | undefined;
       try {
@@ -98,7 +98,7 @@ export class Gateway {
         const question = { endpoint, path, body: text, token: await token };
         const value = readAnswer(await this.#exchange.ask(question, withinMs, signal)) as Result;
         this.#checkCluster(value);
-        this.#patience.took(this.#runtime.monotonic() - sentAt);
+        this.#timeouts.took(this.#runtime.monotonic() - sentAt);
         this.#answered(sentAt);
         return value;
       } catch (error) {
@@ -119,7 +119,7 @@ export class Gateway {
         // The request for a token has tried all members.
         if (signal?.aborted || isLicError(error, 'ETCD_SILENT')) continue;
         // A refused connection is fast, and does not show how long answers take.
-        if (this.#runtime.monotonic() - sentAt >= withinMs) this.#patience.took(withinMs);
+        if (this.#runtime.monotonic() - sentAt >= withinMs) this.#timeouts.took(withinMs);
         this.#giveUp(endpoint, errorMessage(error));
       }
     }

@@ -1,4 +1,5 @@
 import { absentIncarnation, type ConfiguredMember, type ConsensusState, type LogEntry } from '@lic/interfaces';
+import { assertDurable, assertOrdered } from './assertions.ts';
 import {
   countOwnVote,
   electionAt,
@@ -17,7 +18,6 @@ import { configuration, counts, quorumSize } from './membership.ts';
 import { changeMembers, type MembersAnswer } from './membership-change.ts';
 import type { Message } from './messages.ts';
 import { isDirty, linkTo, releaseHeld } from './outbox.ts';
-import { assertKept, assertOrdered } from './promises.ts';
 import { acknowledge, advanceCommit, onAppend, onAppendRefused, onAppendReply } from './replication.ts';
 import { becomeFollower, handOver, hearLeader, isMuted, mute, unmute } from './roles.ts';
 import { confirmReads, nextRoundAt, onRound, onRoundReply, requestRead } from './rounds.ts';
@@ -258,7 +258,7 @@ function ready(raft: Raft): Ready {
   }
   const { outbox, snapshotsFor, restore, transferFailed } = state;
   assertOrdered(state);
-  for (const each of outbox) assertKept(state, each);
+  for (const each of outbox) assertDurable(state, each);
   if (outbox.length > 0) state.outbox = [];
   if (snapshotsFor.length > 0) state.snapshotsFor = [];
   state.restore = null;

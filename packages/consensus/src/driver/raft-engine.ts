@@ -17,7 +17,7 @@ import type { Message } from '../core/messages.ts';
 import { linkTo } from '../core/outbox.ts';
 import type { Configuration } from '../core/state.ts';
 import { encodeConfiguration } from '../wire/configuration.ts';
-import { CommitNews } from './commit-news.ts';
+import { CommitNotifier } from './commit-notifier.ts';
 import { DiskWriter } from './disk-writer.ts';
 import { InputLog } from './input-log.ts';
 import type { RaftOptions } from './options.ts';
@@ -39,7 +39,7 @@ export class RaftEngine<Result> implements Engine {
   readonly #context: DiskConsensusContext;
   readonly #events: EngineEvents<Result>;
   readonly #links: PeerLinks;
-  readonly #news: CommitNews;
+  readonly #notifier: CommitNotifier;
   readonly #writer: DiskWriter;
   readonly #applier: Applier<Result>;
   readonly #restorer: SnapshotRestorer<Result>;
@@ -155,7 +155,7 @@ export class RaftEngine<Result> implements Engine {
       onLost: (peer) => this.#step({ kind: 'peerLost', peer }),
     });
     this.#timer = new WakeTimer(runtime, () => this.#wake());
-    this.#news = new CommitNews(runtime, (to, message) => this.#links.send(to, message));
+    this.#notifier = new CommitNotifier(runtime, (to, message) => this.#links.send(to, message));
     this.#followMembers();
     if (contents.damage !== undefined) {
       const { file, offset, what } = contents.damage;
@@ -334,7 +334,7 @@ export class RaftEngine<Result> implements Engine {
     this.#restorer.stop();
     this.#snapshotting.stop();
     this.#transfers.stop();
-    this.#news.stop();
+    this.#notifier.stop();
     this.#links.stop();
   }
 
@@ -365,7 +365,7 @@ export class RaftEngine<Result> implements Engine {
   }
 
   #perform(ready: Ready): void {
-    for (const { to, message } of ready.messages) if (!this.#news.holds(to, message)) this.#links.send(to, message);
+    for (const { to, message } of ready.messages) if (!this.#notifier.holds(to, message)) this.#links.send(to, message);
     // A stand-by may block its event loop for a write: others only wait for its acknowledgement, which needs the write.
     if (ready.write !== null) this.#writer.write(ready.write, this.#core.state.role !== 'leader');
     if (ready.restore !== null) this.#applier.add(this.#restore);

@@ -4,7 +4,7 @@ import { LedgerRig, sessionId, type TestFeature } from './testing/ledger-rig.ts'
 
 const page = readFileSync(new URL('../../../../docs/licensing.md', import.meta.url), 'utf8');
 const [, features = ''] = /```json borrow\n(.*?)```/s.exec(page) ?? [];
-const [, life = ''] = /```text borrow\n(.*?)```/s.exec(page) ?? [];
+const [, scenario = ''] = /```text borrow\n(.*?)```/s.exec(page) ?? [];
 const line = /^(?<at>\S+) (?<who>\w+) (?<verb>\w+) (?<feature>\w+)(?: (?<minutes>\d+))? +(?<outcome>\S.*)$/;
 
 it('docs/licensing.md shows the outcomes of its borrows', () => {
@@ -20,7 +20,7 @@ it('docs/licensing.md shows the outcomes of its borrows', () => {
     if (reply.kind !== 'borrowed') return reply.kind;
     return `borrowed until ${new Date(reply.borrow.untilMs!).toISOString()}`;
   };
-  const lines = life.trim().split('\n');
+  const lines = scenario.trim().split('\n');
   const told = lines.map((text) => {
     const fields = line.exec(text)?.groups ?? {};
     rig.atMs = Date.parse(fields.at!);

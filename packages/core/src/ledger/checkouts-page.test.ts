@@ -4,7 +4,7 @@ import type { LedgerReply } from './results.ts';
 import { LedgerRig, type TestClient } from './testing/ledger-rig.ts';
 
 const page = readFileSync(new URL('../../../../docs/clients.md', import.meta.url), 'utf8');
-const [life = ''] = [...page.matchAll(/```text\n(.*?)```/gs)].map(([, block]) => block);
+const [scenario = ''] = [...page.matchAll(/```text\n(.*?)```/gs)].map(([, block]) => block);
 
 it('docs/clients.md shows the outcomes of its checkouts', () => {
   const rig = new LedgerRig([
@@ -18,7 +18,7 @@ it('docs/clients.md shows the outcomes of its checkouts', () => {
     clients.set(who, client);
     return client;
   };
-  const lines = life.trim().split('\n');
+  const lines = scenario.trim().split('\n');
   expect(lines.length).toBeGreaterThan(10);
   const told = lines.map((text) => {
     const [, who = '', verb = '', request = '', gap = ''] = /^(\w+) +(\w+) (.*?)( {2,})\S/.exec(text) ?? [];

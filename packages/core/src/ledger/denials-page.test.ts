@@ -5,13 +5,13 @@ import { LedgerRig, type TestClient, type TestFeature } from './testing/ledger-r
 
 const page = readFileSync(new URL('../../../../docs/reference/denials.md', import.meta.url), 'utf8');
 const [features = ''] = [...page.matchAll(/```json\n(.*?)```/gs)].map(([, block]) => block);
-const [life = ''] = [...page.matchAll(/```text\n(.*?)```/gs)].map(([, block]) => block);
+const [scenario = ''] = [...page.matchAll(/```text\n(.*?)```/gs)].map(([, block]) => block);
 
 describe('docs/reference/denials.md', () => {
   it('says what decides', () => {
     const rig = new LedgerRig(JSON.parse(features) as readonly TestFeature[]);
     const clients = new Map<string, TestClient>();
-    for (const line of life.trim().split('\n')) {
+    for (const line of scenario.trim().split('\n')) {
       const [at = '', who = '', ...words] = line.split(/\s+/);
       rig.atMs = Date.parse(at);
       const client = clients.get(who) ?? rig.client(who);

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import type { CheckoutCommand } from './commands.ts';
 import type { Forecast } from './forecast.ts';
 import type { LedgerReply } from './results.ts';
+import { LedgerAndModel } from './testing/ledger-and-model.ts';
 import { type CheckoutOptions, LedgerRig, secretHash, sessionId } from './testing/ledger-rig.ts';
 import { commandOf } from './testing/model-commands.ts';
-import { ModelLife } from './testing/model-life.ts';
 import { type Step, stepArbitrary } from './testing/model-steps.ts';
 
 const runs = Number(process.env.LIC_MODEL_RUNS ?? 100);
@@ -16,21 +16,21 @@ describe('the forecast of a checkout', () => {
   }, () => {
     const steps = (most: number) => fc.array(stepArbitrary, { maxLength: most, size: 'max' });
     const property = fc.property(steps(60), steps(6), fc.boolean(), (past, asks, isHalted) => {
-      const life = new ModelLife();
+      const pair = new LedgerAndModel();
       for (const step of past) {
         if (step.kind === 'snapshot') continue;
-        life.atMs += step.laterMs;
-        life.apply(commandOf(step, life));
+        pair.atMs += step.laterMs;
+        pair.apply(commandOf(step, pair));
       }
       // A forecast uses the license time of the last command.
-      life.apply({ kind: 'tick', at: life.atMs });
+      pair.apply({ kind: 'tick', at: pair.atMs });
       for (const [at, ask] of asks.entries()) {
-        const { opening, ...command } = firstCheckout(ask, life, `asker-${at}`, isHalted && at === 0);
-        const before = life.ledger.hash();
+        const { opening, ...command } = firstCheckout(ask, pair, `asker-${at}`, isHalted && at === 0);
+        const before = pair.ledger.hash();
         const { user, host, project, product } = opening!;
-        const foreseen = life.ledger.forecast({ user, host, project, product, ...command });
-        expect(life.ledger.hash()).toBe(before);
-        expect(foreseen).toEqual(asForecast(life.apply({ ...command, opening }).result.reply));
+        const foreseen = pair.ledger.forecast({ user, host, project, product, ...command });
+        expect(pair.ledger.hash()).toBe(before);
+        expect(foreseen).toEqual(asForecast(pair.apply({ ...command, opening }).result.reply));
       }
     });
     fc.assert(property, { numRuns: runs });
@@ -75,8 +75,8 @@ describe('the forecast of a checkout', () => {
 });
 
 /** The step's checkout as the first request of a new session. Like a forecast, it does not wait. */
-function firstCheckout(ask: Step, life: ModelLife, name: string, isHalted: boolean): CheckoutCommand {
-  const { waitMs: _waitMs, ...command } = commandOf({ ...ask, kind: 'checkout' }, life) as CheckoutCommand;
+function firstCheckout(ask: Step, pair: LedgerAndModel, name: string, isHalted: boolean): CheckoutCommand {
+  const { waitMs: _waitMs, ...command } = commandOf({ ...ask, kind: 'checkout' }, pair) as CheckoutCommand;
   const who = { user: `user-${ask.who}`, host: 'h', ...(ask.who === 1 ? { project: 'bridge' } : { product: 'cad' }) };
   return {
     ...command,

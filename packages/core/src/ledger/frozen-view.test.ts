@@ -8,7 +8,7 @@ import { LedgerState } from './ledger-state.ts';
 import { writeRecord } from './record-fields.ts';
 import { kinds } from './record-kinds.ts';
 import type { LedgerRecord } from './records.ts';
-import { eventArbitrary, RandomLife } from './testing/random-life.ts';
+import { eventArbitrary, RandomRun } from './testing/random-run.ts';
 
 function canonical(record: LedgerRecord): string {
   const writer = new ByteWriter(64);
@@ -28,9 +28,9 @@ describe('a frozen view', () => {
         fc.array(eventArbitrary, { maxLength: 160, size: 'max' }),
         counts,
         (events, { before, perRecord }) => {
-          const life = new RandomLife();
-          for (const event of events) life.live(event);
-          const log = life.rig.log.map((bytes) => decodeCommand(bytes));
+          const random = new RandomRun();
+          for (const event of events) random.apply(event);
+          const log = random.rig.log.map((bytes) => decodeCommand(bytes));
           const state = new LedgerState();
           for (const command of log.splice(0, before + 1)) applyCommand(state, command);
           const expected = allOf(state);

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLedger } from './create-ledger.ts';
 import type { Ledger } from './ledger-contract.ts';
+import { LedgerAndModel } from './testing/ledger-and-model.ts';
 import { commandOf } from './testing/model-commands.ts';
-import { ModelLife } from './testing/model-life.ts';
 import { withoutIds } from './testing/model-replies.ts';
 import {
   coveredStepArbitrary,
@@ -19,7 +19,7 @@ import { viewsOfLedger, viewsOfModel } from './testing/model-views.ts';
 const runs = Number(process.env.LIC_MODEL_RUNS ?? (process.env.LIC_LONG === '1' ? 150 : 10));
 
 /** Model, ledger and a second ledger that now and then is replaced by a restored snapshot of the first. */
-class Trial extends ModelLife {
+class Trial extends LedgerAndModel {
   twin: Ledger = createLedger({ verifyLicense: () => undefined });
   /** Pools that a reload or an expired file has shrunk below their use. I2 exempts them until the use fits again. */
   readonly shrunk = new Set<string>();
@@ -44,15 +44,15 @@ class Trial extends ModelLife {
     // Any command processes due deadlines. For one that is answered without the log, a tick does.
     const isDue = (this.ledger.nextDeadlineMs() ?? Number.POSITIVE_INFINITY) <= this.atMs;
     const command = commandOf(step, this);
-    const { result, modelReply, bytes, foregone } = this.apply(command);
+    const { result, modelReply, bytes, predicted } = this.apply(command);
     // Borrows from before a recovery are taken though seats are missing: I2's other exception.
     if (command.kind === 'acceptBorrow')
       for (const { feature, version } of this.ledger.pools()) this.shrunk.add(`${feature} ${version}`);
     expect(withoutIds(result.reply, this.keys.keyOf)).toEqual(modelReply);
     // I9: a ledger restored from a snapshot gives the same answer, events and hash.
-    if (foregone !== undefined && this.atMs <= before && !isDue) {
+    if (predicted !== undefined && this.atMs <= before && !isDue) {
       // A reply without the log must equal the reply through the log, so the twin can skip the command.
-      expect(foregone).toEqual(result.reply);
+      expect(predicted).toEqual(result.reply);
       expect(result.events).toEqual([]);
     } else expect(this.twin.apply(this.index, bytes)).toEqual(result);
     expect(this.twin.hash()).toBe(this.ledger.hash());
@@ -101,9 +101,9 @@ describe('the ledger against its reference model', () => {
     },
     async (_, steps) => {
       await fc.assert(
-        fc.asyncProperty(fc.array(steps, { maxLength: 120, size: 'max' }), async (life) => {
+        fc.asyncProperty(fc.array(steps, { maxLength: 120, size: 'max' }), async (sequence) => {
           const trial = new Trial();
-          for (const step of life) await trial.step(step);
+          for (const step of sequence) await trial.step(step);
         }),
         { numRuns: runs },
       );

@@ -11,7 +11,7 @@ const page = readFileSync(new URL('../../../../docs/licensing.md', import.meta.u
 it.each(['terms', 'suites'])('docs/licensing.md shows the outcomes of its %s', (name) => {
   const blockOf = (kind: string) => new RegExp(`\`\`\`${kind} ${name}\n(.*?)\`\`\``, 's').exec(page)?.[1] ?? '';
   const terms = blockOf('json');
-  const life = blockOf('text');
+  const scenario = blockOf('text');
   const rig = new LedgerRig(parseTerms(terms).features);
   const clients = new Map<string, TestClient>();
   const outcomeOf = (
@@ -35,7 +35,7 @@ it.each(['terms', 'suites'])('docs/licensing.md shows the outcomes of its %s', (
     const shared = share === undefined ? '' : ` shared ${inUse(feature)}`;
     return `granted${overdraft === true ? ' overdraft' : ''}${inGrace === true ? ' grace' : ''}${shared}`;
   };
-  const lines = life.trim().split('\n');
+  const lines = scenario.trim().split('\n');
   const told = lines.map((text) => {
     const fields = line.exec(text)?.groups ?? {};
     rig.atMs = Date.parse(fields.at!);

@@ -4,14 +4,14 @@ import { LedgerRig, type TestFeature } from './testing/ledger-rig.ts';
 
 const page = readFileSync(new URL('../../../../docs/licensing.md', import.meta.url), 'utf8');
 const [, features = ''] = /```json metered\n(.*?)```/s.exec(page) ?? [];
-const [, life = ''] = /```text metered\n(.*?)```/s.exec(page) ?? [];
+const [, scenario = ''] = /```text metered\n(.*?)```/s.exec(page) ?? [];
 const line = /^(?<at>\S+) +(?<who>\w+) +(?<count>\d+) (?<feature>\w+)(?:, or (?<countMin>\d+))? +(?<outcome>\S.*)$/;
 
 const until = (ms: number | undefined) => (ms === undefined ? '' : ` until ${new Date(ms).toISOString().slice(0, 10)}`);
 
 it('docs/licensing.md shows the outcomes of its consumptions', () => {
   const rig = new LedgerRig(JSON.parse(features) as readonly TestFeature[]);
-  const lines = life.trim().split('\n');
+  const lines = scenario.trim().split('\n');
   const told = lines.map((text, at) => {
     const { at: time = '', who = '', count, feature = '', countMin, outcome = '' } = line.exec(text)?.groups ?? {};
     rig.atMs = Date.parse(time);

@@ -5,7 +5,7 @@ import { LedgerRig, type TestClient } from './testing/ledger-rig.ts';
 
 const page = readFileSync(new URL('../../../../docs/licensing.md', import.meta.url), 'utf8');
 const [, terms = ''] = /```json named\n(.*?)```/s.exec(page) ?? [];
-const [, life = ''] = /```text named\n(.*?)```/s.exec(page) ?? [];
+const [, scenario = ''] = /```text named\n(.*?)```/s.exec(page) ?? [];
 const use = /^(?<at>\S+) +(?<user>\w+) on (?<host>\w+) +(?<verb>out|in) cad +(?<outcome>\S.*)$/;
 const naming = /^(?<at>\S+) +lic name cad (?<user>\w+) --free (?<free>\w+) +(?<outcome>\S.*)$/;
 
@@ -38,7 +38,7 @@ it('docs/licensing.md shows the outcomes of checkouts by named users', () => {
       ? `done, ${rig.pool('cad')!.named!.changesLeft} changes left`
       : `${reply.kind}, ${whose()}`;
   };
-  const lines = life.trim().split('\n');
+  const lines = scenario.trim().split('\n');
   const told = lines.map((text) => {
     const fields = (use.exec(text) ?? naming.exec(text))?.groups ?? {};
     rig.atMs = Date.parse(fields.at!);

@@ -68,24 +68,24 @@ const looksPerStep = 128;
 export function* previewPolicy(state: LedgerState, document: PolicyDocument): Generator<void, PolicyPreview> {
   const view = new FrozenView(state);
   try {
-    const looking = new Looking(new PolicyIndex(document));
+    const scan = new PolicyScan(new PolicyIndex(document));
     yield;
     for (const kind of [kinds.grant, kinds.queued, kinds.borrow]) {
       let looks = 0;
       for (let record = view.next(kind); record !== undefined; record = view.next(kind)) {
-        looking.look(record);
+        scan.look(record);
         if (++looks % looksPerStep === 0) yield;
       }
     }
     yield;
-    return { ...(yield* changesOf(state, document)), ...looking.found() };
+    return { ...(yield* changesOf(state, document)), ...scan.found() };
   } finally {
     view.close();
   }
 }
 
 /** Judges every holder and queued checkout by a policy, one after the other. */
-class Looking {
+class PolicyScan {
   readonly #index: PolicyIndex;
   readonly #denied = new Map<string, PolicyDenial>();
 

@@ -7,7 +7,7 @@ import { ledgerVersions } from './ledger-versions.ts';
 import { ledgerLimits } from './limits.ts';
 import { kinds } from './record-kinds.ts';
 import { LedgerRig } from './testing/ledger-rig.ts';
-import { eventArbitrary, RandomLife } from './testing/random-life.ts';
+import { eventArbitrary, RandomRun } from './testing/random-run.ts';
 
 const empty = () => createLedger({ verifyLicense: () => undefined });
 
@@ -55,15 +55,15 @@ describe('a snapshot', () => {
     const events = fc.array(eventArbitrary, { maxLength: 120, size: 'max' });
     await fc.assert(
       fc.asyncProperty(events, fc.nat(120), async (all, at) => {
-        const life = new RandomLife();
-        for (const event of all.slice(0, at)) life.live(event);
+        const random = new RandomRun();
+        for (const event of all.slice(0, at)) random.apply(event);
         const copy = empty();
-        await copy.restore(life.rig.ledger.snapshot());
-        expect(shown(copy)).toEqual(shown(life.rig.ledger));
-        const { index } = life.rig;
-        for (const event of all.slice(at)) life.live(event);
-        for (let i = index; i < life.rig.index; i++) copy.apply(i + 1, life.rig.log[i]!);
-        expect(shown(copy)).toEqual(shown(life.rig.ledger));
+        await copy.restore(random.rig.ledger.snapshot());
+        expect(shown(copy)).toEqual(shown(random.rig.ledger));
+        const { index } = random.rig;
+        for (const event of all.slice(at)) random.apply(event);
+        for (let i = index; i < random.rig.index; i++) copy.apply(i + 1, random.rig.log[i]!);
+        expect(shown(copy)).toEqual(shown(random.rig.ledger));
       }),
       { numRuns: 60 },
     );

@@ -7,7 +7,7 @@ import { writeRecord } from './record-fields.ts';
 import { kinds } from './record-kinds.ts';
 import type { LedgerRecord } from './records.ts';
 import { MultisetHash, RecordHash } from './state-hash.ts';
-import { eventArbitrary, RandomLife } from './testing/random-life.ts';
+import { eventArbitrary, RandomRun } from './testing/random-run.ts';
 
 function stateOf(log: readonly Uint8Array[]): LedgerState {
   const state = new LedgerState();
@@ -40,10 +40,10 @@ describe('the state hash (I9)', () => {
   it('updated incrementally equals the hash of all records', () => {
     fc.assert(
       fc.property(fc.array(eventArbitrary, { maxLength: 120, size: 'max' }), (events) => {
-        const life = new RandomLife();
-        for (const event of events) life.live(event);
-        const state = stateOf(life.rig.log);
-        expect(state.hash()).toBe(life.rig.ledger.hash());
+        const random = new RandomRun();
+        for (const event of events) random.apply(event);
+        const state = stateOf(random.rig.log);
+        expect(state.hash()).toBe(random.rig.ledger.hash());
         // The same state without its history: another ledger whose sum begins with these records.
         const bare = new LedgerState();
         for (const record of recordsOf(state).reverse()) bare.add(record);
@@ -94,7 +94,7 @@ describe('the state hash (I9)', () => {
   });
 
   it('differs where time, license, settings, openness, serial, version, drains or the usage record do', () => {
-    const base = stateOf(new RandomLife().rig.log);
+    const base = stateOf(new RandomRun().rig.log);
     const hashes = new Set([base.hash()]);
     const changes: readonly ((state: LedgerState) => void)[] = [
       (state) => state.timeMs++,
@@ -123,7 +123,7 @@ describe('the state hash (I9)', () => {
       },
     ];
     for (const change of changes) {
-      const state = stateOf(new RandomLife().rig.log);
+      const state = stateOf(new RandomRun().rig.log);
       change(state);
       hashes.add(state.hash());
     }
@@ -176,15 +176,15 @@ describe('the hash of one record', () => {
 /** The records of the first random run that has some of every kind at its end. */
 function recordsOfAllKinds(): LedgerRecord[] {
   for (let seed = 1; seed <= 500; seed++) {
-    const life = new RandomLife();
-    for (const event of fc.sample(eventArbitrary, { seed, numRuns: 300 })) life.live(event);
+    const random = new RandomRun();
+    for (const event of fc.sample(eventArbitrary, { seed, numRuns: 300 })) random.apply(event);
     // Ensures that the run ends with a queued checkout.
     for (const what of ['opened', 'checkout', 'wait', 'wait'] as const)
-      for (const who of [0, 1, 2, 3, 4]) life.live({ what, who, pick: 1, laterMs: 0 });
-    const records = recordsOf(stateOf(life.rig.log));
+      for (const who of [0, 1, 2, 3, 4]) random.apply({ what, who, pick: 1, laterMs: 0 });
+    const records = recordsOf(stateOf(random.rig.log));
     if (new Set(records.map(({ kind }) => kind)).size === Object.values(kinds).length) return records;
   }
-  throw new Error('no random life ends with a record of every kind: is there one that none of its events makes?');
+  throw new Error('no random run ends with a record of every kind: is there one that none of its events makes?');
 }
 
 function globalsOf(state: LedgerState) {

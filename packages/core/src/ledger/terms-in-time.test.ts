@@ -5,10 +5,10 @@ const dayMs = 86_400_000;
 const endMs = Date.UTC(2026, 5, 11);
 
 describe('days of grace', () => {
-  const life = () => new LedgerRig([{ name: 'compare', count: 3, expiresAt: '2026-06-10', graceDays: 2 }]);
+  const newRig = () => new LedgerRig([{ name: 'compare', count: 3, expiresAt: '2026-06-10', graceDays: 2 }]);
 
   it('let checkouts go on after the end, and say so in grant and pool', () => {
-    const rig = life();
+    const rig = newRig();
     const before = rig.client('a').checkout('compare');
     expect(before).toMatchObject({ kind: 'granted', grant: { state: 'active' } });
     expect(before).not.toHaveProperty('grant.inGrace');
@@ -25,7 +25,7 @@ describe('days of grace', () => {
   });
 
   it('end what is held when they are over, and no earlier', () => {
-    const rig = life();
+    const rig = newRig();
     rig.client('a').take('compare');
     rig.atMs = endMs + 2 * dayMs - 1;
     rig.client('b').take('compare');
@@ -37,15 +37,15 @@ describe('days of grace', () => {
 });
 
 describe('supportedUntil', () => {
-  const life = () => new LedgerRig([{ name: 'compare', count: 1, supportedUntil: '2026-03-31' }]);
+  const newRig = () => new LedgerRig([{ name: 'compare', count: 1, supportedUntil: '2026-03-31' }]);
 
   it.each(['2026-03-31', '2026-03-31T23:59:59.999Z', '2020-01-01'])('covers the release of %s', (releasedAt) => {
-    expect(life().client('a').checkout('compare', { releasedAt })).toMatchObject({ kind: 'granted' });
+    expect(newRig().client('a').checkout('compare', { releasedAt })).toMatchObject({ kind: 'granted' });
   });
 
   it.each([undefined, '2026-04-01', '2026-04-01T00:00:00Z'])('does not cover the release of %s', (releasedAt) => {
     const request = releasedAt === undefined ? {} : { releasedAt };
-    expect(life().client('a').checkout('compare', request)).toMatchObject({
+    expect(newRig().client('a').checkout('compare', request)).toMatchObject({
       kind: 'denied',
       denial: { code: 'RELEASE_NOT_COVERED', supportedUntilMs: Date.UTC(2026, 3, 1) },
     });
@@ -57,7 +57,7 @@ describe('supportedUntil', () => {
   });
 
   it('refuses a release that is no date', () => {
-    expect(life().client('a').checkout('compare', { releasedAt: 'May' })).toMatchObject({
+    expect(newRig().client('a').checkout('compare', { releasedAt: 'May' })).toMatchObject({
       denial: { code: 'INVALID_REQUEST', message: expect.stringContaining('not "May"') },
     });
   });

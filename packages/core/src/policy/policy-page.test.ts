@@ -33,11 +33,11 @@ describe('docs/policy-and-usage.md', () => {
     expect(told(true)).toEqual(remarks.trim().split('\n'));
   });
 
-  it.each(blocks('text'))('shows the outcomes of its policy', (life) => {
+  it.each(blocks('text'))('shows the outcomes of its policy', (scenario) => {
     const rig = new LedgerRig(features);
     expect(rig.reply({ kind: 'policy', text: good, document: parsePolicy(good) })).toEqual({ kind: 'ok' });
     const clients = new Map<string, TestClient>();
-    const lines = life.trim().split('\n');
+    const lines = scenario.trim().split('\n');
     const told = lines.map((text) => {
       const {
         who = '',

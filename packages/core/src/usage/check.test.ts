@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ed25519Scheme } from '#crypto';
 import { createLedger } from '../ledger/create-ledger.ts';
-import { eventArbitrary, RandomLife } from '../ledger/testing/random-life.ts';
+import { eventArbitrary, RandomRun } from '../ledger/testing/random-run.ts';
 import { sampleIdentities, sampleLicense, sampleTerms, sampleVendor } from '../license/sample-license.test.data.ts';
 import { signLicense } from '../license/sign-license.ts';
 import type { UsageBreakCode } from './breaks.ts';
@@ -35,10 +35,10 @@ describe('a valid usage record', () => {
   it('is whatever a ledger writes', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(eventArbitrary, { maxLength: 100, size: 'max' }), async (events) => {
-        const life = new RandomLife();
-        for (const event of events) life.live(event);
+        const random = new RandomRun();
+        for (const event of events) random.apply(event);
         const ledger = createLedger({ verifyLicense: () => undefined });
-        const texts = life.rig.log.flatMap((bytes, at) => ledger.apply(at + 1, bytes).lines.map(({ line }) => line));
+        const texts = random.rig.log.flatMap((bytes, at) => ledger.apply(at + 1, bytes).lines.map(({ line }) => line));
         expect(await checkUsage([{ source: 'a', line: 1, texts }])).toMatchObject({
           records: texts.length,
           broken: null,

@@ -11,7 +11,7 @@ import {
 import { ledgerLimits } from '../ledger/limits.ts';
 import type { LedgerResult } from '../ledger/results.ts';
 import { LedgerRig, type Unstamped } from '../ledger/testing/ledger-rig.ts';
-import { eventArbitrary, RandomLife } from '../ledger/testing/random-life.ts';
+import { eventArbitrary, RandomRun } from '../ledger/testing/random-run.ts';
 import { chainStart, hashesOf } from './chain.ts';
 import { readUsageFileName, usageFileName } from './files.ts';
 import type { UsageLine } from './records.ts';
@@ -45,9 +45,9 @@ describe('the usage record', () => {
   it('is one chain without a gap, whatever happens, and follows from the log alone', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(eventArbitrary, { maxLength: 100, size: 'max' }), fc.nat(), async (events, cut) => {
-        const life = new RandomLife();
-        for (const event of events) life.live(event);
-        const { log, ledger } = life.rig;
+        const random = new RandomRun();
+        for (const event of events) random.apply(event);
+        const { log, ledger } = random.rig;
         const lines = recordOf(log);
         let previous = chainStart;
         lines.forEach((added, at) => {

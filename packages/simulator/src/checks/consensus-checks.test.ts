@@ -11,7 +11,7 @@ const standby: ConsensusStatus = {
   appliedIndex: 0,
   lastIndex: 0,
   peers: [],
-  members: ['a', 'b', 'c'].map((id) => ({ id, incarnation: `life of ${id}`, voter: true })),
+  members: ['a', 'b', 'c'].map((id) => ({ id, incarnation: `incarnation of ${id}`, voter: true })),
   isChangingMembers: false,
   trouble: null,
 };
@@ -59,7 +59,7 @@ class Rig {
   /** A server, and its consensus as the checks hand it on. */
   async server(
     key: string,
-    life = `life of ${key}`,
+    life = `incarnation of ${key}`,
     stored = 0,
   ): Promise<{ readonly fake: FakeConsensus; readonly wrapped: Consensus<unknown> }> {
     const fake = new FakeConsensus();
@@ -155,10 +155,10 @@ describe('it fires where', () => {
       const { fake } = await rig.server('a');
       await rig.server('b');
       fake.gain(1);
-      fake.be({ peers: [{ id: 'b', incarnation: 'life of b', matchIndex: 7, active: true }] });
+      fake.be({ peers: [{ id: 'b', incarnation: 'incarnation of b', matchIndex: 7, active: true }] });
       rig.checks.check();
       rig.rolledBack.add('b');
-      await rig.server('b', 'life of b', stored);
+      await rig.server('b', 'incarnation of b', stored);
       return rig.afterAnEvent;
     };
     expect(await after(7)).toEqual([]);

@@ -1,12 +1,12 @@
 import type { SeededRandom } from '@lic/testkit';
 import type { Plan } from '../simulation/plan.ts';
-import { type FaultDeed, type FaultTools, type Injected, inControl, longEnoughMs, someProduct } from './fault.ts';
+import { type FaultInjector, type FaultTools, type Injected, inControl, longEnoughMs, someProduct } from './fault.ts';
 import { partition } from './network-faults.ts';
 
 type ClientFault = 'cutClient' | 'clientDeath' | 'clientPause';
 
 /** Faults of clients. */
-export function clientFaults(tools: FaultTools): Record<ClientFault, FaultDeed> {
+export function clientFaults(tools: FaultTools): Record<ClientFault, FaultInjector> {
   const { plan, servers } = tools;
   return {
     cutClient: ({ random }) => {

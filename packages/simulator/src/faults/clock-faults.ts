@@ -1,5 +1,5 @@
 import type { SeededRandom, VirtualRuntime } from '@lic/testkit';
-import { type FaultDeed, type FaultTools, type Injected, someProduct } from './fault.ts';
+import { type FaultInjector, type FaultTools, type Injected, someProduct } from './fault.ts';
 
 type ClockFault = 'drift' | 'clockStep' | 'clockLeap' | 'clientClockStep';
 
@@ -7,7 +7,7 @@ const minuteMs = 60_000;
 const aloneMsMax = 2_000;
 
 /** Faults of clocks. Drift stays within the bound that the lease rule assumes. */
-export function clockFaults(tools: FaultTools): Record<ClockFault, FaultDeed> {
+export function clockFaults(tools: FaultTools): Record<ClockFault, FaultInjector> {
   const { servers, plan } = tools;
   return {
     drift: ({ server, random }) => {

@@ -1,8 +1,8 @@
 import type { SeededRandom } from '@lic/testkit';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import type { LogDisk } from '../disk/log-disk.ts';
-import type { MemoryFault } from './atlas.ts';
-import type { FaultDeed, FaultDraw, FaultTools, Injected } from './fault.ts';
+import type { FaultDraw, FaultInjector, FaultTools, Injected } from './fault.ts';
+import type { MemoryFault } from './fault-tracker.ts';
 import { crashInChange, killServer, someLoss } from './process-faults.ts';
 
 type DiskFault =
@@ -25,18 +25,18 @@ export class DiskCopies {
 }
 
 /** Faults of disks. */
-export function diskFaults(tools: FaultTools, copies: DiskCopies): Record<DiskFault, FaultDeed> {
-  const { atlas } = tools;
+export function diskFaults(tools: FaultTools, copies: DiskCopies): Record<DiskFault, FaultInjector> {
+  const { tracker } = tools;
   /** Kills the process, changes its disk, and starts the next process. */
   const take = (
     { random }: FaultDraw,
     { server, how, change }: { readonly server: ClusterServer; readonly how: MemoryFault; readonly change: () => void },
   ): Injected | undefined => {
-    if (!atlas.mayTakeMemory(server)) return undefined;
+    if (!tracker.mayTakeMemory(server)) return undefined;
     const boot = killServer(tools, server, { random });
     copies.lost.set(server, server.disk.clone());
     change();
-    atlas.withoutMemory.set(server, how);
+    tracker.withoutMemory.set(server, how);
     return {
       what: `the disk of ${server.name}`,
       disturbs: { hosts: [server.name] },

@@ -55,13 +55,13 @@ export const faultKinds = [...usualFaults, ...strangerFaultKinds] as const;
 export type FaultKind = (typeof faultKinds)[number];
 
 /** The operator's recurring actions. */
-export const usualDeeds = ['revoke', 'drain', 'undrain', 'transfer', 'reload', 'timeAccept', 'repair'] as const;
+export const usualActions = ['revoke', 'drain', 'undrain', 'transfer', 'reload', 'timeAccept', 'repair'] as const;
 
 /**
  * All actions of an operator. `exchange`: a license that replaces one machine. `policy`: new rules. `ask`: a read-only
  * request.
  */
-export const deedKinds = [...usualDeeds, 'exchange', 'policy', 'ask'] as const;
+export const actionKinds = [...usualActions, 'exchange', 'policy', 'ask'] as const;
 
-/** One of {@link deedKinds}. */
-export type DeedKind = (typeof deedKinds)[number];
+/** One of {@link actionKinds}. */
+export type ActionKind = (typeof actionKinds)[number];

@@ -2,7 +2,7 @@ import type { MemoryNetwork, SeededRandom, VirtualWorld } from '@lic/testkit';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import type { Plan } from '../simulation/plan.ts';
 import type { Product } from '../simulation/product.ts';
-import type { Atlas, Disturbance } from './atlas.ts';
+import type { Disturbance, FaultTracker } from './fault-tracker.ts';
 
 /** What faults act on. */
 export interface FaultTools {
@@ -11,7 +11,7 @@ export interface FaultTools {
   readonly plan: Plan;
   readonly servers: readonly ClusterServer[];
   readonly products: () => readonly Product[];
-  readonly atlas: Atlas;
+  readonly tracker: FaultTracker;
   /** Starts a server's process on what its disk holds. */
   readonly boot: (server: ClusterServer) => void;
   /** Reports a dead client, so that another replaces it. */
@@ -48,7 +48,7 @@ export interface Ambush {
 }
 
 /** Injects one fault. Returns undefined if that is not possible now. */
-export type FaultDeed = (draw: FaultDraw) => Injected | Ambush | undefined;
+export type FaultInjector = (draw: FaultDraw) => Injected | Ambush | undefined;
 
 /** All hosts: servers and clients. */
 export function hostsOf({ servers, products }: FaultTools): readonly string[] {

@@ -4,7 +4,7 @@ import type { ScheduledFault } from '../simulation/schedule.ts';
 import { clientFaults } from './client-faults.ts';
 import { clockFaults } from './clock-faults.ts';
 import { DiskCopies, diskFaults } from './disk-faults.ts';
-import { type Ambush, type FaultDeed, type FaultTools, type Injected, inControl, type Undo } from './fault.ts';
+import { type Ambush, type FaultInjector, type FaultTools, type Injected, inControl, type Undo } from './fault.ts';
 import type { FaultKind } from './fault-kinds.ts';
 import { networkFaults } from './network-faults.ts';
 import { processFaults } from './process-faults.ts';
@@ -20,12 +20,12 @@ export interface FaultsParts extends FaultTools {
 /** The greatest age of a restored disk copy, ms. */
 const rolledBackMsMax = 8_000;
 
-/** Injects the scheduled faults, each at its time, if the atlas allows it then. */
+/** Injects the scheduled faults, each at its time, if the tracker allows it then. */
 export class Faults {
   /** How often each kind was injected. */
   readonly counts = new Map<FaultKind, number>();
   readonly #parts: FaultsParts;
-  readonly #deeds: Record<FaultKind, FaultDeed>;
+  readonly #actions: Record<FaultKind, FaultInjector>;
   readonly #copies = new DiskCopies();
   readonly #undo = new Set<Undo>();
   readonly #ambushes = new Map<ScheduledFault, Ambush>();
@@ -34,7 +34,7 @@ export class Faults {
 
   constructor(parts: FaultsParts) {
     this.#parts = parts;
-    this.#deeds = {
+    this.#actions = {
       ...processFaults(parts),
       ...networkFaults(parts),
       ...diskFaults(parts, this.#copies),
@@ -100,7 +100,7 @@ export class Faults {
   #inject(fault: ScheduledFault): void {
     const random = this.#randomOf(fault);
     const { id, kind, lastsMs } = fault;
-    const done = this.#deeds[kind]({ id, lastsMs, random, server: this.#serverOf(fault, random) });
+    const done = this.#actions[kind]({ id, lastsMs, random, server: this.#serverOf(fault, random) });
     if (done === undefined) return;
     if ('waitFor' in done) this.#ambushes.set(fault, done);
     else this.#injected(fault, done);
@@ -108,16 +108,16 @@ export class Faults {
 
   #injected(fault: ScheduledFault, injected: Injected): void {
     const { kind, lastsMs: drawnMs } = fault;
-    const { world, note, atlas } = this.#parts;
+    const { world, note, tracker } = this.#parts;
     const { what, disturbs = {}, undo, lastsMs = drawnMs, endsInReclaim, followedBy } = injected;
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
     note('fault', `${kind}: ${what}`);
     if (followedBy !== undefined) this.#ambushes.set({ ...fault, kind: 'crashInChange' }, followedBy);
     if (undo === undefined) {
-      atlas.touch(disturbs);
+      tracker.touch(disturbs);
       return;
     }
-    const calm = atlas.begin(disturbs);
+    const calm = tracker.begin(disturbs);
     const once = (): void => {
       if (!this.#undo.delete(once)) return;
       note('fault', `${kind} is over: ${what}`);

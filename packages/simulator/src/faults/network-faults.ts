@@ -1,4 +1,4 @@
-import { type FaultDeed, type FaultTools, hostsOf, inControl, longEnoughMs, type Undo } from './fault.ts';
+import { type FaultInjector, type FaultTools, hostsOf, inControl, longEnoughMs, type Undo } from './fault.ts';
 
 type NetworkFault = 'isolate' | 'island' | 'oneWay' | 'slowLink' | 'reset' | 'halfOpen' | 'lateFrames' | 'flaky';
 
@@ -6,7 +6,7 @@ type NetworkFault = 'isolate' | 'island' | 'oneWay' | 'slowLink' | 'reset' | 'ha
 const silenceFoundMs = 20_000;
 
 /** Faults of the network. */
-export function networkFaults(tools: FaultTools): Record<NetworkFault, FaultDeed> {
+export function networkFaults(tools: FaultTools): Record<NetworkFault, FaultInjector> {
   const { network, servers, plan } = tools;
   // Read each time, because servers are created after the faults.
   const isServer = (host: string): boolean => servers.some(({ name }) => name === host);

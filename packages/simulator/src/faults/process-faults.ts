@@ -1,11 +1,11 @@
 import type { CrashLoss, SeededRandom } from '@lic/testkit';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
-import type { Ambush, FaultDeed, FaultTools, Injected, Undo } from './fault.ts';
+import type { Ambush, FaultInjector, FaultTools, Injected, Undo } from './fault.ts';
 
 type ProcessFault = 'crash' | 'crashInWrite' | 'crashInElection' | 'crashInChange' | 'powerCut' | 'stop' | 'pause';
 
 /** Faults of server processes. */
-export function processFaults(tools: FaultTools): Record<ProcessFault, FaultDeed> {
+export function processFaults(tools: FaultTools): Record<ProcessFault, FaultInjector> {
   const { servers, boot, plan } = tools;
   const { marginMs } = plan.settings;
   const { electionTimeoutMinMs } = plan.timing;
@@ -48,7 +48,7 @@ export function processFaults(tools: FaultTools): Record<ProcessFault, FaultDeed
         if (isOver && isStopped && !server.isUp) boot(server);
       };
       // It can start again only once the stop has ended.
-      const calm = tools.atlas.begin({ hosts: [server.name] });
+      const calm = tools.tracker.begin({ hosts: [server.name] });
       void server.stop().then(() => {
         isStopped = true;
         calm();

@@ -1,13 +1,13 @@
 import { silentLogger } from '@lic/interfaces';
-import type { FaultDeed, FaultTools } from './fault.ts';
+import type { FaultInjector, FaultTools } from './fault.ts';
 import type { StrangerFault } from './fault-kinds.ts';
 import { floodHabits } from './floods.ts';
 import { type FloodHabits, Stranger } from './stranger.ts';
 
 /** A client without a license that floods a server. It does not count as a disturbance: all guarantees hold beside it. */
-export function strangerFaults({ world, network, plan }: FaultTools): Record<StrangerFault, FaultDeed> {
+export function strangerFaults({ world, network, plan }: FaultTools): Record<StrangerFault, FaultInjector> {
   const flood =
-    (habits: FloodHabits): FaultDeed =>
+    (habits: FloodHabits): FaultInjector =>
     ({ id, server }) => {
       const name = `stranger-${id}`;
       const runtime = world.runtime(name);

@@ -1,5 +1,5 @@
 import { type SeededRandom, seededRandom } from '@lic/testkit';
-import type { DeedKind, FaultKind } from '../faults/fault-kinds.ts';
+import type { ActionKind, FaultKind } from '../faults/fault-kinds.ts';
 import type { Plan } from '../simulation/plan.ts';
 import { drawSchedule, type Schedule } from '../simulation/schedule.ts';
 
@@ -12,14 +12,14 @@ export interface Focus {
   /** How long temporary faults last, ms. Default 20 – 1500. */
   readonly lastsMs?: readonly [number, number];
   /** The only actions of the operator. Default: whatever the seed has drawn. */
-  readonly deeds?: readonly DeedKind[];
+  readonly actions?: readonly ActionKind[];
   readonly plan?: Partial<Omit<Plan, 'raft'>>;
   readonly raft?: Plan['raft'];
 }
 
 const everyMsDefault = 700;
 const lastsMsDefault = [20, 1_500] as const;
-const deedEveryMs = 600;
+const actionEveryMs = 600;
 /** Faults begin once a server is in control, ms. */
 const beginMs = 1_000;
 const clients = [1, 2, 3, 4];
@@ -28,7 +28,7 @@ const clients = [1, 2, 3, 4];
 export function focusedSchedule(seed: number, seconds: number, focus: Focus): Schedule {
   const drawn = drawSchedule(seed, seconds);
   const random = seededRandom(seed).fork('focus');
-  const { faults, deeds, everyMs = everyMsDefault, lastsMs: [leastMs, mostMs] = lastsMsDefault } = focus;
+  const { faults, actions, everyMs = everyMsDefault, lastsMs: [leastMs, mostMs] = lastsMsDefault } = focus;
   const { plan } = drawn;
   const server = (): Schedule['faults'][number]['server'] => (random.chance(0.6) ? 'in-control' : random.between(1, 3));
   const times = (kinds: readonly unknown[], meanMs: number): { readonly id: number; readonly atMs: number }[] => {
@@ -51,10 +51,10 @@ export function focusedSchedule(seed: number, seconds: number, focus: Focus): Sc
             server: server(),
             lastsMs: lasting(random, leastMs, mostMs),
           })),
-    deeds:
-      deeds === undefined
-        ? drawn.deeds
-        : times(deeds, deedEveryMs).map((each) => ({ ...each, kind: random.pick(deeds), server: server() })),
+    actions:
+      actions === undefined
+        ? drawn.actions
+        : times(actions, actionEveryMs).map((each) => ({ ...each, kind: random.pick(actions), server: server() })),
   };
 }
 

@@ -11,13 +11,13 @@ import {
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import type { LogLine } from '../cluster/keeping-logger.ts';
 import { watching } from '../cluster/watching.ts';
-import type { Atlas } from '../faults/atlas.ts';
+import type { FaultTracker } from '../faults/fault-tracker.ts';
 import type { Coverage } from './rare-paths.ts';
 
 /** Dependencies of {@link ServerPaths}. */
 export interface ServerPathsParts {
   readonly coverage: Coverage;
-  readonly atlas: Atlas;
+  readonly tracker: FaultTracker;
   readonly servers: readonly ClusterServer[];
   readonly nowMs: () => number;
   readonly marginMs: number;
@@ -84,9 +84,9 @@ export class ServerPaths {
 
   /** A server's ledger is replaced by a snapshot. */
   restored(server: ClusterServer): void {
-    const { coverage, atlas } = this.#parts;
+    const { coverage, tracker } = this.#parts;
     const isFromLeader = server.server.inspect().consensus?.leader != null;
-    if (isFromLeader && atlas.isParted) coverage.sometimes('snapshotInPartition');
+    if (isFromLeader && tracker.isParted) coverage.sometimes('snapshotInPartition');
   }
 
   /** Wraps a server's consensus to notice failed transfers. */
@@ -137,11 +137,11 @@ export class ServerPaths {
 
   async #open(store: LogStore, server: ClusterServer): ReturnType<LogStore['open']> {
     const contents = await store.open();
-    const { coverage, atlas } = this.#parts;
+    const { coverage, tracker } = this.#parts;
     const lastIndex = contents.entries.at(-1)?.index ?? contents.snapshot?.index ?? 0;
     const begun = this.#begun.get(server) ?? 0;
     if (contents.damage !== undefined) coverage.sometimes('damageFound');
-    else if (lastIndex < begun && !atlas.withoutMemory.has(server)) coverage.sometimes('tornTail');
+    else if (lastIndex < begun && !tracker.withoutMemory.has(server)) coverage.sometimes('tornTail');
     this.#begun.set(server, lastIndex);
     return contents;
   }
@@ -168,7 +168,7 @@ export class ServerPaths {
   }
 
   #look(server: ClusterServer, status: ConsensusStatus): void {
-    const { coverage, atlas, newestIndex, nowMs } = this.#parts;
+    const { coverage, tracker, newestIndex, nowMs } = this.#parts;
     const last = this.#seen.get(server);
     const { settledMembers, pendingMembers } = last ?? unseen;
     const before = last?.boots === server.boots ? last : { ...unseen, settledMembers, pendingMembers };
@@ -177,7 +177,7 @@ export class ServerPaths {
     const members = status.members.map(({ id, incarnation, voter }) => `${id} ${incarnation} ${voter}`).join();
     const isPending = status.isChangingMembers;
     if (before.leadsWithMore && !leads) coverage.sometimes('deposedInFlight');
-    const taken = atlas.withoutMemory.get(server);
+    const taken = tracker.withoutMemory.get(server);
     if (isLearner && !before.isLearner && taken === 'diskRolledBack') coverage.sometimes('rollbackRecognised');
     if (isLearner && taken !== undefined && status.appliedIndex >= newestIndex() && newestIndex() > 0)
       this.#once(server, 'wipedRefilled');

@@ -9,14 +9,14 @@ export function failureLines(result: SeedResult, replay: string): readonly strin
 
 /** A readable summary of many runs. */
 export function summaryLines(outcome: SeedsOutcome, wallMs: number): readonly string[] {
-  const { seeds, events, virtualMs, entries, grants, terms, judged, faults, deeds } = outcome;
+  const { seeds, events, virtualMs, entries, grants, terms, judged, faults, actions } = outcome;
   const rate = Math.round((events / wallMs) * 1_000);
   const hours = (virtualMs / 3_600_000).toFixed(2);
   return [
     `${seeds} seeds in ${Math.round(wallMs / 1_000)} s: ${events} events (${rate}/s), ${hours} virtual hours`,
     `${entries} entries of the log, ${grants} grants, ${terms} terms with somebody in control, ${judged} waits for control judged`,
     `faults: ${countsLine(faults)}`,
-    `actions of the operator: ${countsLine(deeds)}`,
+    `actions of the operator: ${countsLine(actions)}`,
     `sometimes: ${countsLine(outcome.rarePaths)}`,
   ];
 }

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { runtime } from '@lic/runtime';
 import { runTask, type WorkerTask, workerArgument } from './seed-worker.ts';
-import type { SeedResult } from './seeds.ts';
+import { noCounts, type SeedResult } from './seeds.ts';
 
 /** Runs tasks, several at once. */
 export interface SeedPool {
@@ -70,23 +70,15 @@ function startWorker(program: string): Worker {
   };
 }
 
-/** The result of a run whose process died or hung. */
 const lostPromise = 'lost';
 
+/** The result of a run whose process died or hung. */
 function lost({ seed, seconds }: WorkerTask, message: string): SeedResult {
   return {
     seed,
     seconds,
     violation: { promise: lostPromise, message: `${lostPromise}: ${message}` },
-    events: 0,
-    virtualMs: 0,
-    entries: 0,
-    grants: 0,
-    terms: 0,
-    judged: 0,
-    faults: {},
-    deeds: {},
-    rarePaths: {},
+    ...noCounts,
     traceHash: '',
     trace: [],
   };

@@ -2,11 +2,8 @@ import type { RunReport, SimulationOptions } from '../simulation/run-report.ts';
 import type { Schedule } from '../simulation/schedule.ts';
 import { Simulation } from '../simulation/simulation.ts';
 
-/** The outcome of one seed, for people and other processes. Survives `JSON.stringify`. */
-export interface SeedResult {
-  readonly seed: number;
-  readonly seconds: number;
-  readonly violation: { readonly promise: string; readonly message: string } | undefined;
+/** What happened in one run, or in many together. */
+interface RunCounts {
   readonly events: number;
   readonly virtualMs: number;
   readonly entries: number;
@@ -14,33 +11,29 @@ export interface SeedResult {
   readonly terms: number;
   readonly judged: number;
   readonly faults: Readonly<Record<string, number>>;
-  readonly deeds: Readonly<Record<string, number>>;
+  readonly actions: Readonly<Record<string, number>>;
   readonly rarePaths: Readonly<Record<string, number>>;
+}
+
+/** The outcome of one seed, for people and other processes. Survives `JSON.stringify`. */
+export interface SeedResult extends RunCounts {
+  readonly seed: number;
+  readonly seconds: number;
+  readonly violation: { readonly promise: string; readonly message: string } | undefined;
   readonly traceHash: string;
-  /** The end of the trace, if a promise was broken. */
+  /** The end of the trace after a violation. */
   readonly trace: readonly string[];
 }
 
 /** The outcome of many seeds. Survives `JSON.stringify`. */
-export interface SeedsOutcome {
+export interface SeedsOutcome extends RunCounts {
   /** Seeds run. */
   readonly seeds: number;
   readonly failed: { readonly seed: number; readonly message: string } | undefined;
-  readonly events: number;
-  readonly virtualMs: number;
-  readonly entries: number;
-  readonly grants: number;
-  readonly terms: number;
-  readonly judged: number;
-  readonly faults: Readonly<Record<string, number>>;
-  readonly deeds: Readonly<Record<string, number>>;
-  readonly rarePaths: Readonly<Record<string, number>>;
 }
 
-/** Before the first seed. */
-export const noSeeds: SeedsOutcome = {
-  seeds: 0,
-  failed: undefined,
+/** The counts before the first event. */
+export const noCounts: RunCounts = {
   events: 0,
   virtualMs: 0,
   entries: 0,
@@ -48,9 +41,12 @@ export const noSeeds: SeedsOutcome = {
   terms: 0,
   judged: 0,
   faults: {},
-  deeds: {},
+  actions: {},
   rarePaths: {},
 };
+
+/** Before the first seed. */
+export const noSeeds: SeedsOutcome = { seeds: 0, failed: undefined, ...noCounts };
 
 /** Runs one schedule. `traceLines`: how much of its trace is kept if it fails. */
 export async function runSchedule(
@@ -72,7 +68,7 @@ export function addResult(sum: SeedsOutcome, { seed, violation, ...result }: See
     terms: sum.terms + result.terms,
     judged: sum.judged + result.judged,
     faults: addCounts(sum.faults, result.faults),
-    deeds: addCounts(sum.deeds, result.deeds),
+    actions: addCounts(sum.actions, result.actions),
     rarePaths: addCounts(sum.rarePaths, result.rarePaths),
   };
 }
@@ -90,7 +86,7 @@ function resultOf(report: RunReport, traceLines: number): SeedResult {
     terms,
     judged,
     faults: Object.fromEntries(report.faults),
-    deeds: Object.fromEntries(report.deeds),
+    actions: Object.fromEntries(report.actions),
     rarePaths: Object.fromEntries(report.rarePaths),
     traceHash: trace.hash(),
     trace: violation === undefined ? [] : trace.lines(traceLines),

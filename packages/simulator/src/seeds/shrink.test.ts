@@ -37,7 +37,8 @@ it('shrinks a failed run to what the planted bug needs, in a file that reproduce
   const { file } = JSON.parse(shrunk.text) as { file: string };
   const schedule = parseSchedule(await readFile(join(folder, file), 'utf8'));
   const whole = drawSchedule(failed.seed, seconds);
-  const sizeOf = ({ faults, deeds, clients }: typeof whole): number => faults.length + deeds.length + clients.length;
+  const sizeOf = ({ faults, actions, clients }: typeof whole): number =>
+    faults.length + actions.length + clients.length;
   expect(sizeOf(schedule)).toBeLessThan(sizeOf(whole));
   expect(schedule.seconds).toBeLessThanOrEqual(seconds);
 

@@ -1,4 +1,4 @@
-import type { Schedule, ScheduledDeed, ScheduledFault } from '../simulation/schedule.ts';
+import type { Schedule, ScheduledAction, ScheduledFault } from '../simulation/schedule.ts';
 import { smallestSubset } from './delta-debugging.ts';
 import type { SeedPool } from './seed-pool.ts';
 import type { SeedResult } from './seeds.ts';
@@ -18,7 +18,7 @@ export interface Shrunk {
   readonly runs: number;
 }
 
-type Happening = { readonly fault: ScheduledFault } | { readonly deed: ScheduledDeed };
+type Happening = { readonly fault: ScheduledFault } | { readonly action: ScheduledAction };
 
 /** The smallest reduction of the duration that is worth a run. */
 const secondsStep = 0.5;
@@ -71,22 +71,22 @@ function endingAt(schedule: Schedule, seconds: number): Schedule {
     ...schedule,
     seconds: Math.ceil(seconds / secondsStep) * secondsStep,
     faults: schedule.faults.filter(isBefore),
-    deeds: schedule.deeds.filter(isBefore),
+    actions: schedule.actions.filter(isBefore),
   };
 }
 
-function happenings({ faults, deeds }: Schedule): readonly Happening[] {
-  return [...faults.map((fault) => ({ fault })), ...deeds.map((deed) => ({ deed }))];
+function happenings({ faults, actions }: Schedule): readonly Happening[] {
+  return [...faults.map((fault) => ({ fault })), ...actions.map((action) => ({ action }))];
 }
 
 function withHappenings(schedule: Schedule, kept: readonly Happening[]): Schedule {
   return {
     ...schedule,
     faults: kept.flatMap((each) => ('fault' in each ? [each.fault] : [])),
-    deeds: kept.flatMap((each) => ('deed' in each ? [each.deed] : [])),
+    actions: kept.flatMap((each) => ('action' in each ? [each.action] : [])),
   };
 }
 
-function sizeOf({ faults, deeds, clients, seconds }: Schedule): number {
-  return faults.length + deeds.length + clients.length + seconds / 10;
+function sizeOf({ faults, actions, clients, seconds }: Schedule): number {
+  return faults.length + actions.length + clients.length + seconds / 10;
 }

@@ -51,6 +51,6 @@ export function fullHouse({ clients, each, seconds, faults = [] }: FullHouseOpti
     },
     clients: [1, 2],
     faults: faults.map((fault, at) => ({ id: at + 1, server: 'in-control', ...fault })),
-    deeds: [],
+    actions: [],
   };
 }

@@ -1,12 +1,12 @@
 import type { Fail } from '../checks/violation.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
-import type { Atlas } from '../faults/atlas.ts';
+import type { FaultTracker } from '../faults/fault-tracker.ts';
 import type { Plan } from './plan.ts';
 import type { Product } from './product.ts';
 
 /** Dependencies of {@link Liveness}. */
 export interface LivenessParts {
-  readonly atlas: Atlas;
+  readonly tracker: FaultTracker;
   readonly plan: Plan;
   readonly servers: readonly ClusterServer[];
   readonly products: () => readonly Product[];
@@ -43,8 +43,8 @@ export class Liveness {
   }
 
   #lookAt(core: readonly ClusterServer[]): void {
-    const { atlas, plan, nowMs, fail } = this.#parts;
-    const healthyMs = atlas.healthySinceMs(core);
+    const { tracker, plan, nowMs, fail } = this.#parts;
+    const healthyMs = tracker.healthySinceMs(core);
     if (this.#hasControl(core)) {
       this.#lost.delete(names(core));
       if (healthyMs !== undefined) this.#lookAtClients(core, healthyMs);
@@ -77,7 +77,7 @@ export class Liveness {
   }
 
   #lookAtClients(core: readonly ClusterServer[], coreHealthyMs: number): void {
-    const { atlas, products, plan, nowMs, fail } = this.#parts;
+    const { tracker, products, plan, nowMs, fail } = this.#parts;
     const control = core.find(({ state }) => state === 'in-control');
     // The requests of a client that reaches only these servers may be relayed through a disturbed one.
     if (control === undefined) return;
@@ -87,7 +87,7 @@ export class Liveness {
       clientWayMsMax;
     for (const product of products()) {
       // One of them is enough, because a stand-by relays.
-      const quietMs = Math.min(...core.map(({ name }) => atlas.quietSinceMs([product.name, name]) ?? Infinity));
+      const quietMs = Math.min(...core.map(({ name }) => tracker.quietSinceMs([product.name, name]) ?? Infinity));
       for (const { sinceMs, waitMs } of product.pending.values()) {
         const fromMs = Math.max(sinceMs + waitMs, quietMs, coreHealthyMs);
         if (nowMs() - fromMs > boundMs)

@@ -6,10 +6,10 @@ import type { Fail } from '../checks/violation.ts';
 import { vendor } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import { inControl } from '../faults/fault.ts';
-import type { DeedKind } from '../faults/fault-kinds.ts';
-import type { Deeds } from './deeds.ts';
+import type { ActionKind } from '../faults/fault-kinds.ts';
+import type { OperatorActions } from './operator-actions.ts';
 import { noPolicy } from './policies.ts';
-import type { ScheduledDeed } from './schedule.ts';
+import type { ScheduledAction } from './schedule.ts';
 import { sleep } from './sleep.ts';
 
 /** Dependencies of an {@link Operator}. */
@@ -17,11 +17,11 @@ export interface OperatorParts {
   readonly world: VirtualWorld;
   readonly network: MemoryNetwork;
   readonly seed: number;
-  readonly scheduled: readonly ScheduledDeed[];
+  readonly scheduled: readonly ScheduledAction[];
   readonly servers: readonly ClusterServer[];
   readonly note: (who: string, what: string) => void;
   readonly fail: Fail;
-  readonly deeds: Deeds;
+  readonly actions: OperatorActions;
   /** Called with each request and its outcome: `done`, or an error code. */
   readonly answered: (request: AdminRequest, outcome: string) => void;
 }
@@ -39,24 +39,24 @@ const mendEveryMs = 1_000;
 /** An administrator who carries out the actions of the schedule. */
 export class Operator {
   /** How often each kind of action succeeded. */
-  readonly counts = new Map<DeedKind, number>();
+  readonly counts = new Map<ActionKind, number>();
   readonly #parts: OperatorParts;
-  readonly #deeds: Deeds;
+  readonly #actions: OperatorActions;
   readonly #runtime: VirtualRuntime;
   #isWorking = true;
   #underWay = 0;
 
   constructor(parts: OperatorParts) {
     this.#parts = parts;
-    this.#deeds = parts.deeds;
+    this.#actions = parts.actions;
     this.#runtime = parts.world.runtime(host);
   }
 
   start(): void {
     const { world, scheduled } = this.#parts;
-    for (const deed of scheduled)
-      world.schedule(deed.atMs - world.nowMs, () => {
-        if (this.#isWorking) void this.#do(deed);
+    for (const action of scheduled)
+      world.schedule(action.atMs - world.nowMs, () => {
+        if (this.#isWorking) void this.#do(action);
       });
   }
 
@@ -100,20 +100,20 @@ export class Operator {
     return this.#underWay === 0;
   }
 
-  async #do(deed: ScheduledDeed): Promise<void> {
+  async #do(action: ScheduledAction): Promise<void> {
     this.#underWay++;
-    const question = await this.#questionOf(deed);
+    const question = await this.#questionOf(action);
     if (question !== undefined && (await this.#ask(question)))
-      this.counts.set(deed.kind, (this.counts.get(deed.kind) ?? 0) + 1);
+      this.counts.set(action.kind, (this.counts.get(action.kind) ?? 0) + 1);
     this.#underWay--;
   }
 
-  async #questionOf({ id, kind, server: drawn }: ScheduledDeed): Promise<Question | undefined> {
+  async #questionOf({ id, kind, server: drawn }: ScheduledAction): Promise<Question | undefined> {
     const { servers, seed } = this.#parts;
     const random = seededRandom(seed).fork(`deed/${id}`);
     const named = drawn === 'in-control' ? inControl(servers) : servers.find(({ rank }) => rank === drawn);
     const server = named ?? random.pick(servers);
-    const request = await this.#deeds.requestOf(kind, { id, server, random });
+    const request = await this.#actions.requestOf(kind, { id, server, random });
     if (request === undefined) return undefined;
     const asked = random.pick(servers);
     const brief =

@@ -3,7 +3,7 @@ import { licenseFeatureSchema } from '@lic/core';
 import type { SeededRandom } from '@lic/testkit';
 import * as z from 'zod';
 import type { Feature } from '../cluster/cluster-license.ts';
-import { type DeedKind, type FaultKind, usualDeeds, usualFaults } from '../faults/fault-kinds.ts';
+import { type ActionKind, type FaultKind, usualActions, usualFaults } from '../faults/fault-kinds.ts';
 import { drawCovering } from './covering.ts';
 import { saidKinds } from './identities.ts';
 import { drawNamed, drawTerms } from './terms.ts';
@@ -66,8 +66,8 @@ export interface Habits {
   readonly faultEvery: RangeMs;
   /** How long a temporary fault lasts. */
   readonly faultLasts: RangeMs;
-  readonly deeds: readonly DeedKind[];
-  readonly deedEvery: RangeMs;
+  readonly actions: readonly ActionKind[];
+  readonly actionEvery: RangeMs;
 }
 
 /** Share of the seeds whose license has one server. */
@@ -139,12 +139,12 @@ export function drawHabits(random: SeededRandom): Habits {
     faults: usualFaults.filter(() => random.chance(share)),
     faultEvery: { minMs: 50, maxMs: random.pick([1_000, 3_000, 8_000]) },
     faultLasts: { minMs: 10, maxMs: random.pick([500, 3_000, 8_000]) },
-    deeds: [
-      ...usualDeeds.filter(() => random.chance(0.4)),
+    actions: [
+      ...usualActions.filter(() => random.chance(0.4)),
       ...(random.fork('policy').chance(0.5) ? (['policy', 'policy'] as const) : []),
       ...(random.fork('ask').chance(0.3) ? (['ask'] as const) : []),
     ],
-    deedEvery: { minMs: 0, maxMs: random.pick([3_000, 6_000, 12_000]) },
+    actionEvery: { minMs: 0, maxMs: random.pick([3_000, 6_000, 12_000]) },
   };
 }
 

@@ -53,7 +53,7 @@ export class RunChecks {
 
   constructor(parts: RunChecksParts) {
     const { schedule, nowMs, trace, coverage, copiesOf, onProposed } = parts;
-    const { plan, deeds } = schedule;
+    const { plan, actions } = schedule;
     const { fail } = this;
     this.#coverage = coverage;
     this.#trace = trace;
@@ -97,7 +97,7 @@ export class RunChecks {
       fail,
       calmSinceMs: parts.calmSinceMs,
       control: () => this.consensus.control,
-      isSteady: plan.failback === 'sticky' && deeds.length === 0,
+      isSteady: plan.failback === 'sticky' && actions.length === 0,
       backMsMax: electionTimeouts * plan.timing.electionTimeoutMaxMs + clientWayMsMax,
     });
   }

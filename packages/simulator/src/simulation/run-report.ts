@@ -1,5 +1,5 @@
 import type { Violation } from '../checks/violation.ts';
-import type { DeedKind, FaultKind } from '../faults/fault-kinds.ts';
+import type { ActionKind, FaultKind } from '../faults/fault-kinds.ts';
 import type { HistoryRecord } from '../history/history-record.ts';
 import type { RarePath } from '../rare-paths/rare-paths.ts';
 import type { Schedule } from './schedule.ts';
@@ -14,7 +14,7 @@ export interface RunReport {
   readonly events: number;
   readonly virtualMs: number;
   readonly faults: ReadonlyMap<FaultKind, number>;
-  readonly deeds: ReadonlyMap<DeedKind, number>;
+  readonly actions: ReadonlyMap<ActionKind, number>;
   readonly rarePaths: ReadonlyMap<RarePath, number>;
   /** The numbers of log entries, of terms with a server in control, and of grants. */
   readonly entries: number;

@@ -12,7 +12,7 @@ describe('a schedule', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const [short, long] = [drawSchedule(seed, 10), drawSchedule(seed, 30)];
       expect(long.faults.slice(0, short.faults.length)).toEqual(short.faults);
-      expect(long.deeds.slice(0, short.deeds.length)).toEqual(short.deeds);
+      expect(long.actions.slice(0, short.actions.length)).toEqual(short.actions);
     }
   });
 

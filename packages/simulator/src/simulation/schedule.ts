@@ -1,6 +1,6 @@
 import { type SeededRandom, seededRandom } from '@lic/testkit';
 import * as z from 'zod';
-import { deedKinds, faultKinds } from '../faults/fault-kinds.ts';
+import { actionKinds, faultKinds } from '../faults/fault-kinds.ts';
 import { draw, drawHabits, drawPlan, type Plan, planSchema, type RangeMs } from './plan.ts';
 
 const scheduledSchema = z.strictObject({
@@ -17,12 +17,12 @@ const faultSchema = scheduledSchema.extend({
   lastsMs: z.number().min(0),
 });
 
-const deedSchema = scheduledSchema.extend({ kind: z.enum(deedKinds) });
+const actionSchema = scheduledSchema.extend({ kind: z.enum(actionKinds) });
 
 export type ScheduledFault = z.infer<typeof faultSchema>;
 
 /** A scheduled action of the operator. */
-export type ScheduledDeed = z.infer<typeof deedSchema>;
+export type ScheduledAction = z.infer<typeof actionSchema>;
 
 /** All that a run does. What is not in it (latencies, what clients ask for) is drawn from the seed. */
 const scheduleSchema = z.strictObject({
@@ -33,7 +33,7 @@ const scheduleSchema = z.strictObject({
   /** Numbers of the clients that work, from 1. */
   clients: z.array(z.int().min(1)),
   faults: z.array(faultSchema),
-  deeds: z.array(deedSchema),
+  actions: z.array(actionSchema),
 });
 
 export type Schedule = z.infer<typeof scheduleSchema>;
@@ -72,9 +72,9 @@ export function drawSchedule(seed: number, seconds: number): Schedule {
       ? { returnMsOfClient: Math.ceil(forReturn.between(600, 2_000) / habits.clients) }
       : {}),
   };
-  const { faults, faultEvery, faultLasts, deeds, deedEvery } = habits;
+  const { faults, faultEvery, faultLasts, actions, actionEvery } = habits;
   const forFaults = random.fork('faults');
-  const forDeeds = random.fork('deeds');
+  const forActions = random.fork('deeds');
   return {
     seed,
     seconds,
@@ -90,14 +90,16 @@ export function drawSchedule(seed: number, seconds: number): Schedule {
         lastsMs: Math.round(forFaults.chance(0.2) ? forFaults.float() * 20 : draw(forFaults, faultLasts)),
       }),
     ),
-    deeds: [
+    actions: [
       ...drawExchange(random.fork('exchange'), plan.servers, seconds),
-      ...timesUntil(seconds, deeds.length === 0 ? undefined : deedEvery, random.fork('deed times')).map((atMs, at) => ({
-        id: at + 1,
-        atMs,
-        kind: forDeeds.pick(deeds),
-        server: drawServer(forDeeds, plan.servers),
-      })),
+      ...timesUntil(seconds, actions.length === 0 ? undefined : actionEvery, random.fork('deed times')).map(
+        (atMs, at) => ({
+          id: at + 1,
+          atMs,
+          kind: forActions.pick(actions),
+          server: drawServer(forActions, plan.servers),
+        }),
+      ),
     ],
   };
 }
@@ -123,7 +125,7 @@ function withBounds(plan: Plan, clients: number): Plan {
 }
 
 /** In some runs one machine is exchanged for another. */
-function drawExchange(random: SeededRandom, servers: number, seconds: number): ScheduledDeed[] {
+function drawExchange(random: SeededRandom, servers: number, seconds: number): ScheduledAction[] {
   const atMs = Math.round(random.float() * exchangeMsMax);
   if (servers < 3 || !random.chance(exchangeShare) || atMs > seconds * 1_000) return [];
   return [{ id: exchangeId, atMs, kind: 'exchange', server: random.between(1, servers) }];

@@ -3,18 +3,18 @@ import { errorMessage, type StateMachine } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
 import { type Feature, nameServers, signFor } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
-import { Atlas } from '../faults/atlas.ts';
 import { copiesOf } from '../faults/copies.ts';
+import { FaultTracker } from '../faults/fault-tracker.ts';
 import { Faults } from '../faults/faults.ts';
 import { LogPaths } from '../rare-paths/log-paths.ts';
 import { operatorPaths } from '../rare-paths/operator-paths.ts';
 import { Coverage } from '../rare-paths/rare-paths.ts';
 import { ServerPaths } from '../rare-paths/server-paths.ts';
 import { askable, owned } from './covering.ts';
-import { Deeds } from './deeds.ts';
 import { addressOf } from './identities.ts';
 import { Liveness } from './liveness.ts';
 import { Operator } from './operator.ts';
+import { OperatorActions } from './operator-actions.ts';
 import { Population } from './population.ts';
 import type { Product } from './product.ts';
 import { recover } from './recovery.ts';
@@ -43,7 +43,7 @@ export class Simulation {
   readonly #servers: ClusterServer[] = [];
   readonly #population: Population;
   readonly #checks: RunChecks;
-  readonly #atlas: Atlas;
+  readonly #tracker: FaultTracker;
   readonly #faults: Faults;
   readonly #operator: Operator;
   readonly #successors: Successors;
@@ -58,7 +58,7 @@ export class Simulation {
   #isRecovering = false;
 
   constructor(schedule: Schedule, { onHistory }: SimulationOptions = {}) {
-    const { seed, plan, faults, deeds } = schedule;
+    const { seed, plan, faults, actions } = schedule;
     this.#schedule = schedule;
     this.#onHistory = onHistory;
     this.#features = plan.features;
@@ -86,7 +86,7 @@ export class Simulation {
       trace,
       coverage,
       copiesOf: (index, command) => copiesOf(servers, (server) => this.#faults.lostDisk(server), { index, command }),
-      calmSinceMs: (hosts) => this.#atlas.calmSinceMs(hosts),
+      calmSinceMs: (hosts) => this.#tracker.calmSinceMs(hosts),
       onProposed: (bytes) => {
         const command = decodeCommand(bytes);
         this.#logPaths.proposed(command);
@@ -96,7 +96,7 @@ export class Simulation {
     });
     this.#checks = checks;
     const { fail, log } = checks;
-    this.#atlas = new Atlas({ nowMs, servers, inquiryMs: plan.raft.witnessWaitMs ?? 0 });
+    this.#tracker = new FaultTracker({ nowMs, servers, inquiryMs: plan.raft.witnessWaitMs ?? 0 });
     const products = (): readonly Product[] => this.#population.products;
     const boot = (server: ClusterServer): void => this.#boot(server);
     const tools = {
@@ -105,7 +105,7 @@ export class Simulation {
       plan,
       servers,
       products,
-      atlas: this.#atlas,
+      tracker: this.#tracker,
       note,
       fail,
       nowMs,
@@ -124,9 +124,9 @@ export class Simulation {
     this.#operator = new Operator({
       ...tools,
       seed,
-      scheduled: deeds,
+      scheduled: actions,
       answered: (request, outcome) => operatorPaths(coverage, request, outcome),
-      deeds: new Deeds({
+      actions: new OperatorActions({
         servers,
         standing,
         abandoned: () => standing().filter((id) => !checks.beliefs.isHeld(id)),
@@ -149,7 +149,7 @@ export class Simulation {
     this.#liveness = new Liveness(tools);
     this.#serverPaths = new ServerPaths({
       coverage,
-      atlas: this.#atlas,
+      tracker: this.#tracker,
       servers,
       nowMs,
       marginMs: plan.settings.marginMs,
@@ -187,7 +187,7 @@ export class Simulation {
       events: this.#world.events,
       virtualMs: this.#world.nowMs,
       faults: this.#faults.counts,
-      deeds: this.#operator.counts,
+      actions: this.#operator.counts,
       rarePaths: this.#coverage.counts,
       entries: this.#checks.log.newestIndex,
       terms: this.#checks.consensus.terms,
@@ -209,7 +209,7 @@ export class Simulation {
       note: (who: string, what: string) => this.#trace.add(who, what),
       serverPaths: this.#serverPaths,
       consensus: this.#checks.consensus,
-      atlas: this.#atlas,
+      tracker: this.#tracker,
       leapAccepted: () => this.#checks.log.leapAccepted(),
     };
     for (const named of all) {
@@ -228,7 +228,7 @@ export class Simulation {
     const died = (error: unknown): void => {
       const what = `could not start: ${errorMessage(error)}`;
       // A service manager restarts it until its disk allows a start.
-      if (this.#atlas.quietSinceMs([server.name]) === undefined) {
+      if (this.#tracker.quietSinceMs([server.name]) === undefined) {
         this.#trace.add(server.name, what);
         server.kill();
         this.#world.schedule(restartMs, () => {
@@ -286,7 +286,7 @@ export class Simulation {
   }
 
   #look(): void {
-    this.#atlas.look();
+    this.#tracker.look();
     if (!this.#isRecovering) this.#liveness.look();
     this.#population.look();
     this.#world.schedule(lookMs, () => this.#look());

@@ -2,14 +2,14 @@ import type { License } from '@lic/core';
 import type { SeededRandom, VirtualWorld } from '@lic/testkit';
 import { type KeyPair, keyPair } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
-import type { Atlas } from '../faults/atlas.ts';
+import type { FaultTracker } from '../faults/fault-tracker.ts';
 
 /** Dependencies of {@link Successors}. */
 export interface SuccessorsParts {
   readonly world: VirtualWorld;
   readonly random: SeededRandom;
   readonly servers: readonly ClusterServer[];
-  readonly atlas: Atlas;
+  readonly tracker: FaultTracker;
   readonly note: (who: string, what: string) => void;
   readonly boot: (server: ClusterServer) => void;
   /** The disk of a server is gone with its machine. */
@@ -38,9 +38,9 @@ export class Successors {
 
   /** The identity key of a replacement for this server. Undefined if its disk must not be lost now. */
   async of(server: ClusterServer): Promise<string | undefined> {
-    const { atlas } = this.#parts;
-    if (!atlas.mayTakeMemory(server)) return undefined;
-    atlas.isReserved = true;
+    const { tracker } = this.#parts;
+    if (!tracker.mayTakeMemory(server)) return undefined;
+    tracker.isReserved = true;
     const identity = await keyPair(firstKey + this.#made++);
     this.#identities.set(identity.publicKey, identity);
     this.#identities.set(server.key, server.named.identity);
@@ -60,11 +60,11 @@ export class Successors {
   }
 
   #exchange(server: ClusterServer, identity: KeyPair, text: string): void {
-    const { atlas, note, boot, loseDisk } = this.#parts;
+    const { tracker, note, boot, loseDisk } = this.#parts;
     if (server.key === identity.publicKey) return;
     if (!this.#licensed.has(identity.publicKey)) {
       // A license that names the old machine was loaded since: it stays.
-      atlas.isReserved = false;
+      tracker.isReserved = false;
       return;
     }
     note(server.name, 'is exchanged for another machine');
@@ -72,8 +72,8 @@ export class Successors {
     loseDisk(server);
     server.exchange(identity);
     server.licenseFile = text;
-    atlas.withoutMemory.set(server, 'exchanged');
-    atlas.isReserved = false;
+    tracker.withoutMemory.set(server, 'exchanged');
+    tracker.isReserved = false;
     boot(server);
   }
 }

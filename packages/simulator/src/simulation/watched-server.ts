@@ -5,7 +5,7 @@ import { watchForDamage } from '../checks/store-checks.ts';
 import type { Fail } from '../checks/violation.ts';
 import type { NamedServer } from '../cluster/cluster-license.ts';
 import { ClusterServer } from '../cluster/cluster-server.ts';
-import type { Atlas } from '../faults/atlas.ts';
+import type { FaultTracker } from '../faults/fault-tracker.ts';
 import type { ServerPaths } from '../rare-paths/server-paths.ts';
 import { draw, type Plan } from './plan.ts';
 
@@ -18,7 +18,7 @@ export interface WatchedServerParts {
   readonly note: (who: string, what: string) => void;
   readonly serverPaths: ServerPaths;
   readonly consensus: ConsensusChecks;
-  readonly atlas: Atlas;
+  readonly tracker: FaultTracker;
   /** A server was told to accept a leap of its clock. */
   readonly leapAccepted: () => void;
 }
@@ -28,7 +28,7 @@ const clockOffsetMsMax = 20_000;
 
 /** Creates a server, not started, with checks around its store, its consensus and its log. */
 export function watchedServer(named: NamedServer, license: string, parts: WatchedServerParts): ClusterServer {
-  const { world, network, plan, fail, note, serverPaths, consensus, atlas } = parts;
+  const { world, network, plan, fail, note, serverPaths, consensus, tracker } = parts;
   const { timing, settings, raft, failback, failbackAfterMs, sync, isNew, costs, returnMsOfClient } = plan;
   const random = world.random.fork(`pace of ${named.name}`);
   const server = new ClusterServer(named, license, {
@@ -51,9 +51,9 @@ export function watchedServer(named: NamedServer, license: string, parts: Watche
         server: booted.name,
         key: booted.key,
         isAlive: () => runtime.isAlive && booted.isUp,
-        mayBeLearner: () => atlas.withoutMemory.has(booted),
+        mayBeLearner: () => tracker.withoutMemory.has(booted),
         isPaused: () => runtime.isPaused,
-        isRolledBack: () => atlas.withoutMemory.get(booted) === 'diskRolledBack',
+        isRolledBack: () => tracker.withoutMemory.get(booted) === 'diskRolledBack',
       });
     },
   });

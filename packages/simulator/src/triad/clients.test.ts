@@ -57,9 +57,9 @@ const message: fc.Arbitrary<Record<string, unknown>> = fc.oneof(
   }),
 );
 const step = fc.oneof(
-  { weight: 20, arbitrary: fc.record({ deed: fc.constant('send' as const), link: fc.nat(2), message }) },
-  { weight: 2, arbitrary: fc.record({ deed: fc.constantFrom('close' as const, 'abort' as const), link: fc.nat(2) }) },
-  { weight: 2, arbitrary: fc.record({ deed: fc.constant('wait' as const), ms: fc.constantFrom(5, 200, 4_000) }) },
+  { weight: 20, arbitrary: fc.record({ action: fc.constant('send' as const), link: fc.nat(2), message }) },
+  { weight: 2, arbitrary: fc.record({ action: fc.constantFrom('close' as const, 'abort' as const), link: fc.nat(2) }) },
+  { weight: 2, arbitrary: fc.record({ action: fc.constant('wait' as const), ms: fc.constantFrom(5, 200, 4_000) }) },
 );
 
 describe('random messages of clients', () => {
@@ -76,17 +76,17 @@ describe('random messages of clients', () => {
         for (const _ of [0, 1, 2]) links.push(await cluster.link(control));
         const asked = new Map<ScriptedLink, number[]>(links.map((link) => [link, []]));
         for (const each of steps) {
-          if (each.deed === 'wait') {
+          if (each.action === 'wait') {
             await cluster.run(each.ms);
             // A witness that says nothing for a hold would be reclaimed, and rightly so.
             witness.beat();
           } else {
             const link = links[each.link] as ScriptedLink;
-            if (each.deed === 'send') {
+            if (each.action === 'send') {
               const id = each.message.t === 'heartbeat' ? undefined : link.nextId();
               link.send({ ...each.message, id } as unknown as ClientMessage);
               if (id !== undefined) asked.get(link)?.push(id);
-            } else if (each.deed === 'close') link.close();
+            } else if (each.action === 'close') link.close();
             else link.abort();
           }
           for (const pool of ledger.pools()) expect(pool.inUse).toBeLessThanOrEqual(Number(pool.count));

@@ -40,7 +40,7 @@ it('all invariants hold with that much drift, under other faults too', { timeout
   const settings = { leaseMs: 2_000, drift: driftDefault, marginMs: 50, allowShortLeases: true, borrowMarginMs: 1_000 };
   const faults = ['drift', 'drift', 'cutClient', 'clientPause', 'isolate', 'crash'] as const;
   for (let seed = 1; seed <= seeds; seed++) {
-    const schedule = focusedSchedule(seed, 10, { faults, deeds: [], plan: { settings, travellers: 0 } });
+    const schedule = focusedSchedule(seed, 10, { faults, actions: [], plan: { settings, travellers: 0 } });
     expect((await runSchedule(schedule)).violation, `seed ${seed}`).toBeUndefined();
   }
 });

@@ -8,7 +8,7 @@ import { controlCases } from './control-cases.ts';
 import { durabilityCases } from './durability-cases.ts';
 import { errorCases } from './error-cases.ts';
 import { handoverCases } from './handover-cases.ts';
-import { lifeCases } from './life-cases.ts';
+import { lifecycleCases } from './lifecycle-cases.ts';
 import { logCases } from './log-cases.ts';
 import { memberCases } from './member-cases.ts';
 import { consensusProbes } from './probes.ts';
@@ -54,7 +54,7 @@ export function testConsensus(runner: SuiteRunner, { name, capabilities, makeWor
     errorCases(context);
     handoverCases(context);
     memberCases(context);
-    lifeCases(context);
+    lifecycleCases(context);
     if (capabilities.isShared) sharedCases(context);
   });
 }

@@ -2,7 +2,7 @@ import { manifestCases } from '../suite/manifest.ts';
 import { casesOn } from '../suite/promise.ts';
 import type { SuiteRunner } from '../suite/suite-runner.ts';
 import { crashCases, damageCases, faultCases, salvageCrashCases } from './fault-cases.ts';
-import { lifeCases } from './life-cases.ts';
+import { lifecycleCases } from './lifecycle-cases.ts';
 import { logCases } from './log-cases.ts';
 import type { LogStoreSubject, LogStoreSuiteOptions, WithSubject } from './log-store-subject.ts';
 import { logStoreProbes } from './probes.ts';
@@ -23,7 +23,7 @@ export function testLogStore(runner: SuiteRunner, { name, capabilities, makeSubj
     manifestCases(cases, capabilities, logStoreProbes(withSubject));
     logCases(cases, withSubject);
     snapshotCases(cases, withSubject);
-    lifeCases(cases, withSubject);
+    lifecycleCases(cases, withSubject);
     if (capabilities.crash) crashCases(cases, withSubject);
     if (capabilities.faults) faultCases(cases, withSubject);
     if (capabilities.damage) damageCases(cases, withSubject);

@@ -8,7 +8,7 @@ import {
   type TransportContext,
 } from '@lic/interfaces';
 import type { TransportLimits } from '../transport-suite/transport-world.ts';
-import { Door } from './door.ts';
+import { AcceptQueue } from './accept-queue.ts';
 import { deliver, MemoryConnection, type TransportCosts, workLeftMs } from './memory-connection.ts';
 import {
   breakLink,
@@ -122,7 +122,7 @@ async function listen(
     if (costs.acceptMs > 0) listenOptions.onConnection(connection);
     else deliver(context.runtime, () => listenOptions.onConnection(connection));
   };
-  const door = new Door({
+  const acceptQueue = new AcceptQueue({
     runtime: context.runtime,
     acceptMs: costs.acceptMs,
     isPeer: ({ hosts: [dialer] }) => [...core.listeners.values()].some((other) => other.host === dialer),
@@ -133,7 +133,7 @@ async function listen(
     accept(link) {
       // The kernel accepts connections even for a paused process. A handshake needs the process itself.
       if (costs.acceptMs === 0) accept(link);
-      else door.add(link);
+      else acceptQueue.add(link);
     },
   };
   core.listeners.set(bound, listener);

@@ -7,7 +7,7 @@ const client = 'packages/client/src';
 /** Laptops that borrow, and little else. */
 const travelling: Focus = {
   faults: [],
-  deeds: [],
+  actions: [],
   plan: {
     travellers: 4,
     features: [

@@ -8,7 +8,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     name: 'two-servers-exchanged',
     what: 'A reload may exchange the identities of two servers at once.',
     breaks: ['I1'],
-    focus: { faults: [], deeds: ['reload'] },
+    focus: { faults: [], actions: ['reload'] },
     patches: [
       {
         file: 'packages/core/src/license/server-changes.ts',
@@ -21,7 +21,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     name: 'resume-takes-a-seat',
     what: 'A resume takes another seat.',
     breaks: ['I2', 'rules'],
-    focus: { faults: ['crash', 'reset'], deeds: [] },
+    focus: { faults: ['crash', 'reset'], actions: [] },
     patches: [
       {
         file: `${ledger}/resume-command.ts`,
@@ -34,7 +34,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     name: 'epoch-not-raised',
     what: 'A resume does not raise the epoch.',
     breaks: ['rules'],
-    focus: { faults: ['crash', 'reset'], deeds: [] },
+    focus: { faults: ['crash', 'reset'], actions: [] },
     patches: [{ file: `${ledger}/resume-command.ts`, find: '  session.epoch++;', replace: '' }],
   },
   {
@@ -44,7 +44,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     focus: {
       faults: ['lateFrames', 'slowLink', 'oneWay', 'halfOpen', 'crash', 'reset', 'pause'],
       everyMs: 400,
-      deeds: [],
+      actions: [],
       lastsMs: [300, 2_000],
     },
     patches: [
@@ -62,7 +62,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     focus: {
       faults: ['reset', 'crash', 'halfOpen', 'oneWay', 'cutClient'],
       everyMs: 250,
-      deeds: [],
+      actions: [],
       plan: { think: { minMs: 0, maxMs: 200 }, latency: { minMs: 1, maxMs: 60 } },
     },
     patches: [
@@ -80,7 +80,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     focus: {
       faults: ['cutClient', 'reset'],
       everyMs: 200,
-      deeds: [],
+      actions: [],
       lastsMs: [1_200, 3_000],
       plan: {
         features: [
@@ -106,7 +106,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     name: 'snapshot-loses-sessions',
     what: 'A server that was filled by a snapshot does not find its sessions.',
     breaks: ['I4', 'I5', 'I9', 'rules'],
-    focus: { faults: ['crash', 'diskLost'], deeds: [], raft: { snapshotEntries: 5, keepEntries: 0 } },
+    focus: { faults: ['crash', 'diskLost'], actions: [], raft: { snapshotEntries: 5, keepEntries: 0 } },
     patches: [
       {
         file: `${ledger}/snapshot-reader.ts`,
@@ -122,7 +122,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     focus: {
       faults: ['crash', 'reset', 'diskLost'],
       everyMs: 400,
-      deeds: [],
+      actions: [],
       raft: { snapshotEntries: 5, keepEntries: 0 },
     },
     patches: [
@@ -133,7 +133,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     name: 'revoke-frees-at-once',
     what: "A revoked grant's seats are free at once, while its client works on.",
     breaks: ['I3', 'rules'],
-    focus: { faults: [], deeds: ['revoke'] },
+    focus: { faults: [], actions: ['revoke'] },
     patches: [
       {
         file: `${ledger}/upkeep-commands.ts`,
@@ -146,7 +146,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     name: 'time-runs-back',
     what: 'License time follows a clock that is set back.',
     breaks: ['I7', 'rules'],
-    focus: { faults: ['clockStep', 'crash'], deeds: ['transfer'] },
+    focus: { faults: ['clockStep', 'crash'], actions: ['transfer'] },
     patches: [
       {
         file: `${ledger}/license-time.ts`,
@@ -167,7 +167,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     focus: {
       faults: ['cutClient'],
       everyMs: 900,
-      deeds: [],
+      actions: [],
       lastsMs: [1_500, 4_000],
       plan: { hold: { minMs: 3_000, maxMs: 20_000 } },
     },
@@ -183,7 +183,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     name: 'seat-oversold',
     what: 'A queue entry is served with one seat more than there is.',
     breaks: ['I2', 'I3', 'history', 'rules'],
-    focus: { faults: [], deeds: [], plan: { waitMsMax: 10_000 } },
+    focus: { faults: [], actions: [], plan: { waitMsMax: 10_000 } },
     patches: [
       {
         file: `${ledger}/queue.ts`,
@@ -201,7 +201,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     name: 'seat-withheld',
     what: 'The last free seat of a pool is denied.',
     breaks: ['history', 'bug', 'progress', 'rules'],
-    focus: { faults: [], deeds: [] },
+    focus: { faults: [], actions: [] },
     patches: [
       {
         file: `${ledger}/pool-seats.ts`,
@@ -214,7 +214,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     name: 'seat-leaks',
     what: 'A grant of several seats gives back only one.',
     breaks: ['I2', 'rules'],
-    focus: { faults: [], deeds: [] },
+    focus: { faults: [], actions: [] },
     patches: [{ file: `${ledger}/seats.ts`, find: '    pool.inUse -= count;\n', replace: '    pool.inUse -= 1;\n' }],
   },
 ];

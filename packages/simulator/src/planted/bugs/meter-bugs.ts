@@ -6,7 +6,7 @@ const ledger = 'packages/core/src/ledger';
 /** Products that use up a metered feature, and lose their servers now and then. */
 const metering: Focus = {
   faults: ['crash', 'isolate'],
-  deeds: ['reload'],
+  actions: ['reload'],
   plan: {
     features: [{ name: 'compare', version: '1.0', count: 3, leaseSeconds: 1 }],
     metered: [{ name: 'render', version: '1.0', count: 40, metered: 'month' }],

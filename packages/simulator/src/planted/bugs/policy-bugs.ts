@@ -27,7 +27,7 @@ export const policyBugs: readonly PlantedBug[] = [
     focus: {
       faults: ['crash', 'diskLost'],
       everyMs: 1_500,
-      deeds: ['policy'],
+      actions: ['policy'],
       plan: busy,
       raft: { snapshotEntries: 5, keepEntries: 0 },
     },
@@ -44,7 +44,7 @@ export const policyBugs: readonly PlantedBug[] = [
     name: 'exclude-ignored-in-queue',
     what: 'Who waits and is kept out by a new policy goes on waiting, and is served.',
     breaks: ['rules'],
-    focus: { faults: [], deeds: ['policy'], plan: busy },
+    focus: { faults: [], actions: ['policy'], plan: busy },
     patches: [
       {
         file: `${ledger}/policy-seats.ts`,
@@ -57,7 +57,7 @@ export const policyBugs: readonly PlantedBug[] = [
     name: 'reservation-ignored',
     what: 'Seats that are reserved go to whoever asks for them.',
     breaks: ['rules'],
-    focus: { faults: [], deeds: ['policy'], plan: busy },
+    focus: { faults: [], actions: ['policy'], plan: busy },
     patches: [
       {
         file: `${ledger}/policy-seats.ts`,
@@ -70,7 +70,7 @@ export const policyBugs: readonly PlantedBug[] = [
     name: 'waiting-not-counted',
     what: 'Queue places do not count for the limits of a policy, and are served beyond them.',
     breaks: ['rules'],
-    focus: { faults: [], deeds: ['policy'], plan: busy },
+    focus: { faults: [], actions: ['policy'], plan: busy },
     patches: [
       {
         file: `${ledger}/max-rules.ts`,
@@ -83,14 +83,14 @@ export const policyBugs: readonly PlantedBug[] = [
     name: 'priority-not-sorted',
     what: 'A new policy with other priorities leaves the queue in the order that it has.',
     breaks: ['rules', 'I9'],
-    focus: { faults: [], deeds: ['policy'], plan: busy },
+    focus: { faults: [], actions: ['policy'], plan: busy },
     patches: [{ file: `${ledger}/queues.ts`, find: '.sort(compareQueued)', replace: '' }],
   },
   {
     name: 'policy-widens',
     what: 'A limit of the overdraft is taken for seats that the policy gives.',
     breaks: ['rules'],
-    focus: { faults: [], deeds: ['policy'], plan: busy },
+    focus: { faults: [], actions: ['policy'], plan: busy },
     patches: [
       {
         file: `${ledger}/pool-terms.ts`,

@@ -8,7 +8,7 @@ export const replicationBugs: readonly PlantedBug[] = [
     name: 'ack-before-sync',
     what: 'A stand-by acknowledges entries that its disk may not have yet.',
     breaks: ['I4', 'bug'],
-    focus: { faults: ['crashInWrite', 'crash'], deeds: [] },
+    focus: { faults: ['crashInWrite', 'crash'], actions: [] },
     patches: [
       {
         file: `${core}/replication.ts`,
@@ -21,7 +21,7 @@ export const replicationBugs: readonly PlantedBug[] = [
     name: 'leader-counts-unsynced',
     what: 'A leader counts itself before its own sync.',
     breaks: ['I4', 'bug'],
-    focus: { faults: ['crash'], deeds: [] },
+    focus: { faults: ['crash'], actions: [] },
     patches: [
       {
         file: `${core}/replication.ts`,
@@ -34,7 +34,7 @@ export const replicationBugs: readonly PlantedBug[] = [
     name: 'old-term-commit',
     what: 'An entry of an older term is committed by counting (Raft paper, 5.4.2).',
     breaks: ['I4', 'bug'],
-    focus: { faults: ['crash', 'isolate', 'crashInWrite'], deeds: [] },
+    focus: { faults: ['crash', 'isolate', 'crashInWrite'], actions: [] },
     patches: [
       {
         file: `${core}/replication.ts`,
@@ -48,7 +48,7 @@ export const replicationBugs: readonly PlantedBug[] = [
     what: "A stand-by keeps entries that differ from its leader's.",
     // Entries that only one server applies also advance its license time.
     breaks: ['I4', 'I7', 'I9', 'bug'],
-    focus: { faults: ['isolate', 'pause'], deeds: [], lastsMs: [300, 2_500] },
+    focus: { faults: ['isolate', 'pause'], actions: [], lastsMs: [300, 2_500] },
     patches: [
       {
         file: `${core}/replication.ts`,
@@ -67,7 +67,7 @@ export const replicationBugs: readonly PlantedBug[] = [
       // next probe.
       faults: ['isolate'],
       everyMs: 2_500,
-      deeds: ['transfer'],
+      actions: ['transfer'],
       lastsMs: [1_500, 2_500],
       plan: { latency: { minMs: 1, maxMs: 15 }, think: { minMs: 0, maxMs: 100 } },
       raft: { appendEntriesMax: 1, appendsInFlightMax: 1 },
@@ -89,7 +89,7 @@ export const replicationBugs: readonly PlantedBug[] = [
     name: 'deposed-leader-heard',
     what: 'Entries of a leader whose term is over are taken.',
     breaks: ['I1', 'I4', 'bug'],
-    focus: { faults: ['isolate', 'pause'], deeds: [], lastsMs: [300, 2_500] },
+    focus: { faults: ['isolate', 'pause'], actions: [], lastsMs: [300, 2_500] },
     patches: [
       {
         file: `${core}/roles.ts`,
@@ -107,7 +107,7 @@ export const replicationBugs: readonly PlantedBug[] = [
     name: 'round-begun-before',
     what: 'A heartbeat is confirmed by a round that began before it was received.',
     breaks: ['I1', 'I3', 'bug'],
-    focus: { faults: ['isolate', 'pause'], deeds: [], lastsMs: [300, 2_500] },
+    focus: { faults: ['isolate', 'pause'], actions: [], lastsMs: [300, 2_500] },
     patches: [
       { file: `${core}/rounds.ts`, find: 'const round = state.round + 1;', replace: 'const round = state.round;' },
     ],
@@ -116,7 +116,7 @@ export const replicationBugs: readonly PlantedBug[] = [
     name: 'read-from-deposed',
     what: 'A server that has been deposed and does not know it confirms reads by its own word.',
     breaks: ['I1', 'I3', 'bug'],
-    focus: { faults: ['isolate', 'pause', 'island'], everyMs: 1_500, deeds: [], lastsMs: [500, 2_500] },
+    focus: { faults: ['isolate', 'pause', 'island'], everyMs: 1_500, actions: [], lastsMs: [500, 2_500] },
     patches: [
       {
         file: `${core}/rounds.ts`,

@@ -7,7 +7,7 @@ const sessions = 'packages/server-app/src/sessions';
 const returningSlowly: Focus = {
   faults: ['cutClient'],
   everyMs: 2_500,
-  deeds: [],
+  actions: [],
   lastsMs: [2_500, 4_500],
   plan: {
     settings: { leaseMs: 2_000, drift: 0.01, marginMs: 50, allowShortLeases: true, borrowMarginMs: 1_000 },
@@ -26,7 +26,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     focus: {
       faults: ['island'],
       everyMs: 4_000,
-      deeds: [],
+      actions: [],
       plan: {
         features: [
           { name: 'compare', version: '1.0', count: 4, leaseSeconds: 1 },
@@ -49,7 +49,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     focus: {
       faults: ['clientPause'],
       everyMs: 400,
-      deeds: [],
+      actions: [],
       plan: {
         timing: { roundMs: 50, electionTimeoutMinMs: 250, electionTimeoutMaxMs: 500 },
         hold: { minMs: 3_000, maxMs: 20_000 },
@@ -66,7 +66,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     focus: {
       faults: ['crash', 'isolate'],
       everyMs: 2_500,
-      deeds: ['transfer'],
+      actions: ['transfer'],
       plan: { hold: { minMs: 3_000, maxMs: 20_000 } },
     },
     patches: [
@@ -81,7 +81,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     name: 'heard-not-noted',
     what: "A session's silence is counted from its beginning, whatever was heard of it since.",
     breaks: ['I3'],
-    focus: { faults: [], deeds: [], plan: { hold: { minMs: 3_000, maxMs: 20_000 } } },
+    focus: { faults: [], actions: [], plan: { hold: { minMs: 3_000, maxMs: 20_000 } } },
     patches: [
       { file: `${sessions}/hold-timers.ts`, find: '    else watch.heardMs = this.#parts.clock.now();\n', replace: '' },
     ],
@@ -106,7 +106,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     focus: {
       faults: ['cutClient'],
       everyMs: 500,
-      deeds: ['revoke'],
+      actions: ['revoke'],
       lastsMs: [500, 3_000],
       plan: { hold: { minMs: 3_000, maxMs: 20_000 } },
     },
@@ -122,7 +122,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     name: 'checkin-answered-early',
     what: 'A checkin is answered before it is committed.',
     breaks: ['I4', 'history'],
-    focus: { faults: [], deeds: [] },
+    focus: { faults: [], actions: [] },
     patches: [
       {
         file: `${sessions}/session-service.ts`,
@@ -136,7 +136,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     name: 'queue-to-unbound',
     what: 'A freed seat is handed to a session in the queue that is bound nowhere.',
     breaks: ['queue'],
-    focus: { faults: ['crash', 'isolate', 'cutClient'], deeds: [], plan: { waitMsMax: 10_000 } },
+    focus: { faults: ['crash', 'isolate', 'cutClient'], actions: [], plan: { waitMsMax: 10_000 } },
     patches: [
       {
         file: `${sessions}/seat-assigner.ts`,
@@ -162,7 +162,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     focus: {
       faults: ['crash', 'clientPause', 'cutClient'],
       everyMs: 500,
-      deeds: ['transfer'],
+      actions: ['transfer'],
       plan: {
         waitMsMax: 10_000,
         grantsPerClient: 3,
@@ -178,7 +178,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     name: 'time-leaps',
     what: 'License time follows a leap of all clocks at once.',
     breaks: ['I7'],
-    focus: { faults: ['clockLeap'], everyMs: 3_000, deeds: [] },
+    focus: { faults: ['clockLeap'], everyMs: 3_000, actions: [] },
     patches: [
       {
         file: 'packages/server-app/src/clock/license-time.ts',
@@ -194,7 +194,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     focus: {
       faults: ['cutClient'],
       everyMs: 600,
-      deeds: [],
+      actions: [],
       lastsMs: [1_200, 2_500],
       plan: {
         features: [

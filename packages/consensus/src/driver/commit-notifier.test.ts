@@ -2,7 +2,7 @@ import type { LogEntry } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { beforeEach, expect, it } from 'vitest';
 import type { Append } from '../core/messages.ts';
-import { CommitNews } from './commit-news.ts';
+import { CommitNotifier } from './commit-notifier.ts';
 
 const entry: LogEntry = { index: 8, term: 1, kind: 'command', data: new Uint8Array(1) };
 
@@ -18,36 +18,36 @@ const append = (commit: number, entries: readonly LogEntry[] = []): Append => ({
 
 const world = createVirtualWorld({ seed: 1 });
 let sent: string[];
-let news: CommitNews;
+let notifier: CommitNotifier;
 beforeEach(() => {
   sent = [];
-  news = new CommitNews(world.runtime(`server ${world.nowMs}`), (to, message) => {
+  notifier = new CommitNotifier(world.runtime(`server ${world.nowMs}`), (to, message) => {
     sent.push(`${to} ${message.type === 'append' ? message.commit : message.type}`);
   });
 });
 
 it('sends the newest commit index if no append has carried it', async () => {
-  expect(news.holds('b', append(6))).toBe(true);
-  expect(news.holds('b', append(7))).toBe(true);
+  expect(notifier.holds('b', append(6))).toBe(true);
+  expect(notifier.holds('b', append(7))).toBe(true);
   expect(sent).toEqual([]);
   await world.run({ forMs: 10 });
   expect(sent).toEqual(['b 7']);
-  expect(news.holds('b', append(8))).toBe(true);
+  expect(notifier.holds('b', append(8))).toBe(true);
   await world.run({ forMs: 10 });
   expect(sent).toEqual(['b 7', 'b 8']);
 });
 
 it('sends nothing if an append goes to the same server', async () => {
-  news.holds('b', append(7));
-  news.holds('c', append(7));
-  expect(news.holds('b', append(7, [entry]))).toBe(false);
+  notifier.holds('b', append(7));
+  notifier.holds('c', append(7));
+  expect(notifier.holds('b', append(7, [entry]))).toBe(false);
   await world.run({ forMs: 10 });
   expect(sent).toEqual(['c 7']);
 });
 
 it('sends nothing after stop', async () => {
-  news.holds('b', append(7));
-  news.stop();
+  notifier.holds('b', append(7));
+  notifier.stop();
   await world.run({ forMs: 10 });
   expect(sent).toEqual([]);
 });

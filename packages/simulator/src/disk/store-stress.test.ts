@@ -1,15 +1,15 @@
 import { runtime } from '@lic/runtime';
 import { describe, expect, it } from 'vitest';
-import { type OrdealCounts, StoreOrdeal } from './store-ordeal.ts';
+import { StoreStress, type StressCounts } from './store-stress.ts';
 
 /** Seeds that once found a bug. The history of this line says which. */
 const recordedSeeds: readonly number[] = [574, 2609, 2925, 4839, 1_221_791_460, 1_204_702_075, 234_226_970];
 /** How long fresh seeds are tried, ms. */
-const freshMs = Number(process.env.LIC_STORE_ORDEAL_MS ?? 3_000);
+const freshMs = Number(process.env.LIC_STORE_STRESS_MS ?? 3_000);
 
-async function runSeed(seed: number): Promise<OrdealCounts> {
+async function runSeed(seed: number): Promise<StressCounts> {
   try {
-    return await new StoreOrdeal(seed).run();
+    return await new StoreStress(seed).run();
   } catch (error) {
     throw new Error(`seed ${seed}`, { cause: error });
   }
@@ -21,13 +21,13 @@ describe('the log under crashes, faults and corruption', () => {
   });
 
   it('has everything that it acknowledged, or says that it is damaged', async () => {
-    const sum: OrdealCounts = { lives: 0, acknowledged: 0, faults: 0, damaged: 0, salvaged: 0 };
+    const sum: StressCounts = { lives: 0, acknowledged: 0, faults: 0, damaged: 0, salvaged: 0 };
     const beganMs = runtime.monotonic();
     const base = new DataView(runtime.random(4).buffer).getUint32(0);
     // At least enough seeds for every kind of event to occur.
     for (let count = 0; count < 40 || runtime.monotonic() - beganMs < freshMs; count++) {
       const counts = await runSeed(base + count);
-      for (const key of Object.keys(sum) as (keyof OrdealCounts)[]) sum[key] += counts[key];
+      for (const key of Object.keys(sum) as (keyof StressCounts)[]) sum[key] += counts[key];
     }
     for (const [what, count] of Object.entries(sum)) expect(count, what).toBeGreaterThan(0);
   }, 60_000);

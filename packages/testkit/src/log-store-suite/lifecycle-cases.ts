@@ -4,7 +4,7 @@ import type { WithSubject } from './log-store-subject.ts';
 import { chunks, entries, entry, meta, outcome, reopen, shape } from './samples.ts';
 
 /** The owner's record, wiping, opening and closing. */
-export function lifeCases({ describe, it }: Cases, withSubject: WithSubject): void {
+export function lifecycleCases({ describe, it }: Cases, withSubject: WithSubject): void {
   describe("owner's record and life", () => {
     it(
       "keeps the owner's record, up to 64 KiB",

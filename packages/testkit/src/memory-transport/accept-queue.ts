@@ -2,8 +2,8 @@ import type { Runtime } from '@lic/interfaces';
 import { deliver, work } from './memory-connection.ts';
 import type { MemoryLink } from './memory-link.ts';
 
-/** Dependencies of a {@link Door}. */
-export interface DoorParts {
+/** Dependencies of a {@link AcceptQueue}. */
+export interface AcceptQueueParts {
   readonly runtime: Runtime;
   /** The processor time of one handshake. */
   readonly acceptMs: number;
@@ -15,34 +15,34 @@ export interface DoorParts {
 /**
  * The queue of connections that wait for their handshake. The process handles its other events between two handshakes.
  */
-export class Door {
-  readonly #parts: DoorParts;
+export class AcceptQueue {
+  readonly #parts: AcceptQueueParts;
   readonly #waiting: MemoryLink[] = [];
-  #isOpening = false;
+  #isScheduled = false;
 
-  constructor(parts: DoorParts) {
+  constructor(parts: AcceptQueueParts) {
     this.#parts = parts;
   }
 
   add(link: MemoryLink): void {
     this.#waiting.push(link);
-    this.#open();
+    this.#schedule();
   }
 
-  #open(): void {
-    if (this.#isOpening || this.#waiting.length === 0) return;
-    this.#isOpening = true;
+  #schedule(): void {
+    if (this.#isScheduled || this.#waiting.length === 0) return;
+    this.#isScheduled = true;
     const { runtime } = this.#parts;
-    const letIn = (): void => {
-      this.#isOpening = false;
-      this.#letIn();
-      this.#open();
+    const acceptNext = (): void => {
+      this.#isScheduled = false;
+      this.#acceptNext();
+      this.#schedule();
     };
     // Runs after the events that arrived during the previous handshake.
-    deliver(runtime, () => deliver(runtime, letIn));
+    deliver(runtime, () => deliver(runtime, acceptNext));
   }
 
-  #letIn(): void {
+  #acceptNext(): void {
     const { runtime, acceptMs, isPeer, accept } = this.#parts;
     const [link] = this.#waiting.splice(Math.max(0, this.#waiting.findIndex(isPeer)), 1);
     if (link === undefined) return;

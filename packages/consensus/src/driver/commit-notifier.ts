@@ -2,13 +2,13 @@ import type { PeerId, Runtime } from '@lic/interfaces';
 import type { Append, Message } from '../core/messages.ts';
 
 /** How long a new commit index waits for the next append with entries. Milliseconds. */
-const newsMs = 2;
+const delayMs = 2;
 
 /**
  * Delays appends that only carry the commit index. Under load the next append follows soon and carries it as well, so stand-bys are woken once for each
  * batch, not twice, and the client's answer goes out first.
  */
-export class CommitNews {
+export class CommitNotifier {
   readonly #runtime: Runtime;
   readonly #send: (to: PeerId, message: Message) => void;
   readonly #held = new Map<PeerId, Append>();
@@ -30,7 +30,7 @@ export class CommitNews {
     this.#held.set(to, message);
     if (!this.#isArmed) {
       this.#isArmed = true;
-      this.#runtime.setTimer(newsMs, () => this.#tell(), { keepAlive: false });
+      this.#runtime.setTimer(delayMs, () => this.#flush(), { keepAlive: false });
     }
     return true;
   }
@@ -40,7 +40,7 @@ export class CommitNews {
     this.#held.clear();
   }
 
-  #tell(): void {
+  #flush(): void {
     this.#isArmed = false;
     for (const [to, message] of this.#held) this.#send(to, message);
     this.#held.clear();

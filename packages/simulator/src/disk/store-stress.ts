@@ -14,7 +14,7 @@ import { BrokenStore, insist, StoreExpectations } from './store-expectations.ts'
 import { drawWrite, logLine, snapshotBytes, snapshotChunks } from './store-model.ts';
 
 /** Counts of the events in a run. */
-export interface OrdealCounts {
+export interface StressCounts {
   lives: number;
   acknowledged: number;
   faults: number;
@@ -28,8 +28,8 @@ const livesPerRun = 8;
  * Runs the real log store on a simulated disk through several lives of its process. Each is ended by a crash at any moment, and has disk faults of
  * all kinds. After each the store must contain what {@link StoreExpectations} says.
  */
-export class StoreOrdeal {
-  readonly counts: OrdealCounts = { lives: 0, acknowledged: 0, faults: 0, damaged: 0, salvaged: 0 };
+export class StoreStress {
+  readonly counts: StressCounts = { lives: 0, acknowledged: 0, faults: 0, damaged: 0, salvaged: 0 };
   readonly #random: SeededRandom;
   readonly #disk: LogDisk;
   readonly #segmentBytes: number;
@@ -44,7 +44,7 @@ export class StoreOrdeal {
     this.#segmentBytes = this.#random.pick([8_192, 12_288, 32_768]);
   }
 
-  async run(): Promise<OrdealCounts> {
+  async run(): Promise<StressCounts> {
     for (let life = 0; life < livesPerRun; life++) {
       this.counts.lives++;
       this.#life++;

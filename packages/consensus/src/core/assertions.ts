@@ -6,7 +6,7 @@ import type { RaftState } from './state.ts';
 /**
  * Asserts that a message promises only what is on disk (packages/consensus/README.md, What has to be on disk first).
  */
-export function assertKept(state: RaftState, { to, message }: Outgoing): void {
+export function assertDurable(state: RaftState, { to, message }: Outgoing): void {
   const { log, saved, isProved } = state;
   const { term, type } = message;
   switch (type) {

@@ -49,14 +49,14 @@ export const eventArbitrary = fc.record({
   pick: fc.nat(30),
   laterMs: fc.constantFrom(0, 100, 3000),
 });
-export type LifeEvent = typeof eventArbitrary extends fc.Arbitrary<infer E> ? E : never;
+export type RandomEvent = typeof eventArbitrary extends fc.Arbitrary<infer E> ? E : never;
 
 /** A rig whose clients act on random events, in sequence and with the epochs that they know. */
-export class RandomLife {
+export class RandomRun {
   readonly rig = new LedgerRig(features);
   readonly #clients = [0, 1, 2, 3, 4].map((who) => this.rig.client(`client-${who}`, whoIs(who)));
 
-  live({ what, who, pick, laterMs }: LifeEvent): void {
+  apply({ what, who, pick, laterMs }: RandomEvent): void {
     const { rig } = this;
     rig.atMs += laterMs;
     const client = this.#clients[who]!;
@@ -73,7 +73,7 @@ export class RandomLife {
       return;
     }
     // A session that has ended begins again under another name.
-    const commands: Record<LifeEvent['what'], () => unknown> = {
+    const commands: Record<RandomEvent['what'], () => unknown> = {
       checkout: () => {
         if (rig.ledger.session(session) !== undefined || client.seq === 0)
           return client.checkout(name, { awaited: 1, releasedAt, shareKey, display, address });

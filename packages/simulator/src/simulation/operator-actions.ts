@@ -3,13 +3,13 @@ import type { AdminRequest } from '@lic/protocol';
 import type { SeededRandom } from '@lic/testkit';
 import { type Feature, keyPair, type LicenseChanges } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
-import type { DeedKind } from '../faults/fault-kinds.ts';
+import type { ActionKind } from '../faults/fault-kinds.ts';
 import { displays, drawUse, identityOf, type Said } from './identities.ts';
 import { drawFeatures } from './plan.ts';
 import { drawPolicy } from './policies.ts';
 
-/** Dependencies of {@link Deeds}. */
-export interface DeedsParts {
+/** Dependencies of {@link OperatorActions}. */
+export interface OperatorActionsParts {
   readonly servers: readonly ClusterServer[];
   /** Ids of current grants, and of those among them that no client holds any more. */
   readonly standing: () => readonly string[];
@@ -26,7 +26,7 @@ export interface DeedsParts {
 }
 
 /** One action: its kind, its server, and the random source for its other details. */
-export interface DeedDetails {
+export interface ActionDetails {
   readonly id: number;
   readonly server: ClusterServer;
   readonly random: SeededRandom;
@@ -45,15 +45,15 @@ const strangers = [98, 99] as const;
 const askedSlots = 6;
 
 /** Builds the administrative request for each kind of action. */
-export class Deeds {
-  readonly #parts: DeedsParts;
+export class OperatorActions {
+  readonly #parts: OperatorActionsParts;
 
-  constructor(parts: DeedsParts) {
+  constructor(parts: OperatorActionsParts) {
     this.#parts = parts;
   }
 
   /** Undefined: there is nothing to do. */
-  async requestOf(kind: DeedKind, details: DeedDetails): Promise<AdminRequest | undefined> {
+  async requestOf(kind: ActionKind, details: ActionDetails): Promise<AdminRequest | undefined> {
     const { id, server, random } = details;
     switch (kind) {
       case 'revoke':
@@ -96,7 +96,7 @@ export class Deeds {
   }
 
   /** A request that changes nothing. */
-  async #ask({ id, random }: DeedDetails): Promise<AdminRequest> {
+  async #ask({ id, random }: ActionDetails): Promise<AdminRequest> {
     const { features, pools, says } = this.#parts;
     const host = `client-${random.between(1, askedSlots)}`;
     const { user, ...rest } = identityOf(host, says);

@@ -12,10 +12,10 @@ export interface Disturbance {
 export type MemoryFault = 'diskLost' | 'diskRolledBack' | 'diskDamaged' | 'exchanged';
 
 /**
- * Dependencies of the {@link Atlas}. `inquiryMs`: how long a starting server may wait for what its peers know of it
+ * Dependencies of the {@link FaultTracker}. `inquiryMs`: how long a starting server may wait for what its peers know of it
  * (docs/guarantees.md, M3 Lost disks).
  */
-export interface AtlasParts {
+export interface FaultTrackerParts {
   readonly nowMs: () => number;
   readonly servers: readonly ClusterServer[];
   readonly inquiryMs: number;
@@ -28,21 +28,21 @@ const askedMs = 1_000;
  * Tracks what is disturbed, and allows only faults from which a triad can recover. A disk is wiped, rolled back or damaged only while all
  * servers are healthy and the two others are in sync, and never a second one before the first server votes again.
  */
-export class Atlas {
+export class FaultTracker {
   /** Servers that have lost their disk and have not become voters again, and how it was lost. */
   readonly withoutMemory = new Map<ClusterServer, MemoryFault>();
   /** Those of them that have noticed the loss, and are learners. */
   readonly #learners = new Set<ClusterServer>();
   /** An exchange of machines, which loses a disk, is under way. No other disk may be lost until its outcome is known. */
   isReserved = false;
-  readonly #parts: AtlasParts;
+  readonly #parts: FaultTrackerParts;
   readonly #ongoing = new Set<Disturbance>();
   readonly #endedMs = new Map<string, number>();
   readonly #healthySinceMs = new Map<ClusterServer, number>();
   /** When a disturbance last began or ended, anywhere. */
   #changedMs = 0;
 
-  constructor(parts: AtlasParts) {
+  constructor(parts: FaultTrackerParts) {
     this.#parts = parts;
   }
 
@@ -151,7 +151,7 @@ export function isVoter(server: ClusterServer): boolean {
 }
 
 /**
- * Whether the server is formed, has the current incarnation, is not fenced, and can write. The atlas tracks faults that
+ * Whether the server is formed, has the current incarnation, is not fenced, and can write. The tracker tracks faults that
  * the server's state does not show, such as a stall.
  */
 function isWell(server: ClusterServer): boolean {

@@ -9,7 +9,7 @@ const bytesPerMs = 10_000;
  * Computes how long an answer may take from how long earlier ones took, as TCP does for its segments. So a slow cluster is not mistaken for one that is
  * down.
  */
-export class Patience {
+export class TimeoutEstimator {
   readonly #leastMs: number;
   #timeMs = 0;
   #deviationMs = 0;

@@ -4,7 +4,7 @@ import { command } from './recording-machine.ts';
 import { outcomeOf, Triad } from './triad.ts';
 
 /** Cases for starting and stopping an engine. */
-export function lifeCases({ cases: { describe, it }, capabilities, inTriad, inWorld }: CaseContext): void {
+export function lifecycleCases({ cases: { describe, it }, capabilities, inTriad, inWorld }: CaseContext): void {
   describe('an engine', () => {
     it(
       'starts where nobody else is there',

@@ -9,20 +9,20 @@ import type { ModelReply } from './model-replies.ts';
 import { ReferenceModel } from './reference-model.ts';
 
 /** The outcome of a command in the ledger and in the model. */
-export interface Lived {
+export interface Outcomes {
   readonly result: LedgerResult;
   readonly modelReply: ModelReply;
   /** The command as it is in the log. */
   readonly bytes: Uint8Array;
   /** The reply that the ledger predicted, if the command was to have no effect. */
-  readonly foregone: LedgerReply | undefined;
+  readonly predicted: LedgerReply | undefined;
 }
 
 /** Just before midnight, so that most runs cross the end of a day and of a month. */
 const beginningMs = startMs - 30_000;
 
 /** A ledger and the reference model, which get the same commands. */
-export class ModelLife {
+export class LedgerAndModel {
   readonly #open = initializeCommand(features, {
     at: beginningMs,
     settings: { ...testSettings, borrowMarginMs: 10_000 },
@@ -39,12 +39,12 @@ export class ModelLife {
   }
 
   /** Applies a command that names grants and queue places by key. */
-  apply(command: LedgerCommand): Lived {
+  apply(command: LedgerCommand): Outcomes {
     const told = this.keys.withIds(command);
-    const foregone = this.ledger.replyWithoutEffect(told);
+    const predicted = this.ledger.replyWithoutEffect(told);
     const bytes = encodeCommand(told);
     const result = this.ledger.apply(++this.index, bytes);
     this.keys.learn(told, result);
-    return { result, bytes, foregone, modelReply: this.model.apply(command) };
+    return { result, bytes, predicted, modelReply: this.model.apply(command) };
   }
 }
