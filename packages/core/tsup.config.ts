@@ -12,6 +12,7 @@ export default preset({
     'src/ledger/admin-roles.ts',
     'src/ledger/create-ledger.ts',
     'src/ledger/denial-codes.ts',
+    'src/ledger/denial-wording.ts',
     'src/ledger/end-reasons.ts',
   ],
   platform: 'neutral',

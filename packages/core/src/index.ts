@@ -19,6 +19,7 @@ export { decodeCommand, encodeCommand } from './ledger/command-codec.ts';
 export type * from './ledger/commands.ts';
 export { createLedger, type LedgerOptions } from './ledger/create-ledger.ts';
 export { type DenialCode, type DenialCodeEntry, denialCodes } from './ledger/denial-codes.ts';
+export { wordedDenial } from './ledger/denial-wording.ts';
 export { endReasons } from './ledger/end-reasons.ts';
 export type { Forecast, ForeseenSeats, SupposedCheckout } from './ledger/forecast.ts';
 export type { Ledger } from './ledger/ledger-contract.ts';

@@ -1,4 +1,4 @@
-import { type Denial, encodeBase64url } from '@lic/core';
+import { type Denial, encodeBase64url, wordedDenial } from '@lic/core';
 import { LicError, type Runtime } from '@lic/interfaces';
 import { checkCall, checkedRequest, checkedSeveral, checkOperation } from '../arguments.ts';
 import type { Client } from '../client.ts';
@@ -74,7 +74,7 @@ async function giveBackIfAborted(grants: readonly Grant[], signal: AbortSignal |
 }
 
 function denialIn(reply: Outcome['reply']): Denial {
-  if (reply?.kind === 'denied') return reply.denial;
+  if (reply?.kind === 'denied') return wordedDenial(reply.denial);
   throw new LicError('INTERNAL', `The ledger answered a request with "${reply?.kind}".`);
 }
 

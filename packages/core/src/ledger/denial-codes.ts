@@ -4,13 +4,13 @@ export interface DenialCodeEntry {
   readonly source: 'license' | 'policy' | 'server';
   /** Which field of the license, limit or state of the servers. A rule of the policy is found with the denial. */
   readonly field?: string;
-  /** What it says of a state of the servers. That of a limit is its value. */
+  /** The text of the rule, for a state of the servers. A limit shows its value instead. */
   readonly states?: string;
   /** The same request may be granted later. */
   readonly retryable?: boolean;
-  /** It is granted once seats are free: a denial says when that is known to be. */
+  /** The request is granted once seats are free. The denial says when, if that is known. */
   readonly needsSeats?: boolean;
-  /** What a person should know. Ends the message of each denial, which is part of the ledger's state: another text needs a new ledger version. */
+  /** Ends the message of each denial. Messages are in the ledger's state: to reword it, keep the old text in denial-wording.ts. */
   readonly explanation: string;
 }
 
@@ -35,34 +35,34 @@ export const denialCodes = {
   MAX_REACHED: {
     source: 'policy',
     explanation:
-      'The policy lets have no more at one time: check one in, or ask the administrator. Waiting cannot help.',
+      'The limit of the policy is reached, so waiting cannot help. Check a seat in, or ask the administrator.',
   },
   EXCLUDED: {
     source: 'policy',
-    explanation: 'The policy does not let this checkout have the feature: ask the administrator.',
+    explanation: 'The policy excludes this client from the feature. Ask the administrator.',
   },
   NOT_INCLUDED: {
     source: 'policy',
-    explanation: 'The policy lets only those have the feature whom it names: ask the administrator.',
+    explanation: 'The policy allows the feature only for the clients that it lists. Ask the administrator.',
   },
   NOT_NAMED: {
     source: 'license',
     field: 'named',
     explanation:
-      'The seats are for named users, and this user is none of them: an administrator can give a seat to another user (lic name).',
+      'The feature is licensed for named users, and this user has no seat. An administrator can reassign one (lic name).',
   },
   CHANGES_USED: {
     source: 'license',
     field: 'named.changesMax',
     retryable: true,
-    explanation: 'The license lets so many seats go to other users in each period, and no more.',
+    explanation: 'The license limits how often named seats can be reassigned in each period.',
   },
   WAIT_OVER: {
     source: 'license',
     field: 'count',
     retryable: true,
     needsSeats: true,
-    explanation: 'No seat came free within the time that the checkout was ready to wait.',
+    explanation: 'No seat became free before the wait timed out.',
   },
   COUNT_TOO_HIGH: {
     source: 'license',
@@ -83,7 +83,7 @@ export const denialCodes = {
     source: 'license',
     field: 'supportedUntil',
     explanation:
-      'The maintenance covers releases of the product up to a date: use one from before, or ask the vendor to extend it.',
+      'This release of the product is newer than the maintenance period. Use an older one, or ask the vendor to extend the maintenance.',
   },
   NOT_STARTED: {
     source: 'license',
@@ -103,7 +103,7 @@ export const denialCodes = {
     states: 'one longest hold after the servers were formed or recovered',
     retryable: true,
     explanation:
-      'The servers were formed anew, or recovered, and wait until nobody can hold a seat from before: checkouts open after one longest hold.',
+      'The servers were just set up or recovered, and wait until seats that were granted before have expired.',
   },
   STATE_DIFFERS: {
     source: 'server',
@@ -111,7 +111,7 @@ export const denialCodes = {
     states: 'the same on all servers',
     retryable: true,
     explanation:
-      'The state of two servers differs, and no third one shows which is right: nothing is granted until it is started. The administrator has to see to it.',
+      'Two servers have different states, and the third is needed to decide. The administrator has to start it.',
   },
   QUEUE_FULL: {
     source: 'server',
@@ -136,16 +136,17 @@ export const denialCodes = {
     source: 'server',
     field: 'request',
     states: 'what a checkout may ask for',
-    explanation: 'The checkout asks for something that does not exist, such as half a seat.',
+    explanation: 'The request has an invalid value, such as a fractional count.',
   },
   BORROW_NOT_LICENSED: {
     source: 'license',
     field: 'borrow',
-    explanation: 'The license does not let it be borrowed: check it out instead, or ask the vendor.',
+    explanation: 'The license does not allow borrowing this feature. Check it out instead, or ask the vendor.',
   },
   BORROW_NOT_ALLOWED: {
     source: 'policy',
-    explanation: 'The policy says who may borrow the feature: check it out instead, or ask the administrator.',
+    explanation:
+      'The policy does not allow this client to borrow the feature. Check it out instead, or ask the administrator.',
   },
   BORROW_TOO_LONG: {
     source: 'license',
@@ -156,7 +157,8 @@ export const denialCodes = {
     source: 'license',
     field: 'borrow.countMax',
     retryable: true,
-    explanation: 'As many seats are borrowed as may be: wait until one is returned, or check it out instead.',
+    explanation:
+      'The limit for borrowed seats is reached. Wait until one is returned, or check the feature out instead.',
   },
   TOO_MANY_BORROWS: {
     source: 'server',
@@ -167,7 +169,7 @@ export const denialCodes = {
   METERED: {
     source: 'license',
     field: 'metered',
-    explanation: 'It has units that are used up, and nothing that could be held: consume them (lic consume).',
+    explanation: 'The feature is metered: consume its units (lic consume).',
   },
   NOT_METERED: {
     source: 'license',
@@ -184,7 +186,8 @@ export const denialCodes = {
     source: 'server',
     field: 'consumptionsMax',
     retryable: true,
-    explanation: 'The servers remember each for some minutes, and have no room for more: use several units at once.',
+    explanation:
+      'The servers remember each consumption for some minutes, and that limit is reached. Consume several units at once.',
   },
 } as const satisfies Record<string, DenialCodeEntry>;
 

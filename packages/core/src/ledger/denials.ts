@@ -1,5 +1,6 @@
 import type { RuleView } from '../policy/document.ts';
-import { type DenialCode, denialCodes } from './denial-codes.ts';
+import type { DenialCode } from './denial-codes.ts';
+import { storedExplanation } from './denial-wording.ts';
 import { ledgerLimits } from './limits.ts';
 import { type Borrow, type Grant, type Pool, type Source, seatsAsked } from './records.ts';
 import type { Denial, DenialRule } from './results.ts';
@@ -17,7 +18,7 @@ export function deny(code: DenialCode, request: SeatRequest, what: string, facts
   return {
     code,
     feature: request.feature,
-    message: `${what} ${denialCodes[code].explanation}`,
+    message: `${what} ${storedExplanation(code)}`,
     requested: request.count,
     ...facts,
   };

@@ -1,4 +1,4 @@
-import { ledgerLimits } from '@lic/core';
+import { ledgerLimits, wordedDenial } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import { notInForce } from '../sessions/session-commands.ts';
 import { grantsOf, holderText } from './holder.ts';
@@ -59,7 +59,10 @@ export const explain: Verb<'explain'> = async ({ consensus, ledger, contextOf },
   // Metered features are used, not checked out.
   const isConsumption = more.length === 0 && ledger.pools().some((pool) => pool.feature === feature && pool.metered);
   const found = ledger.forecast({ ...supposed, pastQueue: isPastQueue, isHalted, isConsumption });
-  if (!found.granted) return { message: found.denial.message, result: { granted: false, ...found.denial } };
+  if (!found.granted) {
+    const denial = wordedDenial(found.denial);
+    return { message: denial.message, result: { granted: false, ...denial } };
+  }
   const unit = isConsumption ? 'unit' : 'seat';
   const seats = found.seats.map(({ count, feature: name, version, takes }) => {
     const taken = takes === undefined ? '' : ` (${takes.count} of "${takes.feature}")`;

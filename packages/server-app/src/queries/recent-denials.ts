@@ -1,4 +1,4 @@
-import { type Denial, type DeniedRequest, denialCodes, type Ledger, type LedgerResult } from '@lic/core';
+import { type Denial, type DeniedRequest, denialCodes, type Ledger, type LedgerResult, wordedDenial } from '@lic/core';
 import type { Query } from '@lic/protocol';
 import type { Caller, DenialPage } from '@lic/protocol/api';
 import { masked } from '../status/masked.ts';
@@ -54,7 +54,7 @@ export class RecentDenials {
   #add({ feature, count, user, host, code }: DeniedRequest, more: number, denial: Denial | undefined): void {
     const key = JSON.stringify([feature, count, user, host, code]);
     const known = this.#denials.get(key);
-    const { message, rule } = denial ?? known ?? {};
+    const { message, rule } = (denial && wordedDenial(denial)) ?? known ?? {};
     const [atMs, times] = [this.#ledger.summary().licenseTimeMs, (known?.times ?? 0) + more];
     this.#denials.delete(key);
     this.#denials.set(key, { feature, count, user, host, code, atMs, times, message, rule });

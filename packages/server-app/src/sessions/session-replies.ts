@@ -1,4 +1,4 @@
-import type { GrantView, LedgerReply, QueueView } from '@lic/core';
+import { type GrantView, type LedgerReply, type QueueView, wordedDenial } from '@lic/core';
 import type { ServerMessage, WireGrant, WireQueuePlace } from '@lic/protocol';
 import { errorReply } from '../clients/refusals.ts';
 import { masked } from '../status/masked.ts';
@@ -68,7 +68,7 @@ export function deniedMessage(
   { user, areNamesPublic = false, ...to }: Answered,
   reply: Pick<Extract<LedgerReply, { kind: 'denied' }>, 'epoch' | 'denial'>,
 ): ServerMessage {
-  const { holders, versions, ...facts } = reply.denial;
+  const { holders, versions, ...facts } = wordedDenial(reply.denial);
   const isMasked = (holder: { readonly user: string }) => !areNamesPublic && holder.user !== user;
   return {
     t: 'denied',
