@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { testFileGlobs } from './tooling/boundaries/table.mjs';
 
@@ -16,12 +17,11 @@ export default defineConfig({
   test: {
     globalSetup: 'tooling/vitest/global-setup.ts',
     passWithNoTests: true,
-    // Tests keep nothing from one file to the next, so files share a process and what it has imported: half of their time is imports.
+    // Tests keep no state between files, so files can share a process. Importing everything for each file would double the time.
     isolate: false,
-    // Half of what is left is the transformation of sources, which both projects and the next run can share.
+    // Both projects and the next run share the transformed sources.
     experimental: { fsModuleCache: true },
-    // Time is virtual where it matters; this bounds what hangs, on a machine that is busy with other things.
-    // A search by hand takes as long as it is asked to.
+    // Only ends tests that hang, so it is long enough for a busy machine. A search with LIC_RUNS has no limit.
     testTimeout: process.env.LIC_RUNS === undefined ? 120_000 : 0,
     hookTimeout: 120_000,
     projects: [
@@ -42,8 +42,8 @@ export default defineConfig({
           include: ['{packages,apps,examples,tooling}/**/*.test.ts'],
           exclude: [...exclude, ...endToEnd],
           sequence: { groupOrder: 1 },
-          // Left alone, Vitest spares one core, which on two is half of them.
-          maxWorkers: '100%',
+          // Some of these wait for sockets or processes, so one more worker keeps all processors busy.
+          maxWorkers: availableParallelism() + 1,
         },
       },
     ],

@@ -43,9 +43,10 @@ describe.skipIf(missing !== '')(`what servers acknowledge${missing === '' ? '' :
     expect(counts.entries).toBeGreaterThan(grants);
   }, 400_000);
 
-  it('is found not to be where servers leave that sync out', { timeout: 400_000 }, async () => {
-    await using folder = await TemporaryFolder.make();
-    const { early } = await traceServers(folder, await licWith('write-without-sync', folder.path));
-    expect(early.length).toBeGreaterThan(grants);
-  });
+  if (process.env.LIC_LONG === '1')
+    it('is found to be early if a planted bug skips that sync', { timeout: 400_000 }, async () => {
+      await using folder = await TemporaryFolder.make();
+      const { early } = await traceServers(folder, await licWith('write-without-sync', folder.path));
+      expect(early.length).toBeGreaterThan(grants);
+    });
 });

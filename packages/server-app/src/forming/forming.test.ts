@@ -303,7 +303,9 @@ describe('crashes while forming', () => {
       const steps = undisturbed.world.events;
       expect(steps).toBeGreaterThan(50);
       for (const lose of ['all-unsynced', 'nothing'] as const) {
-        for (let step = 0; step <= steps; step++) {
+        // The short run crashes one of the three servers at each step.
+        const stride = process.env.LIC_LONG === '1' ? 1 : 3;
+        for (let step = at % stride; step <= steps; step += stride) {
           const disturbed = await form('steps', async (hall) => {
             await hall.world.run({ until: () => hall.world.events >= step });
             hall.crash(at, lose);

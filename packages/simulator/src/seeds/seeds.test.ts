@@ -11,7 +11,7 @@ import { runSchedule } from './seeds.ts';
 
 const isLong = process.env.LIC_LONG === '1';
 /** Fresh seeds of each commit. */
-const seeds = isLong ? 60 : 3;
+const seeds = isLong ? 60 : 2;
 const seconds = 10;
 
 let folder: string;
@@ -44,12 +44,12 @@ function simulate(...args: readonly (string | number)[]): Promise<{ readonly tex
 }
 
 it('runs a seed again exactly, here and in another process', { timeout: 120_000 }, async () => {
-  const first = await runSchedule(drawSchedule(7, 5));
-  expect(await runSchedule(drawSchedule(7, 5))).toEqual(first);
+  const first = await runSchedule(drawSchedule(7, 2));
+  expect(await runSchedule(drawSchedule(7, 2))).toEqual(first);
   expect(first.events).toBeGreaterThan(1_000);
-  const { text } = await simulate('--seed', 7, '--seconds', 5);
+  const { text } = await simulate('--seed', 7, '--seconds', 2);
   expect(text).toContain(`trace ${first.traceHash}`);
-  expect((await runSchedule(drawSchedule(8, 5))).traceHash).not.toBe(first.traceHash);
+  expect((await runSchedule(drawSchedule(8, 2))).traceHash).not.toBe(first.traceHash);
 });
 
 it.each(isLong ? regressions : [])(

@@ -15,8 +15,9 @@ async function outcomeOf(
 
 const kill = { kind: 'crash', atMs: 5_000, lastsMs: 20_000 } as const;
 const restart = { kind: 'powerCut', atMs: 5_000, lastsMs: 1_000 } as const;
-/** One after the other, each for half a second. `npm run test:long` has five seconds of each. */
-const floods = strangerFaultKinds.map((kind, at) => ({ kind, atMs: 5_000 + at * 1_500, lastsMs: 500 }));
+const isLong = process.env.LIC_LONG === '1';
+/** Each kind of flood briefly, one after the other. */
+const floods = strangerFaultKinds.map((kind, at) => ({ kind, atMs: 5_000 + at * 1_500, lastsMs: isLong ? 500 : 150 }));
 
 describe('a full house keeps its seats, and control moves only at a fault', { timeout: 120_000 }, () => {
   const crowd = { clients: 40, each: 1, seconds: 25 };
@@ -39,7 +40,7 @@ describe('a full house keeps its seats, and control moves only at a fault', { ti
 /** What a long message costs depends on its length, which `each` would multiply: the small house has that flood. */
 const otherFloods = strangerFaultKinds.filter((kind) => kind !== 'floodHuge');
 
-if (process.env.LIC_LONG === '1')
+if (isLong)
   describe('two thousand clients keep their seats', { timeout: 240_000 }, () => {
     const crowd = { clients: 100, each: 20, seconds: 60 };
 

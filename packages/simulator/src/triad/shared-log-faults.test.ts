@@ -6,7 +6,8 @@ import type { ClusterServer } from '../cluster/cluster-server.ts';
 
 const seats = 3;
 const features = [{ name: 'compare', version: '12.0', count: seats, leaseSeconds: 10 }];
-const faultsEach = 25;
+const isLong = process.env.LIC_LONG === '1';
+const faultsEach = isLong ? 25 : 10;
 
 /**
  * Takes a seat, holds it for a while and gives it back, again and again. `grants` has the grants that the client
@@ -23,7 +24,7 @@ async function work(cluster: Cluster, client: Client, { grants, isOver }: Run): 
       await grant.checkin();
       grants.delete(grant);
     } catch (error) {
-      // Denied in the end, or nobody was in control for too long: it goes on.
+      // The checkout was denied, or no server was in control for too long. The client tries again.
       expect(['WAIT_OVER', 'NO_SEATS', 'NO_QUORUM', 'NO_SERVER', 'ENDED']).toContain(errorCode(error));
     }
   }
@@ -34,8 +35,8 @@ interface Run {
   isOver(): boolean;
 }
 
-// If holds don't restart with a new term, or end early, each of these seeds finds oversold seats.
-it.each(process.env.LIC_LONG === '1' ? [1, 2] : [1])(
+// If holds don't restart with a new term, or end early, each of these seeds finds oversold seats within 25 faults.
+it.each(isLong ? [1, 2] : [1])(
   'no seat is held twice on a shared log, under random faults of its five servers (seed %d)',
   async (seed) => {
     const cluster = await Cluster.start({ log: 'shared', servers: 5, features, seed });

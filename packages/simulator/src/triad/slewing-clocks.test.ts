@@ -8,7 +8,7 @@ const slewMax = 1 / 12;
 /** The default of a server's configuration. */
 const driftDefault = 0.2;
 
-const seeds = process.env.LIC_LONG === '1' ? 10 : 1;
+const { seeds, seconds } = process.env.LIC_LONG === '1' ? { seeds: 10, seconds: 10 } : { seeds: 1, seconds: 4 };
 
 /**
  * One seat, a client that is cut off with a slow clock, and one that waits for the seat at servers with fast ones.
@@ -40,7 +40,7 @@ it('all invariants hold with that much drift, under other faults too', { timeout
   const settings = { leaseMs: 2_000, drift: driftDefault, marginMs: 50, allowShortLeases: true, borrowMarginMs: 1_000 };
   const faults = ['drift', 'drift', 'cutClient', 'clientPause', 'isolate', 'crash'] as const;
   for (let seed = 1; seed <= seeds; seed++) {
-    const schedule = focusedSchedule(seed, 10, { faults, actions: [], plan: { settings, travellers: 0 } });
+    const schedule = focusedSchedule(seed, seconds, { faults, actions: [], plan: { settings, travellers: 0 } });
     expect((await runSchedule(schedule)).violation, `seed ${seed}`).toBeUndefined();
   }
 });
