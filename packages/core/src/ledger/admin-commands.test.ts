@@ -200,7 +200,7 @@ describe('the ledger version', () => {
     expect(ledger.summary().ledgerVersion).toBe(1);
     rig.run({ kind: 'raiseVersion', ledgerVersion: 2 });
     await expect(ledger.restore(rig.ledger.snapshot())).rejects.toMatchObject({ code: 'LEDGER_VERSION' });
-    // Nor is one that this code has left behind.
+    // A version that this code no longer supports is refused too.
     const newer = createLedger({ verifyLicense: () => undefined, versions: { min: 3, max: 4 } });
     await expect(newer.restore(rig.ledger.snapshot())).rejects.toMatchObject({ code: 'LEDGER_VERSION' });
   });

@@ -42,7 +42,7 @@ describe('an administrator', () => {
     expect(rig.run({ kind: 'admin', name: 'ann' }).reply).toMatchObject(last);
     expect(add(rig, 'ann', 'operator')).toMatchObject(last);
     expect(add(rig, 'ann', 'admin', { untilMs: rig.atMs + 1_000 })).toMatchObject(last);
-    // Whoever lost the secret gets another one.
+    // An administrator who lost the secret gets a new one.
     expect(add(rig, 'ann', 'admin', { key: 'ed25519:new' })).toEqual({ kind: 'ok' });
     add(rig, 'ben', 'admin');
     expect(rig.run({ kind: 'admin', name: 'ann' }).reply).toEqual({ kind: 'ok' });

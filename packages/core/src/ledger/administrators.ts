@@ -58,7 +58,7 @@ export function applyAct(state: LedgerState, { by, verb, role, about, own, doneM
   return ok;
 }
 
-/** The identity key of a server stands for whoever has its `admin.token`, which that server has checked. */
+/** A server's identity key stands for the holder of its `admin.token`, which that server has checked. */
 function serverBy({ license }: LedgerState, key: string): Administrator | undefined {
   const server = license?.servers.find((one) => one.key === key);
   return server && { name: `admin.token of ${server.name}`, key, role: 'admin' };

@@ -390,8 +390,8 @@ export const commandFields = {
   },
 
   /**
-   * Says by how much the server in control may extend each lease, since so many clients are connected that they could not all reconnect within one
-   * (docs/guarantees.md, B6 Longer leases for a crowd). All holds are longer by that. From `leaseExtensionVersion` on.
+   * Sets how much the server in control may extend each lease while a crowd is connected (docs/guarantees.md, B6 Longer
+   * leases for a crowd). All holds are longer by that. From `leaseExtensionVersion` on.
    */
   extendLeases: { byMs: check<number>((value) => ms(value) && value <= ledgerLimits.leaseExtensionMsMax) },
 

@@ -4,9 +4,9 @@ export interface LedgerVersionRange {
   readonly max: number;
 }
 
-/** The ledger versions that this code knows. The one in force stands in the log (docs/guarantees.md, M8 Ledger versions). */
+/** The ledger versions that this code knows. The one in force is in the log (docs/guarantees.md, M8 Ledger versions). */
 export const ledgerVersions = { min: 1, max: 8, current: 8 } as const satisfies LedgerVersionRange & {
-  /** What a new triad begins with, where all its servers know it. */
+  /** The version of a new triad, if all its servers know it. */
   readonly current: number;
 };
 
@@ -16,7 +16,10 @@ export const recoverVersion = 2;
 /** Adds all terms of a license but the first few, several and larger license files, policies, borrows, metered features and the usage record. */
 export const termsVersion = 5;
 
-/** A first request that obtains nothing leaves no session, and one address can add only so many denials to the usage record. */
+/**
+ * A first request that obtains nothing leaves no session, and each address can add only a limited number of denials to
+ * the usage record.
+ */
 export const boundedDenialsVersion = 6;
 
 /** Policies may say `ignoreCase`. Servers that know no higher version than before would not see it. */

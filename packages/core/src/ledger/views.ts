@@ -72,7 +72,7 @@ export function viewLinger(linger: Linger): GrantView {
   return { ...viewUnheld(linger), id: grantId(linger.grant), state: 'lingering', untilMs: linger.untilMs };
 }
 
-/** Borrowed seats. The client's own id of them is nobody's to see. */
+/** Borrowed seats. The client's own id is left out, because it allows returning them. */
 export function viewBorrow(borrow: Borrow): GrantView {
   const { serial, pool, covered, share, untilMs } = borrow;
   const shown = {

@@ -14,7 +14,7 @@ export interface PlantedBug {
   readonly name: string;
   /** What is broken, in one sentence. */
   readonly what: string;
-  /** The bug counts as found only if one of these promises is reported broken. */
+  /** The bug counts as found only if one of these checks fails. */
   readonly breaks: readonly BrokenPromise[];
   /** Default: whatever the seed has drawn. */
   readonly focus?: Focus;

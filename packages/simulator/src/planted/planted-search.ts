@@ -20,17 +20,17 @@ export interface SearchOutcome {
   readonly foundAt: number | undefined;
   /** Seeds tried. */
   readonly seeds: number;
-  /** The broken promise and how it was broken. */
+  /** The failed check and its message. */
   readonly message: string | undefined;
-  /** Seeds that broke a promise that the bug does not list. */
+  /** Seeds that failed a check that the bug does not list. */
   readonly others: readonly string[];
-  /** Seeds that break a promise without the bug, too: the product or a check has a bug of its own. */
+  /** Seeds that also fail without the bug: the product or a check has a bug of its own. */
   readonly unclean: readonly string[];
 }
 
 /**
- * Runs the simulator with a bug planted, in a process of its own, until a seed breaks a promise that the bug breaks.
- * `healthy` runs it without the bug: if it is given, a seed counts only if it breaks nothing there.
+ * Runs the simulator with a planted bug, in its own process, until a seed fails one of the bug's checks. `healthy` runs
+ * it without the bug: if it is given, a seed counts only if it passes there.
  */
 export async function searchFor(
   bug: PlantedBug,

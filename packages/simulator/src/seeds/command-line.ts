@@ -14,7 +14,7 @@ export interface Command {
   readonly jobs: number | undefined;
   /** A file with a schedule to be run instead of one drawn from a seed. */
   readonly schedule: string | undefined;
-  /** Look for the smallest schedule that breaks the same promise. */
+  /** Look for the smallest schedule that fails the same check. */
   readonly shrink: boolean;
   /** The file for the clients' history. */
   readonly history: string | undefined;

@@ -35,10 +35,7 @@ export interface RunChecksParts {
   readonly watchMachine: (server: string, machine: StateMachine<LedgerResult>) => StateMachine<LedgerResult>;
 }
 
-/**
- * All checks of a run. The first broken promise is noted in the trace, and thrown after the event in which it was
- * found.
- */
+/** All checks of a run. The first violation is noted in the trace, and thrown after the event in which it was found. */
 export class RunChecks {
   readonly log: LogChecks;
   readonly consensus: ConsensusChecks;
@@ -102,7 +99,7 @@ export class RunChecks {
     });
   }
 
-  /** The first promise that was broken. */
+  /** The first violation. */
   get violation(): Violation | undefined {
     return this.#violation;
   }

@@ -8,7 +8,7 @@ import type { Trace } from './trace.ts';
 /** The outcome of a run. */
 export interface RunReport {
   readonly schedule: Schedule;
-  /** Undefined: every promise was kept. */
+  /** Undefined if all checks passed. */
   readonly violation: Violation | undefined;
   /** Events of the virtual world. */
   readonly events: number;

@@ -185,7 +185,7 @@ describe('failback', () => {
     const giver = await cluster.control();
     await cluster.during(first.start());
     await cluster.until('the failback', () => cluster.inControl().includes(first), 20_000);
-    // What it knew is gone with its process, and it may not take control itself.
+    // It has lost its state with its process, and may not take control itself.
     giver.kill();
     await cluster.during(giver.start());
     await (await cluster.link(first)).admin(first.adminToken, { verb: 'drain', server: giver.name });

@@ -33,7 +33,7 @@ async function areInSync(cluster: Cluster): Promise<boolean> {
   return records.every((text) => text === records[0]) && records[0]!.split('\n').length - 1 === count;
 }
 
-/** A triad works, loses a server, goes on without it and has it back. `meets` looks at each call of that server's file system. */
+/** Runs a triad that loses a server and gets it back. `meets` selects the calls of that server's file system that fail. */
 async function live(rank: number, meets: (call: DiskCall) => boolean, code: string): Promise<void> {
   const cluster = await Cluster.make({ raft });
   const server = cluster.server(rank);
@@ -62,7 +62,7 @@ function say({ name, state, server }: ClusterServer): string {
 
 const isLong = process.env.LIC_LONG === '1';
 
-/** What a call is for: files differ in their numbers only. */
+/** The purpose of a call, without the numbers in file names. */
 const purposeOf = ({ kind, name }: DiskCall): string =>
   `${kind} ${name.replace(/^lock.*/, 'lock').replace(/\d+/g, '#')}`;
 

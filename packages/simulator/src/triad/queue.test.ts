@@ -10,7 +10,7 @@ const one = [
 
 const wait = { waitMs: 60_000 };
 
-/** Whose session holds the one seat. */
+/** The session that holds the one seat. */
 function holder(server: ClusterServer): string | undefined {
   return [...server.server.inspect().ledger.grants()].find(({ feature }) => feature === 'compare')?.session;
 }

@@ -275,7 +275,7 @@ describe('a relayed client that does not read its answers', () => {
       await other.hold();
       expect(cluster.world.nowMs - fromMs).toBeLessThan(50);
     }
-    // Who does not read its answers is answered nothing more: of its resumes the first few alone were carried out.
+    // A client that does not read its answers is no longer served: only its first few resumes were carried out.
     const { ledger } = cluster.server(1).server.inspect();
     expect(ledger.session(slow.id)?.epoch).toBeLessThan(100);
     expect((await cluster.status(cluster.server(1))).term).toBe(1);

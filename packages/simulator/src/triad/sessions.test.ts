@@ -119,7 +119,7 @@ describe('a connection', () => {
     session.beat();
     expect(await session.link.next('heartbeatRefused')).toMatchObject({ code: 'SUPERSEDED' });
     expect(await session.checkout()).toMatchObject({ t: 'error', code: 'SUPERSEDED' });
-    // Whoever knows the epoch that the newest raise came from may still resume: it may be the same client.
+    // A client with the epoch before the newest raise may still resume: it may be the same client.
     await copy.resume();
     expect(await session.resume()).toMatchObject({ t: 'error', code: 'SUPERSEDED' });
     copy.beat();

@@ -123,7 +123,7 @@ describe('the usage record of a triad', () => {
     await work(cluster, 30);
     expect((await cluster.status(server)).notices.join()).toContain("The usage record can't be written");
     expect(server.disk.snapshotIndex).toBe(snapshotIndex);
-    // Nobody else has the lines that wait in its memory.
+    // No other server has the lines that wait in its memory.
     server.kill();
     await cluster.during(server.start());
     expect(await verdictOn(await whole(cluster))).toMatchObject({ broken: null });

@@ -62,7 +62,7 @@ export interface Name {
 /** Borrowed seats of the model. */
 export interface Borrowed {
   readonly id: string;
-  /** Who asked, as the policy's rules see it. */
+  /** The requester, as the policy's rules see it. */
   readonly asker: Asker;
   readonly pool: string;
   readonly user: string;
