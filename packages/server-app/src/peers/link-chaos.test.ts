@@ -72,7 +72,7 @@ it.each([...Array(8).keys()])('links survive whatever the network and the proces
     ] as const);
     const at = random.between(0, 2);
     const process = servers.get(at);
-    const deeds: readonly (() => void | Promise<void>)[] = [
+    const faults: readonly (() => void | Promise<void>)[] = [
       () => network.resetAll(one, other),
       () => network.halfOpen(one, other),
       () => network.block(one, other),
@@ -84,7 +84,7 @@ it.each([...Array(8).keys()])('links survive whatever the network and the proces
       () => (process?.runtime.isPaused === true ? process.runtime.resume() : process?.runtime.pause()),
       () => process?.runtime.resume(),
     ];
-    await random.pick(deeds)();
+    await random.pick(faults)();
     await world.run({ forMs: random.between(1, 400) });
     expect(failures).toEqual([]);
   }
