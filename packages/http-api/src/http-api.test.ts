@@ -20,7 +20,7 @@ function setUp() {
   const server = { report: reportWith(0, 0), reports: 0, secrets: 0, unread: 0 };
   const backend: ApiBackend = {
     health: async () => ({ server: 'a', state: 'standby', isHealthy: true, isReady: true }),
-    addresses: () => ['tls://a:7411', 'wss://a:7412', 'wss://b:443', 'ws://c:7412'],
+    addresses: () => ['tls://a:7411', 'wss://a:7412', 'ws://a:7412', 'wss://b:443', 'ws://c:7412'],
     rightOfPage: () => 'read',
     async access(_address, secret) {
       if (secret !== undefined) server.secrets++;
@@ -109,6 +109,11 @@ it('serves a page compressed, once, and lets it reach only the servers', async (
   expect(headers['content-security-policy']).toMatch(policy);
   expect((await answer('/', { headers: { 'accept-encoding': 'gzip;q=0' } })).body.toString()).toBe('<p>ä');
   expect(await answer('/', { headers: { 'if-none-match': headers['etag'] ?? '' } })).toMatchObject({ status: 304 });
+});
+
+it('gives a page without TLS the plain origin of a port that takes both', async () => {
+  const { body } = await setUp().answer('/api/v1/me');
+  expect(JSON.parse(body.toString())).toMatchObject({ origins: ['http://a:7412', 'https://b', 'http://c:7412'] });
 });
 
 it('hides the text of an internal error, and refuses malformed requests', async () => {

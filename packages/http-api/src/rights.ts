@@ -9,11 +9,16 @@ const fixedHost = /^(localhost|[\d.]+|\[[\da-f:.]+\])(:\d+)?$/;
 /** Whether nobody in the network can read a token of this request. */
 export const maySendToken = ({ isEncrypted, address }: HttpExchange): boolean => isEncrypted || loopback.test(address);
 
-/** Where the servers of the triad answer HTTP. A browser does not let a page with TLS call those without. */
+/**
+ * Where the servers of the triad answer HTTP. A browser does not let a page with TLS call those without. A page without TLS stays so where a port
+ * takes both, since browsers refuse the certificates that servers make.
+ */
 export function originsOf(backend: ApiBackend, { isEncrypted }: HttpExchange): string[] {
   const usable = isEncrypted ? /^wss:/ : /^wss?:/;
   const addresses = backend.addresses().filter((address) => usable.test(address) && URL.canParse(address));
-  return addresses.map((address) => new URL(address.replace('ws', 'http')).origin);
+  return addresses
+    .filter((address) => !(address.startsWith('wss:') && addresses.includes(address.replace('wss:', 'ws:'))))
+    .map((address) => new URL(address.replace('ws', 'http')).origin);
 }
 
 /** What the web page that sent a request may do. Programs send no origin, and may do all that their token allows. */
