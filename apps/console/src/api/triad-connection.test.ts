@@ -98,3 +98,15 @@ it('tries a token again once a restarted server has a quorum, and knows the admi
   await world.run({ forMs: silenceMs });
   expect(connection.current.isTokenUnused).toBe(false);
 });
+
+it('drops the right at a sign-out, also while no server answers', async () => {
+  const { world, connection, servers } = setUp();
+  connection.setToken('secret');
+  await world.run({ forMs: 1_000 });
+  for (const server of servers) server.isSilent = true;
+  connection.setToken(undefined);
+  await world.run({ forMs: 10 * silenceMs });
+  expect(connection.session.value).toBeUndefined();
+  expect(connection.status.value).toBeUndefined();
+  expect(connection.outage.value).toMatchObject({ heardMs: undefined });
+});

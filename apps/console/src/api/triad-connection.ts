@@ -86,6 +86,7 @@ export class TriadConnection {
   setToken(token: string | undefined): void {
     this.token.value = token;
     this.#refusing.clear();
+    if (token === undefined && this.session.value?.endpoint.hasToken) this.#forget();
     this.start();
   }
 
@@ -106,6 +107,16 @@ export class TriadConnection {
     const session = this.session.value;
     if (session === undefined) throw new LicError('NO_ANSWER', 'No server has answered yet.', { retryable: true });
     return session;
+  }
+
+  /** What was loaded with a token must not stay on the page until a server answers again. */
+  #forget(): void {
+    this.#heardMs = undefined;
+    batch(() => {
+      this.status.value = undefined;
+      this.session.value = undefined;
+      this.outage.value = undefined;
+    });
   }
 
   async #follow(attempt: AbortController): Promise<void> {
