@@ -1,5 +1,7 @@
 import { render } from 'preact';
 import { keepConnected } from './page/connection.ts';
+import { acceptDroppedFiles } from './page/dropped-files.ts';
+import { followPrinting } from './page/printing.ts';
 import { followAddress } from './page/route.ts';
 import { restoreTheme } from './page/theme.ts';
 import { Shell } from './shell/shell.tsx';
@@ -7,4 +9,6 @@ import { Shell } from './shell/shell.tsx';
 restoreTheme();
 keepConnected();
 followAddress();
+followPrinting();
+acceptDroppedFiles();
 render(<Shell />, document.body);

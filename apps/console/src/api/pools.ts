@@ -31,10 +31,11 @@ export function demandOf({ count, inUse, queued }: Pool): number {
 }
 
 const names = new Intl.Collator('en', { numeric: true });
-const endMsOf = ({ expiresAt }: Pool) => (expiresAt === undefined ? Number.MAX_SAFE_INTEGER : Date.parse(expiresAt));
+/** ISO times sort as texts, and a letter after all of them. */
+const endOf = ({ expiresAt = 'never' }: Pool) => expiresAt;
 
 export const poolOrders = {
   name: (a, b) => names.compare(a.feature, b.feature),
   demand: (a, b) => demandOf(b) - demandOf(a),
-  end: (a, b) => endMsOf(a) - endMsOf(b),
+  end: (a, b) => Number(endOf(a) > endOf(b)) - Number(endOf(a) < endOf(b)),
 } satisfies Record<string, (a: Pool, b: Pool) => number>;

@@ -52,6 +52,26 @@ export function Callout({ tone, isAlert, children }: Parent & { readonly tone: T
   );
 }
 
+interface BannerProps extends Parent {
+  readonly tone: Tone;
+  readonly title: string;
+  readonly text: string;
+}
+
+/** The answer to the question that a view has as its heading. The children are its details. */
+export function Banner({ tone, title, text, children }: BannerProps) {
+  return (
+    <div class="banner" data-tone={tone}>
+      <Icon name={tone} />
+      <div>
+        <h2>{title}</h2>
+        <p>{text}</p>
+      </div>
+      {children}
+    </div>
+  );
+}
+
 /** One large number in a `<dl class="figures">`. The children explain it. */
 export function Figure({ label, value, children }: Parent & { readonly label: string; readonly value: string }) {
   return (

@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Answers, Query } from '../api/endpoint.ts';
+import { isPrinting } from '../page/printing.ts';
 import { useQuery } from '../page/use-answer.ts';
 import { numberText } from '../text/numbers.ts';
 import { Loaded } from './loaded.tsx';
@@ -9,7 +10,7 @@ export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => ComponentChildren;
   /** Its class in table.css. */
-  readonly kind?: 'name' | 'half' | 'number' | 'line' | 'prose' | 'actions';
+  readonly kind?: 'name' | 'half' | 'number' | 'line' | 'prose' | 'state' | 'actions';
 }
 
 interface TableProps<Row> {
@@ -43,13 +44,16 @@ export function usePaging(limit: number, filter = ''): Paging {
 export const pageOf = <Row,>(rows: readonly Row[], { offset, limit }: Paging): readonly Row[] =>
   rows.slice(offset, offset + limit);
 
+const printedRowsMax = 100;
+
 /** A list that the page has whole. */
 export function Table<Row>({
   rows,
   limit = 10,
   ...table
 }: TableProps<Row> & { readonly rows: readonly Row[]; readonly limit?: number }) {
-  const paging = usePaging(limit);
+  const shown = usePaging(limit);
+  const paging = isPrinting.value ? { ...shown, offset: 0, limit: printedRowsMax } : shown;
   return <TablePage {...table} rows={pageOf(rows, paging)} total={rows.length} paging={paging} />;
 }
 

@@ -4,9 +4,10 @@ import { Badge, Card } from '../../parts/blocks.tsx';
 import { ActionButton } from '../../parts/confirmation.tsx';
 import { Restricted } from '../../parts/rights.tsx';
 import { type Column, type RowOf, ServerTable } from '../../parts/table.tsx';
-import { Feature, Message, Moment, Name, Person } from '../../parts/texts.tsx';
+import { Feature, Moment, Name, Person } from '../../parts/texts.tsx';
 import { numberText } from '../../text/numbers.ts';
 import { elapsedText } from '../../text/times.ts';
+import { DenialReason } from './denial-reason.tsx';
 import { actionsOn, type Grant } from './grant-actions.ts';
 
 type Request = Pick<RowOf<'queue'>, 'user' | 'host' | 'feature' | 'version' | 'count'>;
@@ -55,7 +56,7 @@ const queueColumns: readonly Column<RowOf<'queue'>>[] = [
   what,
   seats,
   { title: 'Place', cell: ({ position }) => <Badge tone="info">{numberText(position)}</Badge> },
-  { title: 'Waits until', cell: ({ until }) => <Moment at={until} /> },
+  { title: 'Gives up at', cell: ({ until }) => <Moment at={until} /> },
 ];
 
 const denialColumns: readonly Column<RowOf<'denials'>>[] = [
@@ -69,26 +70,7 @@ const denialColumns: readonly Column<RowOf<'denials'>>[] = [
       </>
     ),
   },
-  {
-    title: 'What decided, and what helps',
-    kind: 'prose',
-    cell: ({ code, rule, advice }) => (
-      <>
-        <Badge tone="warning">{code}</Badge>{' '}
-        {rule && (
-          <>
-            by the {rule.source}, <Name text={rule.where} />:{' '}
-            <code>
-              <Name text={rule.text} />
-            </code>
-          </>
-        )}
-        <small class="below">
-          <Message text={advice} />
-        </small>
-      </>
-    ),
-  },
+  { title: 'Why, and what helps', kind: 'prose', cell: (denial) => <DenialReason denial={denial} /> },
 ];
 
 /** Lists holders, queued checkouts and denials: all, those of one feature, or those that a search finds. */

@@ -23,9 +23,15 @@ export function HoldersView({ status }: { readonly status: StatusEvent }) {
     );
   }
   const pools = status.pools.filter((pool) => pool.feature === feature || coveredBy(pool).includes(feature));
+  const links = (
+    <div class="row links">
+      <a href={linkTo('usage', { feature })}>Its usage</a>
+      <a href={linkTo('holders')}>Holders of all features</a>
+    </div>
+  );
   return (
     <>
-      <Card title={plain(feature)} aside={<a href={linkTo('holders')}>Holders of all features</a>}>
+      <Card title={plain(feature)} aside={links}>
         <PoolTable pools={pools} />
       </Card>
       {pools.map((pool) => (

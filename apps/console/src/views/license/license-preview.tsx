@@ -26,9 +26,9 @@ const poolColumns: readonly Column<PoolChange>[] = [
 ];
 
 const holderColumns: readonly Column<ReloadPreview['holders'][number]>[] = [
-  { title: 'User and host', cell: ({ user, host }) => <Person user={user} host={host} /> },
-  { title: 'Feature', cell: ({ feature }) => <Name text={feature} /> },
-  { title: 'Seats', kind: 'number', cell: ({ count }) => numberText(count) },
+  { title: 'User and host', kind: 'name', cell: ({ user, host }) => <Person user={user} host={host} /> },
+  { title: 'Feature', kind: 'name', cell: ({ feature }) => <Name text={feature} /> },
+  { title: 'Seats', cell: ({ count }) => numberText(count) },
 ];
 
 /** What `lic reload --dry-run` prints. */
@@ -66,8 +66,8 @@ export function lossText({ pools, grantsEnding }: ReloadPreview): string | undef
   return lost === 0 ? undefined : `This license ends ${countText(lost, 'grant')} in use.`;
 }
 
-function effectOf({ ends, drops, over, inGrace }: PoolChange) {
-  if (ends) return <Badge tone="critical">Its grants end</Badge>;
+function effectOf({ ends, inUse, drops, over, inGrace }: PoolChange) {
+  if (ends) return <Badge tone="critical">{inUse > 0 ? 'Its grants end' : 'It ends'}</Badge>;
   if (drops)
     return (
       <>

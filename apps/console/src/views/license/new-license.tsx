@@ -1,8 +1,9 @@
 import { LicError } from '@lic/interfaces';
 import { protocolLimits } from '@lic/protocol';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { type ReloadPreview, reloadPreviewSchema } from '../../api/verb-results.ts';
 import { connection } from '../../page/connection.ts';
+import { droppedFiles, isDraggingFiles } from '../../page/dropped-files.ts';
 import { useTask } from '../../page/use-task.ts';
 import { Callout } from '../../parts/blocks.tsx';
 import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
@@ -23,24 +24,27 @@ export function NewLicense() {
   const task = useTask<DryRun>();
   const input = useRef<HTMLInputElement>(null);
   const zone = useRef<HTMLDivElement>(null);
-  const take = (list: FileList | null | undefined) => {
-    const files = [...(list ?? [])];
+  const take = (files: readonly File[]) => {
     if (files.length > 0) task.run(() => dryRun(files));
   };
-  const isDragging = useDrop(take);
+  const dropped = droppedFiles.value;
+  useLayoutEffect(() => {
+    if (dropped.length > 0) droppedFiles.value = [];
+    take(dropped);
+  }, [dropped]);
   const { license = '', message, preview } = task.value ?? {};
   useLayoutEffect(() => {
     if (message !== undefined || task.error !== undefined) zone.current?.scrollIntoView();
   }, [message, task.error]);
 
   const choose = ({ currentTarget }: { readonly currentTarget: HTMLInputElement }) => {
-    take(currentTarget.files);
+    take([...(currentTarget.files ?? [])]);
     // Otherwise the same file could not be chosen again.
     currentTarget.value = '';
   };
   return (
     <>
-      <div ref={zone} class={isDragging ? 'drop ready' : 'drop'}>
+      <div ref={zone} class={isDraggingFiles.value ? 'drop ready' : 'drop'}>
         <b>{task.isRunning ? 'The servers check the license…' : 'Drop license files on this page'}</b>
         <small>They replace all licenses in force, so include those that are to stay.</small>
         <button type="button" onClick={() => input.current?.click()}>
@@ -92,22 +96,4 @@ async function dryRun(files: readonly File[]): Promise<DryRun> {
   const license = (await Promise.all(files.map((file) => file.text()))).join('\n');
   const { message, result } = await connection.admin({ verb: 'reload', license, dryRun: true });
   return { license, message, preview: result['dryRun'] === true ? reloadPreviewSchema.parse(result) : undefined };
-}
-
-/** Takes files that are dropped anywhere on the page. Answers whether some are being dragged over it. */
-function useDrop(take: (files: FileList) => void): boolean {
-  const [isDragging, setDragging] = useState(false);
-  useLayoutEffect(() => {
-    const listening = new AbortController();
-    const onDrag = (event: DragEvent) => {
-      if (!event.dataTransfer?.types.includes('Files')) return;
-      event.preventDefault();
-      setDragging(event.type === 'dragover');
-      if (event.type === 'drop') take(event.dataTransfer.files);
-    };
-    for (const type of ['dragover', 'dragleave', 'drop'] as const)
-      addEventListener(type, onDrag, { signal: listening.signal });
-    return () => listening.abort();
-  });
-  return isDragging;
 }

@@ -25,7 +25,8 @@ export function verdictOn({ quorum, degraded, open, noticeDetails = [] }: Health
     return { tone: 'critical', title: 'Action needed', text };
   if (!open)
     return { tone: 'warning', title: 'Not open yet', text: 'Checkouts open once nobody can hold a seat from before.' };
-  if (degraded) return { tone: 'warning', title: 'Degraded', text: 'Seats are granted, but no other server may fail.' };
-  if (pressing.length > 0) return { tone: 'warning', title: 'Needs attention', text };
+  if (degraded)
+    return { tone: 'warning', title: 'Degraded', text: 'Seats are granted, but that stops if another server fails.' };
+  if (pressing.length > 0) return { tone: 'warning', title: 'Needs attention', text: `Seats are granted. ${text}` };
   return { tone: 'good', title: 'All is well', text: 'Seats are granted, and nothing needs an administrator.' };
 }

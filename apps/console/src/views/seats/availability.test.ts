@@ -15,7 +15,7 @@ it.each<[Partial<Pool>, string, string]>([
   [{ free: 0, overdraft: 2, overdrawn: 2 }, 'Full', 'Permanent'],
   [{ free: 0, metered: 'month' }, 'Used up', 'Permanent'],
   [{ count: 'uncounted', free: null }, 'No limit', 'Permanent'],
-  [{ named: { seats: 4, changesLeft: 0, until: '2027-04-01' } }, '1 unnamed', 'Permanent'],
+  [{ named: { seats: 4, changesLeft: 0, until: '2027-04-01' } }, '1 unassigned', 'Permanent'],
   [{ named: { seats: 5, changesLeft: 0, until: '2027-04-01' } }, 'Named users only', 'Permanent'],
 ])('a pool with %j: %s, %s', (change, now, left) => {
   expect(availabilityOf({ ...pool, ...change }, nowMs, { quorum: true, open: true }).text).toBe(now);

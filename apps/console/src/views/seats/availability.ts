@@ -23,9 +23,9 @@ export function availabilityOf(
   if (!quorum || !open) return { tone: 'neutral', text: 'Closed' };
   if (free === null) return { tone: 'good', text: 'No limit' };
   if (named !== undefined && count !== 'uncounted') {
-    const unnamed = count - named.seats;
-    return unnamed > 0
-      ? { tone: 'good', text: `${numberText(unnamed)} unnamed` }
+    const unassigned = count - named.seats;
+    return unassigned > 0
+      ? { tone: 'good', text: `${numberText(unassigned)} unassigned` }
       : { tone: 'neutral', text: 'Named users only' };
   }
   if (free > 0)

@@ -35,7 +35,7 @@ export function PoolTable({ pools, filter, limit = 25 }: PoolTableProps) {
   };
   const columns: readonly Column<Pool>[] = [
     featureColumn,
-    { title: 'Now', cell: availability },
+    { title: 'Now', kind: 'state', cell: availability },
     { title: 'In use', cell: inUse },
     { title: 'Waiting', kind: 'number', cell: ({ queued }) => countCell(queued) },
     { title: 'Borrowed', kind: 'number', cell: ({ borrowed = 0 }) => countCell(borrowed) },
@@ -97,13 +97,13 @@ function inUse({ inUse, count }: Pool) {
 }
 
 function countCell(count: number) {
-  return count === 0 ? <span class="muted">0</span> : <b>{numberText(count)}</b>;
+  return count === 0 ? <span class="muted zero">0</span> : <b>{numberText(count)}</b>;
 }
 
 /** What a pool counts, unless it is plain seats. */
 function kindText(pool: Pool): string {
   const { metered, named, suite } = pool;
-  if (metered !== undefined) return metered === 'once' ? 'Units' : `Units a ${metered}`;
+  if (metered !== undefined) return metered === 'once' ? 'Units' : `Units per ${metered}`;
   if (named !== undefined) return 'Named users';
   const covered = coveredBy(pool);
   if (covered.length === 0) return '';

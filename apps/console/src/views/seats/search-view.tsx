@@ -12,11 +12,9 @@ export function SearchView({ status: { pools } }: { readonly status: StatusEvent
   const found = useMemo(() => findPools(pools, q), [pools, q]);
   return (
     <>
-      {found.length > 0 && (
-        <Card title="Features">
-          <PoolTable pools={found} filter={q} limit={5} />
-        </Card>
-      )}
+      <Card title="Features">
+        {found.length > 0 ? <PoolTable pools={found} filter={q} limit={5} /> : <p class="muted">Nothing was found.</p>}
+      </Card>
       <HolderLists q={q} />
     </>
   );

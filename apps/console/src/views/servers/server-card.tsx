@@ -9,7 +9,7 @@ export type Server = StatusEvent['servers'][number];
 
 const states: Record<Server['state'], { readonly label: string; readonly tone?: Tone; readonly duty: string }> = {
   'in-control': { label: 'In control', tone: 'info', duty: 'Grants the seats.' },
-  standby: { label: 'Stand-by', duty: 'Keeps a copy of every grant, to take over if needed.' },
+  standby: { label: 'Stand-by', duty: 'Keeps a copy, and is ready to take over.' },
   candidate: { label: 'Candidate', tone: 'warning', duty: 'Asks the others for their votes.' },
   forming: { label: 'Forming', tone: 'warning', duty: 'Waits for the others, to form the triad.' },
   learner: { label: 'Joining', tone: 'warning', duty: 'Receives the log, and has no vote yet.' },

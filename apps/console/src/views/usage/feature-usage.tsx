@@ -3,7 +3,7 @@ import { plain } from '@lic/interfaces';
 import { poolKey } from '../../api/pools.ts';
 import { route } from '../../page/route.ts';
 import { useQuery } from '../../page/use-answer.ts';
-import { Card, Figure } from '../../parts/blocks.tsx';
+import { Banner, Card, Figure } from '../../parts/blocks.tsx';
 import { Meter } from '../../parts/gauges.tsx';
 import { Loaded } from '../../parts/loaded.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
@@ -13,6 +13,7 @@ import { durationText } from '../../text/times.ts';
 import { CsvButton } from './csv-button.tsx';
 import { FewerSeats } from './fewer-seats.tsx';
 import { HeatMap } from './heat-map.tsx';
+import { needOf } from './need.ts';
 import { PeakChart } from './peak-chart.tsx';
 import type { Period } from './period.ts';
 
@@ -23,12 +24,13 @@ export function FeatureUsage({ period, feature }: { readonly period: Period; rea
 }
 
 function Sections({ usage, query }: { readonly usage: Usage; readonly query: Period & { readonly feature: string } }) {
-  const { pools, users, projects, zone } = usage;
+  const { pools, users, projects, waits, zone } = usage;
   const pool = pools.find(({ version }) => version === route.value.parameters['version']) ?? pools[0];
   if (pool === undefined) return <p class="card empty">No seat of {plain(query.feature)} was used in this period.</p>;
   const { peak, peakAt, seats, fullMs, denied, seatMs, periods = [], heat } = pool;
   return (
     <>
+      <Banner {...needOf(pool, query.per, Math.max(0, ...waits.map(({ waitedMs }) => waitedMs)))} />
       <dl class="figures">
         <Figure label="Peak" value={`${numberText(peak)}${seats === null ? '' : ` of ${numberText(seats)}`}`}>
           {peakAt && <Moment at={peakAt} />}

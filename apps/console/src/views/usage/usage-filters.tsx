@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { findPools } from '../../api/pools.ts';
 import { nowMs } from '../../page/clock.ts';
 import { connection } from '../../page/connection.ts';
+import { printPage } from '../../page/printing.ts';
 import { setParameters } from '../../page/route.ts';
 import { useLicenses } from '../../page/use-answer.ts';
 import { Choice } from '../../parts/choice.tsx';
@@ -35,7 +36,7 @@ export function UsageFilters({ period, feature }: { readonly period: Period; rea
           chosen={endsToday ? from : undefined}
           onChoose={(from) => setParameters({ from, to: undefined })}
         />
-        <button type="button" onClick={() => print()}>
+        <button type="button" onClick={printPage}>
           Print
         </button>
       </div>

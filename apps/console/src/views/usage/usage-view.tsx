@@ -64,10 +64,12 @@ function Report() {
   const period = periodOf(route.value.parameters, nowMs.value);
   const answer = useQuery('usage', period, { isLive: false });
   const feature = route.value.parameters['feature'] ?? answer.value?.pools[0]?.feature;
+  // The report about one feature would fail with the same message.
+  const hasFailed = answer.error !== undefined && answer.value === undefined;
   return (
     <>
       <UsageFilters period={period} feature={feature ?? ''} />
-      {feature !== undefined && <FeatureUsage period={period} feature={feature} />}
+      {feature !== undefined && !hasFailed && <FeatureUsage period={period} feature={feature} />}
       <Loaded answer={answer}>{(usage) => <AllFeatures usage={usage} period={period} />}</Loaded>
     </>
   );
