@@ -1,8 +1,11 @@
+import { AxeBuilder } from '@axe-core/playwright';
 import type { Locator, Page } from 'playwright-core';
 
 /** The text as it is laid out, with white space between cells. */
 // biome-ignore lint/performance/useDomNodeTextContent: `textContent` would join the numbers of neighbouring cells.
 export const textOf = (locator: Locator): Promise<string> => locator.innerText();
+
+export const views = ['Overview', 'Seats', 'Holders', 'Usage', 'License', 'Servers'] as const;
 
 /** The console in a tab. Everything is found by its role and name, as with a screen reader. */
 export class ConsoleTab implements AsyncDisposable {
@@ -50,13 +53,15 @@ export class ConsoleTab implements AsyncDisposable {
     await this.page.locator('[aria-busy=true]').first().waitFor({ state: 'detached' });
   }
 
-  /** Presses a button and confirms. Answers what the dialog said. */
+  /** Presses a button and confirms. Answers what the dialog said, and throws a refusal. */
   async confirm(button: string, input?: string): Promise<string> {
     await this.button(button).click();
     const dialog = this.page.getByRole('dialog');
     const said = await textOf(dialog);
     if (input !== undefined) await dialog.locator('input').fill(input);
     await dialog.locator('[type=submit]').click();
+    await this.page.locator('dialog:not(:has([role=alert]))').waitFor({ state: 'detached' });
+    if (await dialog.getByRole('alert').isVisible()) throw new Error(await textOf(dialog.getByRole('alert')));
     await dialog.waitFor({ state: 'detached' });
     return said;
   }
@@ -66,6 +71,14 @@ export class ConsoleTab implements AsyncDisposable {
     await this.card('Tools')
       .getByText(/^(viewer|operator|admin)$/)
       .waitFor();
+  }
+
+  /** What axe finds, and whether the page is wider than its window. */
+  async flaws(): Promise<string[]> {
+    const { violations } = await new AxeBuilder({ page: this.page }).setLegacyMode().analyze();
+    const isTooWide = await this.page.evaluate('document.documentElement.scrollWidth > innerWidth');
+    const found = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
+    return isTooWide ? [...found, 'The page scrolls sideways.'] : found;
   }
 
   /** Drops a file on the page, as from a file manager. */

@@ -1,41 +1,89 @@
 import { gzipSync } from 'node:zlib';
 import { consoleFiles } from '@lic/console';
-import { expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { needsChromium } from '../browser/chromium.ts';
-import { until } from '../triad-under-test.ts';
-import { Site } from './site.ts';
+import { serverNames } from '../triad-under-test.ts';
+import { textOf, views } from './console-tab.ts';
+import { sampleFeatures, samplePolicy, startSampleSite } from './sample-site.ts';
+import type { Site } from './site.ts';
 
 it('the console has less than 150 kB, gzipped', () => {
   const sizes = Object.values(consoleFiles).map(({ text }) => gzipSync(text).length);
   expect(sizes.reduce((sum, bytes) => sum + bytes)).toBeLessThan(150_000);
 });
 
-it.skipIf(needsChromium !== '')(
-  `the console outlives the server that served it, and revokes through another${needsChromium}`,
-  async () => {
-    await using site = await Site.start([{ name: 'compare', version: '12.0', count: 2 }], []);
-    const grant = await site.client('ana').checkout('compare');
+describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
+  let site: Site;
+  let token: string;
+  beforeAll(async () => {
+    site = await startSampleSite();
+    token = await site.addAdministrator('olga', 'admin');
+  });
+  afterAll(() => site?.[Symbol.asyncDispose]());
+
+  it('has no view in which axe finds anything', async () => {
+    await using tab = await site.open();
+    await tab.signIn(token);
+    for (const view of views) {
+      await tab.go(view);
+      expect(await tab.flaws(), view).toEqual([]);
+    }
+  });
+
+  it('says who a policy would deny, and applies it', async () => {
+    await using tab = await site.open(`${site.urlOf(1)}#/license`);
+    await tab.signIn(token);
+    const editor = tab.page.getByRole('textbox', { name: 'Policy' });
+    await editor.fill(`${samplePolicy}  rendr:\n    idle: 1h\n`);
+    await tab.button('Who would be denied now?').click();
+    await tab.shows(/Line 13: .*no feature "rendr"/);
+
+    const text = `${samplePolicy}  render:\n    exclude: [{ user: kira }]\n`;
+    await editor.fill(text);
+    await tab.button('Who would be denied now?').click();
+    expect(await textOf(tab.row('Who would be denied', 'kira'))).toMatch(/render\s+Line 13/);
+    expect(await site.admin({ verb: 'policyShow' })).toMatchObject({ text: samplePolicy });
+    expect(await tab.confirm('Apply the policy')).toContain('1 user who holds or waits now would be denied');
+    expect(await site.admin({ verb: 'policyShow' })).toMatchObject({ text });
+  });
+
+  it('previews a license that is dropped on any view, and loads it', async () => {
+    const features = sampleFeatures(400).filter(({ name }) => name !== 'viewer');
+    const path = await site.signLicense('ACME-0043', features);
+    await using tab = await site.open();
+    await tab.signIn(token);
+    const before = await site.triad.status();
+    await tab.drop(path);
+    expect(await textOf(tab.row('Changed features', 'viewer'))).toMatch(/uncounted\s+0\s+11\s+Its grants end/);
+    expect(await site.triad.status()).toMatchObject({ licenseHash: before.licenseHash });
+    expect(await tab.confirm('Load the license')).toContain('This license ends 11 grants in use.');
+    await tab.card('License in force').getByText('ACME-0043').waitFor();
+    await tab.shows('All is well');
+  });
+
+  it('outlives the server in control, which has served it, and revokes through another', async () => {
+    const grant = await site.client('nils').checkout('render');
     const ended = new Promise((resolve) => grant.on('ended', resolve));
-    await until('the primary is in control', async () => ((await site.triad.whole()) === 1 ? true : undefined));
-    await using tab = await site.open(site.urlOf(1));
-    await tab.signIn(await site.addAdministrator('olga', 'admin'));
-    await tab.card('primary').getByText('In control', { exact: true }).waitFor();
+    const rank = await site.triad.whole();
+    const name = serverNames[rank - 1] ?? '';
+    await using tab = await site.open(site.urlOf(rank));
+    await tab.signIn(token);
 
-    site.triad.killServer(1);
-    await tab.shows(/Live from secondary/);
+    site.triad.killServer(rank);
+    await tab.shows(new RegExp(`Live from (?!${name})`));
     await tab.shows('Degraded');
-    await tab.card('primary').getByText('Unreachable').waitFor();
-    await tab.card('Notices').getByText('Start it').waitFor();
+    await tab.card(name).getByText('Unreachable').waitFor();
+    await tab.page.getByRole('list', { name: 'Notices' }).getByText('Start it').waitFor();
 
-    await tab.go('Holders');
-    expect(await tab.confirm('Revoke compare from ana', 'Needed for the release')).toContain(
-      'ana on ana-ws is told to stop',
+    await tab.page.getByRole('searchbox').fill('nils');
+    expect(await tab.confirm('Revoke render from nils', 'Needed for the release')).toContain(
+      'nils on nils-ws is told to stop',
     );
     expect(await ended).toMatchObject({ code: 'revoked', note: 'Needed for the release' });
-    await tab.shows('Nobody holds a seat.');
-    expect(
-      tab.requests.filter(({ pathname }) => pathname === '/'),
-      'loads of the page',
-    ).toHaveLength(1);
-  },
-);
+    await tab.card('Holders').getByText('Nothing was found.').waitFor();
+    await tab.go('Servers');
+    expect(await textOf(tab.row('Acts', 'Revoke grants'))).toContain('olga');
+    const loads = tab.requests.filter(({ pathname }) => pathname === '/');
+    expect(loads).toHaveLength(1);
+  });
+});

@@ -26,7 +26,13 @@ export class Site implements AsyncDisposable {
   }
 
   static async start(...triad: Parameters<typeof TriadUnderTest.start>): Promise<Site> {
-    return new Site(...(await Promise.all([TriadUnderTest.start(...triad), launchChromium()])));
+    const browser = await launchChromium();
+    try {
+      return new Site(await TriadUnderTest.start(...triad), browser);
+    } catch (error) {
+      await browser.close();
+      throw error;
+    }
   }
 
   /** The address of the console at a server. */
@@ -71,8 +77,8 @@ export class Site implements AsyncDisposable {
   /** Signs another license for these servers, and answers the path of its file. */
   async signLicense(id: string, features: readonly object[]): Promise<string> {
     const paths = folderPaths(this.triad.triadPath);
-    const { vendor, servers, licensee } = JSON.parse(await readFile(paths.license, 'utf8'));
-    const terms = parseTerms({ vendor, servers, licensee, features });
+    const { vendor, servers } = JSON.parse(await readFile(paths.license, 'utf8'));
+    const terms = parseTerms({ vendor, servers, licensee: 'Example Industries', features });
     const path = join(this.triad.directory, `${id}.lic`);
     await writeFile(
       path,

@@ -1,0 +1,178 @@
+import { readFile } from 'node:fs/promises';
+import type { BrowserContextOptions } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { needsChromium } from '../browser/chromium.ts';
+import { standStill, until } from '../triad-under-test.ts';
+import { textOf, views } from './console-tab.ts';
+import { sampleFeatures, samplePolicy, startSampleSite } from './sample-site.ts';
+import type { Site } from './site.ts';
+
+const screens: [string, BrowserContextOptions][] = [
+  ['dark', { colorScheme: 'dark' }],
+  ['narrow', { viewport: { width: 320, height: 640 } }],
+  ['at 200 % zoom', { viewport: { width: 640, height: 360 }, deviceScaleFactor: 2 }],
+];
+
+describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`, () => {
+  let site: Site;
+  let token: string;
+  beforeAll(async () => {
+    site = await startSampleSite();
+    token = await site.addAdministrator('olga', 'admin');
+  });
+  afterAll(() => site?.[Symbol.asyncDispose]());
+
+  async function signedIn(route: string, options?: BrowserContextOptions) {
+    const tab = await site.open(`${site.urlOf(1)}#/${route}`, options);
+    await tab.signIn(token);
+    await tab.loaded();
+    return tab;
+  }
+
+  it.each(screens)('have no flaws %s, also with previews and a dialog', async (_name, options) => {
+    await using tab = await signedIn('overview', options);
+    for (const view of views) {
+      await tab.go(view);
+      expect(await tab.flaws(), view).toEqual([]);
+    }
+    await tab.drop(await site.signLicense('ACME-0044', sampleFeatures().slice(1)));
+    await tab.row('Changed features', 'compare').waitFor();
+    await tab.page
+      .getByRole('textbox', { name: 'Policy' })
+      .fill(`${samplePolicy}  merge:\n    include: [{ user: ana }]`);
+    await tab.button('Who would be denied now?').click();
+    await tab.row('Who would be denied', 'merge').waitFor();
+    expect(await tab.flaws(), 'previews').toEqual([]);
+    await tab.button('Load the license').click();
+    expect(await tab.flaws(), 'dialog').toEqual([]);
+  });
+
+  it('show seats, the queue and denials, with local times and UTC', async () => {
+    await using tab = await signedIn('seats', { timezoneId: 'Asia/Kolkata' });
+    expect(await textOf(tab.row('Features', 'compare'))).toMatch(/6 free\s+19 of 25\s+0\s+2\s+.*28\d days/s);
+    await tab
+      .row('Features', 'compare')
+      .getByRole('img', { name: /At most \d+ in use/ })
+      .waitFor();
+    await tab.page.getByRole('link', { name: 'merge 12.0' }).click();
+    expect(await textOf(tab.row('Queue', 'oskar'))).toMatch(/merge\s+1\s+2\s/);
+    expect(await textOf(tab.row('Denials', 'zoe'))).toMatch(/8 of 8 seats.*Wait in the queue.*by the license/s);
+    const time = tab.row('Holders', 'dev').locator('time');
+    const at = new Date((await time.getAttribute('datetime')) ?? '');
+    const clockOf = (timeZone: string) => at.toLocaleTimeString('en-GB', { timeZone, timeStyle: 'short' });
+    expect(await textOf(time)).toMatch(new RegExp(`${clockOf('Asia/Kolkata')} \\(.*${clockOf('UTC')} UTC\\)`));
+  });
+
+  it('report the use, save it as CSV, and print whole lists', async () => {
+    await using tab = await signedIn('usage?feature=render');
+    await tab.shows(/render 7.1 had \d+ seats to spare/);
+    await tab.page.getByLabel('Seats fewer').fill('20');
+    await tab.shows(/With 20 seats fewer, \d+ people would have waited/);
+    expect(await tab.card('By weekday and hour').getByRole('cell').count()).toBe(7 * 24);
+    await tab.row('Use by project', 'borealis').waitFor();
+
+    const download = tab.page.waitForEvent('download');
+    await tab.button('Save CSV of users').click();
+    expect(await readFile(await (await download).path(), 'utf8')).toMatch(/feature,user,.*\r\nrender,ana,/);
+
+    const users = tab.page.getByRole('table', { name: 'Use by user' }).getByRole('rowheader');
+    await tab.page.evaluate("dispatchEvent(new Event('beforeprint'))");
+    await users.nth(30).waitFor();
+    await tab.page.evaluate("dispatchEvent(new Event('afterprint'))");
+    await users.nth(6).waitFor({ state: 'detached' });
+
+    await tab.button('12 months').click();
+    await tab.card('Peak of each month').waitFor();
+    await tab.page.getByLabel('From').fill('2999-01-01');
+    await tab.shows('ends before it begins');
+    await tab.loaded();
+    expect(await tab.page.getByRole('alert').count()).toBe(1);
+  });
+
+  it('ask for nothing while nothing changes', async () => {
+    await using tab = await signedIn('holders');
+    const state = async () => (await site.triad.status()).servers.map(({ lastApplied }) => lastApplied).join();
+    // The servers write into the log by themselves now and then, and the lines of the last hours move on every five minutes.
+    const asked = await until(
+      'the log stands still',
+      async () => {
+        const before = await state();
+        await standStill(3_000);
+        const known = tab.requests.length;
+        await standStill(12_000);
+        return before === (await state()) ? tab.requests.slice(known) : undefined;
+      },
+      90_000,
+    );
+    expect(asked.filter(({ pathname }) => !pathname.endsWith('/history'))).toEqual([]);
+  });
+
+  it('keep the token in the tab, refuse a wrong one, and ask nobody but the servers', async () => {
+    await using tab = await site.open();
+    await expect(tab.signIn('wrong')).rejects.toThrow();
+    await tab.button('Cancel').click();
+    await tab.signIn(token);
+    await tab.page.reload();
+    await tab.card('Tools').getByText('olga').waitFor();
+    expect(await tab.page.context().storageState()).toEqual({ cookies: [], origins: [] });
+    expect(tab.requests.filter(({ hostname, href }) => hostname !== '127.0.0.1' || href.includes(token))).toEqual([]);
+    await tab.button('Sign out').click();
+    await tab.button('Sign in').waitFor();
+    expect(await tab.page.evaluate('sessionStorage.length')).toBe(0);
+  });
+
+  it('hide names, and ask for no token, on another machine without TLS', async () => {
+    await using tab = await site.open(`${site.urlOf(1).replace('127.0.0.1', 'lic.test')}#/holders`);
+    await tab.shows('This connection has no TLS');
+    await tab.row('Holders', 'Name hidden').waitFor();
+    expect(await textOf(tab.row('Denials', 'EXCLUDED'))).not.toMatch(/gus|contractors|\*\*\*/);
+    expect(await tab.button('Sign in').count()).toBe(0);
+    expect(await tab.flaws()).toEqual([]);
+  });
+
+  it('show names as text, and are worked by keyboard', async () => {
+    const user = `<img src=x onerror=alert(1)>${'w'.repeat(90)}`;
+    await site.client(user, 'lab-7').checkout('render');
+    await using tab = await signedIn('overview');
+    const { keyboard } = tab.page;
+    await keyboard.press('/');
+    await keyboard.type('lab-7');
+    expect(await textOf(tab.row('Holders', 'lab-7'))).toContain(user);
+    await tab.loaded();
+    expect(await tab.flaws()).toEqual([]);
+
+    const focused = tab.page.locator(':focus');
+    while ((await textOf(focused)) !== 'Remove') await keyboard.press('Tab');
+    await keyboard.press('Enter');
+    await tab.page.getByRole('dialog').getByText(user).first().waitFor();
+    await keyboard.press('Escape');
+    expect(await textOf(focused)).toBe('Remove');
+    await keyboard.press('Enter');
+    await tab.page.getByRole('dialog').waitFor();
+    await keyboard.press('Enter');
+    await tab.card('Holders').getByText('Nothing was found.').waitFor();
+  });
+
+  it('name a user, and return a borrow', async () => {
+    await using tab = await signedIn('holders?feature=sketch');
+    await tab.confirm('Name a user of sketch', 'nils');
+    await tab.row('Named users of 3.0', 'nils').waitFor();
+    await tab.confirm('Free the seat of nils');
+    await tab.row('Named users of 3.0', 'nils').waitFor({ state: 'detached' });
+    await tab.page.getByRole('searchbox').fill('yuki-laptop');
+    await tab.confirm('Return compare for yuki');
+    await tab.card('Holders').getByText('Nothing was found.').waitFor();
+  });
+
+  it('drain, undrain and transfer, and say who did', async () => {
+    await using tab = await signedIn('servers');
+    const { servers } = await site.triad.status();
+    const name = servers.find(({ state }) => state === 'standby')?.name ?? '';
+    await tab.confirm(`Drain ${name}`);
+    await tab.card(name).getByText('Drained').waitFor();
+    await tab.confirm(`Undrain ${name}`);
+    await tab.confirm(`Transfer control to ${name}`);
+    await tab.card(name).getByText('In control', { exact: true }).waitFor();
+    expect(await textOf(tab.row('Acts', 'Transfer control'))).toContain('olga');
+  });
+});
