@@ -48,7 +48,7 @@ export async function openSocket({
   if (tls === undefined) return socket;
   const { options, takesAnyCertificate, isPeer } = tls;
   const secured = connectTls({
-    secureContext: contextOf(options),
+    secureContext: contextOf(options ?? (takesAnyCertificate ? noAuthorities : noOptions)),
     ...(takesAnyCertificate && options?.ca === undefined ? { rejectUnauthorized: false } : {}),
     ...(isIP(host) === 0 ? { servername: host } : {}),
     // An HTTPS server refuses clients that name only unknown protocols.
@@ -75,10 +75,12 @@ function addressesOf(host: string, lookup: LookupFunction, signal: AbortSignal):
 }
 
 const noOptions: ConnectionOptions = {};
+/** Loading the system's authorities takes 30 ms or more, which a dial that takes any certificate can save. */
+const noAuthorities: ConnectionOptions = { ca: [] };
 const contexts = new WeakMap<ConnectionOptions, SecureContext>();
 
 /** Caches the TLS context of options, since creating one takes nearly as long as a handshake. */
-function contextOf(options: ConnectionOptions = noOptions): SecureContext {
+function contextOf(options: ConnectionOptions): SecureContext {
   const known = contexts.get(options);
   if (known !== undefined) return known;
   const context = createSecureContext({ minVersion: 'TLSv1.3', ...options });
