@@ -7,7 +7,7 @@ bootstrap();
 
 // These modules need the installed dependencies.
 const { attach, capture, root, StepError } = await import('./process.mjs');
-const { packageFolders, publishedFolders } = await import('./packages.mjs');
+const { packageFolders } = await import('./packages.mjs');
 
 /** Bundles every package. Silent on success, because a script may parse the output of the next step. */
 const bundle = async () => {
@@ -18,15 +18,11 @@ const bundle = async () => {
   return ok ? 0 : 1;
 };
 
-/**
- * Bundles, and writes the declarations, which also checks the types.
- *
- * @param {readonly string[]} options For the compiler.
- */
-const build = async (...options) => {
+/** Bundles, and writes the declarations, which also checks the types. */
+const build = async () => {
   const { types } = await import('./checks.mjs');
   const [command, ...args] = types;
-  const [code, checked] = await Promise.all([bundle(), capture(command, [...args, ...options])]);
+  const [code, checked] = await Promise.all([bundle(), capture(command, args)]);
   if (!checked.ok) console.error(checked.output.trimEnd());
   return code !== 0 || !checked.ok ? 1 : 0;
 };
@@ -101,10 +97,10 @@ const ships =
       console.error(`Usage: npm run ${name} [-- FOLDER]`);
       return 2;
     }
-    const libraries = publishedFolders().filter((path) => path.startsWith(join(root, 'packages')));
-    if (needsBuild && (await build('--noCheck', ...libraries)) !== 0) return 1;
+    const destination = resolve(process.env.INIT_CWD ?? '.', folder);
     try {
-      await (await import('./release/commands.mjs'))[name](resolve(process.env.INIT_CWD ?? '.', folder));
+      if (needsBuild) await (await import('./release/build.mjs')).buildPublished();
+      await (await import('./release/commands.mjs'))[name](destination);
       return 0;
     } catch (error) {
       if (!(error instanceof StepError)) throw error;
@@ -120,7 +116,7 @@ const commands = {
   test,
   'test:long': async (...args) => conclude({ 'npm run test:long': await testLong(args) }),
   ci: async () => conclude({ 'npm test': await testAndCheck(), 'npm run test:long': await testLong([]) }),
-  build: () => build(),
+  build,
   prepare: ships('prepare', { needsBuild: true }),
   pack: ships('pack', { needsBuild: true }),
   binary: ships('binary', { needsBuild: false }),
