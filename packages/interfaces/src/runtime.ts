@@ -7,6 +7,7 @@ export interface Timer {
 export interface TimerOptions {
   /**
    * Whether the pending timer keeps the process alive. Default `true`. A client sets `false` while it holds no grant.
+   * A timer without delay may keep it alive all the same, for one turn of the event loop.
    */
   readonly keepAlive?: boolean;
 }

@@ -4,13 +4,15 @@
  * @packageDocumentation
  */
 import { randomFillSync } from 'node:crypto';
-import type { Runtime, Timer, TimerOptions } from '@lic/interfaces';
+import type { Runtime, Timer } from '@lic/interfaces';
 import { clampDelayMs, clockMonotonic, clockNow } from './clocks.ts';
 
-/** Runs after everything that has arrived by now. `setTimeout` would add a millisecond. */
-const afterThisTurn: (callback: () => void, options?: TimerOptions) => Timer = (callback, options) => {
+/**
+ * Runs after everything that has arrived by now. `setTimeout` would add a millisecond. It always keeps the process alive for that turn: with `unref`, Node
+ * would first wait for the next input or timer.
+ */
+const afterThisTurn = (callback: () => void): Timer => {
   const immediate = setImmediate(callback);
-  if (options?.keepAlive === false) immediate.unref();
   return { cancel: () => clearImmediate(immediate) };
 };
 
@@ -26,7 +28,7 @@ export const runtime: Runtime = {
   now: clockNow,
   monotonic: clockMonotonic,
   setTimer(delayMs, callback, options) {
-    if (!(delayMs > 0)) return afterThisTurn(callback, options);
+    if (!(delayMs > 0)) return afterThisTurn(callback);
     const timer = setTimeout(callback, clampDelayMs(delayMs));
     if (options?.keepAlive === false) timer.unref();
     return { cancel: () => clearTimeout(timer) };
