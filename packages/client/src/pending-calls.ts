@@ -4,7 +4,7 @@ import type { CallId } from './logic/inputs.ts';
 import type { Failure } from './logic/outputs.ts';
 import type { CheckoutOptions } from './options.ts';
 
-/** A stack takes as long to capture as the rest of a checkout, so a client captures only so many in a second. */
+/** A stack takes as long to capture as the rest of a checkout. So a client that makes more calls in a second captures none until it has slowed down. */
 export const stacksPerSecondMax = 20;
 
 export type CallOptions = Pick<CheckoutOptions, 'signal' | 'onQueued'>;
@@ -26,8 +26,9 @@ export class PendingCalls {
   readonly #onAborted: (call: CallId) => void;
   readonly #calls = new Map<CallId, Call>();
   #nextCall = 1;
-  #stacksLeft = 0;
-  #refillMs = -Infinity;
+  #callsInSecond = 0;
+  #secondEndsMs = -Infinity;
+  #wasBusy = false;
 
   constructor(runtime: Runtime, onAborted: (call: CallId) => void) {
     this.#runtime = runtime;
@@ -76,11 +77,12 @@ export class PendingCalls {
 
   #mayCaptureStack(): boolean {
     const nowMs = this.#runtime.monotonic();
-    if (nowMs >= this.#refillMs) {
-      this.#refillMs = nowMs + 1_000;
-      this.#stacksLeft = stacksPerSecondMax;
+    if (nowMs >= this.#secondEndsMs) {
+      this.#wasBusy = this.#callsInSecond > stacksPerSecondMax && nowMs < this.#secondEndsMs + 1_000;
+      this.#callsInSecond = 0;
+      this.#secondEndsMs = nowMs + 1_000;
     }
-    return this.#stacksLeft-- > 0;
+    return ++this.#callsInSecond <= stacksPerSecondMax && !this.#wasBusy;
   }
 }
 

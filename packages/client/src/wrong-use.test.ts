@@ -74,6 +74,16 @@ describe('the stack of a rejection', () => {
     const stacks = await run(Promise.all(Array.from({ length: 2 * stacksPerSecondMax }, () => stackOf(runJob()))));
     for (const stack of stacks) expect(stack).toContain('runJob');
   });
+
+  test('is not captured by a busy client, until it has slowed down', async () => {
+    const { client, run, world } = await servedProduct();
+    const onClick = () => client.checkout('unknown');
+    await run(Promise.all(Array.from({ length: 2 * stacksPerSecondMax }, () => stackOf(onClick()))));
+    await world.run({ forMs: 1_000 });
+    expect(await run(stackOf(onClick()))).not.toContain('onClick');
+    await world.run({ forMs: 1_000 });
+    expect(await run(stackOf(onClick()))).toContain('onClick');
+  });
 });
 
 test('the console is a logger, also for a transport that adds fields', async () => {

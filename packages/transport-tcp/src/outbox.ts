@@ -20,6 +20,7 @@ interface Gathered {
  */
 export class Outbox {
   readonly #socket: Socket;
+  readonly #lowWaterBytes: number;
   readonly #onWritten: () => void;
   /**
    * Undefined between two turns. A list that is kept becomes old, and the garbage collector then keeps for long what it has held.
@@ -32,9 +33,10 @@ export class Outbox {
     this.flush();
   };
 
-  /** `onWritten` is called whenever some bytes have left the buffer. */
-  constructor(socket: Socket, onWritten: () => void) {
+  /** `onWritten` is called whenever the buffer may have shrunk to `lowWaterBytes`. */
+  constructor(socket: Socket, lowWaterBytes: number, onWritten: () => void) {
     this.#socket = socket;
+    this.#lowWaterBytes = lowWaterBytes;
     this.#onWritten = onWritten;
   }
 
@@ -61,8 +63,15 @@ export class Outbox {
     if (gathered === undefined) return;
     this.drop();
     // Node writes such text without a buffer. Most frames are ASCII.
-    if (gathered.every(isAscii)) this.#socket.write(gathered.map(withHeader).join(''), 'latin1', this.#onWritten);
+    if (gathered.every(isAscii)) this.#writeText(gathered.map(withHeader).join(''));
     else this.#writeBytes(gathered);
+  }
+
+  /** A callback costs Node a tick of its own, so there is none for a write that nobody has to wait for. */
+  #writeText(text: string): void {
+    const isNegligible = this.#socket.writableLength === 0 && text.length <= this.#lowWaterBytes;
+    this.#socket.write(text, 'latin1', isNegligible ? undefined : this.#onWritten);
+    if (isNegligible) this.#onWritten();
   }
 
   #writeBytes(gathered: readonly Gathered[]): void {

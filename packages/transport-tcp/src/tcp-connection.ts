@@ -57,7 +57,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame {
     this.#isTls = isTls;
     this.#runtime = runtime;
     this.#limits = limits;
-    this.#outbox = new Outbox(socket, () => this.#wakeDrained());
+    this.#outbox = new Outbox(socket, limits.lowWaterBytes, () => this.#wakeDrained());
     this.#parser = new FrameParser(limits.frameBytesMax, (kind, bytes, start, end) =>
       this.#take(kind, bytes, start, end),
     );

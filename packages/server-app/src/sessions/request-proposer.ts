@@ -11,7 +11,6 @@ import {
   borrowCommand,
   checkoutCommand,
   consumeCommand,
-  hostOf,
   notInForce,
   type RequestContext,
   sessionCommand,
@@ -25,6 +24,9 @@ export interface RequestProposerParts
 }
 
 const refused = Promise.resolve(undefined);
+
+/** Undefined if the transport's addresses name no host. */
+const knownHost = ({ address, remote }: ClientLink): string | undefined => (address === remote ? undefined : address);
 
 /** Turns the requests of sessions into commands of the log. Where one is not carried out it tells the client why, and answers undefined. */
 export class RequestProposer {
@@ -94,25 +96,25 @@ export class RequestProposer {
   #borrowCommand(link: ClientLink, message: BorrowMessage): Unstamped {
     const { ledger, clock } = this.#parts;
     const nowMs = Math.max(ledger.summary().licenseTimeMs, clock.stampMs());
-    return borrowCommand(message, nowMs, this.contextOf([message.feature], hostOf(link.remote)));
+    return borrowCommand(message, nowMs, this.contextOf([message.feature], knownHost(link)));
   }
 
   #consumeCommand(link: ClientLink, message: ConsumeMessage): Unstamped {
-    return consumeCommand(message, { isHalted: this.#parts.isHalted(), address: hostOf(link.remote) });
+    return consumeCommand(message, { isHalted: this.#parts.isHalted(), address: knownHost(link) });
   }
 
   #proposeCheckout(link: ClientLink, message: CheckoutMessage): Promise<LedgerResult | undefined> {
     const { ledger, queue, shares } = this.#parts;
     const { feature, more = [] } = message;
     // A client that may not wait is granted or denied at once: its sequence number has to be used either way.
-    const waitMs = shares.mayWait(link.address, feature) ? (message.waitMs ?? 0) : 0;
-    const context = this.contextOf([feature, ...more.map((item) => item.feature)], hostOf(link.remote));
+    const waitMs = message.waitMs !== undefined && shares.mayWait(link.address, feature) ? message.waitMs : 0;
+    const context = this.contextOf([feature, ...more.map((item) => item.feature)], knownHost(link));
     const why = notInForce(ledger.summary(), { more, isHalted: context.isHalted });
     if (why !== undefined) {
       link.send(errorReply('NOT_READY', why, { id: message.id }));
       return refused;
     }
-    const command = checkoutCommand(waitMs === 0 ? { ...message, waitMs: undefined } : message, context);
+    const command = checkoutCommand(message, context, waitMs);
     if (waitMs === 0) return this.propose(link, message.id, command);
     queue.entering(feature);
     return this.propose(link, message.id, command).finally(() => queue.entered(feature));

@@ -28,8 +28,9 @@ export interface RequestContext {
 export function checkoutCommand(
   message: CheckoutMessage,
   { isPastQueue, isHalted, address }: RequestContext,
+  waitMs = message.waitMs ?? 0,
 ): Unstamped<CheckoutCommand> {
-  const { session, seq, awaited, attempt, epoch, feature, count, opening, more, waitMs } = message;
+  const { session, seq, awaited, attempt, epoch, feature, count, opening, more } = message;
   const command: Writable<Unstamped<CheckoutCommand>> = {
     kind: 'checkout',
     session,
@@ -44,7 +45,7 @@ export function checkoutCommand(
   if (opening !== undefined) command.opening = openingOf(opening);
   if (more !== undefined) command.more = more.map(itemOf);
   if (address !== undefined) command.address = address;
-  if (waitMs !== undefined) command.waitMs = waitMs;
+  if (waitMs > 0) command.waitMs = waitMs;
   if (isPastQueue) command.pastQueue = true;
   if (isHalted) command.isHalted = true;
   return command;
@@ -121,16 +122,16 @@ export function hostOf(remote: string): string | undefined {
 export function sessionCommand(
   message: Exclude<SessionMessage, CheckoutMessage | BorrowMessage | ConsumeMessage>,
 ): Unstamped {
-  const request = requestOf(message);
+  const { session, seq, awaited, attempt, epoch } = message;
   switch (message.t) {
     case 'cancel':
-      return { kind: 'cancel', ...request, checkoutSeq: message.checkoutSeq };
+      return { kind: 'cancel', session, seq, awaited, attempt, epoch, checkoutSeq: message.checkoutSeq };
     case 'checkin':
-      return { kind: 'checkin', ...request, grant: message.grant };
+      return { kind: 'checkin', session, seq, awaited, attempt, epoch, grant: message.grant };
     case 'acknowledge':
-      return { kind: 'acknowledge', ...request, grants: message.grants };
+      return { kind: 'acknowledge', session, seq, awaited, attempt, epoch, grants: message.grants };
     case 'goodbye':
-      return { kind: 'goodbye', ...request };
+      return { kind: 'goodbye', session, seq, awaited, attempt, epoch };
   }
 }
 

@@ -16,28 +16,24 @@ export interface Answered {
 
 /** Makes the client's answer from the ledger's reply. */
 export function replyMessage(asked: Answered & { readonly id: number }, reply: LedgerReply): ServerMessage {
-  const { user: _user, areNamesPublic: _areNamesPublic, ...to } = asked;
+  const { id, seq } = asked;
   switch (reply.kind) {
-    case 'granted':
-      return {
-        t: 'granted',
-        ...to,
-        epoch: reply.epoch,
-        grant: wireGrant(reply.grant),
-        ...(reply.more === undefined ? {} : { more: reply.more.map(wireGrant) }),
-      };
+    case 'granted': {
+      const granted = { t: 'granted', id, seq, epoch: reply.epoch, grant: wireGrant(reply.grant) } as const;
+      return reply.more === undefined ? granted : { ...granted, more: reply.more.map(wireGrant) };
+    }
     case 'queued':
-      return { t: 'queued', ...to, epoch: reply.epoch, place: wirePlace(reply.entry) };
+      return { t: 'queued', id, seq, epoch: reply.epoch, place: wirePlace(reply.entry) };
     case 'denied':
       return deniedMessage(asked, reply);
     case 'done':
-      return { t: 'done', ...to, epoch: reply.epoch };
+      return { t: 'done', id, seq, epoch: reply.epoch };
     case 'consumed':
-      return { t: 'consumed', ...to, epoch: reply.epoch, consumption: { ...reply.consumption } };
+      return { t: 'consumed', id, seq, epoch: reply.epoch, consumption: { ...reply.consumption } };
     case 'resumed':
       return {
         t: 'resumed',
-        id: to.id,
+        id,
         epoch: reply.epoch,
         grants: reply.grants.map(wireGrant),
         queue: reply.queue.map(wirePlace),
@@ -45,15 +41,15 @@ export function replyMessage(asked: Answered & { readonly id: number }, reply: L
       };
     case 'refused':
       return errorReply(reply.code, reply.message, {
-        id: to.id,
+        id,
         ...(reply.reason === undefined ? {} : { reason: reply.reason }),
       });
     case 'ok':
     // `BorrowService` answers it with a token.
     case 'borrowed':
-      return errorReply('INTERNAL', 'The ledger answered a session as it answers an administrator.', { id: to.id });
+      return errorReply('INTERNAL', 'The ledger answered a session as it answers an administrator.', { id });
     case 'rejected':
-      return errorReply('REFUSED', reply.message, { id: to.id, details: { reason: reply.code } });
+      return errorReply('REFUSED', reply.message, { id, details: { reason: reply.code } });
   }
 }
 
