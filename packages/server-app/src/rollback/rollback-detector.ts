@@ -1,4 +1,4 @@
-import { errorCode, type Timer } from '@lic/interfaces';
+import { errorCode, type PeerId, type Timer } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import * as z from 'zod';
 import type { ServerContext } from '../server-context.ts';
@@ -13,12 +13,14 @@ type Loss = z.infer<typeof lossSchema>;
 
 /** The dependencies of {@link RollbackDetector}. */
 export interface RollbackDetectorParts
-  extends Pick<ServerContext, 'runtime' | 'logger' | 'options' | 'ledger' | 'peers' | 'roster' | 'status'> {
+  extends Pick<ServerContext, 'runtime' | 'logger' | 'options' | 'ledger' | 'peers' | 'calls' | 'roster' | 'status'> {
   readonly usage: Pick<UsageRecorder, 'hashOf'> | undefined;
 }
 
 /** Marks are compared with the log at most once in this time, ms, however many clients show one. */
 const compareMs = 500;
+/** How long the server in control may take to accept a receipt, ms. */
+const forwardMs = 2_000;
 /** In the folder of the usage record, so that a restart does not end the notice. */
 const fileName = 'rolled-back.json';
 
@@ -31,8 +33,8 @@ export class RollbackDetector {
   readonly #startedMs: number;
   /** The newest mark of each witness, until it is compared. It covers the older ones. */
   readonly #marks = new Map<Loss['witness'], UsageMark>();
-  /** License time of the newest receipt that was taken. */
-  #receiptMs = 0;
+  /** The newest receipt that was taken, its license time, and the server in control that has got it from here. */
+  #receipt: { readonly text: string; readonly atMs: number; forwardedTo?: PeerId } = { text: '', atMs: 0 };
   #loss: Loss | undefined;
   #timer: Timer | undefined;
   #isStopped = false;
@@ -40,6 +42,10 @@ export class RollbackDetector {
   constructor(parts: RollbackDetectorParts) {
     this.#parts = parts;
     this.#startedMs = parts.runtime.now();
+    parts.calls.handle('rollback.shown', (text) => {
+      this.shown(z.string().parse(text));
+      return null;
+    });
   }
 
   start(): void {
@@ -55,14 +61,14 @@ export class RollbackDetector {
   shown(text: string): void {
     const { ledger, roster, peers, options } = this.#parts;
     const receipt = parseReceipt(text);
-    if (receipt === undefined || receipt.atMs <= this.#receiptMs || peers.instance === null) return;
+    if (receipt === undefined || receipt.atMs <= this.#receipt.atMs || peers.instance === null) return;
     // The usual case after a failover costs nothing: this server was running when the receipt was signed.
     if (receipt.atMs > this.#startedMs && receipt.records <= ledger.usage().records) return;
     if (!roster.isServer(receipt.key)) return;
     isSigned(receipt, peers.instance, options.scheme).then(
       (isValid) => {
-        if (!isValid || receipt.atMs <= this.#receiptMs) return;
-        this.#receiptMs = receipt.atMs;
+        if (!isValid || receipt.atMs <= this.#receipt.atMs) return;
+        this.#receipt = { text, atMs: receipt.atMs };
         this.expect('client', receipt);
       },
       (error: unknown) => this.#failed(error),
@@ -115,6 +121,7 @@ export class RollbackDetector {
     for (const [witness, mark] of [...this.#marks]) {
       try {
         const isLost = await this.#isLost(mark);
+        if (witness === 'client' && mark.records > this.#parts.ledger.usage().records) await this.#forwardReceipt();
         if (isLost === true) await this.#report({ ...mark, witness, instance: this.#parts.peers.instance });
         if (isLost !== undefined && this.#marks.get(witness) === mark) this.#marks.delete(witness);
       } catch (error) {
@@ -123,6 +130,15 @@ export class RollbackDetector {
     }
     this.#timer = undefined;
     this.#compareSoon();
+  }
+
+  /** A stand-by can't tell a loss from its own lag, and a client that it relays never greets the server in control. */
+  async #forwardReceipt(): Promise<void> {
+    const { status, peers, calls } = this.#parts;
+    const [receipt, { leader }] = [this.#receipt, status.view()];
+    if (leader === null || leader === peers.self || leader === receipt.forwardedTo) return;
+    await calls.call(leader, 'rollback.shown', receipt.text, forwardMs);
+    receipt.forwardedTo = leader;
   }
 
   /** Undefined: this server can't tell yet. */

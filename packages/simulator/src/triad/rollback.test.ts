@@ -96,6 +96,16 @@ describe('older copies of all three data folders', () => {
     expect(await noticed(cluster)).toBe('');
   });
 
+  it('are noticed if only a stand-by is shown the receipt, as by a client that it relays', async () => {
+    const { cluster, rollBack } = await copied();
+    const receipt = await receiptOfCheckout(cluster);
+    rollBack();
+    await cluster.startAll();
+    expect(await cluster.control()).not.toBe(cluster.server(3));
+    await cluster.link(cluster.server(3), { hello: { receipt } });
+    expect(await noticed(cluster)).toContain('A client has a signed receipt');
+  });
+
   it('are noticed by usage files that were not replaced', async () => {
     const { cluster, rollBack } = await copied();
     await receiptOfCheckout(cluster);
