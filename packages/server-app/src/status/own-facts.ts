@@ -4,6 +4,7 @@ import { type Notice, notice, noticeLine } from '@lic/protocol';
 import type { ConnectionCounts } from '../clients/connection-counts.ts';
 import type { LedgerStateMachine } from '../ledger-state-machine.ts';
 import type { ServerContext } from '../server-context.ts';
+import { refusalNotices } from './refusal-notices.ts';
 import type { ServerFacts } from './server-facts.ts';
 
 /** What the components of a server add to its facts. */
@@ -44,15 +45,10 @@ export async function ownFacts(
   };
 }
 
-async function ownNotices({ license, clock, peers }: Omit<ServerContext, 'facts'>): Promise<readonly Notice[]> {
+async function ownNotices({ license, clock, peers, roster }: Omit<ServerContext, 'facts'>): Promise<readonly Notice[]> {
   const notices = [...(await license.notices())];
   const leapMs = clock.pendingLeapMs();
   if (leapMs !== null)
     notices.push(notice('TIME_LEAP', `The clocks are ${Math.round(leapMs / 60_000)} min ahead of license time.`));
-  for (const { address, code, message } of peers.refusals()) {
-    // The port of a server that dials is another one each time.
-    const about = `${code}/${address.replace(/:\d+$/, '')}`;
-    notices.push(notice('LINK_REFUSED', `A link with ${address} was refused: ${message} (${code})`, { about }));
-  }
-  return notices;
+  return [...notices, ...refusalNotices(peers.refusals(), roster)];
 }
