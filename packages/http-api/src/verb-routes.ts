@@ -1,4 +1,4 @@
-import { LicError } from '@lic/interfaces';
+import { isLicError, LicError } from '@lic/interfaces';
 import {
   type AdminRequest,
   adminRequestSchema,
@@ -134,9 +134,22 @@ function adminRoute(backend: ApiBackend, { verb, description, input }: Verb): Ro
       // Bodies share the limit of unread answers, so that many unfinished ones can't fill the memory.
       const markRead = backend.countUnread(bytes, () => exchange.abort());
       const text = await readText(call).finally(markRead);
-      return json(await call.inTurn(access.run(decodeAdminRequest(verb, text === '' ? '{}' : text, bytesMax))));
+      return json(await call.inTurn(access.run(requestOf(verb, text === '' ? '{}' : text, bytesMax))));
     },
   };
+}
+
+/** An error leads to the OpenAPI document, since the caller does not speak the protocol. */
+function requestOf(verb: Verb['verb'], text: string, bytesMax: number): AdminRequest {
+  try {
+    return decodeAdminRequest(verb, text, bytesMax);
+  } catch (error) {
+    if (!isLicError(error)) throw error;
+    const message = error.message
+      .replace('The message', 'The body')
+      .replace('docs/protocol.md', '/api/v1/openapi.json');
+    throw new LicError(error.code, message, { details: error.details });
+  }
 }
 
 async function readText(call: Call): Promise<string> {

@@ -49,7 +49,8 @@ export async function writeBackup<Verified>(
   } catch (error) {
     await rm(draft, { force: true }).catch(() => {});
     if (isLicError(error)) throw error;
-    throw new LicError(errorCode(error), `${path} can't be written: ${errorMessage(error)}`, { cause: error });
+    const why = errorCode(error) === 'ENOENT' ? 'its folder does not exist.' : errorMessage(error);
+    throw new LicError(errorCode(error), `${path} can't be written: ${why}`, { cause: error });
   }
 }
 

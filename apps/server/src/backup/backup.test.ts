@@ -73,7 +73,7 @@ describe('lic backup', () => {
     const before = [await readdir(site.folder.path), await readFile(file)];
     expect((await as('bob', 'backup', file)).stderr).toContain('UNAUTHORIZED');
     expect((await as('ann', 'backup', at('acme.lic'))).stderr).toContain('exists and is no backup');
-    expect((await as('ann', 'backup', at('missing/backup.gz'))).stderr).toContain("can't be written");
+    expect((await as('ann', 'backup', at('missing/backup.gz'))).stderr).toContain('its folder does not exist');
     expect([await readdir(site.folder.path), await readFile(file)]).toEqual(before);
   });
 });

@@ -43,7 +43,10 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
     printBackup(facts);
     print('\nWhat has happened since then is not known:');
     for (const consequence of consequences) print(`  - ${plain(consequence)}`);
-    if (yes) print(`\nStart this server, and then any others with empty data folders:\n\n  ${next}`);
+    if (yes)
+      print(
+        `\nRestore no other server: two would grant the same seats. Start this one, and then the others with empty data folders:\n\n  ${next}`,
+      );
     else printError('\nNothing has changed. To do this, repeat the command with --yes.');
   }
   return yes ? 0 : 2;

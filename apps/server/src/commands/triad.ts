@@ -1,9 +1,10 @@
 import { readFile } from 'node:fs/promises';
-import { featureNames } from '@lic/core';
+import { featureNames, type LicenseFeature } from '@lic/core';
 import { runtime } from '@lic/runtime';
 import type { ServerConfigFile } from '../config/server-config.ts';
 import { whenParentIsGone } from '../host/parent.ts';
 import { readableLogEnd } from '../logging/readable-log.ts';
+import { countText } from '../output/feature-terms.ts';
 import { print, printError, style } from '../output/print.ts';
 import { typedCommand } from '../own-command.ts';
 import { askStatus, bestReport, StatusWatch } from '../servers/ask.ts';
@@ -159,7 +160,7 @@ function showReady(
   print('');
   print(
     `${style('green', '●')} ${style('bold', 'The triad runs.')} License ${license.id}: ` +
-      license.features.map(({ name, count }) => `${name} ${seatsText(count)}`).join(', '),
+      license.features.map((feature) => `${feature.name} ${seatsText(feature)}`).join(', '),
   );
   print('');
   const width = Math.max(...processes.map(({ server }) => server.name.length));
@@ -194,8 +195,9 @@ function showReady(
   print(style('dim', `Logs: ${dir}/<server>/server.log   Ctrl-C stops them.`));
 }
 
-function seatsText(count: number | 'uncounted'): string {
-  return count === 'uncounted' ? count : `${count} seat${count === 1 ? '' : 's'}`;
+function seatsText(feature: LicenseFeature): string {
+  const { count, metered } = feature;
+  return count === 'uncounted' || metered !== undefined ? countText(feature) : `${count} seat${count === 1 ? '' : 's'}`;
 }
 
 async function showFailure({ directory }: TriadFolder, processes: readonly TriadProcess[]): Promise<void> {

@@ -248,7 +248,7 @@ it('checks a policy before it is applied, and names the lines that are wrong', {
   expect(await json('policy', 'show')).toMatchObject({ code: 0, answer: { ok: true } });
   const applied = await lic('policy', 'apply', good, ...here());
   expect(applied).toMatchObject({ code: 0 });
-  expect(applied.stdout).toMatch(/^The policy is in force on all servers, with 1 rules\./);
+  expect(applied.stdout).toMatch(/^The policy is in force on all servers, with 1 rule\./);
   expect(applied.stdout).toMatch(/ {2}\S+@\S+ compare: MAX_REACHED, line 4 \(compare: max user \* 2\), 3 held/);
   expect(await json('policy', 'show')).toMatchObject({
     code: 0,

@@ -27,7 +27,12 @@ const isKept = (command: Command): Command =>
 
 /** Verbs that show, take and return seats. */
 export function addSeatVerbs({ verb, runs }: CommandLine): void {
-  talks(verb('status', 'show who is in control, the servers, the seats and their holders (exit code 1: no quorum)'))
+  talks(
+    verb(
+      'status',
+      'show who is in control, the servers, the seats and their holders (exit code 1: nothing can be granted)',
+    ),
+  )
     .option('--token-file <file>', 'the admin token, to show users and hosts (LIC_ADMIN_TOKEN)')
     .addOption(new Option('--lmstat', "print in the format of FlexNet's lmstat -a, with all holders").conflicts('json'))
     .action(runs(() => import('../commands/status.ts'), 'status'));

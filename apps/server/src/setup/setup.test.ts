@@ -126,8 +126,9 @@ describe('lic init', () => {
   });
 
   it("names the package's services", () => {
-    expect(startCommand('/etc/lic/config.yaml')).toBe('sudo systemctl enable --now lic');
-    expect(startCommand('/etc/lic/globex/config.yaml')).toBe('sudo systemctl enable --now lic@globex');
+    expect(startCommand('/etc/lic/config.yaml', true)).toBe('sudo systemctl enable --now lic');
+    expect(startCommand('/etc/lic/globex/config.yaml', true)).toBe('sudo systemctl enable --now lic@globex');
+    expect(startCommand('/etc/lic/config.yaml', false)).toMatch(/ serve -c \/etc\/lic\/config.yaml$/);
   });
 });
 

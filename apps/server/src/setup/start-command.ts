@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { typedCommand } from '../own-command.ts';
 import { quoted } from '../triad/typed-path.ts';
@@ -7,9 +8,9 @@ import { debianService } from './debian-service.ts';
 export const openingDelayNote =
   'After a first start, checkouts open a little more than one lease later (73 s by default): clients might still hold seats of earlier servers.';
 
-/** What an administrator types to start the server with this configuration. */
-export function startCommand(configPath: string): string {
-  const service = debianService(resolve(configPath));
+/** What an administrator types to start the server with this configuration. A container has the paths of the package, but not its units. */
+export function startCommand(configPath: string, hasUnits = existsSync('/lib/systemd/system/lic.service')): string {
+  const service = hasUnits ? debianService(resolve(configPath)) : undefined;
   return service === undefined
     ? `${typedCommand()} serve -c ${quoted(configPath)}`
     : `sudo systemctl enable --now ${service.unit}`;

@@ -24,7 +24,7 @@ export const policyApply: Verb<'policyApply'> = async (context, { text }) => {
   if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${tooNew} Bring all servers up to date first.`);
   const preview = await previewOf(context, document);
   await commit({ kind: 'policy', text, document });
-  const message = `The policy is in force on all servers, with ${document.rules.length} rules.`;
+  const message = `The policy is in force on all servers, with ${rulesText(document.rules.length)}.`;
   const facts = { rules: document.rules.length, ...preview, remarks };
   return outcomeOf([message, ...summaryOf(preview, 'are'), ...linesOf(remarks)], facts);
 };
@@ -33,7 +33,7 @@ export const policyShow: Verb<'policyShow'> = async ({ ledger }) => {
   const policy = ledger.policy();
   if (policy === null) return outcomeOf(['No policy is in force: the license alone decides.'], { text: null });
   const rules = policy.document.rules.map((rule) => ({ line: rule.line, text: ruleText(rule) }));
-  const message = `A policy with ${rules.length} rules is in force:`;
+  const message = `A policy with ${rulesText(rules.length)} is in force:`;
   return outcomeOf([message, ...policy.text.split('\n')], { text: policy.text, rules });
 };
 
@@ -46,6 +46,8 @@ export const policyExplain: Verb<'policyExplain'> = async ({ ledger }, request) 
   const explanation = ledger.explainPolicy(feature, { user, host, display, address, project, product });
   return outcomeOf(explain(explanation, user, feature), { user, feature, ...explanation });
 };
+
+const rulesText = (count: number): string => (count === 1 ? '1 rule' : `${count} rules`);
 
 function previewOf({ runtime, ledger }: VerbContext, document: PolicyDocument): Promise<PolicyPreview> {
   return inSlices(runtime, ledger.previewPolicy(document));
@@ -78,12 +80,12 @@ function summaryOf(
 ): readonly string[] {
   const groups = areGroupsChanged ? ' Groups change.' : '';
   return [
-    `${added.length} rules ${tense} added, ${removed.length} removed.${groups}`,
+    `${rulesText(added.length)} ${added.length === 1 && tense === 'are' ? 'is' : tense} added, ${removed.length} removed.${groups}`,
     ...added.map((text) => `  + ${text}`),
     ...removed.map((text) => `  - ${text}`),
     deniedCount === 0
       ? 'Nobody who holds or waits would be denied now.'
-      : `${deniedCount} who hold or wait now would be denied. They keep what they have, and get no more:`,
+      : `Of those who hold or wait now, ${deniedCount} would be denied. They keep what they have, and get no more:`,
     ...denied.map(({ user, host, feature, code, rule, has }) => {
       const how = has === undefined ? '' : `, ${has} held or waited for`;
       return `  ${user}@${host} ${feature}: ${code}, line ${rule.line} (${rule.text})${how}`;
