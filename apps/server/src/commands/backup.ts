@@ -39,5 +39,6 @@ async function fromAnyServer(file: string, options: AdminOptions): Promise<Backu
     }
   }
   // The admin token of one server is refused by the others, which says least.
-  throw failures.find((error) => !isLicError(error, 'UNAUTHORIZED')) ?? failures[0] ?? unreached[0] ?? tokenMissing();
+  const telling = failures.filter((error) => !isLicError(error, 'UNAUTHORIZED'));
+  throw [...telling, ...failures, ...unreached, tokenMissing()][0];
 }
