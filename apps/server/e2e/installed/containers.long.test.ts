@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 import { until } from '../triad-under-test.ts';
 import { buildMsMax, releaseFolder, repository } from './artifacts.ts';
 import { DebianSystem, type Launch, whyNoDebian } from './debian-system.ts';
+import { instructions } from './dockerfile.ts';
 import { sh } from './shell.ts';
 
 interface Service {
@@ -18,13 +19,6 @@ interface Service {
 }
 
 const folder = join(repository, 'packaging/docker');
-const lastStage =
-  readFileSync(join(repository, 'Dockerfile'), 'utf8')
-    .replaceAll('\\\n', '')
-    .split(/^FROM /m)
-    .at(-1) ?? '';
-const instructions = (name: string) =>
-  [...lastStage.matchAll(new RegExp(`^${name} (.+)$`, 'gm'))].map(([, rest = '']) => rest);
 
 async function buildImage(system: DebianSystem): Promise<void> {
   const mounts = { '/release': await releaseFolder() };

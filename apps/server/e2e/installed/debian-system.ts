@@ -25,13 +25,13 @@ export interface Launch {
   readonly isReadOnly?: boolean;
 }
 
-/** The archive of a minimal Debian, which is kept in `node_modules/.cache`. */
-async function baseArchive(): Promise<string> {
+/** The archive of a minimal Debian with these options of `mmdebstrap`. It is kept in `node_modules/.cache` under its name. */
+export async function debianArchive(name: string, options: string): Promise<string> {
   const cache = join(repository, 'node_modules/.cache');
-  const archive = join(cache, 'debian-bookworm.tar');
-  const script = `mmdebstrap --variant=apt --include=systemd,passwd bookworm base.tar
+  const archive = join(cache, `debian-${name}.tar`);
+  const script = `mmdebstrap --variant=apt ${options} bookworm base.tar
     mkdir -p '${cache}' && mv base.tar '${archive}.draft' && mv '${archive}.draft' '${archive}'`;
-  if (!existsSync(archive)) await madeOnce('debian', (folder) => sh(script, folder));
+  if (!existsSync(archive)) await madeOnce(`debian-${name}`, (folder) => sh(script, folder));
   return archive;
 }
 
@@ -53,7 +53,7 @@ export class DebianSystem implements AsyncDisposable {
 
   static async make(): Promise<DebianSystem> {
     const root = await TemporaryFolder.make();
-    await sh(`tar --numeric-owner -xf '${await baseArchive()}'`, root.path);
+    await sh(`tar --numeric-owner -xf '${await debianArchive('bookworm', '--include=systemd,passwd')}'`, root.path);
     const system = new DebianSystem(root);
     await system.#network.line('ready');
     return system;

@@ -1,0 +1,20 @@
+import { readFileSync } from 'node:fs';
+
+/** The text of docs/operations.md. */
+export const page = readFileSync(new URL('../../../../docs/operations.md', import.meta.url), 'utf8');
+
+/** All code blocks of the page. Those in lists lose their indentation. */
+export const blocks = [...page.matchAll(/^( *)```(\w*) ?([\w-]*)\n(.*?)^ *```/gms)].map(
+  ([, indent, language, name = '', text = '']) => ({
+    language,
+    name,
+    text: text.replaceAll(new RegExp(`^${indent}`, 'gm'), ''),
+  }),
+);
+
+/** The code block that has this name behind its language. */
+export function block(name: string): string {
+  const found = blocks.find((one) => one.name === name);
+  if (found === undefined) throw new Error(`docs/operations.md has no block ${name}`);
+  return found.text;
+}
