@@ -22,7 +22,7 @@ const floods = {
   tokens: get('/api/v1/me', 'Authorization: Bearer guess\r\n'),
 };
 
-it('no flood of HTTP requests moves control, fills a small heap, or stops checkouts', {
+it('an HTTP flood does not move control, exhaust a small heap, or stop checkouts', {
   timeout: 300_000,
 }, async () => {
   const features = Array.from({ length: 2_000 }, (_, n) => ({ name: `feature-${n}`, version: '1', count: 10 }));

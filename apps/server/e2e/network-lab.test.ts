@@ -48,7 +48,7 @@ describe.skipIf(missing !== '')(`a network lab${missing === '' ? '' : ` (${missi
     expect(dial(a, b)).toBe('ECONNREFUSED');
   });
 
-  it('makes a host slow, and quick again', () => {
+  it('slows a host down, and restores its speed', () => {
     using lab = new NetworkLab(['a', 'b']);
     const [a, b] = [lab.host('a'), lab.host('b')];
     lab.slow('b');
@@ -58,7 +58,7 @@ describe.skipIf(missing !== '')(`a network lab${missing === '' ? '' : ` (${missi
     expect(send(a, b)).toBeLessThan(150);
   });
 
-  it('leaves nothing behind, and removes what a killed process has left', () => {
+  it('cleans up after itself and after a killed process', () => {
     // No process has this id: it is above the kernel's limit.
     const abandoned = 'lic-lab-99999999-1-a';
     spawnSync('ip', ['netns', 'add', abandoned]);

@@ -35,7 +35,7 @@ print(json.dumps([${expression} for one in json.load(sys.stdin.buffer)]))`;
 }
 
 describe.skipIf(!hasPython)(`a client in Python${hasPython ? '' : ' (needs python3, 3.9 or later)'}`, () => {
-  it('says what the recorded clients say', { timeout: 60_000 }, () => {
+  it('sends the same messages as the recorded clients', { timeout: 60_000 }, () => {
     const { status, stderr } = spawnSync('python3', ['-m', 'unittest'], {
       cwd: folder,
       encoding: 'utf8',

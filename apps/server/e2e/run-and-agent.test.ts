@@ -55,7 +55,7 @@ async function withAgent(work: (agent: LicProcess, socket: string) => Promise<vo
   }
 }
 
-it('passes input, output and exit code of a program through, and has its own exit codes if none runs', {
+it("passes a program's input, output and exit code through, and uses its own exit codes if it cannot start", {
   timeout,
 }, async () => {
   const build = ['--feature', 'build'];
@@ -116,23 +116,27 @@ it.each([
   ['warn', 0, 'continues without'],
   ['stop', 124, 'ending the program'],
   ['kill', 124, 'ending the program'],
-] as const)('with --on-lost %s a program whose seat is revoked comes to %i', { timeout }, async (word, code, said) => {
-  const ending = word === 'stop' ? 'trap "echo saved; exit 0" TERM' : 'trap "" TERM';
-  const done = join(triad.directory, `done-${word}`);
-  const work = `${ending}; echo pid $$; while [ ! -e ${done} ]; do sleep 0.05; done`;
-  const options = ['--feature', 'build', '--on-lost', word, '--grace', '0.1'];
-  await using run = new LicProcess('run', ...options, '--', 'sh', '-c', work);
-  await pidOf(run);
-  const [grant] = await held(1);
-  await runLic(['revoke', grant?.id ?? '', '--reason', 'maintenance', '--dir', triad.triadPath]);
-  expect(await run.line('maintenance')).toContain(said);
-  if (word === 'warn') await writeFile(done, '');
-  expect(await run.ended()).toBe(code);
-  if (word === 'stop') await run.line('saved');
-  await held(0);
-});
+] as const)(
+  'with --on-lost %s, a program whose seat is revoked exits with %i',
+  { timeout },
+  async (word, code, said) => {
+    const ending = word === 'stop' ? 'trap "echo saved; exit 0" TERM' : 'trap "" TERM';
+    const done = join(triad.directory, `done-${word}`);
+    const work = `${ending}; echo pid $$; while [ ! -e ${done} ]; do sleep 0.05; done`;
+    const options = ['--feature', 'build', '--on-lost', word, '--grace', '0.1'];
+    await using run = new LicProcess('run', ...options, '--', 'sh', '-c', work);
+    await pidOf(run);
+    const [grant] = await held(1);
+    await runLic(['revoke', grant?.id ?? '', '--reason', 'maintenance', '--dir', triad.triadPath]);
+    expect(await run.line('maintenance')).toContain(said);
+    if (word === 'warn') await writeFile(done, '');
+    expect(await run.ended()).toBe(code);
+    if (word === 'stop') await run.line('saved');
+    await held(0);
+  },
+);
 
-it('gives a seat back at once when a job is killed, and its program does not go on without', { timeout }, async () => {
+it('releases the seat at once when a job is killed, and stops its program', { timeout }, async () => {
   await withAgent(async (agent, socket) => {
     await using run = new LicProcess('run', '--feature', 'single', '--', 'sh', '-c', talkative);
     const program = await pidOf(run);
@@ -176,7 +180,7 @@ it('serves a hundred jobs through one agent, and never more at a time than there
   });
 });
 
-it('lets a program go on under a seat of its own when its agent is killed or told to stop', { timeout }, async () => {
+it('moves a program to its own seat when its agent is killed or stopped', { timeout }, async () => {
   for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
     await withAgent(async (agent) => {
       await using run = new LicProcess('run', '--feature', 'single', '--', 'sh', '-c', talkative);
@@ -198,7 +202,7 @@ it('lets a program go on under a seat of its own when its agent is killed or tol
   }
 });
 
-it('has an agent for one build, with the exit code of the build', { timeout }, async () => {
+it("runs an agent for one build, and exits with the build's exit code", { timeout }, async () => {
   const job = `'${process.execPath}' '${lic}' run --feature single --wait 60 -- echo job`;
   const build = ['sh', '-c', `${job} & ${job} & wait; '${process.execPath}' '${lic}' agent status; exit 5`];
   const { code, stdout } = await runLic(['agent', '--', ...build]);

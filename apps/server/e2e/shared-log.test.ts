@@ -63,7 +63,7 @@ describe.skipIf(missing !== undefined)(title, () => {
       ],
     );
 
-  it('grant no seat twice and lose none, whichever server dies or stands still', { timeout: 180_000 }, async () => {
+  it('neither duplicate nor lose a seat, whichever server dies or pauses', { timeout: 180_000 }, async () => {
     await using cluster = await startLocalCluster({ runtime });
     await using triad = await start(cluster);
     const clients = Array.from({ length: clientCount }, (_, at) => client(triad, `user-${at}`));
@@ -113,7 +113,7 @@ describe.skipIf(missing !== undefined)(title, () => {
     await Promise.all(clients.map((one) => one.close()));
   });
 
-  it('grant nothing on what is left when etcd has lost the log, until an operator has recovered it', {
+  it('grant nothing after etcd has lost the log, until an operator runs a recovery', {
     timeout: 120_000,
   }, async () => {
     await using cluster = await startLocalCluster({ runtime, members: 1 });

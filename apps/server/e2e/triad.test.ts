@@ -25,7 +25,7 @@ function makeClients(triad: TriadUnderTest): readonly Client[] {
   );
 }
 
-it('holds 200 seats through kill -9, the loss of two servers and a restart of all three, and ends with its starter', {
+it('holds 200 seats through kill -9, the loss of two servers and a full restart, and exits with its parent', {
   timeout: 240_000,
 }, async () => {
   await using triad = await TriadUnderTest.start(

@@ -69,7 +69,7 @@ async function expectOneHistory(triad: TriadUnderTest, lines: readonly UsageLine
 }
 
 describe('the usage record', () => {
-  it('is one history through kill -9 of the server in control, and after a disk was emptied', {
+  it('has one history across kill -9 of the server in control and a wiped disk', {
     timeout: 240_000,
   }, async () => {
     await using triad = await TriadUnderTest.start(features, ['failback=sticky', 'snapshotEntries=50']);
@@ -98,7 +98,7 @@ describe('the usage record', () => {
 
   const missing = whyNoLocalCluster();
   it.skipIf(missing !== undefined)(
-    `is the same where the log lies in etcd${missing === undefined ? '' : ` (${missing})`}`,
+    `is the same with the log in etcd${missing === undefined ? '' : ` (${missing})`}`,
     {
       timeout: 240_000,
     },

@@ -81,11 +81,11 @@ describe('docs/reference/commands.md', () => {
   });
 });
 
-it('docs/reference/commands.md names the codes that end with 2', () => {
+it('docs/reference/commands.md names the errors that exit with 2', () => {
   for (const code of usageErrorCodes) if (code !== 'USAGE') expect(cli).toContain(`\`${code}\``);
 });
 
-it('docs/benchmarks.md asks the benchmarks for what they can do, and for all of it', () => {
+it('docs/benchmarks.md uses every benchmark option, and no unknown one', () => {
   const asked = [...page('benchmarks.md').matchAll(/^npm run bench(?: -- (\S+(?: \S+)*))?/gm)].map(
     ([, args = '']) => parseArgs({ args: args.split(' ').filter((arg) => arg !== ''), options: benchOptions }).values,
   );

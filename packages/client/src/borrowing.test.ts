@@ -43,7 +43,7 @@ const openOf = ({ world, vendorKey }: ServedTriad, store: BorrowStore) =>
   openBorrowWith({ store, vendorKey, host, runtime: world.runtime('off line') });
 
 describe('a client that borrows', () => {
-  test('keeps a token that opens with no server, and gives it back', async () => {
+  test('stores a token that opens offline, and returns it', async () => {
     const served = await serving();
     const store = memoryStore();
     const client = clientOf(served);
@@ -72,7 +72,7 @@ describe('a client that borrows', () => {
     expect(borrowed.untilMs).toBe(until.getTime());
   });
 
-  test('is denied as a checkout is, and keeps nothing then', async () => {
+  test('is denied like a checkout, and stores nothing then', async () => {
     const served = await serving();
     const store = memoryStore();
     const client = clientOf(served);
@@ -82,7 +82,7 @@ describe('a client that borrows', () => {
     expect(store.text).toBeUndefined();
   });
 
-  test('refuses what makes no sense, and a store that has a borrow', async () => {
+  test('refuses invalid arguments, and a store that already has a borrow', async () => {
     const served = await serving();
     const store = memoryStore();
     const client = clientOf(served);
@@ -156,7 +156,7 @@ describe('a client that borrows', () => {
     expect([served.triad.received.get('borrow'), seatsOf(served), store.text]).toEqual([undefined, 0, undefined]);
   });
 
-  test('takes one seat where it is asked twice at once', async () => {
+  test('takes one seat for two concurrent calls', async () => {
     const served = await serving();
     const store = memoryStore();
     const clients = [clientOf(served), clientOf(served)];
@@ -166,7 +166,7 @@ describe('a client that borrows', () => {
     expect([seatsOf(served), (await openOf(served, store)).holds]).toEqual([1, true]);
   });
 
-  test('leaves alone what another host has borrowed, as long as that is not over', async () => {
+  test("does not touch another host's borrow before it expires", async () => {
     const served = await serving();
     const store = memoryStore();
     await served.run(clientOf(served).borrow('compare', { store, for: hourMs }));
@@ -178,7 +178,7 @@ describe('a client that borrows', () => {
     expect([store.text, seatsOf(served)]).toEqual([kept, 1]);
   });
 
-  test('gives back on its own what it was lent when it was closed', async () => {
+  test('returns a borrow that was granted while it was closing', async () => {
     const served = await serving();
     const store = memoryStore();
     const client = clientOf(served);
@@ -223,7 +223,7 @@ describe('a client that borrows', () => {
     expect(served.triad.received.get('present')).toBe(1);
   });
 
-  test('never costs a second seat, whatever crashes on the way', { timeout: 60_000 }, async () => {
+  test('never takes a second seat, whatever crashes meanwhile', { timeout: 60_000 }, async () => {
     const step = fc.record({
       what: fc.constantFrom('borrow' as const, 'other' as const, 'return' as const),
       /** The process dies at the nth change of its store. */
@@ -306,11 +306,11 @@ test('the README shows a product that borrows, and every code of an error', asyn
   expect(new Set(documented)).toEqual(codes);
 });
 
-describe('a file for a borrow', () => {
+describe('a borrow file', () => {
   const folder = join(tmpdir(), `lic-borrow-${process.pid}`);
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
-  test("is its owner's alone, is there whole or not at all, and can be removed twice", async () => {
+  test('is private to its owner, is written atomically, and can be removed twice', async () => {
     const path = join(folder, 'deep', 'compare.borrow');
     const store = fileBorrowStore(path);
     expect(await store.load()).toBeUndefined();
@@ -325,12 +325,12 @@ describe('a file for a borrow', () => {
     expect(await store.load()).toBeUndefined();
   });
 
-  test('is one store however often it is named, so that a return ends every use of it here', () => {
+  test('is one store per path, so a return ends every use of it in this process', () => {
     const path = join(folder, 'compare.borrow');
     expect(fileBorrowStore(join(folder, 'deep', '..', 'compare.borrow'))).toBe(fileBorrowStore(path));
   });
 
-  test('is written by several processes at once, and still whole', { timeout: 60_000 }, async () => {
+  test('stays intact when several processes write it at once', { timeout: 60_000 }, async () => {
     const path = join(folder, 'shared', 'compare.borrow');
     const url = JSON.stringify(new URL('node.ts', import.meta.url).href);
     const texts = ['long '.repeat(5_000), 'short '.repeat(1_000)];

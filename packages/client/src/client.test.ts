@@ -116,7 +116,7 @@ describe('a client over real frames', () => {
     expect(served.triad.ledger.summary().grants).toBe(0);
   });
 
-  test('a denial is an error with the facts', async () => {
+  test('a denial is an error with details', async () => {
     const served = await serving();
     const client = clientOf(served);
     await served.run(client.checkout('compare', { count: 2 }));
@@ -145,7 +145,7 @@ describe('a client over real frames', () => {
     expect(served.triad.ledger.summary().grants).toBe(1);
   });
 
-  test('the signal aborts with the loss, and a fresh one follows the return', async () => {
+  test('the signal aborts when the grant is lost, and is replaced when it is regained', async () => {
     const served = await serving();
     const client = clientOf(served);
     const grant = await served.run(client.checkout('compare'));
@@ -160,7 +160,7 @@ describe('a client over real frames', () => {
     expect(grant.signal).not.toBe(first);
   });
 
-  test('a signal that is asked for only after the loss says so all the same', async () => {
+  test('a signal first read after the loss is already aborted', async () => {
     const served = await serving();
     const grant = await served.run(clientOf(served).checkout('compare'));
     served.triad.giveControl(null);
@@ -208,7 +208,7 @@ describe('a client over real frames', () => {
     expect(served.world.nowMs - beganMs).toBeLessThan(4_100);
   });
 
-  test('a listener that throws or checks in at once disturbs nobody', async () => {
+  test('a listener that throws or checks in at once does not affect others', async () => {
     const served = await serving();
     const client = clientOf(served);
     const [first, second] = [
@@ -249,7 +249,7 @@ describe('a client over real frames', () => {
     ['count', (client: Client) => client.checkout('compare', { count: 1.5 })],
     ['wait', (client: Client) => client.checkout('compare', { wait: Number.NaN })],
     ['version', (client: Client) => client.checkout('compare', { version: 'x'.repeat(129) })],
-  ])('an argument that makes no sense is named: %s', async (argument, call) => {
+  ])('an invalid argument is named: %s', async (argument, call) => {
     const served = await serving();
     expect(await failureOf(call(clientOf(served)))).toMatchObject({ code: 'INVALID_ARGUMENT', details: { argument } });
   });
@@ -262,14 +262,14 @@ describe('a client over real frames', () => {
     [{ vendorKey: 'vendor.pub' }, 'INVALID_ARGUMENT'],
     [{ vendorKey: [] }, 'INVALID_ARGUMENT'],
     [{ identity: { user: '', host: 'x' } }, 'INVALID_ARGUMENT'],
-  ])('options that make no sense are refused: %j', async (changes, code) => {
+  ])('invalid options are refused: %j', async (changes, code) => {
     const served = await serving();
     expect(() => clientOf(served, changes as never)).toThrow(expect.objectContaining({ code }) as Error);
   });
 });
 
 describe('the process', () => {
-  test('is kept alive by what is held or awaited, and by nothing else', async () => {
+  test('is kept alive only by held grants and pending calls', async () => {
     const served = await serving();
     const base = served.world.runtime('alive');
     const timers: (boolean | undefined)[] = [];
@@ -318,7 +318,7 @@ describe('the process', () => {
     expect(again.holds).toBe(true);
   });
 
-  test('a server that can not be understood is left, as one that is gone', async () => {
+  test('a server that sends unreadable messages is treated as lost', async () => {
     const served = await serving();
     const client = clientOf(served);
     const grant = await served.run(client.checkout('compare'));
@@ -370,7 +370,7 @@ describe('trust', () => {
     expect(served.hellos[1]?.rank).toBe(2);
   });
 
-  test('one of several vendor keys is enough, as a file has them', async () => {
+  test('one matching key in a file of several vendor keys is enough', async () => {
     const served = await serving();
     const { publicKey } = await ed25519Scheme.generate();
     const client = clientOf(served, { vendorKey: [publicKey, `${served.vendorKey}\n`] });
@@ -387,7 +387,7 @@ describe('trust', () => {
   });
 });
 
-test('a session that ended before its first answer was heard gives way to another', async () => {
+test('a session that ended before its first answer arrived is replaced', async () => {
   const served = await serving();
   const { triad, world } = served;
   const client = clientOf(served);

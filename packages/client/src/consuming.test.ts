@@ -32,7 +32,7 @@ const heard = (served: ServedTriad, what: string) =>
   served.world.run({ until: () => (served.triad.received.get(what) ?? 0) > 0, forMs: 5_000 });
 
 describe('a client that consumes', () => {
-  test('is told what is left, and until when', async () => {
+  test('learns how many units are left, and until when', async () => {
     const served = await serving();
     const { left, resetsAt } = await served.run(clientOf(served).consume('render', { count: 5 }));
     expect([left, resetsAt?.toISOString()]).toEqual([995, '2026-07-01T00:00:00.000Z']);

@@ -16,7 +16,7 @@ function connect(served: ServedTriad, rank: number): Promise<ServerConnection> {
   });
 }
 
-test('asks one certain server', async () => {
+test('asks one specific server', async () => {
   const served = await serving();
   const connection = await served.run(connect(served, 3));
   expect(connection.welcome).toMatchObject({ server: { rank: 3 }, state: 'standby', control: { rank: 1 } });
@@ -26,7 +26,7 @@ test('asks one certain server', async () => {
   await expect(served.run(connection.status())).rejects.toMatchObject({ code: 'UNKNOWN' });
 });
 
-test('says what is wrong where there is no server', async () => {
+test('reports the error if no server is there', async () => {
   const served = await serving();
   served.kill(2);
   await expect(served.run(connect(served, 2))).rejects.toMatchObject({ code: 'DIAL_REFUSED' });
@@ -41,7 +41,7 @@ test('gives up a server that does not answer', async () => {
   await expect(served.run(connect(served, 2))).rejects.toMatchObject({ code: expect.stringMatching(/TIMEOUT$/) });
 });
 
-test('refuses at once what can not be a vendor key', async () => {
+test('refuses an invalid vendor key at once', async () => {
   const served = await serving();
   const transports = [served.network.transport('tool')];
   await expect(connectTo(served.addresses[0] as string, { transports, vendorKey: 'vendor.pub' })).rejects.toMatchObject(

@@ -49,7 +49,7 @@ function rig(wakeMs: number) {
 }
 
 describe('the driver', () => {
-  test('wakes the logic when it wants to be', () => {
+  test('wakes the logic at the requested time', () => {
     const { inputs, timers, clock } = rig(100);
     expect(timers.map(({ delayMs }) => delayMs)).toEqual([100]);
     clock.nowMs = 101;
@@ -57,7 +57,7 @@ describe('the driver', () => {
     expect(inputs).toEqual(['abandon', 'wake']);
   });
 
-  test('after a stall hears first what has arrived meanwhile', () => {
+  test('handles received messages first after a stall', () => {
     const { inputs, timers, clock } = rig(100);
     clock.nowMs = 1_500;
     timers[0]?.fire();

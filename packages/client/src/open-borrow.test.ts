@@ -71,7 +71,7 @@ async function borrowed() {
 }
 
 describe('a borrow without any server', () => {
-  test('holds until its end, and says so once', async () => {
+  test('holds until it expires, and reports that once', async () => {
     const { pass, open } = await borrowed();
     const borrow = await open();
     expect(borrow).toMatchObject({ holds: true, borrow: { feature: 'compare', count: 1 } });
@@ -82,7 +82,7 @@ describe('a borrow without any server', () => {
     await expect(open()).rejects.toMatchObject({ code: 'BORROW_OVER' });
   });
 
-  test('ends no later where the clock is set back', async () => {
+  test('is not extended by setting the clock back', async () => {
     const { pass, runtime, open } = await borrowed();
     const borrow = await open();
     await pass(hourMs / 2);
@@ -97,7 +97,7 @@ describe('a borrow without any server', () => {
     await expect(open()).rejects.toMatchObject({ code: 'BORROW_OVER' });
   });
 
-  test('is over at once where the clock is set beyond its end', async () => {
+  test('ends at once if the clock is set past its end', async () => {
     const { runtime, open } = await borrowed();
     const borrow = await open();
     runtime.stepWall(hourMs);
@@ -106,7 +106,7 @@ describe('a borrow without any server', () => {
     expect(borrow.holds).toBe(false);
   });
 
-  test('is refused on another host, where nothing is kept and where what is kept is damaged', async () => {
+  test('is refused on another host, and if the store is empty or damaged', async () => {
     const { store, open } = await borrowed();
     await expect(open('desktop')).rejects.toMatchObject({ code: 'BORROW_OTHER_HOST' });
     store.text = store.text!.replace('\\"count\\":1', '\\"count\\":2');

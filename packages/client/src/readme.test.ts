@@ -45,7 +45,7 @@ test('the example type-checks and runs', async () => {
   expect(example.filter((line) => !here.includes(line) && !/^(servers|vendorKey):/.test(line))).toEqual([]);
 });
 
-test('every error code is there with whether to try again, and no other', () => {
+test('lists exactly the error codes, and whether each is retryable', () => {
   const table = readme.slice(readme.indexOf('| Code | Retryable |')).match(/(^\|.*\n)+/m)?.[0] ?? '';
   const rows = table.trim().split('\n').slice(2);
   const documented = rows.map((row) => row.split('|').map((cell) => cell.trim()));
@@ -54,7 +54,7 @@ test('every error code is there with whether to try again, and no other', () => 
   ).toEqual(clientErrorCodes);
 });
 
-test('every reason of an end, and every default is there', () => {
+test('lists every end reason and every default', () => {
   for (const reason of endReasonSchema.options) expect(readme).toContain(`\`${reason}\``);
   const defaults = [
     `| \`controlWaitMs\` | ${defaultTiming.controlWaitMs.toLocaleString('en').replace(',', ' ')} |`,

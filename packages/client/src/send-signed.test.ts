@@ -26,7 +26,7 @@ it('signs the requests of an administrator, keeps their order, and does not send
   ]);
 });
 
-it('gives the secret itself to an older server that a license names, and to no other', async () => {
+it('sends the plain secret only to an older server that a license names', async () => {
   const licensed = connected({ isLicensed: true });
   await licensed.send(drain(1));
   expect(licensed.sent.map((text) => JSON.parse(text) as object)).toEqual([drain(1)]);

@@ -10,7 +10,7 @@ const naming = (argument: string, words: string) => ({
   message: expect.stringContaining(words),
 });
 
-describe('a mistake in JavaScript', async () => {
+describe('misuse from JavaScript', async () => {
   const { options, client } = await servedProduct();
   const tcp = () => options.transports[0];
 
@@ -86,7 +86,7 @@ describe('the stack of a rejection', () => {
   });
 });
 
-test('the console is a logger, also for a transport that adds fields', async () => {
+test('console works as a logger, also for a transport that adds fields', async () => {
   const { options, network } = await servedProduct();
   const info = vi.spyOn(console, 'info').mockImplementation(() => {});
   onTestFinished(() => info.mockRestore());

@@ -60,7 +60,7 @@ const command = (index: number, text: string): LogEntry => ({
 });
 
 describe('applying', () => {
-  it('of many commands lets other work have its turn', () => {
+  it('yields to other work during a long run of commands', () => {
     const { machine, runtime, applier } = setUp();
     applier.add(Array.from({ length: 10_000 }, (_, at) => command(at + 1, 'x')));
     applier.run();
@@ -86,14 +86,14 @@ describe('applying', () => {
     expect(told).toEqual(['1=1', 'at 1', '2=2', 'at 2', '3=3', '4=4', 'at 4']);
   });
 
-  it('tells of entries of consensus itself at once, so that control is gained before what follows', () => {
+  it('reports consensus entries at once, so that control is gained before later entries', () => {
     const { told, applier } = setUp();
     applier.add([{ index: 1, term: 1, kind: 'noop', data: new Uint8Array(0) }, command(2, 'a')]);
     applier.run();
     expect(told).toEqual(['own 1', '2=1', 'at 2']);
   });
 
-  it('stops for good before a command that can not be prepared, or that breaks the machine', async () => {
+  it('stops permanently at a command that cannot be prepared, or that breaks the state machine', async () => {
     const refusing = new ListMachine();
     refusing.refuses = 'b';
     const { machine, told, applier } = setUp(refusing);
@@ -113,7 +113,7 @@ describe('applying', () => {
     expect(broken.told).toEqual(["entry 1 can't be applied: broken"]);
   });
 
-  it('replaces the machine in its turn, and skips entries that the snapshot includes', async () => {
+  it('restores a snapshot in order, and skips the entries that it includes', async () => {
     const { told, applier } = setUp();
     applier.add([command(1, 'a')]);
     applier.add(() => Promise.resolve(3));
@@ -126,7 +126,7 @@ describe('applying', () => {
     expect(told).toEqual(['1=1', 'at 1', 'at 3', '4=2', 'at 4']);
   });
 
-  it('leaves no entry out: it stops for good where one is missing', () => {
+  it('stops permanently at a missing entry', () => {
     const { told, applier } = setUp();
     applier.add([command(1, 'a'), command(3, 'c')]);
     applier.run();
@@ -135,7 +135,7 @@ describe('applying', () => {
     expect(told).toEqual(['1=1', expect.stringContaining('entry 3 is to be applied behind entry 1')]);
   });
 
-  it('that is suspended goes on later where it was, and prepares anew what it had only prepared', async () => {
+  it('resumes where it was suspended, and prepares unapplied commands again', async () => {
     const { told, applier } = setUp();
     applier.add([command(1, 'a'), command(2, 'slow:b'), command(3, 'c')]);
     applier.run();

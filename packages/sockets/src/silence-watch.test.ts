@@ -12,7 +12,7 @@ function silent() {
   return { heardBytes: 0, isReading: true, ping: vi.fn(), endSilent: vi.fn() } satisfies Watched;
 }
 
-it('has no more timers for many thousand connections than for a few, and none once they are gone', () => {
+it('uses no more timers for thousands of connections than for a few, and none once they are closed', () => {
   const watch = new SilenceWatch({ ...limits, runtime });
   const watched = Array.from({ length: 10_000 }, () => watch.add(silent()));
   expect(vi.getTimerCount()).toBeLessThan(100);
@@ -20,7 +20,7 @@ it('has no more timers for many thousand connections than for a few, and none on
   expect(vi.getTimerCount()).toBe(0);
 });
 
-it('probes connections that began together one after the other', async () => {
+it('staggers the probes of connections that began together', async () => {
   const watch = new SilenceWatch({ ...limits, runtime });
   const connections = Array.from({ length: 1_000 }, silent);
   for (const connection of connections) watch.add(connection);
@@ -34,7 +34,7 @@ it('probes connections that began together one after the other', async () => {
   expect(probedBefore).toBe(1_000);
 });
 
-it('ends a silent connection in time, whenever it began, and leaves one that is heard', async () => {
+it('closes a silent connection on time, whenever it began, and keeps an active one', async () => {
   const watch = new SilenceWatch({ ...limits, runtime });
   for (let number = 0; number < 100; number++) {
     const [mute, heard] = [silent(), silent()];

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { UnfinishedFrames } from './unfinished-frames.ts';
 
-it('ends the frame that has been under way for the longest once too much is held', () => {
+it('drops the oldest unfinished frame once too many bytes are buffered', () => {
   const frames = new UnfinishedFrames(100);
   const ended: string[] = [];
   const connection = (name: string) => ({ endUnfinished: () => void ended.push(name) });

@@ -52,7 +52,7 @@ describe('frame parser', () => {
     );
   });
 
-  it('generated input: any bytes come to the same frames and the same refusal, whole or byte by byte', () => {
+  it('generated input: any bytes give the same frames and the same refusal, whole or byte by byte', () => {
     const frame = fc.tuple(fc.nat(12), fc.uint8Array({ maxLength: 9 })).map(([kind, bytes]) => encode(kind, bytes));
     const pieces = fc.array(fc.oneof({ weight: 4, arbitrary: frame }, fc.uint8Array({ maxLength: 9 })));
     fc.assert(
@@ -85,7 +85,7 @@ describe('frame parser', () => {
     expect(seen).toBe(chunk);
   });
 
-  it('sets nothing aside for a length that is only announced, and copies each byte a bounded number of times', () => {
+  it('allocates nothing for an announced length, and copies each byte a bounded number of times', () => {
     const announced = encode(2, new Uint8Array(0));
     announced.writeUInt32BE(2 ** 30);
     const before = process.memoryUsage().arrayBuffers;
@@ -113,7 +113,7 @@ describe('frame parser', () => {
     }
   });
 
-  it('stops within a chunk where the sink says so', () => {
+  it('stops within a chunk when the sink asks it to', () => {
     let frames = 0;
     const parser = new FrameParser(frameBytesMax, () => ++frames < 2);
     const frame = encode(1, Buffer.from('x'));

@@ -70,7 +70,7 @@ describe('tcp connection and its process', () => {
   });
 });
 
-describe('tcp connection and a stranger', () => {
+describe('tcp connection with a raw socket peer', () => {
   it('takes a bare FIN as an orderly end', () =>
     rawPair({}, async ({ raw, frames, ended }) => {
       raw.end(frame(1, 'last words'));
@@ -113,7 +113,7 @@ describe('tcp connection and a stranger', () => {
     }),
   );
 
-  it('takes U+FFFD for what it is', () =>
+  it('accepts a literal U+FFFD', () =>
     rawPair({}, async ({ raw, frames, ended }) => {
       raw.end(frame(1, '\ufffd'));
       await ended;
@@ -135,7 +135,7 @@ describe('tcp connection and a stranger', () => {
       expect(answered).toBeLessThan(5 * 200);
     }));
 
-  it('writes what one turn sends together', () =>
+  it('batches the writes of one turn', () =>
     rawPair({}, async ({ raw, connection }) => {
       let chunks = 0;
       let bytes = 0;
@@ -152,7 +152,7 @@ describe('tcp connection and a stranger', () => {
     }));
 });
 
-it('reads nothing while it is told not to, and all of it afterwards', () =>
+it('reads nothing while paused, and everything after resuming', () =>
   rawPair({}, async ({ raw, connection }) => {
     connection.setReading?.(false);
     let heard: Frame | undefined;

@@ -14,7 +14,7 @@ describe('tcp options', () => {
     { lowWaterBytes: 2, highWaterBytes: 1 },
     { highWaterBytes: 2 ** 30 },
     { pingAfterMs: 100, silenceMsMax: 199 },
-  ])('that make no sense are refused: %o', (options) => {
+  ])('that are invalid are refused: %o', (options) => {
     expect(() => tcp(options)).toThrow(expect.toSatisfy((error) => isLicError(error, 'OPTION_INVALID')));
   });
 
@@ -53,7 +53,7 @@ describe('tcp addresses', () => {
     await listener.close();
   });
 
-  it('that nobody can bind are LISTEN_FAILED', async () => {
+  it('that cannot be bound fail with LISTEN_FAILED', async () => {
     const listen = tcp()(context).listen('tcp://203.0.113.1:7411', { onConnection: () => {} });
     await expect(listen).rejects.toThrow(/this machine has no such address/);
   });

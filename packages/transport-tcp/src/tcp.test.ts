@@ -93,7 +93,7 @@ describe('tls', () => {
     return { listener, port: Number(listener.address.split(':').at(-1)), next };
   }
 
-  it('takes an end of the stream that the other side did not announce as a reset', async () => {
+  it('treats an unannounced end of the stream as a reset', async () => {
     const { listener, port, next } = await accept();
     const stranger = connectTls({ port, host: '127.0.0.1', ca: cert });
     stranger.on('error', () => {});
@@ -114,7 +114,7 @@ describe('tls', () => {
     await listener.close();
   });
 
-  it('takes any certificate for a caller that checks it, but for one that no named authority signed', async () => {
+  it('accepts any certificate if the caller checks it, unless it fails the configured authorities', async () => {
     const { listener, next } = await accept();
     const connection = await tcp()(context).dial(listener.address, { takesAnyCertificate: true });
     expect(connection.remote.certificateSha256).toBe((await next).certificateSha256);
@@ -155,7 +155,7 @@ describe('tls', () => {
     await listener.close();
   });
 
-  it('takes connections without TLS at the same port where it may, and counts them with the others', async () => {
+  it('accepts plain connections on the same port if allowed, and counts them with the others', async () => {
     const transport = tcp({ tls, handshakeMsMax: 500 })(context);
     const accepted: Connection[] = [];
     const listener = await transport.listen('tls://127.0.0.1:0', {
@@ -186,7 +186,7 @@ describe('tls', () => {
     await listener.close();
   });
 
-  it('refuses connections without TLS where it may not take them', async () => {
+  it('refuses plain connections unless they are allowed', async () => {
     const { listener } = await accept();
     const plain = await tcp()(context).dial(listener.address.replace('tls:', 'tcp:'));
     plain.onFrame(() => expect.unreachable());

@@ -61,7 +61,7 @@ function socketOf(webSocket: WebSocket): Socket {
   return (webSocket as unknown as { _socket: Socket })._socket;
 }
 
-describe('ws connection and a stranger', () => {
+describe('ws connection with a foreign peer', () => {
   it('speaks text and binary messages without compression', () =>
     withStranger({}, async ({ stranger, connection, ended, frames }) => {
       expect(stranger.extensions).toBe('');
@@ -80,7 +80,7 @@ describe('ws connection and a stranger', () => {
       expect(frames).toEqual([]);
     }));
 
-  it('says nothing behind its close frame, also where a question came together with the end', () =>
+  it('sends nothing after its close frame, even if a request arrived with the close', () =>
     withStranger({}, async ({ stranger, connection, ended }) => {
       const heard: Buffer[] = [];
       const socket = socketOf(stranger);
@@ -114,7 +114,7 @@ describe('ws connection and a stranger', () => {
     }),
   );
 
-  it('writes what one turn sends together', () =>
+  it('batches the writes of one turn', () =>
     withStranger({}, async ({ stranger, connection }) => {
       let chunks = 0;
       socketOf(stranger).on('data', () => chunks++);
@@ -142,7 +142,7 @@ describe('ws listener', () => {
       expect(body).toContain(`point a lic client at ${address}`);
     }));
 
-  it('drops what does not become a WebSocket', () =>
+  it('drops connections that do not upgrade', () =>
     listening({ handshakeMsMax: 50 }, async ({ address }, next) => {
       void next.then(() => expect.unreachable());
       const dumb = connectRaw(Number(address.split(':').at(-1)), '127.0.0.1');
@@ -167,14 +167,14 @@ describe('ws dial', () => {
     server.close();
   });
 
-  it('refuses options that make no sense', () => {
+  it('refuses invalid options', () => {
     expect(() => ws({ pingAfterMs: 100, silenceMsMax: 199 })).toThrow(/at least twice/);
     expect(() => ws({ lowWaterBytes: 2, highWaterBytes: 1 })).toThrow(/lowWaterBytes/);
     expect(() => ws({ frameBytesMax: 0.5 })).toThrow(/positive whole number/);
   });
 });
 
-it('reads nothing while it is told not to, and all of it afterwards', () =>
+it('reads nothing while paused, and everything after resuming', () =>
   withStranger({}, async ({ stranger, connection }) => {
     connection.setReading?.(false);
     let heard: Frame | undefined;

@@ -87,7 +87,7 @@ it('wss checks a certificate unless the caller does, and always where authoritie
   await listener.close();
 });
 
-describe('a port with TLS that takes plain connections', () => {
+describe('a TLS port that also accepts plain connections', () => {
   const context = { runtime, logger: silentLogger };
 
   it('speaks WebSocket with both, and drops a request that does not end', async () => {
@@ -115,7 +115,7 @@ describe('a port with TLS that takes plain connections', () => {
     await listener.close();
   });
 
-  it('refuses plain connections where it may not take them', async () => {
+  it('refuses plain connections unless they are allowed', async () => {
     const listener = await ws({ tls })(context).listen('wss://127.0.0.1:0', {
       onConnection: () => expect.unreachable(),
     });
@@ -144,7 +144,7 @@ it('wss uses a renewed certificate for new connections, while open ones stay ope
   await listener.close();
 });
 
-it('tells which web page has opened a connection', async () => {
+it('reports the origin of a connection', async () => {
   const accepted: Connection[] = [];
   const listener = await ws()({ runtime, logger: silentLogger }).listen('ws://127.0.0.1:0', {
     onConnection: (connection) => accepted.push(connection),

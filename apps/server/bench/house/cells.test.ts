@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { parseCells } from './cells.ts';
 
-it('reads crowds from the command line, and keeps the goals of those that have one', () => {
+it('parses crowds from the command line, and keeps their predefined goals', () => {
   expect(parseCells('tls:1201,tcp:4000')).toEqual([
     { scheme: 'tls', clients: 1_201 },
     { scheme: 'tcp', clients: 4_000, secondsMax: 8 },

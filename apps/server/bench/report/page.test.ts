@@ -24,7 +24,7 @@ const run: Run = {
 const benchmarks = readFileSync(new URL('../../../../docs/benchmarks.md', import.meta.url), 'utf8');
 const readme = readFileSync(new URL('../../../../README.md', import.meta.url), 'utf8');
 
-it('puts the tables of a run into docs/benchmarks.md, again and again, and leaves the rest alone', () => {
+it('replaces the tables in docs/benchmarks.md repeatably, and leaves the rest unchanged', () => {
   const written = withMeasured(benchmarks, 'kills', run);
   expect(written).toContain('| a ÷ b (64 clients, tcp) | 2 (1 – 3) | at least 3 | **missed** |');
   expect(written).toContain('| p50 (1 client) | triad | 2 ms (1 – 3) |');
@@ -34,7 +34,7 @@ it('puts the tables of a run into docs/benchmarks.md, again and again, and leave
   expect(written.endsWith(after)).toBe(true);
 });
 
-it('refuses a page without a place for them', () => {
+it('refuses a page that has no place for the tables', () => {
   expect(() => withMeasured('# Benchmarks', 'kills', run)).toThrow('lacks the markers');
 });
 

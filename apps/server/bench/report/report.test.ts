@@ -18,7 +18,7 @@ it('judges a goal by the median of the rounds, and prints what it judged', () =>
   expect(lines.at(-1)).toBe('goal missed  a ÷ b (64 clients, tcp)   3 (2 – 9)   goal: below 3');
 });
 
-it('takes a goal as missed where nothing was measured', () => {
+it('counts a goal as missed if nothing was measured', () => {
   const report = new Report(() => {});
   report.compare({ what: 'nothing' }, spread([]), { atMost: 1 });
   expect(report.ratios[0]?.met).toBe(false);

@@ -9,7 +9,7 @@ const contender = (name: Contender['name'], transport?: 'tcp'): Contender => ({
   connect: async () => ({ commit: async () => {}, close: async () => {} }),
 });
 
-it('holds only the triad to goals, and sets the floor with a ledger beside the bare one', async () => {
+it('applies goals to the triad only, and compares the baselines with and without a ledger', async () => {
   const report = new Report(() => {});
   const contenders = [contender('floor'), contender('floor + ledger'), contender('etcd'), contender('triad', 'tcp')];
   await measureThroughput(contenders, { rounds: 1, seconds: 0.001, loads: [1, 64], perSecond: 0 }, report);

@@ -80,14 +80,14 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     return (await page.locator('[data-event=failed]').textContent()) ?? '';
   };
 
-  it('says at once that it can check no server where it was loaded over plain http', async () => {
+  it('fails at once on a plain http page, where it cannot verify servers', async () => {
     const page = await browser.newPage();
     await page.goto(served.url.replace('127.0.0.1', 'product.test'));
     expect(await failureIn(page)).toContain('expected Web Crypto, which a page has that was loaded over https');
     await page.close();
   });
 
-  it('says at once that it may dial no ws: address where it was loaded over https', async () => {
+  it('fails at once on an https page, where it may not dial ws: addresses', async () => {
     const page = await browser.newPage();
     // The page never leaves the browser, so it needs no certificate.
     await page.route('https://product.test/**', async (route) => {
@@ -129,7 +129,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
       return told.at(-1)?.startsWith(last) ? told : undefined;
     });
 
-  it('has lost its seat when it wakes after the lease, and has it again with the next answer', async () => {
+  it('has lost its seat when it wakes after the lease, and regains it with the next answer', async () => {
     const page = await openPage();
     await takeNap(page);
     await sleepUntil(() => standStill(napLeaseMs + 500));
@@ -139,7 +139,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     await page.close();
   });
 
-  it('holds nothing where only one of its clocks stood still, until the next answer', async () => {
+  it('holds no seat until the next answer if only one of its clocks was paused', async () => {
     const page = await openPage();
     await takeNap(page, 'watch');
     const atWaking = await page.evaluate(() => {
@@ -155,7 +155,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
   });
 
   // Both tests mostly wait, each with its own browser, so they run concurrently.
-  it.concurrent('is told the end when it wakes after the servers have given its seat to others', async () => {
+  it.concurrent('learns that its grant has ended if it wakes after the seat was reassigned', async () => {
     const page = await openPage();
     await takeNap(page);
     await sleepUntil(() => until('the seat is free', async () => ((await inUse('nap')) === 0 ? true : undefined)));
@@ -165,7 +165,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     await page.close();
   });
 
-  it.concurrent('keeps its seat in the background, where its own timers stand still for longer than the lease', async () => {
+  it.concurrent('keeps its seat in a background tab whose timers pause for longer than the lease', async () => {
     const throttling = await launchChromium({ throttlesBackground: true });
     const page = await openInBackground(throttling, served.url);
     await until('the page is hidden and ready', async () =>

@@ -7,7 +7,7 @@ import { textOf, views } from './console-tab.ts';
 import { sampleFeatures, samplePolicy, startSampleSite } from './sample-site.ts';
 import type { Site } from './site.ts';
 
-it('the console has less than 150 kB, gzipped', () => {
+it('the console is smaller than 150 kB, gzipped', () => {
   const sizes = Object.values(consoleFiles).map(({ text }) => gzipSync(text).length);
   expect(sizes.reduce((sum, bytes) => sum + bytes)).toBeLessThan(150_000);
 });
@@ -21,7 +21,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
   });
   afterAll(() => site?.[Symbol.asyncDispose]());
 
-  it('has no view in which axe finds anything', async () => {
+  it('has no axe accessibility violations in any view', async () => {
     await using tab = await site.open();
     await tab.signIn(token);
     for (const view of views) {
@@ -61,7 +61,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     await tab.shows('All is well');
   });
 
-  it('outlives the server in control, which has served it, and revokes through another', async () => {
+  it('survives the loss of the server that served it, and revokes through another', async () => {
     const grant = await site.client('nils').checkout('render');
     const ended = new Promise((resolve) => grant.on('ended', resolve));
     const rank = await site.triad.whole();

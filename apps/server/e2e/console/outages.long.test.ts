@@ -29,7 +29,7 @@ describe.skipIf(needsChromium !== '')(`the console of servers with TLS${needsChr
     await tab.shows('No policy is in force');
   });
 
-  it('leaves a server that hangs, tells of a lost quorum and of no server at all, and comes back', async () => {
+  it('switches away from a hung server, reports a lost quorum and a total outage, and recovers', async () => {
     const { triad } = site;
     await using tab = await site.open(site.urlOf(1), { ignoreHTTPSErrors: true });
     await tab.signIn(await site.addAdministrator('olga', 'admin'));

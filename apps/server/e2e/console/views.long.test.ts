@@ -89,7 +89,7 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
     expect(await tab.page.getByRole('alert').count()).toBe(1);
   });
 
-  it('ask for nothing while nothing changes', async () => {
+  it('send no requests while nothing changes', async () => {
     await using tab = await signedIn('holders');
     const state = async () => (await site.triad.status()).servers.map(({ lastApplied }) => lastApplied).join();
     // The servers write into the log by themselves now and then, and the lines of the last hours move on every five minutes.
@@ -107,7 +107,7 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
     expect(asked.filter(({ pathname }) => !pathname.endsWith('/history'))).toEqual([]);
   });
 
-  it('keep the token in the tab, refuse a wrong one, and ask nobody but the servers', async () => {
+  it('keep the token in the tab, refuse a wrong one, and contact only the servers', async () => {
     await using tab = await site.open();
     await expect(tab.signIn('wrong')).rejects.toThrow();
     await tab.button('Cancel').click();
@@ -130,7 +130,7 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
     expect(await tab.flaws()).toEqual([]);
   });
 
-  it('show names as text, and are worked by keyboard', async () => {
+  it('show names as text, and can be operated by keyboard', async () => {
     const user = `<img src=x onerror=alert(1)>${'w'.repeat(90)}`;
     await site.client(user, 'lab-7').checkout('render');
     await using tab = await signedIn('overview');

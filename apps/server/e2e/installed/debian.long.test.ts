@@ -45,7 +45,7 @@ describe.skipIf(whyNoDebian !== undefined)('the Debian package (needs Linux, roo
     },
   );
 
-  it('says what the configuration lacks, with the exit code after which systemd does not restart', async () => {
+  it('names missing configuration, and exits with the code that stops systemd from restarting it', async () => {
     const server = await system.startUnit('lic');
     expect(await server.ended()).toBe(2);
     expect(server.lines.join('\n')).toMatch(/license.*vendorKey/s);

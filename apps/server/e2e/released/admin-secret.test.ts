@@ -19,7 +19,7 @@ function drain({ lic }: Version, triad: TriadUnderTest, ...more: readonly string
 }
 
 describeEachRelease((released) => {
-  it('has a command that sends the admin token itself: it is served, and named to the administrator', {
+  it('its command, which sends the plain admin token, is served and reported to the administrator', {
     timeout,
   }, async () => {
     await using triad = await start(today);
@@ -30,7 +30,7 @@ describeEachRelease((released) => {
     ]);
   });
 
-  it('has servers that need the admin token itself: they get it if the vendor key verifies them', {
+  it('its servers, which need the plain admin token, get it if the vendor key verifies them', {
     timeout,
   }, async () => {
     await using triad = await start(released());

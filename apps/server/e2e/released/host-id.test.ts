@@ -6,7 +6,7 @@ import { runLic } from '../triad-under-test.ts';
 import { describeEachRelease } from './each-release.ts';
 
 describeEachRelease((released) => {
-  it('prints a host id that still fits this machine, and no other', async ({ skip }) => {
+  it('prints a host id that still matches this machine, and no other', async ({ skip }) => {
     await using folder = await TemporaryFolder.make();
     const { stdout } = await runLic(['identity', '-o', folder.path, '--json'], {}, '', released().lic);
     const { hostId }: { hostId?: string } = JSON.parse(stdout);

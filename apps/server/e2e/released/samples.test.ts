@@ -79,7 +79,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       expect(lines[records - 1]).toMatchObject({ n: records, hash });
     });
 
-    it('as configuration and identity of a server is read', async () => {
+    it('is read as the configuration and identity of a server', async () => {
       const config = await readServerConfig(join(sample, 'triad/primary/config.yaml'));
       expect(config).toMatchObject({
         profile: { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 },
@@ -93,7 +93,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       expect((await readIdentity(config.identity)).publicKey).toBe(license.servers[0]?.key);
     });
 
-    it('as a borrow is open on its own host, until its end', async () => {
+    it('opens as a borrow on its own host, until the borrow expires', async () => {
       await using folder = await TemporaryFolder.make();
       await cp(join(sample, 'compare.borrow'), folder.at('compare.borrow'));
       const store = fileBorrowStore(folder.at('compare.borrow'));

@@ -49,7 +49,7 @@ async function raisesIn({ servers }: TriadUnderTest): Promise<readonly number[]>
 }
 
 describeEachRelease((released, { ledgerVersion }) => {
-  it('is upgraded server by server, one of them with a step back, while clients of both versions work', {
+  it('is upgraded server by server, with one rollback, while clients of both versions work', {
     timeout: 120_000,
   }, async () => {
     await using triad = await TriadUnderTest.start(features, ['failback=sticky'], 'tcp', {}, released().lic);

@@ -46,7 +46,7 @@ async function signAgain(triad: TriadUnderTest, key: string): Promise<string> {
 }
 
 describeEachRelease((released) => {
-  it('has products in use while the vendor changes the key, as docs/licensing.md says', {
+  it('its products keep working while the vendor rotates the key as docs/licensing.md describes', {
     timeout: 180_000,
   }, async () => {
     await using triad = await TriadUnderTest.start(features, ['failback=sticky'], 'tcp');

@@ -70,7 +70,7 @@ it("holds a seat while the job's connection is open, and reports its events", as
   expect(farm.pool.clientsMade).toBe(1);
 });
 
-it('gives up the place in the queue, and the seat that comes too late, of a job that died waiting', async () => {
+it('cancels the queued checkout of a job that died waiting, and releases a late grant', async () => {
   const farm = new Farm(1);
   const first = await farm.job();
   const waiting = await farm.job({ waitMs: 1_000 });
@@ -87,7 +87,7 @@ it('gives up the place in the queue, and the seat that comes too late, of a job 
   expect([hasty.answers, farm.pool.inUse]).toEqual([[], 0]);
 });
 
-it('passes a seat on for so long after its grant, then gives it back, whoever had it meanwhile', async () => {
+it('reuses a seat for a limited time from its grant, then releases it, whichever jobs used it', async () => {
   const farm = new Farm(2, 1_000);
   await farm.end(await farm.job());
   await farm.world.run({ forMs: 900 });
@@ -116,7 +116,7 @@ it('keeps no seat while others queue, or when a different request needs the feat
   expect((await farm.job({ version: '11.0' })).answers).toEqual([granted('g3')]);
 });
 
-it.each([['lost'], ['ended']] as const)('passes no seat on that is %s', async (name) => {
+it.each([['lost'], ['ended']] as const)('does not reuse a seat that is %s', async (name) => {
   for (const isKept of [false, true]) {
     const farm = new Farm(1, 60_000);
     const job = await farm.job();
@@ -127,7 +127,7 @@ it.each([['lost'], ['ended']] as const)('passes no seat on that is %s', async (n
   }
 });
 
-it('has a session for each purpose, and closes those that hold nothing once they are many', async () => {
+it('has one session per purpose, and closes empty sessions once there are many', async () => {
   const farm = new Farm(1_000);
   const busy = await farm.job({ project: 'busy' });
   for (let at = 0; at < idleClientsMax + 5; at++) await farm.end(await farm.job({ project: `p${at}` }));
@@ -154,7 +154,7 @@ it.each([
   expect(job.isEnded).toBe(true);
 });
 
-it('takes one request on a connection, and no more jobs than it can hold', async () => {
+it('accepts one request per connection, and a limited number of jobs', async () => {
   const farm = new Farm(1);
   const job = await farm.job();
   job.ask({ v: 1, t: 'checkout', features: ['merge'] });
@@ -164,7 +164,7 @@ it('takes one request on a connection, and no more jobs than it can hold', async
   expect(new FakeJob(farm.agent).answers).toEqual([refused('AGENT_BUSY')]);
 });
 
-it('stops in order: refuses waiting jobs, lets short jobs end, and notifies the others', async () => {
+it('stops gracefully: refuses waiting jobs, lets short jobs end, and notifies the others', async () => {
   const farm = new Farm(2, 1_000);
   const [short, long, waiting] = [await farm.job(), await farm.job(), await farm.job({ waitMs: 60_000 })];
   let isStopped = false;

@@ -120,7 +120,7 @@ describe('a channel', { timeout }, () => {
     expect(smtp.mails).toEqual([]);
   });
 
-  it('gives up on a silent receiver when it is told to', async () => {
+  it('stops waiting for a silent receiver when aborted', async () => {
     using hook = await startWebhook();
     hook.statuses.push('silence');
     const posting = new AbortController();
@@ -146,7 +146,7 @@ describe('a channel', { timeout }, () => {
     [{ email: { ...email, username: 'lic', passwordFile: 'none' } }, 'alerts.email.passwordFile'],
     [{ ca: 'secret' }, 'alerts.ca'],
     [{ ignore: ['POOL_EMPTY'] }, 'the code of a notice'],
-  ])('is not made from a wrong configuration (%#)', async (alerts, words) => {
+  ])('refuses an invalid configuration (%#)', async (alerts, words) => {
     await expect(read(alerts)).rejects.toMatchObject({
       code: 'CONFIG_INVALID',
       message: expect.stringContaining(words),

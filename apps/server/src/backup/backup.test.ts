@@ -111,7 +111,7 @@ describe('lic restore', () => {
     expect(await readdir(site.at(2))).not.toContain('data');
   });
 
-  it('begins a triad that the others join, which waits with checkouts and takes later borrows in', async () => {
+  it('starts a triad that the others join, which delays checkouts and adopts borrows made after the backup', async () => {
     expect(await restore('--yes')).toMatchObject({ code: 0 });
     // As after an interruption.
     await rm(site.at(2, 'data/log/owner.rec'));

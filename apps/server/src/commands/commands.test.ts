@@ -37,7 +37,7 @@ it.each([
   expect(printed.code).toBe(2);
 });
 
-it('makes keys that only their owner reads, and overwrites none', async () => {
+it('generates keys that only their owner can read, and overwrites none', async () => {
   await using folder = await TemporaryFolder.make();
   const made = await lic('keygen', '-o', folder.at('v'), '--json');
   expect(made.code).toBe(0);
@@ -50,7 +50,7 @@ it('makes keys that only their owner reads, and overwrites none', async () => {
   });
 });
 
-it('makes an identity once, and shows the same from then on', async () => {
+it('generates an identity once, and prints the same one afterwards', async () => {
   await using folder = await TemporaryFolder.make();
   const first = JSON.parse((await lic('identity', '-o', folder.at('s'), '--json')).stdout) as { key: string };
   const again = await lic('identity', '-o', folder.at('s'), '--json');
@@ -97,7 +97,7 @@ features: [{ name: compare, version: '12.0', count: 25 }]
   expect(broken).toMatchObject({ code: 1, stdout: expect.stringContaining('features[0].count') });
 });
 
-it('says at which field terms are wrong', async () => {
+it('names the invalid field of terms', async () => {
   await using folder = await TemporaryFolder.make();
   await lic('keygen', '-o', folder.at('v'));
   const sign = () => lic('sign', folder.at('t.yaml'), '-k', folder.at('v', 'vendor.key'), '-o', folder.at('a.lic'));
@@ -134,7 +134,7 @@ it('names the key of a configuration whose file is missing', async () => {
   }
 });
 
-it('draws an admin token once, for its owner alone', async () => {
+it('generates an admin token once, readable only by its owner', async () => {
   await using folder = await TemporaryFolder.make();
   const data = folder.at('data');
   const token = await loadOrMakeAdminToken(data);

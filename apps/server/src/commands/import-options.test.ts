@@ -20,7 +20,7 @@ it('imports an options file: the policy to standard output or a file, the notes 
   });
 });
 
-it('knows packages from the license, and says where it takes letters for those of Windows-1252', async () => {
+it('takes packages from the license, and reports where it decodes text as Windows-1252', async () => {
   await using folder = await TemporaryFolder.make();
   const [options, license] = [folder.at('acme.opt'), folder.at('acme.lic')];
   await writeFile(options, 'EXCLUDE office USER jürgen\n', 'latin1');

@@ -9,7 +9,7 @@ const vendor = `${example}/vendor.pub`;
 const files = (await readdir(example)).filter((name) => name.endsWith('.jsonl')).sort();
 const [first = '', second = ''] = await Promise.all(files.map((name) => readFile(`${example}/${name}`, 'utf8')));
 
-it('verifies folders, files in order, and says what holds', async () => {
+it('verifies folders and ordered files, and reports what was verified', async () => {
   const whole = await lic('report', 'verify', example, '--vendor-key', vendor, '--json');
   expect(whole).toMatchObject({ code: 0, stderr: '' });
   const verdict = JSON.parse(whole.stdout);
@@ -24,7 +24,7 @@ it('verifies folders, files in order, and says what holds', async () => {
   });
 });
 
-it('names the first record that is wrong, with its file and line, and ends with 1', async () => {
+it('names the first invalid record, with its file and line, and exits with 1', async () => {
   await using folder = await TemporaryFolder.make();
   await cp(example, folder.path, { recursive: true });
   await writeFile(folder.at(files[1] ?? ''), second.replace('"count":1', '"count":2'));
@@ -39,7 +39,7 @@ it('names the first record that is wrong, with its file and line, and ends with 
   expect(report.stdout).toContain('compare');
 });
 
-it('exports byte for byte, and what was exported verifies again: the whole record, and whole days', async () => {
+it('exports the whole record or whole days byte for byte, and the export verifies', async () => {
   await using folder = await TemporaryFolder.make();
   const out = folder.at('usage.jsonl');
   expect(await lic('report', 'export', example, '-o', out)).toMatchObject({ code: 0, stderr: '' });
@@ -51,7 +51,7 @@ it('exports byte for byte, and what was exported verifies again: the whole recor
   expect(await lic('report', 'export', example, '--to', '2026-12-16')).toMatchObject({ code: 0, stdout: first });
 });
 
-it('exports what is asked for, as CSV too, and no names where that is asked for', async () => {
+it('exports the selected records, also as CSV, and masks names on request', async () => {
   const merge = await lic('report', 'export', example, '--feature', 'merge');
   const lines = merge.stdout.trimEnd().split('\n');
   expect(lines.map((line) => JSON.parse(line).feature)).toEqual(lines.map(() => 'merge'));
@@ -73,6 +73,6 @@ it.each([
   ['a folder that is not there to write to', ['export', example, '-o', '/missing/usage.jsonl']],
   ['a byte order mark of no CSV', ['export', example, '--bom']],
   ['a format that is none', ['export', example, '--format', 'xml']],
-])('ends with 2 for %s', async (_, args) => {
+])('exits with 2 for %s', async (_, args) => {
   expect(await lic('report', ...args)).toMatchObject({ code: 2, stdout: '' });
 });

@@ -48,7 +48,7 @@ async function certificateAt(address: string): Promise<string> {
   return fingerprint256;
 }
 
-it('reads token, certificate and log level anew on SIGHUP, and goes on', { timeout }, async () => {
+it('reloads token, certificate and log level on SIGHUP, and keeps running', { timeout }, async () => {
   const { folder, configure } = await folderOfServer();
   await using _ = folder;
   await using server = new LicProcess('serve', '-c', folder.at('lic.json'), '--new', '--json');
@@ -81,7 +81,7 @@ it('reads token, certificate and log level anew on SIGHUP, and goes on', { timeo
   expect(server.lines.some((line) => line.includes('"stopped"'))).toBe(false);
 });
 
-it('says first and last why it could not start, and exits with 2', { timeout }, async () => {
+it('prints the reason for a failed start first and last, and exits with 2', { timeout }, async () => {
   const { folder, configure } = await folderOfServer();
   await using _ = folder;
   await rm(folder.at('a.lic'));

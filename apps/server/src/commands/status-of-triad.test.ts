@@ -116,7 +116,7 @@ describe('on three servers', { timeout }, () => {
     expect((await lic('import', 'flexnet', triad.folder.at('flex.lic'))).stderr).toContain('ends at 24:00 UTC');
   });
 
-  it('status and each log name ending features, and a restart after reloads finds no fault with the license file', async () => {
+  it('status and each log name expiring features, and a restart after reloads accepts the license file', async () => {
     await load(...[-1, 0.5, 6, 29, 40].map((days, at) => ({ ...compare, name: `f${at}`, expiresAt: inDays(days) })));
     await Promise.all(names.map((name) => triad.stop(name)));
     triad.warnings.length = 0;
@@ -142,7 +142,7 @@ describe('on three servers', { timeout }, () => {
     expect((await triad.inSync()).noticeDetails).toEqual([]);
   });
 
-  it('status names no missing rank while the server in control is exchanged', async () => {
+  it('status shows no missing rank while the server in control is replaced', async () => {
     const { inControl } = await triad.inSync();
     const { publicKey: key } = await loadOrMakeIdentity(triad.folder.at('new'));
     const address = `tcp://127.0.0.1:${await freeBasePort()}`;

@@ -80,7 +80,7 @@ it('says that features have ended instead of "In sync" with free seats', () => {
   expect(shownFor([{}], { licenseTime, pools: [ended, pool] })).toMatch(/^In sync/);
 });
 
-it('names no rank of a server in control that the license in force has replaced', () => {
+it('shows no rank for a server in control that the current license has replaced', () => {
   expect(shownFor([{}], { inControl: null })).toMatch(
     /^In sync: a server that is being replaced is in control, term 7/,
   );

@@ -25,13 +25,13 @@ it.each([
   ['terms.json', `\uFEFF\r\n${json}`],
   ['terms.yaml', json],
   ['flow.yaml', `{ ${yaml.trim().split('\n').join(', ')} }`],
-])('reads what is in %s, whatever it is called', async (name, text) => {
+])('reads %s by its content, whatever the file name', async (name, text) => {
   await using folder = await TemporaryFolder.make();
   await writeFile(folder.at(name), text);
   expect(parseTerms(await readTermsFile(folder.at(name)))).toEqual(JSON.parse(json));
 });
 
-it('says where JSON is wrong, and refuses what would exhaust the memory', async () => {
+it('locates JSON errors, and refuses input that would exhaust memory', async () => {
   await using folder = await TemporaryFolder.make();
   const bomb = ['a: &a [x, x, x, x, x, x, x, x, x]', ...[...'bcdefghi'].map(bombLine)].join('\n');
   for (const [name, text, why] of [

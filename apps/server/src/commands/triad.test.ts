@@ -82,7 +82,7 @@ async function flipBit(directory: string): Promise<{ readonly file: string; read
 const inControl = (rank: number) =>
   until(`rank ${rank} is in control`, async () => ((await status()).inControl === rank ? true : undefined));
 
-it('reports who is in control and who holds what, with names for administrators only', { timeout }, async () => {
+it('reports the server in control and the holders, with names for administrators only', { timeout }, async () => {
   await using holder = holding();
   const granted = JSON.parse(await holder.line('"granted"')) as { grant: { id: string } };
   expect(granted).toMatchObject({ granted: true, grant: { feature: 'compare', version: '12.0', count: 1 } });
@@ -107,7 +107,7 @@ it('reports who is in control and who holds what, with names for administrators 
   expect(holder.lines.slice(1)).toEqual(['{"event":"ended","code":"checkedIn"}']);
 });
 
-it('denies with facts, waits in the queue, and gives back on a signal', { timeout }, async () => {
+it('denies with details, waits in the queue, and checks in on a signal', { timeout }, async () => {
   await using holder = holding('--count', '2');
   await holder.line('"granted":true');
   const denied = await json('checkout', 'compare');
@@ -145,7 +145,7 @@ it('denies with facts, waits in the queue, and gives back on a signal', { timeou
   expect((await status()).grants).toEqual([]);
 });
 
-it('moves control by transfer and drain, at whichever server the token fits', { timeout }, async () => {
+it('moves control by transfer and drain, through any server that accepts the token', { timeout }, async () => {
   await using holder = holding();
   await holder.line('"granted":true');
   const moved = await json('transfer', 'secondary-1');
@@ -223,7 +223,7 @@ it('tells a holder that its grant was revoked, and exits with 1', { timeout }, a
   expect(again).toMatchObject({ code: 1, answer: { code: 'ADMIN_FAILED', details: { reason: 'UNKNOWN_GRANT' } } });
 });
 
-it('takes several features or none, and fewer seats where there are no more', { timeout }, async () => {
+it('checks out several features atomically, and fewer seats if not all are free', { timeout }, async () => {
   await using both = new LicProcess('checkout', 'compare', 'merge', '--json', ...here());
   const { grant, grants } = JSON.parse(await both.line('"granted":true')) as { grant: object; grants: object[] };
   expect(grants).toMatchObject([{ feature: 'compare' }, { feature: 'merge' }]);

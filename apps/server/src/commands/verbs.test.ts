@@ -71,7 +71,7 @@ async function written(...lines: readonly string[]): Promise<string> {
   return folder.at('policy.yaml');
 }
 
-it('serves what all configured files say, and loads them again from there', { timeout }, async () => {
+it('serves the licenses of all configured files, and reloads them from there', { timeout }, async () => {
   expect((await status()).pools).toMatchObject([
     { feature: 'compare', count: 4 },
     { feature: 'merge', count: 1 },
@@ -303,7 +303,7 @@ it('checks a policy before it is applied, and names the lines that are wrong', {
   expect(await holder.stop('SIGINT')).toBe(0);
 });
 
-it('removes a dead holder by user and host, and says where there is none', { timeout }, async () => {
+it('removes a dead holder by user and host, and reports if none matches', { timeout }, async () => {
   await using holder = holding('compare');
   await holder.line('"granted":true');
   const [grant] = (await status()).grants;

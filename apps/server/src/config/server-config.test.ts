@@ -99,7 +99,7 @@ it.each([
   expect(() => parsed(more)).toThrow(text);
 });
 
-it('names everything that is wrong, not the first alone', () => {
+it('reports all errors, not only the first', () => {
   expect(() => parsed({ drift: 2, lease: 60 })).toThrow(/lease: got 60.*drift: got 2|drift: got 2.*lease: got 60/s);
 });
 
@@ -111,7 +111,7 @@ it.each(['tcp://[::1]:7411', 'ws://[fe80::1%eth0]:0', 'tcp://lic1.example.com:74
   expect(parsed({ listen: [listen] }).listen).toEqual([listen]);
 });
 
-it('takes paths as relative to the file, and a key as what it is', async () => {
+it('resolves paths relative to the file, and leaves an inline key unchanged', async () => {
   await using folder = await TemporaryFolder.make();
   const tls = { cert: 'a.pem', key: '/etc/b.pem' };
   await writeFile(folder.at('lic.yaml'), JSON.stringify({ ...least, tls }));
@@ -142,7 +142,7 @@ it('takes paths as relative to the file, and a key as what it is', async () => {
   expect((await readServerConfig(folder.at('lic.yaml'))).vendorKey).toEqual(['ed25519:abc', folder.at('next.pub')]);
 });
 
-it('refuses aliases that would exhaust the memory, as it refuses what is no YAML', () => {
+it('refuses aliases that would exhaust memory, and invalid YAML', () => {
   const names = [...'abcdefghij'];
   const bomb = names.map(
     (name, at) =>

@@ -21,7 +21,7 @@ it.each([
   expect(await readText(folder.at('a.yaml'), fileKinds.terms)).toBe(text);
 });
 
-it('refuses Windows-1252 by its name and line, and reads it where the format has no rule', async () => {
+it('refuses Windows-1252, naming encoding and line, unless the format prescribes no encoding', async () => {
   await using folder = await TemporaryFolder.make();
   const path = folder.at('a.yaml');
   await writeFile(path, Buffer.from('vendor: acme\nlicensee: K\xf6ln \x93GmbH\x94 \x80\n', 'latin1'));
@@ -47,7 +47,7 @@ it.each([
   });
 });
 
-it('refuses at once what is no file', async () => {
+it('refuses anything but a regular file at once', async () => {
   await using folder = await TemporaryFolder.make();
   const paths = [folder.path];
   if (process.platform !== 'win32') {
@@ -59,7 +59,7 @@ it('refuses at once what is no file', async () => {
     await expect(readBytes(path, fileKinds.license)).rejects.toMatchObject({ code: 'FILE_NOT_REGULAR' });
 });
 
-it('refuses a file that is larger than any of its kind', async () => {
+it('refuses a file above the size limit of its kind', async () => {
   await using folder = await TemporaryFolder.make();
   const kind = { name: 'license', bytesMax: 10 };
   await writeFile(folder.at('a'), '0123456789');
@@ -71,7 +71,7 @@ it('refuses a file that is larger than any of its kind', async () => {
   });
 });
 
-it('says of a missing file that it is missing, with the code of its kind', async () => {
+it('reports a missing file with the error code of its kind', async () => {
   await expect(readBytes('missing', fileKinds.configuration)).rejects.toMatchObject({
     code: 'CONFIG_INVALID',
     message: "The configuration missing can't be read: there is no such file.",

@@ -7,7 +7,7 @@ import { expect, it, vi } from 'vitest';
 import { modeOf, TemporaryFolder } from '../testing/temporary-folder.ts';
 import { certificatePath, loadOrMakeCertificate } from './certificate.ts';
 
-it('is made once, for its hosts, and kept from others', async () => {
+it('is generated once, for its hosts, and is private to its owner', async () => {
   await using folder = await TemporaryFolder.make();
   const made = await loadOrMakeCertificate(folder.path, ['lic1.example.com', '127.0.0.1', '::1']);
   const certificate = new X509Certificate(made.cert);
@@ -27,7 +27,7 @@ it('is made once, for its hosts, and kept from others', async () => {
   expect(new X509Certificate(next.cert).fingerprint256).not.toBe(certificate.fingerprint256);
 });
 
-it.each([0x00, 0x01, 0x7f, 0x80, 0xff])('can be read whatever serial number is drawn: %i', async (byte) => {
+it.each([0x00, 0x01, 0x7f, 0x80, 0xff])('parses with any random serial number: %i', async (byte) => {
   await using folder = await TemporaryFolder.make();
   using random = vi.spyOn(runtime, 'random');
   random.mockImplementation((bytes) => new Uint8Array(bytes).fill(byte));

@@ -45,7 +45,7 @@ it('LIC_KEY_PASSPHRASE alone protects no key, and keygen says so', async () => {
   expect((await lic('keygen', '-o', folder.at('v'))).stderr).toContain('has no passphrase');
 });
 
-it('no private key is made beside the public key of another', async () => {
+it("no private key is generated beside another key's public file", async () => {
   await lic('keygen', '-o', folder.at('v'));
   await rm(folder.at('v', 'vendor.key'));
   expect(await lic('keygen', '-o', folder.at('v'))).toMatchObject({ code: 2 });
@@ -60,7 +60,7 @@ it.each(['vendor.key', 'vendor.pub'])('a license is not written over %s', async 
   expect(await readFile(folder.at('v', name), 'utf8')).toBe(before);
 });
 
-it('one key of the pair in place of the other is named as that', async () => {
+it('swapped public and private keys are reported as such', async () => {
   vi.stubEnv('LIC_KEY_PASSPHRASE', 'secret');
   await lic('keygen', '-o', folder.at('v'), '--passphrase');
   const { code, stderr } = await sign('vendor.pub');
@@ -73,7 +73,7 @@ const tool = 'openssl';
 const openssl = (...args: readonly string[]) => spawnSync(tool, args, { encoding: 'utf8' });
 const whyNoOpenssl = openssl('version').status === 0 ? '' : ' (needs openssl)';
 
-it.skipIf(whyNoOpenssl !== '')(`a protected key goes to OpenSSL and back${whyNoOpenssl}`, async () => {
+it.skipIf(whyNoOpenssl !== '')(`a protected key round-trips through OpenSSL${whyNoOpenssl}`, async () => {
   vi.stubEnv('LIC_KEY_PASSPHRASE', 'secret');
   await lic('keygen', '-o', folder.at('v'), '--passphrase');
   const args = ['-in', folder.at('v', 'vendor.key'), '-passin', 'pass:secret', '-out', folder.at('v', 'plain.key')];
@@ -123,7 +123,7 @@ it('a passphrase is asked for at the terminal, and not shown', async () => {
   }
 });
 
-it('without a terminal the variable is named that has to be set', async () => {
+it('without a terminal, the error names the variable to set', async () => {
   vi.stubEnv('LIC_KEY_PASSPHRASE', '');
   await expect(passphraseFor('vendor.key', new PassThrough())).rejects.toMatchObject({
     code: 'KEY_PASSPHRASE',
@@ -131,13 +131,16 @@ it('without a terminal the variable is named that has to be set', async () => {
   });
 });
 
-it.skipIf(process.platform === 'win32')('a key that others can read is used, with the chmod against it', async () => {
-  await lic('keygen', '-o', folder.at('v'));
-  expect(await sign('vendor.key')).toMatchObject({ code: 0, stderr: '' });
-  await chmod(folder.at('v', 'vendor.key'), 0o640);
-  const { code, stderr } = await sign('vendor.key', '--json');
-  expect([code, stderr]).toEqual([0, expect.stringContaining(`chmod 600 ${folder.at('v', 'vendor.key')}`)]);
-});
+it.skipIf(process.platform === 'win32')(
+  'a key that others can read is used, with a warning that suggests chmod',
+  async () => {
+    await lic('keygen', '-o', folder.at('v'));
+    expect(await sign('vendor.key')).toMatchObject({ code: 0, stderr: '' });
+    await chmod(folder.at('v', 'vendor.key'), 0o640);
+    const { code, stderr } = await sign('vendor.key', '--json');
+    expect([code, stderr]).toEqual([0, expect.stringContaining(`chmod 600 ${folder.at('v', 'vendor.key')}`)]);
+  },
+);
 
 /** A program that signs as an HSM would. It prints what `print` makes of the signature. */
 async function signer(print: string): Promise<string> {
@@ -159,7 +162,7 @@ it.each(['signature', `signature.toString('base64') + '\\n'`, `signature.toStrin
   },
 );
 
-it('a program that does not sign is named with the reason, and no license is written', async () => {
+it('a failing signing program is reported with its reason, and no license is written', async () => {
   await lic('keygen', '-o', folder.at('v'));
   const cases: readonly (readonly [string, string])[] = [
     ['exit 3', 'it ended with 3'],

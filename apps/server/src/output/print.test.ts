@@ -3,7 +3,7 @@ import { printedBy } from '../testing/printed.ts';
 import { plain, print, printTable, style } from './print.ts';
 import { momentText, spanText } from './readable.ts';
 
-it('aligns columns by what is seen of them', async () => {
+it('aligns columns by visible width', async () => {
   const { stdout } = await printedBy(() =>
     printTable(
       ['NAME', 'N', 'LAST'],
@@ -56,10 +56,10 @@ it.each([
   [7_500_000, '2 h 5 min'],
   [7_200_000, '2 h'],
   [522_000_000, '6 d 1 h'],
-])('says %d ms as %s', (ms, text) => {
+])('formats %d ms as %s', (ms, text) => {
   expect(spanText(ms)).toBe(text);
 });
 
-it('says a moment to the minute', () => {
+it('formats a time to the minute', () => {
   expect(momentText('2027-11-24T23:59:59.999Z')).toBe('2027-11-24 23:59 UTC');
 });

@@ -15,7 +15,7 @@ const record = (user: string, host: string): UnchainedRecord =>
     host,
   }) as UnchainedRecord;
 
-it('gives each name one pseudonym, which only its secret leads to', () => {
+it('gives each name one pseudonym, which depends on the secret', () => {
   const mask = masking('a');
   const [ana, ben] = [mask(record('ana', 'ws7')), mask(record('ben', 'ws7'))];
   expect(ana).toEqual({

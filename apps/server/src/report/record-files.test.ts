@@ -13,7 +13,7 @@ async function all(lines: AsyncIterable<UsageLines>) {
 const textsOf = async (...paths: readonly string[]) => (await all(linesOfPaths(paths))).flatMap(({ texts }) => texts);
 
 describe('files of a usage record', () => {
-  it('are read in the order of their records, also from a data folder, also packed', async () => {
+  it('are read in record order, also from a data folder or compressed', async () => {
     await using folder = await TemporaryFolder.make();
     const usage = folder.at('usage');
     await mkdir(usage);
@@ -51,7 +51,7 @@ describe('lines', () => {
     }
   });
 
-  it('with bytes that are no UTF-8 are never taken for others', async () => {
+  it('with invalid UTF-8 are never mistaken for other lines', async () => {
     const lines = await all(linesOf('a', piecesOf(Buffer.from([0x61, 0xff, 0x0a, 0x62, 0x0a]))));
     expect(lines).toEqual([{ source: 'a', line: 1, texts: ['\uFFFDa\uFFFD', 'b'] }]);
   });
@@ -68,7 +68,7 @@ describe('lines', () => {
     expect(read).toBeLessThan(lineBytesMax + 2 * 1_048_576);
   });
 
-  it('of an empty file are none, and the file is named', async () => {
+  it('are absent in an empty file, which is reported by name', async () => {
     expect(await all(linesOf('a', piecesOf()))).toEqual([{ source: 'a', line: 1, texts: [], isOpen: true }]);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { spanOf } from './time-span.ts';
 
-it('takes dates, the last one included, and moments', () => {
+it('accepts inclusive dates, and timestamps', () => {
   expect(spanOf({ from: '2026-12-01', to: '2026-12-31' })).toEqual({
     fromMs: Date.UTC(2026, 11, 1),
     toMs: Date.UTC(2027, 0, 1),

@@ -98,7 +98,7 @@ describe('a report', () => {
     expect(summary([granted(9, 'ana', 1)], { span })).toMatchObject({ from: null, to: null, pools: [{ peak: 0 }] });
   });
 
-  it('sees a peak that lasted no time, and none in a pool without a count', () => {
+  it('counts a peak of zero duration, and no peak in an uncounted pool', () => {
     const crowd = [granted(9, 'ana', 1), granted(9, 'ben', 2), ended(9, 'ben', 1, 9)];
     expect(summary(crowd).pools).toMatchObject([{ peak: 2, fullMs: 0 }]);
     const uncounted = at(9, { kind: 'granted', ...seats('ana', 9, { seats: null }) });
@@ -107,12 +107,12 @@ describe('a report', () => {
     ]);
   });
 
-  it('says who used what for how long, also where the record of the beginning was deleted', () => {
+  it("reports who used what for how long, even if the grant's first record was deleted", () => {
     const { users } = summary([ended(14, 'ben', 0, 10), granted(15, 'ben', 1), at(16, { kind: 'opened' })]);
     expect(users).toMatchObject([{ user: 'ben', grants: 2, seatMs: 5 * hourMs, longestMs: 4 * hourMs }]);
   });
 
-  it('counts denials by code and user, those that one record joins and those after a wait', () => {
+  it('counts denials by code and user, including aggregated ones and those after a wait', () => {
     const denied = (user: string, times?: number) =>
       at(9, {
         kind: 'denied',
@@ -167,7 +167,7 @@ describe('a report', () => {
     ]);
   });
 
-  it('counts the seats of a suite, and tokens, for themselves', () => {
+  it('counts suite seats and tokens separately', () => {
     const takes = { feature: 'units', version: '1.0', count: 4 };
     const mesh = { feature: 'mesh', version: '3.0', takes, seats: 10 };
     const records = [at(9, { kind: 'granted', ...seats('ana', 4, mesh) }), at(10, { kind: 'opened' })];
@@ -202,7 +202,7 @@ describe('a report', () => {
     ]);
   });
 
-  it('is of the features that are asked for, and of nothing where there is nothing', () => {
+  it('covers only the requested features, and is empty without records', () => {
     expect(summary(day, { features: new Set(['merge']) })).toMatchObject({ from: since(9), pools: [], users: [] });
     expect(summary([])).toEqual({ from: null, to: null, pools: [], units: [], denials: [], waits: [], users: [] });
   });

@@ -41,7 +41,7 @@ it.each(['revoked', 'removed', 'idle'] as const)('treats %s as final', async (co
   expect(pool.inUse).toBe(0);
 });
 
-it('asks again for a seat that ended because the servers took the program for dead', async () => {
+it('requests the seat again if the servers reclaimed it as dead', async () => {
   const { world, pool, told, supervisor } = await keep(1);
   for (const grant of [0, 1]) {
     pool.grants[grant]?.tell('ended', { code: 'reclaimed' });
@@ -52,7 +52,7 @@ it('asks again for a seat that ended because the servers took the program for de
   expect([pool.inUse, told.length]).toEqual([0, 4]);
 });
 
-it('gives up the place in the queue when the program ends before there is a seat again', async () => {
+it('cancels the queued checkout if the program exits before it regains a seat', async () => {
   const { world, pool, told, supervisor } = await keep(1);
   const other = pool.client();
   const othersSeat = other.checkout('compare', { wait: 1_000 });
@@ -64,7 +64,7 @@ it('gives up the place in the queue when the program ends before there is a seat
   expect([pool.queued, told.filter((text) => text.startsWith('LOST'))]).toEqual([0, []]);
 });
 
-it('lets the program go on while no server answers, for so long as it may', async () => {
+it('keeps the program running for the allowed time while no server answers', async () => {
   const patient = await keep(1);
   const strict = await keep(1, { offlineMs: 5_000 });
   const back = await keep(1, { offlineMs: 5_000 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { SignalRelay } from './signals.ts';
 
-it('ends what waits for a program, and loses no signal while the program is being started', () => {
+it('aborts waiting before the program starts, and loses no signal during its start', () => {
   using relay = new SignalRelay();
   process.emit('SIGUSR1', 'SIGUSR1');
   expect(relay.ended.aborted).toBe(false);

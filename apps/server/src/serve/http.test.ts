@@ -147,7 +147,7 @@ it('revokes a grant, and records who did it', async () => {
   expect((await read('acts?limit=2')).rows).toMatchObject([{ by: 'otto', verb: 'revoke' }, { verb: 'policyApply' }]);
 });
 
-it('ends a stream with the right of its reader', async () => {
+it("ends a stream when its reader's right ends", async () => {
   await appoint('guest', 'viewer');
   using events = await listenTo(`${served.url}/api/v1/events`, { token: 'guest' });
   expect(await events.until('pools')).toMatchObject({ quorum: true });
@@ -156,7 +156,7 @@ it('ends a stream with the right of its reader', async () => {
   expect((await ask('events', { token: 'guest' })).status).toBe(401);
 });
 
-it('takes tokens only from listed pages and its own, and nothing from others once there is a list', async () => {
+it('accepts tokens only from its own and listed origins, and refuses all others once there is a list', async () => {
   const [page, other] = ['https://app.example.com', 'https://elsewhere.example.com'];
   const from = async (origin: string) => {
     const answers = [await ask('me', { headers: { origin } }), await ask('me', { headers: { origin }, token: 'vera' })];

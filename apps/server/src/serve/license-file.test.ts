@@ -71,7 +71,7 @@ it.each([
   expect(await readdir(folder.path)).toEqual(['a.lic', 'b.lic']);
 });
 
-it('writes files anew that are all gone, and says which of them is missing where some are there', async () => {
+it('recreates the files if all are missing, and names the missing one if only some are', async () => {
   await using folder = await TemporaryFolder.make();
   const { files, paths, shown } = await twoFiles(folder);
   await rm(paths[1]!);

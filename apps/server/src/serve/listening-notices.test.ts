@@ -29,19 +29,19 @@ it.each([
     'accept',
     '`listen: ["wss://[2001:db8::1]:1", tcp://127.0.0.1:7411]`',
   ],
-] as const)('names the lines to write for %o', (listen, plain, lines) => {
+] as const)('suggests configuration lines for %o', (listen, plain, lines) => {
   const notices = new ListeningNotices(newRuntime(), { listen: [...listen], plain }, { certificate: undefined });
   expect(notices.list().map(noticeLine)).toEqual([expect.stringContaining(`Write ${lines} into its configuration`)]);
 });
 
-it('has nothing to say of loopback, of TLS, and of a certificate that lasts', () => {
+it('gives no notice for loopback, TLS, or a certificate far from expiry', () => {
   const runtime = newRuntime();
   const listen = ['tcp://127.0.0.1:7411', 'ws://[::1]:7412', 'tcp://localhost:1', 'tls://0.0.0.0:7413'];
   const certificate = certificateUntil(runtime.now() + 31 * dayMs);
   expect(new ListeningNotices(runtime, { listen, plain: 'refuse' }, { certificate }).list()).toEqual([]);
 });
 
-it('logs the end of a certificate once when it comes near, and again when it is there', async () => {
+it("logs a certificate's expiry once when it is near, and again when it is reached", async () => {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('server');
   const endMs = Math.ceil(runtime.now() / 1_000) * 1_000 + 40 * dayMs;

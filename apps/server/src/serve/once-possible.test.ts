@@ -34,7 +34,7 @@ it('fails at once on a permanent error', async () => {
   await expect(refused).rejects.toMatchObject({ code: 'CONFIG_INVALID', message: expect.stringContaining('key.pem') });
 });
 
-it('waits no more once the server is told to stop', async () => {
+it('stops retrying when the server stops', async () => {
   const refused = oncePossible(reading('EMFILE', 9), { ...parts, stopped: Promise.resolve('SIGTERM') });
   await expect(refused).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
 });

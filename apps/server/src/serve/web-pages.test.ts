@@ -62,7 +62,7 @@ async function serveOn(listen: string, plain: 'accept' | 'refuse') {
   return { server, live, address, [Symbol.asyncDispose]: end };
 }
 
-it('web pages connect and administer as the configuration says, and programs are no pages', {
+it('web pages connect and administer as configured, and programs are not treated as pages', {
   timeout: 60_000,
 }, async () => {
   await using running = await serveOn('ws://127.0.0.1:0', 'refuse');
@@ -106,7 +106,7 @@ it('web pages connect and administer as the configuration says, and programs are
   await other.closed;
 });
 
-it('a page that came without TLS is told addresses without it first, since browsers refuse the certificates of servers', {
+it("a page loaded without TLS gets plain addresses first, since browsers reject the servers' certificates", {
   timeout: 60_000,
 }, async () => {
   await using running = await serveOn('wss://127.0.0.1:0', 'accept');

@@ -24,11 +24,11 @@ async function triadFolder(folder: TemporaryFolder): Promise<string> {
   return directory;
 }
 
-it('asks the default ports on this machine where nothing is said', async () => {
+it('defaults to the standard ports on this machine', async () => {
   expect(await addresses({})).toEqual(['tcp://127.0.0.1:7411', 'tcp://127.0.0.1:7421', 'tcp://127.0.0.1:7431']);
 });
 
-it('takes --servers before LIC_SERVERS', async () => {
+it('prefers --servers to LIC_SERVERS', async () => {
   vi.stubEnv('LIC_SERVERS', 'tcp://a:7411, wss://[2001:db8::1]:7412');
   expect(await addresses({})).toEqual(['tcp://a:7411', 'wss://[2001:db8::1]:7412']);
   expect(await addresses({ servers: 'tls://b:1' })).toEqual(['tls://b:1']);
@@ -48,7 +48,7 @@ it.each(['a:7411', 'http://a:1', 'tcp://a', 'tcp://a:0', 'tcp://a:7411,', 'tcp:/
   },
 );
 
-it('finds addresses, tokens and the vendor key in a folder, whatever the environment says', async () => {
+it('reads addresses, tokens and the vendor key from a folder, ignoring the environment', async () => {
   await using folder = await TemporaryFolder.make();
   const dir = await triadFolder(folder);
   vi.stubEnv('LIC_SERVERS', 'tcp://elsewhere:7411');

@@ -57,7 +57,7 @@ describe('lic init', () => {
     expect((await site.init(2, '--no-web')).code).toBe(0);
   });
 
-  it('fills a sample in, replaces a configuration only by force, and keeps other keys and the mode', async () => {
+  it('fills in a sample, overwrites a configuration only if forced, and keeps other keys and the file mode', async () => {
     await writeFile(config, '#license: acme.lic\ndata: elsewhere\nlogLevel: warn\n', { mode: 0o600 });
     expect((await site.init(2)).code).toBe(0);
     expect(await site.init(2)).toMatchObject({ code: 2, stderr: expect.stringContaining('--force') });
@@ -82,7 +82,7 @@ describe('lic init', () => {
       return await draftConfig({ config, web: true }, questions);
     });
 
-  it('asks at a terminal, and again after an answer that does not fit', async () => {
+  it('prompts at a terminal, and again after an invalid answer', async () => {
     const files = ['typo.lic', 'acme.lic', 'vendor/vendor.pub'].map((name) => site.folder.at(name));
     const { value, stderr } = await typing([...files, 'a, b', 'a, b:9000, c']);
     expect(stderr).toMatch(/License file: .*typo\.lic.*License file: .*one address for each of lic1, lic2, lic3/s);
@@ -105,7 +105,7 @@ describe('lic init', () => {
     expect((await site.init(2, '--license', trial)).stderr).toContain('needs no server');
   });
 
-  it('ends where nobody answers', async () => {
+  it('exits if a prompt gets no answer', async () => {
     await expect(typing([])).rejects.toMatchObject({ code: 'INTERRUPTED' });
     await expect(typing([], false)).rejects.toThrow('--license FILE is missing');
   });

@@ -29,7 +29,7 @@ async function signedFolder(folder: TemporaryFolder, count = 2, checksPorts = fa
   });
 }
 
-it('makes a vendor key and identities, signs, and shuts the folder to others', async () => {
+it('generates a vendor key and identities, signs the license, and makes the folder private', async () => {
   await using folder = await TemporaryFolder.make();
   const { isNew, license, servers, remarks } = await signedFolder(folder);
   expect(isNew).toBe(true);
@@ -56,7 +56,7 @@ it('keeps the folder out of git', async () => {
   expect(await readFile(folder.at('t', '.gitignore'), 'utf8')).toBe('*\n');
 });
 
-it('says that a port is in use before anything starts, so the next start is still the first', async () => {
+it('reports a port in use before anything starts, so the next start is still the first', async () => {
   await using folder = await TemporaryFolder.make();
   {
     await using other = createServer().listen(28_122, '127.0.0.1');
@@ -67,7 +67,7 @@ it('says that a port is in use before anything starts, so the next start is stil
   expect((await signedFolder(folder)).isNew).toBe(false);
 });
 
-it('goes on with the license that is there, at other ports where that is said', async () => {
+it('reuses the existing license, at other ports if requested', async () => {
   await using folder = await TemporaryFolder.make();
   const first = await signedFolder(folder);
   const options = {
@@ -84,7 +84,7 @@ it('goes on with the license that is there, at other ports where that is said', 
   expect(config.lease).toBe(20_000);
 });
 
-it('signs changed terms for a reload, until most servers have them', async () => {
+it('signs changed terms for a reload, until a majority of servers has them', async () => {
   await using folder = await TemporaryFolder.make();
   const first = await signedFolder(folder, 2);
   const second = await signedFolder(folder, 3);
@@ -101,7 +101,7 @@ it('signs changed terms for a reload, until most servers have them', async () =>
   expect(third).toMatchObject({ remarks: [], isNew: false, license: { features: [{ count: 3 }] } });
 });
 
-it('follows no file that the vendor has not signed', async () => {
+it('ignores files that the vendor has not signed', async () => {
   await using folder = await TemporaryFolder.make();
   const { license } = await signedFolder(folder);
   const forged = JSON.stringify({ ...license, features: [{ ...license.features[0], count: 500 }] });
@@ -109,7 +109,7 @@ it('follows no file that the vendor has not signed', async () => {
   expect((await signedFolder(folder)).license).toEqual(license);
 });
 
-it('takes a license from elsewhere once all its identities are in place, and writes nothing before', async () => {
+it('accepts an external license once all its identities exist, and writes nothing before', async () => {
   await using folder = await TemporaryFolder.make();
   const { publicKey } = await loadOrMakeIdentity(folder.at('id'));
   const server = { rank: 1, name: 'only', address: 'tcp://127.0.0.1:7411', key: publicKey };
@@ -133,7 +133,7 @@ it('takes a license from elsewhere once all its identities are in place, and wri
   expect(await prepareTriadFolder(options)).toMatchObject({ isNew: false, license: { servers: [server] } });
 });
 
-it('signs a sample without terms, which is that of the examples', async () => {
+it('signs the sample terms of the examples if none are given', async () => {
   await using folder = await TemporaryFolder.make();
   const options = { directory: folder.at('t'), basePort: 28_311, overrides: {} };
   const { license } = await prepareTriadFolder(options);
@@ -158,7 +158,7 @@ it.each([
   ['{"servers":[{"rank":1,"name":"../up"}]}', 'servers.0.name'],
   ['{', 'not JSON'],
   ['{"servers":[{"rank":1,"name":"a"}]}', 'vendor: missing'],
-])('says of terms %j what is wrong', async (text, where) => {
+])('explains what is wrong with the terms %j', async (text, where) => {
   await using folder = await TemporaryFolder.make();
   await writeFile(folder.at('terms.json'), text);
   const { code, stderr } = await lic('triad', '--dir', folder.at('t'), '--terms', folder.at('terms.json'));
@@ -166,7 +166,7 @@ it.each([
   expect(code).toBe(1);
 });
 
-it('leaves the modes of folders that were there', async () => {
+it('keeps the modes of existing folders', async () => {
   await using folder = await TemporaryFolder.make();
   await mkdir(folder.at('t'), { mode: 0o750 });
   await signedFolder(folder);

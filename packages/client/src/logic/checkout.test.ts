@@ -31,7 +31,7 @@ describe('a checkout', () => {
     expect(client.openLinks()).toHaveLength(1);
   });
 
-  test('is denied with the facts, and denies nothing to the next one', () => {
+  test('is denied with details, without affecting the next checkout', () => {
     const world = serving(seats(1));
     const client = world.client();
     const grant = client.hold();
@@ -42,7 +42,7 @@ describe('a checkout', () => {
     client.hold();
   });
 
-  test('more at once than may be under way wait their turn', () => {
+  test('beyond the in-flight limit waits its turn', () => {
     const world = serving({ features: [{ name: 'compare', count: 'uncounted' }] });
     const client = world.client();
     client.hold();
@@ -54,7 +54,7 @@ describe('a checkout', () => {
     expect(calls.every((call) => client.outcomes.get(call)?.kind === 'granted')).toBe(true);
   });
 
-  test('many at once go as one burst once the session is open, and are granted each', () => {
+  test('is sent in one burst with concurrent ones once the session is open, and each is granted', () => {
     const world = serving({ features: [{ name: 'compare', count: 'uncounted' }] });
     const client = world.client();
     const calls = Array.from({ length: 100 }, () => client.checkout());
@@ -89,7 +89,7 @@ describe('a checkout that waits', () => {
     expect(bob.failure(call)).toMatchObject({ denial: { code: 'WAIT_OVER', message: 'The wait is over.' } });
   });
 
-  test('ends by its own limit where the servers say nothing', () => {
+  test('times out locally if the servers do not answer', () => {
     const world = serving(seats(1));
     const [ann, bob] = [world.client('ann'), world.client('bob')];
     ann.hold();
@@ -102,7 +102,7 @@ describe('a checkout that waits', () => {
     expect(world.triad.ledger.summary().queued).toBe(0);
   });
 
-  test('that is given up leaves the queue', () => {
+  test('leaves the queue when aborted', () => {
     const world = serving(seats(1));
     const [ann, bob] = [world.client('ann'), world.client('bob')];
     ann.hold();
@@ -115,7 +115,7 @@ describe('a checkout that waits', () => {
     expect(bob.isKeptAlive).toBe(false);
   });
 
-  test('that is given up just as it is granted gives the seat back', () => {
+  test('returns the seat if it is aborted just as it is granted', () => {
     const world = serving(seats(1));
     const [ann, bob] = [world.client('ann'), world.client('bob')];
     const grant = ann.hold();
@@ -130,8 +130,8 @@ describe('a checkout that waits', () => {
   });
 });
 
-describe('a checkout that is given up', () => {
-  test('before it was sent leaves no trace', () => {
+describe('an aborted checkout', () => {
+  test('leaves no trace if it was not sent yet', () => {
     const world = new LogicWorld();
     const client = world.client();
     const call = client.checkout();
@@ -143,7 +143,7 @@ describe('a checkout that is given up', () => {
     expect(client.outcomes.size).toBe(0);
   });
 
-  test('under way and then queued leaves the queue', () => {
+  test('leaves the queue if it was in flight and then queued', () => {
     const world = serving(seats(1));
     const [ann, bob] = [world.client('ann'), world.client('bob')];
     ann.hold();
@@ -155,7 +155,7 @@ describe('a checkout that is given up', () => {
     expect(world.triad.ledger.summary().queued).toBe(0);
   });
 
-  test('under way is completed, and its seat returned', () => {
+  test('completes and returns its seat if it was in flight', () => {
     const world = serving();
     const client = world.client();
     const call = client.checkout();
@@ -168,7 +168,7 @@ describe('a checkout that is given up', () => {
 });
 
 describe('without a server in control', () => {
-  test('no answer of a candidate is passed on before controlWait is over: then NO_QUORUM', () => {
+  test("a call ignores candidates' answers until controlWait is over, then fails with NO_QUORUM", () => {
     const world = new LogicWorld();
     const client = world.client();
     const call = client.checkout();
@@ -179,7 +179,7 @@ describe('without a server in control', () => {
     expect(client.sent).toEqual([]);
   });
 
-  test('control decided in time is used the moment it is told, without a poll', () => {
+  test('a newly announced server in control is used at once, without polling', () => {
     const world = new LogicWorld();
     const client = world.client();
     const call = client.checkout();
@@ -191,7 +191,7 @@ describe('without a server in control', () => {
     expect(client.dialled).toHaveLength(3);
   });
 
-  test('unreachable servers are dialled again, ever less often, and named: NO_SERVER', () => {
+  test('unreachable servers are redialled with backoff, and named in NO_SERVER', () => {
     const world = serving();
     for (const rank of [1, 2, 3]) world.triad.server(rank).isUp = false;
     const client = world.client();
@@ -221,7 +221,7 @@ describe('without a server in control', () => {
     },
   );
 
-  test('servers that were not trusted are asked anew by the next call', () => {
+  test('untrusted servers are tried again by the next call', () => {
     const world = serving();
     const client = world.client();
     for (const rank of [1, 2, 3]) client.refuses.set(rank, 'SERVER_NOT_TRUSTED');
@@ -231,7 +231,7 @@ describe('without a server in control', () => {
     client.hold();
   });
 
-  test('one that is not trusted does not spoil the others', () => {
+  test('one untrusted server does not affect the others', () => {
     const world = new LogicWorld();
     world.triad.giveControl(2);
     const client = world.client();
@@ -252,7 +252,7 @@ describe('a session that holds nothing', () => {
     expect(client.sent).toEqual([]);
   });
 
-  test('that has ended meanwhile is followed by a new one, unseen by the product', () => {
+  test('is replaced transparently if it has ended', () => {
     const world = serving();
     const client = world.client();
     client.checkin(client.hold());
@@ -263,7 +263,7 @@ describe('a session that holds nothing', () => {
     expect(new Set(client.sent.map(({ message }) => message.session)).size).toBe(2);
   });
 
-  test('and has lost its connection is followed by a new one, which needs no resume', () => {
+  test('is replaced without a resume if its connection is lost', () => {
     const world = serving();
     const client = world.client();
     client.checkin(client.hold());
@@ -275,7 +275,7 @@ describe('a session that holds nothing', () => {
     expect(client.sent.map(({ message }) => message.t)).toEqual(['checkout', 'checkin', 'checkout']);
   });
 
-  test('and was never begun, since its first request was denied, is followed at once by a new one for what waits', () => {
+  test('is replaced at once for waiting calls if its first request was denied', () => {
     const world = serving();
     const client = world.client();
     const [denied, other] = [client.checkout({ feature: 'nothing' }), client.checkout()] as const;
@@ -290,7 +290,7 @@ describe('a session that holds nothing', () => {
     expect(new Set(sent.map(({ session }) => session)).size).toBe(2);
   });
 
-  test('and is old is not asked for again', () => {
+  test('is not reused once it is old', () => {
     const world = serving();
     const client = world.client();
     client.checkin(client.hold());
@@ -323,7 +323,7 @@ describe('requests without a session', () => {
     expect(client.outcomes.get(call)?.kind).toBe('answered');
   });
 
-  test('an administrative request is sent once: where its connection ends it may have been carried out', () => {
+  test('an administrative request is sent only once, since it may have run before its connection ended', () => {
     const world = serving();
     const client = world.client();
     const call = client.admin();

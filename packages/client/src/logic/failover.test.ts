@@ -10,7 +10,7 @@ function serving(options: LogicWorldOptions = {}): LogicWorld {
 const told = ({ events }: LogicGrant): string[] => events.map(({ type }) => type);
 
 describe('when the server in control is lost', () => {
-  test('the session resumes where control is, with the same grants, which held all the time', () => {
+  test('the session resumes at the new server in control, and its grants hold throughout', () => {
     const world = serving();
     const client = world.client();
     const grants = [client.hold(), client.hold({ count: 2 })];
@@ -30,7 +30,7 @@ describe('when the server in control is lost', () => {
     expect(client.openLinks().map(({ rank }) => rank)).toEqual([3]);
   });
 
-  test('and comes back, control that is given to it again is found', () => {
+  test('and later regains control, the client finds it again', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -69,7 +69,7 @@ describe('when the server in control is lost', () => {
     expect(client.openLinks().map(({ rank }) => rank)).toEqual([2]);
   });
 
-  test('what waits in the queue keeps its place and its order', () => {
+  test('queued checkouts keep their places and order', () => {
     const world = serving({ features: [{ name: 'compare', count: 1 }] });
     const [ann, bob, eve] = [world.client('ann'), world.client('bob'), world.client('eve')];
     const grant = ann.hold();
@@ -88,7 +88,7 @@ describe('when the server in control is lost', () => {
     expect(eve.queueNews.at(-1)).toBe(2);
   });
 
-  test('a place that the servers gave up meanwhile is asked for again with the rest of the wait', () => {
+  test('a queue place that the servers dropped is requested again for the remaining wait', () => {
     const world = serving({ features: [{ name: 'compare', count: 1 }], timing: { controlWaitMs: 60_000 } });
     const [ann, bob] = [world.client('ann'), world.client('bob')];
     ann.hold();
@@ -123,7 +123,7 @@ describe('when the server in control is lost', () => {
     expect(world.triad.ledger.summary()).toMatchObject({ queued: 0, grants: 0 });
   });
 
-  test('a checkin is repeated until it is done, and holds nothing from its call on', () => {
+  test('a checkin stops holding at once, and is retried until it succeeds', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -139,7 +139,7 @@ describe('when the server in control is lost', () => {
     expect(world.triad.ledger.summary().grants).toBe(0);
   });
 
-  test('a checkin fails after controlWait, and is carried out all the same when a server comes', () => {
+  test('a checkin fails after controlWait, but is still carried out once a server is back', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -155,7 +155,7 @@ describe('when the server in control is lost', () => {
 });
 
 describe('a planned move', () => {
-  test('is told to every grant and denies nothing', () => {
+  test('is announced to every grant and denies nothing', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -173,7 +173,7 @@ describe('a planned move', () => {
     expect(client.openLinks().map(({ rank }) => rank)).toEqual([2]);
   });
 
-  test('that does not come is forgotten', () => {
+  test('is forgotten if it does not happen', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -184,8 +184,8 @@ describe('a planned move', () => {
   });
 });
 
-describe('where servers are', () => {
-  test('is learned from the first one that is reached', () => {
+describe('server discovery', () => {
+  test('learns all addresses from the first server reached', () => {
     const world = serving({ addresses: ['mem://primary:1'] });
     const client = world.client();
     const grant = client.hold();
@@ -210,7 +210,7 @@ describe('where servers are', () => {
     expect(client.dialled).toHaveLength(4);
   });
 
-  test('a lost server is dialled at another moment by each client', () => {
+  test('each client redials a lost server at a different time', () => {
     const world = serving();
     const clients = [world.client('ann'), world.client('bob')];
     for (const client of clients) client.hold();
@@ -261,7 +261,7 @@ describe('where servers are', () => {
     expect(client.openLinks().map(({ rank }) => rank)).toContain(2);
   });
 
-  test('a stand-by that ends a relay is left, and taken again once it relays', () => {
+  test('a stand-by that ends a relay is dropped, and used again once it relays', () => {
     const world = serving();
     world.triad.relays = true;
     const client = world.client();
@@ -307,8 +307,8 @@ describe('where servers are', () => {
   });
 });
 
-describe('superseded', () => {
-  test('by a copy of this client: nothing is held from then on', () => {
+describe('a superseded session', () => {
+  test('holds nothing once a copy of this client has taken it over', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -338,7 +338,7 @@ describe('superseded', () => {
     expect(client.heldSeats()).toBe(0);
   });
 
-  test('by a repeat of its own whose answer was lost: it resumes once more', () => {
+  test('resumes again if its own retry, whose answer was lost, superseded it', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -360,7 +360,7 @@ describe('superseded', () => {
 describe('a grant that a disconnect ends', () => {
   const options: LogicWorldOptions = { features: [{ name: 'compare', count: 2, reclaim: 'disconnect' }] };
 
-  test('stays where the server closes', () => {
+  test('stays if the server closes the connection', () => {
     const world = serving(options);
     const client = world.client();
     const grant = client.hold();
@@ -369,7 +369,7 @@ describe('a grant that a disconnect ends', () => {
     expect(client.holds(grant)).toBe(true);
   });
 
-  test('ends where this side closes', () => {
+  test('ends if the client closes the connection', () => {
     const world = serving(options);
     const client = world.client();
     const grant = client.hold();

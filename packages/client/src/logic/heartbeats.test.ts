@@ -54,7 +54,7 @@ test('a crowd that began at the same moment spreads out over time', () => {
 });
 
 test.each([100, 10_000, minute, 60 * minute])(
-  'none goes later than after a quarter of the lease, nor much sooner: %i ms',
+  'the interval is at most a quarter of the lease, and not much less: %i ms',
   (leaseMs) => {
     const crowd = new Crowd(
       leaseMs,
@@ -67,7 +67,7 @@ test.each([100, 10_000, minute, 60 * minute])(
   },
 );
 
-test('those that nobody answers are forgotten, the oldest first', () => {
+test('unanswered heartbeats are forgotten, oldest first', () => {
   const heartbeats = new Heartbeats(() => undefined);
   const entropy = new Entropy();
   entropy.fill(new Uint8Array(4));

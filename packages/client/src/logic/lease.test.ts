@@ -47,7 +47,7 @@ describe('a lease', () => {
     expect(heartbeats(client)).toBe(0);
   });
 
-  test('counts from the sending of what was answered, and is lost once, to the millisecond', () => {
+  test('counts from when the answered request was sent, and expires once, to the millisecond', () => {
     const { world, client } = serving();
     const started = world.nowMs;
     const grant = client.hold();
@@ -74,7 +74,7 @@ describe('a lease', () => {
     expect(client.holds(grant)).toBe(false);
   });
 
-  test('does not shrink by an answer that was overtaken', () => {
+  test('is not shortened by an out-of-order answer', () => {
     const holdings = new Holdings(() => undefined);
     const at = (monotonicMs: number) => ({ monotonicMs, wallMs: monotonicMs });
     const holding = holdings.add(held);
@@ -83,7 +83,7 @@ describe('a lease', () => {
     expect([holdings.holds(holding, at(149)), holdings.holds(holding, at(150))]).toEqual([true, false]);
   });
 
-  test('is longer by the extension in an answer, which later answers without one do not move', () => {
+  test('grows by the extension in an answer, and later answers without one do not change that', () => {
     const holdings = new Holdings(() => undefined);
     const at = (monotonicMs: number) => ({ monotonicMs, wallMs: monotonicMs });
     const holding = holdings.add(held);
@@ -142,7 +142,7 @@ describe('a lease', () => {
     expect([client.holds(grant), client.stateOf(grant)]).toEqual([false, 'lost']);
   });
 
-  test('is not extended by a heartbeat that was refused, and stands again with the next that is answered', () => {
+  test('is not extended by a refused heartbeat, and is valid again after the next answered one', () => {
     const { world, client } = serving();
     const grant = client.hold();
     world.triad.hasQuorum = false;
@@ -157,7 +157,7 @@ describe('a lease', () => {
     expect(client.stateOf(grant)).toBe('holding');
   });
 
-  test('that is shorter than the others ends alone; a resume says what stands', () => {
+  test('that is shorter than the others ends alone, and a resume lists the remaining grants', () => {
     const { world, client } = serving({
       features: [
         { name: 'compare', count: 1, leaseSeconds: 2 },
@@ -178,7 +178,7 @@ describe('a lease', () => {
   });
 });
 
-describe('when the clocks part by more than a second', () => {
+describe('when the clocks diverge by more than a second', () => {
   test('nothing is held from that moment until the next answer', () => {
     const { world, client } = serving();
     const grant = client.hold();
@@ -190,7 +190,7 @@ describe('when the clocks part by more than a second', () => {
     expect([client.holds(grant), client.stateOf(grant)]).toEqual([true, 'holding']);
   });
 
-  test('it is lost if no answer comes within 5 s, although the lease would run on', () => {
+  test('the grant is lost without an answer within 5 s, even if lease time remains', () => {
     const { world, client } = serving({ leaseMs: 60_000 });
     const grant = client.hold();
     world.run(1_000);
@@ -206,7 +206,7 @@ describe('when the clocks part by more than a second', () => {
     expect(told(grant)).toEqual(['reconnecting', 'lost']);
   });
 
-  test('an answer to what was sent before extends nothing', () => {
+  test('an answer to an earlier request does not extend the lease', () => {
     const { world, client } = serving();
     world.commitMs = 200;
     const grant = client.hold();
@@ -235,7 +235,7 @@ describe('when the clocks part by more than a second', () => {
 });
 
 describe('an end that the client did not ask for', () => {
-  test('stops the holding before it is acknowledged', () => {
+  test('stops the grant from holding before it is acknowledged', () => {
     const { world, client } = serving();
     const grant = client.hold();
     const held: boolean[] = [];
@@ -294,7 +294,7 @@ describe('closing', () => {
     expect(client.sent.at(-1)?.message.t).toBe('goodbye');
   });
 
-  test('fails what is under way, and every call after it', () => {
+  test('fails pending calls and all later ones', () => {
     const { world, client } = serving({ features: [{ name: 'compare', count: 1 }] });
     client.hold();
     const waiting = client.checkout({ waitMs: 60_000 });
@@ -324,7 +324,7 @@ describe('closing', () => {
     expect(client.sent).toHaveLength(sent);
   });
 
-  test('a client that was never used says nothing', () => {
+  test('sends nothing if the client was never used', () => {
     const { client } = serving();
     const call = client.close();
     expect(client.outcomes.get(call)?.kind).toBe('done');

@@ -10,7 +10,7 @@ function unopened() {
 }
 
 describe('before checkouts open', () => {
-  test('a checkout that may wait asks again when they do, and keeps the process alive meanwhile', () => {
+  test('a waiting checkout retries when they open, and keeps the process alive meanwhile', () => {
     const { world, client, holdMs } = unopened();
     const call = client.checkout({ waitMs: 100_000 });
     world.run(holdMs - 10);
@@ -21,7 +21,7 @@ describe('before checkouts open', () => {
     expect(world.triad.received.get('checkout')).toBe(2);
   });
 
-  test('it follows a change of control, and asks once a second if they open late', () => {
+  test('a waiting checkout follows a change of control, and retries every second if they open late', () => {
     const { world, client, holdMs } = unopened();
     const call = client.checkout({ waitMs: 100_000 });
     world.run(1_000);
@@ -34,21 +34,21 @@ describe('before checkouts open', () => {
     expect(world.triad.received.get('checkout')).toBeLessThan(25);
   });
 
-  test.each([0, 5_000])('one with a wait of %i ms, which ends earlier, is denied at once', (waitMs) => {
+  test.each([0, 5_000])('a checkout whose wait of %i ms ends earlier is denied at once', (waitMs) => {
     const { world, client } = unopened();
     const call = client.checkout({ waitMs });
     world.run(50);
     expect(client.failure(call)).toMatchObject({ denial: { code: 'NOT_OPEN_YET' } });
   });
 
-  test('it is denied by the end of its wait', () => {
+  test('a checkout is denied by the end of its wait', () => {
     const { world, client } = unopened();
     const call = client.checkout({ waitMs: 30_000 });
     world.run(30_000);
     expect(client.failure(call)).toMatchObject({ denial: { code: 'NOT_OPEN_YET' } });
   });
 
-  test('an abort and close() end its wait', () => {
+  test('an abort and close() end the wait', () => {
     const { world, client, holdMs } = unopened();
     const aborted = client.checkout({ waitMs: 100_000 });
     world.run(50);

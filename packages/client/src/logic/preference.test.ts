@@ -14,13 +14,13 @@ function reached(inControl: number, latenciesMs: readonly [number, number, numbe
   return { world, client };
 }
 
-test('a first server that drops packets costs no more than the stagger', () => {
+test('a first server that drops packets delays the search by the dial stagger at most', () => {
   const { world, client } = reached(2, [neverMs, 1, 1]);
   client.hold();
   expect(world.nowMs).toBeLessThan(60);
 });
 
-test('a first server that refuses, or has a bad address, costs no more than its refusal', () => {
+test('a first server that refuses, or has a bad address, delays the search only until it fails', () => {
   const { world, client } = reached(3, [1, 1, 1]);
   client.refuses.set(1, 'DIAL_REFUSED');
   client.refuses.set(2, 'DIAL_FAILED');
@@ -43,7 +43,7 @@ test('a server in control whose packets are dropped is asked through a stand-by 
   expect(world.nowMs).toBeLessThan(260);
 });
 
-test('of two stand-bys the nearer one relays, and one that is drained or has an alarm only where there is no other', () => {
+test('the nearer stand-by relays; a drained or alarmed one only as a last resort', () => {
   const relaying = (latenciesMs: readonly [number, number, number], avoided?: number): number | undefined => {
     const { world, client } = reached(1, latenciesMs);
     if (avoided !== undefined) world.triad.server(avoided).isAvoided = true;
@@ -57,7 +57,7 @@ test('of two stand-bys the nearer one relays, and one that is drained or has an 
   expect(relaying([neverMs, neverMs, 3], 3)).toBe(3);
 });
 
-test('the next search begins where a server was nearest', () => {
+test('the next search starts with the nearest server', () => {
   const { world, client } = reached(1, [30, 30, 2]);
   client.hold();
   // Its server dies while no other is in control, so all servers are dialled.
@@ -72,7 +72,7 @@ test('the next search begins where a server was nearest', () => {
   expect(client.dialled[before]).toBe('mem://tertiary:1');
 });
 
-test('a server that has accepted the dial is busy: another one is dialled after three seconds, and the first dial goes on', () => {
+test('a server that accepted the dial counts as busy: another is dialled in parallel after three seconds', () => {
   const { world, client } = reached(2, [neverMs, 1, 1]);
   const call = client.checkout();
   const [first] = [...client.links.keys()] as [number];

@@ -47,7 +47,7 @@ describe('exactly once', () => {
   });
 
   test.each([true, false])(
-    'a request that control leaves behind (committed: %s) is granted once by the next',
+    'a request interrupted by a change of control (committed: %s) is granted once by the next server',
     (isKept) => {
       const world = serving(seats(3));
       const client = world.client();
@@ -118,7 +118,7 @@ describe('exactly once', () => {
     expect(calls.map((call) => client.outcomes.get(call)?.kind)).toEqual(['granted', 'granted', 'granted']);
   });
 
-  test('a late repeat of the first request supersedes nothing that can not be taken back', () => {
+  test('a late repeat of the first request does not supersede the session for good', () => {
     const world = serving();
     const client = world.client();
     world.commitMs = 1_200;
@@ -136,7 +136,7 @@ describe('exactly once', () => {
     expect(world.triad.ledger.summary().grants).toBe(2);
   });
 
-  test('the first request is not repeated for longer than a lease: by then the servers may have forgotten its session', () => {
+  test('the first request is repeated for one lease at most, since the servers may forget its session', () => {
     const world = serving({ timing: { controlWaitMs: 600_000 } });
     const client = world.client();
     const call = client.checkout();
@@ -149,7 +149,7 @@ describe('exactly once', () => {
     expect(world.triad.ledger.summary()).toMatchObject({ sessions: 1, grants: 1 });
   });
 
-  test('nor does a late repeat of a resume', () => {
+  test('a late repeat of a resume does not supersede the session for good', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -163,7 +163,7 @@ describe('exactly once', () => {
     expect([client.holds(grant), client.holds(again)]).toEqual([true, true]);
   });
 
-  test('a refusal of a resume that its own repeat has overtaken says nothing of the session', () => {
+  test('a resume refused because its own repeat overtook it does not affect the session', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -260,7 +260,7 @@ describe('exactly once', () => {
     expect(client.failure(call)).toMatchObject({ code: 'BUSY' });
   });
 
-  test('what was granted and has ended before the answer is asked for anew', () => {
+  test('a grant that ended before its answer arrived is requested again', () => {
     const world = serving(seats(2));
     const client = world.client();
     client.hold();

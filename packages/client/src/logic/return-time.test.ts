@@ -10,13 +10,13 @@ function returnTime(): ReturnTime {
   return new ReturnTime(entropy);
 }
 
-it('lets a client search at once if there are few clients', () => {
+it('does not delay reconnecting if there are few clients', () => {
   const time = returnTime();
   expect(time.afterLoss(5, leaseMs)).toBe(5);
   expect(time.nextMs(5)).toBe(Infinity);
 });
 
-it('draws one moment for each loss, within half of the time that all clients take, and a quarter of the lease', () => {
+it('picks one random delay per loss, at most half the total reconnect time and a quarter of the lease', () => {
   const time = returnTime();
   time.overMs = 10_000;
   const drawn = Array.from({ length: 50 }, () => {
@@ -33,7 +33,7 @@ it('draws one moment for each loss, within half of the time that all clients tak
   expect(time.afterLoss(0, 4)).toBeLessThan(1);
 });
 
-it('waits for a busy server as long as all clients take, and leaves time for another one', () => {
+it('waits the total reconnect time for a busy server, and leaves time to try another', () => {
   const time = returnTime();
   expect(time.patienceMs(leaseMs)).toBe(0);
   time.overMs = 20_000;

@@ -27,7 +27,7 @@ function unheard(world: LogicWorld, client: LogicClient): number {
 }
 
 describe('a checkout of several features', () => {
-  test('is one request that gives all grants, and the next has a number behind theirs', () => {
+  test('is one request for all grants, and the next request is numbered after them', () => {
     const world = serving();
     const client = world.client();
     const call = client.checkout(both);
@@ -55,7 +55,7 @@ describe('a checkout of several features', () => {
     bob.hold();
   });
 
-  test('has its answer in the list of a resume where it was lost with a server (I5, I6)', () => {
+  test("recovers an answer that was lost with a server from the resume's list (I5, I6)", () => {
     const world = serving();
     const client = world.client();
     client.hold();
@@ -75,7 +75,7 @@ describe('a checkout of several features', () => {
     expect(world.triad.ledger.summary().grants).toBe(2);
   });
 
-  test('of which one is taken away before the answer is known is asked for anew: all or nothing', () => {
+  test('is repeated as a whole if one grant ends before the answer arrives', () => {
     const world = serving();
     const client = world.client();
     client.hold();
@@ -103,7 +103,7 @@ describe('a checkout of several features', () => {
   });
 });
 
-describe('a checkout that takes fewer seats where there are no more', () => {
+describe('a checkout that accepts fewer seats', () => {
   test('gets what is free, also from the queue, and says how many', () => {
     const world = serving(2);
     const [ann, bob] = [world.client('ann'), world.client('bob')];

@@ -13,7 +13,7 @@ async function machineWith(files: Readonly<Record<string, string>>): Promise<str
   return folder;
 }
 
-it('reads the facts of a Linux machine: built-in cards also when they are down, and no bridges or sticks', async () => {
+it('reads Linux host facts: built-in network cards even if down, but no bridges or USB adapters', async () => {
   const folder = await machineWith({
     'etc/machine-id': '',
     'var/lib/dbus/machine-id': 'b08dfa6083e7567a1921a715000001fb',

@@ -21,7 +21,7 @@ test.each(['a:0', 'a:65536', '1@a:2', '7411', '::1', 'http://a:80', '/opt/licens
   );
 });
 
-test("the vendor's variable goes before the common one, and both before files", () => {
+test("the vendor's variable overrides the common one, and both override files", () => {
   const home = testFolder();
   const [vendor, env] = ['acme-labs', { HOME: home, APPDATA: home }];
   const [own = '', , common = ''] = serverFiles(vendor, process.platform, env);

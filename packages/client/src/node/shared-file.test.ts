@@ -15,7 +15,7 @@ function writer(folder: string, stepMs = 0): SharedFile {
   );
 }
 
-test('writers at the same time lose no update, and leave no draft', async () => {
+test('concurrent writers lose no update, and leave no temporary file', async () => {
   const folder = testFolder();
   await Promise.all(Array.from({ length: 16 }, () => writer(folder).update(async (text = '') => `${text}x`)));
   expect(await writer(folder).read()).toHaveLength(16);
@@ -31,7 +31,7 @@ test('a writer that stalls is overtaken, and begins again', async () => {
   expect(await writer(folder).read()).toBe('quick slow');
 });
 
-test('a writer that gets no turn gives up', async () => {
+test('a writer that never gets its turn gives up', async () => {
   const folder = testFolder();
   writeFileSync(join(folder, '.store.draft.elsewhere-1.x'), '');
   await expect(writer(folder, updateMsMax).update(async () => '')).rejects.toMatchObject({ code: 'STORE_IN_USE' });

@@ -109,7 +109,7 @@ describe('processes that share a store', () => {
     expect(await outcomes).toEqual(['WAIT_OVER', 'aborted', 'granted']);
   });
 
-  test('take the seat of a stopped process only after it holds it no more', async () => {
+  test('take the seat of a paused process only after its grant has stopped holding', async () => {
     const { start, pass } = await machineWith({});
     const [stopped, other] = [await start(), await start()];
     const grant = await stopped.checkout('compare');

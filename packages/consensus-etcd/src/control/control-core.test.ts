@@ -43,13 +43,13 @@ const holder = (id: string, term: number, confirmed = term, life = '1') => ({ id
 const lost = (peer: string): ControlInput => ({ kind: 'link', peer, up: false });
 
 describe('control on etcd', () => {
-  it('is taken at once by the primary, later by the others, who give it time to start', () => {
+  it('is taken at once by the primary; the others wait to give it time to start', () => {
     expect(new Subject('a', 0).upcoming()).toEqual({ step: { kind: 'campaign', over: 0 }, afterMs: 0 });
     expect(new Subject('b', 1).upcoming().afterMs).toBe(500);
     expect(new Subject('c', 2).upcoming().afterMs).toBe(1_000);
   });
 
-  it('that falls vacant goes by rank, a moment apart', () => {
+  it('is claimed in rank order, staggered, when it is vacant', () => {
     const vacated = (position: number) => {
       const subject = new Subject('b', position).see({ revision: 5, holder: holder('a', 5) });
       return subject.see({ revision: 6 }).upcoming().afterMs;
@@ -57,7 +57,7 @@ describe('control on etcd', () => {
     expect([0, 1, 2].map(vacated)).toEqual([0, 25, 50]);
   });
 
-  it('is not challenged while the one that has it gives signs of life', () => {
+  it('is not challenged while the leader shows signs of life', () => {
     const subject = new Subject().see({ revision: 5, holder: holder('a', 5) });
     for (let round = 0; round < 50; round += 1) {
       subject.now += 100;
@@ -68,7 +68,7 @@ describe('control on etcd', () => {
     expect(subject.tell({ kind: 'heard', term: 4 }).core.next(subject.now)).toMatchObject({ kind: 'challenge' });
   });
 
-  it('is taken from one whose link is gone and that does not answer a challenge', () => {
+  it('is taken from a leader whose link is down and that does not answer a challenge', () => {
     const subject = new Subject('b', 0).see({ revision: 5, holder: holder('a', 5, 9) }).tell(lost('a'));
     const { step, afterMs } = subject.upcoming();
     expect({ step, afterMs }).toEqual({ step: { kind: 'challenge', holder: holder('a', 5, 9) }, afterMs: 0 });
@@ -79,7 +79,7 @@ describe('control on etcd', () => {
     expect(subject.upcoming()).toEqual({ step: { kind: 'campaign', over: 0 }, afterMs: 0 });
   });
 
-  it('stays with one that answers, however its link is: it is asked again only when it falls silent', () => {
+  it('stays with a leader that answers, whatever its link, until it falls silent again', () => {
     const subject = new Subject('b', 0).see({ revision: 5, holder: holder('a', 5) }).tell(lost('a'));
     subject.done(subject.upcoming().step, { revision: 6, holder: holder('a', 5), challenge: { by: 'b', modified: 6 } });
     subject.now += 20;
@@ -107,7 +107,7 @@ describe('control on etcd', () => {
     expect(subject.upcoming().step).toBeNull();
   });
 
-  it('goes to the server that it is offered to, once that has the log; the others wait', () => {
+  it('goes to the transfer target once that has the log, while the others wait', () => {
     const transfer = { to: 'c', index: 20, modified: 8 };
     const view = { revision: 8, holder: holder('a', 5), transfer };
     const target = new Subject('c', 1).see(view);
@@ -119,7 +119,7 @@ describe('control on etcd', () => {
     expect(new Subject('b', 0).see(view).see(vacant).upcoming()).toMatchObject({ afterMs: 1_000 });
   });
 
-  it('is left alone by one that should not stand, until nobody else has taken it', () => {
+  it('is taken by a non-electable server only if nobody else takes it', () => {
     const subject = new Subject('b', 0).tell({ kind: 'electable', on: false });
     expect(
       subject

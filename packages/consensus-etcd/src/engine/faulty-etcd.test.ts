@@ -115,7 +115,7 @@ describeEtcd('an etcd that fails', () => {
     expect(watches).toBeGreaterThan(1);
   });
 
-  it('by losing the log: servers notice, and take no more part', async () => {
+  it('by losing the log: servers notice, and stop participating', async () => {
     await using triad = await new TestServers({ endpoints: cluster.endpoints, namespace: 'gone' }).start('a', 'b');
     await triad.propose('before');
     await triad.agreeOn('before');
@@ -130,7 +130,7 @@ describeEtcd('an etcd that fails', () => {
   it.each([
     ['snapshot', /snapshot at entry \d+ in etcd can't be restored: its SHA-256 is/],
     ['batch', /batch of entry \d+ in etcd can't be read: its checksum is wrong/],
-  ])('by damaging a %s: who has to read that is fenced and says so; the others go on', async (what, why) => {
+  ])('by damaging a %s: a server that must read it is fenced and says so; the others continue', async (what, why) => {
     const namespace = `damaged-${what}`;
     const limits = { snapshotEntries: 5, keepEntries: 0 };
     await using triad = await new TestServers({ endpoints: cluster.endpoints, namespace, limits }).start('a');
@@ -175,7 +175,7 @@ describeEtcd('an etcd that fails', () => {
     await Promise.all([first!, second!].map((member) => member.healthy(20_000)));
   });
 
-  it('by having no space left: status says so, and all goes on once an administrator has made some', async () => {
+  it('by running out of space: status says so, and service resumes once space is freed', async () => {
     await using triad = await new TestServers({ endpoints: cluster.endpoints, namespace: 'space' }).start('a', 'b');
     await triad.propose('before');
     for (let isFull = false; !isFull; ) {

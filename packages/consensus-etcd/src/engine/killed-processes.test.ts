@@ -96,7 +96,7 @@ describeEtcd('processes on etcd', () => {
       }
     }));
 
-  it('that were paused past the end of their lease can do nothing with their term when they wake', () =>
+  it('that were paused past their lease cannot use their term when they wake', () =>
     underLoad('paused', async (engines) => {
       const id = await engines.decided();
       const leases = await leasesOf(cluster);

@@ -69,7 +69,7 @@ describeEtcd('etcd with TLS and passwords', () => {
     ['a wrong password', { user: { ...user, password: 'wrong' } }, /invalid user ID or password/],
     ['no user', { user: undefined }, /permission denied|user name is empty/],
     ['a namespace of others', { namespace: 'theirs' }, /permission denied.*"theirs."/],
-  ])('refuses %s for good, and says why', async (_, more, why) => {
+  ])('refuses %s permanently, and says why', async (_, more, why) => {
     await expect(joining(more)).rejects.toEqual(
       expect.objectContaining({ code: 'CONSENSUS_REFUSED', message: expect.stringMatching(why) }),
     );

@@ -52,7 +52,7 @@ describeEtcd('etcd whose users change while servers run', () => {
     };
   };
 
-  it.each(['simple', 'jwt'])('with %s tokens: they take new ones, and go on', async (tokens) => {
+  it.each(['simple', 'jwt'])('with %s tokens: they fetch new ones, and continue', async (tokens) => {
     await using place = await start(tokens);
     const { member, triad, anybody, admin } = place;
     await triad.propose('no password');
@@ -67,7 +67,7 @@ describeEtcd('etcd whose users change while servers run', () => {
     await triad.agreeOn('etcd was away');
   });
 
-  it('by taking a right away: status has the words of etcd, until it is given back', async () => {
+  it("by revoking a permission: status shows etcd's error until it is restored", async () => {
     await using place = await start('jwt');
     const { triad, anybody, admin } = place;
     await turnOnAuthentication(anybody);

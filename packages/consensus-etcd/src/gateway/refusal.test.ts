@@ -21,12 +21,12 @@ describe.each(['3.4.23', '3.5.30'])('what etcd %s answers to', (version) => {
   });
 });
 
-it('a learner of etcd 3.6 has another code, and another member helps all the same', () => {
+it('an etcd 3.6 learner answers with a different code, and another member is still tried', () => {
   const text = '{"code":9, "message":"etcdserver: rpc not supported for learner"}';
   expect(() => readAnswer({ status: 400, text })).toThrow(expect.objectContaining({ remedy: 'elsewhere' }));
 });
 
-it('a port without the JSON gateway is told from a member that fails', () => {
+it('a port without the JSON gateway is distinguished from a failing member', () => {
   expect(() => readAnswer({ status: 404, text: '404 page not found\n' })).toThrow(
     /no JSON gateway \(HTTP 404: 404 page/,
   );

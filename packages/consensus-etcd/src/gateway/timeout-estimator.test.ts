@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { TimeoutEstimator } from './timeout-estimator.ts';
 
-it('grows with slow answers, and with those that did not come, and shrinks again; large requests get more', () => {
+it('grows with slow or missing answers, shrinks again, and is longer for large requests', () => {
   const timeouts = new TimeoutEstimator(150);
   for (let count = 0; count < 20; count += 1) timeouts.took(5);
   expect(timeouts.for(0)).toBe(150);

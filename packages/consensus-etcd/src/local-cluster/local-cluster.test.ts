@@ -4,7 +4,7 @@ import { startLocalCluster } from './local-cluster.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
-it('says at once where there is no etcd, and how to get one', async () => {
+it('fails at once if etcd is missing, and says how to install it', async () => {
   vi.stubEnv('PATH', '/nowhere');
 
   await expect(startLocalCluster({ runtime })).rejects.toMatchObject({

@@ -74,7 +74,7 @@ describe('a server stops instead of sending', () => {
   });
 });
 
-describe('a server stops where it finds', () => {
+describe('a server stops if it finds', () => {
   it.each<[string, (state: RaftState) => void, RegExp]>([
     ['a term on disk that it is not in', (state) => Object.assign(state, { term: 2 }), /the disk has term 3/],
     ['more on disk than went there', ({ log }) => Object.assign(log, { savedTo: 1 }), /entry 2 is on disk/],
@@ -93,7 +93,7 @@ describe('a server stops where it finds', () => {
     expect(() => core.step({ kind: 'tick' }, now)).toThrow(violated(/time ran back from 10/));
   });
 
-  it('a committed entry that it does not have where it belongs', () => {
+  it('a committed entry that is missing from its log', () => {
     const swap = (state: RaftState) => {
       state.commit = 2;
       state.log.entries.reverse();
@@ -105,7 +105,7 @@ describe('a server stops where it finds', () => {
     ['a gap', [harnessEntry(1, 1), harnessEntry(3, 1)], /entry 3 follows entry 1/],
     ['terms that fall', [harnessEntry(1, 2), harnessEntry(2, 1)], /entry 2 of term 1/],
     ['a term that the disk did not know', [harnessEntry(1, 4)], /entries of term 4/],
-  ])('%s in what it starts from', (_, entries, what) => {
+  ])('%s in its initial state', (_, entries, what) => {
     const stored = { vote: { term: 3, votedFor: null }, entries };
     expect(() => new CoreHarness({ stored })).toThrow(violated(what));
   });

@@ -91,7 +91,7 @@ describe('a vote', () => {
     expect(a.take('c')).toMatchObject([{ granted: true }]);
   });
 
-  it('is refused, without a change of term, while a leader is heard; unless that leader asks for it', () => {
+  it('is refused, without a term change, while a leader is heard, unless that leader started the election', () => {
     const a = at1({ leader: 'b' });
     a.deliver('c', vote({ term: 9 }));
     expect(a.take('c')).toMatchObject([{ granted: false, term: 1, leader: 'b' }]);
@@ -107,7 +107,7 @@ describe('a vote', () => {
     expect(emptied.core.role()).toBe('learner');
   });
 
-  it('that comes from another incarnation elects nobody (I8)', () => {
+  it('from another incarnation is not counted (I8)', () => {
     const b = new CoreHarness({ id: 'b' });
     b.advance(600);
     b.deliver('a', reply('preVoteReply', 'a', { term: 0, asked: 1, incarnation: 'a-2' }));
@@ -121,7 +121,7 @@ describe('a vote', () => {
     expect(b.state.role).toBe('leader');
   });
 
-  it('for another term elects nobody', () => {
+  it('for another term is not counted', () => {
     const a = at1();
     a.advance(600);
     a.deliver('b', reply('preVoteReply', 'b'));
@@ -193,7 +193,7 @@ describe('a pre-vote', () => {
     expect(a.core.wakeAt()).toBe(due);
   });
 
-  it('is granted again one least election timeout after the leader fell silent', () => {
+  it('is granted again one minimum election timeout after the leader fell silent', () => {
     const a = at1({ leader: 'b' });
     a.advance(499);
     a.deliver('c', preVote());
@@ -226,7 +226,7 @@ describe('a pre-vote', () => {
 });
 
 describe('a stand-by whose link to the leader closed', () => {
-  it('asks at once, and again every 20 ms while refused, until one greatest election timeout has passed', () => {
+  it('requests pre-votes at once, then every 20 ms while refused, for one maximum election timeout', () => {
     const c = at1({ id: 'c', leader: 'a' });
     c.step({ kind: 'peerLost', peer: 'a' });
     let asked = 0;
@@ -244,7 +244,7 @@ describe('a stand-by whose link to the leader closed', () => {
     expect(c.state.term).toBe(1);
   });
 
-  it('stays a stand-by that knows where control is, when the other names the leader', () => {
+  it('stays a stand-by and keeps its leader hint when the other stand-by names the leader', () => {
     const c = at1({ id: 'c', leader: 'a' });
     c.step({ kind: 'peerLost', peer: 'a' });
     expect(c.core.role()).toBe('candidate');
@@ -253,7 +253,7 @@ describe('a stand-by whose link to the leader closed', () => {
     expect(c.state.leader).toBe('a');
   });
 
-  it('does not count that as hearing the leader, so two stand-bys can not keep a dead one alive', () => {
+  it('does not count a hint as hearing the leader, so two stand-bys cannot keep a dead leader alive', () => {
     const c = at1({ id: 'c', leader: 'a' });
     c.step({ kind: 'peerLost', peer: 'a' });
     c.deliver('b', reply('preVoteReply', 'b', { granted: false, leader: 'a' }));
@@ -298,7 +298,7 @@ describe('a stand-by whose link to the leader closed', () => {
     ['asked too long ago', { lastIndex: 5, lastTerm: 1 }, 41],
     ['has less of the log', { lastIndex: 0, lastTerm: 0 }, 1],
     ['is of a worse rank', { lastIndex: 5, lastTerm: 1, position: 2 }, 1],
-  ])('asks for itself at once where the other %s', (_, fields, afterMs) => {
+  ])('campaigns itself at once if the other %s', (_, fields, afterMs) => {
     const b = at1({ id: 'b', leader: 'a' });
     b.deliver('c', preVote({ target: 'b-1', position: 0, ...fields }));
     b.advance(afterMs);
@@ -333,7 +333,7 @@ describe('rank and fitness', () => {
     }
   });
 
-  it('a drained server votes, but stands only after nobody else was elected for one greatest timeout', () => {
+  it('a drained server votes, but campaigns only after one maximum timeout without a leader', () => {
     const a = at1();
     a.step({ kind: 'electable', on: false });
     a.advance(990);
@@ -344,7 +344,7 @@ describe('rank and fitness', () => {
     expect(a.take('b', 'preVote').length).toBeGreaterThan(0);
   });
 
-  it('a learner receives the log but never stands', () => {
+  it('a learner receives the log but never campaigns', () => {
     const a = new CoreHarness({ incarnation: 'a-2' });
     a.advance(10_000);
     expect(a.takeAll()).toEqual([]);

@@ -56,7 +56,7 @@ describe('known bugs of other implementations', () => {
     expect(a.isLeader).toBe(false);
   });
 
-  it('an older snapshot was accepted, and set the machine back', () => {
+  it('an older snapshot was accepted, and rolled the state machine back', () => {
     const b = new CoreHarness({ id: 'b', term: 2, log: [1, 1, 1, 1], commit: 4, leader: 'a' });
     const config = encodeConfiguration([{ id: 'a', incarnation: 'a-1', voter: true }]);
     b.step({ kind: 'snapshotReceived', meta: { index: 2, term: 1, config } });
@@ -82,7 +82,7 @@ describe('known bugs of other implementations', () => {
     expect(net.leader?.state.term).toBeLessThanOrEqual(4);
   });
 
-  it('a leader that is heard by all and hears nobody stayed one for ever', () => {
+  it('a leader that could send but not receive never stepped down', () => {
     const net = new CoreNetwork({ members: ['a', 'b', 'c'] });
     net.at('a').campaign();
     net.stabilize();

@@ -57,7 +57,7 @@ describe('control', () => {
     expect(a.state).toMatchObject({ role: expect.not.stringMatching('leader'), stepDownReason: 'no-quorum', term: 2 });
   });
 
-  it('is given up although others answer, if they are not those of the configuration (I8)', () => {
+  it('is given up if only servers outside the configuration answer (I8)', () => {
     const a = inControl();
     for (let ms = 0; ms < 1_200; ms += 50) {
       a.advance(50);
@@ -79,7 +79,7 @@ describe('a disk that hangs or fails', () => {
     expect(a.take('c', 'timeoutNow')).toEqual([]);
   });
 
-  it('keeps a server from standing and from granting pre-votes', () => {
+  it('keeps a server from campaigning and from granting pre-votes', () => {
     const a = new CoreHarness({ term: 1, log: [1], disk: 'manual' });
     a.deliver('b', {
       type: 'vote',
@@ -96,7 +96,7 @@ describe('a disk that hangs or fails', () => {
     expect(a.take('c', 'preVoteReply')).toMatchObject([{ granted: false }]);
   });
 
-  it.each(['full', 'failed'] as const)('%s: the leader hands over at once and stands no more', (state) => {
+  it.each(['full', 'failed'] as const)('%s: the leader hands over at once and stops campaigning', (state) => {
     const a = inControl({ disk: 'manual' });
     a.propose('x');
     a.step({ kind: 'disk', state });
@@ -106,7 +106,7 @@ describe('a disk that hangs or fails', () => {
     expect(a.take(undefined, 'preVote')).toEqual([]);
   });
 
-  it('full: once there is room again, the server stands again', () => {
+  it('full: the server campaigns again once there is space', () => {
     const a = inControl({ disk: 'manual' });
     a.propose('x');
     a.step({ kind: 'disk', state: 'full' });
@@ -130,7 +130,7 @@ describe('a transfer', () => {
     expect(a.core.role()).toBe('in-control');
   });
 
-  it('lets the target campaign at once, past "a leader was heard lately"', () => {
+  it('lets the target campaign at once, although a leader was heard recently', () => {
     const c = new CoreHarness({ id: 'c', term: 2, log: [1, 2], leader: 'a' });
     c.deliver('a', { type: 'timeoutNow', term: 2 });
     const [request] = c.take('b', 'vote');
@@ -140,7 +140,7 @@ describe('a transfer', () => {
     expect(b.take('c', 'voteReply')).toMatchObject([{ granted: true }]);
   });
 
-  it('is given up after one greatest election timeout, still in control', () => {
+  it('is aborted after one maximum election timeout, and the leader keeps control', () => {
     const a = inControl();
     a.step({ kind: 'transfer', to: 'c' });
     answerRounds(a, 900, ['b']);
@@ -217,7 +217,7 @@ describe('a server that may not take part (damaged, rolled back, fenced)', () =>
     expect(b.take('a')).toEqual([]);
   });
 
-  it('takes part again when it is suspended no more, but not when there is another reason', () => {
+  it('participates again when its suspension ends, unless another reason remains', () => {
     const round = { type: 'round', term: 3, round: 1, commit: 0, acknowledged: [] } as const;
     for (const isDamaged of [false, true]) {
       const a = inControl();

@@ -58,7 +58,7 @@ describe('a change of members', () => {
     expect(a.state.commit).toBe(3);
   });
 
-  it('that asks for what is in force already is no entry', () => {
+  it('that equals the current configuration appends no entry', () => {
     const a = inControl();
     expect(change(a, [...formed].reverse())).toBe('in force by 0');
     expect(a.lastIndex).toBe(2);
@@ -149,7 +149,7 @@ describe('a change of members', () => {
 });
 
 describe('a server that lost its disk (I8)', () => {
-  it('counts for nothing before it is admitted again', () => {
+  it('is not counted until it is readmitted', () => {
     const a = inControl();
     has(a, 'c', 2, 'c-2');
     a.propose();
@@ -254,7 +254,7 @@ describe('a server that lost its disk (I8)', () => {
     expect(c.take('a', 'voteReply')).toMatchObject([{ granted: true, incarnation: 'c-2' }]);
   });
 
-  it('is counted by the newest configuration alone once another leads: what the first had appended need not be acknowledged by all', () => {
+  it('is counted by the newest configuration alone under a new leader, without all servers acknowledging it', () => {
     const entries = [
       harnessEntry(1, 1),
       { index: 2, term: 2, kind: 'config' as const, data: encodeConfiguration(readmitted) },
@@ -285,7 +285,7 @@ describe('a configuration', () => {
     expect(membersOf(b)).toEqual(formed);
   });
 
-  it('under which the leader is no voter ends its term once it is committed', () => {
+  it('in which the leader is not a voter ends its term once committed', () => {
     const a = new CoreHarness({
       members: ['a', 'b'],
       term: 2,
@@ -300,7 +300,7 @@ describe('a configuration', () => {
     expect(a.take(undefined, 'preVote')).toEqual([]);
   });
 
-  it('that a snapshot brings has them asked as well', () => {
+  it('from a snapshot makes the server ask its members as witnesses too', () => {
     const a = new CoreHarness({ isStarting: true });
     const config = encodeConfiguration([voter('a'), voter('b'), voter('d')]);
     a.deliver('b', { type: 'round', term: 2, round: 1, commit: 0, acknowledged: [] });
@@ -308,7 +308,7 @@ describe('a configuration', () => {
     expect([...a.state.toAsk].sort()).toEqual(['b', 'c', 'd']);
   });
 
-  it('that brings in another peer before this server was vouched for has that one asked as well', () => {
+  it('that adds a peer before this server is vouched for makes it ask that peer too', () => {
     const members = [voter('a'), voter('b'), voter('d')];
     const a = new CoreHarness({
       isStarting: true,

@@ -98,7 +98,7 @@ describe('a leader', () => {
     expect(a.state.commit).toBe(1);
   });
 
-  it('commits by the two others while its own disk is slow', () => {
+  it('commits with the two followers while its own disk is slow', () => {
     const a = leader({ term: 1, disk: 'manual' });
     a.deliver('b', ack('b', 1, 1));
     a.deliver('c', ack('c', 1, 1));
@@ -147,7 +147,7 @@ describe('a leader', () => {
     expect(next[0]!.entries.length).toBe(12);
   });
 
-  it('sends as many entries, and appends, as it may', () => {
+  it('sends entries and appends up to its limits', () => {
     const config = { self: { id: 'a', incarnation: 'a-1' }, timing: lanTiming, witnessWaitMs: 0 };
     const { state } = new CoreHarness({
       term: 2,
@@ -229,7 +229,7 @@ describe('a leader', () => {
     expect(a.state).toMatchObject({ role: 'follower', term: 5, votedFor: null });
   });
 
-  it('refuses to go on where another claims its term', () => {
+  it('stops if another leader claims its term', () => {
     const a = leader({ term: 1 });
     expect(() => a.deliver('b', append())).toThrow(expect.objectContaining({ code: 'RAFT_INVARIANT' }));
   });
@@ -275,7 +275,7 @@ describe('a follower', () => {
     expect(b.take('a', 'appendReply').at(-1)).toMatchObject({ match: 2 });
   });
 
-  it('commits nothing beyond what the message shows to be equal', () => {
+  it("commits only entries that the message shows to match the leader's", () => {
     const b = new CoreHarness({ id: 'b', term: 1, log: [1, 1, 1] });
     b.deliver('a', append({ term: 2, prevIndex: 1, prevTerm: 1, commit: 3 }));
     expect(b.state.commit).toBe(1);
@@ -283,7 +283,7 @@ describe('a follower', () => {
     expect(b.state.commit).toBe(1);
   });
 
-  it('never gives up what is committed', () => {
+  it('never truncates committed entries', () => {
     const b = new CoreHarness({ id: 'b', term: 1, log: [1, 1], commit: 2 });
     b.deliver('a', append({ term: 2, prevIndex: 1, prevTerm: 1, entries: [harnessEntry(2, 2), harnessEntry(3, 2)] }));
     expect(b.logTerms).toEqual([1, 1, 2]);

@@ -106,7 +106,7 @@ describe('a read barrier', () => {
     expect(new CoreHarness({ term: 2, leader: 'b' }).read()).toBe(0);
   });
 
-  it('begins a round at once when the last one is long enough ago, and one round serves all', () => {
+  it('starts a round at once if the last is old enough, and shares it among all barriers', () => {
     const a = inControl();
     a.now += 150;
     const rounds = [a.read(), a.read()];

@@ -31,7 +31,7 @@ const refused = (fields: object = {}) => ({
 });
 
 describe('a leader', () => {
-  it('sends a snapshot to a follower whose next entry is compacted away, and then goes on behind it', () => {
+  it('sends a snapshot to a follower whose next entry is compacted, then continues after it', () => {
     const a = compacted();
     a.deliver('b', refused());
     expect(a.wishes).toMatchObject([{ snapshotsFor: ['b'] }]);
@@ -42,7 +42,7 @@ describe('a leader', () => {
     expect(a.take('b', 'append')).toMatchObject([{ prevIndex: 4, probe: true, entries: [{ index: 5 }, { index: 6 }] }]);
   });
 
-  it('goes on as well when the follower acknowledges the snapshot itself', () => {
+  it('also continues when the follower acknowledges the snapshot itself', () => {
     const a = compacted();
     a.deliver('b', refused());
     a.takeAll();
@@ -82,7 +82,7 @@ describe('a leader', () => {
 });
 
 describe('a snapshot from the leader', () => {
-  it('replaces a log that does not contain it, and the machine; and is acknowledged when the log begins behind it on disk', () => {
+  it('replaces the state machine and a log that lacks it, and is acknowledged once the log is reset on disk', () => {
     const b = new CoreHarness({ id: 'b', term: 1, log: [1, 1], commit: 1, disk: 'manual' });
     b.deliver('a', { type: 'round', term: 2, round: 1, commit: 0, acknowledged: [] });
     b.finishWrite();
@@ -116,7 +116,7 @@ describe('a snapshot from the leader', () => {
     expect(b.take('a')).toMatchObject([{ match: 3 }]);
   });
 
-  it('that the log contains only shows what is committed', () => {
+  it('that the log already contains only advances the commit index', () => {
     const b = new CoreHarness({ id: 'b', term: 2, log: [1, 1, 2, 2], commit: 1, leader: 'a' });
     b.step({ kind: 'snapshotReceived', meta: meta(3, 2) });
     expect(b.logTerms).toEqual([1, 1, 2, 2]);
@@ -175,7 +175,7 @@ describe('a configuration entry', () => {
 describe('a stored log', () => {
   const vote = { term: 3, votedFor: null };
 
-  it('goes on behind its snapshot', () => {
+  it('continues after its snapshot', () => {
     const entries = [3, 4, 5].map((index) => harnessEntry(index, 2));
     const b = new CoreHarness({ id: 'b', stored: { vote, entries, snapshot: meta(4, 2) } });
     expect(b.state).toMatchObject({ commit: 4, applied: 0 });

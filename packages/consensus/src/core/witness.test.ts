@@ -40,7 +40,7 @@ describe('a server that starts', () => {
     expect(a.core.role()).not.toBe('learner');
   });
 
-  it('waits 10 s for the second peer, not longer, and for the first as long as it takes', () => {
+  it('waits at most 10 s for the second peer, and indefinitely for the first', () => {
     const a = starting([1, 3]);
     a.advance(11_000);
     expect(wouldVote(a)).toBe(false);
@@ -86,7 +86,7 @@ describe('a server that starts', () => {
     expect(older.state.mutes.has('rolledBack')).toBe(true);
   });
 
-  it('is judged by the term of a snapshot that came to the disk before the term itself did', () => {
+  it('is judged by the term of a snapshot that reached the disk before the term did', () => {
     const a = new CoreHarness({
       isStarting: true,
       stored: {
@@ -100,7 +100,7 @@ describe('a server that starts', () => {
     expect(a.state.mutes.has('rolledBack')).toBe(false);
   });
 
-  it('is judged also by a witness that comes late, but not for what it has said since', () => {
+  it('is also checked against a late witness, except for what it has sent since starting', () => {
     const late = () => {
       const a = starting([1, 3]);
       a.deliver('b', answer(null));
@@ -156,7 +156,7 @@ describe('a server that starts', () => {
   });
 });
 
-it('a snapshot that is on disk counts, also before the log begins behind it', () => {
+it('counts a snapshot on disk even before the log is reset to it', () => {
   const a = starting([1, 3], { disk: 'manual' });
   a.deliver('b', { type: 'round', term: 3, round: 1, commit: 0, acknowledged: [] });
   const config = encodeConfiguration([{ id: 'a', incarnation: 'a-1', voter: true }]);
@@ -179,7 +179,7 @@ describe('a witness', () => {
     expect(b.take('c')).toMatchObject([{ known: about }, { known: null }]);
   });
 
-  it('as a leader knows it first-hand, and tells of its own disk as well', () => {
+  it('as leader knows the acknowledgements directly, and also reports its own disk', () => {
     const a = new CoreHarness({ term: 2, log: [1], role: 'leader' });
     a.deliver('b', { type: 'appendReply', term: 2, match: 2, incarnation: 'b-1' });
     a.advance(100);
@@ -195,14 +195,14 @@ describe('a witness', () => {
     expect(a.take('b')).toMatchObject([{ known: { term: 2, index: 2 } }]);
   });
 
-  it('takes no acknowledged round for one of the disk', () => {
+  it('does not treat an acknowledged round as an acknowledged write', () => {
     const a = new CoreHarness({ term: 2, log: [1], role: 'leader' });
     a.deliver('b', { type: 'roundReply', term: 2, round: 1, incarnation: 'b-1' });
     a.advance(100);
     expect(a.take('c', 'round').at(-1)).toMatchObject({ acknowledged: [{ id: 'a' }] });
   });
 
-  it('knows of votes, given to it or asked of it', () => {
+  it('remembers votes that it received or was asked for', () => {
     const a = new CoreHarness({ term: 1, log: [1] });
     const vote = { type: 'vote' as const, term: 4, lastIndex: 1, lastTerm: 1, target: 'a-1', transfer: false };
     a.deliver('b', { ...vote, incarnation: 'b-1' });

@@ -11,7 +11,7 @@ describe('when the server in control is killed', () => {
     [12, 13],
     [13, 12],
     [12, 34],
-  ])('rank 2 follows it, where it sees that after %i ms and rank 3 after %i ms', async (second, third) => {
+  ])('rank 2 succeeds it, if it notices after %i ms and rank 3 after %i ms', async (second, third) => {
     const noticesAfterMs = (id: string) => (id === 'b' ? second : third);
     const triad = await TestTriad.start(`seen after ${second} and ${third}`, { noticesAfterMs });
     const a = await triad.decided();

@@ -5,7 +5,7 @@ import { type TestServer, TestTriad } from '../testing/test-triad.ts';
 const code = (expected: string, fields: object = {}) => expect.objectContaining({ code: expected, ...fields });
 
 describe('a full disk', () => {
-  it('makes the one in control hand over and say so; with room again it takes part again', async () => {
+  it('makes the leader hand over and report it; it rejoins once there is space', async () => {
     const triad = await TestTriad.start('full');
     const a = await triad.decided();
     a.disk.isFull = true;
@@ -44,7 +44,7 @@ describe('a full disk', () => {
 });
 
 describe('a disk that fails', () => {
-  it('makes the one in control hand over, and keeps it from voting until it is started anew', async () => {
+  it('makes the leader hand over, and keeps it from voting until it restarts', async () => {
     const triad = await TestTriad.start('failed');
     const a = await triad.decided();
     a.disk.failNext('STORE_FAILED');
@@ -63,7 +63,7 @@ describe('a disk that fails', () => {
 });
 
 describe('a disk that hangs', () => {
-  it('makes the one in control step down after one election timeout', async () => {
+  it('makes the leader step down after one election timeout', async () => {
     const triad = await TestTriad.start('hangs');
     const a = await triad.decided();
     const end = a.disk.stall();
@@ -87,7 +87,7 @@ function withTurnsOf(turnMs: number, runtime: Runtime): Runtime {
 }
 
 describe('a stand-by', () => {
-  it('acknowledges as soon as its disk is done: a client waits for one turn of its event loop, not for two', async () => {
+  it('acknowledges as soon as its write is done, so a client waits one event loop turn, not two', async () => {
     const turnMs = 50;
     const triad = await TestTriad.start('busy stand-by');
     await triad.decided();
@@ -104,7 +104,7 @@ describe('a stand-by', () => {
 });
 
 describe('a damaged log', () => {
-  it('makes a learner that says where, neither votes nor acknowledges, and knows where control is', async () => {
+  it('makes the server a learner that reports the location, neither votes nor acknowledges, and knows the leader', async () => {
     const triad = await TestTriad.start('damaged');
     const a = await triad.decided();
     await triad.propose(a, 'x');
@@ -122,7 +122,7 @@ describe('a damaged log', () => {
 });
 
 describe('an older copy of a disk (I8)', () => {
-  it('is recognised by what the others know; its server has no vote and says why', async () => {
+  it('is detected from what the peers know; its server has no vote and says why', async () => {
     const triad = await TestTriad.start('older copy');
     const a = await triad.decided();
     const c = triad.server('c');

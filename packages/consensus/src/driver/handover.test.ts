@@ -22,7 +22,7 @@ describe('a transfer of control', () => {
     expect(triad.server('c').events).toEqual(['gained 2']);
   });
 
-  it('to a server that is down fails after one greatest election timeout; then proposals that were held go on', async () => {
+  it('to a server that is down fails after one maximum election timeout, and held proposals continue', async () => {
     const triad = await TestTriad.start('transfer fails');
     const a = await triad.decided();
     triad.kill(triad.server('c'));
@@ -36,7 +36,7 @@ describe('a transfer of control', () => {
     expect(a.events).toEqual(['gained 1', 'transferring c']);
   });
 
-  it('to a drained server fails, still in control', async () => {
+  it('to a drained server fails, and the leader keeps control', async () => {
     const triad = await TestTriad.start('transfer drained');
     const a = await triad.decided();
     triad.server('b').consensus.setElectable(false);
@@ -110,7 +110,7 @@ describe('a violated invariant', () => {
 });
 
 describe('an emptied server (I8)', () => {
-  it('has no vote and no say in what is committed, but catches up', async () => {
+  it('neither votes nor counts for commits, but catches up', async () => {
     const triad = await TestTriad.start('emptied');
     const a = await triad.decided();
     await triad.propose(a, 'one');

@@ -19,7 +19,7 @@ async function withEmptiedC(seed: string, options?: TestTriadOptions) {
 }
 
 describe('a stand-by that lost its disk', () => {
-  it('is a learner that is brought up to date, and one of the quorum again once it is admitted', async () => {
+  it('catches up as a learner, and counts for the quorum again once admitted', async () => {
     const { triad, a, b, c } = await withEmptiedC('re-admission');
     await triad.until(() => c.machine.list.length === 30);
     expect(c.consensus.status().state).toBe('learner');
@@ -51,7 +51,7 @@ describe('a stand-by that lost its disk', () => {
     expect(c.consensus.status().members).toEqual(triad.servers.map(voter));
   });
 
-  it('is not admitted while it is the only other one', async () => {
+  it("is not admitted while it is the leader's only peer", async () => {
     const { triad, a, b } = await withEmptiedC('no quorum');
     triad.kill(b);
     await triad.until(() => a.events.at(-1)?.startsWith('lost') === true);

@@ -12,7 +12,7 @@ describe('control', () => {
     expect(leader.events).toEqual(['gained 1']);
   });
 
-  it('goes to another within 100 ms after the one in control was killed, and nothing is lost', async () => {
+  it('moves within 100 ms after the leader is killed, and nothing is lost', async () => {
     for (let seed = 0; seed < 20; seed += 1) {
       const triad = await TestTriad.start(`kill ${seed}`);
       const first = await triad.decided();
@@ -27,7 +27,7 @@ describe('control', () => {
     }
   });
 
-  it('stays where it is when one stand-by loses its link to it, and that stand-by knows where', async () => {
+  it('stays when one stand-by loses its link to the leader, and that stand-by still knows the leader', async () => {
     const triad = await TestTriad.start('one link');
     const leader = await triad.decided();
     triad.hub.close('a', 'c');
@@ -39,7 +39,7 @@ describe('control', () => {
     await triad.until(() => triad.server('c').machine.list.length === 1, 200);
   });
 
-  it('goes to another when the one in control falls silent both ways, and the old one can confirm nothing', async () => {
+  it('moves when the leader is cut off in both directions, and the old leader can confirm nothing', async () => {
     const triad = await TestTriad.start('silent');
     const old = await triad.decided();
     for (const other of ['b', 'c']) {
@@ -161,14 +161,14 @@ describe('a proposal', () => {
     await expect(consensus.readBarrier()).rejects.toEqual(code('NO_QUORUM'));
   });
 
-  it('above the limit is rejected; one as large as the limit is not', async () => {
+  it('above the size limit is rejected; one at the limit is accepted', async () => {
     const triad = await TestTriad.start('large');
     const { consensus } = await triad.decided();
     await expect(consensus.propose(new Uint8Array(commandBytesMax + 1))).rejects.toEqual(code('REJECTED'));
     await triad.settled(consensus.propose(new Uint8Array(commandBytesMax)));
   });
 
-  it('beyond the bytes in flight is refused as BUSY, and taken again once they are applied', async () => {
+  it('beyond the in-flight byte limit is refused as BUSY, and accepted once earlier ones are applied', async () => {
     const triad = await TestTriad.start('busy', { inFlightBytesMax: 100 });
     const { consensus } = await triad.decided();
     const first = consensus.propose(new Uint8Array(60));
@@ -177,7 +177,7 @@ describe('a proposal', () => {
     await triad.settled(consensus.propose(new Uint8Array(60)));
   });
 
-  it('beyond the number in flight is refused as BUSY too, also while control is being handed over', async () => {
+  it('beyond the in-flight count limit is refused as BUSY, also during a handover', async () => {
     const triad = await TestTriad.start('busy by number', { inFlightMax: 2 });
     const { consensus } = await triad.decided();
     triad.kill(triad.server('c'));
@@ -201,7 +201,7 @@ describe('a proposal', () => {
     await triad.until(() => triad.servers.every((each) => each.machine.list.length === 40));
   });
 
-  it('whose caller gives up is of unknown outcome; whose caller had given up before is rejected', async () => {
+  it('has an unknown outcome if aborted in flight, and is rejected if aborted before', async () => {
     const triad = await TestTriad.start('abort');
     const leader = await triad.decided();
     const controller = new AbortController();
@@ -216,7 +216,7 @@ describe('a proposal', () => {
     await triad.until(() => leader.machine.list.length === 1);
   });
 
-  it('made in the listener that control was gained is taken', async () => {
+  it('is accepted from within the listener for gaining control', async () => {
     const triad = await TestTriad.start('listener');
     let result: string | undefined;
     const { consensus } = triad.server('a');
@@ -235,7 +235,7 @@ describe('a proposal', () => {
 });
 
 describe('a read barrier', () => {
-  it('of many callers is one round', async () => {
+  it('uses one round for many callers', async () => {
     const triad = await TestTriad.start('barriers');
     const { consensus } = await triad.decided();
     const before = triad.world.nowMs;
@@ -274,7 +274,7 @@ describe('stopping', () => {
   });
 });
 
-describe('a frame that is no message', () => {
+describe('a malformed frame', () => {
   it('is ignored', async () => {
     const triad = await TestTriad.start('frames');
     const leader = await triad.decided();

@@ -14,7 +14,7 @@ async function survivorOf(seed: string, options?: TestTriadOptions) {
 }
 
 describe('lic recover', () => {
-  it('makes the survivor the only member, in control with all that it had', async () => {
+  it('makes the survivor the only member and the leader, with all its data', async () => {
     const { triad, b, recover } = await survivorOf('recover');
     const { term } = b.consensus.status();
     await recover();
@@ -25,7 +25,7 @@ describe('lic recover', () => {
     expect(await triad.propose(b, 'alone')).toBe('21');
   });
 
-  it('is done once, however often it is begun', async () => {
+  it('runs once, however often it is started', async () => {
     const { triad, b, recover } = await survivorOf('recover again');
     await recover();
     await triad.until(() => b.consensus.status().state === 'in-control');
@@ -37,7 +37,7 @@ describe('lic recover', () => {
     expect(b.consensus.status()).toMatchObject({ lastIndex: lastIndex + 1, term: term + 1 });
   });
 
-  it('goes on from a snapshot that the log had not begun behind yet', async () => {
+  it('continues from a snapshot to which the log was not yet reset', async () => {
     const { triad, b, recover } = await survivorOf('recover behind a snapshot', { snapshotEntries: 8, keepEntries: 0 });
     await recover();
     await triad.until(() => b.consensus.status().state === 'in-control', 1_000);

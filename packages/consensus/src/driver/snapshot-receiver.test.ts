@@ -78,7 +78,7 @@ describe('a snapshot that is received', () => {
     expect(await stored()).toBeUndefined();
   });
 
-  it('takes no piece before the one that is missing, and none twice', async () => {
+  it('accepts no chunk out of order or twice', async () => {
     for (const sequence of [0, 2, 0, 1, 1, 2]) receiver.onChunk('b', chunk(sequence), true);
     receiver.onChunk('b', chunk(3, { checksum: crc32(whole) }), true);
     receiver.onChunk('b', chunk(3, { checksum: crc32(whole) }), true);
@@ -95,7 +95,7 @@ describe('a snapshot that is received', () => {
     expect(replies).toMatchObject([{ sequence: 1, ok: true }]);
   });
 
-  it('may begin anew half-way, once the store has done with the first', async () => {
+  it('can restart half-way, once the store has finished with the first attempt', async () => {
     receiver.onChunk('b', chunk(0), true);
     receiver.onChunk('c', chunk(0), true);
     expect(replies).toMatchObject([{ to: 'c', ok: false }]);
@@ -107,7 +107,7 @@ describe('a snapshot that is received', () => {
     expect(await stored()).toBe('onetwothree');
   });
 
-  it('is given up when another server leads; the store waits for nothing', async () => {
+  it('is aborted when the leader changes, and leaves no store operation pending', async () => {
     receiver.onChunk('b', chunk(0), true);
     receiver.onLeader('b');
     receiver.onLeader(null);

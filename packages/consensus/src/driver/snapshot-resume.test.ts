@@ -76,8 +76,8 @@ async function setUp() {
   return { world, sent, received, ends, receiver, begin, stored, lose };
 }
 
-describe('a snapshot on its way', () => {
-  it('has few pieces under way, and brings each once', async () => {
+describe('a snapshot transfer', () => {
+  it('keeps few chunks in flight, and sends each once', async () => {
     const { world, sent, received, ends, begin, stored } = await setUp();
     begin();
     await world.run({ forMs: 200 });
@@ -85,7 +85,7 @@ describe('a snapshot on its way', () => {
     expect([received, ends, await stored()]).toEqual([[meta], ['sent 9'], pieceCount]);
   });
 
-  it('goes on where it was when the link breaks: what the disk has is not sent again', async () => {
+  it('resumes after a broken link without resending what is on disk', async () => {
     const { world, sent, received, ends, begin, stored, lose } = await setUp();
     const first = begin();
     await world.run({ until: () => sent.length > 10, forMs: 200 });
@@ -103,7 +103,7 @@ describe('a snapshot on its way', () => {
     expect([received, ends, await stored()]).toEqual([[meta], ['the link closed', 'sent 9'], pieceCount]);
   });
 
-  it.each([0, 7, pieceCount])('survives the loss of piece %i', async (lost) => {
+  it.each([0, 7, pieceCount])('survives the loss of chunk %i', async (lost) => {
     const { world, sent, received, ends, begin, stored, lose } = await setUp();
     const isFirst = () => sent.filter((sequence) => sequence === lost).length === 1;
     lose((sequence) => sequence === lost && isFirst());
@@ -113,7 +113,7 @@ describe('a snapshot on its way', () => {
     expect(sent.length).toBeLessThanOrEqual(pieceCount + 2 + snapshotChunksInFlightMax);
   });
 
-  it('is given up by its receiver when nothing comes for 10 s, and by its sender when nothing is answered', async () => {
+  it('is aborted by the receiver after 10 s of silence, and by the sender without answers', async () => {
     const { world, ends, begin, stored, lose, receiver, received } = await setUp();
     lose((sequence) => sequence > 5);
     begin();
@@ -126,7 +126,7 @@ describe('a snapshot on its way', () => {
     receiver.abort('over');
   });
 
-  it('is begun anew by another leader', async () => {
+  it('is restarted by a new leader', async () => {
     const { world, received, receiver, begin, stored, lose } = await setUp();
     lose((sequence) => sequence > 5);
     const first = begin();

@@ -64,7 +64,7 @@ async function savedAt(
   return saved;
 }
 
-it('takes a snapshot after so many entries', async () => {
+it('takes a snapshot after the configured number of entries', async () => {
   expect(await savedAt(1_000_000, 450)).toEqual([100, 200, 300, 400]);
 });
 
@@ -76,7 +76,7 @@ it('takes a large one only once the log has grown by a quarter of it', async () 
   expect(await savedAt(1_200_000, 1_000)).toEqual([100, 400, 700, 1_000]);
 });
 
-it('takes large ones in turns with servers that began with the same', async () => {
+it('staggers large snapshots among servers that started from the same one', async () => {
   const saved = [0, 1 / 3, 2 / 3].map((phase) => savedAt(1_200_000, 1_000, { phase, isRestored: true }));
   expect(await Promise.all(saved)).toEqual([
     [300, 600, 900],

@@ -33,7 +33,7 @@ describe('a server in a given state', () => {
     expect(decodeConfiguration(a.log[1]!.data)[2]).toEqual({ id: 'd', incarnation: 'd-1', voter: false });
   });
 
-  it('begins behind a snapshot', () => {
+  it('starts after a snapshot', () => {
     const a = new CoreHarness({ term: 4, snapshot: { index: 7, term: 2, commands: ['x'] }, log: [2, 4] });
     expect(a.describe()).toMatch('commit=7 applied=7 log=7..9');
     expect(a.commands).toEqual(['x']);
@@ -88,7 +88,7 @@ describe('a server in a given state', () => {
 });
 
 describe('its disk', () => {
-  it('loses what was not written, and keeps what a torn write brought', () => {
+  it('loses unwritten data, and keeps the completed part of a torn write', () => {
     const a = new CoreHarness({ term: 1, log: [1], disk: 'manual' });
     const entries = [2, 3].map((index) => ({ index, term: 2, kind: 'command' as const, data: Buffer.from('x') }));
     a.deliver('b', { type: 'append', term: 2, prevIndex: 1, prevTerm: 1, commit: 0, probe: false, entries });
@@ -98,7 +98,7 @@ describe('its disk', () => {
     expect(a.restart().lastIndex).toBe(3);
   });
 
-  it('that is full finishes its write once there is room; one that failed takes nothing more', () => {
+  it('finishes a write once a full disk has space, and accepts nothing after a failure', () => {
     const a = new CoreHarness({ term: 1, log: [1], disk: 'manual' });
     a.deliver('b', { type: 'append', term: 2, prevIndex: 1, prevTerm: 1, commit: 0, probe: true, entries: [] });
     a.failWrite('full');
@@ -111,7 +111,7 @@ describe('its disk', () => {
   });
 });
 
-describe('what plain Raft does not have', () => {
+describe('extensions to plain Raft', () => {
   it('can be left out: pre-votes are granted by the harness', () => {
     const a = new CoreHarness({ preVote: false });
     a.campaign();
@@ -130,7 +130,7 @@ describe('what plain Raft does not have', () => {
     }
   });
 
-  it('can be left out: a leader that nobody answers stays one', () => {
+  it('can be left out: a leader without answers does not step down', () => {
     for (const checkQuorum of [true, false]) {
       const a = new CoreHarness({ term: 2, role: 'leader', checkQuorum });
       a.advance(10_000);
@@ -149,7 +149,7 @@ describe('what plain Raft does not have', () => {
   });
 });
 
-it('tells what it does, line by line', () => {
+it('traces its actions line by line', () => {
   const lines: string[] = [];
   const a = new CoreHarness({ members: ['a'], trace: (line) => lines.push(line) });
   a.campaign();

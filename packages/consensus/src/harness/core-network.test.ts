@@ -97,7 +97,7 @@ describe('servers', () => {
   });
 });
 
-it('a network is forked: what happens in one does not in the other', () => {
+it('a forked network is independent of the original', () => {
   const net = elected();
   net.at('a').propose('x');
   const other = net.fork();

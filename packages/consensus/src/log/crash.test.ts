@@ -13,7 +13,7 @@ async function* chunks(random: SeededRandom): AsyncGenerator<Uint8Array> {
 const turnsStep = process.env.LIC_LONG === '1' ? 1 : 5;
 
 describe('crashes', () => {
-  it('find every acknowledged write on the disk itself: the sync comes before the answer', async () => {
+  it('leave every acknowledged write on disk, because the sync precedes the answer', async () => {
     const machine = new SimulatedMachine();
     for (let index = 1; index <= 30; index++) {
       const store = machine.makeStore();
@@ -62,7 +62,7 @@ describe('crashes', () => {
     }
   });
 
-  it('may come again and again while a log is opened', async () => {
+  it('may repeat while a log is being opened', async () => {
     for (let turns = 0; turns < 300; turns += 3) {
       const machine = new SimulatedMachine();
       const store = machine.makeStore();

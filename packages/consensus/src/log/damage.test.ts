@@ -96,7 +96,7 @@ describe('damage', () => {
     },
   );
 
-  it.each(['closed', 'killed'] as const)('is any length that a file was cut to (%s)', async (end) => {
+  it.each(['closed', 'killed'] as const)('is detected at any truncated file length (%s)', async (end) => {
     const machine = await smallLog(end);
     const bytes = machine.disk.read(segment);
     for (let length = 0; length < bytes.byteLength; length += length < 4_000 || length > 4_900 ? 61 : 3) {
@@ -106,7 +106,7 @@ describe('damage', () => {
     }
   });
 
-  it('is every lost sector', async () => {
+  it('is detected for every lost sector', async () => {
     const machine = await smallLog('closed');
     const bytes = machine.disk.read(segment);
     for (let sector = 0; sector < bytes.byteLength; sector += 512) {
@@ -119,7 +119,7 @@ describe('damage', () => {
     }
   });
 
-  it('is a segment that is gone, whichever', async () => {
+  it('is detected for any missing segment', async () => {
     const machine = new SimulatedMachine(segmentBytes);
     const store = machine.makeStore();
     await store.open();
@@ -140,7 +140,7 @@ describe('damage', () => {
     expect((await machine.makeStore().open()).entries.length).toBe(40);
   });
 
-  it('is a swapped or an older segment', async () => {
+  it('is detected for a swapped or older segment', async () => {
     const machine = new SimulatedMachine(segmentBytes);
     const store = machine.makeStore();
     await store.open();
@@ -190,7 +190,7 @@ describe('damage', () => {
       expect((await openWith(machine, name, bytes.slice(0, length))).snapshot?.index).toBe(2);
   });
 
-  it('costs nothing behind a reserve whose last entry was replaced, compacted and salvaged: its term is not known', async () => {
+  it('loses nothing after a reserve whose last entry was replaced, compacted and salvaged, so its term is unknown', async () => {
     const machine = new SimulatedMachine(8_192);
     const store = machine.makeStore();
     await store.open();
@@ -212,7 +212,7 @@ describe('damage', () => {
     expect(indexes(contents)).toEqual([4, 5, 6]);
   });
 
-  it("is a changed byte of the owner's record", async () => {
+  it('is detected for a changed byte in the owner record', async () => {
     const machine = await smallLog('closed');
     const store = machine.makeStore();
     await store.open();

@@ -38,15 +38,15 @@ async function isInPlace(options?: { readonly inPlace: boolean }): Promise<boole
   return wasDone;
 }
 
-describe('a sync in place', () => {
-  it('is made on the event loop where the disk is quick, once that is known', async () => {
+describe('an inline sync', () => {
+  it('runs on the event loop once the disk is known to be fast', async () => {
     expect(await isInPlace({ inPlace: true })).toBe(false);
     expect(await isInPlace({ inPlace: true })).toBe(true);
     expect(await isInPlace({ inPlace: false })).toBe(false);
     expect(await isInPlace()).toBe(false);
   });
 
-  it('is left to threads after one that hung, until the disk is quick again', async () => {
+  it('moves to the thread pool after a slow sync, until the disk is fast again', async () => {
     await isInPlace({ inPlace: true });
     tookMs = 1_000;
     expect(await isInPlace({ inPlace: true })).toBe(true);
@@ -57,7 +57,7 @@ describe('a sync in place', () => {
     expect(threads).toBeLessThan(100);
   });
 
-  it('rejects with what the system says', async () => {
+  it("rejects with the system's error", async () => {
     await isInPlace({ inPlace: true });
     await file.close();
     await expect(file.sync({ inPlace: true })).rejects.toMatchObject({ code: 'EBADF' });
@@ -74,13 +74,13 @@ describe('on Windows', () => {
     expect(await onWindows.list(join(folder, 'new'))).toEqual(['log']);
   });
 
-  it.each(['EPERM', 'EACCES'])('%s passes, since another program may keep the file for a moment', (code) => {
+  it.each(['EPERM', 'EACCES'])('%s is temporary, since another program may hold the file briefly', (code) => {
     const error = Object.assign(new Error(code), { code });
     expect([systemErrorKind(error), systemErrorKind(asKeptFile(error))]).toEqual(['final', 'passing']);
   });
 });
 
-it('makes a folder anew whose parents could not be synced, so that they are the next time', async () => {
+it('recreates a folder whose parents could not be synced, so that the next attempt syncs them', async () => {
   const fileSystem = nodeFileSystem();
   const path = join(folder, 'a', 'b');
   const failing = { ...fileSystem, syncFolder: () => Promise.reject(new Error('EMFILE')) };

@@ -40,7 +40,7 @@ describe('folder lock', () => {
     expect(await fileSystem.list('/store')).toEqual([]);
   });
 
-  it('is taken again by the process that released it while its disk took no writes, and by that alone', async () => {
+  it('can be retaken only by the process that released it while its disk was unwritable', async () => {
     const disk = new SimulatedDisk();
     const fileSystem = disk.fileSystem();
     const self = identity({ pid: 7 }, () => true);

@@ -27,11 +27,11 @@ async function inTemporaryFolder(body: (folder: string) => Promise<void>): Promi
 }
 
 describe('formats', () => {
-  it('have a fixture each, from the first to the one that is written now', () => {
+  it('each have a fixture, from the first to the current one', () => {
     expect(names.sort()).toEqual(Array.from({ length: formatVersion }, (_, at) => `format-${at + 1}`));
   });
 
-  it('stand as a version at the same place in every file', async () => {
+  it('have their version at the same offset in every file', async () => {
     for (const [at, name] of names.entries()) {
       const files = (await readdir(join(fixtures, name))).filter((file) => !file.startsWith('log-0000000004'));
       for (const file of files) {
@@ -41,7 +41,7 @@ describe('formats', () => {
     }
   });
 
-  it.each(names)('%s: a snapshot can be looked at from outside, unless a byte is wrong', async (name) => {
+  it.each(names)('%s: a snapshot can be inspected externally, unless it is corrupt', async (name) => {
     const folder = join(fixtures, name);
     const newest = (await readdir(folder))
       .filter((file) => file.endsWith('.snap'))
@@ -74,7 +74,7 @@ describe('formats', () => {
     }),
   );
 
-  it('that is written now is what its fixture has, byte for byte', () =>
+  it('the current format matches its fixture byte for byte', () =>
     inTemporaryFolder(async (folder) => {
       const store = fileLogStore({ directory: folder, segmentBytes: 8_192 });
       await store.open();

@@ -32,7 +32,7 @@ describe.each([
   ['darwin', 'Thu Dec 24 11:47:42 2026\n', 'Fri Dec 25 08:00:00 2026\n'],
   ['win32', '134116984620000000\r\n', '134117000000000000\r\n'],
 ])('without /proc, on %s', (platform, before, later) => {
-  it('another program that has the id since a power cut is not taken for the owner', async () => {
+  it('another program that reuses the id after a power cut is not mistaken for the owner', async () => {
     const dead = await currentProcess(machine(platform, { 7: before }));
     const after = { ...machine(platform, { 7: later, 8: later }), pid: 8 };
     expect(await (await currentProcess(after)).isAlive(dead)).toBe(false);
@@ -45,7 +45,7 @@ describe.each([
     expect(await beside.isAlive({ ...owner, pid: 9 })).toBe(false);
   });
 
-  it('where no program tells, the process with the id is taken for the owner', async () => {
+  it('the process with the id counts as the owner if it cannot be identified', async () => {
     const silent = { ...machine(platform, { 7: '', 8: '' }), run: () => Promise.resolve(undefined) };
     const owner = await currentProcess(silent);
     expect(owner.startedAt).toBe('0');

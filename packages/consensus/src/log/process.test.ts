@@ -90,7 +90,7 @@ describe('processes', () => {
     expect((await readdir(directory)).filter((name) => name.startsWith('lock'))).toEqual([]);
   });
 
-  it('that come at once are not let in together', async () => {
+  it('that start concurrently never both get the lock', async () => {
     for (let round = 0; round < 10; round++) {
       const directory = join(folder, `race-${round}`);
       const stores = [1, 2, 3].map(() => fileLogStore({ directory, segmentBytes: 65_536 }));

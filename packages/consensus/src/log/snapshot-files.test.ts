@@ -12,7 +12,7 @@ async function* chunks(): AsyncGenerator<Uint8Array> {
   }
 }
 
-it('a large snapshot never leaves much for one sync, which the log would have to wait for', async () => {
+it('a large snapshot is synced in small parts, so that it does not delay the log', async () => {
   const machine = new SimulatedMachine();
   const calls: DiskCall[] = [];
   machine.disk.faults.inject({ meets: (call) => calls.push(call) === 0 });

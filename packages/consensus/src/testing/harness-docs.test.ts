@@ -21,7 +21,7 @@ describe('harness/README.md', () => {
   it('has programs', () => expect(programs.length).toBeGreaterThan(7));
 
   it.each(programs.map((each, number) => ({ ...each, number })))(
-    'the program under "$heading" runs as it stands there',
+    'the program under "$heading" runs as written',
     async ({ program, number }) => {
       const file = join(folder, `program-${number}.ts`);
       writeFileSync(file, program.replaceAll("'@lic/consensus'", JSON.stringify(index)));

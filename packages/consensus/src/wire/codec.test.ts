@@ -81,7 +81,7 @@ describe('a message', () => {
   });
 
   it.each(messages.map((message) => [message.type, message] as const))(
-    '%s cut short or prolonged is refused',
+    '%s is refused if truncated or extended',
     (_, message) => {
       const frame = encodeMessage(message);
       for (let length = 0; length < frame.length; length += 1)
@@ -90,7 +90,7 @@ describe('a message', () => {
     },
   );
 
-  it('of generated input is decoded or refused, and nothing else', () => {
+  it('from generated input is either decoded or refused', () => {
     const { seed, numRuns } = generatedInput(process.env, 20_000);
     const random = seededRandom(seed);
     for (let each = 0; each < numRuns; each += 1) {
@@ -109,7 +109,7 @@ describe('a message', () => {
     expect(refusedWith(frame)).toMatch('message version is 2, expected 1');
   });
 
-  it('whose count of entries could not fit into it is refused before anything is reserved', () => {
+  it('whose entry count exceeds its size is refused before any allocation', () => {
     const writer = new Writer(100);
     for (const value of [1, 5, 1, 0, 0, 0, 0]) writer.byte(value);
     writer.count(60_000);

@@ -51,7 +51,7 @@ describe('a borrow token', () => {
     await refuses(text.replace('"host":"laptop"', '"host":"desktop"'), 'BORROW_SIGNATURE', vendor.publicKey, 'desktop');
   });
 
-  it('is verified by servers that have its license in force, after the key of the vendor has ended', async () => {
+  it('is verified by servers that have its license in force, after the vendor key is retired', async () => {
     const shown = { vendorPublicKey: stranger.publicKey, inForce: [license] };
     await expect(verifyBorrowToken(await sign(), shown)).resolves.toMatchObject(fields);
     await expect(verifyBorrowToken(await sign({}, stranger), shown)).rejects.toMatchObject({
@@ -62,7 +62,7 @@ describe('a borrow token', () => {
   it('is refused on another host', () =>
     sign().then((text) => refuses(text, 'BORROW_OTHER_HOST', vendor.publicKey, 'x')));
 
-  it('is refused where a server signed it that no license of the vendor names', async () => {
+  it('is refused if signed by a server that no license of the vendor names', async () => {
     await refuses(await sign({ server: stranger.publicKey }, stranger), 'BORROW_SIGNATURE');
     await refuses(await sign({}, stranger), 'BORROW_SIGNATURE');
     await refuses(await sign(), 'LICENSE_SIGNATURE', stranger.publicKey);

@@ -15,7 +15,7 @@ describe('base64', () => {
     );
   });
 
-  it('accepts one spelling only: what it reads it would write so', () => {
+  it('accepts only the canonical encoding', () => {
     fc.assert(
       fc.property(fc.string({ maxLength: 8, unit: fc.constantFrom(...'ABQgw_-+/=z0 ') }), (text) => {
         const url = decodeBase64url(text);

@@ -57,7 +57,7 @@ describe('public keys', () => {
     expect(publicKeyFromPem(pem)).toBe(ed25519Key);
   });
 
-  it('marked for RSA-PSS alone become plain RSA keys, where the mark says what we do', async () => {
+  it('restricted to RSA-PSS become plain RSA keys if their parameters match ours', async () => {
     const marked = (saltLength?: number) => {
       // A number, whatever the types of Node say.
       const marks = { hashAlgorithm: 'sha256', mgf1HashAlgorithm: 'sha256', saltLength: saltLength as never };
@@ -81,7 +81,7 @@ describe('public keys', () => {
     }
   });
 
-  it('in another PEM are refused with what to do', () => {
+  it('in another PEM type are refused with advice', () => {
     const pkcs1 = rsa.publicKey.export({ format: 'pem', type: 'pkcs1' }) as string;
     expect(problemOf(() => publicKeyFromPem(pkcs1))).toContain('openssl rsa -RSAPublicKey_in');
     const privatePem = rsa.privateKey.export({ format: 'pem', type: 'pkcs8' }) as string;
@@ -111,7 +111,7 @@ describe('public keys', () => {
     }
   });
 
-  it('have one text only: DER with anything added, removed or written longer is refused', () => {
+  it('have one encoding: DER with added, removed or non-minimal bytes is refused', () => {
     for (const key of [ed25519Key, publicKeyFromPem(rsaPem)]) {
       const der = publicKeyToDer(key);
       const variants = [
@@ -167,7 +167,7 @@ describe('Ed25519 keys of small order', () => {
     expect(problemOf(() => publicKeyToDer(text))).toContain('small order');
   });
 
-  it('and y coordinates out of range, the second spellings of others, are refused', () => {
+  it('and out-of-range y coordinates, which are non-canonical encodings, are refused', () => {
     for (let i = 0xed; i <= 0xff; i += 1) {
       const bytes = new Uint8Array(32).fill(0xff);
       bytes[0] = i;

@@ -10,8 +10,8 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-describe('a browser that lacks what it takes', () => {
-  it('says so, instead of calling a good signature bad', async () => {
+describe('a browser without the required Web Crypto support', () => {
+  it('reports that, instead of rejecting a valid signature', async () => {
     vi.stubGlobal('crypto', {
       subtle: { importKey: () => Promise.reject(new DOMException('no', 'NotSupportedError')) },
     });
@@ -21,7 +21,7 @@ describe('a browser that lacks what it takes', () => {
     });
   });
 
-  it('says so of a private key, too', async () => {
+  it('reports that for a private key too', async () => {
     const refuse = () => Promise.reject(new DOMException('no', 'NotSupportedError'));
     vi.stubGlobal('crypto', { subtle: { importKey: refuse, generateKey: refuse } });
     const attempts = [web.ed25519Scheme.sign(privateKeyPem, message), web.ed25519Scheme.generate()];
@@ -31,7 +31,7 @@ describe('a browser that lacks what it takes', () => {
   it.each([
     ['no crypto at all', undefined],
     ['no secure context', {}],
-  ])('says so: %s', async (_, crypto) => {
+  ])('reports it: %s', async (_, crypto) => {
     vi.stubGlobal('crypto', crypto);
     await expect(web.rsaPssScheme.generate()).rejects.toMatchObject({ code: 'CRYPTO_UNSUPPORTED' });
     const other = (await node.ed25519Scheme.generate()).publicKey;

@@ -36,7 +36,7 @@ describe('install', () => {
     expect(a.checkout('compare')).toMatchObject({ kind: 'granted' });
   });
 
-  it('makes grants of what it no longer names ending; the pool goes with the last', () => {
+  it('marks grants of removed features as ending, and drops the pool with the last grant', () => {
     const rig = new LedgerRig([
       { name: 'compare', count: 2 },
       { name: 'merge', count: 1 },
@@ -75,7 +75,7 @@ describe('install', () => {
     expect([...rig.ledger.endingGrants()]).toHaveLength(2 * step + 4);
   });
 
-  it('takes a removed pool up again where a later license names it, in any spelling of its version', () => {
+  it('revives a removed pool that a later license names, in any spelling of its version', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 2, version: '12.0' }]);
     const a = rig.client('a');
     const ending = a.take('compare');
@@ -101,7 +101,7 @@ describe('install', () => {
     expect(small.checkout('compare', {}, 1)).toMatchObject({ denial: { code: 'UNKNOWN_FEATURE' } });
   });
 
-  it('changes neither lease nor hold of grants that stand', () => {
+  it('changes neither lease nor hold of existing grants', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 2, leaseSeconds: 30, reclaim: 'disconnect' }]);
     const a = rig.client('a');
     const grant = a.take('compare');
@@ -153,7 +153,7 @@ describe('install with another server', () => {
   });
 });
 
-it('a license exchanges any number of servers whose log lies in a service', () => {
+it('a license may replace any number of servers that use a shared log', () => {
   const rig = new LedgerRig([{ name: 'compare', count: 1 }]);
   const servers = ['D', 'E', 'F', 'G'].map((letter, at) => server(at, `ed25519:${letter.repeat(42)}A`));
   const text = licenseText([{ name: 'compare', count: 1 }], { servers });
@@ -163,7 +163,7 @@ it('a license exchanges any number of servers whose log lies in a service', () =
   expect(rig.ledger.license()?.servers).toHaveLength(4);
 });
 
-it('a license exchanges no server under ledger version 1, which had no rule for it', () => {
+it('a license cannot replace a server under ledger version 1, which had no rule for it', () => {
   const rig = new LedgerRig([{ name: 'compare', count: 1 }], { ledgerVersion: 1 });
   const [first, second, third] = serverKeys;
   const next = { servers: [first, second, `ed25519:${'D'.repeat(42)}A`].map((key, at) => server(at, key)) };
@@ -174,7 +174,7 @@ it('a license exchanges no server under ledger version 1, which had no rule for 
 });
 
 describe('drain', () => {
-  it('is kept until it is taken back', () => {
+  it('lasts until undrain', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1 }]);
     const drain = { kind: 'drain', server: serverKeys[1], on: true } as const;
     expect(rig.run(drain).events).toEqual([{ kind: 'drainChanged', server: serverKeys[1], on: true }]);
@@ -187,7 +187,7 @@ describe('drain', () => {
 });
 
 describe('the ledger version', () => {
-  it('is refused where it is not known: before the command, and in a snapshot', async () => {
+  it('is refused if unknown, both before the command and in a snapshot', async () => {
     const old = { min: 1, max: 1 };
     const rig = new LedgerRig([{ name: 'compare', count: 1 }], { ledgerVersion: 1 });
     const ledger = createLedger({ verifyLicense: () => undefined, versions: old });
@@ -205,7 +205,7 @@ describe('the ledger version', () => {
     await expect(newer.restore(rig.ledger.snapshot())).rejects.toMatchObject({ code: 'LEDGER_VERSION' });
   });
 
-  it('only ever rises, to what is known', () => {
+  it('only rises, and only to a known version', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1 }]);
     const { current, max } = ledgerVersions;
     expect(rig.reply({ kind: 'raiseVersion', ledgerVersion: current })).toMatchObject({ code: 'VERSION_IN_FORCE' });

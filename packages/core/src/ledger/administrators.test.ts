@@ -12,7 +12,7 @@ const act = (rig: LedgerRig, by: string, role: AdminRole) =>
   rig.run({ kind: 'act', by, verb: 'drain', role, about: 'server: secondary' });
 
 describe('an administrator', () => {
-  it('may do what the role allows, until the right is taken, replaced or over', () => {
+  it('may do what the role allows, until the right is removed, replaced or expired', () => {
     const rig = opened();
     expect(add(rig, 'ann', 'admin')).toEqual({ kind: 'ok' });
     expect(add(rig, 'ben', 'operator', { untilMs: rig.atMs + 1_000 })).toEqual({ kind: 'ok' });
@@ -34,7 +34,7 @@ describe('an administrator', () => {
     expect(rig.run({ kind: 'admin', name: 'ben' }).reply).toMatchObject({ code: 'UNKNOWN_ADMINISTRATOR' });
   });
 
-  it('is not removed, demoted or given an end as the last one with the role admin', () => {
+  it('cannot be removed, demoted or given an expiry as the last one with the role admin', () => {
     const rig = opened();
     add(rig, 'ann', 'admin');
     add(rig, 'ben', 'admin', { untilMs: rig.atMs + 1_000 });
@@ -48,7 +48,7 @@ describe('an administrator', () => {
     expect(rig.run({ kind: 'admin', name: 'ann' }).reply).toEqual({ kind: 'ok' });
   });
 
-  it('is the last one who can act where the rights of all others have ended', () => {
+  it('counts as the last one once the rights of all others have expired', () => {
     const rig = opened();
     const [startMs, last] = [rig.atMs, { kind: 'rejected', code: 'LAST_ADMINISTRATOR' }];
     add(rig, 'ann', 'admin', { untilMs: startMs + 1_000 });

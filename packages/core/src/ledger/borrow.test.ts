@@ -32,7 +32,7 @@ const borrow = (
 const giveBack = (borrow: string) => ({ kind: 'return' as const, borrow });
 
 describe('borrowed seats', () => {
-  it('stay taken until their end and the margin behind it, whoever is silent', () => {
+  it('stay taken until their end plus the margin, even if the client is silent', () => {
     const rig = new LedgerRig([compare]);
     expect(borrow(rig, 'ann')).toMatchObject({
       kind: 'borrowed',
@@ -77,7 +77,7 @@ describe('borrowed seats', () => {
     expect(rig.pool('compare')?.inUse).toBe(0);
   });
 
-  it('are denied where the license does not lend, not so long or not so many, and never come from the overdraft', () => {
+  it("are denied beyond the license's borrowing terms, and never come from the overdraft", () => {
     const rig = new LedgerRig([compare, { name: 'merge', count: 1 }]);
     const codeOf = (changes: CheckoutOptions, name = 'ann') => {
       const reply = borrow(rig, name, changes);
@@ -130,7 +130,7 @@ describe('borrowed seats', () => {
     expect(borrow(rig, 'ann', { borrow: sessionId('ann-2') })).toMatchObject({ kind: 'borrowed' });
   });
 
-  it('are asked for once: a denial stays one, and what was given back is not taken again by a late copy', () => {
+  it('are idempotent: a denial stays a denial, and a late copy does not retake a returned seat', () => {
     const rig = new LedgerRig([
       { name: 'compare', count: 1, borrow: compare.borrow! },
       { name: 'merge', count: 1 },
@@ -155,7 +155,7 @@ describe('borrowed seats', () => {
     expect(rig.pool('compare')?.inUse).toBe(0);
   });
 
-  it('count for rules of the policy as held seats do, by whatever names their holder', async () => {
+  it('count for policy rules like held seats, however a rule names their holder', async () => {
     const rig = new LedgerRig([{ ...compare, count: 10, borrow: { longestSeconds: 7200, countMax: 10 } }]);
     const max = { feature: 'compare', kind: 'max' as const, count: 2 };
     const rules = [
@@ -218,7 +218,7 @@ describe('borrowed seats', () => {
     expect(rig.pool('compare')?.inUse).toBe(1);
   });
 
-  it('come behind those who wait, unless the server in control says that the queue may be passed', () => {
+  it('do not pass queued checkouts, unless the server in control allows it', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1, borrow: compare.borrow! }]);
     const held = rig.client('bob').take('compare');
     rig.client('cem').checkout('compare', { waitMs: 60_000 });
@@ -228,7 +228,7 @@ describe('borrowed seats', () => {
     expect(borrow(rig, 'eve', { pastQueue: true })).toMatchObject({ kind: 'borrowed' });
   });
 
-  it('are named among the holders in a denial, with the moment at which their seats are sure to come free', () => {
+  it('are listed among the holders in a denial, with the latest time at which they become free', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1, borrow: compare.borrow! }]);
     borrow(rig, 'ann');
     expect(rig.client('bob').checkout('compare')).toMatchObject({
@@ -240,7 +240,7 @@ describe('borrowed seats', () => {
     });
   });
 
-  it('may be given back under the id of a session without servers differing about its end', async () => {
+  it("may be returned under a session's id without servers disagreeing about that session's end", async () => {
     const rig = new LedgerRig([compare]);
     const ann = rig.client('ann');
     ann.take('compare');

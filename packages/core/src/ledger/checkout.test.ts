@@ -68,26 +68,26 @@ describe('a denial', () => {
     });
   });
 
-  it.each([0, -1, 1.5, 1_000_001])('refuses to take %d seats', (count) => {
+  it.each([0, -1, 1.5, 1_000_001])('refuses a count of %d seats', (count) => {
     expect(denialOf(rigWith({ name: 'compare', count: 3 }), 'compare', { count })).toMatchObject({
       code: 'INVALID_REQUEST',
     });
   });
 
-  it.each(['', 'twelve', '1..2', '1.2.3.4.5.6.7.8.9'])('knows that "%s" is no version', (version) => {
+  it.each(['', 'twelve', '1..2', '1.2.3.4.5.6.7.8.9'])('refuses the invalid version "%s"', (version) => {
     expect(denialOf(rigWith({ name: 'compare', count: 3 }), 'compare', { version })).toMatchObject({
       code: 'INVALID_REQUEST',
     });
   });
 
-  it('comes at once where more is asked than is licensed, although the client would wait', () => {
+  it('is immediate if the count exceeds the license, even if the client would wait', () => {
     const rig = rigWith({ name: 'compare', count: 3 });
     const denial = denialOf(rig, 'compare', { count: 4, waitMs: 60_000 });
     expect(denial).toMatchObject({ code: 'COUNT_TOO_HIGH', requested: 4, count: 3 });
   });
 });
 
-describe('a version asked for', () => {
+describe('a requested version', () => {
   const rig = () =>
     rigWith(
       { name: 'compare', count: 1, version: '11.0' },
@@ -182,7 +182,7 @@ describe('leases', () => {
     expect(leases(true).grants[2]).toEqual({ leaseMs: 2000, holdMs: 3020 });
   });
 
-  it('show as bounds of the session, which without grants has the default', () => {
+  it("determine the session's bounds, which default without grants", () => {
     const { rig, a } = leases(false);
     expect(rig.ledger.session(a.session)).toMatchObject({ leaseMsMin: 10_000, holdMsMin: 11_100, holdMsMax: 607_000 });
     for (const { id } of rig.ledger.grantsOf(a.session)) a.checkin(id);

@@ -44,7 +44,7 @@ describe('a command in the log', () => {
     );
   });
 
-  it('must have names that can be written in UTF-8: a snapshot could not be restored', () => {
+  it('must have names that UTF-8 can encode, or a snapshot could not be restored', () => {
     const on = rig();
     const command = on.client('a').checkoutCommand('compare');
     const opening = { secretHash: '0'.repeat(64), user: '\ud800', host: 'h' };

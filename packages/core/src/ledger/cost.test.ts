@@ -58,7 +58,7 @@ function visitsOf(state: LedgerState): readonly number[] {
 }
 
 describe('the work of a command', () => {
-  it('does not grow with the grants, sessions and queue places that there are', () => {
+  it('does not grow with the number of grants, sessions and queue places', () => {
     const small = visitsOf(crowd(100, 10));
     const large = visitsOf(crowd(20_000, 3000));
     expect(large).toEqual(small);

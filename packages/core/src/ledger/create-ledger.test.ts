@@ -13,7 +13,7 @@ import {
 } from './testing/ledger-rig.ts';
 
 describe('an opened ledger', () => {
-  it('grants, gives back and shows what stands', () => {
+  it('grants, checks in and lists current grants', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 2, version: '12.0' }]);
     const a = rig.client('a');
     const reply = a.checkout('compare');
@@ -49,7 +49,7 @@ describe('an opened ledger', () => {
     });
   });
 
-  it('resumes a session with all that stands', () => {
+  it('resumes a session with all its grants', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1 }]);
     const [a, b] = [rig.client('a'), rig.client('b')];
     const grant = a.take('compare');
@@ -89,7 +89,7 @@ describe('prepare', () => {
     expect(rig.ledger.hash()).toBe(before);
   });
 
-  it('passes everything else at once, also what is no command', () => {
+  it('passes everything else at once, including invalid commands', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1 }]);
     expect(rig.ledger.prepare(encodeCommand({ kind: 'tick', at: 0 }))).toBeUndefined();
     expect(rig.ledger.prepare(new Uint8Array([1, 2, 3]))).toBeUndefined();
@@ -105,7 +105,7 @@ describe('before open', () => {
     expect(ledger.pools()).toEqual([]);
   });
 
-  it('rejects a license that is none, and stays unopened', () => {
+  it('rejects an invalid license, and stays uninitialized', () => {
     const ledger = createLedger({ verifyLicense: () => undefined });
     const hash = ledger.hash();
     const reply = ledger.apply(1, encodeCommand(initializeCommand([], { license: '{' }))).reply;

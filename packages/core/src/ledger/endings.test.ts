@@ -29,7 +29,7 @@ describe('revoke', () => {
     expect([...rig.ledger.endingGrants()]).toEqual([]);
   });
 
-  it('or until its hold has passed', () => {
+  it('ends an unacknowledged grant when its hold has passed', () => {
     const { rig, a } = begin();
     const [revoked, active] = [a.take('compare'), a.take('compare')];
     rig.run({ kind: 'revoke', grants: [revoked], reason: 'x' });
@@ -50,7 +50,7 @@ describe('revoke', () => {
     expect(events[0]).toMatchObject({ kind: 'ended', reason: 'revoked', note: 'x' });
   });
 
-  it('of nothing that stands says so', () => {
+  it('reports an unknown or ended grant', () => {
     expect(begin().rig.reply({ kind: 'revoke', grants: ['g5'], reason: 'x' })).toMatchObject({ code: 'UNKNOWN_GRANT' });
   });
 });
@@ -67,7 +67,7 @@ describe('acknowledge', () => {
 });
 
 describe('reclaim', () => {
-  it('takes the grants whose hold has passed, also ending ones; the rest and the session stand', () => {
+  it('ends active and ending grants whose hold has passed, and keeps the others and the session', () => {
     const { rig, a } = begin();
     const grants = [a.take('compare'), a.take('short'), a.take('short')];
     rig.run({ kind: 'revoke', grants: [grants[2]!], reason: 'x' });
@@ -86,7 +86,7 @@ describe('reclaim', () => {
     });
   });
 
-  it('ends the session with its longest hold, and all that it has', () => {
+  it('ends the session and all that it holds after its longest hold', () => {
     const { rig, a } = begin();
     const holder = rig.client('holder');
     holder.take('compare', { count: 3 });
@@ -103,7 +103,7 @@ describe('reclaim', () => {
     });
   });
 
-  it('takes queue places by the hold of their feature', () => {
+  it('ends queue places after the hold of their feature', () => {
     const { rig, a } = begin();
     const holder = rig.client('holder');
     holder.take('short', { count: 3 });
@@ -125,7 +125,7 @@ describe('reclaim', () => {
 });
 
 describe('disconnect', () => {
-  it('ends at once what its license says so of, and nothing else', () => {
+  it('ends at once only the grants that the license reclaims on disconnect', () => {
     const { rig, a } = begin();
     const [kept, loose] = [a.take('compare'), a.take('loose')];
     expect(rig.reply({ kind: 'disconnect', session: a.session, epoch: 2 })).toMatchObject({ code: 'SUPERSEDED' });

@@ -46,7 +46,7 @@ describe('the forecast of a checkout', () => {
         ['merge', 1],
       ],
     ],
-  ] as const)('foresees %s', (_, request: CheckoutOptions, seats) => {
+  ] as const)('predicts %s', (_, request: CheckoutOptions, seats) => {
     const rig = new LedgerRig([
       { name: 'build', count: 8 },
       { name: 'merge', count: 1 },
@@ -66,7 +66,7 @@ describe('the forecast of a checkout', () => {
     expect(rig.ledger.forecast(supposed)).toMatchObject({ denial: { code: 'NO_SEATS', feature: 'merge' } });
   });
 
-  it('knows what servers of an earlier ledger version would not', () => {
+  it('applies rules that an earlier ledger version lacks', () => {
     const rig = new LedgerRig([{ name: 'build', count: 8 }], { ledgerVersion: 2 });
     rig.client('ann').take('build', { count: 3 });
     const supposed = { feature: 'build', count: 8, countMin: 1, user: 'bob', host: 'h' };

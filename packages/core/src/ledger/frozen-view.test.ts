@@ -21,7 +21,7 @@ function allOf(state: LedgerState): string[] {
 }
 
 describe('a frozen view', () => {
-  it('gives every record as it was, in order, whatever is applied between two of them', () => {
+  it('yields every record as it was, in order, while commands are applied in between', () => {
     const counts = fc.record({ before: fc.nat(80), perRecord: fc.nat(3) });
     fc.assert(
       fc.property(

@@ -95,7 +95,7 @@ describe('the ledger against its reference model', () => {
     ['suite and token', coveredStepArbitrary],
     ['named', namedStepArbitrary],
   ])(
-    'gives the same replies, queues and state on every way there, with %s seats',
+    'gives the same replies, queues and state for any command sequence, with %s seats',
     {
       timeout: 30_000 + 1000 * runs,
     },

@@ -48,7 +48,7 @@ describe.each([
   [2, second, { grants: 3, queued: 1, recoveredAtMs: startMs + 2000 }],
   [5, fifth, { grants: 5, queued: 0, recoveredAtMs: null }],
 ])('ledger version %d', (version, known, summary) => {
-  it('is applied as its own code applied it, and written as its own code reads it', async () => {
+  it('is applied and written compatibly with the code of that version', async () => {
     const ledger = empty();
     for (const [at, bytes] of known.log.entries()) ledger.apply(at + 1, bytes);
     expect(ledger.summary()).toMatchObject({ ledgerVersion: version, ...summary });
@@ -82,7 +82,7 @@ describe.each([
 });
 
 describe('ledger versions before the terms', () => {
-  it.each([1, 2])('passes over what a checkout says for later terms, as the code of version %d does', (version) => {
+  it.each([1, 2])('ignores checkout fields of later terms, as the code of version %d does', (version) => {
     const checkedOut = (request: CheckoutOptions) => {
       const rig = new LedgerRig([{ name: 'compare', count: 1 }], { ledgerVersion: version });
       rig.client('a').take('compare', request);
@@ -107,7 +107,7 @@ describe('ledger versions before large licenses', () => {
   });
   const opened = (ledgerVersion: number) => new LedgerRig([{ name: 'compare', count: 1 }], { ledgerVersion }).ledger;
 
-  it('take a longer one for no command, as their own code does: license time stands still', async () => {
+  it('treat a longer license as an invalid command, so license time does not advance', async () => {
     const ledger = opened(recoverVersion);
     const before = ledger.hash();
     const long = padded(smallLicenseCharsMax + 1);
@@ -125,7 +125,7 @@ describe('ledger versions before large licenses', () => {
     expect(run(ledger, install(padded(ledgerLimits.licenseCharsMax + 1)))).toMatchObject({ code: 'BAD_COMMAND' });
   });
 
-  it('take none with more features than their own code reads', () => {
+  it('refuse a license with more features than their code can read', () => {
     const ledger = opened(recoverVersion);
     const many = install(licenseText(named(smallLicenseFeaturesMax + 1)));
     expect(run(ledger, many)).toMatchObject({ kind: 'rejected', code: 'LEDGER_VERSION' });
@@ -134,7 +134,7 @@ describe('ledger versions before large licenses', () => {
     expect(run(ledger, many)).toEqual({ kind: 'ok' });
   });
 
-  it('are not opened with one either', () => {
+  it('cannot be initialized with a large license', () => {
     const license = padded(smallLicenseCharsMax + 1);
     const openedWith = (ledgerVersion: number) =>
       new LedgerRig([], { license, ledgerVersion }).ledger.summary().licenseHash;
@@ -154,7 +154,7 @@ it.each([3, 4])(
 );
 
 describe('ledger version 1', () => {
-  it('takes no terms of a later version before the version is raised', async () => {
+  it('refuses terms of a later version until the version is raised', async () => {
     const ledger = await restored(first);
     const features = [{ name: 'compare', count: 3, version: '12.0', expiresAt: '2027-01-01', graceDays: 5 }];
     const install = { kind: 'install', license: licenseText(features), licenseHash: anyHash };
@@ -168,7 +168,7 @@ describe('ledger version 1', () => {
     expect(ledger.license()?.features).toHaveLength(1);
   });
 
-  it('may be opened with, too, while other servers know no other', () => {
+  it('can initialize a ledger while other servers know no later version', () => {
     const features = [{ name: 'compare', count: 1, expiresAt: '2027-01-01', graceDays: 5 }];
     expect(new LedgerRig(features, { ledgerVersion: 1 }).ledger.license()).toBeNull();
     expect(new LedgerRig([{ name: 'compare', count: 1 }], { ledgerVersion: 1 }).ledger.license()).not.toBeNull();

@@ -15,7 +15,7 @@ function install(rig: LedgerRig, others: readonly string[]) {
 }
 
 describe('several license files', () => {
-  it('add up by feature and version, each for its own time', () => {
+  it('add up by feature and version, each for its own period', () => {
     const rig = new LedgerRig([compare]);
     const year = { count: 3, startsAt: '2026-06-02', expiresAt: '2026-06-10' };
     expect(
@@ -61,7 +61,7 @@ describe('several license files', () => {
     ]);
   });
 
-  it('that do not go together are rejected, and change nothing', () => {
+  it('that conflict are rejected, and change nothing', () => {
     const rig = new LedgerRig([compare]);
     expect(install(rig, [second([{ ...compare, leaseSeconds: 20 }])]).reply).toMatchObject({
       kind: 'rejected',
@@ -79,7 +79,7 @@ describe('several license files', () => {
     ['terms that are not known yet', 1, [{ ...compare, overdraft: 1 }], {}],
     ['terms that are known', 3, [{ ...compare, overdraft: 1 }], {}],
     ['several files too early', 2, [compare], { id: 'license-2' }],
-  ])('are foretold as a reload of them would be answered: %s', (_what, ledgerVersion, features, changes) => {
+  ])('get the same result in a preview as in a reload: %s', (_what, ledgerVersion, features, changes) => {
     const rig = new LedgerRig([compare], { ledgerVersion });
     const isSet = 'id' in changes;
     const texts = isSet

@@ -66,7 +66,7 @@ describe('the end of a feature', () => {
     expect(rig.reply({ kind: 'assign', entry, epoch: 1 })).toMatchObject({ kind: 'granted', grant: { version: '2' } });
   });
 
-  it('is worked off in bounded steps, none of which grants from it', () => {
+  it('is processed in bounded steps, during which the feature is not granted', () => {
     const holders = ledgerLimits.endsPerCommandMax + 5;
     const rig = new LedgerRig([{ name: 'trial', count: 'uncounted', expiresAt: instant(5000) }]);
     for (let i = 0; i < holders; i++) rig.client(`h${i}`).take('trial');

@@ -51,7 +51,7 @@ describe('limits', () => {
     expect(clients[1]!.resume('r')).toMatchObject({ code: 'ENDED' });
   });
 
-  it('however many are denied, the ends of others are remembered, also after a restart from a snapshot', async () => {
+  it('ended sessions are remembered despite any number of denials, also after a restore', async () => {
     const rig = rigOf();
     const [ended, denied] = [rig.client('ended'), rig.client('denied')];
     ended.take('compare');

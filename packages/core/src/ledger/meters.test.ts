@@ -15,7 +15,7 @@ const install = (...features: TestFeature[]) => ({
 const codeOf = (reply: LedgerReply) => (reply.kind === 'denied' ? reply.denial.code : reply.kind);
 
 describe('units of a metered feature', () => {
-  it('are used up, never below zero, all or nothing or as many as there are', () => {
+  it('are consumed all or nothing, or as many as are left, and never below zero', () => {
     const rig = new LedgerRig([render]);
     const ann = rig.client('ann');
     expect(ann.consume('render', { count: 7 })).toMatchObject({
@@ -29,7 +29,7 @@ describe('units of a metered feature', () => {
     expect(rig.pool('render')).toMatchObject({ count: 10, inUse: 10, free: 0, metered: 'month' });
   });
 
-  it('begin anew with the period, for which no command is needed; reports are brought up to date by a tick', () => {
+  it('reset with the period without a command, and a tick updates reports', () => {
     const rig = new LedgerRig([{ ...render, metered: 'day' }]);
     rig.client('ann').consume('render', { count: 10 });
     expect(rig.ledger.nextDeadlineMs()).toBe(startMs + dayMs);
@@ -43,7 +43,7 @@ describe('units of a metered feature', () => {
     expect(rig.ledger.nextDeadlineMs()).toBeNull();
   });
 
-  it('are used once however often the same is asked for, also by the next session of a client that lost its own', () => {
+  it("are consumed once for a repeated request, also from the client's next session", () => {
     const rig = new LedgerRig([render]);
     const ann = rig.client('ann');
     const first = ann.consume('render', { count: 3 });
@@ -72,7 +72,7 @@ describe('units of a metered feature', () => {
     expect(rig.pool('render')?.inUse).toBe(0);
   });
 
-  it('do not come back into a period that is over', () => {
+  it('are not refunded into a past period', () => {
     const rig = new LedgerRig([{ ...render, metered: 'day' }]);
     rig.atMs += dayMs - 1000;
     rig.client('ann').consume('render', { consumption: sessionId('mine') });
@@ -119,7 +119,7 @@ describe('the counter', () => {
     expect(rig.pool('render')).toMatchObject({ count: 12, inUse: 8, free: 4 });
   });
 
-  it('of units that are there once begins anew only with a license that begins later', () => {
+  it('of non-renewing units resets only with a license that starts later', () => {
     const once: TestFeature = { ...render, metered: 'once', startsAt: '2026-01-01' };
     const rig = new LedgerRig([once]);
     expect(rig.client('ann').consume('render', { count: 8 })).not.toHaveProperty('consumption.resetsAtMs');
@@ -132,7 +132,7 @@ describe('the counter', () => {
     expect(rig.pool('render')).toMatchObject({ inUse: 8 });
   });
 
-  it('survives a recovery as far as the servers that are left know it', () => {
+  it('survives a recovery as far as the remaining servers know it', () => {
     const rig = new LedgerRig([render]);
     rig.client('ann').consume('render', { count: 8 });
     rig.run({ kind: 'recover' });
@@ -179,7 +179,7 @@ describe('metered and other features', () => {
     expect(codeOf(rig.client('ann').consume('render'))).toBe('consumed');
   });
 
-  it('is not known before its ledger version: then a consumption takes no sequence number', () => {
+  it('is unknown before its ledger version, where a consumption uses no sequence number', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1 }], { ledgerVersion: recoverVersion });
     const ann = rig.client('ann');
     ann.take('compare');

@@ -53,7 +53,7 @@ describe('a checkout of several features', () => {
     expect(rig.pool('compare')).toMatchObject({ inUse: 1 });
   });
 
-  it('answers a repeat with those that still stand, and `ENDED` where none does', () => {
+  it('answers a repeat with the remaining grants, or `ENDED` if none remain', () => {
     const rig = new LedgerRig(features);
     const ann = rig.client('ann');
     const compare = ann.take('compare', { more: [merge] });
@@ -71,7 +71,7 @@ describe('a checkout of several features', () => {
     });
   });
 
-  it('lists all of them in a resume, also of a server that came by them from a snapshot', async () => {
+  it('lists all grants in a resume, also after a restore from a snapshot', async () => {
     const rig = new LedgerRig(features);
     const ann = rig.client('ann');
     ann.take('compare', { more: [merge] });
@@ -81,7 +81,7 @@ describe('a checkout of several features', () => {
     expect(ann.resume('r')).toMatchObject({ grants: [{ feature: 'compare' }, { feature: 'merge' }] });
   });
 
-  it('takes fewer seats of each where they will do', () => {
+  it('takes fewer seats of each feature if the request allows it', () => {
     const rig = new LedgerRig(features);
     const reply = rig
       .client('ann')
@@ -102,7 +102,7 @@ describe('a checkout of several features', () => {
 });
 
 describe('an end that is not a revoke', () => {
-  it.each(['removed', 'idle'] as const)('makes grants ending as %s', (as) => {
+  it.each(['removed', 'idle'] as const)('marks grants as ending with reason %s', (as) => {
     const rig = new LedgerRig(features);
     const ann = rig.client('ann');
     const grant = ann.take('compare');
@@ -114,7 +114,7 @@ describe('an end that is not a revoke', () => {
     expect(rig.pool('compare')).toMatchObject({ inUse: 0 });
   });
 
-  it('is a revoke before ledger version 5, as servers of that time take it', () => {
+  it('is treated as a revoke before ledger version 5, as older servers do', () => {
     const rig = new LedgerRig(features, { ledgerVersion: 2 });
     const grant = rig.client('ann').take('compare');
     rig.run({ kind: 'revoke', grants: [grant], reason: 'gone', as: 'removed' });

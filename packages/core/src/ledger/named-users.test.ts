@@ -33,7 +33,7 @@ describe('seats of named users', () => {
     ann.take('cad');
   });
 
-  it('are one seat however often its user has it, on whatever hosts, borrowed too', () => {
+  it('count once per user, on any number of hosts, also if borrowed', () => {
     const { client, rig } = office({ sharersMax: 3, borrow: { longestSeconds: 3600, countMax: 2 } });
     const [here, there] = [client('ann', 'desk'), client('ann', 'laptop')];
     here.take('cad');
@@ -76,7 +76,7 @@ describe('changes of named users', () => {
     expect(users()).toEqual(['cem', 'bob']);
   });
 
-  it('can be made again in the next period, without any command that says so', () => {
+  it('are allowed again in the next period, without a command', () => {
     const { name, users, rig } = office();
     for (const user of ['ann', 'bob']) name({ user });
     expect(name({ free: 'ann', user: 'cem' })).toEqual({ kind: 'ok' });
@@ -117,7 +117,7 @@ describe('a seat that goes to another user', () => {
     expect(rig.pool('cad')).toMatchObject({ inUse: 1 });
   });
 
-  it('stays until what is borrowed of it is over', () => {
+  it('stays with its user until their borrow ends', () => {
     const { client, name, rig } = office({ borrow: { longestSeconds: 3600, countMax: 1 } });
     client('ann').borrow('cad');
     expect(name({ free: 'ann', user: 'bob' })).toMatchObject({ code: 'SEAT_BORROWED' });
@@ -136,7 +136,7 @@ describe('a seat that goes to another user', () => {
 });
 
 describe("an administrator's change of named users", () => {
-  it('is carried out once, and refused whole where a part of it can not be', () => {
+  it('is applied once, and refused entirely if any part is invalid', () => {
     const { name, users } = office({ count: 1 });
     expect(name({ user: 'ann' })).toEqual({ kind: 'ok' });
     expect(name({ user: 'ann' })).toEqual({ kind: 'ok' });

@@ -6,7 +6,7 @@ import type { Outcome, Result } from './records.ts';
 
 const result = (seq: number): Outcome => ({ kind: kinds.result, seq }) as Result;
 
-test('it answers as a map from sequence numbers would', () => {
+test('behaves like a map keyed by sequence number', () => {
   const change = fc.record({ isDeleted: fc.boolean(), seq: fc.nat(20) });
   fc.assert(
     fc.property(fc.array(change), (changes) => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { LedgerRig, licenseText } from './testing/ledger-rig.ts';
 
 describe('overdraft', () => {
-  it('gives seats above the count, says so, and ends there', () => {
+  it('grants flagged seats above the count, up to its limit', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 2, overdraft: 1 }]);
     const within = rig.client('a').checkout('compare', { count: 2 });
     expect(within).toMatchObject({ kind: 'granted' });
@@ -50,7 +50,7 @@ describe('overdraft', () => {
     expect([...rig.ledger.grants()].map(({ overdraft }) => overdraft)).toEqual([undefined, true]);
   });
 
-  it('that a license takes away evicts nobody', () => {
+  it('evicts nobody when a license removes it', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1, overdraft: 1 }]);
     rig.client('a').take('compare');
     rig.client('b').take('compare');

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { LedgerRig } from './testing/ledger-rig.ts';
 
-describe('a checkout that takes fewer seats where there are no more', () => {
-  it('gets all of its count where so many are free', () => {
+describe('a checkout that accepts fewer seats', () => {
+  it('gets its full count if enough seats are free', () => {
     const rig = new LedgerRig([{ name: 'build', count: 8 }]);
     expect(rig.client('ann').checkout('build', { count: 8, countMin: 2 })).toMatchObject({ grant: { count: 8 } });
   });
@@ -26,14 +26,14 @@ describe('a checkout that takes fewer seats where there are no more', () => {
     });
   });
 
-  it('would rather overdraw for all of its count than take part of it', () => {
+  it('prefers its full count with overdraft to a partial count', () => {
     const rig = new LedgerRig([{ name: 'build', count: 4, overdraft: 2 }]);
     expect(rig.client('ann').checkout('build', { count: 6, countMin: 1 })).toMatchObject({
       grant: { count: 6, overdraft: true },
     });
   });
 
-  it('takes part within the count before part of the overdraft', () => {
+  it('prefers a partial count without overdraft to one with overdraft', () => {
     const rig = new LedgerRig([{ name: 'build', count: 4, overdraft: 2 }]);
     const reply = rig.client('ann').checkout('build', { count: 9, countMin: 3 });
     expect(reply).toMatchObject({ grant: { count: 4 } });
@@ -56,7 +56,7 @@ describe('a checkout that takes fewer seats where there are no more', () => {
     expect(bob.checkout('build', {}, 1)).toMatchObject({ kind: 'granted', grant: { count: 4 } });
   });
 
-  it('gets what it can share past a queue: that takes a seat from nobody', () => {
+  it('passes a queue for seats that it can share, since that takes none from others', () => {
     const rig = new LedgerRig([{ name: 'build', count: 3, sharedBy: ['key'] }]);
     const share = rig.client('ann').take('build', { count: 2, shareKey: 'k' });
     expect(rig.client('bob').checkout('build', { count: 2, waitMs: 60_000 })).toMatchObject({ kind: 'queued' });
@@ -87,7 +87,7 @@ describe('a checkout that takes fewer seats where there are no more', () => {
     expect(bob.checkout('build', { count: 4, countMin: 1 }, 1)).toMatchObject({ grant: { count: 1 } });
   });
 
-  it('refuses a least count above the count, or of none', () => {
+  it('refuses a countMin of zero or above the count', () => {
     const rig = new LedgerRig([{ name: 'build', count: 4 }]);
     for (const countMin of [0, 1.5, 3])
       expect(rig.client(`c${countMin * 2}`).checkout('build', { count: 2, countMin })).toMatchObject({
@@ -95,7 +95,7 @@ describe('a checkout that takes fewer seats where there are no more', () => {
       });
   });
 
-  it('is not in force before ledger version 5: servers of that time would take all or nothing', () => {
+  it('has no effect before ledger version 5, where servers grant all or nothing', () => {
     const rig = new LedgerRig([{ name: 'build', count: 4 }], { ledgerVersion: 2 });
     expect(rig.client('ann').checkout('build', { count: 9, countMin: 1 })).toMatchObject({
       denial: { code: 'COUNT_TOO_HIGH' },

@@ -39,7 +39,7 @@ function run(state: LedgerState, meanwhile: (step: number) => void): PolicyPrevi
   }
 }
 
-it('looks at a few grants a step, and at all of them as of its first one', () => {
+it('examines a few grants per step, all as of the first step', () => {
   const state = crowd();
   let steps = 0;
   const preview = run(state, (step) => {
@@ -58,7 +58,7 @@ it('looks at a few grants a step, and at all of them as of its first one', () =>
   expect(run(state, () => {}).deniedCount).toBe(1 + steps);
 });
 
-it('sees what ends while it looks as it was', () => {
+it('still sees grants that end during the scan', () => {
   const state = crowd();
   const preview = run(state, (step) => {
     if (step === 0) applyCommand(state, { kind: 'reclaim', at: startMs, session: sessionId('u0'), silentMs: 1e9 });
@@ -66,7 +66,7 @@ it('sees what ends while it looks as it was', () => {
   expect(preview.denied).toMatchObject([{ user: 'u0', has: 2 }]);
 });
 
-it('changes nothing, and lets go of the state when it is left', () => {
+it('changes nothing, and releases the state when abandoned', () => {
   const state = crowd();
   const hash = state.hash();
   const work = previewPolicy(state, document);

@@ -63,7 +63,7 @@ describe('the queue', () => {
     expect(rig.pool('compare')).toMatchObject({ inUse: 1, queued: 0 });
   });
 
-  it('gives up at its limit in license time, and a repeat hears it', () => {
+  it('ends a wait at its limit in license time, and answers a repeat accordingly', () => {
     const { rig, wait } = full(pool(1));
     const place = wait('a', { waitMs: 5000 });
     expect(rig.ledger.nextDeadlineMs()).toBe(place.untilMs);
@@ -78,7 +78,7 @@ describe('the queue', () => {
     expect(rig.ledger.nextDeadlineMs()).toBeNull();
   });
 
-  it('ends entries of one instant in the order in which they came', () => {
+  it('ends entries with the same deadline in arrival order', () => {
     const { rig, wait } = full(pool(1));
     const ids = Array.from({ length: 20 }, (_, i) => wait(`w${i}`, { waitMs: i % 2 === 0 ? 5000 : 4000 }).id);
     rig.atMs += 5000;
@@ -100,7 +100,7 @@ describe('assignable', () => {
     expect(rig.ledger.assignable(() => false)).toEqual([]);
   });
 
-  it('lets nobody pass a large request that the free seats are too few for', () => {
+  it('lets nobody pass a large request that is waiting for more free seats', () => {
     const rig = new LedgerRig([pool(3)]);
     const holder = rig.client('holder');
     const grants = [holder.take('compare'), holder.take('compare'), holder.take('compare')];
@@ -112,7 +112,7 @@ describe('assignable', () => {
     expect(rig.ledger.assignable(everybody)).toMatchObject([large.kind === 'queued' ? { id: large.entry.id } : {}]);
   });
 
-  it('lets those pass who need other pools than the one that is waited for', () => {
+  it('lets requests for other pools pass', () => {
     const { rig, holder, held, wait } = full(pool(1, '11.0'), pool(2, '12.0'));
     const high = wait('high', { version: '12', count: 2 });
     const low = wait('low', { version: '11' });

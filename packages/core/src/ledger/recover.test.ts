@@ -6,7 +6,7 @@ import { defaultHoldMs, LedgerRig, sessionId } from './testing/ledger-rig.ts';
 const features = [{ name: 'compare', count: 2 }] as const;
 
 describe('recover', () => {
-  it('closes checkouts for one longest hold, and takes nothing away', () => {
+  it('closes checkouts for one longest hold, and ends no grant', () => {
     const rig = new LedgerRig(features);
     const ada = rig.client('ada');
     const grant = ada.take('compare');
@@ -55,7 +55,7 @@ describe('recover', () => {
     expect(rig.ledger.summary()).toMatchObject({ grants: 1, queued: 0 });
   });
 
-  it('answers sessions that are not known any more ENDED with the reason, and lets new ones begin', () => {
+  it('answers unknown sessions with ENDED and the reason, and accepts new ones', () => {
     const rig = new LedgerRig(features);
     const stranger = rig.client('stranger');
     stranger.seq = 4;
@@ -91,7 +91,7 @@ describe('a ledger of version 1', () => {
   /** The hash of these commands in the code that knew only version 1. */
   const hashThen = '690a5b1f78d7a6d97c024878ee1d7141';
 
-  it('has the hash that it had, and restores from a snapshot of then', async () => {
+  it('keeps its original hash, and restores from a snapshot of that version', async () => {
     const rig = new LedgerRig(features, older);
     rig.client('ada').take('compare');
     expect(rig.ledger.hash()).toBe(hashThen);
@@ -101,7 +101,7 @@ describe('a ledger of version 1', () => {
     expect(copy.hash()).toBe(hashThen);
   });
 
-  it('does not recover before it is raised, and then does', () => {
+  it('recovers only after its version is raised', () => {
     const rig = new LedgerRig(features, older);
     rig.client('ada').take('compare');
     const hash = rig.ledger.hash();

@@ -24,7 +24,7 @@ describe('resume (I6)', () => {
     expect(a.resume('r1', 3, 1)).toMatchObject({ kind: 'resumed', epoch: 3 });
   });
 
-  it('accepts any epoch that the last raise gave: a late repeat of its own does not lock the client out', () => {
+  it("accepts any epoch from the last raise, so a client's own late repeat does not lock it out", () => {
     const rig = rigOf();
     const a = rig.client('a');
     a.take('compare');
@@ -43,7 +43,7 @@ describe('resume (I6)', () => {
     expect(a.resume('r1', 1, 1)).toMatchObject({ kind: 'resumed', epoch: 3 });
   });
 
-  it('refuses a copy of the client that was left behind', () => {
+  it('refuses a stale copy of the client', () => {
     const rig = rigOf();
     const a = rig.client('a');
     a.take('compare');
@@ -61,7 +61,7 @@ describe('resume (I6)', () => {
     expect(rig.ledger.session(a.session)).toMatchObject({ epoch: 1 });
   });
 
-  it('says why a session is not there any more, as long as it is remembered', () => {
+  it('gives the end reason of a session while it is remembered', () => {
     const rig = rigOf();
     const a = rig.client('a');
     a.take('compare');
@@ -85,7 +85,7 @@ describe('ends that the client did not ask for', () => {
     return { rig, a, grant };
   };
 
-  it('are told by each resume until one has been heard', () => {
+  it('are reported by each resume until the client has received one', () => {
     const { a, grant } = revoked();
     const ended = [{ grant, reason: 'revoked' }];
     expect(a.resume('r1')).toMatchObject({ ended });
@@ -95,7 +95,7 @@ describe('ends that the client did not ask for', () => {
     expect(a.resume('r2')).toMatchObject({ ended: [] });
   });
 
-  it('are not taken for heard where the resume was answered before they came', () => {
+  it('do not count as received by a resume that was answered before them', () => {
     const { rig, a, grant } = revoked();
     const other = rig.ledger.grantsOf(a.session)[0]!.id;
     a.resume('r1');
@@ -108,7 +108,7 @@ describe('ends that the client did not ask for', () => {
     expect(grant).not.toBe(other);
   });
 
-  it('need not be told once they are acknowledged', () => {
+  it('are no longer reported once acknowledged', () => {
     const { a, grant } = revoked();
     a.acknowledge(grant);
     expect(a.resume('r1')).toMatchObject({ ended: [] });

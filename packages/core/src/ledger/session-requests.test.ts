@@ -89,7 +89,7 @@ describe('exactly once (I5)', () => {
     expect(beyond).toMatchObject({ code: 'REFUSED', message: expect.stringContaining('awaited') });
   });
 
-  it('drops them up to there and no further, however far the client goes at once', () => {
+  it('drops only those results, however far the client advances at once', () => {
     const rig = rigOf(9);
     const a = rig.client('a');
     for (let i = 1; i <= 6; i++) a.take('compare');
@@ -134,7 +134,7 @@ describe("a session's first request", () => {
     expect(rig.pool('compare')).toMatchObject({ inUse: 1 });
   });
 
-  it('raises it no more once the client has been heard with an epoch: a late copy unbinds nobody', () => {
+  it('stops raising the epoch once the client has used one, so a late copy unbinds nobody', () => {
     const rig = rigOf();
     const a = rig.client('a');
     const command = a.checkoutCommand('compare');
@@ -214,14 +214,14 @@ describe("a session's first request that obtains nothing", () => {
     expect(ask(rig.client('b'))).not.toMatchObject({ kind: 'denied' });
   });
 
-  it('tells of the denial, and of no session', () => {
+  it('reports the denial, without a session', () => {
     const rig = rigOf();
     expect(rig.run(rig.client('a').checkoutCommand('unknown')).events).toMatchObject([
       { kind: 'denied', code: 'UNKNOWN_FEATURE' },
     ]);
   });
 
-  it('leaves none either where it is refused: its borrow was given back', () => {
+  it('also leaves no session if it is refused because its borrow was returned', () => {
     const rig = new LedgerRig(features(1));
     const id = 'borrow'.padEnd(22, '_');
     rig.run({ kind: 'return', borrow: id });
@@ -240,7 +240,7 @@ describe("a session's first request that obtains nothing", () => {
 });
 
 describe('epochs (I6)', () => {
-  it('refuses a connection with an older one, and runs nothing of it', () => {
+  it('refuses a connection with an older epoch, and runs none of its requests', () => {
     const rig = rigOf();
     const a = rig.client('a');
     const grant = a.take('compare');
@@ -260,7 +260,7 @@ describe('checkin', () => {
     expect(a.checkin(grant)).toMatchObject({ kind: 'done' });
   });
 
-  it('of a grant that never was, or is spelt otherwise, is refused', () => {
+  it('of an unknown or differently spelt grant id is refused', () => {
     const rig = rigOf();
     const a = rig.client('a');
     const grant = a.take('compare');

@@ -51,7 +51,7 @@ describe('a shared seat', () => {
     expect(a.checkout('compare', large)).toMatchObject({ kind: 'granted' });
   });
 
-  it('is joined past a queue, and by those who wait as soon as there is one', () => {
+  it('is joined without queueing, and by queued checkouts as soon as it exists', () => {
     const rig = new LedgerRig([{ ...compare, count: 1 }]);
     const [a, b] = [rig.client('a'), rig.client('b')];
     const first = a.take('compare', { shareKey: 'k' });
@@ -145,7 +145,7 @@ describe('a lingering seat', () => {
     expect([...rig.ledger.grants()]).toMatchObject([{ state: 'active' }]);
   });
 
-  it('does not linger where it was taken back, or is over', () => {
+  it('does not linger after it was taken back or has expired', () => {
     const rig = new LedgerRig([{ ...linger, count: 2 }]);
     const [a, b] = [rig.client('a'), rig.client('b')];
     const revoked = a.take('compare');

@@ -93,7 +93,7 @@ describe('a snapshot', () => {
     expect(shown(rig.ledger)).not.toEqual(frozen);
   });
 
-  it('of an unopened ledger is one, too', async () => {
+  it('works for an uninitialized ledger', async () => {
     const copy = empty();
     await copy.restore(empty().snapshot());
     expect(shown(copy)).toEqual(shown(empty()));
@@ -108,7 +108,7 @@ describe('a snapshot', () => {
     expect(bytes / 10_000).toBeLessThan(60);
   });
 
-  it('may be cut into chunks anew', async () => {
+  it('can be split into different chunks', async () => {
     const ledger = crowd(50, 2).ledger;
     const bytes = Buffer.concat(await taken(ledger));
     for (const size of [1, 7, 1000, bytes.length]) {
@@ -120,7 +120,7 @@ describe('a snapshot', () => {
     }
   });
 
-  it('that is left, or that too many are begun after, keeps nothing more', async () => {
+  it('releases its state when abandoned, or when too many later ones start', async () => {
     const rig = crowd(20, 1);
     const left = rig.ledger.snapshot();
     for await (const _chunk of left) break;
@@ -186,13 +186,13 @@ describe('restore', () => {
     expect(shown(target)).toEqual(before);
   });
 
-  it('refuses what is something else', async () => {
+  it('refuses data that is not a snapshot', async () => {
     await refuses(new Uint8Array(0));
     await refuses(Buffer.from('PK\u0003\u0004 surely something else'));
     await refuses(new Uint8Array(300).fill(255));
   });
 
-  it('says so where it is of a later format or later rules', async () => {
+  it('reports a later format or ledger version', async () => {
     // After the block's length and the magic: the format; after the hash and a count of each kind: the ledger version.
     const formatAt = 4 + 1 + 'lic ledger'.length;
     await refuses(await damaged((bytes) => bytes.fill(9, formatAt, formatAt + 1)), 'LEDGER_VERSION');
@@ -203,7 +203,7 @@ describe('restore', () => {
     );
   });
 
-  it('refuses one with a licensed pool that it calls removed', async () => {
+  it('refuses a snapshot that marks a licensed pool as removed', async () => {
     const whole = Buffer.from(await damaged((bytes) => bytes));
     // The second block has the one pool: its last byte says whether it is removed.
     const poolsAt = 4 + whole.readUInt32LE(0);
@@ -211,7 +211,7 @@ describe('restore', () => {
     await refuses(whole);
   });
 
-  it('passes on what the chunks fail with', async () => {
+  it('propagates errors of the chunk source', async () => {
     const failing = (async function* () {
       yield new Uint8Array(1);
       throw new Error('the disk is gone');

@@ -62,7 +62,7 @@ describe('the state hash (I9)', () => {
     );
   });
 
-  it('is the one that servers of all versions have, also of texts longer than what it gathers at once', () => {
+  it('is the same in all versions, also for texts longer than its buffer', () => {
     const hash = new RecordHash();
     hash.begin();
     hash.uint(7);
@@ -140,7 +140,7 @@ describe('the hash of one record', () => {
     return [hash.lane0, hash.lane1, hash.lane2, hash.lane3].join();
   };
 
-  it('tells records of one shape apart, whatever is in them', () => {
+  it('distinguishes records of the same shape, whatever their values', () => {
     const seen = new Map<string, string>();
     const number = fc.oneof(fc.nat(3), fc.maxSafeNat(), fc.constantFrom(2 ** 32, 2 ** 32 + 1, 2 ** 31));
     const text = fc.oneof(fc.string({ maxLength: 4 }), fc.constantFrom('', '\0', '\0\0', 'a\0'));

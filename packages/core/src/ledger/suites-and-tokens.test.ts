@@ -18,7 +18,7 @@ const tokens: TestFeature = {
 describe('a package', () => {
   const pack = { name: 'pack', count: 2, overdraft: 1, package: [{ ...compare, seats: 3 }, merge] };
 
-  it('brings seats of each of its features, beside those that are licensed by themselves, and says so', () => {
+  it('adds seats to each of its features, beside separately licensed ones, and is named as their source', () => {
     const rig = new LedgerRig([{ ...compare, count: 4 }, pack]);
     expect(rig.pool('compare')).toMatchObject({ count: 10, overdraft: 3, packages: [{ name: 'pack', count: 6 }] });
     expect(rig.pool('merge')).toMatchObject({ count: 2, overdraft: 1 });
@@ -31,7 +31,7 @@ describe('a package', () => {
 });
 
 describe('a suite', () => {
-  it('lets one seat do for all of its features, for one user on one host', () => {
+  it('covers all its features with one seat, for one user on one host', () => {
     const rig = new LedgerRig([studio]);
     const a = rig.client('a');
     const first = a.take('compare');
@@ -65,7 +65,7 @@ describe('a suite', () => {
     });
   });
 
-  it('serves several features of one checkout with one seat, and takes none where another can not be had', () => {
+  it('serves several features of a checkout with one seat, and takes none if another feature is denied', () => {
     const rig = new LedgerRig([
       { ...studio, count: 1 },
       { name: 'build', count: 1 },
@@ -101,7 +101,7 @@ describe('a suite', () => {
 });
 
 describe('tokens', () => {
-  it('are taken by each seat of a feature, as many as the lowest version that suffices costs', () => {
+  it('are charged per seat, at the price of the lowest sufficient version', () => {
     const rig = new LedgerRig([tokens]);
     const a = rig.client('a');
     expect(rig.ledger.grant(a.take('mesh', { count: 2 }))).toMatchObject({
@@ -135,7 +135,7 @@ describe('tokens', () => {
     expect(rig.pool('tokens')).toMatchObject({ inUse: 3 });
   });
 
-  it('give as many seats as they are enough for where fewer will do', () => {
+  it('give as many seats as they can pay for if the request accepts fewer', () => {
     const rig = new LedgerRig([tokens]);
     expect(rig.ledger.grant(rig.client('a').take('solve', { count: 3, countMin: 1 }))).toMatchObject({
       count: 2,
@@ -143,7 +143,7 @@ describe('tokens', () => {
     });
   });
 
-  it('are borrowed, and known from the record that a snapshot has', async () => {
+  it('can be borrowed, and are restored from a snapshot', async () => {
     const rig = new LedgerRig([{ ...tokens, borrow: { longestSeconds: 3600, countMax: 9 } }]);
     const a = rig.client('a');
     expect(a.borrow('solve', { count: 2 })).toMatchObject({
@@ -202,7 +202,7 @@ describe('a queue of features that share a pool', () => {
 describe('a policy', () => {
   const groups = { groups: {}, hostGroups: {} };
 
-  it('holds for a suite whatever its seats are used for, and for the feature', () => {
+  it('applies to a suite whatever its seats are used for, and to the feature', () => {
     const rig = new LedgerRig([tokens]);
     rig.run({
       kind: 'policy',
@@ -232,7 +232,7 @@ describe('a policy', () => {
     a.take('mesh');
   });
 
-  it('counts what was taken for a feature when there was a suite, and lets it end', () => {
+  it('counts seats taken for a feature through a former suite, and lets them end', () => {
     const rig = new LedgerRig([studio]);
     const a = rig.client('a');
     const grant = a.take('merge');

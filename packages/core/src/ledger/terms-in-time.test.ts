@@ -62,7 +62,7 @@ describe('supportedUntil', () => {
     });
   });
 
-  it('keeps nobody waiting behind a queue place that the pool is not for', () => {
+  it('does not make others wait behind a queue place that the pool does not cover', () => {
     const rig = new LedgerRig([
       { name: 'compare', version: '1.0', count: 1, supportedUntil: '2026-03-31' },
       { name: 'compare', version: '2.0', count: 1, supportedUntil: '2025-12-31' },

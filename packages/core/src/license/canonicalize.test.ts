@@ -173,7 +173,7 @@ describe('canonicalize, by properties', () => {
     );
   });
 
-  it('does not depend on the order of keys, and says the same as the value', () => {
+  it('does not depend on key order, and preserves the value', () => {
     const reversed = (value: unknown): unknown =>
       Array.isArray(value)
         ? value.map(reversed)
@@ -229,7 +229,7 @@ describe('canonicalize refuses', () => {
     expect(refusal(nested(513))).toMatchObject({ problem: expect.stringContaining('512') });
   });
 
-  it('but takes the same part twice, objects without prototype, and keys with a meaning to JavaScript', () => {
+  it('but accepts repeated references, objects without prototype, and special JavaScript keys', () => {
     const part = { a: 1 };
     expect(canonicalize([part, part])).toBe('[{"a":1},{"a":1}]');
     expect(canonicalize(Object.assign(Object.create(null) as object, part))).toBe('{"a":1}');

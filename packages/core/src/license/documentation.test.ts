@@ -44,7 +44,7 @@ describe('docs/reference/license-file.md', () => {
     expect(rows).toHaveLength(fields.length + codes.length + others.length);
   });
 
-  it('says the limits that are kept to', () => {
+  it('states the enforced limits', () => {
     const said = new Set(page.match(/\d+/g)?.map(Number));
     for (const [limit, value] of Object.entries(licenseLimits)) {
       // Said as a number of bits instead.

@@ -22,14 +22,14 @@ const { productUuid: _, ...asService } = machine;
 describe('a host id of several facts', () => {
   const hostId = hostBindingOf(machine);
 
-  it('names hashes of all that is known, and stays as it is from release to release', () => {
+  it('hashes all known facts, and is stable across releases', () => {
     expect(hostId).toMatchInlineSnapshot(
       `"host:ma621984f21909a7a.p76b9dd1269e8ac39.c3f846e09388f60c7.ceffd2790f6f709a9.d62011bdb413a43ce"`,
     );
     expect(hostId).not.toContain(machine.machineId);
   });
 
-  it('fits as long as more than half of the facts are the same', () => {
+  it('matches while more than half of the facts are the same', () => {
     expect(isHost(hostId, machine)).toBe(true);
     for (const fact of ['machineId', 'productUuid', 'cards', 'disks'] as const)
       expect(isHost(hostId, { ...machine, [fact]: other[fact] })).toBe(true);
@@ -37,7 +37,7 @@ describe('a host id of several facts', () => {
     expect(isHost(hostId, other)).toBe(false);
   });
 
-  it('is another host where only the machine id was copied, also in a container', () => {
+  it('does not match if only the machine id was copied, also in a container', () => {
     expect(isHost(hostId, { ...other, machineId: machine.machineId! })).toBe(false);
     expect(isHost(hostId, { machineId: machine.machineId!, disks: other.disks! })).toBe(false);
   });
@@ -49,7 +49,7 @@ describe('a host id of several facts', () => {
     expect(isHost(hostId, {})).toBe(false);
   });
 
-  it('fits with an empty machine id, and with one of several cards left', () => {
+  it('matches with an empty machine id, and with one of several cards left', () => {
     expect(isHost(hostId, { ...asService, machineId: '' })).toBe(true);
     expect(isHost(hostId, { ...asService, machineId: '', cards: ['3c:fd:fe:00:00:02', ...other.cards!] })).toBe(true);
     expect(hostFactHashes({ ...asService, machineId: '' })).toMatchObject({ machine: [], disks: [expect.any(String)] });
@@ -78,7 +78,7 @@ describe('a host id of several facts', () => {
     ]);
   });
 
-  it('is refused where nothing distinguishes the machine, and passes over facts of later versions', () => {
+  it('is refused if nothing identifies the machine, and ignores facts of later versions', () => {
     expect(() => hostBindingOf({ macs: ['02:42:ac:11:00:02'] })).toThrow(
       expect.objectContaining({ code: 'HOST_ID_UNKNOWN' }),
     );
@@ -96,7 +96,7 @@ describe('a host id of the first release', () => {
     'mac:d2cb7905f944fb030e908958e00d660d',
   ] as const;
 
-  it('fits the machine that it was made for', () => {
+  it('matches the machine that it was made for', () => {
     expect(hostIdOf(machine)).toBe(machineForm);
     for (const id of [machineForm, productForm, macForm]) {
       expect(isHost(id, machine)).toBe(true);
@@ -104,7 +104,7 @@ describe('a host id of the first release', () => {
     }
   });
 
-  it('fits with an unplugged cable, and when a machine id was added', () => {
+  it('matches with an unplugged cable, and after a machine id was added', () => {
     expect(isHost(macForm, { ...machine, macs: machine.macs!.slice(1) })).toBe(true);
     expect(isHost(macForm, { macs: machine.macs!, machineId: other.machineId! })).toBe(true);
   });

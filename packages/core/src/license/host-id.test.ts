@@ -20,7 +20,7 @@ describe('the host id', () => {
     expect(hostIdOf({ macs: ['3C-FD-FE-00-00-02', '3cfd.fe00.0001', '3c:fd:fe:00:00:01'] })).toBe(hostIdOf({ macs }));
   });
 
-  it('stays as it is from release to release', () => {
+  it('is stable across releases', () => {
     expect([hostIdOf({ machineId }), hostIdOf({ productUuid }), hostIdOf({ macs })]).toMatchInlineSnapshot(`
       [
         "machine:f25d063c91a148959edb02fd8959b639",
@@ -38,12 +38,12 @@ describe('the host id', () => {
     expect(hostIdOf({ macs: [...macs, '3c:fd:fe:00:00:03'] })).not.toBe(id);
   });
 
-  it('takes no notice of addresses that software makes up, nor of broken ones', () => {
+  it('ignores software-assigned and malformed addresses', () => {
     const others = ['02:42:ac:11:00:02', '52:54:00:12:34:56', '01:00:5e:00:00:01', '00:00:00:00:00:00', 'eth0', ''];
     expect(hostIdOf({ macs: [...macs, ...others] })).toBe(hostIdOf({ macs }));
   });
 
-  it('passes over what many machines share', () => {
+  it('ignores values that many machines share', () => {
     for (const shared of ['', ' \n', 'uninitialized', '0'.repeat(32), '00000000-0000-0000-0000-000000000000']) {
       expect(hostIdOf({ machineId: shared, macs })).toBe(hostIdOf({ macs }));
     }
@@ -52,7 +52,7 @@ describe('the host id', () => {
     }
   });
 
-  it('is refused where nothing tells this machine from others', () => {
+  it('is refused if nothing identifies the machine', () => {
     for (const facts of [{}, { machineId: '' }, { macs: ['02:42:ac:11:00:02'] }]) {
       expect(() => hostIdOf(facts)).toThrow(expect.objectContaining({ code: 'HOST_ID_UNKNOWN' }));
     }

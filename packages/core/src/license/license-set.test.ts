@@ -12,7 +12,7 @@ const feature = sampleTerms().features[0]!;
 const one = await file('one', { features: [feature] });
 
 describe('several licenses', () => {
-  it('are the features of all, with the servers of the first', async () => {
+  it('combine the features of all with the servers of the first', async () => {
     const two = await file('two', { features: [{ ...feature, version: '12', count: 5, expiresAt: '2030-01-01' }] });
     const { id, features } = combineLicenses([one, two]);
     expect(id).toBe('one');
@@ -20,7 +20,7 @@ describe('several licenses', () => {
     expect(combineLicenses([two])).toBe(two);
   });
 
-  it('count no more where another one of them supersedes them', async () => {
+  it('do not count if another of them supersedes them', async () => {
     const two = await file('two', {
       supersedes: ['one', 'gone'],
       features: [{ ...feature, count: 30, leaseSeconds: 90 }],

@@ -16,7 +16,7 @@ describe('a metered feature', () => {
     expect(meterIssues([{ ...render, ...changes }]).map((issue) => issue.path)).toEqual([path]);
   });
 
-  it('may say all that is of units, and nothing else: a new field is about seats unless it is let in', () => {
+  it('allows only the fields for units, so a new field applies to seats unless it is listed', () => {
     const fields = Object.keys(licenseFeatureSchema.shape);
     const refused = fields.filter((field) => meterIssues([{ ...render, [field]: [] }]).length > 0);
     const allowed = fields.filter((field) => !refused.includes(field));
@@ -44,7 +44,7 @@ describe('metered features of several licenses', () => {
     return () => combineLicenses([one, two].map((text, i) => ({ ...(JSON.parse(text) as License), id: `l${i}` })));
   };
 
-  it('add up, also where each has its own time', async () => {
+  it('add up, also with different validity periods', async () => {
     expect((await combine(render, { ...render, count: 5, expiresAt: '2030-01-01' }))().features).toHaveLength(2);
   });
 

@@ -24,7 +24,7 @@ function wrong(...features: readonly object[]): readonly string[] {
 }
 
 describe('terms with packages, suites and tokens', () => {
-  it('take what makes sense together', () => {
+  it('are accepted in valid combinations', () => {
     const row = { ...compare, count: 5, partOf: 'studio' };
     expect(wrong(studio, units, starter, { ...compare, count: 4 }, row)).toEqual([]);
   });

@@ -112,13 +112,13 @@ describe('parseJson', () => {
     ]);
   });
 
-  it('makes plain objects, with keys that have a meaning to JavaScript as any other', () => {
+  it('returns plain objects, and treats special JavaScript keys like any other', () => {
     const value = parseJson('{"constructor":1,"toString":2,"a":{"prototype":3}}', limits);
     expect(Object.getPrototypeOf(value)).toBe(Object.prototype);
     expect(JSON.stringify(value)).toBe('{"constructor":1,"toString":2,"a":{"prototype":3}}');
   });
 
-  it('takes what mail programs make of white space between tokens, and not within them', () => {
+  it('accepts white space altered by mail programs between tokens, but not within them', () => {
     const text = '\ufeff\u00a0{\r\n\t"a"\u2003:\u3000[1,\u200b2\r]\u202f}\n\n\n';
     expect(parseJson(text, limits)).toEqual({ a: [1, 2] });
     expect(parseJson('["\u00a0"]', limits)).toEqual(['\u00a0']);
@@ -136,7 +136,7 @@ describe('parseJson', () => {
     expect(refusal(Uint8Array.from(Buffer.from('\ufeff{}', 'utf16le')))).toMatchObject({ expected: 'valid UTF-8' });
   });
 
-  it('keeps to its limits: one byte, one level more is refused', () => {
+  it('refuses one byte or one level beyond its limits', () => {
     const filled = (bytes: number): string => `["${'x'.repeat(bytes - 4)}"]`;
     expect(parseJson(filled(10_000), limits)).toHaveLength(1);
     expect(refusal(filled(10_001))).toMatchObject({ expected: 'at most 10000 bytes', got: '10001 or more' });

@@ -145,14 +145,14 @@ describe('parseLicense', () => {
     ['sharedBy', ['user']],
     ['lingerSeconds', 5],
     ['minimumSeconds', 5],
-  ])('refuses %s beside named users, of whom each keeps a seat', (field, value) => {
+  ])('refuses %s together with named users, who each keep a seat', (field, value) => {
     const wrong = { ...feature, named, [field]: value };
     expect(issuesOf(() => parseLicense(licenseWith(['features', 0], wrong)))).toEqual([
       expect.objectContaining({ path: `features[0].${field}`, expected: 'either it or named' }),
     ]);
   });
 
-  it("lets one checkout at once share a seat only where it is its user's", () => {
+  it('lets a multi-feature checkout share a seat only within one user', () => {
     const alone = { ...feature, sharersMax: 1 };
     expect(parseLicense(licenseWith(['features', 0], { ...alone, named })).features[0]).toMatchObject({ named });
     expect(issuesOf(() => parseLicense(licenseWith(['features', 0], { ...alone, sharedBy: ['user'] })))).toEqual([
@@ -172,14 +172,14 @@ describe('parseLicense', () => {
     );
   });
 
-  it('lists the first of many', () => {
+  it('lists only the first errors if there are many', () => {
     const features = Array.from({ length: 300 }, () => ({}));
     const text = JSON.stringify({ ...license, features });
     expect(issuesOf(() => parseLicense(text))).toHaveLength(100);
     expect(() => parseLicense(text)).toThrow(/features\[3\]\.name: missing.*\n {2}and 890 more$/s);
   });
 
-  it('says of a later file format only that it is one', () => {
+  it('reports only the version for a later file format', () => {
     const issues = issuesOf(() => parseLicense('{"lic":2,"products":[]}'));
     expect(issues).toEqual([
       { path: 'lic', problem: 'a file format that this version of lic does not know', expected: '1', got: '2' },
@@ -190,7 +190,7 @@ describe('parseLicense', () => {
     expect(issuesOf(() => parseLicense(text)).length).toBeGreaterThan(0);
   });
 
-  it('refuses what is not JSON with the place', () => {
+  it('refuses invalid JSON with its position', () => {
     const text = JSON.stringify(license, null, 2).replace(
       '"vendor": "acme",',
       '"vendor": "acme",\n  "vendor": "other",',
@@ -214,7 +214,7 @@ describe('parseTerms', () => {
     expect(parsed).toStrictEqual(terms);
   });
 
-  it('refuses what only a signed license has', () => {
+  it('refuses fields that only a signed license has', () => {
     expect(issuesOf(() => parseTerms(license)).map(({ path, problem }) => `${path} ${problem}`)).toEqual([
       'lic unknown key',
       'id unknown key',
@@ -224,7 +224,7 @@ describe('parseTerms', () => {
     expect(() => parseTerms({ ...sampleTerms(), id: '1' })).toThrow(/^The terms can't be accepted/);
   });
 
-  it('takes any number of servers up to nine: which of them can serve is known where they run', () => {
+  it('accepts up to nine servers, since the usable number depends on the deployment', () => {
     for (const count of [1, 2, 3]) expect(termsWith({ servers: servers.slice(0, count) })).toEqual([]);
     const tooMany = Array.from({ length: 10 }, () => servers[0]!);
     expect(termsWith({ servers: tooMany })).toContainEqual(
@@ -236,7 +236,7 @@ describe('parseTerms', () => {
     );
   });
 
-  it('wants each rank once, none left out, in any order', () => {
+  it('requires each rank once, without gaps, in any order', () => {
     expect(termsWith({ servers: servers.toReversed() })).toEqual([]);
     const ranked = (...ranks: number[]) =>
       termsWith({ servers: ranks.map((rank, i) => ({ ...servers[i]!, rank })) }).map(({ path, problem }) => [
@@ -247,7 +247,7 @@ describe('parseTerms', () => {
     expect(ranked(2)).toEqual([['servers[0].rank', 'a rank is left out']]);
   });
 
-  it('wants names and keys of their own', () => {
+  it('requires unique names and keys', () => {
     const again = (field: 'name' | 'key') =>
       termsWith({
         servers: servers.map((server, i) => (i === 2 ? { ...server, [field]: servers[0]?.[field] } : server)),
@@ -264,7 +264,7 @@ describe('parseTerms', () => {
     }
   });
 
-  it('wants keys that can be keys', () => {
+  it('requires valid keys', () => {
     const [first, ...others] = servers;
     // A point of small order: well formed, and no key.
     const key = `ed25519:AQ${'A'.repeat(41)}`;
@@ -289,7 +289,7 @@ describe('parseTerms', () => {
     ]);
   });
 
-  it('wants a feature to begin before it ends', () => {
+  it('requires a feature to begin before it ends', () => {
     const runs = (startsAt: string, expiresAt: string) =>
       termsWith({ features: [{ ...feature, startsAt, expiresAt }] });
     expect(runs('2026-01-01', '2026-01-01')).toEqual([]);
@@ -324,12 +324,12 @@ describe('parseTerms', () => {
     ['tcp://2001:db8::1:7411', false],
     ['a:7411', false],
     ['tcp://lic1:7411\n', false],
-  ])('takes %j for an address: %s', (address, accepted) => {
+  ])('accepts %j as an address: %s', (address, accepted) => {
     const [first, ...others] = servers;
     expect(termsWith({ servers: [{ ...first!, address }, ...others] })).toHaveLength(accepted ? 0 : 1);
   });
 
-  it("takes short leases: whether they are honoured is the ledger's matter", () => {
+  it('accepts short leases, and leaves their enforcement to the ledger', () => {
     expect(termsWith({ features: [{ ...feature, leaseSeconds: 0.5 }] })).toEqual([]);
   });
 });

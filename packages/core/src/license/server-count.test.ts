@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { LicenseServer } from './license.ts';
 import { needsSharedLog } from './server-count.ts';
 
-it('lets servers with logs of their own be one or three, and says what others need', () => {
+it('requires one or three servers with local logs, and says what other counts need', () => {
   const whyNot = (count: number) =>
     needsSharedLog({ servers: Array.from({ length: count }, () => ({}) as LicenseServer) });
   expect([1, 3].map(whyNot)).toEqual([null, null]);

@@ -37,7 +37,7 @@ const refusal = async (attempt: Promise<unknown>): Promise<LicError> => {
 };
 
 describe('signLicense', () => {
-  it('gives a text to be read by people, the same for the same input', async () => {
+  it('produces readable, deterministic text', async () => {
     expect(await sampleLicense()).toBe(text);
     expect(text).toBe(`${JSON.stringify(JSON.parse(text), null, 2)}\n`);
     expect(Object.keys(JSON.parse(text))).toEqual([
@@ -54,7 +54,7 @@ describe('signLicense', () => {
     expect(await signLicense({ ...options, terms: shuffled, privateKeyPem: sampleVendor.privateKeyPem })).toBe(text);
   });
 
-  it('signs what it says: node:crypto and node-forge verify it without our code', () => {
+  it('produces signatures that node:crypto and node-forge verify independently', () => {
     const signature = Buffer.from(license.signature.value, 'base64url');
     const message = Buffer.from(signedText(license), 'utf8');
     expect(verify(null, message, publicKeyToPem(sampleVendor.publicKey), signature)).toBe(true);
@@ -63,7 +63,7 @@ describe('signLicense', () => {
     expect(license.signature).toMatchObject({ alg: 'Ed25519', keyId: keyIdOf(sampleVendor.publicKey) });
   });
 
-  it('takes the scheme that the key is for, or the one it is told', async () => {
+  it("uses the key's scheme, or the one given", async () => {
     const signed = await signLicense({ ...options, privateKeyPem: rsaVendor.privateKeyPem });
     expect((await verifyLicense(signed, rsaVendor.publicKey)).signature.alg).toBe('RSA-PSS');
     const byBrowser = { ...options, privateKeyPem: sampleVendor.privateKeyPem, scheme: web.ed25519Scheme };
@@ -97,7 +97,7 @@ describe('signLicense', () => {
     }
   });
 
-  it('does not give out a signature that a fault has spoilt', async () => {
+  it('does not return a signature corrupted by a fault', async () => {
     const scheme = {
       ...node.ed25519Scheme,
       sign: async () => new Uint8Array(64),
@@ -171,7 +171,7 @@ describe('verifyLicense', () => {
     expect((await refusal(verifyLicense(text, 'ed25519:AAAA'))).code).toBe('KEY_INVALID');
   });
 
-  it("does not take a vendor's signature over something else", async () => {
+  it("refuses a vendor's signature of other data", async () => {
     // The same license, but its value included as empty text: what a signer with another reading of the rule would sign.
     const { signature, ...rest } = license;
     const message = canonicalize({ ...rest, signature: { ...signature, value: '' } });

@@ -67,7 +67,7 @@ describe('a license in which a byte was tampered with', () => {
     }
   });
 
-  it('means the same or is refused, whatever several edits make of it', async () => {
+  it('is refused or keeps its meaning after several random edits', async () => {
     const unit = fc.constantFrom(...'{}[]:,"\\/ \n\r\t\u00a0\u200b019aAé😀\0');
     const edit = fc.record({
       at: fc.nat(text.length),
@@ -109,14 +109,14 @@ describe('a license that a mail program has reformatted', () => {
     ['everything in one line', (file) => JSON.stringify(JSON.parse(file))],
     ['double line spacing', (file) => file.replaceAll('\n', '\n\n')],
     ['a byte order mark', (file) => `\ufeff${file}`],
-  ])('holds with %s', async (_, transform) => {
+  ])('verifies with %s', async (_, transform) => {
     const changed = transform(text);
     expect(changed).not.toBe(text);
     expect(await outcome(changed)).toBe(canonical);
     expect(await outcome(new TextEncoder().encode(changed))).toBe(canonical);
   });
 
-  it('holds with any white space between any two tokens', async () => {
+  it('verifies with any white space between any two tokens', async () => {
     expect(JSON.parse(tokens.join(''))).toEqual(JSON.parse(text));
     const space = fc.string({ maxLength: 4, unit: fc.constantFrom(' ', '\t', '\n', '\r', '\r\n', '\u00a0', '\u200b') });
     const length = tokens.length + 1;

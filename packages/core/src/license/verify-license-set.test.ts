@@ -12,14 +12,14 @@ const sign = (id: string, licensee: string) =>
 const second = await sign('second', 'A "licensee" with } and { and \\ in its name');
 
 describe('a file of several licenses', () => {
-  it('has them one behind the other, whatever stands in their texts', () => {
+  it('is split into consecutive licenses, whatever their strings contain', () => {
     expect(splitLicenses(`\n${first}${second}\n\n`)).toEqual([first.trim(), second.trim()]);
     expect(splitLicenses(joinLicenses([first, second, first]))).toEqual(
       [first, second, first].map((one) => one.trim()),
     );
   });
 
-  it('that has one is that one as it is written, also where it is none', () => {
+  it('with a single document yields it unchanged, even if it is invalid', () => {
     for (const text of [first, `${first}\n\n`, '', 'no license', '{"lic": 1', '}{'])
       expect(joinLicenses(splitLicenses(text))).toBe(text);
   });
@@ -32,7 +32,7 @@ describe('a file of several licenses', () => {
     expect((await verifyLicenses(first, publicKey)).hash).toBe(licenseHash(JSON.parse(first)));
   });
 
-  it('is refused for any that the vendor has not signed, for what stands behind, and for too many', async () => {
+  it('is refused for an unsigned license, trailing data, or too many licenses', async () => {
     const forged = second.replace('"count": 25', '"count": 26');
     expect(forged).not.toBe(second);
     await expect(verifyLicenses(first + forged, publicKey)).rejects.toMatchObject({ code: 'LICENSE_SIGNATURE' });
@@ -42,7 +42,7 @@ describe('a file of several licenses', () => {
     await expect(verifyLicenses(many, publicKey)).rejects.toMatchObject({ code: 'LICENSE_SET' });
   });
 
-  it('has so many bytes, and not one more', async () => {
+  it('is refused one byte above the size limit', async () => {
     const text = joinLicenses([first, second]);
     const padded = text + ' '.repeat(licenseLimits.textBytesMax - new TextEncoder().encode(text).length);
     expect((await verifyLicenses(padded, publicKey)).texts).toHaveLength(2);

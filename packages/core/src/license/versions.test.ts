@@ -19,7 +19,7 @@ describe('versions', () => {
     expect(Math.sign(compareVersions(b, a))).toBe(order === 0 ? 0 : -order);
   });
 
-  it('orders them totally, and alike with zeros behind', () => {
+  it('orders them totally, ignoring trailing zeros', () => {
     fc.assert(
       fc.property(version, version, version, (a, b, c) => {
         expect(Math.sign(compareVersions(a, b))).toBe(-Math.sign(compareVersions(b, a)) + 0);

@@ -183,7 +183,7 @@ describe('a policy that contradicts itself or can never match', () => {
     expect(found).toEqual([expect.stringContaining(expected)]);
   });
 
-  it('is told of all that is wrong with a borrow', () => {
+  it('reports every error of a borrow rule', () => {
     expect(wrong('render: { borrow: { longest: 8d, countMax: 4 } }')).toHaveLength(2);
   });
 });
@@ -207,11 +207,11 @@ describe('a policy for packages, suites and tokens', () => {
     ['a borrow', 'mesh: { borrow: { keep: 1 } }', '"mesh" has no seats of its own'],
     ['a limit', 'mesh: { max: [{ user: ann, count: 2 }] }', 'there are 2 seats, so this limit can never be reached.'],
     ['a limit with a suite', 'view: { max: [{ user: ann, count: 7 }] }', 'there are 7 seats'],
-  ])('is refused for %s that says nothing', (_, rule, expected) => {
+  ])('is refused for %s that has no effect', (_, rule, expected) => {
     expect(said(rule)).toEqual([expect.stringContaining(expected)]);
   });
 
-  it('may say of a feature what holds wherever its seats come from, and of seats what holds for all that they are', () => {
+  it('allows feature rules for any source of seats, and seat rules for any use of them', () => {
     const lines = [
       'mesh: { max: [{ user: ann, count: 1 }], idle: 1h }',
       'units: { reserve: [{ user: ann, count: 4 }] }',
@@ -220,7 +220,7 @@ describe('a policy for packages, suites and tokens', () => {
   });
 });
 
-describe('a policy that makes sense', () => {
+describe('a valid policy', () => {
   it.each<[what: string, ...lines: string[]]>([
     ['nothing', 'compare: { idle: 1h }'],
     ['rules of one name for different things', 'compare: { exclude: [{ host: ann }], max: [{ user: ann, count: 1 }] }'],
@@ -261,7 +261,7 @@ describe('a policy that makes sense', () => {
       'a reservation of a group within its limits',
       "compare: { max: [{ user: '*', count: 1 }], reserve: [{ group: d, count: 2 }] }",
     ],
-  ])('is taken with %s', (_, ...lines) => {
+  ])('is accepted with %s', (_, ...lines) => {
     expect(wrong(...lines)).toEqual([]);
   });
 
@@ -283,7 +283,7 @@ describe('a policy that makes sense', () => {
   });
 });
 
-it('only remarks on rules that the license leaves without effect: one with more seats may give them some', () => {
+it('only warns of rules without effect under this license, since a larger one may activate them', () => {
   const remarksOf = (...lines: readonly string[]) =>
     checkPolicy(policy(...lines), features).map(({ line, isRemark = false }) => [line, isRemark]);
   const max = 'max: [{ user: ann, count: 9 }]';
@@ -298,7 +298,7 @@ it('only remarks on rules that the license leaves without effect: one with more 
   ]);
 });
 
-it('says nothing of seats where a feature is metered, but who may use it', () => {
+it('allows access rules but no seat rules for a metered feature', () => {
   const metered = [...features, { name: 'pages', version: '1.0', count: 100, metered: 'month' }] as LicenseFeature[];
   const said = (line: string) => checkPolicy(policy(line), metered).map(({ message }) => message);
   expect(said('pages: { max: [{ user: ann, count: 1 }] }')).toEqual([
@@ -307,7 +307,7 @@ it('says nothing of seats where a feature is metered, but who may use it', () =>
   expect(said('pages: { exclude: [{ user: ann }] }')).toEqual([]);
 });
 
-it('refuses what keeps seats for somebody, or makes somebody wait, where each seat has a user of its own', () => {
+it('refuses rules that reserve seats or make users wait on a feature with named users', () => {
   const named = { name: 'cad', version: '1.0', count: 2, named: { changesMax: 1, per: 'month' } };
   const said = (line: string) =>
     checkPolicy(policy(line), [...features, named] as LicenseFeature[]).map(({ message }) => message);

@@ -15,7 +15,7 @@ features:
     max: [{ user: '*', count: 1 }]
 `;
 
-it('takes users and hosts for the same however their names are capitalized', () => {
+it('matches users and hosts case-insensitively', () => {
   const rig = new LedgerRig(features);
   expect(rig.reply({ kind: 'policy', text, document: parsePolicy(text) })).toEqual({ kind: 'ok' });
   let clients = 0;
@@ -29,7 +29,7 @@ it('takes users and hosts for the same however their names are capitalized', () 
   expect([checkout('Ann', 'pc'), checkout('ANN', 'pc2')]).toEqual(['granted', 'MAX_REACHED']);
 });
 
-it('tells them apart without the key', () => {
+it('is case-sensitive without the key', () => {
   const rig = new LedgerRig(features);
   const exact = text.replace('ignoreCase: true', 'ignoreCase: false');
   expect(rig.reply({ kind: 'policy', text: exact, document: parsePolicy(exact) })).toEqual({ kind: 'ok' });
@@ -42,7 +42,7 @@ it('is not in force before all servers know it', () => {
   expect(rig.ledger.policy()).toBeNull();
 });
 
-it('finds rules for the same in other capitals', () => {
+it('detects rules that differ only in case', () => {
   const twice =
     'policy: 1\nignoreCase: true\nfeatures:\n  compare:\n    exclude:\n      - { user: Eve }\n      - { user: EVE }\n';
   expect(checkPolicy(parsePolicy(twice), features)).toMatchObject([{ line: 7 }]);

@@ -46,11 +46,11 @@ describe('a policy file', () => {
     expect(found).toHaveLength(1);
   });
 
-  it('is not longer than a file may be', () => {
+  it('is limited in size', () => {
     expect(wrongLines(`policy: 1\n#${'x'.repeat(policyLimits.charsMax)}`)).toHaveLength(1);
   });
 
-  it('takes a name of digits as it is written, and nothing else for a name', () => {
+  it('reads an all-digit name as written, and refuses other non-string names', () => {
     expect(parsePolicy(rules('exclude: [{ user: 007 }]')).rules[0]).toMatchObject({ name: '007' });
     expect(wrongLines(rules('exclude: [{ user: true }]'))).toEqual([expect.stringContaining('4 expected a name')]);
   });
@@ -64,7 +64,7 @@ describe('a policy file', () => {
 });
 
 describe('addresses', () => {
-  it('are one, whatever way they are written', () => {
+  it('are equal in any notation', () => {
     expect(readAddress('::ffff:10.1.2.3')).toBe(readAddress('10.1.2.3'));
     expect(readAddress('2001:db8:0:0:0:0:0:1')).toBe(readAddress('2001:DB8::1'));
     expect(readAddress('fe80::1%eth0')).toBe(readAddress('fe80::1'));
@@ -81,7 +81,7 @@ describe('addresses', () => {
     'host',
     '10.0.0.0/33',
     '10.0.0.0/8/8',
-  ])('%s is none', (text) => {
+  ])('%s is invalid', (text) => {
     expect(readRange(text)).toBeUndefined();
   });
 });

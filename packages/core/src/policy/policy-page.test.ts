@@ -21,11 +21,11 @@ const line =
   /^(?<who>\w+) +(?<verb>out|in|wait|has) (?<feature>\w+)(?: (?<count>\d+))?(?: from (?<address>\S+))?(?: for (?<project>\S+))? +(?<outcome>\S.*)$/;
 
 describe('docs/policy-and-usage.md', () => {
-  it('has a policy that is right', () => {
+  it('has a valid example policy', () => {
     expect(checkPolicy(parsePolicy(good), features)).toEqual([]);
   });
 
-  it('has a policy that is wrong, and says where', () => {
+  it('has an invalid example policy, and shows its errors', () => {
     const issues = checkPolicy(parsePolicy(bad), features);
     const told = (isRemark?: true) =>
       issues.filter((issue) => issue.isRemark === isRemark).map(({ line: at, message }) => `line ${at}: ${message}`);

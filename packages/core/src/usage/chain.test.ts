@@ -12,7 +12,7 @@ describe('the chain of the usage record', () => {
     expect(second.line).toBe(`{"n":2,"kind":"policy","hash":"${sha256(`${first.hash}{"n":2,"kind":"policy"}`)}"}`);
   });
 
-  it('shows any change of a line, whatever it says', () => {
+  it('detects any change to a line', () => {
     fc.assert(
       fc.property(fc.string(), fc.nat(), fc.string({ minLength: 1 }), (note, at, added) => {
         const { line, hash } = chainRecord(chainStart, { n: 1, note });
@@ -25,7 +25,7 @@ describe('the chain of the usage record', () => {
     );
   });
 
-  it('knows what is no line of it', () => {
+  it('rejects malformed lines', () => {
     for (const line of ['', '{}', '{"n":1}', '{"n":1,"hash":"12"}']) expect(hashesOf(chainStart, line)).toBeUndefined();
   });
 });

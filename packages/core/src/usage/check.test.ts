@@ -32,7 +32,7 @@ const spliced = (at: number, remove: number, ...added: readonly string[]) => lin
 const line = (record: number): string => lines[record - 1] ?? '';
 
 describe('a valid usage record', () => {
-  it('is whatever a ledger writes', async () => {
+  it('is accepted for anything that a ledger writes', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(eventArbitrary, { maxLength: 100, size: 'max' }), async (events) => {
         const random = new RandomRun();
@@ -48,7 +48,7 @@ describe('a valid usage record', () => {
     );
   });
 
-  it('is told with its beginning, its head and how far servers vouch for it', async () => {
+  it('is reported with its start, its head and how far it is signed', async () => {
     expect(await check(lines)).toEqual({
       records: 15,
       first: { record: 1, at: '2026-12-17T09:00:01.000Z' },
@@ -87,7 +87,7 @@ describe('a valid usage record', () => {
     expect(await checkUsage(pieces, { licenses: [other] })).toMatchObject({ broken: { code: 'SIGNER_UNKNOWN' } });
   });
 
-  it('has the records that were noted before', async () => {
+  it('contains the previously noted records', async () => {
     const { hash } = JSON.parse(line(9)) as { hash: string };
     expect(await check(lines, { known: new Map([[9, hash]]) })).toMatchObject({ broken: null });
     expect(await check(lines, { known: new Map([[10, hash]]) })).toMatchObject({
@@ -186,7 +186,7 @@ describe('a usage record that was tampered with', () => {
     expect(records).toBe(finding.line - 1);
   });
 
-  it('is not vouched for by an old signature, put so far behind that its record can not be compared', async () => {
+  it('is not validated by an old signature that was moved too far from its record to be compared', async () => {
     const { signed, head, key, signature } = JSON.parse(line(8)) as Extract<UsageLine, { readonly kind: 'signed' }>;
     const forged = new SampleRecord();
     while (forged.lines.length < signed + signedRecordsBehindMax) forged.add({ kind: 'opened' });
@@ -199,7 +199,7 @@ describe('a usage record that was tampered with', () => {
     expect(await check(cut, { isOpen: true })).toMatchObject({ records: 14, broken: { code: 'CUT', record: 15 } });
   });
 
-  it('was cut between two lines: that shows only where the end is known', async () => {
+  it('was cut between two lines, which is detected only if the end is known', async () => {
     expect(await check(lines.slice(0, 10))).toMatchObject({ records: 10, signed: { record: 7 }, broken: null });
   });
 

@@ -5,7 +5,7 @@ const noon = Date.UTC(2026, 11, 17, 12);
 const midnight = Date.UTC(2026, 11, 18);
 
 describe('files of the usage record', () => {
-  it('end with the day, and after so many records', () => {
+  it('rotate daily and at a record limit', () => {
     expect(beginsUsageFile(1, noon, 0)).toBe(true);
     expect(beginsUsageFile(2, noon, noon)).toBe(false);
     expect(beginsUsageFile(3, midnight, midnight - 1)).toBe(true);
@@ -31,7 +31,7 @@ describe('files of the usage record', () => {
     ]);
   });
 
-  it('are told from others', () => {
+  it('are distinguished from other files', () => {
     for (const name of ['2026-12-17.jsonl', '2026-12-17-1.jsonl', '2026-12-17-000000000001.jsonl.tmp', 'owner.rec'])
       expect(readUsageFileName(name)).toBeUndefined();
   });

@@ -60,7 +60,7 @@ describe('examples/usage-record', () => {
     },
   );
 
-  it('has nothing else, and holds', async () => {
+  it('has no other files, and verifies', async () => {
     expect(readdirSync(examples).sort()).toEqual([...files.keys(), 'vendor.pub']);
     const lines = [...files].map(([source, text]) => ({ source, line: 1, texts: text.trimEnd().split('\n') }));
     expect(await checkUsage(lines, { vendorKey: sampleVendor.publicKey })).toMatchObject({ broken: null });
@@ -81,14 +81,14 @@ describe('docs/policy-and-usage.md', () => {
     );
   });
 
-  it('shows lines that stand in the example', () => {
+  it('shows lines from the example', () => {
     const [shown = ''] = [...page.matchAll(/```json\n(.*?)```/gs)].map(([, block]) => block);
     const lines = shown.trim().split('\n');
     expect(lines.length).toBeGreaterThan(1);
     for (const line of lines) expect([...files.values()].join('')).toContain(`${line}\n`);
   });
 
-  it('has a row for each thing that can be wrong, as the table in code has it', () => {
+  it('has a row for each kind of error, matching the table in code', () => {
     const rows = [...page.matchAll(/^\| `([A-Z_]+)` \| (.*) \|$/gm)].map(([, ...cells]) => cells);
     expect(rows).toEqual(Object.entries(usageBreakCodes));
   });

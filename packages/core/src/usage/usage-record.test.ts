@@ -76,7 +76,7 @@ describe('the usage record', () => {
     );
   });
 
-  it('tells a grant from beginning to end', () => {
+  it('records a grant from start to end', () => {
     const rig = new LedgerRig([{ name: 'compare', version: '12.0', count: 1 }]);
     const [a, b] = [rig.client('a'), rig.client('b')];
     expect(added(rig.run(a.checkoutCommand('compare')))).toEqual([
@@ -115,7 +115,7 @@ describe('the usage record', () => {
     expect(rig.run(a.checkoutCommand('unknown', {}, 2)).lines).toEqual([]);
   });
 
-  it('begins with the license in force, and goes without before its ledger version', () => {
+  it('begins with the license in force, and is absent before its ledger version', () => {
     const rig = new LedgerRig([{ name: 'compare', count: 1 }], { ledgerVersion: recoverVersion });
     expect(rig.run(rig.client('a').checkoutCommand('compare')).lines).toEqual([]);
     expect(rig.ledger.usage()).toEqual({ records: 0, hash: chainStart, unsigned: 0, unsignedSinceMs: 0 });
@@ -152,7 +152,7 @@ describe('denials in the usage record', () => {
   };
   const denied = { kind: 'denied', code: 'COUNT_TOO_HIGH', feature: 'compare', count: 2, ...who };
 
-  it('are counted in one while they are alike', () => {
+  it('are aggregated while they are alike', () => {
     const { rig, ask } = setUp();
     expect(ask()).toEqual([denied]);
     for (let i = 0; i < 5; i++) expect(ask()).toEqual([]);
@@ -169,7 +169,7 @@ describe('denials in the usage record', () => {
     expect(ask()).toEqual([denied]);
   });
 
-  it('are told one by one up to a number for each address, and beyond it counted together', () => {
+  it('are recorded individually up to a limit per address, then aggregated', () => {
     const { rig, ask } = setUp();
     const { denialsJoinedMs, denialsPerAddressMax } = ledgerLimits;
     let lines = 0;
@@ -199,7 +199,7 @@ describe('denials in the usage record', () => {
     expect(copy.hash()).toBe(rig.ledger.hash());
   });
 
-  it('are all told one by one before ledger version 6', () => {
+  it('are all recorded individually before ledger version 6', () => {
     const { ask } = setUp(boundedDenialsVersion - 1);
     ask();
     ask();
@@ -229,7 +229,7 @@ describe('a signature', () => {
     expect(rig.ledger.usage()).toMatchObject({ records: 3, unsigned: 0, unsignedSinceMs: 0 });
   });
 
-  it('leaves what came while it was made', () => {
+  it('does not cover records added while it was being made', () => {
     const { rig, sign } = setUp();
     const command = sign();
     rig.client('a').take('compare');

@@ -39,7 +39,7 @@ it("watching the status with another server's key is never slowed down, but tryi
   expect(attempts.notices().map(noticeLine)).toEqual([expect.stringContaining(`${2 * freeMax + 1} requests`)]);
 });
 
-it('after too many failures an address waits, one attempt after the other, and others do not', async () => {
+it('after too many failures, attempts from that address are delayed and serialized; others are not', async () => {
   fail(freeMax + 1);
   const done: number[] = [];
   const startMs = world.nowMs;

@@ -19,7 +19,7 @@ function scriptedRuntime() {
   };
 }
 
-it('does as many steps as a slice has time for, then waits for its next turn', async () => {
+it('runs as many steps as fit into a slice, then yields', async () => {
   const runtime = scriptedRuntime();
   let steps = 0;
   function* work() {
@@ -42,7 +42,7 @@ it('does as many steps as a slice has time for, then waits for its next turn', a
   expect(seen).toEqual([3, 7, 11]);
 });
 
-it('gives up its turn after a step that is longer than a slice', async () => {
+it('yields after a step that is longer than a slice', async () => {
   const runtime = scriptedRuntime();
   function* work() {
     runtime.pass(10 * sliceMs);
@@ -55,7 +55,7 @@ it('gives up its turn after a step that is longer than a slice', async () => {
   expect(await result).toBe(1);
 });
 
-it('throws what the work throws', async () => {
+it('propagates errors of the work', async () => {
   // biome-ignore lint/correctness/useYield: it fails before it could.
   function* work(): Generator<void, never> {
     throw new Error('broken');

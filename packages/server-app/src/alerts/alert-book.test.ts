@@ -20,7 +20,7 @@ it('is due by severity, and again when it becomes more severe', () => {
   for (const channel of [mail, pager]) expect(book.due(channel)).toMatchObject([{ state: 'firing', sinceMs: 1 }]);
 });
 
-it('stays resolved when an older book is merged, although the clock went back, and is given up after a day', () => {
+it('stays resolved when an older book is merged, even if the clock went back, and is dropped after a day', () => {
   const book = new AlertBook();
   see(book, 1_000, expiring);
   const older = book.entries;
@@ -31,7 +31,7 @@ it('stays resolved when an older book is merged, although the clock went back, a
   expect(book.due(mail)).toEqual([]);
 });
 
-it('stays small in a flood of one code, which holds up no other', () => {
+it('stays small under a flood of one code, without delaying other codes', () => {
   const book = new AlertBook();
   for (let round = 1; round < 15; round++) {
     const flood = Array.from({ length: 30 }, (_, at) => notice('WRONG_SECRETS', 'Wrong.', { about: `${round}.${at}` }));

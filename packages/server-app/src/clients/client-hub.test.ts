@@ -25,7 +25,7 @@ async function greeted(): Promise<TestConnection> {
 const status = (id: number): string => JSON.stringify({ t: 'status', id });
 
 describe('a new connection', () => {
-  it('is a peer where its first frame is bytes, and a client where it is text', () => {
+  it('is a peer if its first frame is binary, and a client if it is text', () => {
     const [peer, client] = [test.connect(), test.connect()];
     peer.receive(new Uint8Array([1]));
     client.receive(hello);
@@ -56,7 +56,7 @@ describe('a new connection', () => {
     expect(connection.closed?.kind).toBe('local');
   });
 
-  it('is told which versions are spoken here where none is in common', async () => {
+  it('is told the supported versions if none is in common', async () => {
     test.welcome = async () => {
       throw new LicError('PROTOCOL_UNSUPPORTED', 'no version in common', { details: { ours: { min: 1, max: 1 } } });
     };
@@ -79,7 +79,7 @@ describe('a new connection', () => {
 });
 
 describe('a greeted connection', () => {
-  it('is closed after so many bad messages in a row, each answered with its code', async () => {
+  it('is closed after too many consecutive bad messages, each answered with its code', async () => {
     const connection = await greeted();
     for (let bad = 1; bad < connectionLimits.badMessagesMax; bad++) connection.receive('nonsense');
     expect(connection.closed).toBeUndefined();
@@ -103,7 +103,7 @@ describe('a greeted connection', () => {
     expect(connection.sent).toHaveLength(said);
   });
 
-  it('is told of a message that is too long, and of one in bytes', async () => {
+  it('gets an error for an oversize or binary message', async () => {
     const connection = await greeted();
     connection.receive(JSON.stringify({ t: 'status', id: 1, token: 'x'.repeat(protocolLimits.messageBytesMax) }));
     connection.receive(new Uint8Array([1, 2, 3]));
@@ -146,15 +146,15 @@ describe('a greeted connection', () => {
     expect(connection.sent).toHaveLength(1);
   });
 
-  it('is closed with all others when the server ends, also those that have not said anything', async () => {
+  it('is closed when the server stops, as are connections that have sent nothing', async () => {
     const connections = [await greeted(), test.connect()];
     test.hub.closeAll();
     for (const { closed } of connections) expect(closed?.kind).toBe('local');
   });
 });
 
-describe('requests under way', () => {
-  it('are few until a session is bound to the connection, and then the rest is handled', async () => {
+describe('requests in flight', () => {
+  it('are limited until a session is bound to the connection, then the rest are handled', async () => {
     const connection = await greeted();
     test.answered = new Promise(() => {});
     test.limits.clientLimits = { requestsPerConnection: 20 };
@@ -204,7 +204,7 @@ describe('whatever a client sends', () => {
       .map(([t, fields]) => JSON.stringify({ t, ...fields })),
   );
 
-  it('generated input: is answered with an error that has a code, or understood; nothing is thrown', async () => {
+  it('generated input: is understood or answered with a coded error, and never throws', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(text, { maxLength: 15 }), async (texts) => {
         const connection = await greeted();

@@ -70,7 +70,7 @@ it('handles messages at once while the turn has time left, and no more', () => {
   expect(turns.mayWorkNow(newcomer)).toBe(true);
 });
 
-it('takes addresses by turns, so that one with a thousand connections delays another by one', async () => {
+it('serves addresses round-robin, so that one with a thousand connections delays another by one message', async () => {
   for (let at = 0; at < 1_000; at++) turns.queue(speaker('crowd', '10.0.0.1', {}));
   turns.queue(speaker('one', '10.0.0.2', {}));
   await world.settle();
@@ -88,7 +88,7 @@ it('yields to the event loop between two turns', async () => {
   expect(busy.left).toBe(0);
 });
 
-it('has no more requests under way than it may, and goes on when one is answered', async () => {
+it('limits requests in flight, and continues when one is answered', async () => {
   let answer = (): void => {};
   const answered = new Promise<void>((resolve) => {
     answer = resolve;
@@ -128,13 +128,13 @@ async function arrivedBeforeWork(): Promise<number> {
   return arrived;
 }
 
-it('accepts an expected crowd before it works for clients, for a limited time', async () => {
+it('accepts an expected crowd of connections before it serves requests, for a limited time', async () => {
   isCrowdExpected = true;
   const arrived = await arrivedBeforeWork();
   expect(arrived).toBeGreaterThanOrEqual(turnLimits.arrivingMsMax);
   expect(arrived).toBeLessThan(2 * turnLimits.arrivingMsMax);
 });
 
-it('lets no stranger delay clients by connecting again and again', async () => {
+it('does not let an unknown peer delay clients by reconnecting repeatedly', async () => {
   expect(await arrivedBeforeWork()).toBeLessThan(turnLimits.arrivingMsMax);
 });

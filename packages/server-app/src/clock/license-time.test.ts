@@ -112,14 +112,14 @@ describe('license time', () => {
     expect(story.look().stampMs).toBe(story.trueMs);
   });
 
-  it('follows the clocks that were set right before anything was applied', () => {
+  it('follows clocks that were corrected before anything was applied', () => {
     const story = new Story({ offsMs: [24 * hour, 24 * hour, 24 * hour] });
     expect(story.after(minute).stampMs).toBe(story.trueMs + 24 * hour);
     story.offsMs = [0, 0, 0];
     expect(story.after(second).stampMs).toBe(story.trueMs);
   });
 
-  it('does not leap where a server starts again and has read its log only then', () => {
+  it('does not leap when a restarted server reads its log late', () => {
     const story = new Story({ offsMs: [3 * hour, 3 * hour, 3 * hour] });
     story.after(second);
     story.licenseTimeMs = noon;
@@ -136,7 +136,7 @@ describe('license time', () => {
     expect(story.after(hour)).toMatchObject({ stampMs: story.trueMs, isAgreed: false });
   });
 
-  it('goes on from the last applied where there never was an agreement', () => {
+  it('continues from the last applied time if the clocks never agreed', () => {
     const story = new Story({ offsMs: [5 * hour], licenseTimeMs: noon - hour });
     story.look();
     expect(story.after(minute).stampMs).toBe(noon - hour + minute);
@@ -228,7 +228,7 @@ describe('license time', () => {
     expect(story.look()).toMatchObject({ pendingLeapMs: null, stampMs: story.trueMs + 3 * hour });
   });
 
-  it('does not run back with the clocks, and goes on once they have come up', () => {
+  it('does not go back with the clocks, and continues once they have caught up', () => {
     const story = new Story({});
     story.apply();
     story.offsMs = [-hour, -hour, -hour];
@@ -278,7 +278,7 @@ describe('whatever the clocks say', () => {
     );
   });
 
-  it('a single lying clock of three moves license time neither beyond the others nor, for long, behind them', () => {
+  it('one wrong clock of three moves license time neither ahead of the others nor, for long, behind them', () => {
     const lies = fc.array(
       fc.record({
         lieMs: offMs,

@@ -145,7 +145,7 @@ describe('the clock of a triad', () => {
     expect(a?.clock.alarm).toBe(true);
   });
 
-  it('waits with a leap for ten minutes of agreement', async () => {
+  it('leaps only after ten minutes of agreement', async () => {
     const hall = await makeHall({ everyMs: 10_000 });
     await hall.run(1_000);
     hall.apply(0);

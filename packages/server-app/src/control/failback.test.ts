@@ -29,43 +29,40 @@ const facts = (more: Partial<FailbackFacts> = {}): FailbackFacts => ({
 });
 
 describe('failback', () => {
-  it('gives control back to the best rank once it has been well for long enough', () => {
+  it('returns control to the best rank once it has been healthy for long enough', () => {
     expect(decideFailback(facts())).toEqual({ to: 'server-1', why: 'failback' });
     expect(decideFailback(facts({ others: [peer(1, { wellSinceMs: 10_001 }), peer(3)] }))).toBeNull();
   });
 
-  it('never moves control to a worse rank, nor at all where it is with the best', () => {
+  it('never moves control to a worse rank, or away from the best', () => {
     expect(decideFailback(facts({ self: peer(1), others: [peer(2), peer(3)] }))).toBeNull();
     expect(decideFailback(facts({ others: [peer(1, { isCaughtUp: false }), peer(3)] }))).toBeNull();
   });
 
-  it.each(['isDrained', 'hasAlarm'] as const)('passes a better server by that %s', (what) => {
+  it.each(['isDrained', 'hasAlarm'] as const)('skips a better-ranked server that %s', (what) => {
     expect(decideFailback(facts({ self: peer(3), others: [peer(1, { [what]: true }), peer(2)] }))?.to).toBe('server-2');
   });
 
-  it('stays where an operator or the configuration wants it', () => {
+  it('leaves control where an operator or the configuration put it', () => {
     expect(decideFailback(facts({ isSuspended: true }))).toBeNull();
     expect(decideFailback(facts({ mode: 'sticky' }))).toBeNull();
   });
 
-  it('waits while clients are coming back: another move would have all of them come once more', () => {
+  it('waits while clients are reconnecting, since a move would make them reconnect again', () => {
     expect(decideFailback(facts({ isCrowded: true }))).toBeNull();
   });
 
-  it.each(['isDrained', 'hasAlarm'] as const)(
-    'leaves a server in control that %s at once, whatever the mode',
-    (what) => {
-      const self = peer(1, { [what]: true });
-      const others = [peer(2, { wellSinceMs: 19_999 }), peer(3)];
-      expect(decideFailback(facts({ self, others, mode: 'sticky', isSuspended: true }))).toEqual({
-        to: 'server-2',
-        why: 'away',
-      });
-      expect(
-        decideFailback(facts({ self, others: [peer(2, { [what]: true }), peer(3, { isCaughtUp: false })] })),
-      ).toBeNull();
-    },
-  );
+  it.each(['isDrained', 'hasAlarm'] as const)('moves control at once from a server that %s, in any mode', (what) => {
+    const self = peer(1, { [what]: true });
+    const others = [peer(2, { wellSinceMs: 19_999 }), peer(3)];
+    expect(decideFailback(facts({ self, others, mode: 'sticky', isSuspended: true }))).toEqual({
+      to: 'server-2',
+      why: 'away',
+    });
+    expect(
+      decideFailback(facts({ self, others: [peer(2, { [what]: true }), peer(3, { isCaughtUp: false })] })),
+    ).toBeNull();
+  });
 
   it('waits twice as long after each failback that was followed by a loss, up to an hour', () => {
     const next = (waitMs: number, gaveBackMs: number | null): number =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Suspensions } from './suspensions.ts';
 
-it('consensus is suspended while there is any reason, and told each first one once', () => {
+it('consensus is suspended while any reason remains, and is told the first reason once', () => {
   const told: (string | null)[] = [];
   const suspensions = new Suspensions({ suspend: (why) => void told.push(why) });
   suspensions.set('state', null);

@@ -48,7 +48,7 @@ it('leaves addresses as they are written where no server has TLS', async () => {
   expect(await serverOn(plainListen, false, unknownMethod)).toEqual(all);
 });
 
-it('gives out addresses with TLS first of a server that takes both, and none but those once it takes nothing else', async () => {
+it('lists TLS addresses first for a server that accepts both, and only those for a TLS-only server', async () => {
   const both = await serverOn(plainListen, false, { encrypted: ['tcp', 'ws'], acceptsPlain: true });
   expect(both.told).toEqual([...withTls, ...written]);
   const strict = await serverOn(tlsListen, true, { encrypted: ['tcp', 'ws'], acceptsPlain: false });
@@ -57,13 +57,13 @@ it('gives out addresses with TLS first of a server that takes both, and none but
   expect(half.told).toEqual(['tcp://lic2:7411', 'wss://lic2:7412']);
 });
 
-it('knows the addresses of one that is not switched yet, and dials it with TLS as well, since it may be any time', async () => {
+it('knows the addresses of a server without TLS, and also dials it with TLS, since it may switch at any time', async () => {
   const { told, dialled } = await serverOn(tlsListen, true, unknownMethod);
   expect(told).toEqual(written);
   expect(dialled).toEqual([...written, ...withTls]);
 });
 
-it('takes a server that it has not reached for one like itself, if it takes nothing but TLS', async () => {
+it('assumes TLS only for an unreached server if this server accepts only TLS', async () => {
   expect(await serverOn(tlsListen, true)).toEqual({ told: written, dialled: [...written, ...withTls] });
   expect(await serverOn(tlsListen, false)).toEqual({ told: withTls, dialled: [...withTls, ...written] });
 });

@@ -27,7 +27,7 @@ describe("the store of a folder's record", () => {
     expect((await reopen()).book.record).toEqual(book.record);
   });
 
-  it('makes the same offer again while it says the same, and a new one with a new instance otherwise', async () => {
+  it('repeats an unchanged offer, and uses a new instance for a changed one', async () => {
     const { book, reopen } = await openBook();
     const members = beginning(book.record.incarnation).formation.members;
     const offer = await book.offer(members, 'hash', true);
@@ -44,7 +44,7 @@ describe("the store of a folder's record", () => {
     expect(instances.size).toBe(4);
   });
 
-  it('agrees to an offer only where it names this very folder', async () => {
+  it('agrees only to an offer that names this folder', async () => {
     const { book } = await openBook();
     await expect(book.agree(beginning('other'), 'me', 'first')).rejects.toMatchObject({
       code: 'OFFER_OUTDATED',
@@ -58,7 +58,7 @@ describe("the store of a folder's record", () => {
     expect(book.record.offer).toEqual(beginning(book.record.incarnation));
   });
 
-  it('is formed by the very offer that it holds, and by that once', async () => {
+  it('is formed once, and only by the offer that it holds', async () => {
     const { book, disk } = await openBook();
     const { incarnation } = book.record;
     await book.confirm(beginning(incarnation));
@@ -77,7 +77,7 @@ describe("the store of a folder's record", () => {
     });
   });
 
-  it('changes nothing in memory that did not come to the disk', async () => {
+  it('changes nothing in memory if the write fails', async () => {
     const { book, disk } = await openBook();
     const before = book.record;
     disk.isFull = true;
@@ -105,14 +105,14 @@ describe('a folder’s record', () => {
   const text = (record: Parameters<typeof encodeFolder>[0]) => new TextDecoder().decode(encodeFolder(record));
   const formed = beginning('x');
 
-  it('of format 1 is read as it was written, and written so while it says nothing new', () => {
+  it('of format 1 is read unchanged, and stays in format 1 while it needs no new field', () => {
     const old = JSON.stringify({ format: 1, incarnation: 'x', formed });
     const record = decodeFolder(new TextEncoder().encode(old));
     expect(record).toEqual({ incarnation: 'x', formed });
     expect(text(record)).toBe(old);
   });
 
-  it('of format 2 says what format 1 could not', () => {
+  it('of format 2 holds the fields that format 1 lacks', () => {
     for (const record of [
       { incarnation: 'x', formed, recovering: true },
       { incarnation: 'x', offer: formed, offeredBy: 'me' },
@@ -126,7 +126,7 @@ describe('a folder’s record', () => {
 });
 
 describe('a recovery', () => {
-  it('makes a triad of one with its own instance, once, until it is through', async () => {
+  it('creates a one-server triad with a new instance once, until the recovery completes', async () => {
     const { book, reopen } = await openBook();
     const { incarnation } = book.record;
     await book.agree(beginning(incarnation), 'me', 'first');
@@ -147,7 +147,7 @@ describe('a recovery', () => {
     expect(again.record).toEqual({ incarnation, formed });
   });
 
-  it('goes on under its incarnation although its log is damaged: nobody else counts on it', async () => {
+  it('keeps its incarnation despite a damaged log, since no other server relies on it', async () => {
     const { book, disk, reopen } = await openBook();
     await book.recover('me', 'hash');
     disk.damage();

@@ -40,7 +40,7 @@ describe('forming with two of three', () => {
     }
   });
 
-  it('goes the normal way where all three are there, whatever the operator says', async () => {
+  it('forms normally if all three are present, despite the override', async () => {
     const hosts = new FormingHosts(members);
     // All are linked, and the first one's disk keeps the offer waiting.
     const endStall = hosts.disk(0).stall();

@@ -36,7 +36,7 @@ describe('forming', () => {
     expect(hall.servers.get(0)?.joined?.formed).toMatchObject({ isNew: true, licenseHash: 'hash-1' });
   });
 
-  it.each(everyone)('is new only where all were started so (not: %i)', async (old) => {
+  it.each(everyone)('counts as new only if all servers were started as new (except: %i)', async (old) => {
     const hall = new FormingHosts(members);
     for (const at of everyone) await hall.start(at, { isNew: at !== old });
     await hall.until(() => hall.allJoined());
@@ -109,7 +109,7 @@ describe('forming', () => {
     expect(hall.record(0)).toEqual(before);
   });
 
-  it('is over for a server that has formed: it needs nobody any more', async () => {
+  it('needs no peers for a server that has already formed', async () => {
     const hall = new FormingHosts(members);
     for (const at of everyone) await hall.start(at);
     await hall.until(() => hall.allJoined());
@@ -142,7 +142,7 @@ describe('forming', () => {
     );
   });
 
-  it('ends when it is told to', async () => {
+  it('stops when aborted', async () => {
     const hall = new FormingHosts(members);
     const server = await hall.start(0);
     await hall.world.run({ forMs: 1_000 });
@@ -184,7 +184,7 @@ describe('a folder that has lost something', () => {
     expect(hall.record(at)?.incarnation).toBe(server.joined?.incarnation);
   });
 
-  it('does not form anew while a formed peer may only be away', async () => {
+  it('does not form a new triad while a formed peer may only be offline', async () => {
     const hall = await formed();
     for (const at of everyone) hall.crash(at);
     for (const at of [0, 1]) {
@@ -199,7 +199,7 @@ describe('a folder that has lost something', () => {
     expect(new Set(instances).size).toBe(1);
   });
 
-  it('draws a new incarnation when it is found damaged', async () => {
+  it('gets a new incarnation when it is found damaged', async () => {
     const hall = await formed();
     const before = hall.servers.get(1)?.joined;
     hall.crash(1);
@@ -227,7 +227,7 @@ describe('a folder that has lost something', () => {
     expect(server.joined?.incarnation).not.toBe(before?.incarnation);
   });
 
-  it('chooses none of two triads that claim it', async () => {
+  it('joins neither of two triads that claim it', async () => {
     const [one, other] = [await formed(), await formed2()];
     const hall = new FormingHosts(members, 'mixed');
     hall.disks[0] = one.disk(0).clone();
@@ -324,7 +324,7 @@ describe('crashes while forming', () => {
     }
   }, 240_000);
 
-  it('lead to one instance also where one disk is lost, whose server then is a learner or was there from the beginning', async () => {
+  it('lead to one instance even if a disk is lost; its server becomes a learner or a founding member', async () => {
     let learners = 0;
     for (let seed = 0; seed < 30; seed++) {
       let emptied: number | undefined;

@@ -19,13 +19,13 @@ it.each([
   [1, 'These features end within a day'],
   [0, 'These features have ended, and every checkout of them is denied'],
   [-400, 'These features have ended, and every checkout of them is denied'],
-])('tells %i days before the end', (days, notice) => {
+])('warns %i days before the end', (days, notice) => {
   expect(noticesAt(days)).toEqual([
     `${notice}: compare 12.0 (2026-12-31 UTC). Load a new license with \`lic reload\`.`,
   ]);
 });
 
-it('tells nothing earlier, and when the days of grace are over', () => {
+it('gives no warning earlier, or after the grace period', () => {
   expect(noticesAt(30.1)).toEqual([]);
   expect(noticesAt(-1, 3)).toEqual([expect.stringMatching(/only in their days of grace: .*2027-01-03 UTC/)]);
   expect(noticesAt(-3, 3)).toEqual([expect.stringContaining('every checkout of them is denied')]);
@@ -36,14 +36,14 @@ it('counts the features that it does not name', () => {
   expect(endings(0, ...features)[0]?.text).toMatch(/f9 12.0 \([^)]*\), and 2 more\./);
 });
 
-it('tells of seats that end while another license leaves some, and of a gap before a renewal', () => {
+it('warns of seats that expire while another license leaves some, and of a gap before a renewal', () => {
   expect(endings(5, ending, { ...compare, count: 5 })[0]?.text).toContain('compare 12.0 (2026-12-31 UTC, all but 5)');
   const late = { ...compare, startsAt: '2027-01-10' };
   expect(endings(5, ending, late)).toMatchObject([{ code: 'FEATURE_ENDING', feature: 'compare' }]);
   expect(endings(-1, ending, late)).toMatchObject([{ code: 'FEATURE_ENDED', severity: 'critical' }]);
 });
 
-it('tells nothing of a feature that is renewed in time', () => {
+it('gives no warning for a feature that is renewed in time', () => {
   for (const days of [5, 0, -5]) expect(endings(days, ending, { ...compare, startsAt: '2027-01-01' })).toEqual([]);
 });
 

@@ -73,14 +73,14 @@ it('names what is added, replaced and removed', () => {
   });
 });
 
-it('says who holds seats of a pool that is too small from then on, whatever way its version is written', () => {
+it('lists the holders of a pool that becomes too small, in any spelling of its version', () => {
   expect(preview(inForce, license([{ version: '12', count: 3 }]))).toMatchObject({
     pools: [{ feature: 'compare', version: '12.0', before: 10, after: 3, inUse: 4, over: 1 }],
     holders: [{ user: 'ann', count: 1 }],
   });
 });
 
-it('says that grants end where the pool is no more, or over', () => {
+it('reports that grants end if their pool is removed or expired', () => {
   const ending = [{ before: 10, after: 0, over: 4, ends: true }];
   expect(preview(inForce, license([{ name: 'merge', count: 1 }])).pools).toMatchObject([
     ...ending,
@@ -104,7 +104,7 @@ it('counts the grants that end, also those that a suite no longer covers, and no
   });
 });
 
-it('counts what may be used now: nothing of a period to come, and of days of grace what stands', () => {
+it('counts seats usable now: none of a future period, and only existing grants in a grace period', () => {
   const [later] = preview(inForce, license([{ count: 10, startsAt: '2026-07-01' }])).pools;
   expect(later).toEqual({ feature: 'compare', version: '12.0', before: 10, after: 0, inUse: 4, over: 4 });
   const more = license([
@@ -118,7 +118,7 @@ it('counts what may be used now: nothing of a period to come, and of days of gra
   expect(preview(withPast, inForce, files).pools).toEqual([]);
 });
 
-it('looks at the grants in steps, and names so many holders at most', () => {
+it('scans the grants in steps, and names a limited number of holders', () => {
   const grants = Array.from({ length: 10_000 }, (_, at) =>
     grant(`u${at}`, { feature: at < 5_000 ? 'merge' : 'compare' }),
   );

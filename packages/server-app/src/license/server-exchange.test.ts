@@ -33,7 +33,7 @@ describe('a reload', () => {
     expect(load).toThrow(message);
   });
 
-  it('that exchanges the only server is refused: that one would form anew', () => {
+  it('that replaces the only server is refused, since the new one would form a new triad', () => {
     const load = () => checkServerExchange(license('a'), license('b'), members('a'));
     expect(load).toThrow(expect.objectContaining({ code: 'LICENSE_REFUSED', details: { reason: 'ONLY_SERVER' } }));
   });

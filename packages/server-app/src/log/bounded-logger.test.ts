@@ -21,7 +21,7 @@ function setUp() {
   return { world, take, logger: boundLogger(plain({}), world.runtime('a')) };
 }
 
-it('a message is written so often a minute, and then how often it was left out', async () => {
+it('a message is rate-limited per minute, and the number suppressed is logged', async () => {
   const { world, take, logger } = setUp();
   for (let i = 0; i < 60_000; i++) logger.warn('a wrong admin token', { remote: i });
   logger.child({ part: 'x' }).warn('a wrong admin token');

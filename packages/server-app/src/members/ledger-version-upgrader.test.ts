@@ -73,7 +73,7 @@ describe('the ledger version', () => {
     expect(proposed).toEqual(version === null ? [] : [{ kind: 'raiseVersion', ledgerVersion: version }]);
   });
 
-  it('waits for one that is away only so long, where servers may be left out for good', async () => {
+  it('waits a limited time for an absent server if servers may be left out permanently', async () => {
     const raised = [{ kind: 'raiseVersion', ledgerVersion: 2 }];
     expect(await proposalsOf({ b: 'away', c: 2 }, {}, 5_000)).toMatchObject({ proposed: raised });
     expect(await proposalsOf({ b: 'away', c: 2 }, {}, 20_000)).toMatchObject({ proposed: [] });

@@ -73,7 +73,7 @@ describe('the reconciler of members', () => {
   afterEach(() => state.reconciler?.stop());
   const run = (forMs: number): Promise<unknown> => state.world.run({ forMs });
 
-  it('takes the step that is due, within a round, and says so in plain words', async () => {
+  it('takes the next step within a round, and logs it', async () => {
     state.answer = async (members) => {
       state.status = { ...state.status, members };
     };
@@ -101,7 +101,7 @@ describe('the reconciler of members', () => {
     expect(state.asked).toEqual([]);
   });
 
-  it('asks for one thing at a time', async () => {
+  it('proposes one change at a time', async () => {
     state.answer = () => new Promise(() => {});
     await run(1_000);
     expect(state.asked).toHaveLength(1);

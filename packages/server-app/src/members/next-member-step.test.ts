@@ -191,7 +191,7 @@ describe('from every configuration and every license that a reload allows', () =
     ['D', 'B', 'C'],
   ];
 
-  it('each step is safe in every condition of the servers, and goes on from there', () => {
+  it('each step is safe in every state of the servers, and leads to a next step', () => {
     for (const servers of licenses) {
       const seen = new Set<string>();
       const toSee: (readonly ConfiguredMember[])[] = [abc];
@@ -214,7 +214,7 @@ describe('from every configuration and every license that a reload allows', () =
     }
   });
 
-  it('ends at the servers of the license, all voters under their own incarnations, once all answer', () => {
+  it('the steps end with the licensed servers as voters under their own incarnations, once all answer', () => {
     for (const servers of licenses) {
       for (const lost of ['', 'B', 'C']) {
         for (const first of ['A', 'B', 'C'].filter((id) => id !== lost)) {

@@ -11,16 +11,16 @@ const facts = (members: string, servers: string, answering = ''): MemberFacts =>
   peers: [...answering].map((id) => ({ id, incarnation: sharedIncarnation, isCaughtUp: true })),
 });
 
-it('has nothing to do where those that the license names are those that may take control', () => {
+it('does nothing if the electable servers match the license', () => {
   expect(nextSharedStep(facts('abc', 'cba'))).toBeNull();
 });
 
-it('lets all that are named come and go at once, though none of them answers', () => {
+it('adds and removes all servers in one step, even if none answers', () => {
   expect(nextSharedStep(facts('abc', 'adefg'))).toEqual({ kind: 'follow', server: 'd', members: voters('adefg') });
   expect(nextSharedStep(facts('abc', 'a'))).toEqual({ kind: 'follow', server: 'b', members: voters('a') });
 });
 
-it('hands control over before it goes itself, once somebody is there to take it', () => {
+it('hands over control before removing itself, once a successor is available', () => {
   expect(nextSharedStep(facts('abc', 'de'))).toEqual({ kind: 'follow', server: 'd', members: voters('ade') });
   expect(nextSharedStep(facts('ade', 'de', 'b'))).toBeNull();
   expect(nextSharedStep(facts('ade', 'de', 'e'))).toEqual({ kind: 'handOver', server: 'a' });

@@ -29,14 +29,14 @@ function rosterOf(seed: readonly PeerEndpoint[], throughIndex = 0) {
 }
 
 describe('links', () => {
-  it('are taken from the servers of the license, and nobody is told the same twice', () => {
+  it('are accepted from the licensed servers, and unchanged members are not announced again', () => {
     const { roster, told } = rosterOf(first);
     roster.licensed(first);
     roster.configured(configured('abc'));
     expect(told).toEqual(['abc']);
   });
 
-  it('are taken from old and new until the configuration is that of the license, and its change can not be taken back', () => {
+  it('are accepted from old and new servers until the configuration matches the license and is committed', () => {
     const { roster, told } = rosterOf(first);
     roster.licensed(second);
     roster.configured(configured('abc'));
@@ -47,7 +47,7 @@ describe('links', () => {
     expect(told.at(-1)).toBe('abd');
   });
 
-  it('are taken from the servers of the newest license in the log while it is not applied', () => {
+  it('are accepted from the servers of the newest license in the log before it is applied', () => {
     const { roster, told } = rosterOf(second, 20);
     roster.licensed(first);
     roster.configured(configured('abc', { appliedIndex: 19 }));
@@ -57,7 +57,7 @@ describe('links', () => {
     expect(told.at(-1)).toBe('abc');
   });
 
-  it('are taken from the file of a server without a log, until a license in force names all of them', () => {
+  it('follow the license file on a server without a log, until a license in force names all its servers', () => {
     const { roster, told } = rosterOf(second, Number.POSITIVE_INFINITY);
     // A server that a later license added refills the log from its beginning.
     roster.licensed(first);
@@ -71,7 +71,7 @@ describe('links', () => {
     expect(told.at(-1)).toBe('abc');
   });
 
-  it('are dialled where a license says, and a member of whom no license is known can dial itself', () => {
+  it('are dialled at the licensed addresses, and a member without a known address can dial in', () => {
     const { roster } = rosterOf(second);
     roster.configured(configured('abc'));
     expect(roster.links.find(({ id }) => id === 'c')?.addresses).toEqual([]);
@@ -93,14 +93,14 @@ describe('links', () => {
     ]);
   });
 
-  it('are told anew when only an address has changed', () => {
+  it('are announced again when only an address has changed', () => {
     const { roster, told } = rosterOf(first);
     roster.licensed([...first.slice(0, 2), { ...endpoint('c', 3), addresses: ['mem://elsewhere:1'] }]);
     expect(told).toEqual(['abc', 'abc']);
   });
 });
 
-it('ranks are those of the license in force; a server that it does not name comes last, and keeps its name', () => {
+it('ranks follow the license in force; an unlisted server comes last, and keeps its name', () => {
   const { roster } = rosterOf(first);
   roster.licensed([{ ...endpoint('b', 1) }, { ...endpoint('a', 2) }, endpoint('d', 3)]);
   roster.configured(configured('abc'));
@@ -109,7 +109,7 @@ it('ranks are those of the license in force; a server that it does not name come
   expect(roster.isServer('c')).toBe(false);
 });
 
-it('says what each server is: a voter, a learner, a voter whose disk was lost, or none yet', () => {
+it('classifies each server: voter, learner, voter with a lost disk, or not yet a member', () => {
   const { roster } = rosterOf(second);
   expect(roster.memberOf('a')).toBe(undefined);
   const peers = [{ id: 'b', incarnation: 'another', matchIndex: 1, active: true }];

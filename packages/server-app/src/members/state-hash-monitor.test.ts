@@ -90,7 +90,7 @@ class Trio {
 }
 
 describe('states', () => {
-  it('are compared every ten seconds in which something has changed, and after many entries at once', async () => {
+  it('are compared every ten seconds if changed, and immediately after many entries', async () => {
     const trio = new Trio();
     await trio.run(1_000);
     expect(trio.comparisons).toBe(1);
@@ -109,13 +109,13 @@ describe('states', () => {
     expect(trio.comparisons).toBe(4);
   });
 
-  it('that are the same leave everybody alone', async () => {
+  it('that match cause no action', async () => {
     const trio = new Trio();
     await trio.run(1_000);
     expect([trio.told, trio.halted()]).toEqual([[], '']);
   });
 
-  it('of which a stand-by differs: it is told, confirms it and reports it; the others go on', async () => {
+  it('if a stand-by differs, it is told, confirms and reports it; the others continue', async () => {
     const trio = new Trio();
     trio.hashes.c = 'z';
     await trio.run(1_000);
@@ -127,14 +127,14 @@ describe('states', () => {
     expect(trio.loggers.c.lines.some(({ level }) => level === 'error')).toBe(true);
   });
 
-  it('of which the one in control differs: it hands over first', async () => {
+  it('if the server in control differs, it hands over first', async () => {
     const trio = new Trio();
     trio.hashes.a = 'z';
     await trio.run(1_000);
     expect(trio.told).toEqual(['a hands over', 'a is odd: STATE HASH DIFFERS']);
   });
 
-  it('of two that differ stop both, until a third shows which is right', async () => {
+  it('if two servers differ, both stop until a third shows which is right', async () => {
     const trio = new Trio();
     trio.away.add('c');
     trio.hashes.b = 'z';
@@ -151,7 +151,7 @@ describe('states', () => {
     expect(trio.monitors.a.notices()).toEqual([]);
   });
 
-  it('of two that differ are read anew by both where the log is shared: it knows which is right', async () => {
+  it('if two servers with a shared log differ, both rebuild from the log', async () => {
     const trio = new Trio(true);
     trio.away.add('c');
     trio.hashes.b = 'z';

@@ -19,7 +19,7 @@ const frame = Uint8Array.of(1);
 const end = { kind: 'reset', message: '' } as const;
 
 describe('a link seen through a channel', () => {
-  it('gives frames that came before the end to their receiver before the end', () => {
+  it('delivers frames received before the end first', () => {
     const view = new ChannelView(carrier().link, 'x');
     const seen: string[] = [];
     view.receive(frame);
@@ -29,7 +29,7 @@ describe('a link seen through a channel', () => {
     expect(seen).toEqual(['frame', 'reset']);
   });
 
-  it('keeps the order of what waited and what comes while it is given', async () => {
+  it('keeps the order of buffered frames and those that arrive during delivery', async () => {
     const view = new ChannelView(carrier().link, 'x');
     const seen: number[] = [];
     view.receive(Uint8Array.of(1));
@@ -41,7 +41,7 @@ describe('a link seen through a channel', () => {
     expect(seen).toEqual([1, 2, 3]);
   });
 
-  it('ends once, also for those who ask afterwards', async () => {
+  it('reports its end once, also to late listeners', async () => {
     const view = new ChannelView(carrier().link, 'x');
     const seen: string[] = [];
     view.onClose(({ kind }) => seen.push(`before ${kind}`));

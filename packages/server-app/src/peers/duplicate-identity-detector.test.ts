@@ -83,7 +83,7 @@ class Watches {
 const idOf = (name: string): string => members.endpoints.find((each) => each.name === name)?.id ?? '';
 
 describe('two processes of one server, each linked to another peer', () => {
-  it('are both told within seconds, with the boot ids of both, and it stays so', async () => {
+  it('are both notified within seconds, with both boot ids, and the conflict persists', async () => {
     const watches = new Watches();
     const { a, b, c, clone } = await watches.startClones();
     await watches.until(() => c.told.length > 0 && clone.told.length > 0, 3_000);
@@ -128,7 +128,7 @@ describe('two processes of one server, each linked to another peer', () => {
     },
   );
 
-  it('one that no other server takes a link from can not name itself', async () => {
+  it('a process that no other server links to cannot choose itself', async () => {
     const watches = new Watches();
     const { c } = await watches.startClones();
     watches.network.partition(['c'], ['a', 'b']);
@@ -138,7 +138,7 @@ describe('two processes of one server, each linked to another peer', () => {
 });
 
 describe('a server that is restarted', () => {
-  it('is no clone, however its old process was seen to end', async () => {
+  it('is not a duplicate, however its old process was seen to end', async () => {
     for (const seenAs of ['reset', 'silence'] as const) {
       const watches = new Watches();
       const [a, b] = [await watches.start('a'), await watches.start('b')];
@@ -155,7 +155,7 @@ describe('a server that is restarted', () => {
 
   // Either may report first: each does on a change, and every five seconds.
   it.each([2_000, 5_300, 5_500, 6_400])(
-    'is no clone where one peer has not noticed the end of the old process yet (after %d ms)',
+    "is not a duplicate while one peer has not noticed the old process's end (after %d ms)",
     async (afterMs) => {
       const watches = new Watches();
       watches.network.partition(['x'], ['a']);

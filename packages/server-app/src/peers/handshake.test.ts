@@ -128,7 +128,7 @@ function helloOf(from: string, change: Partial<Hello> = {}): Hello {
 const keyOf = (at: number) => (members.identities[at] as TestIdentity).publicKey;
 
 describe('a peer handshake', () => {
-  it('links whoever proves a member key', async () => {
+  it('links any peer that proves a member key', async () => {
     const { fixture, a } = await alone();
     const caller = await fixture.call('mem://a:1');
     const hello = encodeHello(helloOf(keyOf(1)));
@@ -209,7 +209,7 @@ describe('a peer handshake', () => {
     expect(a.logger.lines.filter(({ level }) => level === 'warn').length).toBeLessThan(30);
   });
 
-  it('closes the connection of one that is slow, whatever it sends', async () => {
+  it('closes the connection of a slow peer, whatever it sends', async () => {
     const { fixture, a, codes } = await alone();
     const caller = await fixture.call('mem://a:1');
     caller.send(encodeHello(helloOf(keyOf(1))));
@@ -234,7 +234,7 @@ describe('a peer handshake', () => {
     expect(codes()).toContain('FRAME_GARBAGE');
   });
 
-  it('refuses more frames than a handshake has also while the proof is checked: none may be missing later', async () => {
+  it('refuses extra frames also while the proof is checked, rather than dropping them', async () => {
     const { fixture, a, codes } = await alone();
     const caller = await fixture.call('mem://a:1');
     const hello = encodeHello(helloOf(keyOf(1)));
@@ -254,7 +254,7 @@ describe('a peer handshake', () => {
     expect(a.events).toEqual([]);
   });
 
-  it('still links a peer while strangers hold as many handshakes as there may be', async () => {
+  it('still links a peer while strangers occupy all handshake slots', async () => {
     const { fixture, a } = await alone();
     const strangers = [];
     for (let at = 0; at < peerLimits.handshakesMax + 5; at++) {
@@ -276,7 +276,7 @@ describe('a peer handshake', () => {
 });
 
 describe('an attacker', () => {
-  it('gets nothing for a handshake that was recorded', async () => {
+  it('gains nothing by replaying a recorded handshake', async () => {
     const fixture = new Fixture();
     // b reaches a through a proxy that records all frames.
     const recorded = await fixture.intercept('m', 'mem://a:1', (frame) => frame);
@@ -330,7 +330,7 @@ describe('an attacker', () => {
     expect(a.events).toEqual([]);
   });
 
-  it("can not give a server's own proof back to it", async () => {
+  it("cannot reflect a server's own proof back to it", async () => {
     const { fixture, a, codes } = await alone();
     const caller = await fixture.call('mem://a:1');
     caller.send(encodeHello(helloOf(keyOf(1))));

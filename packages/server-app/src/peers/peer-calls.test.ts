@@ -51,7 +51,7 @@ async function pair(): Promise<Pair> {
 }
 
 describe('calls among servers', () => {
-  it('answer what was asked, each its own, in whatever order the answers come', async () => {
+  it('match each answer to its request, in any order', async () => {
     const { world, a, b, idB, settled } = await pair();
     b.handle('echo', async (params) => {
       const { text, afterMs } = params as { text: string; afterMs: number };

@@ -136,7 +136,7 @@ describe('links', () => {
     expect(seen).toEqual([1, 2, 3]);
   });
 
-  it('are ended, and made anew, where a channel that nobody reads overflows', async () => {
+  it('are closed and reopened if an unread channel overflows', async () => {
     const triad = new Triad();
     const [a, b] = await triad.startAll();
     a.peers.channel('unread').onLink((link) => {
@@ -146,7 +146,7 @@ describe('links', () => {
     expect(b.peers.refusals().some(({ code }) => code === 'CHANNEL_OVERRUN')).toBe(true);
   });
 
-  it('end in order when a server stops, which the others take for a loss', async () => {
+  it('close gracefully when a server stops, which the others treat as a loss', async () => {
     const triad = new Triad();
     const [a, b, c] = await triad.startAll();
     const stopped = c.peers.stop();
@@ -160,7 +160,7 @@ describe('links', () => {
     await triad.world.run();
   });
 
-  it('are taken from new members only, and from old ones no more', async () => {
+  it('are accepted from current members only', async () => {
     const triad = new Triad();
     const [a, b, c] = await triad.startAll();
     const pair = members.endpoints.slice(0, 2);
@@ -188,7 +188,7 @@ describe('links', () => {
 });
 
 describe('triad instances', () => {
-  it('are told over links made while forming', async () => {
+  it('are announced over links made while forming', async () => {
     const triad = new Triad();
     const [a, b, c] = await triad.startAll();
     for (const server of [a, b, c]) server.peers.setInstance('one');
@@ -197,7 +197,7 @@ describe('triad instances', () => {
     expect([...a.events, ...b.events, ...c.events].filter((event) => event.startsWith('end'))).toEqual([]);
   });
 
-  it('part two servers that come to belong to different ones', async () => {
+  it('disconnect two servers whose instances come to differ', async () => {
     const triad = new Triad();
     const [a, b, c] = await triad.startAll();
     a.peers.setInstance('one');
@@ -223,7 +223,7 @@ describe('triad instances', () => {
 
 describe('the loss of a peer', () => {
   it.each([...Array(10).keys()])(
-    'is told 10 to 30 ms after its process was killed, lower ranks first (seed %i)',
+    'is reported 10 to 30 ms after its process was killed, lower ranks first (seed %i)',
     async (seed) => {
       const triad = new Triad(seed);
       const [a, b, c] = await triad.startAll();
@@ -244,7 +244,7 @@ describe('the loss of a peer', () => {
     },
   );
 
-  it('is not told where only a connection broke', async () => {
+  it('is not reported if only a connection broke', async () => {
     const triad = new Triad();
     const [a, b] = await triad.startAll();
     for (let round = 0; round < 20; round++) {
@@ -256,7 +256,7 @@ describe('the loss of a peer', () => {
     expect(a.links.has('b')).toBe(true);
   });
 
-  it('is told where a partition leaves the re-dial unanswered', async () => {
+  it('is reported if a partition leaves the redial unanswered', async () => {
     const triad = new Triad();
     const [a, b] = await triad.startAll();
     triad.network.partition(['a'], ['b']);
@@ -264,7 +264,7 @@ describe('the loss of a peer', () => {
     await triad.until(() => a.events.includes('lost b') && b.events.includes('lost a'), 40);
   });
 
-  it('is told where the re-dial is answered by another process, before that one is shown', async () => {
+  it('is reported if another process answers the redial, before that process is announced', async () => {
     const triad = new Triad();
     const [a, , c] = await triad.startAll();
     triad.network.killHost('b');
@@ -273,7 +273,7 @@ describe('the loss of a peer', () => {
     for (const server of [a, c]) expect(server.events.slice(-3)).toEqual(['end b reset', 'lost b', 'up b']);
   });
 
-  it('is found by probing a host that vanished without a word', async () => {
+  it('is detected by probing a host that vanished silently', async () => {
     const triad = new Triad();
     const [a, b] = await triad.startAll();
     expect(await during(triad, a.peers.probe(b.id))).toBe(true);
@@ -294,7 +294,7 @@ describe('a peer that comes back', () => {
     await triad.until(() => a.links.has('b') && c.links.has('b') && b.links.size === 2, 20);
   });
 
-  it('has a new link long before the transport gives up the old one, where that went dead without a word', async () => {
+  it('gets a new link long before the transport times out the silently dead one', async () => {
     const triad = new Triad();
     const [a, b] = await triad.startAll();
     triad.network.halfOpen('a', 'b');
@@ -308,7 +308,7 @@ describe('a peer that comes back', () => {
     expect(b.events.at(-1)).toBe('a says hello');
   });
 
-  it('is dialled again and again, with pauses that grow to at most a second', async () => {
+  it('is redialled with a backoff of at most a second', async () => {
     const triad = new Triad();
     const dialsMs: number[] = [];
     const transport: StartOptions['transport'] = (context) => {
@@ -335,7 +335,7 @@ describe('of two links to one process', () => {
   it.each([
     ['b', 0, 1],
     ['a', 1, 0],
-  ] as const)('the old one gives way when it is dead and only %s can tell', async (_name, deaf, aware) => {
+  ] as const)('the old one is replaced when it is dead and only %s can tell', async (_name, deaf, aware) => {
     const triad = new Triad();
     const servers = await triad.startAll();
     const [atDeaf, atAware] = [servers[deaf], servers[aware]];
@@ -356,30 +356,33 @@ describe('of two links to one process', () => {
 
 describe('two processes with one identity', () => {
   // Server a chooses both of its links, b one, and c none.
-  it.each(['a', 'b', 'c'])('the second is refused, told, and taken when the first has gone (%s)', async (name) => {
-    const triad = new Triad();
-    const all = await triad.startAll();
-    const others = all.filter(({ links }) => links.has(name));
-    const clone = await startClone(triad, name);
-    await triad.world.run({ forMs: 3_000 });
-    expect(clone.events).toEqual([]);
-    expect(clone.peers.identityInUse).toBe(true);
-    expect(
-      clone.logger.lines.some(({ level, message }) => level === 'error' && message.startsWith('IDENTITY_IN_USE')),
-    ).toBe(true);
-    expect(others).toHaveLength(2);
-    for (const server of others) {
-      expect(server.links.has(name)).toBe(true);
-      expect(server.events.filter((event) => event === `up ${name}`)).toHaveLength(1);
-      expect(server.peers.refusals()).toMatchObject([{ code: 'IDENTITY_IN_USE' }]);
-    }
-    triad.network.killHost(name);
-    await triad.until(() => clone.links.size === 2, 1_500);
-    await triad.world.run({ forMs: 5 });
-    expect(clone.peers.identityInUse).toBe(false);
-    for (const server of others)
-      expect(server.events.slice(-3)).toEqual([`end ${name} reset`, `lost ${name}`, `up ${name}`]);
-  });
+  it.each(['a', 'b', 'c'])(
+    'the second is refused and told why, and is accepted once the first is gone (%s)',
+    async (name) => {
+      const triad = new Triad();
+      const all = await triad.startAll();
+      const others = all.filter(({ links }) => links.has(name));
+      const clone = await startClone(triad, name);
+      await triad.world.run({ forMs: 3_000 });
+      expect(clone.events).toEqual([]);
+      expect(clone.peers.identityInUse).toBe(true);
+      expect(
+        clone.logger.lines.some(({ level, message }) => level === 'error' && message.startsWith('IDENTITY_IN_USE')),
+      ).toBe(true);
+      expect(others).toHaveLength(2);
+      for (const server of others) {
+        expect(server.links.has(name)).toBe(true);
+        expect(server.events.filter((event) => event === `up ${name}`)).toHaveLength(1);
+        expect(server.peers.refusals()).toMatchObject([{ code: 'IDENTITY_IN_USE' }]);
+      }
+      triad.network.killHost(name);
+      await triad.until(() => clone.links.size === 2, 1_500);
+      await triad.world.run({ forMs: 5 });
+      expect(clone.peers.identityInUse).toBe(false);
+      for (const server of others)
+        expect(server.events.slice(-3)).toEqual([`end ${name} reset`, `lost ${name}`, `up ${name}`]);
+    },
+  );
 
   it('neither may take part where each has found one peer', async () => {
     const triad = new Triad();
@@ -417,7 +420,7 @@ describe('two processes with one identity', () => {
     await triad.until(() => b.links.has('c') && clone.links.has('b'));
   });
 
-  it('the second is taken after 200 ms where the first is silent', async () => {
+  it('the second is accepted after 200 ms if the first is silent', async () => {
     const triad = new Triad();
     const [a] = await triad.startAll();
     triad.network.killHost('c', { seenAs: 'silence' });

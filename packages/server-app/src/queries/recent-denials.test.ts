@@ -26,7 +26,7 @@ function setUp() {
   return { denials, page };
 }
 
-it('repeats that come with the denial of somebody else keep their own message', () => {
+it("repeats reported with another client's denial keep their own message", () => {
   const { denials, page } = setUp();
   denials.applied({ events: [event('ann')], reply: reply('for ann'), lines: [] });
   denials.applied({ events: [event('ann', 4), event('bob')], reply: reply('for bob'), lines: [] });

@@ -43,7 +43,7 @@ describe('a relay', () => {
     expect(test.standby.pass({ ...testClient(1), protocol: 99 }, heartbeat)).toBe(false);
   });
 
-  it('ends with the client, which is never an orderly end', () => {
+  it('ends when the client disconnects, which never counts as an orderly end', () => {
     const client = testClient(1);
     test.standby.pass(client, heartbeat);
     test.standby.closed(client);
@@ -62,7 +62,7 @@ describe('a relay', () => {
     expect(test.standby.isOpen).toBe(false);
   });
 
-  it('that the server in control closes is told to the client behind what was said before', async () => {
+  it('closed by the server in control is reported to the client after all earlier messages', async () => {
     const client = testClient(1);
     test.standby.pass(client, heartbeat);
     test.down.isFull = true;
@@ -78,8 +78,8 @@ describe('a relay', () => {
   });
 });
 
-describe('a link that takes no more', () => {
-  it('is given nothing until it does, and then its clients take turns', async () => {
+describe('a congested link', () => {
+  it('gets no frames until it drains, and then its clients take turns', async () => {
     const [flood, other] = [testClient(1), testClient(2)];
     for (const client of [flood, other]) test.standby.pass(client, heartbeat);
     test.up.isFull = true;
@@ -126,7 +126,7 @@ describe('a link that takes no more', () => {
   });
 });
 
-it('one client more than may be relayed is told that the server is busy', () => {
+it('a client beyond the relay limit is told that the server is busy', () => {
   for (let id = 1; id <= relayLimits.clientsMax; id++) test.standby.pass(testClient(id), heartbeat);
   const last = testClient(0);
   test.standby.pass(last, present(1));

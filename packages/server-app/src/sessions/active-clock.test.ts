@@ -4,7 +4,7 @@ import { ActiveClock } from './active-clock.ts';
 
 const marginMs = 1_000;
 
-it('runs with monotonic time while the process does', async () => {
+it('follows monotonic time while the process runs', async () => {
   const world = createVirtualWorld({ seed: 1 });
   const clock = new ActiveClock(world.runtime('server'), marginMs);
   clock.start();
@@ -14,7 +14,7 @@ it('runs with monotonic time while the process does', async () => {
   clock.stop();
 });
 
-it('leaves a stall longer than the margin out, whoever reads first after it', async () => {
+it('excludes a stall longer than the margin, whoever reads first after it', async () => {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('server');
   const clock = new ActiveClock(runtime, marginMs);
@@ -36,7 +36,7 @@ it('leaves a stall longer than the margin out, whoever reads first after it', as
   expect(clock.now() - beforeMs).toBeGreaterThanOrEqual(2_000);
 });
 
-it('counts a stall within the margin as silence: that is what the margin is for', async () => {
+it('counts a stall within the margin as silence, since the margin covers it', async () => {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('server');
   const clock = new ActiveClock(runtime, marginMs);
@@ -49,7 +49,7 @@ it('counts a stall within the margin as silence: that is what the margin is for'
   expect(clock.now() - beforeMs).toBe(900);
 });
 
-it('stands still while clients wait to be heard, for a minute that comes back at a tenth of the pace', async () => {
+it('pauses while clients are backlogged, with a one-minute budget that refills at a tenth of real time', async () => {
   const world = createVirtualWorld({ seed: 1 });
   let isCrowded = true;
   const clock = new ActiveClock(world.runtime('server'), marginMs, () => isCrowded);

@@ -18,7 +18,7 @@ function makeShares(standing: readonly QueueView[] = []) {
   return new AddressShares(ledger, { clientLimits: { sessionsPerAddress: 2, waitingPerAddress: 2 } });
 }
 
-it('lets an address have so many sessions, and one more when one has ended', () => {
+it('limits sessions per address, and frees a slot when one ends', () => {
   const shares = makeShares();
   shares.bound('a', '10.0.0.1');
   shares.bound('b', '10.0.0.1');
@@ -28,7 +28,7 @@ it('lets an address have so many sessions, and one more when one has ended', () 
   expect(shares.mayOpen('10.0.0.1')).toBe(true);
 });
 
-it('lets an address wait so often for a feature, until one is served or gives up', () => {
+it('limits queue places per address and feature, and frees one on a grant or cancel', () => {
   const shares = makeShares();
   shares.bound('a', '10.0.0.1');
   for (const feature of ['compare', 'compare', 'merge']) shares.applied(queued('a', feature));
@@ -45,7 +45,7 @@ it('lets an address wait so often for a feature, until one is served or gives up
   expect(may()).toEqual([true, true, true]);
 });
 
-it('counts what a session from before the term has once it resumes, and moves with it to another address', () => {
+it('counts a session of an earlier term once it resumes, and follows it to another address', () => {
   const shares = makeShares([entry('a'), entry('a')]);
   expect(shares.mayWait('10.0.0.1', 'compare')).toBe(true);
   shares.bound('a', '10.0.0.1');

@@ -19,7 +19,7 @@ const link = (id: number, isOpen = true, isEncrypted = false): ClientLink => ({
   close() {},
 });
 
-it('binds a session to one connection at a time, the one of the newest epoch', () => {
+it('binds a session only to the connection with the newest epoch', () => {
   const bindings = new Bindings();
   const [a, b] = [link(1), link(2)];
   bindings.bind('s', a, 1);

@@ -15,7 +15,7 @@ const step = fc.oneof(
   fc.record({ deed: fc.constant('pop' as const), name: fc.constant(0), atMs }),
 );
 
-it('gives each item once, by the time at which it is due and never too early, however often it is moved', () => {
+it('yields each item once, in deadline order and never early, however often it is rescheduled', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const heap = new DueHeap<Item>();

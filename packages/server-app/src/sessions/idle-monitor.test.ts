@@ -37,7 +37,7 @@ function watching(limitMs: number | undefined): { readonly watch: IdleMonitor; r
   return { watch, proposed };
 }
 
-test('ends the active grants of the session that are idle for longer than the policy lets, and no others', () => {
+test("ends only the session's active grants that exceed the policy's idle limit", () => {
   const { watch, proposed } = watching(1_000);
   watch.heard('ann', [
     { grant: 'g1', ms: 1_001 },
@@ -56,7 +56,7 @@ test('proposes one end of a session at a time', () => {
   expect(proposed).toHaveLength(2);
 });
 
-test('ends nothing where the policy says nothing', () => {
+test('ends nothing if the policy has no idle limit', () => {
   const { watch, proposed } = watching(undefined);
   watch.heard('ann', [{ grant: 'g1', ms: 1e9 }]);
   expect(proposed).toEqual([]);

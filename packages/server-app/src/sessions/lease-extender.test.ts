@@ -31,7 +31,7 @@ function extender() {
 }
 
 describe('the extension of leases', () => {
-  it('is none while all clients can reconnect in a quarter of the lease, and whole leases beyond', () => {
+  it('is zero while all clients can reconnect in a quarter of the lease, and whole leases otherwise', () => {
     expect([0, 15_000, 15_001, 30_000, 40_000, 1e9].map((returnMs) => extensionFor(returnMs, leaseMs))).toEqual([
       0, 0, 60_000, 60_000, 120_000, 600_000,
     ]);
@@ -45,7 +45,7 @@ describe('the extension of leases', () => {
     expect([ledger.extensionMs, leases.extensionMs]).toEqual([120_000, 120_000]);
   });
 
-  it('stays while a crowd reconnects, and is told shorter long before the log has it', async () => {
+  it('stays while a crowd reconnects, and a reduction is announced long before it is logged', async () => {
     const { world, crowd, ledger, leases } = extender();
     crowd.returnMs = 40_000;
     await world.run({ forMs: 2_000 });
@@ -61,7 +61,7 @@ describe('the extension of leases', () => {
     expect(ledger.extensionMs).toBe(0);
   });
 
-  it('is told in full again where the crowd comes back before it was lowered', async () => {
+  it('is announced in full again if the crowd returns before it was lowered', async () => {
     const { world, crowd, ledger, leases } = extender();
     crowd.returnMs = 40_000;
     await world.run({ forMs: 2_000 });

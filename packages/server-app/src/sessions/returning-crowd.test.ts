@@ -2,7 +2,7 @@ import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { ReturningCrowd, returningCrowd } from './returning-crowd.ts';
 
-it('is there while many clients come back, and over once few do', async () => {
+it('lasts while many clients reconnect, and ends once few do', async () => {
   const world = createVirtualWorld({ seed: 1 });
   const crowd = new ReturningCrowd(world.runtime('server'));
   for (let client = 1; client < returningCrowd.clientsMin; client++) crowd.returned();

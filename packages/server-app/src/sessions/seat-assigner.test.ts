@@ -48,7 +48,7 @@ it('waits a second for the head of a queue in a new term', async () => {
   expect(await servedPastHead(0)).toBe(1_000);
 });
 
-it('waits longer while clients wait to be heard, since the head may be among them, and a minute at most', async () => {
+it('waits up to a minute while clients are backlogged, since the head may be among them', async () => {
   expect(await servedPastHead(9_500)).toBe(10_000);
   expect(await servedPastHead(Infinity)).toBe(60_000);
 });

@@ -6,7 +6,7 @@ const grant = { id: 'g1', feature: 'compare', user: 'ann', host: 'ws-1', session
 const report = { servers: [], grants: [grant] } as unknown as StatusReport;
 const { session: _session, ...shown } = grant;
 
-it('shows everybody who holds seats only where names are public, and never their sessions', () => {
+it('shows holders to everybody only if names are public, and never their sessions', () => {
   expect(new RenderedReport(report).masked.grants).toEqual([{ ...shown, user: '***', host: '***' }]);
   expect(new RenderedReport(report, true).masked.grants).toEqual([shown]);
   expect(new RenderedReport(report).full.grants).toEqual([grant]);

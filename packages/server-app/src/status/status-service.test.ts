@@ -56,7 +56,7 @@ function reportsBeside(answer: Json, more: Partial<StatusServiceParts> = {}): St
 const states = async (reports: StatusService) => (await reports.report(true)).servers.map(({ state }) => state);
 
 describe('a report with the facts of a peer', () => {
-  it('has them, and passes over what a newer version says besides', async () => {
+  it('includes them, and ignores extra fields of a newer version', async () => {
     expect(await states(reportsBeside({ ...facts, mood: 'good' }))).toEqual(['in-control', 'standby']);
   });
 
@@ -66,17 +66,17 @@ describe('a report with the facts of a peer', () => {
     ['no hashes', { ...facts, hashNotes: null }],
     ['a state that is not known here', { ...facts, state: 'asleep' }],
     ['an index that is no number', { ...facts, lastApplied: 'three' }],
-  ])('lists a peer as unreachable that answers with %s, and is made all the same', async (_what, answer) => {
+  ])('is still produced if a peer answers with %s, and lists it as unreachable', async (_what, answer) => {
     expect(await states(reportsBeside(answer))).toEqual(['in-control', 'unreachable']);
   });
 });
 
-it('that the server in control does not give in a readable form is made here, and says that it is stale', async () => {
+it('is built locally and marked stale if the answer of the server in control is unreadable', async () => {
   const reports = reportsBeside({ quorum: 'yes' }, { status: status('standby', 'b') });
   expect(await reports.report(true)).toMatchObject({ stale: true, quorum: false, inControl: null });
 });
 
-it('is masked and written once, however many ask', async () => {
+it('is masked and serialized once for all callers', async () => {
   let made = 0;
   const world = createVirtualWorld({ seed: 1 });
   const reports = reportsBeside(facts, {

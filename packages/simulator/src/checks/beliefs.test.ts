@@ -13,7 +13,7 @@ function believing(seats: number) {
   return { beliefs, add, broken };
 }
 
-it('fires where clients hold more than there is (I3)', () => {
+it('fires if clients hold more seats than exist (I3)', () => {
   const { beliefs, add, broken } = believing(2);
   add('g1');
   add('g2');
@@ -40,7 +40,7 @@ it('counts the seats that clients share once', () => {
   expect(broken).toEqual(['I3']);
 });
 
-it('counts what one client holds by its number of seats, and nothing of a dead one', () => {
+it("counts a client's grants by their seats, and ignores dead clients", () => {
   const { beliefs, add, broken } = believing(2);
   add('g1', { count: 2 });
   beliefs.forget('client of g1');

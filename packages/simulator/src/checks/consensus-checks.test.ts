@@ -84,7 +84,7 @@ class Rig {
   }
 }
 
-it('says nothing of servers that follow, lead, and hand over', async () => {
+it('accepts servers that follow, lead, and hand over', async () => {
   const rig = new Rig();
   const [a, b] = [await rig.server('a'), await rig.server('b')];
   a.fake.gain(1);
@@ -94,8 +94,8 @@ it('says nothing of servers that follow, lead, and hand over', async () => {
   expect(rig.checks.control).toMatchObject({ server: 'b', term: 2 });
 });
 
-describe('it fires where', () => {
-  it('two are in control in one term (I1)', async () => {
+describe('the check fires if', () => {
+  it('two servers are in control in one term (I1)', async () => {
     const rig = new Rig();
     const [a, b] = [await rig.server('a'), await rig.server('b')];
     a.fake.gain(1);
@@ -103,7 +103,7 @@ describe('it fires where', () => {
     expect(rig.broken).toEqual(['I1']);
   });
 
-  it('one that is deposed has not noticed in time (I1), unless it stands still', async () => {
+  it('a deposed leader that is not paused fails to notice in time (I1)', async () => {
     const rig = new Rig();
     const [a, b] = [await rig.server('a'), await rig.server('b')];
     a.fake.gain(1);
@@ -118,7 +118,7 @@ describe('it fires where', () => {
     expect(rig.afterAnEvent).toEqual(['I1']);
   });
 
-  it('one that is deposed has something confirmed that began afterwards (I1)', async () => {
+  it('a deposed leader confirms an operation that began after it was deposed (I1)', async () => {
     const rig = new Rig();
     const [a, b] = [await rig.server('a'), await rig.server('b')];
     a.fake.gain(1);
@@ -127,7 +127,7 @@ describe('it fires where', () => {
     expect(rig.broken).toEqual(['I1']);
   });
 
-  it('one gains control without all that was applied (I4), or commits an older term first', async () => {
+  it('a server gains control without all applied entries (I4), or commits an older term first', async () => {
     const rig = new Rig();
     rig.newestIndex = 7;
     (await rig.server('a')).fake.gain(1, 6);
@@ -140,7 +140,7 @@ describe('it fires where', () => {
     expect(older.afterAnEvent).toEqual(['I4']);
   });
 
-  it('one votes without being named, or is taken for one without a memory (I8)', async () => {
+  it('a server votes without being a member, or is mistaken for one that lost its data (I8)', async () => {
     const amnesiac = new Rig();
     await amnesiac.server('a', 'another life');
     expect(amnesiac.afterAnEvent).toEqual(['I8']);
@@ -149,7 +149,7 @@ describe('it fires where', () => {
     expect(learner.afterAnEvent).toEqual(['I8']);
   });
 
-  it('an older copy of a disk is not recognised by those who know better (I8)', async () => {
+  it('peers that know a later state miss a rolled-back disk (I8)', async () => {
     const after = async (stored: number): Promise<readonly BrokenPromise[]> => {
       const rig = new Rig();
       const { fake } = await rig.server('a');
@@ -165,7 +165,7 @@ describe('it fires where', () => {
     expect(await after(6)).toEqual(['I8']);
   });
 
-  it('one has stopped itself', async () => {
+  it('a server has stopped itself', async () => {
     const rig = new Rig();
     (await rig.server('a')).fake.be({ state: 'fenced', trouble: 'an assertion' });
     expect(rig.afterAnEvent).toEqual(['bug']);

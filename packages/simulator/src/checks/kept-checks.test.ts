@@ -32,7 +32,7 @@ it('finds a client that lost its seat while it could reach a quorum', () => {
   ]);
 });
 
-it('says nothing within the time that a failover takes, nor while no quorum is well', () => {
+it('accepts a loss during a failover, or without a healthy quorum', () => {
   for (const calmSinceMs of [55_000, undefined]) {
     const { kept, gain, broken } = checks(calmSinceMs);
     kept.lost('client-1', 'g1');
@@ -42,7 +42,7 @@ it('says nothing within the time that a failover takes, nor while no quorum is w
   }
 });
 
-it('finds control that moved without a reason, where nobody may move it', () => {
+it('finds an unexplained move of control when none is allowed', () => {
   const steady = checks(20_000);
   steady.gain('primary');
   expect(steady.broken).toEqual([]);

@@ -127,12 +127,12 @@ class Rig {
 
 const rig = (): Rig => new Rig();
 
-it('says nothing where all is well', () => {
+it('accepts a correct run', () => {
   const well = rig().granted(grant('g1')).granted(grant('g2', 'b')).ended('g1').apply(tick).again('b', tick);
   expect(well.broken).toEqual([]);
 });
 
-describe('it fires where', () => {
+describe('the check fires if', () => {
   it('a license exchanges two servers at once (I1)', () => {
     const install: LedgerCommand = { kind: 'install', at: 0, license: '', licenseHash: '0'.repeat(64) };
     const reload = (servers: string[]): readonly BrokenPromise[] => {
@@ -149,7 +149,7 @@ describe('it fires where', () => {
     expect(reload(['a', 'x', 'y'])).toEqual(['I1']);
   });
 
-  it('more is taken than there is with the overdraft (I2)', () => {
+  it('more seats are taken than count plus overdraft (I2)', () => {
     expect(rig().granted(grant('g1', 'a', 1, 3)).broken).toEqual(['I2']);
     const overdrawn = rig();
     overdrawn.ledger.overdraft = 1;
@@ -157,7 +157,7 @@ describe('it fires where', () => {
     expect(overdrawn.granted(grant('g2', 'b')).broken).toEqual(['I2']);
   });
 
-  it('seats linger no more that never did (I4)', () => {
+  it('a linger ends for seats that never lingered (I4)', () => {
     const well = rig().granted(grant('g1'));
     const left: GrantView = { ...grant('g1'), session: '', state: 'lingering', untilMs: 9 };
     const events: LedgerEvent[] = [
@@ -226,7 +226,7 @@ describe('it fires where', () => {
     expect(accepted.broken).toEqual([]);
   });
 
-  it('a server makes another state, or another answer, of the same entry (I9)', () => {
+  it('a server derives a different state or answer from the same entry (I9)', () => {
     const state = rig().apply(tick);
     state.ledger.stateHash = 'other';
     expect(state.again('b', tick).broken).toEqual(['I9']);

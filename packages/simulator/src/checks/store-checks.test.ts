@@ -12,7 +12,7 @@ async function opened(disk: DamageableDisk, damage: StoreContents['damage']): Pr
   return broken;
 }
 
-it('fires where a damaged log is taken for whole (I8), and not where the damage was said or there is none', async () => {
+it('fires only if a damaged log is treated as intact (I8)', async () => {
   expect(await opened({ damagedAt: place }, undefined)).toEqual(['I8']);
   expect(await opened({ damagedAt: place }, { ...place, what: 'a bad checksum' })).toEqual([]);
   expect(await opened({ damagedAt: undefined }, undefined)).toEqual([]);

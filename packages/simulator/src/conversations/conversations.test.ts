@@ -32,7 +32,7 @@ function masked(value: unknown, key = ''): unknown {
   return isVolatile ? typeof value : value;
 }
 
-it.each(conversationNames)('the published conversation "%s" is what servers say today', async (name) => {
+it.each(conversationNames)('the published conversation "%s" matches the current servers', async (name) => {
   const file = new URL(`../../../protocol/conversations/${name}.jsonl`, import.meta.url);
   const lines = await recordConversation(name);
   if (isGenerating) writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
@@ -47,7 +47,7 @@ it.each(conversationNames)('the published conversation "%s" is what servers say 
   }
 });
 
-it('the published welcomes are those that a client has to tell apart', async () => {
+it('the published welcomes cover the cases that a client must distinguish', async () => {
   const file = new URL('../../../protocol/conversations/welcomes.json', import.meta.url);
   const vectors = await welcomeVectors(await recordConversation('seat'));
   if (isGenerating) writeFileSync(file, `${JSON.stringify(vectors, null, 2)}\n`);

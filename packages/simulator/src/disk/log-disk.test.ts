@@ -61,7 +61,7 @@ describe('a simulated disk', () => {
     expect((await readAll(disk))[0]).toBe(1);
   });
 
-  it('syncs what was written before the sync began, and nothing of what came later', async () => {
+  it('syncs only the writes made before the sync began', async () => {
     const world = createVirtualWorld({ seed: 1 });
     const disk = await diskWithFile(1, 2);
     const file = await disk.fileSystem().open(path, 'update');
@@ -108,7 +108,7 @@ describe('a simulated disk', () => {
     expect(found).toEqual(new Set(['file', 'file,new', 'new,renamed', 'renamed']));
   });
 
-  it('answers no process that is dead, also where it stalled', async () => {
+  it('does not answer a dead process, even for a stalled call', async () => {
     const disk = await diskWithFile(1, 1);
     const fileSystem = disk.fileSystem();
     const endStall = disk.stall();
@@ -121,7 +121,7 @@ describe('a simulated disk', () => {
     expect(settled).toBe(0);
   });
 
-  it('has room for what its capacity says, and for what was allocated before', async () => {
+  it('has space up to its capacity, and for earlier allocations', async () => {
     const disk = await diskWithFile(1, 2);
     disk.capacityBytes = disk.usedBytes + 100;
     const file = await disk.fileSystem().open(path, 'update');
@@ -131,7 +131,7 @@ describe('a simulated disk', () => {
     expect(await file.write(bytes, 0, 2 * sectorBytes, 0)).toBe(2 * sectorBytes);
   });
 
-  it('is copied and rolled back as it is on the platter, without locks, and never under an open store', async () => {
+  it('copies and rolls back only durable data, without locks, and never under an open store', async () => {
     const disk = new LogDisk(seededRandom(1));
     const store = simulatedLogStore(disk);
     await store.open();
@@ -146,7 +146,7 @@ describe('a simulated disk', () => {
     expect((await simulatedLogStore(disk).open()).entries.length).toBe(1);
   });
 
-  it('tells which entries are on the platter: not what is under way', async () => {
+  it('lists the durable entries, without writes in flight', async () => {
     const world = createVirtualWorld({ seed: 1 });
     const disk = new LogDisk(seededRandom(1));
     const store = simulatedLogStore(disk, { runtime: world.runtime('a'), syncMs: 5 });
@@ -170,7 +170,7 @@ describe('a simulated disk', () => {
     expect([disk.entryAt(1)?.term, disk.entryAt(2)?.term, disk.isWriting]).toEqual([2, 2, false]);
   });
 
-  it('tells them also after the store was wiped, or opened anew', async () => {
+  it('lists them also after the store was wiped or reopened', async () => {
     const disk = new LogDisk(seededRandom(1));
     const store = simulatedLogStore(disk);
     await store.open();
@@ -188,7 +188,7 @@ describe('a simulated disk', () => {
     expect([disk.entryAt(1)?.term, disk.entryAt(2)]).toEqual([7, undefined]);
   });
 
-  it('corrupts only bytes where that is certainly damage', async () => {
+  it('corrupts only bytes whose change must count as damage', async () => {
     for (let seed = 0; seed < 40; seed++) {
       const disk = new LogDisk(seededRandom(seed));
       const store = simulatedLogStore(disk, { segmentBytes: 8_192 });

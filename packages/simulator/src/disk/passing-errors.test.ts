@@ -107,7 +107,7 @@ async function callsOfOneLife(): Promise<DiskCall[]> {
 }
 
 describe('a temporary error', () => {
-  it('at any call of the file system loses nothing, and nothing has to be opened anew', {
+  it('at any file system call loses nothing, and needs no reopen', {
     timeout: 120_000,
   }, async () => {
     const calls = await callsOfOneLife();

@@ -49,7 +49,7 @@ async function afterPowerCut(disk: LogDisk): Promise<StoreContents> {
 const refused = (code: string, retryable: boolean) => expect.objectContaining({ code, retryable });
 
 describe('a full disk', () => {
-  it('refuses what needs space and nothing else, and is written again once there is some', async () => {
+  it('refuses only operations that need space, and accepts writes again once there is some', async () => {
     const { disk, store } = await smallStore();
     disk.isFull = true;
     let next = 4;
@@ -99,7 +99,7 @@ describe('a disk that is read-only for a while', () => {
     expect(indexes(await afterPowerCut(disk))).toEqual([1, 2, 3, 4]);
   });
 
-  it('is not opened, and says so; then it is', async () => {
+  it('fails to open with an error, and opens afterwards', async () => {
     const { disk, store } = await smallStore();
     await store.close();
     disk.faults.isReadOnly = true;
@@ -110,7 +110,7 @@ describe('a disk that is read-only for a while', () => {
 });
 
 describe('a process with too many open files', () => {
-  it('writes what needs none, refuses the rest, and goes on once it may open more', async () => {
+  it('accepts writes that need no new file, refuses the rest, and recovers once it can open files', async () => {
     const { disk, store } = await smallStore();
     disk.faults.hasNoHandles = true;
     await store.write({ entries: [entry(4)] });
@@ -158,7 +158,7 @@ describe('an I/O error', () => {
     expect(indexes(await store.open())).toEqual([1, 2, 3]);
   });
 
-  it('of reading the newest snapshot leaves the one before it', async () => {
+  it('of reading the newest snapshot falls back to the previous one', async () => {
     const { disk, store } = await smallStore();
     await store.saveSnapshot({ index: 1, term: 1, config }, chunks(Uint8Array.of(1)));
     await store.saveSnapshot({ index: 3, term: 1, config }, chunks(Uint8Array.of(3)));
@@ -194,12 +194,12 @@ describe('a failed sync', () => {
       await expect(store.write({ entries: [entry(4)] })).rejects.toEqual(refused('STORE_FAILED', false));
   });
 
-  it('lost what it was to save', async () => {
+  it('loses the data that it should have saved', async () => {
     const { disk } = await afterFailedSync();
     expect(indexes(await afterPowerCut(disk))).toEqual([1, 2, 3]);
   });
 
-  it.each(['same process', 'next process'])('counts for the %s only what it has written once more', async (who) => {
+  it.each(['same process', 'next process'])('counts for the %s only data that was rewritten', async (who) => {
     const { disk, store } = await afterFailedSync();
     if (who === 'same process') await store.close();
     else disk.crash({ lose: 'nothing' });
@@ -299,7 +299,7 @@ function keepingOpenFiles(fileSystem: FileSystem): FileSystem {
   };
 }
 
-it('a log replaces no file that is open: it may lie on Windows', async () => {
+it('a log never replaces an open file, which Windows forbids', async () => {
   const disk = new LogDisk(seededRandom('windows'));
   const open = async (): Promise<LogStore> => {
     const parts = { directory: '/store', segmentBytes: 8_192, process: disk.process() };

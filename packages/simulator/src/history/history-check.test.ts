@@ -37,8 +37,8 @@ class Script {
 
 const script = (): Script => new Script();
 
-describe('a history is explained where', () => {
-  it('each answer is that of an entry since the call', () => {
+describe('a history is accepted if', () => {
+  it('each answer matches an entry logged after the call', () => {
     const first = script().ask(1).taken('g1').granted(1, 'g1').add({ f: 'checkin', type: 'invoke', grant: 'g1' });
     const second = first.add({ f: 'freed', grant: 'g1' }).add({ f: 'checkin', type: 'ok', grant: 'g1' }).ask(2);
     expect(second.add({ f: 'denied', code: 'NO_SEATS' }).denied(2).verdict).toBe('fine');
@@ -56,7 +56,7 @@ describe('a history is explained where', () => {
   });
 });
 
-describe('it is not where', () => {
+describe('a history is rejected if', () => {
   it('a denial is not in the log, or was there before the call', () => {
     expect(script().ask(1).denied(1).verdict).toMatch(/^history: a was denied compare: NO_SEATS/);
     const before = script().add({ f: 'denied', code: 'NO_SEATS' }).ask(1).denied(1);
@@ -75,7 +75,7 @@ describe('it is not where', () => {
     expect(script().taken('g1').ask(1).granted(1, 'g1').verdict).toMatch(/^history: a was given grant g1 before/);
   });
 
-  it('one grant answers two calls, or another call than it was for (I5)', () => {
+  it('one grant answers two calls, or the wrong call (I5)', () => {
     const once = script().ask(1).ask(2, { client: 'b' }).taken('g1').granted(1, 'g1');
     expect(once.granted(2, 'g1', { client: 'b' }).verdict).toMatch(/^I5: grant g1 was the answer to two calls/);
     expect(script().ask(1, { count: 2 }).taken('g1').granted(1, 'g1', { count: 2 }).verdict).toMatch(/^I5: a got 1 of/);

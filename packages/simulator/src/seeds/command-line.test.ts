@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { parseCommand } from './command-line.ts';
 
-it('runs fifty drawn seeds unless it is told otherwise', () => {
+it('runs fifty random seeds by default', () => {
   expect(parseCommand([])).toMatchObject({ firstSeed: undefined, seeds: 50, seconds: 30, jobs: undefined });
 });
 
-it('runs one seed where that is named, and any number where only the time is limited', () => {
+it('runs a single named seed, or any number under a time limit', () => {
   expect(parseCommand(['--seed', '7'])).toMatchObject({ firstSeed: 7, seeds: 1 });
   expect(parseCommand(['--for', '110s'])).toMatchObject({ seeds: Infinity, forMs: 110_000 });
   expect(parseCommand(['--for', '2m', '--seeds', '9'])).toMatchObject({ seeds: 9, forMs: 120_000 });

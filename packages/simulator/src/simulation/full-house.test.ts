@@ -26,7 +26,7 @@ describe('a full house keeps its seats, and control moves only at a fault', { ti
     expect(await outcomeOf({ ...crowd, faults: [kill] })).toMatchObject({ broken: undefined, control: 2 });
   });
 
-  it('when all servers start anew', async () => {
+  it('when all servers restart', async () => {
     expect(await outcomeOf({ ...crowd, faults: [restart] })).toMatchObject({ broken: undefined, control: 2 });
   });
 

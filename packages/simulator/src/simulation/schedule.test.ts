@@ -8,7 +8,7 @@ describe('a schedule', () => {
     expect(parseSchedule(JSON.stringify(schedule))).toEqual(schedule);
   });
 
-  it('begins alike however long it goes on', () => {
+  it('has the same prefix for any duration', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const [short, long] = [drawSchedule(seed, 10), drawSchedule(seed, 30)];
       expect(long.faults.slice(0, short.faults.length)).toEqual(short.faults);
@@ -25,7 +25,7 @@ describe('a schedule', () => {
     expect(new Set(kinds.map((each) => [...each].sort().join())).size).toBeGreaterThan(30);
   });
 
-  it('says what is wrong with a file that is none', () => {
+  it('explains what is wrong with an invalid file', () => {
     const schedule = drawSchedule(5, 30);
     expect(() => parseSchedule(JSON.stringify({ ...schedule, seconds: 0 }))).toThrow('seconds');
   });

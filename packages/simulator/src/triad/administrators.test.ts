@@ -32,7 +32,7 @@ it('a signed request is carried out once: not on the same connection, another on
   expect(await (await cluster.link(standby)).ask(signed)).toMatchObject(unauthorized);
 });
 
-it('a signature is of one request, server and connection', async () => {
+it('a signature is bound to one request, server and connection', async () => {
   const cluster = await Cluster.start();
   const control = await cluster.control();
   const link = await cluster.link(control);
@@ -53,7 +53,7 @@ it('a signature is of one request, server and connection', async () => {
   expect(await link.ask(await sign())).toMatchObject({ t: 'adminAnswer' });
 });
 
-it('the token of another server is no failed attempt, however often lic tries it here', async () => {
+it("another server's token does not count as a failed attempt, however often lic tries it", async () => {
   const cluster = await Cluster.start();
   const [first, second] = cluster.servers as readonly [ClusterServer, ClusterServer];
   const link = await cluster.link(first);
@@ -97,7 +97,7 @@ async function actsAt(cluster: Cluster, server: ClusterServer) {
   return lines.map((line) => JSON.parse(line) as { readonly kind: string }).filter(({ kind }) => kind === 'act');
 }
 
-it('an administrator has one right at all servers, which ends there at once, and all acts are recorded', async () => {
+it("an administrator's right applies and ends at all servers at once, and all acts are recorded", async () => {
   const cluster = await Cluster.start();
   const control = await cluster.control();
   const link = await cluster.link(control);
@@ -124,7 +124,7 @@ it('an administrator has one right at all servers, which ends there at once, and
   ]);
 });
 
-it('a right ends with its time, also while nothing is written to the log', async () => {
+it('a right expires on time, even while the log is idle', async () => {
   const cluster = await Cluster.start();
   const control = await cluster.control();
   const link = await cluster.link(control);
@@ -136,7 +136,7 @@ it('a right ends with its time, also while nothing is written to the log', async
   expect(listed).toMatchObject({ result: { administrators: [{ name: 'ann', hasEnded: true }] } });
 });
 
-describe('what is done without a quorum', () => {
+describe('an act without a quorum', () => {
   const soonMs = 10_000;
   const ask = async (cluster: Cluster, server: ClusterServer, verb: 'form' | 'recover') =>
     expect(await (await cluster.link(server)).admin(server.adminToken, { verb })).toMatchObject({ t: 'adminAnswer' });

@@ -56,7 +56,7 @@ it.each(['own', 'shared'] as const)(
   },
 );
 
-it('says nothing of a quick restart, and lets a server without a quorum speak for itself', async () => {
+it('sends no alert for a quick restart, and lets a server without a quorum send its own', async () => {
   const { cluster, news } = await alerting();
   await cluster.during(cluster.server(1).stop());
   expect((await cluster.status(await cluster.control())).control).toMatchObject({ reason: 'stop', from: 'primary' });
@@ -75,7 +75,7 @@ it('says nothing of a quick restart, and lets a server without a quorum speak fo
   ]);
 });
 
-it('tries a failing receiver ever more rarely, says so, and leaves the alert to the next server in control', async () => {
+it('retries a failing receiver with backoff, reports it, and leaves the alert to the next server in control', async () => {
   const { cluster, receiver, news, transfer } = await alerting(ending, { ignore: ['ALERTS_FAILING'] });
   const codes = async () => (await cluster.status(cluster.server(2))).noticeDetails?.map(({ code }) => code);
   receiver.isDown = true;
@@ -88,7 +88,7 @@ it('tries a failing receiver ever more rarely, says so, and leaves the alert to 
   expect(await codes()).toEqual(['FEATURE_ENDING']);
 });
 
-it('repeats no alert that is under way while control moves, but one without an answer, under the same id', async () => {
+it('repeats an alert after a move of control only if it was unanswered, under the same id', async () => {
   const { cluster, receiver, news, transfer } = await alerting(ending);
   receiver.answerMs = 3_600_000;
   await cluster.until('an attempt', () => receiver.attempts > 0);
@@ -99,12 +99,12 @@ it('repeats no alert that is under way while control moves, but one without an a
   expect(receiver.alerts[1]?.id).toBe(receiver.alerts[0]?.id);
 });
 
-it('sends each stage of an end and calls none resolved, through a stand-by if only they have receivers', async () => {
+it('sends each stage of an expiry without resolving any, through a stand-by if only those have receivers', async () => {
   const { news } = await alerting({ features: [{ ...compare, expiresAt: '2026-01-01T00:00:10Z' }] }, {}, [2, 3]);
   expect(await news(20_000)).toEqual(['secondary-1: FEATURE_ENDED firing', 'secondary-1: FEATURE_ENDING firing']);
 });
 
-it('tells of a clock that is off, a state that differs, and a full disk', async () => {
+it('alerts on clock skew, a differing state, and a full disk', async () => {
   const { cluster, news } = await alerting({ features: [{ ...compare, count: 9 }] });
   const session = await cluster.session(cluster.server(1));
   const third = cluster.server(3);
@@ -119,7 +119,7 @@ it('tells of a clock that is off, a state that differs, and a full disk', async 
   expect(await news()).toContain('primary: DISK_FULL secondary-2 firing');
 });
 
-it('tells of a pool that stays full and of many denials, and a restarted server does not call them over', async () => {
+it('alerts on a pool that stays full and on many denials, and a restart does not resolve them', async () => {
   const { cluster, receiver, news } = await alerting({}, { poolFullMs: 10_000 });
   const grant = await cluster.during(cluster.client().checkout('compare'));
   const deny = () => expect(cluster.during(cluster.client().checkout('compare'))).rejects.toThrow();

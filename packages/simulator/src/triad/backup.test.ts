@@ -19,7 +19,7 @@ async function triad() {
   return { cluster, ask, part };
 }
 
-it('a backup has the ledger of its first moment, whatever is granted and returned meanwhile', async () => {
+it('a backup has the ledger as of its start, whatever is granted and returned meanwhile', async () => {
   const { cluster, part } = await triad();
   const client = cluster.client();
   const before = await cluster.during(client.checkout('compare'));
@@ -39,7 +39,7 @@ it('a backup has the ledger of its first moment, whatever is granted and returne
   expect([...ledger.grants()].map(({ id }) => id)).toEqual([before.id]);
 });
 
-it('two backups are read at a time, and one that pauses is given up', async () => {
+it('at most two backups are read at a time, and a stalled one is dropped', async () => {
   const { cluster, ask, part } = await triad();
   const [{ next }] = [await part(), await part()];
   expect(await ask()).toMatchObject({ code: 'BUSY' });

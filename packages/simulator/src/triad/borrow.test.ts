@@ -45,7 +45,7 @@ async function tokenOfOthers(): Promise<string> {
 }
 
 describe('a borrow', () => {
-  it('is the same however often and wherever it is asked for, proved by whoever signs the token', async () => {
+  it('is the same on every repeat at any server, with a proof from the server that signs the token', async () => {
     const cluster = await Cluster.start({ features });
     const control = await cluster.control();
     const link = await cluster.link(control);
@@ -75,7 +75,7 @@ describe('a borrow', () => {
     expect(pools[0]).toMatchObject({ inUse: 1, free: 2 });
   });
 
-  it('is refused by a stand-by, and put off while servers may not know borrows', async () => {
+  it('is refused by a stand-by, and deferred while some servers may not support borrows', async () => {
     const cluster = await Cluster.make();
     for (const server of cluster.servers) server.ledgerVersions = { min: 1, max: 2 };
     const control = await cluster.startAll();
@@ -93,7 +93,7 @@ describe('a borrow', () => {
     expect(await link.ask({ t: 'present', id: link.nextId(), token: '{}' })).toMatchObject(notYet);
   });
 
-  it('comes back at whatever server is in control, by whoever knows its id, and by an administrator', async () => {
+  it('can be returned at any server in control, by anyone with its id, or by an administrator', async () => {
     const cluster = await Cluster.start({ features });
     const control = await cluster.control();
     const link = await cluster.link(control);

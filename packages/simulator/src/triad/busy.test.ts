@@ -3,8 +3,8 @@ import { Cluster } from '../cluster/cluster.ts';
 
 const features = [{ name: 'compare', version: '12.0', count: 100, leaseSeconds: 10 }];
 
-describe('a server in control with more commands under way than it takes', () => {
-  it('refuses with BUSY, surely not carried out, and the same request is taken a moment later', async () => {
+describe('a server in control at its limit of commands in flight', () => {
+  it('refuses with BUSY without executing, and accepts the same request a moment later', async () => {
     const cluster = await Cluster.start({ features, raft: { inFlightBytesMax: 1_500 } });
     const control = await cluster.control();
     const session = await cluster.session(control);
@@ -22,7 +22,7 @@ describe('a server in control with more commands under way than it takes', () =>
     expect(control.server.inspect().ledger.summary().grants).toBe(21);
   });
 
-  it('serves all clients in the end, each of which comes again by itself', async () => {
+  it('eventually serves all clients, which retry on their own', async () => {
     const cluster = await Cluster.start({ features, raft: { inFlightBytesMax: 1_500 } });
     const control = await cluster.control();
     const clients = Array.from({ length: 20 }, () => cluster.client());

@@ -153,7 +153,7 @@ describe('a welcome', () => {
     });
   });
 
-  it('of a slower network says so: profile wan', async () => {
+  it('reflects a slower network with profile wan', async () => {
     const wan = { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 };
     const cluster = await Cluster.start({ timing: wan });
     const link = await cluster.link(await cluster.control(), { hello: false });

@@ -33,7 +33,7 @@ describe('a second process with the identity of a server that answers', () => {
     expect(clone.state).toBe('fenced');
   });
 
-  it('takes its place once the first has ended, and is no danger by what it has not seen', async () => {
+  it('takes over once the first has ended, and its stale state does no harm', async () => {
     const cluster = await Cluster.start({ features, failback: 'sticky' });
     const third = cluster.server(3);
     await cluster.run(2_000);
@@ -76,7 +76,7 @@ async function keep(cluster: Cluster, server: ClusterServer): Promise<void> {
 }
 
 describe('two processes of one server, each linked to another peer', () => {
-  it('vote neither, and all say so', async () => {
+  it('both lose their vote, and all servers report it', async () => {
     const { cluster, first, second, third, clone, session } = await startDoubled();
     for (const server of [third, clone]) {
       expect(server.server.inspect().consensus?.trouble).toContain('IDENTITY_IN_USE');
@@ -104,7 +104,7 @@ describe('two processes of one server, each linked to another peer', () => {
     expect(await (await cluster.session(control)).checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('where it is the older copy that an operator names, it has no vote under the incarnation that had acknowledged more', async () => {
+  it('an older copy that an operator names has no vote under the incarnation that acknowledged more', async () => {
     const { cluster, first, third, clone } = await startDoubled();
     /** The incarnation under which the server counts, as the one in control has it. */
     const counted = (): string | undefined =>

@@ -67,7 +67,7 @@ describe('a drain', () => {
     expect(lines(second, 'could not be moved')).toBe(0);
   });
 
-  it('goes past a server that has yet to apply the log: that one would lead without being in control', async () => {
+  it('skips a server that has not applied the log yet, which would lead without being in control', async () => {
     const cluster = await Cluster.start();
     const [first, second, third] = [cluster.server(1), cluster.server(2), cluster.server(3)];
     const { ledger } = second.server.inspect();
@@ -86,7 +86,7 @@ describe('a drain', () => {
     await cluster.during(client.close());
   });
 
-  it('of one that cannot be spared leaves it in control: it stands where nobody else can win', async () => {
+  it('leaves a server in control if no other can win the election', async () => {
     const cluster = await Cluster.start();
     const [first, second, third] = [cluster.server(1), cluster.server(2), cluster.server(3)];
     await (await cluster.link(first)).admin(first.adminToken, { verb: 'drain', server: first.name });
@@ -178,7 +178,7 @@ describe('failback', () => {
     expect(waits.map((ms) => Math.round(ms / 10_000))).toEqual([1, 2, 4]);
   });
 
-  it('waits longer, too, where another server notices the loss than the one that gave control back', async () => {
+  it('also waits longer if the loss is noticed by another server than the one that failed back', async () => {
     const cluster = await Cluster.start();
     const first = cluster.server(1);
     first.kill();
@@ -197,7 +197,7 @@ describe('failback', () => {
     expect(waitedMs).toBeGreaterThan(19_000);
   });
 
-  it('does not happen where it is sticky', async () => {
+  it('does not happen in sticky mode', async () => {
     const cluster = await Cluster.start({ failback: 'sticky' });
     const first = await cluster.control();
     first.kill();
@@ -247,7 +247,7 @@ describe('SIGTERM', () => {
     expect(cluster.world.nowMs - fromMs).toBeLessThan(3_500);
   });
 
-  it('of one that can reach nobody ends it after at most one election timeout', async () => {
+  it('of an isolated server stops it within one election timeout', async () => {
     const cluster = await Cluster.start();
     const first = await cluster.control();
     const others = names(cluster.servers.filter((server) => server !== first));
@@ -258,7 +258,7 @@ describe('SIGTERM', () => {
     expect(cluster.world.nowMs - fromMs).toBeLessThan(500 + 1_000 + 1_500);
   });
 
-  it('of a stand-by is told to its clients with where control is, and is no interruption', async () => {
+  it('of a stand-by tells its clients where control is, without interruption', async () => {
     const cluster = await Cluster.start();
     const standby = cluster.server(3);
     const link = await cluster.link(standby);

@@ -16,7 +16,7 @@ async function work(cluster: Cluster, times: number): Promise<void> {
 }
 
 describe('a disk that can not be written for a while', () => {
-  it('costs a stand-by its acknowledgements, and it goes on by itself', async () => {
+  it("stops a stand-by's acknowledgements until it recovers by itself", async () => {
     const cluster = await Cluster.start();
     await cluster.control();
     const standby = cluster.servers[2] as ClusterServer;
@@ -33,7 +33,7 @@ describe('a disk that can not be written for a while', () => {
     expect(standby.server).toBe(before);
   });
 
-  it('costs the one in control its control, and no client a checkout', async () => {
+  it('makes the server in control hand over, and no checkout fails', async () => {
     const cluster = await Cluster.start();
     const first = await cluster.control();
     first.disk.faults.isReadOnly = true;
@@ -43,7 +43,7 @@ describe('a disk that can not be written for a while', () => {
     await cluster.until('it to be a stand-by again', () => troubleOf(first) === null && first.state === 'standby');
   });
 
-  it('is waited for by a server that starts on it', async () => {
+  it('delays the start of its server', async () => {
     const cluster = await Cluster.start();
     await cluster.control();
     const standby = cluster.servers[2] as ClusterServer;

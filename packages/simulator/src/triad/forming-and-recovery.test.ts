@@ -39,7 +39,7 @@ async function busy(cluster: Cluster) {
 }
 
 describe('lic repair', () => {
-  it('refills a damaged server in its process: it names file and offset, comes back a learner, and counts again', async () => {
+  it('refills a damaged server in-process: it names file and offset, rejoins as a learner, and votes again', async () => {
     const cluster = await Cluster.start();
     const { session, grant } = await busy(cluster);
     const broken = cluster.server(3);
@@ -116,7 +116,7 @@ describe('lic repair', () => {
     await cluster.during(client.close());
   });
 
-  it('is not needed by a rolled-back one that is started anew: it remembers that it has no vote, and counts again', async () => {
+  it('is not needed by a restarted rolled-back server, which remembers that it has no vote and is readmitted', async () => {
     const cluster = await Cluster.start();
     await busy(cluster);
     const rolledBack = cluster.server(2);
@@ -158,7 +158,7 @@ describe('lic repair', () => {
     },
   );
 
-  it('is refused where it might destroy the last good copy, and is no use to a server in order', async () => {
+  it('is refused if it might destroy the last good copy, and does nothing for a healthy server', async () => {
     const cluster = await Cluster.start();
     await busy(cluster);
     const broken = cluster.server(3);
@@ -185,7 +185,7 @@ describe('lic repair', () => {
     await cluster.until('the server to count again', () => allCount(cluster), 20_000);
   });
 
-  it('opens a failed disk anew without another process, and loses nothing', async () => {
+  it('reopens a failed disk in the same process, and loses nothing', async () => {
     const cluster = await Cluster.start();
     const failing = cluster.server(2);
     failing.disk.failNext('STORE_FAILED');
@@ -242,7 +242,7 @@ describe('lic form', () => {
 });
 
 describe('lic recover', () => {
-  it('goes on alone after two disks were lost: holds waited, unknown sessions ended, the others let in again', async () => {
+  it('continues alone after two lost disks: waits out holds, ends unknown sessions, and readmits the others', async () => {
     const cluster = await Cluster.start();
     const control = await cluster.control();
     const known = await cluster.session(control);
@@ -319,7 +319,7 @@ describe('lic recover', () => {
     expect(session.id).toBeDefined();
   });
 
-  it('keeps what is sound of a damaged log, also of a license with one server', async () => {
+  it('keeps the intact part of a damaged log, also with a single-server license', async () => {
     const cluster = await Cluster.start({ servers: 1 });
     const control = await cluster.control();
     const early = await (await cluster.session(control)).hold();
@@ -341,7 +341,7 @@ describe('lic recover', () => {
     expect(await (await cluster.session(control)).checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('is refused where a quorum is there or can be had', async () => {
+  it('is refused if a quorum exists or is possible', async () => {
     const cluster = await Cluster.start();
     await busy(cluster);
     expect(await ask(cluster, cluster.server(2), { verb: 'recover' })).toMatchObject({ code: 'RECOVER_NOT_NEEDED' });
@@ -360,7 +360,7 @@ describe('lic recover', () => {
     expect(await ask(empty, empty.server(1), { verb: 'recover' })).toMatchObject({ code: 'RECOVER_NOT_POSSIBLE' });
   });
 
-  it('fences those that come with the former instance in their folders, and they say so', async () => {
+  it('fences servers that return with the former instance, and they report it', async () => {
     const cluster = await Cluster.start();
     await busy(cluster);
     for (const rank of [1, 2]) cluster.server(rank).kill();

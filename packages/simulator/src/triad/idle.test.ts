@@ -28,7 +28,7 @@ async function idling(): Promise<Cluster> {
   return cluster;
 }
 
-it('a grant that is idle for longer than the policy lets is ended as idle, one in use is not', async () => {
+it("a grant that exceeds the policy's idle limit ends as idle, and one in use does not", async () => {
   const cluster = await idling();
   const client = cluster.client();
   const [idle, busy, silent] = [
@@ -47,7 +47,7 @@ it('a grant that is idle for longer than the policy lets is ended as idle, one i
   expect((await cluster.control()).server.inspect().ledger.grant(idle.id)).toBeUndefined();
 });
 
-it('goes on counting where control changes meanwhile', async () => {
+it('keeps counting idle time across a change of control', async () => {
   const cluster = await idling();
   const grant = await cluster.during(cluster.client().checkout('compare'));
   grant.active();

@@ -29,7 +29,7 @@ describe('a heartbeat', () => {
     });
   });
 
-  it('is answered only by a round that began after it came: not without one, not by an older one, not by any other ack', async () => {
+  it('is answered only by a round that began after it arrived, not by an older round or another ack', async () => {
     const roundTripMs = 60;
     const cluster = await Cluster.start({ latency: { minMs: roundTripMs / 2, maxMs: roundTripMs / 2 } });
     const control = await cluster.control();
@@ -119,7 +119,7 @@ describe('a heartbeat', () => {
     expect(await session.checkout()).toMatchObject({ t: 'error', code: 'NO_QUORUM', retryable: true });
   });
 
-  it('on an unbound connection is answered RESUME and counts for nothing', async () => {
+  it('on an unbound connection is answered RESUME and extends nothing', async () => {
     const cluster = await Cluster.start();
     const control = await cluster.control();
     const session = await cluster.session(control);
@@ -192,7 +192,7 @@ describe('a silent session', () => {
     expect(await inUse(cluster)).toBe(0);
   });
 
-  it('loses the grants whose hold has passed; then RESUME, and the list of what stands', async () => {
+  it('loses the grants whose hold has passed, then gets RESUME and the remaining grants', async () => {
     const cluster = await Cluster.start({ features: [short, long] });
     const session = await cluster.session(await cluster.control());
     const gone = await session.hold({ feature: 'compare' });
@@ -306,7 +306,7 @@ describe('holds', () => {
 describe('leases of a crowd that could not reconnect within one', () => {
   const crowd = 10;
 
-  it('are longer: no client that is cut off for longer than a lease loses its seat, or is told so', async () => {
+  it('are extended, so no client cut off for longer than a lease loses its seat or is told so', async () => {
     const cluster = await Cluster.start({
       features: [{ name: 'compare', version: '12.0', count: crowd, leaseSeconds: 2 }],
       settings: { leaseMs: 2_000, marginMs: 100 },

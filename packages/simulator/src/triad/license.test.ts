@@ -16,7 +16,7 @@ async function reload(cluster: Cluster, at: ClusterServer, license?: string) {
 }
 
 describe('a reload', () => {
-  it('is verified by every reachable server, is in force on all, and brings their files along', async () => {
+  it('is verified by every reachable server, takes effect on all, and updates their files', async () => {
     const cluster = await Cluster.start();
     const license = await cluster.signLicense({ id: 'license-2', features: more });
     cluster.server(2).licenseFile = license;
@@ -32,7 +32,7 @@ describe('a reload', () => {
     expect(await reload(cluster, cluster.server(3), license)).toMatchObject({ result: { changed: false } });
   });
 
-  it('is written into a file later that could not be read or written for now', async () => {
+  it('is written later to a file that was temporarily inaccessible', async () => {
     const cluster = await Cluster.start();
     const third = cluster.server(3);
     const before = third.licenseFile;
@@ -112,7 +112,7 @@ describe('a reload', () => {
   });
 });
 
-describe('licenses with as many features as there may be', () => {
+describe('licenses with the maximum number of features', () => {
   const count = licenseLimits.featuresMax;
   const features = Array.from({ length: count }, (_, at) => ({
     name: `feature-${at + 1}`,
@@ -149,7 +149,7 @@ describe('licenses with as many features as there may be', () => {
     expect(await (await cluster.session(cluster.server(1))).checkout(last)).toMatchObject({ t: 'granted' });
   });
 
-  it('are refused where their text is too long for the log, with what is allowed', async () => {
+  it('are refused if too long for the log, with the limit in the error', async () => {
     const cluster = await Cluster.start();
     const license = await cluster.signLicense({ id: 'license-2', features: more });
     // JSON puts a character before each line end.
@@ -211,7 +211,7 @@ describe('several license files', () => {
     (await cluster.during(connecting)).close();
   });
 
-  it('that do not go together are refused', async () => {
+  it('that conflict are refused', async () => {
     const cluster = await Cluster.start();
     const [one, two] = [
       await cluster.signLicense({ id: 'license-2', features: more }),
@@ -286,14 +286,14 @@ describe('a license file', () => {
     for (const server of cluster.servers) expect(server.licenseFile).toBe(license);
   });
 
-  it('that is put beside a running server is told of within seconds', async () => {
+  it('that is changed under a running server is reported within seconds', async () => {
     const cluster = await Cluster.start();
     cluster.server(3).licenseFile = await cluster.signLicense({ id: 'license-2' });
     await cluster.run(6_000);
     expect((await cluster.status(cluster.server(1))).notices).toEqual([expect.stringMatching(/^secondary-2: /)]);
   });
 
-  it('older than the log is brought to the one in force when its server catches up', async () => {
+  it('older than the log is updated when its server catches up', async () => {
     const cluster = await Cluster.start();
     const third = cluster.server(3);
     third.kill();
@@ -328,7 +328,7 @@ describe('a license file', () => {
     expect(hashOf(second)).toBe(hashOf(cluster.server(1)));
   });
 
-  it('that is not there stops a first start, and nothing stays behind', async () => {
+  it('that is missing stops a first start, which leaves no files behind', async () => {
     const cluster = await Cluster.make({ servers: 1 });
     const only = cluster.server(1);
     const license = only.licenseFile;
@@ -358,7 +358,7 @@ describe('a server that was formed without --new', () => {
     expect(await session.checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('waits anew where control changes before that', async () => {
+  it('restarts the wait if control changes', async () => {
     const cluster = await Cluster.start({ isNew: false, failback: 'sticky', settings: { leaseMs: 10_000 } });
     await cluster.run(9_000);
     (await cluster.control()).kill();
@@ -369,7 +369,7 @@ describe('a server that was formed without --new', () => {
   });
 });
 
-it('finds no fault with the newest license file of a server that has yet to read the reload', async () => {
+it('accepts the newest license file on a server that has not applied the reload yet', async () => {
   const cluster = await Cluster.start();
   const third = cluster.server(3);
   await cluster.run(500);

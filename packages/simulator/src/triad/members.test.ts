@@ -110,7 +110,7 @@ describe('an emptied data folder', () => {
     await expectSame(cluster, cluster.servers);
   });
 
-  it('counts in the place of one that is lost afterwards', async () => {
+  it('counts for the quorum when another server is lost afterwards', async () => {
     const cluster = await Cluster.start();
     const [first, second, third] = [cluster.server(1), cluster.server(2), cluster.server(3)];
     wipe(third);
@@ -123,7 +123,7 @@ describe('an emptied data folder', () => {
     expect(await (await cluster.session(control)).checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('makes no quorum with one other: not before the third returns', async () => {
+  it('forms no quorum with one other server until the third returns', async () => {
     const cluster = await Cluster.start({ failback: 'sticky', features });
     const [first, second, third] = [cluster.server(1), cluster.server(2), cluster.server(3)];
     const session = await cluster.session(first);
@@ -142,7 +142,7 @@ describe('an emptied data folder', () => {
     expect((await cluster.control()).server.inspect().ledger.summary().grants).toBe(1);
   });
 
-  it('is told in status: a learner that is configured, and whole again', async () => {
+  it('is shown in status as a configured learner, then as healthy again', async () => {
     const cluster = await Cluster.start();
     const third = cluster.server(3);
     wipe(third);
@@ -183,7 +183,7 @@ describe('a server that is replaced', () => {
     expect(await (await cluster.session(await cluster.control())).checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('although it is down', async () => {
+  it('can be down during the replacement', async () => {
     const cluster = await Cluster.start();
     const old = cluster.server(2);
     wipe(old);
@@ -201,7 +201,7 @@ describe('a server that is replaced', () => {
     expect(report.servers.find(({ name }) => name === old.name)?.trouble).toContain('PEER_SAYS_UNKNOWN_KEY');
   });
 
-  it('and was away all the time says when it comes back that the license names it no more', async () => {
+  it('while offline reports on its return that the license no longer names it', async () => {
     const cluster = await Cluster.start();
     const old = cluster.server(3);
     old.kill();
@@ -217,7 +217,7 @@ describe('a server that is replaced', () => {
     expect(isWhole(cluster, whole)).toBe(true);
   });
 
-  it('restarts while it is not out yet, and goes on as a member', async () => {
+  it('stays a member if it restarts before its removal', async () => {
     const cluster = await Cluster.start();
     const old = cluster.server(3);
     await replace(cluster, cluster.named, await successorOf(3));
@@ -231,7 +231,7 @@ describe('a server that is replaced', () => {
     expect(await (await cluster.session(control)).checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('two in a row, one after the other: the second is refused while the first is under way', async () => {
+  it('blocks a second replacement until the first is complete', async () => {
     const cluster = await Cluster.start();
     const [second, third] = [cluster.server(2), cluster.server(3)];
     const next = await successorOf(2);
@@ -258,7 +258,7 @@ describe('a server that is replaced', () => {
     );
   });
 
-  it('may be named again, or another, while the new one never came up', async () => {
+  it('can be restored, or replaced by another, if the new server never started', async () => {
     const cluster = await Cluster.start();
     const { named } = await replace(cluster, cluster.named, await successorOf(2));
     await cluster.run(2_000);
@@ -268,7 +268,7 @@ describe('a server that is replaced', () => {
     expect((await cluster.control()).server.inspect().consensus?.members).toHaveLength(3);
   });
 
-  it('at the same address', async () => {
+  it('can have a successor at the same address', async () => {
     const cluster = await Cluster.start();
     const old = cluster.server(3);
     const identity = await keyPair(40);
@@ -283,7 +283,7 @@ describe('a server that is replaced', () => {
     expect((await cluster.status(server)).notices).toEqual([]);
   });
 
-  it('is known to another one whose disk is an older copy from before: that one can be repaired', async () => {
+  it('does not prevent the repair of a server whose disk predates the replacement', async () => {
     const cluster = await Cluster.start();
     const [old, copied] = [cluster.server(3), cluster.server(2)];
     const before = copied.disk.clone();
@@ -365,14 +365,14 @@ describe('a power cut at each step of a replacement', () => {
     return changes;
   }
 
-  it('of all servers: it goes on where it was', async () => {
+  it('of all servers: the replacement continues', async () => {
     const changes = await runWith(async (cluster) => {
       for (const server of cluster.servers) if (server.isUp) server.kill();
     });
     expect(changes).toBeGreaterThanOrEqual(3);
   });
 
-  it('of the one in control: another one goes on', async () => {
+  it('of the server in control: another one continues', async () => {
     const changes = await runWith(async (cluster) => {
       for (const server of cluster.inControl()) server.kill();
       await cluster.run(2_000);

@@ -55,7 +55,7 @@ describe('units of a metered feature', () => {
     expect(await usedAt(cluster)).toBe(2);
   });
 
-  it('are put off while servers may not know them', async () => {
+  it('are deferred while some servers may not support them', async () => {
     const cluster = await Cluster.make();
     for (const server of cluster.servers) server.ledgerVersions = { min: 1, max: 2 };
     const session = await cluster.session(await cluster.startAll());

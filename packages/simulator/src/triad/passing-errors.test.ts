@@ -69,7 +69,7 @@ const purposeOf = ({ kind, name }: DiskCall): string =>
 describe.each([
   ['the primary', 1, 0],
   ['a stand-by', 3, 1],
-])('an error that passes, at a call that %s makes for the first or last time', (_, rank, half) => {
+])('a temporary error at the first or last call of its kind that %s makes', (_, rank, half) => {
   it('leaves all servers in sync, with every grant', { timeout: 600_000 }, async () => {
     const calls: DiskCall[] = [];
     await live(rank, (call) => calls.push(call) === 0, '');

@@ -35,7 +35,7 @@ async function runBeating(cluster: Cluster, beating: readonly ScriptedSession[],
 }
 
 describe('a queue', () => {
-  it('serves in the order of asking, each as soon as a seat is free', async () => {
+  it('serves in arrival order, as soon as a seat is free', async () => {
     const cluster = await Cluster.start({ features: one });
     const control = await cluster.control();
     const [a, b, c] = (await sessions(cluster, control, 3)) as [ScriptedSession, ScriptedSession, ScriptedSession];
@@ -79,7 +79,7 @@ describe('a queue', () => {
     expect(holder(control)).toBe(b.id);
   });
 
-  it('passes over entries that are not bound, and they keep their place', async () => {
+  it('skips unbound entries, which keep their place', async () => {
     const cluster = await Cluster.start({ features: one });
     const control = await cluster.control();
     const [a, b, c] = (await sessions(cluster, control, 3)) as [ScriptedSession, ScriptedSession, ScriptedSession];
@@ -154,7 +154,7 @@ describe('a queue', () => {
     expect(await a.link.next('ending', { from: 0 })).toMatchObject({ grants: [{ reason: 'removed' }] });
   });
 
-  it('gives a place back that is cancelled, and says so where the seat was granted meanwhile', async () => {
+  it('frees a cancelled place, and reports if the seat was granted meanwhile', async () => {
     const cluster = await Cluster.start({ features: one });
     const control = await cluster.control();
     const [a, b] = (await sessions(cluster, control, 2)) as [ScriptedSession, ScriptedSession];

@@ -36,7 +36,7 @@ const grantsOf = (server: ClusterServer): number => server.server.inspect().ledg
 const relayedBy = ({ grants }: StatusReport): (string | undefined)[] => grants.map((grant) => grant.relayedBy);
 
 describe('a stand-by that asks to be avoided', () => {
-  it('says so while it is drained, to those who come and to those who are there', async () => {
+  it('tells new and connected clients while it is drained', async () => {
     const cluster = await Cluster.start({ features });
     const drained = cluster.server(2);
     const there = await cluster.link(drained);
@@ -62,7 +62,7 @@ describe('a stand-by that asks to be avoided', () => {
   });
 });
 
-describe('a client that reaches a stand-by alone', () => {
+describe('a client that can reach only a stand-by', () => {
   it('has its first seat in well under a second, and keeps it by heartbeats through the stand-by', async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     const fromMs = cluster.world.nowMs;
@@ -106,7 +106,7 @@ describe('a client that reaches a stand-by alone', () => {
     }
   });
 
-  it('is no reason for a notice if it has been idle since the way is free again', async () => {
+  it('causes no notice if it has been idle since the direct route came back', async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     await cluster.during((await cluster.during(client.checkout('compare'))).checkin());
     cluster.network.heal();
@@ -114,7 +114,7 @@ describe('a client that reaches a stand-by alone', () => {
     expect((await cluster.status(cluster.server(1))).notices).toEqual([]);
   });
 
-  it('goes over to the server in control once it can, and nothing is lost on the way', async () => {
+  it('switches to the server in control once it can, and loses nothing', async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     const grant = await cluster.during(client.checkout('compare'));
     const told = news(grant);
@@ -132,7 +132,7 @@ describe('a client that reaches a stand-by alone', () => {
   it.each([
     ['to', 'laptop', 'primary'],
     ['from', 'primary', 'laptop'],
-  ])('comes through another when the way %s the server in control breaks without a word', async (_way, from, to) => {
+  ])('switches to another stand-by when the route %s the server in control fails silently', async (_way, from, to) => {
     const cluster = await Cluster.start({ features });
     const client = cluster.client({ host: 'laptop' });
     const grant = await cluster.during(client.checkout('compare'));
@@ -192,7 +192,7 @@ describe('a relayed session', () => {
     expect(relayedBy(await cluster.status(cluster.server(1)))[0]).not.toBe(relay);
   });
 
-  it('ends when the two servers lose each other, goes on when they meet again, and its seat stays', async () => {
+  it('is interrupted while the two servers are disconnected, resumes afterwards, and keeps its seat', async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     const grant = await cluster.during(client.checkout('compare'));
     const told = news(grant);
@@ -227,7 +227,7 @@ describe('a relayed session', () => {
     expect(grantsOf(other)).toBe(1);
   });
 
-  it('keeps the seat of a client that closes its connection: only the server in control may take that for an end', async () => {
+  it('keeps its seat when the client disconnects, since only a direct disconnect counts as an end', async () => {
     const cluster = await Cluster.start({ features });
     const [direct, other] = [await cluster.session(cluster.server(1)), await relayed(cluster, cluster.server(2))];
     await direct.hold({ feature: 'build' });
@@ -241,7 +241,7 @@ describe('a relayed session', () => {
     expect(grantsOf(cluster.server(1))).toBe(0);
   });
 
-  it('is ruled by the address of its client, as the relaying server saw it', async () => {
+  it("is subject to the rules for its client's address, as the relaying server saw it", async () => {
     const cluster = await Cluster.start({ features });
     const primary = cluster.server(1);
     const operator = await cluster.link(primary);

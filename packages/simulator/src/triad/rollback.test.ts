@@ -75,7 +75,7 @@ describe('older copies of all three data folders', () => {
     await cluster.until('checkouts to open', () => control.server.inspect().ledger.summary().isOpen);
   });
 
-  it('are noticed after the log has grown past the receipt, which counts no more once the loss is accepted', async () => {
+  it('are noticed after the log has grown past the receipt, which is ignored once the loss is accepted', async () => {
     const { cluster, rollBack } = await copied();
     const receipt = await receiptOfCheckout(cluster);
     rollBack();

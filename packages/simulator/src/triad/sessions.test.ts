@@ -12,7 +12,7 @@ async function failOver(cluster: Cluster): Promise<ClusterServer> {
 }
 
 describe('a repeated request', () => {
-  it('of sequence 1 over another server takes nothing more, is bound there and raises the epoch', async () => {
+  it('of sequence 1 at another server takes no second seat, binds there and raises the epoch', async () => {
     const cluster = await Cluster.start();
     const session = await cluster.session(await cluster.control());
     const first = session.checkoutMessage();
@@ -45,7 +45,7 @@ describe('a repeated request', () => {
     expect(inUse(control)).toBe(0);
   });
 
-  it('of another sequence number goes behind a resume, and is answered as before', async () => {
+  it('of a later sequence number follows a resume, and is answered as before', async () => {
     const cluster = await Cluster.start();
     const session = await cluster.session(await cluster.control());
     await session.hold();
@@ -126,7 +126,7 @@ describe('a connection', () => {
     expect(await copy.link.next('heartbeatAnswer')).toMatchObject({ epoch: copy.epoch });
   });
 
-  it('that a resume elsewhere overtakes while a heartbeat waits for its round gets no answer to it', async () => {
+  it('gets no answer to a pending heartbeat once a resume elsewhere supersedes it', async () => {
     const cluster = await Cluster.start();
     const control = await cluster.control();
     const session = await cluster.session(control);
@@ -142,7 +142,7 @@ describe('a connection', () => {
     expect(old.link.heard.filter(({ t }) => t === 'heartbeatAnswer')).toHaveLength(1);
   });
 
-  it('runs nothing for a session that is not bound to it, whatever it says of an opening', async () => {
+  it('runs nothing for a session that is not bound to it, even with an opening', async () => {
     const cluster = await Cluster.start();
     const control = await cluster.control();
     const session = await cluster.session(control);
@@ -157,7 +157,7 @@ describe('a connection', () => {
     expect(await session.link.next('heartbeatAnswer')).toMatchObject({ epoch: 1 });
   });
 
-  it('is bound to by a resume that takes no seat, also where the pool is full', async () => {
+  it('is bound by a resume, which takes no seat and works with a full pool', async () => {
     const cluster = await Cluster.start();
     const control = await cluster.control();
     const session = await cluster.session(control);
@@ -236,7 +236,7 @@ describe('a feature with reclaim "disconnect"', () => {
     { name: 'build', version: '12.0', count: 3, leaseSeconds: 10 },
   ];
 
-  it('is released at once by an orderly end that the server in control reads, and only what ends with it', async () => {
+  it('is released at once when the server in control sees an orderly close; other features are kept', async () => {
     const cluster = await Cluster.start({ features });
     const control = await cluster.control();
     const session = await cluster.session(control);

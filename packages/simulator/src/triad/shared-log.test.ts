@@ -32,8 +32,8 @@ function watchSeats(cluster: Cluster, grants: readonly Grant[]): void {
   look();
 }
 
-describe('servers whose log lies in a service that they share', () => {
-  it('grant, queue, and go on in the order of asking when the one in control is killed', async () => {
+describe('servers with a shared log', () => {
+  it('grant, queue, and keep the queue order when the server in control is killed', async () => {
     const cluster = await start();
     const first = await cluster.control();
     const clients = Array.from({ length: 4 }, () => cluster.client());
@@ -161,7 +161,7 @@ describe('the server in control', () => {
     await cluster.during(Promise.all(clients.map((client) => client.close())));
   });
 
-  it('paused beyond its lease and woken up confirms nothing of before', async () => {
+  it('confirms no earlier request after a pause beyond its lease', async () => {
     const cluster = await start();
     const old = await cluster.control();
     const session = await cluster.session(old);
@@ -182,7 +182,7 @@ describe('the server in control', () => {
   });
 });
 
-it('while nobody reaches the service nothing is granted and nothing taken away, and status says so', async () => {
+it('while the service is unreachable, nothing is granted or reclaimed, and status says so', async () => {
   const cluster = await start();
   const client = cluster.client();
   const grant = await cluster.during(client.checkout('compare'));
@@ -197,7 +197,7 @@ it('while nobody reaches the service nothing is granted and nothing taken away, 
   await cluster.during(client.close());
 });
 
-it('a server that starts while the service is away is isolated, says what it waits for, and begins when it is there', async () => {
+it('a server that starts while the service is down is isolated, says why, and starts serving once it is up', async () => {
   const cluster = await Cluster.make({ log: 'shared', features });
   const only = cluster.server(1);
   cluster.service.cutOff(only.name);
@@ -211,7 +211,7 @@ it('a server that starts while the service is away is isolated, says what it wai
 });
 
 describe('a license', () => {
-  it('may exchange any servers at once: those that come may take control, and those that go may not', async () => {
+  it('may replace any servers at once: added ones become electable, and removed ones do not', async () => {
     const cluster = await start();
     const old = await cluster.control();
     const [first, ...others] = await nameServers(5);
@@ -235,7 +235,7 @@ describe('a license', () => {
     expect(added).toContain(await cluster.control());
   });
 
-  it('that is not loaded yet leaves its new server out, which says so and is in once it is', async () => {
+  it('excludes its new server until it is loaded, and that server reports it', async () => {
     const cluster = await start();
     const control = await cluster.control();
     const named = await nameServers(4);
@@ -250,7 +250,7 @@ describe('a license', () => {
     expect(await cluster.control()).toBe(added);
   });
 
-  it('that names this server no more takes control from it', async () => {
+  it('that no longer names a server takes control from it', async () => {
     const cluster = await start();
     const old = await cluster.control();
     const servers = (await nameServers(3)).slice(1).map((server, at) => ({ ...server, rank: at + 1 }));
@@ -262,7 +262,7 @@ describe('a license', () => {
     expect(shown.map(({ name }) => name)).toEqual(['secondary-1', 'secondary-2']);
   });
 
-  it.each([2, 5])('that names %d servers is refused by servers with logs of their own', async (count) => {
+  it.each([2, 5])('that names %d servers is refused by servers with local logs', async (count) => {
     const cluster = await Cluster.make({ servers: count });
     const refused = expect(cluster.server(1).start()).rejects.toMatchObject({ code: 'SERVERS_NEED_SHARED_LOG' });
     await cluster.during(refused);
@@ -276,7 +276,7 @@ describe('a license', () => {
   });
 });
 
-it('servers whose states differ read them anew from the log, two as well as three', async () => {
+it('two or three servers whose states differ rebuild them from the log', async () => {
   const cluster = await start({ servers: 2, features: [{ ...features[0]!, leaseSeconds: 3_600 }] });
   const session = await cluster.session(await cluster.control());
   const grant = await session.hold();
@@ -296,7 +296,7 @@ it('servers whose states differ read them anew from the log, two as well as thre
 });
 
 describe("an operator's verbs", () => {
-  it('say what there is to do where a server has nothing of its own', async () => {
+  it('give advice if a server has no local log', async () => {
     const cluster = await start();
     const control = await cluster.control();
     const link = await cluster.link(control);

@@ -30,7 +30,7 @@ async function isOversold(drift: number): Promise<boolean> {
   return first.holds && second.holds;
 }
 
-it('a seat is not given away while a client holds it whose clock runs slow, as chrony lets it', async () => {
+it('a seat is not reassigned while held by a client whose clock is slewed as slow as chrony allows', async () => {
   expect(await isOversold(driftDefault)).toBe(false);
   // The clocks of this test are apart by more than a drift of 1 % allows for.
   expect(await isOversold(0.01)).toBe(true);

@@ -16,7 +16,7 @@ const hashAt = (server: ClusterServer): string => server.server.inspect().ledger
 const says = (server: ClusterServer, part: string): boolean =>
   server.logger.lines.some(({ level, message }) => level === 'error' && message.includes(part));
 
-describe('a server with another state than the two others', () => {
+describe('a server whose state differs from the other two', () => {
   it.each([2, 3])(
     '(a stand-by, rank %d) is told, alarms, and is refilled by itself; nobody is denied',
     async (rank) => {
@@ -43,7 +43,7 @@ describe('a server with another state than the two others', () => {
     },
   );
 
-  it('and in control hands over first', async () => {
+  it('hands over first if it is in control', async () => {
     const cluster = await Cluster.start({ features, failback: 'sticky' });
     const bad = await cluster.control();
     const session = await cluster.session(bad);
@@ -60,7 +60,7 @@ describe('a server with another state than the two others', () => {
 });
 
 describe('two servers whose states differ, the third away', () => {
-  it('both stop granting with STATE_DIFFERS and say so, and take nothing away; the third decides', async () => {
+  it('both deny with STATE_DIFFERS, report it, and end no grant; the third decides', async () => {
     const cluster = await Cluster.start({ features, failback: 'sticky' });
     const [first, second, third] = [cluster.server(1), cluster.server(2), cluster.server(3)];
     const session = await cluster.session(first);

@@ -81,7 +81,7 @@ describe('a status', () => {
     expect(report.servers[2]).toMatchObject({ name: 'secondary-2', state: 'unreachable' });
   });
 
-  it('without a quorum is stale, with the moment as of which it holds', async () => {
+  it('without a quorum is marked stale, with its timestamp', async () => {
     const cluster = await Cluster.start();
     const [first, second] = [cluster.server(1), cluster.server(2)];
     const session = await cluster.session(first);
@@ -101,7 +101,7 @@ describe('a status', () => {
     expect(report.servers.map(({ state }) => state)).toEqual(['unreachable', 'isolated', 'unreachable']);
   });
 
-  it('of one in control that was cut off is stale as of when a quorum last confirmed it', async () => {
+  it('of an isolated server in control is stale as of its last quorum confirmation', async () => {
     const cluster = await Cluster.start();
     const first = cluster.server(1);
     await cluster.run(minute);
@@ -134,7 +134,7 @@ describe('a status', () => {
     expect(new Set(later.servers.map(({ stateHash }) => stateHash)).size).toBe(1);
   });
 
-  it('notes no hash under an index that a restored snapshot is not of', async () => {
+  it("records no hash under an index that differs from a restored snapshot's", async () => {
     const cluster = await Cluster.start({ raft: { snapshotEntries: 400, keepEntries: 10 } });
     const control = await cluster.control();
     const third = cluster.server(3);
@@ -227,7 +227,7 @@ describe('an administrative verb', () => {
     expect(control.server.inspect().ledger.grant(grant.id)?.state).toBe('active');
   });
 
-  it('time shows a leap that waits, and accept lets license time move to the clocks', async () => {
+  it('time shows a pending leap, and accept moves license time to the clocks', async () => {
     const cluster = await Cluster.start();
     const control = await cluster.control();
     await (await cluster.session(control)).hold();

@@ -111,7 +111,7 @@ describe('the usage record of a triad', () => {
       expect(linesOf(await recordOf(server)).at(-1)).toMatchObject({ n: records(server) });
   });
 
-  it('waits where it can not be written, says so, and lets the log forget nothing; seats are granted meanwhile', async () => {
+  it('blocks log compaction and reports it while it cannot be written; seats are still granted', async () => {
     const cluster = await Cluster.start({ servers: 1, raft });
     const server = await cluster.control();
     await work(cluster, 5);
@@ -129,7 +129,7 @@ describe('the usage record of a triad', () => {
     expect(await verdictOn(await whole(cluster))).toMatchObject({ broken: null });
   });
 
-  it('is kept by a server that is alone, before its log forgets', async () => {
+  it('is written by a single server before it compacts its log', async () => {
     const cluster = await Cluster.start({ servers: 1, raft });
     const server = await cluster.control();
     for (let times = 0; times < 2; times++) {

@@ -12,7 +12,7 @@ afterEach(() => {
   server.close();
 });
 
-it('keeps some connections for others than the busiest address', async () => {
+it('reserves some connections for addresses other than the busiest', async () => {
   let taken = 0;
   countConnections(server, { connectionsMax: 5, logger: silentLogger, address: () => 'here' }, () => void taken++);
   await new Promise<void>((resolve) => server.listen(0, '0.0.0.0', resolve));

@@ -66,7 +66,7 @@ it('hands a connection over with all bytes that were read', async () => {
   expect(text.toString()).toBe('a first word');
 });
 
-it('has few handshakes under way, and begins the next when one has ended or its client is gone', async () => {
+it('limits concurrent handshakes, and starts the next when one ends or its client is gone', async () => {
   const more = 5;
   for (let at = 0; at < handshakeLimits.underWayMax + more; at++) await say('hello');
   await haveBegun(handshakeLimits.underWayMax);
@@ -92,7 +92,7 @@ it('forgets a connection that closes while it waits', async () => {
   expect(text.toString()).toBe('patient');
 });
 
-it('takes servers of the triad past a crowd of clients', async () => {
+it('lets servers of the triad skip a backlog of clients', async () => {
   for (let at = 0; at < 2 * handshakeLimits.underWayMax; at++) await say('hello');
   await haveBegun(handshakeLimits.underWayMax);
   await say(`hello, I am a ${peerProtocol}`);
@@ -126,7 +126,7 @@ it('alternates between fresh and patient connections, and takes last those that 
   expect(order[4]).toBe('tired');
 });
 
-it('of a stand-by lets a crowd wait for the server in control, and serves patient clients', async () => {
+it('on a stand-by, holds back a crowd bound for the server in control, and serves patient clients', async () => {
   isSecondary = true;
   for (let at = 0; at < handshakeLimits.underWayMax; at++) await say('hello');
   await haveBegun(handshakeLimits.underWayMax);

@@ -32,7 +32,7 @@ async function dial(listening: string, ...addresses: readonly string[]): Promise
   }
 }
 
-it('connects to whichever address of a name answers, whatever became of those before it', async () => {
+it('connects to any address of a name that answers, however earlier ones failed', async () => {
   expect(await dial('127.0.0.1', '127.0.0.2', '127.0.0.3', '127.0.0.1')).toBe('127.0.0.1');
 });
 
@@ -41,10 +41,10 @@ it('tries both families', async () => {
   expect(await dial('127.0.0.1', '::1', '127.0.0.1')).toBe('127.0.0.1');
 });
 
-it('says that nobody listens where that is so at every address', async () => {
+it('reports that nothing listens if every address refuses', async () => {
   await expect(dial('127.0.0.1', '127.0.0.2', '127.0.0.3')).rejects.toMatchObject({ code: 'DIAL_REFUSED' });
 });
 
-it('says so of a name without an address', async () => {
+it('reports a name that has no address', async () => {
   await expect(dial('127.0.0.1')).rejects.toMatchObject({ code: 'DIAL_FAILED' });
 });

@@ -64,12 +64,12 @@ testTransport(
 describe('ws in a browser', () => {
   const transport = ws()({ runtime, logger: silentLogger });
 
-  it('takes no connections, and says so', async () => {
+  it('refuses to listen, and says why', async () => {
     const listen = transport.listen('ws://127.0.0.1:0', { onConnection: () => {} });
     await expect(listen).rejects.toMatchObject({ code: 'LISTEN_FAILED', message: /a browser takes no connections/ });
   });
 
-  it.each([{ tls: { dial: {} } }, { lookup: () => {} }])('refuses what only Node can be told: %o', (options) => {
+  it.each([{ tls: { dial: {} } }, { lookup: () => {} }])('refuses Node-only options: %o', (options) => {
     expect(() => ws(options)).toThrow(/not available in a browser/);
   });
 });

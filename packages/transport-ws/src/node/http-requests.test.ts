@@ -45,7 +45,7 @@ it('ends a connection that sends thousands of requests at once, and tells the ha
   await expect.poll(() => taken.map(({ signal }) => signal.aborted)).toEqual(Array(pipelinedMax).fill(true));
 });
 
-it('parses only a few of the requests that come at once in each turn, and loses no byte', async () => {
+it('parses a few pipelined requests per turn, and loses no byte', async () => {
   const inTurn = { now: 0, most: 0 };
   const { listener } = await setUp((exchange) => {
     inTurn.most = Math.max(inTurn.most, ++inTurn.now);
@@ -66,7 +66,7 @@ it('parses only a few of the requests that come at once in each turn, and loses 
   expect(inTurn.most).toBeLessThanOrEqual(2 * parsedPerTurnMax);
 });
 
-it('refuses a body in chunks', async () => {
+it('refuses a chunked body', async () => {
   const { ask, closed } = await setUp(echo);
   expect(await ask(`${head('Transfer-Encoding: chunked')}1\r\na\r\n0\r\n\r\n`)).toMatch(/^HTTP\/1.1 411 /);
   await closed;

@@ -155,7 +155,7 @@ it.each([
   ['31-dec-0000', undefined],
   ['5-Feb-2028', '2028-02-05'],
   ['31-dec-99', '1999-12-31'],
-])('takes the date %s for %s', (date, expected) => {
+])('reads the date %s as %s', (date, expected) => {
   expect(imported(`FEATURE f acmed 1.0 ${date} 5 SIGN=0`).terms.features[0]?.expiresAt).toBe(expected);
 });
 
@@ -207,7 +207,7 @@ it.each(
   expect(notes.filter((note) => note.line === 2)).toEqual([{ line: 2, keyword, why: expect.any(String) }]);
 });
 
-it('makes a suite of one: its seats are shared, and its features are found in the terms', () => {
+it('converts a suite: its seats are shared, and its features are in the terms', () => {
   const suite = 'PACKAGE p acmed 1.0 COMPONENTS="a b:2.0" OPTIONS=SUITE SIGN=0';
   const { features } = imported(
     suite,
@@ -266,7 +266,7 @@ describe('lines', () => {
     ['\r\n', '\uFEFFFEATURE\tf\tacmed\t1.0\tpermanent\t5', '  VENDOR_STRING="x', 'y" SIGN=0', '', 'SERVER a b'],
     ['\n', 'FEATURE f acmed 1.0', '  permanent 5', 'ISSUED=1-jan-2020 SIGN=0', '', '  not this'],
     ['\n', 'INCREMENT f acmed 1.0 permanent 5 SIGN="never closed', 'FEATURE f acmed 1.0 permanent 5 SIGN=0'],
-  ])('are joined where they go on (%j)', (end, ...lines) => {
+  ])('are joined at continuations (%j)', (end, ...lines) => {
     expect(importLicense(lines.join(end))?.terms.features).toMatchObject([{ name: 'f', count: 5 }]);
   });
 
@@ -299,7 +299,7 @@ describe('lines', () => {
     ['PACKAGE f acmed 1.0 SIGN=0'],
     ['something else'],
     ['acmed-f-00737-55296-1825'],
-  ])('that are bad are a note, not the end: %s', (line) => {
+  ])('that are invalid produce a note, and the import continues: %s', (line) => {
     expect(seats(line, 'INCREMENT g acmed 1.0 permanent 1 SIGN=0')).toEqual(['g 1.0 1']);
     expect(imported('USE_SERVER', line).notes.some((note) => note.line === 2)).toBe(true);
   });
@@ -326,7 +326,7 @@ describe('lines', () => {
   });
 });
 
-it('takes servers with one host id for one machine', () => {
+it('treats servers with the same host id as one machine', () => {
   const { terms, notes } = imported(
     'SERVER one 0123456789ab',
     'SERVER one.example.com 0123456789AB',
@@ -338,8 +338,8 @@ it('takes servers with one host id for one machine', () => {
   expect(notes).toContainEqual({ line: 2, keyword: 'SERVER', why: expect.stringContaining('the machine of line 1') });
 });
 
-describe('seats that are one pool here', () => {
-  it('have what the strictest line gives, and no vendorData where lines differ', () => {
+describe('seats that merge into one pool', () => {
+  it('get the terms of the strictest line, and no vendorData if lines differ', () => {
     const lines = [
       'INCREMENT f acmed 1.0 permanent 5 BORROW=10 DUP_GROUP=U VENDOR_STRING=a SIGN=0',
       'INCREMENT f acmed 1.0 permanent 3 BORROW=20 DUP_GROUP=UH VENDOR_STRING=b SIGN=0',
@@ -356,7 +356,7 @@ describe('seats that are one pool here', () => {
     expect(noted(...lines)).toEqual(expect.arrayContaining(['2 BORROW', '2 DUP_GROUP', '2 VENDOR_STRING']));
   });
 
-  it('have terms of their own for each time, and for each vendor', () => {
+  it('get separate terms for each period and each vendor', () => {
     const { terms, moreTerms } = imported(
       'INCREMENT f acmed 1.0 permanent 5 SIGN=0',
       'INCREMENT f acmed 1.0 31-dec-2027 3 SIGN=0',
@@ -369,7 +369,7 @@ describe('seats that are one pool here', () => {
     ]);
   });
 
-  it('are noted where they add nothing to those without a count', () => {
+  it('get a note if they add nothing to uncounted seats', () => {
     const endless = 'INCREMENT f acmed 1.0 permanent uncounted HOSTID=ANY SIGN=0';
     const counted = 'INCREMENT f acmed 1.0 permanent 4 SIGN=0';
     expect(seats(endless, counted)).toEqual(['f 1.0 uncounted']);
@@ -383,7 +383,7 @@ describe('seats that are one pool here', () => {
 });
 
 it.each([['{"lic": 1}'], [''], ['MAX 3 f USER ann'], ['Feature requests are welcome.'], ['\u0000\u0001']])(
-  'knows that %j is no license file',
+  'detects that %j is not a license file',
   (text) => expect(importLicense(text)).toBeUndefined(),
 );
 
@@ -457,7 +457,7 @@ it('accounts for each line: it is in the terms, or in a note', () => {
   );
 });
 
-it('docs/licensing.md shows what comes of its example', () => {
+it('docs/licensing.md shows the result of importing its example', () => {
   const page = readFileSync(new URL('../../../../../docs/licensing.md', import.meta.url), 'utf8');
   const [, license = '', expected = ''] = /```text flexnet\n(.*?)```.*?```json flexnet\n(.*?)```/s.exec(page) ?? [];
   expect(importLicense(license)?.terms.features).toEqual([JSON.parse(expected)]);

@@ -171,7 +171,7 @@ describe('groups', () => {
     expect(found).toMatchObject({ groups: { g: ['ann', 'Bob', 'dora'], G: ['carl'] }, notes: [] });
   });
 
-  it('make a policy that ignores case where case does not count', () => {
+  it('produce a case-insensitive policy if the options file ignores case', () => {
     const lines = ['GROUPCASEINSENSITIVE ON', 'GROUP g Bob', 'EXCLUDE cad GROUP g', 'MAX 1 cad USER BOB'];
     const { policy, notes } = importOptions(lines.join('\n'), license)!;
     expect(parsePolicy(policy)).toMatchObject({
@@ -195,7 +195,7 @@ describe('groups', () => {
     });
   });
 
-  it('without members that can be named are noted', () => {
+  it('get a note if none of their members can be expressed', () => {
     expect(imported('GROUP g', 'GROUP * ann', 'GROUP h an*')).toMatchObject({
       groups: {},
       notes: ['1 GROUP', '2 GROUP', '3 GROUP'],
@@ -211,7 +211,7 @@ it.each([
   expect(imported(line)).toMatchObject({ rules: ['cad: include user ann'], notes: ['1 INCLUDE'] });
 });
 
-it('keeps rules that only this license leaves without effect, and the check lets them', () => {
+it('keeps rules that have no effect under this license only, and the check accepts them', () => {
   const small = importLicense('FEATURE cad acme 1.0 permanent 3 SIGN=0')!;
   const lines = ['MAX 10 cad USER ann', 'BORROW_LOWWATER cad 2', 'MAX_OVERDRAFT cad 1', 'RESERVE 5 cad USER bob'];
   const { policy, notes } = importOptions(lines.join('\n'), small)!;
@@ -237,7 +237,7 @@ it('names the lines of the options file where rules contradict each other', () =
   expect(whys).toContain('line 4 excludes the same');
 });
 
-it('takes a file without any line for an options file, and one of another kind for none', () => {
+it('accepts an empty options file, and refuses a file of another kind', () => {
   expect(importOptions('# nothing yet\n')).toMatchObject({ notes: [] });
   expect(importOptions('SERVER lic1 ANY 27000\nVENDOR acme\n')).toBeUndefined();
   expect(importOptions('What we do:\ninclude all users\nand so on\n')).toBeUndefined();

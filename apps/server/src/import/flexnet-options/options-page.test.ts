@@ -6,7 +6,7 @@ const page = readFileSync(new URL('../../../../../docs/policy-and-usage.md', imp
 const [, section = ''] = /^## Options files of FlexNet\n(.*?)^## /ms.exec(page) ?? [];
 const block = (kind: string): string => new RegExp(`\`\`\`${kind}\n(.*?)\`\`\``, 's').exec(section)?.[1] ?? '';
 
-it('docs/policy-and-usage.md shows what its options file comes to', () => {
+it('docs/policy-and-usage.md shows the result of importing its options file', () => {
   const { policy, notes } = importOptions(block('flexnet-options'))!;
   expect(policy).toBe(block('yaml'));
   expect(notes.map(({ line, keyword, why }) => `line ${line}: ${keyword}: ${why}\n`).join('')).toBe(block('notes'));

@@ -50,7 +50,7 @@ describe('Figure 2, State', () => {
     expect(a.state).toMatchObject({ commit: 3, applied: 3 });
   });
 
-  it('nextIndex begins behind the leader’s log, matchIndex at 0', () => {
+  it('nextIndex starts after the leader’s last entry, matchIndex at 0', () => {
     const a = server({ term: 2, log: [1, 1], role: 'leader' });
     expect(a.state.peers.get('b')).toMatchObject({ next: 3, match: 0 });
   });

@@ -85,7 +85,7 @@ describe('Figure 7, the leader of term 8 repairs each log', () => {
   });
 });
 
-it('Figure 7, the followers (c) and (d) may have entries that the leader of term 8 takes away: none of them was committed', () => {
+it('Figure 7, followers (c) and (d) may lose uncommitted entries to the leader of term 8', () => {
   const net = all();
   net.at('leader').campaign();
   net.stabilize();

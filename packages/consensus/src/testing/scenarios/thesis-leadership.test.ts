@@ -74,13 +74,13 @@ describe('thesis 4.2.3, disruptive servers', () => {
     expect(a.take('d', 'voteReply')).toMatchObject([{ granted: false, leader: 'b' }]);
   });
 
-  it('nor does the leader itself', () => {
+  it('the leader also ignores such a request', () => {
     const a = new CoreHarness({ term: 2, role: 'leader' });
     a.deliver('d', { ...vote, transfer: false });
     expect(a.state).toMatchObject({ term: 2, role: 'leader' });
   });
 
-  it('once no leader was heard for the least election timeout, it does', () => {
+  it('a server grants the vote once it has heard no leader for the minimum election timeout', () => {
     const a = new CoreHarness({ term: 2, leader: 'b', electionTimeoutMs: 500 });
     a.advance(499);
     a.deliver('d', { ...vote, transfer: false });
@@ -155,7 +155,7 @@ describe('thesis 9.6, preventing disruptions when a server rejoins the cluster (
     expect(net.at('c').state.leader).toBe('a');
   });
 
-  it('without it the same server does both', () => {
+  it('without pre-vote, the same server raises its term and unseats the leader', () => {
     const net = elected({ preVote: false, checkQuorum: false });
     net.isolate('c');
     net.run(20_000);
@@ -211,7 +211,7 @@ describe('thesis 10.2.1, writing to the leader’s disk in parallel', () => {
     expect(a.disk.entries.length).toBe(2);
   });
 
-  it('and counts itself only when it has', () => {
+  it('the leader counts itself only once its disk has the entry', () => {
     const a = leader(['a', 'b', 'c']);
     a.propose('x');
     acknowledge(a, 'b', 3);

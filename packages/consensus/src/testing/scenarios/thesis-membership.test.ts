@@ -140,7 +140,7 @@ describe('thesis 4.1, the bug in single-server changes, and its fix', () => {
 describe('thesis 4.2.1, catching up new servers', () => {
   const withLearner = ['a', 'b', 'c', { id: 'd', voter: false }];
 
-  it('a new server is a learner first: it is sent the log, and counts for nothing', () => {
+  it('a new server starts as a learner: it receives the log, and is not counted', () => {
     const net = elected();
     net.at('a').changeMembers(withLearner);
     net.stabilize();
@@ -173,7 +173,7 @@ describe('thesis 4.2.1, catching up new servers', () => {
     expect(net.at('d').core.role()).toBe('standby');
   });
 
-  it('by a snapshot, where the log does not go back far enough', () => {
+  it('it catches up by snapshot if the log does not reach back far enough', () => {
     const net = elected();
     for (const text of ['x', 'y']) net.at('a').propose(text);
     net.at('a').changeMembers(withLearner);
