@@ -1,8 +1,10 @@
 import { LicError } from '@lic/interfaces';
 import type { Verb } from './verbs.ts';
 
-export const backup: Verb<'backup'> = ({ backups }, { next }) =>
-  next === undefined ? backups.begin() : backups.continue(next);
+export const backup: Verb<'backup'> = async ({ backups }, { next }) =>
+  next === undefined
+    ? { message: 'The first part of a backup.', result: await backups.begin() }
+    : { message: 'A further part of a backup.', result: await backups.continue(next) };
 
 /** Records a recovery while all servers stay members (docs/guarantees.md, M5 Recovery). */
 export const rollbackAccept: Verb<'rollbackAccept'> = async ({ clock, ledger, recover }) => {

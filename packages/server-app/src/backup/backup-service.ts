@@ -1,7 +1,6 @@
 import { joinLicenses } from '@lic/core';
 import { LicError, type Timer } from '@lic/interfaces';
 import * as z from 'zod';
-import type { AdminOutcome } from '../admin/verbs.ts';
 import { drawId } from '../forming/folder-record.ts';
 import type { MemberContext } from '../server-context.ts';
 
@@ -20,6 +19,7 @@ export type BackupHead = z.infer<typeof backupHeadSchema>;
 
 /** Chunks of the ledger's snapshot in base64, and the cursor for more. */
 export const backupPartSchema = z.object({ chunks: z.array(z.string()), next: z.string().nullable() });
+type BackupPart = z.infer<typeof backupPartSchema>;
 
 const backupLimits = {
   /** Backups under way. The ledger keeps four snapshots open, and consensus needs the others. */
@@ -45,7 +45,7 @@ export class BackupService {
   }
 
   /** The first part of a ledger that has all that was committed before. Throws `BUSY`, `NOT_READY`, and what a read barrier throws. */
-  async begin(): Promise<AdminOutcome> {
+  async begin(): Promise<BackupPart & { head: BackupHead }> {
     const { consensus, ledger, runtime, roster, self, isHalted } = this.#parts;
     await consensus.readBarrier();
     if (ledger.license() === null || isHalted())
@@ -61,11 +61,11 @@ export class BackupService {
     };
     const chunks = ledger.snapshot()[Symbol.asyncIterator]();
     this.#open.add(chunks);
-    return { message: 'The first part of a backup.', result: { head, ...(await this.#partOf(chunks)) } };
+    return { head, ...(await this.#partOf(chunks)) };
   }
 
   /** Throws `SNAPSHOT_BROKEN_OFF` for a cursor that is not known. */
-  async continue(cursor: string): Promise<AdminOutcome> {
+  async continue(cursor: string): Promise<BackupPart> {
     const waiting = this.#waiting.get(cursor);
     if (waiting === undefined)
       throw new LicError(
@@ -75,10 +75,10 @@ export class BackupService {
       );
     this.#waiting.delete(cursor);
     waiting.timer.cancel();
-    return { message: 'A further part of a backup.', result: await this.#partOf(waiting.chunks) };
+    return await this.#partOf(waiting.chunks);
   }
 
-  async #partOf(chunks: Chunks): Promise<z.infer<typeof backupPartSchema>> {
+  async #partOf(chunks: Chunks): Promise<BackupPart> {
     const texts: string[] = [];
     let next: string | null = null;
     try {
