@@ -1,4 +1,4 @@
-// The same suite as in src/unix.test.ts, on what was built: `node --test` in this folder runs it.
+// The suite of src/unix.test.ts, on the build output. Run it with `node --test` in this folder.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,7 +1,7 @@
 /**
- * `npm run bench`: the triad beside etcd and beside the bare floor of this disk, in one run. It asserts nothing: this
- * is one machine, shared by clients and servers, so values of one run may be compared with each other and with no other
- * run. docs/benchmarks.md has the options and the methods.
+ * `npm run bench`: measures the triad, etcd and the floor of this disk in one run. It asserts nothing. Clients and
+ * servers share one machine, so values are comparable only within a run. docs/benchmarks.md has the options and the
+ * methods.
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';

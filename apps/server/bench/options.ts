@@ -6,7 +6,7 @@ export const benchOptions = {
   json: { type: 'string' },
   /** Also writes the tables of docs/benchmarks.md. */
   'write-docs': { type: 'boolean', default: false },
-  /** Parts to measure, with commas; all if none is named. */
+  /** The comma-separated parts to measure. Default: all. */
   only: { type: 'string' },
   /** The crowds of `house` and `monday`, instead of the usual ones: `tls:1200,tcp:4000`. */
   house: { type: 'string' },

@@ -25,7 +25,7 @@ import { quantile, shownMs } from './quantiles.ts';
 import type { Report } from './report/report.ts';
 import { measureThroughput } from './throughput/throughput.ts';
 
-/** One thing that can be measured alone. */
+/** A part of the benchmark that can run alone. */
 type Part = (options: BenchOptions, report: Report) => Promise<void>;
 
 const seats = [{ name: 'compare', version: '12.0', count: 1_000 }];
@@ -45,7 +45,7 @@ const parts: Record<string, Part> = {
   throughput: async ({ quick }, report) => {
     await using floor = await ThreeProcesses.start('floor');
     await using withLedger = await ThreeProcesses.start('floor-with-ledger');
-    // As Debian sets it.
+    // Debian's default timeouts.
     await using cluster = await startLocalCluster({ runtime, heartbeatMs: 100, electionMs: 1_000 });
     await using triad = await startTriad();
     const contenders = [
@@ -72,7 +72,7 @@ const parts: Record<string, Part> = {
   idle: async ({ quick }, report) => {
     for (const scheme of ['tcp', 'ws', 'tls'] as const) {
       await measureIdleMemory(scheme, quick ? 2_000 : 20_000, report);
-      // The goal is one for 20 000 together: a tenth of them would meet it for nothing.
+      // The goal is for 20 000 clients. A tenth of them would meet it trivially, so a quick run skips this.
       if (!quick) await measureIdleCore(scheme, 20_000, report);
     }
   },

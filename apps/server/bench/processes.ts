@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** Processor time that a process has used so far, ms: the kernel counts in hundredths of a second. */
+/** The processor time that a process has used so far, ms. The kernel counts in units of 10 ms. */
 export function processorMs(pid: number): number {
   return userAndSystemMs(pid, 11);
 }

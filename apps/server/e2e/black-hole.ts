@@ -8,7 +8,10 @@ const listens = `require('node:net').createServer().listen({ port: Number(proces
 /** The connections that fill the backlog: Linux allows one more than requested. */
 const connectionsToFill = 2;
 
-/** An address of this machine that drops incoming packets, as a firewall does: the process behind it is stopped, and its queue full. */
+/**
+ * An address on this machine that drops incoming packets, as a firewall does. Its listening process is paused, and its
+ * backlog is full.
+ */
 export class BlackHole implements Disposable {
   readonly #end: () => void;
 

@@ -15,7 +15,7 @@ const block = (name: string): string => new RegExp(`\`\`\`\\w+ ${name}\n(.*?)\`\
 it('docs/getting-started.md leads to three servers that grant seats', { timeout: 120_000 }, async () => {
   await using folder = await TemporaryFolder.make();
   const basePort = await freeBasePort();
-  /** The three machines are this one, each with a port of its own. */
+  /** All three servers run on this machine, each on its own port. */
   const here = (text: string) =>
     text.replaceAll(/lic(\d)\.example\.com:7411/g, (_, rank) => `127.0.0.1:${basePort + 10 * (Number(rank) - 1)}`);
   // `lic`, as if it were installed.

@@ -25,7 +25,7 @@ it('every server answers HTTPS, and `lic console` goes on while servers die', as
   const probesOfAll = async () => (await Promise.all([1, 2, 3].map(probes))).map(String).sort();
   await expect.poll(probesOfAll, patiently).toEqual(['200,200,200', '200,200,503', '200,200,503']);
 
-  // A stand-by forwards a verb. The right then holds everywhere, also for the page of another server.
+  // A stand-by forwards the verb. The right is then valid on all servers, also for another server's page.
   const body = { name: 'ann', role: 'operator', key: (await adminKeyOf('secret')).publicKey };
   const ownToken = String(await fileOf(second, 'admin.token')).trim();
   expect(await ask(second, '/api/v1/admin/adminAdd', { token: ownToken, body })).toMatchObject({ status: 200 });

@@ -9,7 +9,7 @@ export interface LoadOptions {
   readonly checkout?: CheckoutOptions;
 }
 
-/** Between two operations of a client. Tests check progress, not throughput. */
+/** The pause between two operations of a client. Tests check progress, not throughput. */
 const pauseMs = 100;
 
 /** Takes and returns seats of `merge` until it is stopped or its clients close, and counts the outcomes. */

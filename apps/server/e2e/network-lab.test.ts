@@ -16,7 +16,7 @@ function dial(from: LabHost, to: LabHost): string {
   return execFileSync(command as string, [...enter, process.execPath, '-e', script], { encoding: 'utf8' }).trim();
 }
 
-/** How long it takes until 64 KiB have come to `to`, ms. */
+/** The time to transfer 64 KiB to `to`, ms. */
 function send(from: LabHost, to: LabHost): number {
   const script = `
     const net = require('node:net');
@@ -52,7 +52,7 @@ describe.skipIf(missing !== '')(`a network lab${missing === '' ? '' : ` (${missi
     using lab = new NetworkLab(['a', 'b']);
     const [a, b] = [lab.host('a'), lab.host('b')];
     lab.slow('b');
-    // Connecting waits for one packet to b; its way back is quick.
+    // Connecting waits for one delayed packet to b. The return path is not delayed.
     expect(send(a, b)).toBeGreaterThan(150);
     lab.heal();
     expect(send(a, b)).toBeLessThan(150);

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { isAlive } from '../src/testing/lic-process.ts';
 
-/** What this machine lacks for a {@link NetworkLab}. Empty if nothing. */
+/** The requirements of a {@link NetworkLab} that this machine lacks. Empty if there are none. */
 export function missingForNetworkLab(): string {
   if (spawnSync('ip', ['-V']).status !== 0) return "needs ip (Debian's package iproute2)";
   const probe = `${namePrefix}${process.pid}-probe`;
@@ -28,12 +28,11 @@ const lowBandwidth = ['rate', '256kbit', 'burst', '8kb', 'latency', '2s'];
 const namePrefix = 'lic-lab-';
 
 /**
- * Machines on a network of their own, on this one: each is a network namespace with one interface, joined by a router that drops what the test
- * wants dropped. Senders are not told that a packet was dropped. A lab is isolated from the
- * network of this machine and from other labs.
+ * A private network of simulated machines. Each is a network namespace with one interface, and a router between them
+ * silently drops packets as the test demands. A lab is isolated from this machine's network and from other labs.
  *
- * Disposing of a lab ends all processes in it and removes it. So does the end of this process; what one that was killed has left is removed when the
- * next lab is made.
+ * Disposing of a lab kills its processes and removes it, as does the exit of this process. If this process is killed,
+ * the next lab removes the leftovers.
  */
 export class NetworkLab implements Disposable {
   readonly #router: string;
@@ -50,7 +49,7 @@ export class NetworkLab implements Disposable {
     labs++;
     process.once('exit', this.#remove);
     this.#router = this.#addNamespace('router');
-    // Written by a process in there: the setting belongs to the namespace.
+    // The setting is per namespace, so a process inside it must write it.
     execFileSync('ip', ['netns', 'exec', this.#router, 'tee', '/proc/sys/net/ipv4/ip_forward'], {
       input: '1',
       stdio: 'pipe',
@@ -114,11 +113,11 @@ export class NetworkLab implements Disposable {
     ip('-n', namespace, 'address', 'add', `${address}/24`, 'dev', 'eth0');
     for (const device of ['lo', 'eth0']) ip('-n', namespace, 'link', 'set', device, 'up');
     ip('-n', namespace, 'route', 'add', 'default', 'via', gateway);
-    // Linux shares processors by session: in one with everything else of the lab, servers would starve on a busy machine.
+    // Linux divides processor time by session. Without their own session, servers would starve on a busy machine.
     this.#hosts.set(name, { name, address, enter: ['ip', 'netns', 'exec', namespace, 'setsid'] });
   }
 
-  /** The router's end of the cable to this host. */
+  /** The router's end of the link to this host. */
   #portOf({ address }: LabHost): string {
     return `port${address.split('.')[2]}`;
   }
@@ -149,7 +148,7 @@ function abandoned(): string[] {
   });
 }
 
-/** Ends what runs there, and removes them. */
+/** Kills the processes in the namespaces, and removes the namespaces. */
 function removeNamespaces(names: readonly string[]): void {
   for (const name of names) {
     const pids = spawnSync('ip', ['netns', 'pids', name], { encoding: 'utf8' }).stdout.split('\n').filter(Boolean);

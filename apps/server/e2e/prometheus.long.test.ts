@@ -21,7 +21,7 @@ const answerSchema = z.object({
   data: z.object({ result: z.array(z.object({ metric: z.record(z.string(), z.string()) })) }),
 });
 
-/** The queries of the board, with the values that Grafana would put in. */
+/** The dashboard's queries, with the values that Grafana would substitute. */
 const boardQueries = boardSchema
   .parse(JSON.parse(shipped('grafana-dashboard.json')))
   .panels.flatMap(({ targets }) => targets)

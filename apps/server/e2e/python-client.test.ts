@@ -19,7 +19,7 @@ function hold(feature: string, env: NodeJS.ProcessEnv): { readonly child: ChildP
   return { child, lines };
 }
 
-/** The value of a Python expression for each case, which it knows as `one`. */
+/** Evaluates a Python expression for each case, which is bound to `one`. */
 function inPython(expression: string, cases: readonly unknown[]): unknown {
   const program = `import json, sys
 from lic_client._encoding import canonical

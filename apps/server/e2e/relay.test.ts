@@ -16,7 +16,7 @@ it('a laptop behind a firewall keeps its seat through a stand-by, a failover and
     features: [{ name: 'compare', version: '12.0', count: 2, leaseSeconds }],
   });
   await triad.until('the primary is in control', ({ inControl }) => inControl === 1);
-  /** The one grant, once it is as expected. */
+  /** Waits until the only grant is as expected, and returns it. */
   const grant = (what: string, holds: (grant: StatusReport['grants'][number]) => boolean) =>
     until(`the grant ${what}`, async () => (await triad.status()).grants.find(holds));
   const isRelayed = ({ relayedBy }: { readonly relayedBy?: string | undefined }) => relayedBy !== undefined;
@@ -25,7 +25,7 @@ it('a laptop behind a firewall keeps its seat through a stand-by, a failover and
   lab.part(['laptop'], ['primary']);
   await using checkout = triad.run('laptop', 'checkout', 'compare', '--json');
   const resumes = () => checkout.lines.filter((line) => line.includes('"event":"resumed"')).length;
-  /** Does something, and waits until the seat has gone over to another connection. */
+  /** Runs an action, and waits until the seat has moved to another connection. */
   const changing = async (change: () => unknown) => {
     const before = resumes();
     await change();
@@ -35,7 +35,7 @@ it('a laptop behind a firewall keeps its seat through a stand-by, a failover and
   const { id } = await grant('is relayed', isRelayed);
   await grant('outlives its lease', ({ since }) => Date.now() - Date.parse(since) > 1_500 * leaseSeconds);
 
-  // The firewall opens: directly again.
+  // The firewall opens, and the client connects directly again.
   await changing(() => lab.heal());
   await grant('is held directly', (one) => !isRelayed(one));
 

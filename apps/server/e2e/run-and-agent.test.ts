@@ -9,7 +9,7 @@ import { isHeld } from '../src/seats/held-seats.ts';
 import { isAlive, LicProcess, lic } from '../src/testing/lic-process.ts';
 import { runLic, TriadUnderTest, until } from './triad-under-test.ts';
 
-// One triad for all: each test leaves it with three servers and no seat taken.
+// All tests share one triad. Each leaves it with three servers and no seat taken.
 
 const timeout = 90_000;
 const buildSeats = 5;
@@ -37,7 +37,7 @@ const held = async (count: number) =>
     return grants.length === count ? grants : undefined;
   });
 
-/** A program that says which signals it gets, and ends with 3 on SIGTERM. */
+/** A program that prints the signals that it gets, and exits with 3 on SIGTERM. */
 const talkative = `for s in INT HUP QUIT USR1 USR2 WINCH CONT; do trap "echo got $s" $s; done
 trap "echo bye; exit 3" TERM; echo pid $$; while :; do sleep 0.05; done`;
 const pidOf = async (run: LicProcess): Promise<number> => Number((await run.line('pid ')).slice(4));
@@ -101,7 +101,7 @@ it('passes signals on, and the seat outlives the server in control', { timeout }
 it('leaves Ctrl-C to the terminal, which sends it once, and ends a loop of programs', { timeout }, async () => {
   const program = `trap "echo INT; trap - INT; kill -INT \\$\\$" INT; echo ready; while :; do sleep 0.05; done`;
   const loop = `for i in 1 2; do '${process.execPath}' '${lic}' run --feature build -- sh -c '${program}'; done; echo went on`;
-  // A terminal of its own for what it runs.
+  // Runs a command in its own pseudo-terminal.
   const terminal = spawn('script', ['-qec', `bash -c "${loop.replaceAll('"', '\\"')}"`, '/dev/null']);
   let shown = '';
   for await (const chunk of terminal.stdout) {
@@ -166,7 +166,7 @@ it('serves a hundred jobs through one agent, and never more at a time than there
       const seats = await takeFromAgent(socket, wanted, { signal: new AbortController().signal, onQueued: () => {} });
       if (!isHeld(seats)) throw new Error(seats.message);
       most = Math.max(most, ++now);
-      // The first ones hold their seats until all seats are held.
+      // The first jobs hold their seats until all seats are taken.
       if (now >= buildSeats) noteFull();
       await full;
       now--;

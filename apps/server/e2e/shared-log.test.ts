@@ -10,7 +10,7 @@ import { Witness } from './witness.ts';
 const clientCount = 12;
 /** Longer than a failover takes on a busy machine. */
 const leaseMs = 10_000;
-/** Between two requests of the {@link Intruder}, ms. */
+/** The pause between two requests of the {@link Intruder}, ms. */
 const pauseMs = 50;
 
 /** Keeps asking for a seat while all are held, and counts the answers. It must never get one. */
@@ -121,7 +121,8 @@ describe.skipIf(missing !== undefined)(title, () => {
     const holder = client(triad, 'holder');
     const grant = await holder.checkout('compare', { count: clientCount });
     const ended = new Promise((resolve) => grant.on('ended', resolve));
-    // One server alone serves: another one that came only now would find nothing, and begin a triad of its own.
+    // Waits for all servers, since one alone can serve. A server that started after the deletion would form a new
+    // triad.
     await triad.until('all servers take part', ({ degraded }) => !degraded);
     await deleteAll(cluster.endpoints[0]!, 'lic/');
     await triad.until('all servers are fenced', ({ servers }) => servers.every(({ state }) => state === 'fenced'));

@@ -109,8 +109,9 @@ export function standStill(forMs: number): Promise<void> {
 }
 
 /**
- * A port from which the 22 that a triad uses are free. Linux gives those from 32768 on to outgoing connections, at any moment. Test files that run
- * side by side have ports of their own, so that none takes what another has just found free.
+ * The first of 22 free ports for a triad. Ports from 32768 on are avoided, since Linux assigns them to outgoing
+ * connections at any time. Concurrent test files use separate ranges, so that none takes a port that another has just
+ * found free.
  */
 export async function freeBasePort(): Promise<number> {
   const worker = Number(process.env.VITEST_POOL_ID ?? 0) % 10;
@@ -135,12 +136,12 @@ export class TriadUnderTest implements AsyncDisposable {
   readonly basePort: number;
   /** The path of the `lic` that servers are started with from now on. */
   lic = lic;
-  /** Options of `lic triad`, and what else is in its environment. */
+  /** Options and additional environment variables of `lic triad`. */
   #settings: readonly string[] = [];
   #env: NodeJS.ProcessEnv = {};
   #triad: ChildProcess | undefined;
   #placement: Placement = {};
-  /** By process id: the servers that this process has started, each with a promise of its end. */
+  /** The servers that this process has started, by process id, each with a promise of its exit. */
   readonly #children = new Map<number, { readonly child: ChildProcess; readonly ended: Promise<unknown> }>();
   servers: readonly ReadyServer[] = [];
   vendorKey = '';
@@ -330,7 +331,7 @@ export class TriadUnderTest implements AsyncDisposable {
     return servers.flatMap((server) => server.addresses.filter((address) => address.startsWith(`${scheme}:`)));
   }
 
-  /** What `lic status --json` prints. A new process costs half a second, so only the network of a lab gets one. */
+  /** The output of `lic status --json`. A new process costs half a second, so one is started only for a network lab. */
   async status(): Promise<StatusReport> {
     if (this.#placement.lab === undefined) return statusReport({ dir: this.triadPath });
     const asked = this.run('secondary-2', 'status', '--json');
@@ -363,7 +364,7 @@ export class TriadUnderTest implements AsyncDisposable {
     return readFileSync(this.#logPath(name), { encoding: 'utf8', flag: 'a+' }).trimEnd().split('\n');
   }
 
-  /** The ends of all logs. */
+  /** The last lines of all logs. */
   async logs(): Promise<string> {
     const paths = [join(this.directory, 'triad.log'), ...serverNames.map((name) => this.#logPath(name))];
     const texts = paths.map(async (path) => {

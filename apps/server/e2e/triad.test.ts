@@ -40,7 +40,7 @@ it('holds 200 seats through kill -9, the loss of two servers and a full restart,
   const heldIds = async (): Promise<readonly string[]> =>
     (await triad.status()).grants.filter(({ feature }) => feature === 'compare').map(({ id }) => id);
 
-  // 200 seats, held by 40 clients, while each of them works.
+  // 40 working clients hold 200 seats.
   await inControl(1);
   const clients = makeClients(triad);
   const witness = new Witness();
@@ -105,7 +105,7 @@ it('holds 200 seats through kill -9, the loss of two servers and a full restart,
   await witness.allResumed();
   expect(new Set(await heldIds())).toEqual(ids);
 
-  // All three are stopped in order and started again.
+  // All three are stopped gracefully and restarted.
   await triad.stopServer(2);
   await triad.stopServer(1);
   expect(await triad.stopAll(), 'lic triad has no child left and says so').toBe(1);

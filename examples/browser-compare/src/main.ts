@@ -3,8 +3,8 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 
 /**
- * Where the license servers are, and who signs for them. A real product compiles the vendor's key in; an example is
- * started against a triad whose vendor key was made a minute ago.
+ * The license servers' addresses and the vendor's key. A real product compiles the key in. This example can't, since it
+ * runs against a triad with a newly generated key.
  */
 const servers = (process.env['LIC_SERVERS'] ?? 'ws://127.0.0.1:7412,ws://127.0.0.1:7422,ws://127.0.0.1:7432').split(
   ',',

@@ -70,7 +70,7 @@ texts.addEventListener('input', show);
 
 // Without this the seat stays taken until the servers have missed the page for longer than its lease.
 addEventListener('pagehide', () => void client.close());
-// A page that the browser has kept comes back with a client that is closed.
+// A page restored from the back/forward cache has a closed client.
 addEventListener('pageshow', ({ persisted }) => persisted && location.reload());
 
 // For experiments in the browser's console.

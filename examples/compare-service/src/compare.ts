@@ -10,7 +10,7 @@ export interface Comparison {
   readonly right: string;
 }
 
-/** What is different, as a delta of jsondiffpatch and as a JSON Patch (RFC 6902) from left to right. */
+/** The differences, as a jsondiffpatch delta and as a JSON Patch (RFC 6902) from left to right. */
 export interface Difference {
   readonly equal: boolean;
   readonly delta: Delta;
@@ -29,7 +29,7 @@ export class DocumentError extends Error {
 }
 
 const differ = create({
-  // Items of lists are the same where they carry the same id; otherwise by their content, so that a moved item is a move.
+  // List items are matched by id, or else by content, so that a moved item shows as a move.
   objectHash: (item) => {
     const { id } = item as { readonly id?: unknown };
     return typeof id === 'string' || typeof id === 'number' ? String(id) : JSON.stringify(item);

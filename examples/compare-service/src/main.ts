@@ -7,8 +7,8 @@ import { ws } from '@lic/transport-ws';
 import { createCompareService } from './service.ts';
 
 /**
- * Where the license servers are, and who signs for them. A real product compiles the vendor's key in; an example is
- * started against a triad whose vendor key was made a minute ago.
+ * The license servers' addresses and the vendor's key. A real product compiles the key in. This example can't, since it
+ * runs against a triad with a newly generated key.
  */
 const servers = serversFrom({
   vendor: 'acme',

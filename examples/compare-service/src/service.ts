@@ -11,11 +11,11 @@ const requestSchema = z.strictObject({
   format: z.enum(['json', 'xml']),
   left: z.string(),
   right: z.string(),
-  /** Seconds to wait in the queue where all seats are in use; none: answered at once. */
+  /** Seconds to wait in the queue if all seats are in use. Without it, the request is answered at once. */
   waitSeconds: z.number().min(0).max(serviceLimits.waitSecondsMax).default(0),
 });
 
-/** What the service is made from. */
+/** Dependencies of the service. */
 export interface CompareServiceOptions {
   readonly client: Client;
   readonly feature: string;

@@ -25,7 +25,7 @@ it('carries a triad and its client, from one server in control to the next', asy
     terms: {
       vendor: 'acme',
       licensee: 'Example GmbH',
-      // The license has an address for the network; each server's options say where it is on this machine.
+      // The license has network addresses. Each server's options name its socket on this machine.
       servers: identities.map(({ publicKey }, at) => ({
         rank: at + 1,
         name: `server-${at + 1}`,

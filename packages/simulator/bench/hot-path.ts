@@ -1,11 +1,11 @@
 /**
- * What one server in control does per second where neither network nor disk costs anything: heartbeats, checkouts with
- * their checkins, resumes. From the repository's root:
+ * Measures the heartbeats, checkout/checkin pairs and resumes per second of one server in control, without network or
+ * disk costs. From the repository's root:
  *
- *     npm run build && node packages/simulator/dist/hot-path.js
+ * npm run build && node packages/simulator/dist/hot-path.js
  *
- * Counted per second of this process's processor time, so that a busy machine changes little. It includes the clients'
- * side, which is next to nothing. Compare the lines of one run with each other.
+ * Rates are per second of this process's processor time, so a busy machine changes little. They include the clients'
+ * cost, which is negligible. Compare only the lines of one run.
  */
 import { raft } from '@lic/consensus';
 import { ed25519Scheme } from '@lic/core';
@@ -108,7 +108,7 @@ async function measure(
     const began = process.cpuUsage();
     await new Promise<void>((resolve) => {
       const waiting: Party[] = [];
-      // A server reads what has come since its last turn.
+      // Messages are sent in batches, since a server reads all that arrived since its last turn.
       const turn = (): void => {
         for (const party of waiting.splice(0)) if (said < count) say(party);
         if (answered < count) setImmediate(turn);

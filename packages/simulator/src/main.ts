@@ -12,7 +12,7 @@ import { addResult, noSeeds, runSchedule, type SeedResult } from './seeds/seeds.
 import { shrink } from './seeds/shrink.ts';
 import { drawSchedule, parseSchedule, type Schedule } from './simulation/schedule.ts';
 
-/** Where shrunk schedules go, from the working directory. */
+/** The folder for shrunk schedules, relative to the working directory. */
 const failuresFolder = 'sim-failures';
 
 const print = (...lines: readonly string[]): void => void process.stdout.write(`${lines.join('\n')}\n`);
@@ -48,7 +48,7 @@ async function simulate(command: Command): Promise<number> {
   }
 }
 
-/** Runs one schedule, and shrinks it if that is wanted. */
+/** Runs one schedule, and shrinks it on request. */
 async function simulateOne(command: Command, schedule: Schedule): Promise<number> {
   const { json, traceLines, history } = command;
   const beganMs = runtime.monotonic();

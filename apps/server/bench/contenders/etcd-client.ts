@@ -44,7 +44,7 @@ export class EtcdClient {
     return new EtcdClient(session);
   }
 
-  /** Resolves once a quorum has it on disk. */
+  /** Resolves once the put is durable on a quorum. */
   put(key: string, value: Uint8Array): Promise<void> {
     return new Promise((resolve, reject) => {
       const stream = this.#session.request(headers);

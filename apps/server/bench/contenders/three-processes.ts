@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Three processes of one script, each with a file of its own; clients speak to the first. */
+/** Three processes of one script, each with its own file. Clients connect to the first. */
 export class ThreeProcesses implements AsyncDisposable {
   readonly #script: string;
   readonly #folder: string;

@@ -8,9 +8,9 @@ import { processorMs, residentBytes } from '../processes.ts';
 import { spread } from '../quantiles.ts';
 import type { Report } from '../report/report.ts';
 
-/** Files that a process needs besides its connections. */
+/** The file descriptors that a process needs besides its connections. */
 const otherFiles = 500;
-/** Clients that connect at a time. */
+/** The number of clients that connect concurrently. */
 const connectingMax = 20;
 /** A generous time limit for connecting, since many handshakes compete. */
 const connectedWithinMs = 60_000;

@@ -1,10 +1,10 @@
 /**
- * One client that floods a server on this machine, as fast as it can, in a process of its own:
+ * One client that floods a server on this machine as fast as it can, in its own process:
  *
- *     node flood-process.js PORT KIND
+ * node flood-process.js PORT KIND
  *
- * It prints a line once a server has greeted it. It ends when its input does, after `secondsMax` or after `messagesMax` at the latest, and
- * prints how many messages it has sent.
+ * It prints a line after its first welcome. It exits when its standard input closes, or after `secondsMax` or
+ * `messagesMax`, and prints the number of messages sent.
  */
 import { once } from 'node:events';
 import { writeSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { type FloodKind, floodKinds, hello } from './kinds.ts';
 
 const secondsMax = 30;
 const messagesMax = 5_000_000;
-/** Messages of one write. */
+/** The number of messages in one write. */
 const inRow = 200;
 /** The delay before redialing after a refused or closed connection. */
 const againAfterMs = 10;
@@ -44,7 +44,7 @@ function send(socket: Socket, texts: readonly string[]): boolean {
 async function floodOver(socket: Socket, { isReading, request }: FloodKind): Promise<void> {
   const closed = new Promise((resolve) => socket.once('close', resolve));
   send(socket, [hello()]);
-  // What comes before the welcome is refused unread.
+  // A server refuses any message that arrives before its welcome.
   await Promise.race([once(socket, 'data'), closed]);
   if (!isGreeted) console.log('greeted');
   isGreeted = true;

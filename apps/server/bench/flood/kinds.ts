@@ -4,7 +4,7 @@ import { type ClientMessage, encodeClientMessage } from '@lic/protocol';
 /** The behaviour of a flooding client. */
 export interface FloodKind {
   readonly name: string;
-  /** Connections at a time. */
+  /** The number of concurrent connections. */
   readonly connections: number;
   /** Whether the client reads its answers. */
   readonly isReading: boolean;
@@ -21,7 +21,7 @@ export function hello(): string {
 
 const status = (id: number): string => encodeClientMessage({ t: 'status', id } satisfies ClientMessage);
 
-/** The first request of a new session, each time. */
+/** Each message is the first request of a new session. */
 const unknownFeature = (id: number): string =>
   encodeClientMessage({
     t: 'checkout',

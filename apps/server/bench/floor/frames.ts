@@ -1,4 +1,4 @@
-/** The length in four bytes, and the payload. */
+/** Prefixes the payload with its length in four bytes. */
 export function framed(payload: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(4 + payload.length);
   frame.writeUInt32LE(payload.length);

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 
-/** Connects to the others of three processes. */
+/** Connects to the other two processes. */
 export function othersAt(ports: readonly string[]): Promise<readonly Socket[]> {
   return Promise.all(
     ports.map(async (port) => {
@@ -25,7 +25,7 @@ export function listen(readerFor: (client: Socket) => (chunk: Buffer) => void): 
   process.stdin.resume().on('end', () => process.exit());
 }
 
-/** Sends how many more commands are on disk. */
+/** Acknowledges a number of newly durable commands. */
 export function acknowledge(socket: Socket, commands: number): void {
   const count = Buffer.alloc(4);
   count.writeUInt32LE(commands);

@@ -1,9 +1,11 @@
 /**
- * One of three processes that append and sync, and do nothing else: no terms, no checksums, no state. An upper bound for three servers on this disk.
+ * One of three processes that only append and sync: no terms, no checksums, no state. An upper bound for three servers
+ * on this disk.
  *
- *     node floor.js FILE [PORT PORT]
+ * node floor.js FILE [PORT PORT]
  *
- * With ports it is the first: clients send it commands, and it sends them on to the two others. It prints its own port.
+ * With ports it is the leader: it receives commands from clients and forwards them to the two others. It prints its own
+ * port.
  */
 import type { Socket } from 'node:net';
 import { commandBytes } from '../contenders/contender.ts';

@@ -1,8 +1,8 @@
 /**
- * The floor, and on it the least that makes it grant seats: clients and servers speak in JSON, and all three run the ledger. No terms, no leases, no
- * sessions that move, and nothing may fail. An upper bound for a triad built from these parts.
+ * The floor plus the minimum needed to grant seats: messages are JSON, and all three processes run the ledger. It has
+ * no terms, leases, session failover or error handling. An upper bound for a triad built from these parts.
  *
- *     node floor-with-ledger.js FILE [PORT PORT]
+ * node floor-with-ledger.js FILE [PORT PORT]
  *
  * Ports as for the floor.
  */

@@ -37,7 +37,7 @@ export const smallCrowds: readonly Cell[] = [
   { scheme: 'tls', clients: 400 },
 ];
 
-/** Reads `tls:1200,tcp:4000`. The goals of the whole run hold here, too. */
+/** Parses `tls:1200,tcp:4000`. The goals of a full run apply here too. */
 export function parseCells(text: string): readonly Cell[] {
   return text.split(',').map((part) => {
     const [name, count, ...rest] = part.split(':');

@@ -1,4 +1,7 @@
-/** A process of many clients, each with a seat: `Crowd` starts it and tells it what to do. The client may be of another commit. */
+/**
+ * A process with many clients, each with a seat. `Crowd` starts and controls it. The client code may be from another
+ * commit.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorCode, type TransportFactory } from '@lic/interfaces';
 import { sharedMs } from '../processes.ts';
@@ -95,5 +98,5 @@ async function obey(order: CrowdOrder): Promise<void> {
 }
 
 process.on('message', (order: CrowdOrder) => void obey(order));
-// Its parent is gone.
+// The parent process has exited.
 process.once('disconnect', () => process.exit());

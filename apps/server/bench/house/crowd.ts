@@ -25,7 +25,7 @@ export function clientModules(directory?: string): ClientModules {
 /** Clients in several processes, each with a seat. */
 export class Crowd implements Disposable {
   readonly #processes: readonly ChildProcess[];
-  /** When the clients of each process had all their seats; undefined while some have none. */
+  /** When all clients of each process had their seats; undefined while some have none. */
   readonly #allSinceMs = new Map<ChildProcess, number>();
   readonly #clients: number;
   #onAll: (() => void) | undefined;

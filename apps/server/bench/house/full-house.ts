@@ -7,7 +7,7 @@ import type { Cell } from './cells.ts';
 import { Crowd } from './crowd.ts';
 import type { ClientModules, Tally } from './messages.ts';
 
-/** Clients that connect at a time: a server that is slow to answer would send them to another. */
+/** The number of clients that connect concurrently. With more, a slow answer would make them try another server. */
 const connectingMax = 20;
 /** The time limit for the whole crowd to connect. */
 const connectedWithinMs = 600_000;
@@ -20,14 +20,14 @@ export interface Comeback {
   /** The time until all clients had their seats again. Undefined if some never did. */
   readonly seconds: number | undefined;
   readonly tally: Tally;
-  /** How often a server has taken control since. */
+  /** The number of gains of control since the kill. */
   readonly moves: number;
   /** Processor time of the two other servers, and of all clients. */
   readonly serverSeconds: number;
   readonly clientSeconds: number;
 }
 
-/** Fills a triad of its own with clients, each with a seat, and kills the server in control. */
+/** Starts a fresh triad, gives each client a seat, and kills the server in control. */
 export async function fillAndKill({ scheme, clients }: Cell, modules: ClientModules): Promise<Comeback> {
   await using triad = await TriadUnderTest.start([{ name: feature, version: '12.0', count: clients }], [], scheme);
   const first = await triad.whole();

@@ -17,7 +17,7 @@ export interface CrowdTask {
   /** The number of the first client; no two clients of a crowd have the same. */
   readonly first: number;
   readonly clients: number;
-  /** Clients that take their first seat at a time. */
+  /** The number of clients that take their first seat concurrently. */
   readonly atOnce: number;
 }
 
@@ -32,7 +32,7 @@ export type CrowdOrder =
 /** Messages from a client process. Times are on the clock that all processes share. */
 export type CrowdWord =
   | { readonly word: 'watching' }
-  /** Whether all its clients have their seats, at each change. */
+  /** Sent whenever it changes whether all clients of the process have their seats. */
   | { readonly word: 'all'; readonly have: boolean; readonly atMs: number }
   | { readonly word: 'tally'; readonly tally: Tally };
 
@@ -43,7 +43,7 @@ export interface Tally {
   readonly missing: number;
   /** Clients that were told that their seat is lost, or that it ended. */
   readonly lost: number;
-  /** Calls for a seat that failed, and were repeated. */
+  /** Checkouts that failed and were retried. */
   readonly errors: number;
   /** Dials with any outcome, except those to an address without a listener. */
   readonly dials: number;

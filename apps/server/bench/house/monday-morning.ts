@@ -7,7 +7,7 @@ import type { Cell } from './cells.ts';
 import { Crowd } from './crowd.ts';
 import type { ClientModules } from './messages.ts';
 
-/** After this a crowd that is not served is reported as it is, ms. */
+/** A crowd that is still not served after this time is reported as it is, ms. */
 const servedWithinMs = 180_000;
 const feature = 'compare';
 
@@ -47,7 +47,7 @@ async function measureMonday({ scheme, clients }: Cell, modules: ClientModules, 
   report.compare({ what: 'Monday morning: control moved', unit: 'times', ...load }, spread([moves]), { atMost: 0 });
 }
 
-/** The first checkout of everybody at once, for each crowd. */
+/** Measures the simultaneous first checkout of all clients, for each crowd. */
 export async function measureMondays(cells: readonly Cell[], modules: ClientModules, report: Report): Promise<void> {
   for (const cell of cells) await measureMonday(cell, modules, report);
 }

@@ -5,11 +5,11 @@ export interface LedgerCost {
   readonly rules: number;
   /** The rate of the checkouts that fill the ledger. Most are not the first of their session. */
   readonly fillPerSecond: number;
-  /** The longest of them. */
+  /** The longest of these checkouts. */
   readonly longestCommandMs: number;
   /** Checkouts and checkins on top of the grants, by all sessions in turn. */
   readonly commandsPerSecond: number;
-  /** Checkouts that are denied, each with its facts. */
+  /** Denied checkouts, each with a complete denial. */
   readonly denialsPerSecond: number;
   /** Including the sessions, after a garbage collection. */
   readonly heapBytesPerGrant: number;

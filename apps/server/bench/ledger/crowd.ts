@@ -34,7 +34,7 @@ const license = JSON.stringify({
   signature: { alg: 'Ed25519', keyId: '0123456789abcdef', value: 'A'.repeat(86) },
 });
 
-/** The first command of every log here: the license, and how sessions are kept. */
+/** The first command of every log here: the license and the session settings. */
 export const openingCommand = {
   kind: 'open',
   at,
@@ -45,7 +45,7 @@ export const openingCommand = {
   ledgerVersion: ledgerVersions.current,
 } satisfies LedgerCommand;
 
-/** A ledger alone, without network and disk: every command is encoded and read as the log has it. */
+/** A ledger without network or disk. Every command is encoded and decoded as in the log. */
 export class Crowd {
   readonly ledger: Ledger = createLedger({ verifyLicense: () => undefined });
   readonly #sessions: number;

@@ -1,6 +1,6 @@
 /**
- * One line of the ledger's costs, in a process of its own: `node --expose-gc case.js GRANTS RULES` prints a
- * `LedgerCost` as JSON. A heap that earlier lines have used would distort the result.
+ * Measures one row of the ledger's costs: `node --expose-gc case.js GRANTS RULES` prints a `LedgerCost` as JSON. It
+ * runs in its own process, because a heap used by earlier rows would distort the result.
  */
 import { createLedger, type Ledger } from '@lic/core';
 import { checkPolicy, parsePolicy } from '@lic/core/policy-text';

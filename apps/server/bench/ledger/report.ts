@@ -4,12 +4,15 @@ import { promisify } from 'node:util';
 import type { LedgerCost } from './cost.ts';
 
 const grantCounts = [1_000, 100_000, 1_000_000];
-/** The largest takes minutes. */
+/** The largest size takes minutes. */
 const quickGrantCounts = grantCounts.slice(0, 2);
 const rulesOfPolicy = 10_000;
 const script = fileURLToPath(new URL('./ledger.js', import.meta.url));
 
-/** Prints what the ledger costs as it grows, without a policy and with a large one, each line as soon as it is known. */
+/**
+ * Prints the ledger's costs at growing sizes, with and without a large policy. Each line is printed as soon as it is
+ * measured.
+ */
 export async function printLedgerCosts(isQuick: boolean, print: (line: string) => void): Promise<void> {
   for (const grants of isQuick ? quickGrantCounts : grantCounts) {
     const bare = await measure(grants, 0);

@@ -17,7 +17,7 @@ const measures = [
 
 type Cost = Readonly<Record<(typeof measures)[number]['key'], number>>;
 
-/** What Node with these arguments takes from its start to its end, on average. */
+/** The average cost of running Node with these arguments, from start to exit. */
 async function costOf(args: readonly string[], env: NodeJS.ProcessEnv): Promise<Cost> {
   const [startedMs, usedMs] = [performance.now(), childrenProcessorMs()];
   for (let job = 0; job < jobsPerRound; job++) {
@@ -31,7 +31,7 @@ async function costOf(args: readonly string[], env: NodeJS.ProcessEnv): Promise<
   };
 }
 
-/** What a seat adds to a short job: by asking the servers, and by asking an agent. */
+/** Measures the overhead of a seat for a short job, with and without an agent. */
 export async function measureShortJobs(triad: TriadUnderTest, rounds: number, report: Report): Promise<void> {
   const job = [lic, 'run', '--feature', 'compare', '--', 'true'];
   const servers = { LIC_SERVERS: triad.addresses('tcp').join(','), LIC_VENDOR_KEY: triad.vendorKey, LIC_AGENT: '' };

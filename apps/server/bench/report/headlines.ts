@@ -1,7 +1,7 @@
 import type { Run } from './page.ts';
 import { shownNumber } from './report.ts';
 
-/** A figure of README.md, and which value of a run it is. */
+/** A figure of README.md, and the measured value that it shows. */
 interface Headline {
   readonly text: string;
   readonly what: string;

@@ -12,7 +12,7 @@ export interface Machine {
   readonly fileSystem: string;
   readonly node: string;
   readonly etcd: string;
-  /** The load average of the minute before: others may use the machine. */
+  /** The one-minute load average before the run, since other programs may use the machine. */
   readonly loadBefore: number;
 }
 

@@ -30,7 +30,7 @@ export interface Ratio extends Subject, Spread {
   readonly met: boolean;
 }
 
-/** Gathers what is measured, and prints each line as soon as it is known. */
+/** Collects the results, and prints each line as soon as it is measured. */
 export class Report {
   readonly results: Result[] = [];
   readonly ratios: Ratio[] = [];
@@ -67,7 +67,7 @@ function judge(median: number, goal: Goal): Pick<Ratio, 'goal' | 'bound' | 'met'
   return { goal: goal.below, bound: 'below', met: median < goal.below };
 }
 
-/** What is measured, and under which load. */
+/** The measured quantity and its load. */
 export function subject({ what, clients, transport }: Subject): string {
   const load = [clients && `${clients} client${clients === 1 ? '' : 's'}`, transport].filter(Boolean).join(', ');
   return load === '' ? what : `${what} (${load})`;

@@ -7,13 +7,13 @@ import { closedLoop, fixedRate, type LoadOutcome } from './loads.ts';
 export interface ThroughputPlan {
   readonly rounds: number;
   readonly seconds: number;
-  /** Clients at once. */
+  /** The number of concurrent clients. */
   readonly loads: readonly number[];
   /** Commands per second of the fixed rate; 0: none. */
   readonly perSecond: number;
 }
 
-/** Clients that serve a fixed rate. */
+/** The number of clients that send at the fixed rate. */
 const clientsOfRate = 64;
 /**
  * Unmeasured rounds. V8 recompiles code during the first tens of thousands of commands, and a server then runs for
@@ -29,8 +29,8 @@ interface Line {
 }
 
 /**
- * Durable commands per second and their latencies. Contenders take turns within each round, so that whatever else happens on this machine
- * happens to all; ratios are taken within a round.
+ * Measures durable commands per second and their latencies. Contenders take turns within each round, so that other load
+ * on this machine affects all alike. Ratios are taken within a round.
  */
 export async function measureThroughput(
   contenders: readonly Contender[],

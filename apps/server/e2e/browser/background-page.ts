@@ -7,8 +7,8 @@ export interface BackgroundPage {
 }
 
 /**
- * Opens a page and hides it behind another. Playwright's own pages always believe that they are seen, so this one is opened and
- * spoken to by the protocol beneath it.
+ * Opens a page and hides it behind another. Playwright's own pages always count as visible, so this one is driven
+ * through the DevTools protocol.
  */
 export async function openInBackground(browser: Browser, url: string): Promise<BackgroundPage> {
   const session = await browser.newBrowserCDPSession();

@@ -27,7 +27,7 @@ export function launchChromium({ throttlesBackground = false } = {}): Promise<Br
       '--disable-component-update',
       '--disable-sync',
       '--disable-quic',
-      // Pages of a host that is not this machine, as a browser sees it.
+      // Lets pages load from a host name that the browser treats as remote.
       '--host-resolver-rules=MAP *.test 127.0.0.1',
       // Chromium's sandbox refuses to run as root, as CI does.
       ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),

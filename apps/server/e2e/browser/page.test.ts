@@ -12,11 +12,11 @@ declare const seat: () => Grant | undefined;
 /** Set by {@link takeNap}. */
 declare const nap: { readonly grant: Grant; readonly told: string[] };
 
-/** Of `nap`: short, since pages sleep for longer than that. */
+/** The lease of `nap`. It is short, since pages must sleep for longer. */
 const napLeaseMs = 3_000;
-/** Of `watch`: a page on a busy machine has to hear from the servers in this time. */
+/** The lease of `watch`. A page on a busy machine must hear from the servers within it. */
 const watchLeaseMs = 8_000;
-/** So long after the lease a silent page keeps its seat at the servers: time to wake on a busy machine. */
+/** How long the servers keep a silent page's seat after the lease. It leaves time to wake on a busy machine. */
 const marginMs = 12_000;
 
 describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () => {
@@ -112,7 +112,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
       Object.assign(globalThis, { nap: { grant, told } });
     }, feature);
   };
-  /** Stops all pages, as a laptop's sleep does, until `wakes` is fulfilled. */
+  /** Suspends all pages, as a laptop's sleep does, until `wakes` resolves. */
   const sleepUntil = async (wakes: () => Promise<unknown>): Promise<void> => {
     const session = await browser.newBrowserCDPSession();
     const { processInfo } = await session.send('SystemInfo.getProcessInfo');
@@ -144,7 +144,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     await takeNap(page, 'watch');
     const atWaking = await page.evaluate(() => {
       const { now } = Date;
-      // Shorter than the lease: by the other clock it has not run out.
+      // Less than the lease, which has therefore not expired by the other clock.
       Date.now = () => now() + 2_000;
       return [nap.grant.holds, nap.grant.state];
     });

@@ -10,7 +10,7 @@ export const views = ['Overview', 'Seats', 'Holders', 'Usage', 'License', 'Serve
 /** The console in a tab. Everything is found by its role and name, as with a screen reader. */
 export class ConsoleTab implements AsyncDisposable {
   readonly page: Page;
-  /** Uncaught errors, and what the Content-Security-Policy has refused. */
+  /** Uncaught errors and Content-Security-Policy violations. */
   readonly faults: string[] = [];
   /** The address of every request. */
   readonly requests: URL[] = [];
@@ -53,7 +53,7 @@ export class ConsoleTab implements AsyncDisposable {
     await this.page.locator('[aria-busy=true]').first().waitFor({ state: 'detached' });
   }
 
-  /** Presses a button and confirms. Answers what the dialog said, and throws a refusal. */
+  /** Presses a button and confirms. Returns the dialog's text, and throws if the action is refused. */
   async confirm(button: string, input?: string): Promise<string> {
     await this.button(button).click();
     const dialog = this.page.getByRole('dialog');
@@ -73,7 +73,7 @@ export class ConsoleTab implements AsyncDisposable {
       .waitFor();
   }
 
-  /** What axe finds, and whether the page is wider than its window. */
+  /** The accessibility violations that axe finds, and whether the page is wider than its window. */
   async flaws(): Promise<string[]> {
     const { violations } = await new AxeBuilder({ page: this.page }).setLegacyMode().analyze();
     const isTooWide = await this.page.evaluate('document.documentElement.scrollWidth > innerWidth');

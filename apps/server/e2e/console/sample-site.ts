@@ -56,7 +56,10 @@ export async function startSampleSite(features = sampleFeatures()): Promise<Site
   }
 }
 
-/** Servers leave compressed files alone, and the reader of the record takes those with the number 0 first. */
+/**
+ * Adds the usage history as compressed files with the number 0. Servers ignore them, and the usage reader reads them
+ * first.
+ */
 async function addEarlierUse({ triad }: Site): Promise<void> {
   const demands = sampleFeatures().flatMap(({ name: feature, version, count }) => {
     const [checkoutsPerDay] = new Map(Object.entries(use)).get(feature) ?? [];

@@ -38,7 +38,9 @@ export function sampleUsage(demands: readonly SampleDemand[], days: number, nowM
   return lines;
 }
 
-/** Work begins in the morning or after lunch, by the clock of Central Europe. Today's goes on until now, whatever the time. */
+/**
+ * Work begins in the morning or after lunch, Central European Time. Today's work lasts until now, whatever the time.
+ */
 function requestsOf(
   { checkoutsPerDay }: SampleDemand,
   { days, nowMs, random }: { readonly days: number; readonly nowMs: number; readonly random: () => number },
@@ -85,7 +87,7 @@ function recordsOf({ feature, version, seats }: SampleDemand, requests: readonly
 
 export const hostOf = (user: string): string => `ws-${101 + people.indexOf(user)}`;
 
-/** The generator of Park and Miller: every run has the same use. */
+/** The Park–Miller generator, so that every run has the same usage. */
 function seededRandom(): () => number {
   let state = 20_260;
   return () => {

@@ -67,14 +67,14 @@ export class Site implements AsyncDisposable {
     return (await askAdmin(await resolveServers(options), await resolveAccess(options), request)).result;
   }
 
-  /** Answers the secret. */
+  /** Returns the secret. */
   async addAdministrator(name: string, role: AdminRole): Promise<string> {
     const secret = randomBytes(32).toString('base64url');
     await this.admin({ verb: 'adminAdd', name, role, key: (await adminKeyOf(secret)).publicKey });
     return secret;
   }
 
-  /** Signs another license for these servers, and answers the path of its file. */
+  /** Signs another license for these servers, and returns the path of its file. */
   async signLicense(id: string, features: readonly object[]): Promise<string> {
     const paths = folderPaths(this.triad.triadPath);
     const { vendor, servers } = JSON.parse(await readFile(paths.license, 'utf8'));

@@ -92,7 +92,8 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
   it('send no requests while nothing changes', async () => {
     await using tab = await signedIn('holders');
     const state = async () => (await site.triad.status()).servers.map(({ lastApplied }) => lastApplied).join();
-    // The servers write into the log by themselves now and then, and the lines of the last hours move on every five minutes.
+    // The servers occasionally append to the log on their own, and the charts of the last hours advance every five
+    // minutes.
     const asked = await until(
       'the log stands still',
       async () => {

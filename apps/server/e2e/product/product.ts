@@ -1,4 +1,7 @@
-/** A product that takes a seat and never gives it back. Arguments: the vendor's key, a server or a license file, and how it ends. */
+/**
+ * A product that takes a seat and never checks it in. Arguments: the vendor's key, a server or a license file, and how
+ * to exit.
+ */
 import { readFileSync } from 'node:fs';
 import { createClient, openLicense, type Seats } from '@lic/client';
 import { fileLicenseStore } from '@lic/client/node';

@@ -7,7 +7,7 @@ import type { Version } from './releases.ts';
 
 const policy = 'policy: 1\nfeatures:\n  compare:\n    max:\n      - { user: ann, count: 3 }\n';
 
-/** An administrator looks after a triad with the `lic` of some version, and holds a seat with it meanwhile. */
+/** Administers a triad with the `lic` of a given version, which also holds a seat meanwhile. */
 export async function administer({ lic }: Version, triad: TriadUnderTest): Promise<void> {
   const access = ['--json', '--dir', triad.triadPath];
   const expectAnswer = async (verb: string, answer: object): Promise<void> => {

@@ -31,7 +31,7 @@ export async function builtRelease(commit: string): Promise<{ readonly lic: stri
   return { lic: join(folder, 'bin/lic.js'), library: pathToFileURL(join(folder, 'dist/library.js')).href };
 }
 
-/** The folder appears whole or not at all. Where two processes build it at once, the first one's stays. */
+/** The folder appears atomically. If two processes build it at once, the first one wins. */
 async function buildInto(folder: string, commit: string): Promise<void> {
   await mkdir(dirname(folder), { recursive: true });
   const [tree, draft] = await Promise.all([mkdtemp(join(tmpdir(), 'lic-release-')), mkdtemp(`${folder}.`)]);
@@ -47,21 +47,21 @@ async function buildInto(folder: string, commit: string): Promise<void> {
   }
 }
 
-/** Writes the commit's files through an index of their own: work tree and index of this repository stay as they are. */
+/** Checks the commit out through a separate index, so this repository's work tree and index stay unchanged. */
 async function extract(commit: string, tree: string): Promise<void> {
   const options = { cwd: root, env: { ...process.env, GIT_INDEX_FILE: join(tree, '.git-index') } };
   await run('git', ['read-tree', commit], options);
   await run('git', [`--work-tree=${tree}`, 'checkout-index', '--all'], options);
 }
 
-/** What command and client depend on, in the versions of the commit's own lockfile. */
+/** Installs the dependencies of command and client from the commit's own lockfile. */
 async function install(tree: string): Promise<void> {
   const { packageManager } = await manifestIn(tree);
   const args = ['install', '--frozen-lockfile', '--prod', '--ignore-scripts', '--filter', '@lic/server...'];
   await run('npx', ['-y', String(packageManager), ...args], { cwd: tree, shell: process.platform === 'win32' });
 }
 
-/** Command and client with all that they depend on, laid out as the package `@lic/server`. */
+/** Bundles command and client with their dependencies, laid out as the package `@lic/server`. */
 async function bundle(tree: string, folder: string): Promise<void> {
   const server = join(tree, 'apps/server');
   await copyFile(join(here, 'library.ts'), join(server, 'src/library.ts'));

@@ -1,4 +1,4 @@
-/** What a product under Node imports. The same lines are bundled with the packages of a release. */
+/** The imports of a product under Node. The same file is bundled with the packages of a release. */
 export { createClient, openBorrow } from '@lic/client';
 export { fileBorrowStore } from '@lic/client/node';
 export { tcp } from '@lic/transport-tcp';

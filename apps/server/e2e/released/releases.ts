@@ -2,7 +2,7 @@ import { lic } from '../../src/testing/lic-process.ts';
 import { builtRelease } from './build-release.ts';
 import * as libraryOfToday from './library.ts';
 
-/** A commit that counts as released: what was written against it, and what it wrote, goes on working. */
+/** A commit that counts as released: programs written against it and the data that it stored must keep working. */
 export interface Release {
   readonly commit: string;
   /** The highest version of the ledger's rules that its servers know. */

@@ -26,7 +26,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
   'what $name has stored',
   (release) => {
     const sample = join(import.meta.dirname, 'samples', release.name);
-    /** What its own `lic status` said last. */
+    /** The last output of the release's own `lic status`. */
     let status: StatusReport;
     let vendorKey: string;
 
@@ -42,7 +42,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
           await verifyLicense(text, vendorKey);
         },
       });
-    /** Applies what is behind `index`, up to where the status was. */
+    /** Applies the entries after `index`, up to the index of that status. */
     const apply = async (ledger: Ledger, entries: readonly LogEntry[], index: number): Promise<void> => {
       const wanted = entries.filter((entry) => entry.index > index && entry.index <= (status.hashIndex ?? 0));
       for (const { index: at, kind, data } of wanted) {

@@ -10,7 +10,7 @@ const hourMs = 3_600_000;
 /** How long a request looks for a server, and waits in the queue, ms: longer than any outage here. */
 const patienceMs = 60_000;
 
-/** What the license has for {@link useSeats}. */
+/** The licensed features that {@link useSeats} needs. */
 export const features: readonly object[] = [
   { name: 'compare', version: '12.0', count: 5, borrow: { longestSeconds: 7200, countMax: 1 } },
   { name: 'merge', version: '12.0', count: 1 },
@@ -27,7 +27,10 @@ export function clientOf({ library }: Version, triad: TriadUnderTest, scheme: Sc
   });
 }
 
-/** Two products take seats, wait for one and borrow one. The server in control is killed: they keep it all. Then they give everything back. */
+/**
+ * Two products take seats, wait for one and borrow one. They keep everything when the server in control is killed, and
+ * then give it all back.
+ */
 export async function useSeats(version: Version, triad: TriadUnderTest, scheme: Scheme): Promise<void> {
   await using ann = clientOf(version, triad, scheme, 'ann');
   await using ben = clientOf(version, triad, scheme, 'ben');

@@ -34,12 +34,12 @@ async function heldIn(triad: TriadUnderTest): Promise<readonly string[]> {
     .sort();
 }
 
-/** All grants, without their relays, which a restart may change. */
+/** All grants, without their relays, which may change in a restart. */
 async function grantsOf(triad: TriadUnderTest): Promise<readonly object[]> {
   return (await triad.status()).grants.map(({ relayedBy: _relayedBy, ...grant }) => grant);
 }
 
-/** The ledger versions to which servers have raised the one in force, by their logs. */
+/** The ledger version upgrades that the servers have logged. */
 async function raisesIn({ servers }: TriadUnderTest): Promise<readonly number[]> {
   const logs = await Promise.all(servers.map(({ config }) => readFile(join(dirname(config), 'server.log'), 'utf8')));
   const lines = logs

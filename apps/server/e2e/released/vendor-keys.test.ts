@@ -70,7 +70,7 @@ describeEachRelease((released) => {
     await using late = productOf(released(), triad, 'cem', old);
     await expect(late.checkout('compare')).rejects.toMatchObject({ code: 'SERVER_NOT_TRUSTED' });
 
-    // The old key ends. The servers' logs begin with a license that it signed.
+    // The old key is retired. The servers' logs begin with a license that it signed.
     await teachServers(triad, [next]);
     for (const version of [released(), today]) {
       await using product = productOf(version, triad, `dee-${version.name}`, next);

@@ -59,8 +59,8 @@ features:
 `;
 
 /**
- * Writes what a version stores into `folder`: `triad` as `lic triad --tls` and a power cut leave it, `compare.borrow` of a client, and in
- * `status.json` what its own `lic status` said of it last. Takes ten minutes.
+ * Writes a version's stored data into `folder`: `triad` as left by `lic triad --tls` and a power cut, a client's
+ * `compare.borrow`, and its last `lic status` in `status.json`. Takes ten minutes.
  */
 export async function writeSample({ lic, library }: Version, folder: string): Promise<void> {
   await using triad = await TriadUnderTest.start(features, settings, 'tls', {}, lic);
@@ -88,7 +88,7 @@ export async function writeSample({ lic, library }: Version, folder: string): Pr
   }
   await ann.consume('render', { count: 5 });
   await ben.checkout('unheard-of').catch(() => {});
-  // It stays taken after its checkin, so that ben waits.
+  // The seat lingers after its checkin, so that ben waits.
   await (await ann.checkout('merge')).checkin();
   let place: number | undefined;
   const onQueued = ({ position }: { readonly position: number }): void => {

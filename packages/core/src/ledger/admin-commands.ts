@@ -18,7 +18,10 @@ import { fitLeases, fitPools } from './pool-terms.ts';
 import { ok, rejected } from './replies.ts';
 import type { LedgerReply } from './results.ts';
 
-/** The first entry: license, license time (no limit on this step), settings, and the rules in force. */
+/**
+ * Applies the first entry: the license, license time (which may step by any amount here), settings, and the ledger
+ * version.
+ */
 export function applyInitialize(state: LedgerState, command: InitializeCommand): LedgerReply {
   if (state.license !== null)
     return rejected('FORMED_ALREADY', 'The triad is formed: load another license with "lic reload".');
@@ -29,7 +32,7 @@ export function applyInitialize(state: LedgerState, command: InitializeCommand):
   if (version > command.ledgerVersion) return rejectTerms(command.ledgerVersion);
   const { leaseMs, drift, marginMs, allowShortLeases, borrowMarginMs } = command.settings;
   const settings = { leaseMs, drift, marginMs, allowShortLeases };
-  // Servers that know no newer version do not have it in their state.
+  // Servers that know no newer version do not store this setting.
   const hasMargin = borrowMarginMs !== undefined && command.ledgerVersion >= termsVersion;
   state.settings = hasMargin ? { ...settings, borrowMarginMs } : settings;
   state.version = command.ledgerVersion;
@@ -43,7 +46,7 @@ export function applyInitialize(state: LedgerState, command: InitializeCommand):
   return ok;
 }
 
-/** Checkouts may begin: one longest hold was waited, or nothing older can hold seats. */
+/** Enables checkouts: one longest hold has passed, or no older client can hold seats. */
 export function applyEnableCheckouts(state: LedgerState): LedgerReply {
   if (!state.isOpen) {
     state.events.push({ kind: 'opened' });
@@ -82,7 +85,7 @@ export function applyInstall(state: LedgerState, command: InstallCommand): Ledge
   return ok;
 }
 
-/** The licenses that a reload would put into force, as one; or why it would be rejected. */
+/** The combined licenses that a reload would put into force, or the reason for its rejection. */
 export function installable(
   state: LedgerState,
   texts: Pick<InstallCommand, 'license' | 'others' | 'anyServers'>,
@@ -138,12 +141,12 @@ export function applyRaiseVersion(state: LedgerState, { ledgerVersion }: RaiseVe
     return rejected('VERSION_IN_FORCE', `Ledger version ${state.version} is in force: it only ever rises.`);
   const isRecordBegun = state.version < termsVersion && ledgerVersion >= termsVersion;
   state.version = ledgerVersion;
-  // The usage record begins with what is in force.
+  // The usage record begins with the license in force.
   if (isRecordBegun) state.events.push({ kind: 'licenseInstalled', licenseHash: state.licenseHash });
   return ok;
 }
 
-// `prepare` has verified the text; this makes sure that `apply` never throws, whatever the log holds.
+// `prepare` has verified the text. This check ensures that `apply` never throws, whatever the log holds.
 function readLicenses(
   state: LedgerState,
   texts: Pick<InstallCommand, 'license' | 'others'>,

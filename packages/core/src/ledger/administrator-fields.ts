@@ -2,15 +2,15 @@ import { adminRoles } from './admin-roles.ts';
 import type { FieldStream } from './field-stream.ts';
 import type { Administrator } from './results.ts';
 
-/** By their names. */
+/** Administrators by name. */
 type Administrators = Map<string, Administrator>;
 
-/** Administrators in the order of their names, those with an ended right included. */
+/** Administrators sorted by name, including those whose right has expired. */
 export function sortedAdministrators(administrators: Administrators): readonly Administrator[] {
   return [...administrators.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Passes on all administrators: from `administratorsVersion` on they are among the globals of the state. */
+/** Streams all administrators. From `administratorsVersion` on they are part of the global state. */
 export function passAdministrators(stream: FieldStream, administrators: Administrators): void {
   const known = sortedAdministrators(administrators);
   for (let at = 0, count = stream.uint(known.length); at < count; at++) {
@@ -19,13 +19,13 @@ export function passAdministrators(stream: FieldStream, administrators: Administ
     const key = stream.text(one?.key ?? '');
     const role = adminRoles[stream.uint(one === undefined ? 0 : adminRoles.indexOf(one.role))];
     if (role === undefined) throw new RangeError('an administrator of an unknown role');
-    // 0: it has no end.
+    // 0: the right never expires.
     const untilMs = stream.uint(one?.untilMs ?? 0);
     administrators.set(name, { name, key, role, ...(untilMs === 0 ? {} : { untilMs }) });
   }
 }
 
-/** Passes on the id of each server's last own act. */
+/** Streams the id of the last act that each server carried out itself. */
 export function passOwnActs(stream: FieldStream, ownActs: Map<string, string>): void {
   const known = [...ownActs].sort(([a], [b]) => (a < b ? -1 : 1));
   for (let at = 0, count = stream.uint(known.length); at < count; at++) {

@@ -6,7 +6,7 @@ import { ledgerLimits } from './limits.ts';
 import { ok, rejected } from './replies.ts';
 import type { Administrator, LedgerReply } from './results.ts';
 
-/** Gives or takes an administrator's right. An administrator who has one gets the new one in its place. */
+/** Grants or revokes an administrator's right. A new right replaces an existing one. */
 export function applyAdmin(state: LedgerState, { name, right }: AdminCommand): LedgerReply {
   if (state.version < administratorsVersion) return rejectVersion(state);
   const { administrators } = state;
@@ -38,8 +38,8 @@ export function applyAdmin(state: LedgerState, { name, right }: AdminCommand): L
 }
 
 /**
- * An administrator is about to act. This is in the log before the act begins: so no act is without a record, and a right that was taken ends on all servers
- * at one index.
+ * Records an administrator's act before it begins. So every act has a record, and a revoked right ends at the same
+ * index on all servers.
  */
 export function applyAct(state: LedgerState, { by, verb, role, about, own, doneMs }: ActCommand): LedgerReply {
   if (state.version < administratorsVersion) return rejectVersion(state);

@@ -103,7 +103,7 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
       return applyExtendLeases(state, command);
     case 'sign':
       return applySign(state, command);
-    // They only advance license time, which has happened above.
+    // These commands only advance license time, which was done above.
     case 'tick':
     case 'acceptTime':
       return ok;

@@ -24,7 +24,7 @@ import { admitting, fittingSources, type Need, versionOf } from './sources.ts';
 import { compareRead, readVersion } from './versions.ts';
 import { viewBorrow } from './views.ts';
 
-/** An id that a client has drawn, in contrast to the short ones in reports (`b12`). */
+/** Matches a client-generated id, as opposed to the short ids in reports (`b12`). */
 const ownId = /^[A-Za-z0-9_-]{22}$/;
 const givenBack = 'The borrow under this id was given back: draw a new one.';
 const idInUse = 'Another user, or one on another host, has borrowed under this id: draw a new one.';
@@ -86,7 +86,9 @@ export function applyReturn(state: LedgerState, command: ReturnCommand): LedgerR
   return ok;
 }
 
-/** Whether a return of this id would change nothing: it was returned already, or there is no such borrow and its id is none that a client draws. */
+/**
+ * Whether a return of this id would change nothing: it was returned already, or it is unknown and not client-generated.
+ */
 export function isReturned(state: LedgerState, id: string): boolean {
   if (borrowBy(state, id) !== undefined || state.consumptionsById.get(id) !== undefined) return false;
   return !ownId.test(id) || state.endedById.get(id) !== undefined;
@@ -130,7 +132,7 @@ function takeBorrow(
 ): void {
   nameTaker(state, pool, request.user);
   const count = request.count * (covered?.price ?? 1);
-  // No longer than the license itself lets anybody use it.
+  // A borrow ends with the license at the latest.
   const untilMs = Math.min(Math.floor(request.untilMs), Math.max(...pool.parts.map((part) => part.endsAtMs)));
   const freeMs = untilMs + marginMs(state);
   const serial = state.nextSerial();
@@ -226,7 +228,10 @@ function denyByPolicy(
   });
 }
 
-/** The first source that allows so long a borrow and has the seats within its count. Overdraft seats are never borrowed, since they could not be taken back. */
+/**
+ * The first source that allows a borrow of this duration and has the seats within its count. Overdraft seats are never
+ * borrowed, since they could not be taken back.
+ */
 function choose(
   state: LedgerState,
   command: BorrowCommand,

@@ -20,7 +20,7 @@ const compare: TestFeature = {
   overdraft: 1,
   borrow: { longestSeconds: 7200, countMax: 2 },
 };
-/** A borrow for an hour by a client of this name, in a session of its own. */
+/** Borrows for an hour, as a client of this name with its own session. */
 const borrow = (
   rig: LedgerRig,
   name: string,
@@ -124,7 +124,7 @@ describe('borrowed seats', () => {
     expect(borrow(rig, 'ann')).toMatchObject({ kind: 'borrowed' });
     expect(borrow(rig, 'ann', { borrow: sessionId('ann-2') })).toMatchObject(denied('MAX_REACHED', 4));
     rig.client('held').take('compare');
-    // Eight would be left with one more seat taken, seven with a borrow.
+    // With one more seat taken, eight are free. Another borrow would leave only seven.
     expect(borrow(rig, 'bob')).toMatchObject(denied('BORROW_LIMIT', 2));
     rig.run(giveBack(sessionId('ann')));
     expect(borrow(rig, 'ann', { borrow: sessionId('ann-2') })).toMatchObject({ kind: 'borrowed' });
@@ -147,7 +147,7 @@ describe('borrowed seats', () => {
     const first = ann.borrow('compare', { borrow: sessionId('two') });
     expect(ann.borrow('compare', { borrow: sessionId('two') }, 3)).toEqual(first);
     rig.run(giveBack(sessionId('two')));
-    // The same session's copy, another session's, and one that was still on its way when the borrow was given back.
+    // Repeats from the same session, from another session, and one that was delayed until after the return.
     expect(ann.borrow('compare', { borrow: sessionId('two') }, 3)).toMatchObject({ kind: 'refused', code: 'ENDED' });
     expect(borrow(rig, 'two', { host: 'x' })).toMatchObject({ kind: 'refused', code: 'REFUSED' });
     rig.run(giveBack(sessionId('never')));

@@ -3,7 +3,7 @@ import type { FieldStream, KnownRecords } from './field-stream.ts';
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Reads the blocks that a `ByteWriter` wrote, in their order. Throws `RangeError` or `TypeError` on anything else. */
+/** Reads the blocks of a `ByteWriter` in order. Throws `RangeError` or `TypeError` on invalid data. */
 export class ByteReader implements FieldStream {
   readonly known: KnownRecords;
   #block = new Uint8Array(0);
@@ -14,7 +14,7 @@ export class ByteReader implements FieldStream {
     this.known = known;
   }
 
-  /** Goes on to the next block. The one before must have been read to its end. */
+  /** Moves to the next block. The previous one must have been read completely. */
   open(block: Uint8Array<ArrayBuffer>): void {
     if (!this.isAtEnd) throw new RangeError('a block with bytes left over');
     this.#block = block;

@@ -1,6 +1,6 @@
 import type { FieldStream } from './field-stream.ts';
 
-/** Names that a snapshot writes once and refers to from then on; more are written out each time. */
+/** The limit of interned names in a snapshot. Further names are written out each time. */
 export const dictionaryNamesMax = 16_384;
 
 const encoder = new TextEncoder();
@@ -33,7 +33,7 @@ export class ByteWriter implements FieldStream {
     return value;
   }
 
-  /** 0 and the text for a new name, its number from 1 for a known one. */
+  /** Writes 0 and the text for a new name, or the 1-based number of a known one. */
   name(value: string): string {
     const number = this.#names.get(value);
     this.uint(number ?? 0);
@@ -45,7 +45,8 @@ export class ByteWriter implements FieldStream {
 
   /** The length in UTF-8, then the bytes. */
   text(value: string): string {
-    // A UTF-16 unit becomes at most three bytes. The length goes before, so the text is written where it fits for sure and moved.
+    // A UTF-16 unit becomes at most three bytes. The length prefix is not known yet, so the text is written after the
+    // longest possible prefix and then moved.
     this.#reserve(8 + 3 * value.length);
     const { written } = encoder.encodeInto(value, this.#bytes.subarray(this.#length + 8));
     const from = this.#length + 8;
@@ -55,7 +56,7 @@ export class ByteWriter implements FieldStream {
     return value;
   }
 
-  /** The block with its length before it (four bytes, the lowest first), as a copy; the writer is empty again. */
+  /** Returns a copy of the block with a four-byte little-endian length prefix, and empties the writer. */
   take(): Uint8Array {
     const block = new Uint8Array(4 + this.#length);
     new DataView(block.buffer).setUint32(0, this.#length, true);

@@ -47,8 +47,8 @@ export type Decision =
   | { readonly kind: 'deny'; readonly denial: Denial };
 
 /**
- * Decides a checkout that is run for the first time. The lowest sufficient version with free seats serves it: first the feature's own pools, then
- * suites, then tokens. A pool with a queue serves nobody else, unless the command says `pastQueue`.
+ * Decides a checkout on its first run. The lowest sufficient version with free seats serves it: first the feature's own
+ * pools, then suites, then tokens. A pool with a queue serves only that queue, unless the command says `pastQueue`.
  */
 export function decideCheckout(state: LedgerState, session: Session, command: CheckoutCommand): Decision {
   const version = command.version === undefined ? undefined : readVersion(command.version);
@@ -191,7 +191,7 @@ export function denyWaitOver(state: LedgerState, entry: QueuedCheckout): Denial 
   const { feature, count } = entry;
   const sources = usableFor(state, entry);
   const request = { feature: feature.name, count };
-  // Without the checkout itself.
+  // The queue length excludes this checkout.
   return withRule(
     state,
     deny('WAIT_OVER', request, `"${feature.name}":`, seatFacts(sources, feature.queue.checkouts.length - 1)),

@@ -24,7 +24,7 @@ const license = text(ledgerLimits.licenseCharsMax);
 
 const role = check<AdminRole>((value) => adminRoles.some((one) => one === value));
 
-/** Settings that all servers must compute alike; in the log from the first entry on. */
+/** Settings that must be equal on all servers. They are in the first log entry. */
 const settings = {
   /** Lease of features that name none, and of sessions without grants. */
   leaseMs: check<number>((value) => ms(value) && value > 0),
@@ -40,7 +40,7 @@ const settings = {
 const licenses = {
   /** The signed license file's text. Verified in `prepare`, parsed in `apply`. */
   license,
-  /** More license files, from ledger version 5 on: the triad has the set of them. */
+  /** More license files, from ledger version 5 on. All files together form the license set. */
   others: optional(
     check<readonly string[]>((value) => list(license, ledgerLimits.otherLicensesMax)(value) && license(value.join(''))),
   ),
@@ -51,7 +51,7 @@ const licenses = {
 const request = {
   /** 22 characters of base64url (128 random bits), drawn by the client. */
   session: id,
-  /** From 1, rising by one with each new request of the session; a repeat has the same. */
+  /** Starts at 1, and increases by one with each new request of the session. A repeat keeps its number. */
   seq: countable,
   /** The lowest sequence number whose answer the client still awaits: results below are dropped. */
   awaited: countable,
@@ -90,7 +90,7 @@ const wanted = {
 
 const item = {
   ...wanted,
-  /** The display of the user's session, and what the vendor's product shares seats by: for features with `sharedBy`. */
+  /** The user's display, and the vendor-defined sharing key: for features with `sharedBy`. */
   display: optional(name),
   shareKey: optional(name),
   /** The fewest seats that will do; absent: all of `count`. From ledger version 5 on. */
@@ -119,8 +119,9 @@ const pastQueue = {
 };
 
 /**
- * What goes through the log: every change of license state is one of these (docs/architecture.md, Rules that make it testable). In the log a command is
- * its JSON text in UTF-8. The types of commands follow from this table. All times are milliseconds.
+ * The commands of the log. Every change of license state is one of these (docs/architecture.md, Rules that make it
+ * testable). A command is stored as JSON in UTF-8. The command types are derived from this table. All times are
+ * milliseconds.
  */
 export const commandFields = {
   /** The first entry of a triad's log. */
@@ -137,8 +138,8 @@ export const commandFields = {
   opened: {},
 
   /**
-   * An operator's `lic recover`: what other servers had in the log may be lost. Nothing is granted until `opened` is committed again, and
-   * sessions that are not known any more are answered `ENDED`, reason `recovered`. From ledger version 2 on.
+   * An operator's `lic recover`: entries that only other servers had may be lost. Nothing is granted until `opened` is
+   * committed again. Unknown sessions are answered `ENDED` with the reason `recovered`. From ledger version 2 on.
    */
   recover: {},
 
@@ -153,14 +154,17 @@ export const commandFields = {
   },
 
   /**
-   * Takes seats. It takes the sequence numbers from `seq` on, one for each feature that it names: it is one request,
-   * yet each of its grants is known by a number of its own.
+   * Takes seats. It is one request, but uses one sequence number per feature, from `seq` on, so that each grant has its
+   * own number.
    */
   checkout: {
     ...request,
     ...item,
     ...first,
-    /** Other features, all or nothing: no queue, and none twice. From ledger version 5 on; not to be proposed before. */
+    /**
+     * Further features, granted all or nothing. They can't be queued, and none may be named twice. From ledger version
+     * 5 on; not to be proposed before.
+     */
     more: optional(list(object(item), ledgerLimits.featuresPerCheckoutMax - 1)),
     /** How long it may wait in the queue; absent or 0: denied at once if the pool is full. */
     waitMs: optional(number),
@@ -169,8 +173,8 @@ export const commandFields = {
   },
 
   /**
-   * Takes a queue place back (abort, or the client's own time limit). If the seat was granted meanwhile, the answer
-   * says so.
+   * Cancels a queued checkout, after an abort or the client's own timeout. If the seat was granted meanwhile, the
+   * answer says so.
    */
   cancel: {
     ...request,
@@ -184,7 +188,10 @@ export const commandFields = {
    */
   assign: {
     entry: name,
-    /** The session's epoch when it was chosen: another epoch at apply means unbound meanwhile, and the command does nothing. */
+    /**
+     * The session's epoch when it was chosen. If the epoch differs at apply, the session was unbound meanwhile and the
+     * command does nothing.
+     */
     epoch,
     /**
      * The serial of a pool whose seats are not kept for an earlier entry; absent: any. Set from ledger version 5 on, if
@@ -233,13 +240,13 @@ export const commandFields = {
   /** *Ending* grants whose hold has passed without an acknowledgement. */
   settle: { grants: list(name, ledgerLimits.grantsPerCommandMax) },
 
-  /** An orderly end of the bound connection was read: grants of features with `reclaim: disconnect` end. */
+  /** The bound connection was closed in an orderly way: grants of features with `reclaim: disconnect` end. */
   disconnect: { session: id, epoch },
 
   /** An administrator, or a rule, ends grants: they become *ending*. */
   revoke: {
     grants: list(name, ledgerLimits.grantsPerCommandMax),
-    /** For people; may be empty. */
+    /** Human-readable; may be empty. */
     reason: text(ledgerLimits.noteCharsMax),
     /** The end reason; absent, and before ledger version 5: `revoked`. */
     as: optional(check<'removed' | 'idle'>((value) => value === 'removed' || value === 'idle')),
@@ -247,7 +254,7 @@ export const commandFields = {
 
   /** Replaces the policy in force, on all servers at this index. From ledger version 5 on. */
   policy: {
-    /** The file, for people. */
+    /** The file's text, for display. */
     text: text(policyLimits.charsMax),
     /** The parsed policy. The ledger uses only this. */
     document: isPolicyDocument,
@@ -338,8 +345,8 @@ export const commandFields = {
   raiseVersion: { ledgerVersion: countable },
 
   /**
-   * The server in control has signed the usage record up to the record that was then the newest. Rejected if that
-   * record is already signed. From ledger version 5 on.
+   * The server in control has signed the usage record up to its then newest record. Rejected if that record is already
+   * signed. From ledger version 5 on.
    */
   sign: {
     /** The number of that record, and its hash. */
@@ -378,9 +385,12 @@ export const commandFields = {
     verb: name,
     /** The role that the verb requires. */
     role,
-    /** The request in short, for people. */
+    /** A human-readable summary of the request. */
     about: text(ledgerLimits.noteCharsMax),
-    /** For an act that a server carries out itself, which may be proposed several times: it is recorded once. Each server proposes one after the other. */
+    /**
+     * Deduplicates an act that a server carries out itself, which may be proposed several times. Each server proposes
+     * such acts one at a time.
+     */
     own: optional(object({ server: name, id: name })),
     /**
      * When the act was carried out without a quorum, in UTC milliseconds. Such an act can't be refused. Absent: it was

@@ -63,7 +63,7 @@ export function answerConsumption(state: LedgerState, { epoch }: Session, id: st
   return { kind: 'consumed', epoch, consumption: JSON.parse(consumption.text) as ConsumptionView };
 }
 
-/** Gives units back whose client gave up before it heard the answer. Has no effect on the counter of a period that is over. */
+/** Refunds units whose client gave up before it received the answer. Has no effect on the counter of a past period. */
 export function giveUnitsBack(state: LedgerState, id: string): void {
   const consumption = state.consumptionsById.get(id);
   if (consumption === undefined) return;

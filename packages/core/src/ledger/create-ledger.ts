@@ -55,7 +55,7 @@ export interface LedgerOptions {
   readonly versions?: LedgerVersionRange;
 }
 
-/** An empty ledger: the first command opens it. */
+/** Creates an empty ledger. The first command initializes it. */
 export function createLedger(options: LedgerOptions): Ledger {
   const { versions = ledgerVersions } = options;
   const readLicense = options.readLicense?.bind(options);

@@ -1,8 +1,8 @@
 /** A row of {@link denialCodes}. */
 export interface DenialCodeEntry {
-  /** What decides. */
+  /** The kind of rule that decides. */
   readonly source: 'license' | 'policy' | 'server';
-  /** Which field of the license, limit or state of the servers. A rule of the policy is found with the denial. */
+  /** The license field, limit or server state that decides. A policy rule is determined with each denial. */
   readonly field?: string;
   /** The text of the rule, for a state of the servers. A limit shows its value instead. */
   readonly states?: string;

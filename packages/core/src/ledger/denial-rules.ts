@@ -6,7 +6,7 @@ import type { Feature, Pool, Source } from './records.ts';
 import type { Denial, DenialRule } from './results.ts';
 import { fittingSources, type Need, versionOf } from './sources.ts';
 
-/** Names that a rule lists at most. */
+/** The maximum number of names that a rule lists. */
 const namesMax = 10;
 
 /**

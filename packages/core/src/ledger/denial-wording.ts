@@ -39,7 +39,7 @@ export function storedExplanation(code: DenialCode): string {
   return storedExplanations[code] ?? denialCodes[code].explanation;
 }
 
-/** A denial of the ledger, with the message that people are shown. */
+/** Converts a denial's stored message to the wording that users see. */
 export function wordedDenial(denial: Denial): Denial {
   const stored = storedExplanations[denial.code];
   if (stored === undefined) return denial;

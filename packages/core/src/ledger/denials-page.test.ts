@@ -8,7 +8,7 @@ const [features = ''] = [...page.matchAll(/```json\n(.*?)```/gs)].map(([, block]
 const [scenario = ''] = [...page.matchAll(/```text\n(.*?)```/gs)].map(([, block]) => block);
 
 describe('docs/reference/denials.md', () => {
-  it('lists the deciding rules', () => {
+  it('shows the rules that decide its example denials', () => {
     const rig = new LedgerRig(JSON.parse(features) as readonly TestFeature[]);
     const clients = new Map<string, TestClient>();
     for (const line of scenario.trim().split('\n')) {

@@ -5,7 +5,7 @@ import { ledgerLimits } from './limits.ts';
 import { type Borrow, type Grant, type Pool, type Source, seatsAsked } from './records.ts';
 import type { Denial, DenialRule } from './results.ts';
 
-/** What was asked for. */
+/** The request that is denied. */
 export interface SeatRequest {
   readonly feature: string;
   readonly count: number;

@@ -112,7 +112,7 @@ describe('reclaim', () => {
     const { events } = rig.run({ kind: 'reclaim', session: a.session, silentMs: shortHoldMs });
     expect(events).toMatchObject([{ kind: 'unqueued', why: 'reclaimed', entry: { feature: 'short' } }]);
     expect(a.checkout('short', {}, 2)).toMatchObject({ code: 'ENDED', reason: 'reclaimed' });
-    // It was no grant, so a resume has nothing to tell of it.
+    // A queue place is not a grant, so a resume does not report its end.
     expect(a.resume('r1')).toMatchObject({ queue: [], ended: [] });
   });
 

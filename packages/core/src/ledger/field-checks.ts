@@ -5,7 +5,7 @@ import { ledgerLimits } from './limits.ts';
 
 /** Whether a value of a command is a `T`. */
 export type Check<T> = (value: unknown) => value is T;
-/** The checks of an object by the names of its fields. Fields without a check are ignored. */
+/** The checks of an object, by field name. Fields without a check are ignored. */
 export type Fields = Readonly<Record<string, Check<unknown>>>;
 /** The type of an object that passes the checks. */
 export type Checked<F extends Fields> = {
@@ -32,7 +32,7 @@ export const name = text(ledgerLimits.nameCharsMax);
 /** An administrator's name: no spaces, so that it can't be taken for the `admin.token` of a server. */
 export const adminName = check<string>((value) => typeof value === 'string' && adminNamePattern.test(value));
 
-/** Half of a surrogate pair has no UTF-8: a state that holds one could not be restored from a snapshot. */
+/** A lone surrogate has no UTF-8 encoding, so a state that holds one could not be restored from a snapshot. */
 export function text(charsMax: number): Check<string> {
   return check((value) => typeof value === 'string' && value.length <= charsMax && !/\p{Cs}/u.test(value));
 }

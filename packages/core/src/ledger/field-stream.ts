@@ -1,9 +1,8 @@
 import type { Pool, Session, Share } from './records.ts';
 
 /**
- * Passes on the stored fields of the ledger, in their order. A hash or a snapshot's writer takes each value and returns
- * it. A snapshot's reader ignores the value, and returns the one that it reads: it throws if the bytes are truncated or
- * invalid.
+ * Streams the stored fields of the ledger in order. A hash or a snapshot writer consumes each value and returns it. A
+ * snapshot reader ignores the value and returns the one that it reads. It throws if the bytes are truncated or invalid.
  */
 export interface FieldStream {
   /** A safe integer from 0. */

@@ -21,7 +21,7 @@ export interface ForeseenSeats {
   readonly feature: string;
   readonly version: string;
   readonly count: number;
-  /** The seats of a suite, or tokens, that they would take; a seat that is shared already is not taken again. */
+  /** The suite seats or tokens that they would take. An already shared seat is not counted again. */
   readonly takes?: SeatsTaken;
 }
 

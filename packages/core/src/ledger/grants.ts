@@ -9,7 +9,7 @@ import { linger, occupy, reuse, shareFor, vacate } from './seats.ts';
 import { addLease, dropLease, remember } from './sessions.ts';
 import { viewGrant } from './views.ts';
 
-/** What {@link takeGrant} takes, and for whom. */
+/** The request and its holder for {@link takeGrant}. */
 export interface GrantOptions {
   readonly session: Session;
   readonly source: Source;
@@ -128,9 +128,9 @@ export function linkGrant(state: LedgerState, grant: Grant): void {
 /** How a grant ends. */
 export interface Ending {
   readonly reason: EndReason;
-  /** The client did not ask for it and may not know: kept for its next resume. */
+  /** The client did not request the end and may not know of it, so it is kept for its next resume. */
   readonly isUntold: boolean;
-  /** The session ends with it, so nothing is remembered for it. */
+  /** The session ends too, so no result is remembered. */
   readonly withSession?: boolean;
 }
 

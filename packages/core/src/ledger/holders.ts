@@ -35,7 +35,7 @@ export function seatsHad(pool: Pool, claim: Claim): number {
   return holder === undefined ? 0 : (holder.open.first()?.seats ?? 0) + holder.lingering;
 }
 
-/** The holder under this key; a new one if there is none. */
+/** Returns the holder under this key, and creates it if needed. */
 export function holderOf(pool: Pool, key: string): Holder {
   let holder = pool.holders.get(key);
   if (holder === undefined) {
@@ -45,7 +45,7 @@ export function holderOf(pool: Pool, key: string): Holder {
   return holder;
 }
 
-/** Forgets a holder that neither has nor waits for anything. */
+/** Deletes a holder that has no seats and no queued checkouts. */
 export function dropUnusedHolder(pool: Pool, key: string): void {
   const holder = pool.holders.get(key);
   if (holder === undefined || holder.shares > 0 || holder.lingers.length > 0 || holder.waiting.length > 0) return;
@@ -57,7 +57,7 @@ export function noteOffer(state: LedgerState, holder: Holder): void {
   if (holder.waiting.length > 0) state.offers.add(holder);
 }
 
-/** Notes a queued checkout with the holders whose seats it could use. */
+/** Registers a queued checkout with the holders whose seats it could use. */
 export function awaitOffers(entry: QueuedCheckout, pools: readonly Pool[]): void {
   for (const pool of pools) {
     const key = holderKey(pool, entry);
@@ -86,7 +86,7 @@ export function joinShare(share: Share, count: number): number {
   return resize(share);
 }
 
-/** Counts one sharer less. Returns how many seats the share frees. */
+/** Removes one sharer. Returns how many seats the share frees. */
 export function leaveShare(share: Share, count: number): number {
   share.sharers--;
   const at = share.counts.findIndex((one) => one.count === count);

@@ -7,7 +7,7 @@ describe('an index of ids', () => {
   it('finds what was deferred as if it had been set, in the same order', () => {
     const index = new IdIndex<{ readonly id: string; readonly turn: number }>();
     for (const id of ids) index.defer({ id, turn: 1 });
-    // Remembered twice: the later one counts, whichever way each came.
+    // If an id is added twice, the later record wins, whether it was set or deferred.
     index.defer({ id: ids[0]!, turn: 2 });
     index.set(ids[1]!, { id: ids[1]!, turn: 2 });
     index.delete(ids[2]!);

@@ -19,8 +19,8 @@ import type {
 } from './results.ts';
 
 /**
- * The replicated state of a triad: pure and deterministic, with views for the server that hosts it. All views are as of
- * the last applied command, cheap (O(1) or O(log n) unless said), and stay valid copies afterwards.
+ * The replicated state of a triad: pure and deterministic, with views for the server that hosts it. Views reflect the
+ * last applied command, cost O(1) or O(log n) unless noted, and are copies that stay valid.
  */
 export interface Ledger extends StateMachine<LedgerResult> {
   summary(): LedgerSummary;
@@ -42,17 +42,19 @@ export interface Ledger extends StateMachine<LedgerResult> {
   licenseTexts(): readonly string[];
   /** In the license's order, then removed ones that still have grants (count 0). O(pools). */
   pools(): readonly PoolView[];
-  /** The same, walked lazily. Commands may be applied meanwhile: each pool is shown as it is when it is reached. */
+  /** The pools, iterated lazily. Commands may be applied meanwhile: each pool is shown as it is when it is reached. */
   walkPools(): IterableIterator<PoolView>;
   session(id: string): SessionView | undefined;
-  /** Ids of all sessions; O(n) to walk, in order of their beginning. */
+  /** The ids of all sessions, oldest first; O(n) to iterate. */
   sessionIds(): IterableIterator<string>;
   grant(id: string): GrantView | undefined;
   /** A borrow by the client's own id, or by the one in reports (`b12`). */
   borrow(id: string): GrantView | undefined;
   /** The session's grants; O(its grants). */
   grantsOf(session: string): readonly GrantView[];
-  /** All grants, oldest first, and after those of sessions the *lingering* and then the *borrowed* ones; walked lazily. */
+  /**
+   * All grants, iterated lazily, oldest first: those of sessions, then the *lingering* ones, then the *borrowed* ones.
+   */
   grants(): IterableIterator<GrantView>;
   /**
    * All seats that have or had a named user, in the order of their first assignment. Includes features that are no
@@ -77,8 +79,8 @@ export interface Ledger extends StateMachine<LedgerResult> {
   /** All grants that are *ending*; O(their number). */
   endingGrants(): IterableIterator<GrantView>;
   /**
-   * License time at which a feature begins or ends or a queue place gives up next, or null. May be now: a command ends at
-   * most `ledgerLimits.endsPerCommandMax` things that are due, and what is left ends with the next.
+   * The next license time at which a feature begins or ends or a queue place times out, or null. It may be now: a
+   * command ends at most `ledgerLimits.endsPerCommandMax` due items, and leaves the rest to the next command.
    */
   nextDeadlineMs(): number | null;
   /** Predicts the outcome of a checkout by a client that holds nothing yet, as of the last command. Changes nothing. */
@@ -110,6 +112,6 @@ export interface Ledger extends StateMachine<LedgerResult> {
   longestLeaseMs(): number;
   /** By how much the server in control may extend each lease, ms (docs/guarantees.md, B6 Longer leases for a crowd). */
   leaseExtensionMs(): number;
-  /** How long an *ending* grant is held that its client does not acknowledge, ms. */
+  /** How long an unacknowledged *ending* grant is held, ms. */
   endingHoldMs(grant: Pick<GrantView, 'holdMs'>): number;
 }

@@ -18,7 +18,7 @@ import { viewsOfLedger, viewsOfModel } from './testing/model-views.ts';
 /** For a longer search: `LIC_MODEL_RUNS=2000`. */
 const runs = Number(process.env.LIC_MODEL_RUNS ?? (process.env.LIC_LONG === '1' ? 150 : 10));
 
-/** Model, ledger and a second ledger that now and then is replaced by a restored snapshot of the first. */
+/** The model, a ledger, and a second ledger that is occasionally replaced by a restored snapshot of the first. */
 class Trial extends LedgerAndModel {
   twin: Ledger = createLedger({ verifyLicense: () => undefined });
   /** Pools that a reload or an expired file has shrunk below their use. I2 exempts them until the use fits again. */
@@ -45,7 +45,7 @@ class Trial extends LedgerAndModel {
     const isDue = (this.ledger.nextDeadlineMs() ?? Number.POSITIVE_INFINITY) <= this.atMs;
     const command = commandOf(step, this);
     const { result, modelReply, bytes, predicted } = this.apply(command);
-    // Borrows from before a recovery are taken though seats are missing: I2's other exception.
+    // Borrows from before a recovery count even if seats are missing: I2's other exception.
     if (command.kind === 'acceptBorrow')
       for (const { feature, version } of this.ledger.pools()) this.shrunk.add(`${feature} ${version}`);
     expect(withoutIds(result.reply, this.keys.keyOf)).toEqual(modelReply);
@@ -72,7 +72,7 @@ class Trial extends LedgerAndModel {
       const licensed = model.pool(key);
       if (licensed !== undefined && isMetered(licensed)) {
         expect(pool.metered).toBe(licensed.parts[0]!.metered);
-        // Seats held from before the license made them units: nobody is evicted.
+        // These seats were held before the feature became metered, and are not evicted.
         if (model.inUse(key) > 0) this.shrunk.add(key);
         continue;
       }

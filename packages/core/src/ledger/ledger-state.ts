@@ -49,11 +49,14 @@ export interface LeaseBounds {
   readonly longestLeaseMs: number;
   readonly longestHoldMs: number;
   readonly shortestHoldMs: number;
-  /** What the extension of all leases adds to each hold. It is in the two bounds above, but not in `baseHoldMs` and in what records keep. */
+  /**
+   * What the lease extension adds to each hold. It is included in the two bounds above, but not in `baseHoldMs` or in
+   * stored records.
+   */
   readonly extraHoldMs: number;
 }
 
-/** Changed records after which the hash is updated: a few milliseconds of work. */
+/** The number of changed records that triggers a hash update. That is a few milliseconds of work. */
 const dirtyMax = 4_096;
 
 /** Notified before each record changes, so that a frozen view can copy it. */
@@ -91,7 +94,7 @@ export class LedgerState {
   policy: PolicyIndex | undefined;
   /** Identity keys of drained servers. */
   readonly drained = new Set<string>();
-  /** By their names, from ledger version 7 on. */
+  /** Administrators by name, from ledger version 7 on. */
   readonly administrators = new Map<string, Administrator>();
   /** The id of the last act that each server has carried out itself, by its identity key. From ledger version 7 on. */
   readonly ownActs = new Map<string, string>();
@@ -141,10 +144,10 @@ export class LedgerState {
   };
   readonly sessionsById = new IdIndex<Session>();
   readonly endedById = new IdIndex<EndedSession>();
-  /** Those of `endedSessions` that never began. */
+  /** The `endedSessions` that never began. */
   readonly deniedSessions = new RecordTable<EndedSession>();
   readonly endingGrants = new RecordTable<Grant>();
-  /** Queue places by their limit; equal ones by serial, so that every server ends them in the same order. */
+  /** Queue places by deadline, then by serial, so that every server ends them in the same order. */
   readonly deadlines = new IndexedHeap<QueuedCheckout>(
     (a, b) => a.untilMs < b.untilMs || (a.untilMs === b.untilMs && a.serial < b.serial),
   );
@@ -174,7 +177,7 @@ export class LedgerState {
   areOffersOpen = false;
   /** License time at which the next pool begins or ends; Infinity: none does. */
   boundaryMs = Number.POSITIVE_INFINITY;
-  /** There may be grants or queue places that end because a pool did. */
+  /** Set if a pool has ended and may still have grants or queue places to end. */
   isSweepDue = false;
   /** The events of the current command. */
   events: LedgerEvent[] = [];
@@ -198,7 +201,10 @@ export class LedgerState {
     return ++this.serial;
   }
 
-  /** To be called before a record's canonical fields change or it is deleted. Calling it again is free until {@link LedgerState.updateHash}. */
+  /**
+   * Must be called before a record's canonical fields change or it is deleted. Further calls cost nothing until {@link
+   * LedgerState.updateHash}.
+   */
   touch(record: LedgerRecord): void {
     if (record.isDirty) return;
     this.visits++;

@@ -13,7 +13,9 @@ export const ledgerVersions = { min: 1, max: 8, current: 8 } as const satisfies 
 /** Adds `recover`, the exchange of a server by a reload, and denials `STATE_DIFFERS`. */
 export const recoverVersion = 2;
 
-/** Adds all terms of a license but the first few, several and larger license files, policies, borrows, metered features and the usage record. */
+/**
+ * Adds most license terms, multiple and larger license files, policies, borrows, metered features and the usage record.
+ */
 export const termsVersion = 5;
 
 /**
@@ -22,7 +24,7 @@ export const termsVersion = 5;
  */
 export const boundedDenialsVersion = 6;
 
-/** Policies may say `ignoreCase`. Servers that know no higher version than before would not see it. */
+/** Policies may set `ignoreCase`, which older servers would ignore. */
 export const ignoreCaseVersion = 6;
 
 /** Administrators with names and roles, whose acts are in the usage record. */
@@ -35,7 +37,7 @@ export const recordedProjectsVersion = 8;
 /** Policies may say who may borrow. */
 export const borrowersVersion = 8;
 
-/** No released server has ever had them in force. */
+/** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 
 export function knowsVersion({ min, max }: LedgerVersionRange, version: number): boolean {

@@ -36,7 +36,7 @@ describe('several license files', () => {
     const a = rig.client('a');
     const grant = a.take('compare', { count: 5 });
     expect(rig.pool('compare')).toMatchObject({ count: 5, inUse: 5, expiresAtMs: null });
-    // The period of one file is over: nobody is evicted, and nobody new is served.
+    // The period of one file is over: holders keep their seats, and new checkouts are denied.
     rig.atMs = Date.UTC(2026, 5, 11);
     expect(rig.run({ kind: 'tick' }).events).toEqual([]);
     expect(rig.pool('compare')).toMatchObject({ count: 2, inUse: 5, free: 0 });

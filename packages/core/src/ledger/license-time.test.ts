@@ -72,7 +72,7 @@ describe('the end of a feature', () => {
     for (let i = 0; i < holders; i++) rig.client(`h${i}`).take('trial');
     rig.atMs += 5000;
     expect(rig.run({ kind: 'tick' }).events).toHaveLength(ledgerLimits.endsPerCommandMax);
-    // What is left is due now, and no seat can be had meanwhile.
+    // The remaining ends are due now, and no seat is granted meanwhile.
     expect(rig.ledger.nextDeadlineMs()).toBe(startMs + 5000);
     const { reply, events } = rig.run(rig.client('late').checkoutCommand('trial'));
     expect(reply).toMatchObject({ denial: { code: 'EXPIRED' } });

@@ -65,7 +65,7 @@ export function isSweepLeft(state: LedgerState): boolean {
   return [...state.queued].some(({ checkouts: entries }) => entries.some((entry) => !isServable(state, entry)));
 }
 
-/** License time at which something is due next; null: nothing ever. */
+/** The license time of the next deadline; null if there is none. */
 export function nextDeadlineMs(state: LedgerState): number | null {
   if (state.isSweepDue) return state.timeMs;
   const next = Math.min(

@@ -19,7 +19,7 @@ const firstTerms: ReadonlySet<string> = new Set([
   'reclaim',
 ] satisfies (keyof LicenseFeature)[]);
 
-/** Whether servers that know no higher version than this one reject a command with these licenses as `BAD_COMMAND`. */
+/** Whether servers that know only this ledger version reject a command with these licenses as `BAD_COMMAND`. */
 export function areTooLargeFor(version: number, { license, others = [] }: Texts): boolean {
   const { smallLicenseCharsMax } = ledgerLimits;
   return (

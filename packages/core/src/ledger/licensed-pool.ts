@@ -16,7 +16,7 @@ export function coveredKey(feature: string, version: Version): string {
 
 /** One license file's seats of a pool, with their period. */
 export interface PoolPart {
-  /** The package that they are from; undefined: they are licensed by themselves. */
+  /** The package that the seats come from; undefined if they are licensed directly. */
   readonly fromPackage: string | undefined;
   /** Infinity if uncounted. */
   readonly count: number;
@@ -30,7 +30,7 @@ export interface PoolPart {
   readonly changesMax: number;
 }
 
-/** What a metered pool has instead of seats. */
+/** The terms of a metered pool, which has units instead of seats. */
 export interface Units {
   readonly per: CounterPeriod;
   readonly count: number;
@@ -43,6 +43,6 @@ export interface NamedTerms {
   /** The limit for a user's simultaneous uses of the seat. */
   readonly usesMax: number;
   readonly per: Period;
-  /** How many seats may go to another user in a period: of all parts in force together. */
+  /** How many seats may be reassigned in a period, summed over all parts in force. */
   changesMax: number;
 }

@@ -45,7 +45,7 @@ describe('limits', () => {
   it('a limited number of ended sessions is remembered: the oldest is forgotten first', () => {
     const rig = rigOf();
     const clients = Array.from({ length: ledgerLimits.endedSessionsMax + 1 }, (_, i) => rig.client(`c${i}`));
-    // The id of a borrow that was given back is remembered as that of a session.
+    // The id of a returned borrow is remembered like that of an ended session.
     for (const { session } of clients) rig.run({ kind: 'return', borrow: session });
     expect(clients[0]!.resume('r')).toMatchObject({ code: 'UNKNOWN_SESSION' });
     expect(clients[1]!.resume('r')).toMatchObject({ code: 'ENDED' });

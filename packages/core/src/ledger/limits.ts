@@ -2,7 +2,7 @@ import { licenseLimits } from '../license/license.ts';
 
 /** Limits of the ledger. Whatever exceeds one is refused, denied or dropped as documented here, never silently run. */
 export const ledgerLimits = {
-  /** Sessions at one time; one more is denied `TOO_MANY_SESSIONS`. */
+  /** Concurrent sessions; one more is denied `TOO_MANY_SESSIONS`. */
   sessionsMax: 1_000_000,
   /** Grants and queue places of one session; one more is denied `TOO_MANY_GRANTS`. */
   grantsPerSessionMax: 10_000,
@@ -13,7 +13,7 @@ export const ledgerLimits = {
   /** Holders that a denial names. */
   denialHoldersMax: 10,
   /**
-   * Remembered results of one session (denied, ended, done), beside its standing grants and queue places. The oldest is
+   * Remembered results of one session (denied, ended, done), besides its current grants and queue places. The oldest is
    * dropped first: a repeat of it is refused, and never run again.
    */
   resultsPerSessionMax: 4096,
@@ -37,11 +37,11 @@ export const ledgerLimits = {
    * left stays due (`nextDeadlineMs`) and ends with the next commands.
    */
   endsPerCommandMax: 1000,
-  /** Snapshots that may be under way at one time; beginning one more aborts the oldest. */
+  /** Concurrent snapshots; beginning one more aborts the oldest. */
   snapshotsMax: 4,
   /** Seats of one checkout. */
   countMax: 1_000_000,
-  /** Borrows at one time; one more is denied `TOO_MANY_BORROWS`. */
+  /** Concurrent borrows; one more is denied `TOO_MANY_BORROWS`. */
   borrowsMax: 100_000,
   /** The default for how long a borrowed seat stays taken after its end, since a client's clock may be behind. */
   borrowMarginMs: 600_000,
@@ -72,6 +72,6 @@ export const ledgerLimits = {
   smallLicenseFeaturesMax: 1000,
   /** Milliseconds; signed leases below are raised to it unless `allowShortLeases` (docs/guarantees.md, L1 Lease). */
   leaseMsMin: 10_000,
-  /** By how much the leases of a crowd are extended at most. */
+  /** The maximum lease extension for a crowd. */
   leaseExtensionMsMax: 600_000,
 } as const;

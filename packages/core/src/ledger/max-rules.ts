@@ -78,7 +78,7 @@ function changeTallies(state: LedgerState, entry: QueuedCheckout, change: 'add' 
     for (const { counted, subject } of judge(state, name, entry)!.max) counted.tally[change](subject, seats, undefined);
   };
   count(entry.feature.name, entry.count);
-  // It will take one version of a suite: counts once, with the highest price.
+  // The checkout will use one version of a suite, so it counts once, at the highest price.
   const most = new Map<string, number>();
   for (const source of sourcesFor(state, entry)) {
     const { featureName } = source.pool;

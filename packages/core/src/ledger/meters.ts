@@ -94,7 +94,10 @@ export function viewUnits(state: LedgerState, pool: Pool): Partial<PoolView> {
   };
 }
 
-/** What identifies a meter. Units that never reset count from the beginning of their license, so a later license has new ones. */
+/**
+ * The identity of a meter. Units that never reset count from the start of their license, so a later license gets a new
+ * meter.
+ */
 function countingOf(state: LedgerState, pool: Pool): Omit<FieldsOf<'meter'>, 'serial' | 'used'> {
   const { featureName, version, units, parts } = pool;
   const per = units!.per;

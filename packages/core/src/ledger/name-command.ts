@@ -48,7 +48,7 @@ export function applyName(state: LedgerState, command: NameCommand): LedgerReply
   if (typeof choice === 'string') return rejected(codeOf[choice], noSeatText(state, pool, user!, choice));
   if (given !== undefined) freeSeat(state, pool, given);
   if (choice !== undefined) nameSeat(state, pool, user!, choice);
-  // Queued checkouts may be served by the change, or have lost their chance.
+  // The change may serve queued checkouts, or make them unservable.
   const holder = user === undefined ? undefined : holderOfUser(pool, user);
   if (holder !== undefined) noteOffer(state, holder);
   state.features.get(pool.featureName)!.queue.mayHaveStranded = true;

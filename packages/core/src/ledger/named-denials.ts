@@ -67,7 +67,7 @@ export function noSeatText(state: LedgerState, pool: NamedPool, user: string, wh
   }
 }
 
-/** A version of a feature, for people. */
+/** Formats a version of a feature for messages. */
 export function nameOf({ featureName, version }: Pool): string {
   return `"${featureName}" ${version.text}`;
 }

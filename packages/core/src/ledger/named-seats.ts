@@ -80,7 +80,7 @@ export type NoSeat = 'taken' | 'leaving' | 'changesUsed';
  */
 export function chooseSeat(state: LedgerState, pool: NamedPool, user: string, given?: NamedSeat): SeatChoice | NoSeat {
   const { names, count } = pool;
-  // A user without a name can't be told from others.
+  // Users without a name can't be distinguished.
   if (user === '' || namedCount(pool) - (given === undefined ? 0 : 1) >= count) return 'taken';
   const own = names.byUser.get(user);
   if (own !== undefined) return { seat: own, isChange: false };

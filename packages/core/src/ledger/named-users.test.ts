@@ -4,7 +4,7 @@ import { LedgerRig, startMs, type TestFeature } from './testing/ledger-rig.ts';
 const dayMs = 86_400_000;
 const cad: TestFeature = { name: 'cad', count: 2, named: { changesMax: 1, per: 'month' } };
 
-/** A rig with clients by the names of their users, each on a host of its own. */
+/** A rig with one client per user name, each on its own host. */
 function office(feature: Partial<TestFeature> = {}) {
   const rig = new LedgerRig([{ ...cad, ...feature }]);
   const client = (user: string, at = user) => rig.client(`${user}-${at}`, { user, host: at });

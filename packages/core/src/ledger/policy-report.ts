@@ -84,7 +84,7 @@ export function* previewPolicy(state: LedgerState, document: PolicyDocument): Ge
   }
 }
 
-/** Judges every holder and queued checkout by a policy, one after the other. */
+/** Evaluates a policy for every holder and queued checkout in turn. */
 class PolicyScan {
   readonly #index: PolicyIndex;
   readonly #denied = new Map<string, PolicyDenial>();

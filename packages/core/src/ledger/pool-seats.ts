@@ -24,7 +24,7 @@ export function firstWithSeats(state: LedgerState, sources: readonly Source[], c
   );
 }
 
-/** Whether the sources have the seats, and only reservations keep them from the claim. */
+/** Whether the sources have enough seats, but reservations keep them from the claim. */
 export function isOnlyReserved(state: LedgerState, sources: readonly Source[], claim: Claim): boolean {
   return (
     state.policy !== undefined &&
@@ -72,7 +72,10 @@ export interface Part {
   readonly count: number;
 }
 
-/** What the claim can have without taking a seat: all of its count or, if fewer will do, as many as its holder has. */
+/**
+ * The seats that the claim gets without taking a new one: its full count or, if it accepts fewer, as many as its holder
+ * has.
+ */
 export function firstOffered(sources: readonly Source[], claim: Claim): Part | undefined {
   const source = firstWithOffer(sources, claim);
   if (source !== undefined) return { source, count: claim.count };

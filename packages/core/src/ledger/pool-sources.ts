@@ -18,8 +18,8 @@ export function coveredBy({ suite = [], tokens = [] }: SuppliedFeature): Readonl
 }
 
 /**
- * Finds what can serve each feature, in the order of use: its own seats, then suites, then tokens, each the lowest version first, and
- * equal ones as the license lists them. O(pools and what they cover).
+ * Finds the sources of each feature, in the order of use: its own seats, then suites, then tokens. Each group is sorted
+ * by version, then by license order. O(pools and what they cover).
  */
 export function findSources(state: LedgerState): void {
   for (const feature of state.features.values())

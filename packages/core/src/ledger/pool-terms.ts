@@ -60,7 +60,7 @@ export function fitPools(state: LedgerState, license: License, settings: LedgerS
   findBoundary(state);
 }
 
-/** Finds the next license time at which a pool begins or ends. O(pools), and only when one did. */
+/** Finds the next license time at which a pool begins or ends. O(pools), and runs only after such a change. */
 export function findBoundary(state: LedgerState): void {
   state.boundaryMs = Number.POSITIVE_INFINITY;
   for (const pool of state.licensed) {

@@ -9,7 +9,7 @@ import type { Feature, KnownEnd, Pool, Queue } from './records.ts';
 /** One empty map for all pools that cover nothing, since there may be thousands. */
 export const nothingCovered: ReadonlyMap<string, CoveredFeature> = new Map();
 
-/** A pool as it is before any license or grant has filled in the derived part. */
+/** Creates a pool whose derived fields are still empty. */
 export function newPool(fields: FieldsOf<'pool'>): Pool {
   return {
     kind: kinds.pool,
@@ -58,7 +58,10 @@ function isEarlier(a: KnownEnd, b: KnownEnd): boolean {
   return a.untilMs < b.untilMs || (a.untilMs === b.untilMs && a.serial < b.serial);
 }
 
-/** Deletes a removed pool once its last grant has ended, unless its seats have users: another license may have it again. */
+/**
+ * Deletes a removed pool once its last grant has ended. A pool with named users stays, since a later license may
+ * restore it.
+ */
 export function dropUnusedPool(state: LedgerState, pool: Pool): void {
   if (pool.isRemoved && !isTaken(pool) && pool.names.seats.size === 0) state.delete(pool);
 }
@@ -68,7 +71,7 @@ export function isTaken({ grants, lingers, borrows }: Pool): boolean {
   return grants > 0 || lingers > 0 || borrows > 0;
 }
 
-/** The feature of this name; a new one if there is none. */
+/** Returns the feature of this name, and creates it if needed. */
 export function featureOf(state: LedgerState, name: string): Feature {
   let feature = state.features.get(name);
   if (feature === undefined) {
@@ -82,7 +85,7 @@ export function newQueue(name: string): Queue {
   return { name, checkouts: [], pools: [], mayHaveStranded: true };
 }
 
-/** Forgets a feature that is neither licensed nor waited for. */
+/** Deletes a feature that is not licensed and has no queued checkouts. */
 export function dropUnusedFeature(state: LedgerState, feature: Feature): void {
   if (feature.sources.length === 0 && feature.queued === 0) state.features.delete(feature.name);
 }

@@ -9,7 +9,7 @@ function full(...features: readonly TestFeature[]) {
   const held = features.map(({ name, version = '1.0', count }) =>
     holder.take(name, { version, count: count as number }),
   );
-  /** A new client that waits; the id of its place. */
+  /** Queues a checkout of a new client, and returns the id of its place. */
   const wait = (name: string, request: { count?: number; version?: string; waitMs?: number } = {}) => {
     const reply = rig.client(name).checkout('compare', { waitMs: 60_000, ...request });
     if (reply.kind !== 'queued') throw new Error(`expected queued, got ${JSON.stringify(reply)}`);

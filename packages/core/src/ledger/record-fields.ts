@@ -50,8 +50,9 @@ const moreMark = '+';
 const grantFlags = { overdraft: 64, shared: 128, where: 256, covered: 512, end: 1024 } as const;
 
 /**
- * The stored fields of each kind of record, in their order. The state hash covers them and a snapshot has them; all others are derived.
- * Each function serves for writing and for reading: it passes the record's values through the stream, and returns what comes out.
+ * The stored fields of each kind of record, in order. They are in the state hash and in snapshots; all other fields are
+ * derived. Each function serves for writing and for reading: it passes the record's values through the stream, and
+ * returns the results.
  */
 export const recordFields = {
   [kinds.pool]: (stream: FieldStream, pool: Pool) => ({
@@ -310,7 +311,7 @@ function parsed(text: string, given?: Version): Version {
   return text === given?.text ? given : known(readVersion(text), 'version');
 }
 
-/** A flag as 0 or 1: anything else is damage, which the hash would not show. */
+/** Streams a flag as 0 or 1. Any other value is corruption that the hash would not detect. */
 export function flag(stream: FieldStream, is: boolean): boolean {
   const value = stream.uint(is ? 1 : 0);
   if (value > 1) throw new RangeError('a flag that is neither 0 nor 1');

@@ -24,9 +24,9 @@ export const firstKinds = [
   kinds.result,
 ] as const;
 
-/** What every record has. */
+/** The fields common to all records. */
 export interface RecordBase {
-  /** Unique and rising: the order in which records were made. */
+  /** Unique and increasing in creation order. */
   readonly serial: number;
   /** Changed since the last update of the hash, which leaves it out until the next one. */
   isDirty: boolean;

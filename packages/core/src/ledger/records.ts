@@ -12,7 +12,7 @@ export interface Feature {
   readonly name: string;
   /** The licensed pools of its own seats, lowest version first. */
   pools: Pool[];
-  /** All that can serve it, in the order of use: its own seats, then suites, then tokens, each by version. */
+  /** Its sources in the order of use: its own seats, then suites, then tokens, each by version. */
   sources: Source[];
   /** Shared with all features that the same pool can serve. */
   queue: Queue;
@@ -46,10 +46,10 @@ export interface Pool extends RecordBase {
   readonly kind: typeof kinds.pool;
   readonly featureName: string;
   version: Version;
-  /** Not licensed any more, but not all its grants have ended. */
+  /** No longer licensed, but some of its grants have not ended. */
   isRemoved: boolean;
   // Derived.
-  /** Infinity if uncounted; 0 once removed, and of a metered pool, which has no seats. */
+  /** Infinity if uncounted. 0 for a removed pool, and for a metered pool, which has no seats. */
   count: number;
   /** The units of a metered pool. Undefined for a pool with seats. */
   units: Units | undefined;
@@ -65,19 +65,19 @@ export interface Pool extends RecordBase {
   isOver: boolean;
   /** When the licensed period of the last part is over. Infinity: permanent. */
   expiresAtMs: number;
-  /** Releases from then on are not covered. Infinity: all are. */
+  /** Releases from this time on are not covered. Infinity: all are covered. */
   supportEndMs: number;
   /** The fields that users of one shared seat have in common; empty: seats are not shared. */
   sharedBy: readonly SharingField[];
-  /** How many share a seat at most; 0: any number. */
+  /** The maximum number of sharers of a seat; 0: unlimited. */
   sharersMax: number;
   /** How long a seat stays taken after it was given back. */
   lingerMs: number;
-  /** How long a seat stays taken at least. */
+  /** The minimum time for which a seat stays taken. */
   minimumMs: number;
   /** The users of the seats, if the license names them. */
   readonly names: NamedSeats;
-  /** Holders of shared or lingering seats, and those who wait to use them, by `holderKey`. */
+  /** Holders of shared or lingering seats, and queued checkouts that could use them, by `holderKey`. */
   readonly holders: Map<string, Holder>;
   /** The license's data for the product, if any. */
   vendorData: string | undefined;
@@ -119,9 +119,9 @@ export interface NamedSeats {
   terms: NamedTerms | undefined;
   readonly seats: RecordTable<NamedSeat>;
   readonly byUser: Map<string, NamedSeat>;
-  /** Those that an administrator has freed and nobody has taken. */
+  /** Seats that an administrator has freed and that are not reassigned yet. */
   readonly freed: RecordTable<NamedSeat>;
-  /** Shares whose seats have gone to other users, and some that have ended since. */
+  /** Shares whose seats were reassigned to other users. Some may have ended since. */
   readonly leaving: Set<number>;
   /** The license time of the latest change, and the number of changes in its period up to and including it. */
   changedMs: number;
@@ -143,12 +143,12 @@ export interface NamedSeat extends RecordBase {
   leaving: number;
 }
 
-/** The client that takes seats or waits for them, as far as shares and rules need to know it. */
+/** The attributes of a holding or waiting client that shares and rules need. */
 export interface Claimant {
   readonly session: Pick<Session, 'user' | 'host' | 'project' | 'product'>;
   /** '' if the client did not name it. */
   readonly display: string;
-  /** What the vendor's product shares by; '' if it named none. */
+  /** The vendor-defined sharing key; '' if there is none. */
   readonly shareKey: string;
   /** The client's address as the server saw it; '' if unknown. */
   readonly address: string;
@@ -168,7 +168,7 @@ export interface Holder {
   shares: number;
   /** Oldest first. */
   readonly lingers: Linger[];
-  /** Their seats. */
+  /** The total of the lingering seats. */
   lingering: number;
   /** Queue places that could use its seats, oldest first. */
   readonly waiting: QueuedCheckout[];
@@ -184,7 +184,7 @@ export interface Share {
   sharers: number;
   /** Number of sharers by the count that they asked for. Few counts differ. */
   readonly counts: { readonly count: number; users: number }[];
-  /** As many as its largest sharer asked for. */
+  /** The count of its largest sharer. */
   seats: number;
   heapIndex: number;
 }
@@ -257,7 +257,7 @@ export interface Session extends RecordBase {
   readonly product: string;
   /** The epoch of the newest connection. */
   epoch: number;
-  /** The lowest epoch that any attempt of the last raising request gave. */
+  /** The lowest epoch that any attempt of the last epoch-raising request received. */
   epochFloor: number;
   /** The attempt of sequence 1 that was answered last. */
   openAttempt: number;
@@ -281,7 +281,10 @@ export interface Session extends RecordBase {
   leases: LeaseUse[];
 }
 
-/** Number of grants and queued checkouts of a session with this lease and hold. Few differ, so minima are cheap. */
+/**
+ * The number of a session's grants and queued checkouts with this lease and hold. There are few distinct values, so
+ * minima are cheap.
+ */
 export interface LeaseUse {
   readonly leaseMs: number;
   readonly holdMs: number;
@@ -307,7 +310,7 @@ export interface Grant extends RecordBase {
   next: Grant | undefined;
   /** The feature that the seats were checked out as. Undefined for the pool's own feature. */
   readonly covered?: CoveredFeature | undefined;
-  /** Undefined: its seats are its own. */
+  /** Undefined if its seats are not shared. */
   readonly share?: Share | undefined;
   readonly endsOnDisconnect?: boolean | undefined;
   /** This grant took the pool above its licensed count. */
@@ -350,11 +353,14 @@ export interface Result extends RecordBase {
   readonly session: Session;
   readonly seq: number;
   readonly type: 'done' | 'denied' | 'ended' | 'refused' | 'borrowed' | 'consumed';
-  /** `ended`: why. */
+  /** For `ended`: the reason. */
   readonly reason: EndReason | undefined;
-  /** `ended`: the grant's serial, 0 if it was a queue place; else 0. */
+  /** For `ended`: the grant's serial. 0 for a queue place and for other results. */
   readonly grant: number;
-  /** `ended` without the client having asked: kept beyond `awaited`, until a resume has reported it. */
+  /**
+   * For `ended`: the client did not request the end. The result is kept beyond `awaited`, until a resume has reported
+   * it.
+   */
   isUntold: boolean;
   /** `denied`: the denial in JSON. `refused`: the message. `borrowed`, `consumed`: the client's id of the borrow or consumption. */
   readonly text: string;

@@ -47,7 +47,10 @@ export function noteDenial(
   else countDenial(state, [several, several, several, '', 1, code, '']);
 }
 
-/** Records the denials that were counted for `denialsJoinedMs`, at most `budget` of them. Counts that were not 0 go on. */
+/**
+ * Records the denials that were counted for `denialsJoinedMs`, at most `budget` of them. Counting continues for those
+ * with a nonzero count.
+ */
 export function tellRepeats(state: LedgerState, budget: number): void {
   if (state.denied.size === 0) return;
   let left = budget;

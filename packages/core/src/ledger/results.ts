@@ -19,7 +19,7 @@ export interface SeatsTaken {
 
 /** A held checkout, as the ledger shows it. */
 export interface GrantView {
-  /** Unique in the triad's life. */
+  /** Unique for the lifetime of the triad. */
   readonly id: string;
   /** Empty if no session holds it: *lingering*, *borrowed*. */
   readonly session: string;
@@ -181,7 +181,7 @@ export interface DenialRule {
 export interface Denial {
   readonly code: DenialCode;
   readonly feature: string;
-  /** One sentence for people: what, why, what can be done. */
+  /** One human-readable sentence: what was denied, why, and what can be done. */
   readonly message: string;
   readonly requested: number;
   /** The rule that decided; older servers omit it. */
@@ -217,7 +217,10 @@ export type RefusalCode =
   | 'SUPERSEDED'
   /** The session is not known, and this is not its first request. It was not executed. */
   | 'UNKNOWN_SESSION'
-  /** Unknown grant, wrong secret, a sequence number that was dropped or skips one; a cancelled checkout; malformed. */
+  /**
+   * An unknown grant, a wrong secret, a dropped or out-of-order sequence number, a cancelled checkout, or a malformed
+   * request.
+   */
   | 'REFUSED';
 
 /** The reply of `apply` to the proposer. */
@@ -231,7 +234,7 @@ export type LedgerReply =
     }
   | { readonly kind: 'queued'; readonly epoch: number; readonly entry: QueueView }
   | { readonly kind: 'denied'; readonly epoch: number; readonly denial: Denial }
-  /** checkin, acknowledge, cancel, goodbye: done, or done before. */
+  /** For checkin, acknowledge, cancel and goodbye: carried out now or earlier. */
   | { readonly kind: 'done'; readonly epoch: number }
   | {
       readonly kind: 'resumed';
@@ -251,7 +254,7 @@ export type LedgerReply =
     }
   | { readonly kind: 'borrowed'; readonly epoch: number; readonly borrow: GrantView }
   | { readonly kind: 'consumed'; readonly epoch: number; readonly consumption: ConsumptionView }
-  /** Administrative and internal commands: took effect, or why not. */
+  /** For administrative and internal commands: success, or the reason for the rejection. */
   | { readonly kind: 'ok' }
   | { readonly kind: 'rejected'; readonly code: string; readonly message: string };
 

@@ -20,7 +20,7 @@ describe('resume (I6)', () => {
     expect(a.resume('r1', 1, 1)).toMatchObject({ epoch: 2 });
     expect(a.resume('r1', 3, 1)).toMatchObject({ epoch: 3 });
     expect(a.resume('r1', 2, 1)).toMatchObject({ code: 'SUPERSEDED' });
-    // The same copy, proposed twice: no connection is unbound by it.
+    // A duplicate proposal of the same copy does not unbind the connection.
     expect(a.resume('r1', 3, 1)).toMatchObject({ kind: 'resumed', epoch: 3 });
   });
 
@@ -77,7 +77,7 @@ describe('ends that the client did not ask for', () => {
     const rig = rigOf();
     const a = rig.client('a');
     const grant = a.take('compare');
-    // Its checkout is answered: only the end is left to be told.
+    // The checkout was answered, so only its end remains to be reported.
     a.awaited = 2;
     a.take('compare');
     rig.run({ kind: 'revoke', grants: [grant], reason: 'maintenance' });

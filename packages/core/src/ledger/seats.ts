@@ -43,8 +43,9 @@ export function vacate(state: LedgerState, seats: Pick<Grant, 'pool' | 'share' |
 }
 
 /**
- * Offers a named seat again after its user has stopped one use of it: first to the same user. Other users can profit only if the seat changes hands, or if
- * more seats are in use than a smaller license has; then all queued checkouts of the feature are examined.
+ * Offers a named seat again after one of its uses has ended, first to the same user. Other users can benefit only if
+ * the seat is being reassigned, or if more seats are in use than a smaller license has. In those cases all queued
+ * checkouts of the feature are examined.
  */
 function noteNamedOffers(state: LedgerState, pool: Pool, share: Share | undefined): void {
   const isAwaited = pool.inUse >= pool.count || (share !== undefined && pool.names.leaving.has(share.serial));
@@ -118,7 +119,7 @@ export function relinger(state: LedgerState, record: Linger, count: number): voi
   linkLinger(state, record);
 }
 
-/** Seats that a holder gave back stay taken for a while. */
+/** Makes returned seats linger. */
 export function linger(state: LedgerState, grant: Grant, seats: number, untilMs: number): void {
   const { pool, session } = grant;
   const key = grant.share?.key ?? JSON.stringify([session.user, session.host]);

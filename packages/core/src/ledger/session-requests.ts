@@ -106,7 +106,7 @@ function refuseUnknown(state: LedgerState, request: Request): LedgerReply | unde
 function applyUnknown(state: LedgerState, request: Request): LedgerReply {
   const refusal = refuseUnknown(state, request);
   if (refusal !== undefined) return refusal;
-  // Only such a request begins a session.
+  // Only a checkout, borrow or consumption with an opening begins a session.
   if (!mayOpen(request) || request.opening === undefined)
     return refused('REFUSED', 'The first request of a session says who asks: "opening" is missing.');
   const leavesNothing = state.version >= boundedDenialsVersion;
@@ -125,9 +125,8 @@ function applyUnknown(state: LedgerState, request: Request): LedgerReply {
 }
 
 /**
- * A repeat of sequence 1 by a client that has heard no answer yet: it raises the epoch, since it may come on another
- * connection. Once the session has been heard with an epoch, such a copy is a late one and must not unbind the newer
- * connection.
+ * Handles a repeat of sequence 1 from a client that has received no answer. It raises the epoch, since it may come on
+ * another connection. Once the client has used an epoch, such a copy is late and must not unbind the newer connection.
  */
 function reopen(state: LedgerState, session: Session, request: Request): LedgerReply | undefined {
   if (!mayOpen(request) || request.opening?.secretHash !== session.secretHash)
@@ -245,7 +244,7 @@ function repeat(state: LedgerState, session: Session, request: Request): LedgerR
   }
   if (outcome === undefined)
     return refused('REFUSED', `The result of sequence number ${request.seq} is not remembered any more.`);
-  // A cancelled checkout may have got its seat before: a repeat says so as the first answer did.
+  // A cancelled checkout may have been granted first. A repeat reports that, as the first answer did.
   if (request.kind === 'cancel' && outcome.kind === kinds.result && outcome.type === 'done')
     return cancel(state, session, request);
   return answerBy(state, session, outcome);

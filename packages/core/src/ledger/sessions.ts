@@ -10,7 +10,7 @@ import type { Grant, LeaseUse, QueuedCheckout, Result, Session } from './records
 import type { EndReason } from './results.ts';
 import type { EndedSession, SessionEnd } from './standalone-records.ts';
 
-/** A session as its first request makes it, at epoch 1. */
+/** The session that a first request creates, at epoch 1. */
 export function beginSession(state: LedgerState, id: string, opening: SessionOpening, attempt: number): Session {
   const session = openedSession(state, opening, { serial: state.nextSerial(), id, attempt });
   state.add(session);
@@ -99,7 +99,7 @@ function inOrder<R extends { readonly serial: number }>(records: R[]): R[] {
   return records.sort((a, b) => a.serial - b.serial);
 }
 
-/** Counts one more use of a lease. */
+/** Adds one use of a lease. */
 export function addLease(session: Session, leaseMs: number, holdMs: number): void {
   const { leases } = session;
   const at = leaseAt(leases, leaseMs, holdMs);
@@ -109,7 +109,7 @@ export function addLease(session: Session, leaseMs: number, holdMs: number): voi
   else session.leases = [...leases, { leaseMs, holdMs, users: 1 }];
 }
 
-/** Counts one use less of a lease. */
+/** Removes one use of a lease. */
 export function dropLease({ leases }: Session, leaseMs: number, holdMs: number): void {
   const at = leaseAt(leases, leaseMs, holdMs);
   const use = leases[at]!;
@@ -196,7 +196,9 @@ export function forget(state: LedgerState, result: Result): void {
   result.next = undefined;
 }
 
-/** Drops the results that the client awaits no longer. Each sequence number is looked at once in the session's life. */
+/**
+ * Drops the results that the client no longer awaits. Each sequence number is examined once in the session's lifetime.
+ */
 export function raiseAwaited(state: LedgerState, session: Session, awaited: number): void {
   if (awaited <= session.awaited) return;
   state.touch(session);
@@ -233,7 +235,7 @@ export function noteTold(state: LedgerState, session: Session): void {
   }
 }
 
-/** The client knows of this end: it is kept only as long as its request is awaited. */
+/** The client knows of this end, so it is kept only while its request is awaited. */
 export function markTold(state: LedgerState, result: Result): void {
   const { session } = result;
   if (result.seq < session.awaited) {

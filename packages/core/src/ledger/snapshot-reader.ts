@@ -20,7 +20,7 @@ import { linkLinger, newLinger, shareOf } from './seats.ts';
 import { linkResult, newEndedSession, newResult, newSession } from './sessions.ts';
 import { endTag, kindsOf, snapshotFormats, snapshotMagic } from './snapshot-writer.ts';
 
-/** No block that was ever written is longer: the first one carries the licenses of one command, and a policy. */
+/** An upper bound for any block. The largest is the first, with the licenses of one command and a policy. */
 const blockBytesMax = 16 * 1024 * 1024;
 
 /**
@@ -203,7 +203,7 @@ const restored: { readonly [K in keyof typeof kinds as (typeof kinds)[K]]: Resto
     },
   },
   [kinds.grant]: { create: newGrant, link: linkGrant },
-  // A feature that is not licensed any more may still have a queue, until a sweep comes to it.
+  // A feature that is no longer licensed may keep its queue until the next sweep.
   [kinds.queued]: {
     create: (fields, state) => newQueuedCheckout(fields, featureOf(state, fields.feature)),
     link: linkQueuedCheckout,

@@ -6,9 +6,12 @@ import { termsVersion } from './ledger-versions.ts';
 import { writeRecord } from './record-fields.ts';
 import { firstKinds, kinds } from './record-kinds.ts';
 
-/** What the first block begins with. */
+/** The magic bytes of the first block. */
 export const snapshotMagic = 'lic ledger';
-/** The layouts of the bytes; README.md describes them. An older one is written while a server that knows no other may read it. */
+/**
+ * The snapshot formats, described in README.md. An older format is written while a server that knows no newer one may
+ * read it.
+ */
 export const snapshotFormats = { first: 1, current: 3 } as const;
 
 /** The kinds of records in a snapshot under this ledger version. */
@@ -18,7 +21,7 @@ export function kindsOf(format: number): readonly (typeof kinds)[keyof typeof ki
 /** Begins the last block. */
 export const endTag = 255;
 
-/** A block is closed at the first record that ends beyond it: about a millisecond's work. */
+/** A block ends with the first record that exceeds this size. That is about a millisecond's work. */
 const blockBytes = 48 * 1024;
 /** The `StateMachine` contract's limit for a chunk. */
 const chunkBytesMax = 256 * 1024;
@@ -30,8 +33,8 @@ export interface PendingSnapshot extends AsyncIterable<Uint8Array> {
 }
 
 /**
- * The state as of the call, in chunks. Only the head is made at once; records are written as chunks are taken, each as
- * it was at the call. `onEnd` is called when the snapshot is complete, abandoned or aborted.
+ * The state as of the call, in chunks. Only the head is written at once. Records are written as chunks are consumed,
+ * each as it was at the call. `onEnd` is called when the snapshot is complete, abandoned or aborted.
  */
 export function writeSnapshot(state: LedgerState, onEnd: (snapshot: PendingSnapshot) => void): PendingSnapshot {
   const writer = new ByteWriter(2 * blockBytes);

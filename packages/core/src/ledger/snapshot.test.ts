@@ -21,7 +21,7 @@ async function* given(...chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Arr
   yield* chunks;
 }
 
-/** All that a ledger shows. */
+/** All views of a ledger. */
 function shown(ledger: Ledger) {
   return {
     hash: ledger.hash(),
@@ -75,7 +75,7 @@ describe('a snapshot', () => {
     const snapshot = rig.ledger.snapshot();
     const chunks: Uint8Array[] = [];
     let next = 0;
-    // Every command between two chunks changes, ends or begins something on both sides of where the snapshot is.
+    // The commands between two chunks change, end and create records both before and after the snapshot's position.
     for await (const chunk of snapshot) {
       chunks.push(chunk);
       for (let i = 0; i < 300; i++, next++) {

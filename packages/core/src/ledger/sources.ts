@@ -3,7 +3,7 @@ import { judge } from './policy-seats.ts';
 import type { Claim, Claimant, Feature, Pool, QueuedCheckout, Source } from './records.ts';
 import { compareRead, type Version } from './versions.ts';
 
-/** What a request asks of a pool besides seats. */
+/** The requirements of a request other than seats. */
 export interface Need {
   /** The minimum version; undefined: any. */
   readonly version: Version | undefined;

@@ -34,7 +34,7 @@ export interface Consumption extends RecordBase {
 /** Equal denials, counted since the last record of them. */
 export interface DeniedCheckout extends RecordBase {
   readonly kind: typeof kinds.denied;
-  /** Who was denied what. */
+  /** The client and the request that was denied. */
   readonly key: string;
   /** License time at which the count began. */
   readonly sinceMs: number;

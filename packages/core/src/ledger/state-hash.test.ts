@@ -21,7 +21,7 @@ function recordsOf(state: LedgerState): LedgerRecord[] {
 
 const emptyPolicy = JSON.stringify({ groups: {}, hostGroups: {}, rules: [] });
 
-/** The hash of records alone, by adding all of them up; what is not in a record is left out. */
+/** Computes the hash of the records alone, by summing all of them. */
 function sumOf(records: readonly LedgerRecord[]): string {
   const sum = new MultisetHash();
   const hash = new RecordHash();
@@ -265,7 +265,7 @@ function otherThan(record: LedgerRecord, field: string, value: unknown): unknown
   if (field === 'session' || field === 'pool') return { ...(value as object), serial: 9999 };
   if (field === 'feature') return { name: 'zzz' };
   if (field === 'covered') return { feature: 'zzz', version: { text: '7.7', key: '7.7', parts: [7, 7] }, price: 1 };
-  // Texts that this kind of result does not have, a note where nothing is ending.
+  // Skips unused fields: the text of other kinds of result, and the note of a grant that is not ending.
   if (record.kind === kinds.result && record.type !== 'denied' && record.type !== 'refused' && field === 'text')
     return undefined;
   if (field === 'endingNote' && 'endingReason' in record && record.endingReason === undefined) return undefined;

@@ -4,8 +4,8 @@ import type { FieldStream } from './field-stream.ts';
 const wordsMax = 256;
 
 /**
- * Hashes one record into 128 bits: four lanes of 32 that see the same words with different constants (MurmurHash3's
- * rounds) and are mixed at the end. Not cryptographic: it finds servers that differ by mistake, not by intent (I9).
+ * Hashes one record into 128 bits: four 32-bit lanes process the same words with different constants (MurmurHash3's
+ * rounds), and are mixed at the end. It is not cryptographic: it detects accidental divergence, not tampering (I9).
  * Allocates nothing.
  */
 export class RecordHash implements FieldStream {
@@ -13,7 +13,7 @@ export class RecordHash implements FieldStream {
   lane1 = 0;
   lane2 = 0;
   lane3 = 0;
-  /** Gathered first, so that the lanes go through all of them in one loop without being stored in between. */
+  /** Words are buffered, so that one loop hashes them all without storing the lanes in between. */
   readonly #words = new Int32Array(wordsMax);
   #waiting = 0;
   #taken = 0;

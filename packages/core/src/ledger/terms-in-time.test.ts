@@ -14,7 +14,7 @@ describe('days of grace', () => {
     expect(before).not.toHaveProperty('grant.inGrace');
     expect(rig.pool('compare')).toMatchObject({ expiresAtMs: endMs, graceUntilMs: endMs + 2 * dayMs });
     expect(rig.pool('compare')).not.toHaveProperty('inGrace');
-    // A deadline, so that the reports say so although nobody asks for a seat.
+    // This is a deadline, so that reports change even if no client asks for a seat.
     expect(rig.ledger.nextDeadlineMs()).toBe(endMs);
 
     rig.atMs = endMs;

@@ -84,7 +84,7 @@ export function applyReclaim(state: LedgerState, command: ReclaimCommand): Ledge
   return ok;
 }
 
-/** An orderly end of the bound connection: grants of features with `reclaim: disconnect` end. */
+/** Handles an orderly close of the bound connection: grants of features with `reclaim: disconnect` end. */
 export function applyDisconnect(state: LedgerState, command: DisconnectCommand): LedgerReply {
   const session = state.sessionsById.get(command.session);
   if (session === undefined) return unknownSession;

@@ -1,11 +1,11 @@
 import { versionPattern } from '../license/license.ts';
 import { parseVersion } from '../license/versions.ts';
 
-/** A version that was read once, so that comparing it costs no parsing. */
+/** A parsed version, so that comparisons need no parsing. */
 export interface Version {
   /** As written. */
   readonly text: string;
-  /** The same for all spellings of one version: `12`, `12.0` and `012` are one. */
+  /** Equal for all spellings of one version, such as `12`, `12.0` and `012`. */
   readonly key: string;
   readonly parts: readonly number[];
 }
@@ -17,7 +17,7 @@ export function readVersion(text: string): Version | undefined {
   return { text, key: parts.join('.'), parts };
 }
 
-/** Number by number between dots; a missing part is 0. Negative if `a` is lower. */
+/** Compares dot-separated numbers in order; a missing part is 0. Negative if `a` is lower. */
 export function compareRead(a: Version, b: Version): number {
   const length = Math.max(a.parts.length, b.parts.length);
   for (let i = 0; i < length; i++) {

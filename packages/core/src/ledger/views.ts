@@ -47,7 +47,7 @@ export function viewGrant(grant: Grant): GrantView {
     checkoutSeq: grant.checkoutSeq,
   };
   if (pool.expiresAtMs !== Number.POSITIVE_INFINITY) view.expiresAtMs = pool.expiresAtMs;
-  // Rare, so that a view of the common grant is one object.
+  // These fields are rare, so the view of a common grant is a single object.
   const shown =
     grant.sinceMs < pool.expiresAtMs &&
     !grant.isOverdraft &&
@@ -67,7 +67,7 @@ export function viewGrant(grant: Grant): GrantView {
   return { ...shown, ending: note === '' ? { reason } : { reason, note } };
 }
 
-/** Lingering seats, as the grant that they were. */
+/** Shows lingering seats as their former grant. */
 export function viewLinger(linger: Linger): GrantView {
   return { ...viewUnheld(linger), id: grantId(linger.grant), state: 'lingering', untilMs: linger.untilMs };
 }
@@ -86,7 +86,7 @@ export function viewBorrow(borrow: Borrow): GrantView {
   return { ...viewUnheld(borrow), id: borrowId(serial), state: 'borrowed', ...asked, ...shown, untilMs };
 }
 
-/** What is taken of a suite, or of tokens. */
+/** The suite seats or tokens that are taken. */
 function takenBy({ pool, count, covered }: Pick<Grant, 'pool' | 'count' | 'covered'>): Pick<GrantView, 'takes'> {
   return covered === undefined ? {} : { takes: { feature: pool.featureName, version: pool.version.text, count } };
 }
@@ -187,7 +187,7 @@ export function viewSession(session: Session, bounds: LeaseBounds): SessionView 
   };
 }
 
-/** The session's longest hold; of the default lease where it has neither grants nor queue places. */
+/** The session's longest hold, or that of the default lease if it has no grants or queue places. */
 export function longestHoldOf({ leases }: Session, { baseHoldMs, extraHoldMs }: LeaseBounds): number {
   const longestMs = leases.length === 0 ? baseHoldMs : Math.max(...leases.map(({ holdMs }) => holdMs));
   return longestMs + extraHoldMs;

@@ -152,7 +152,7 @@ describe('parseLicense', () => {
     ]);
   });
 
-  it('lets a multi-feature checkout share a seat only within one user', () => {
+  it('allows sharersMax 1 only for named users', () => {
     const alone = { ...feature, sharersMax: 1 };
     expect(parseLicense(licenseWith(['features', 0], { ...alone, named })).features[0]).toMatchObject({ named });
     expect(issuesOf(() => parseLicense(licenseWith(['features', 0], { ...alone, sharedBy: ['user'] })))).toEqual([

@@ -37,7 +37,7 @@ describe('the extension of leases', () => {
     ]);
   });
 
-  it('is told to clients once it is in the log', async () => {
+  it('is announced to clients only after it is logged', async () => {
     const { world, crowd, ledger, leases } = extender();
     crowd.returnMs = 40_000;
     expect(leases.extensionMs).toBe(0);

@@ -8,7 +8,7 @@ export interface Believed {
   readonly count: number;
   /** The seats of a suite, or the tokens, that serve it. */
   readonly takes?: { readonly feature: string; readonly version: string; readonly count: number } | undefined;
-  /** Grants of all clients that name the same share have the same seats. */
+  /** Grants with the same share use the same seats, across all clients. */
   readonly share?: string | undefined;
   /** Computed from the holder's clocks when it is read. */
   readonly holds: boolean;

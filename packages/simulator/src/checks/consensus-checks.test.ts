@@ -56,7 +56,7 @@ class Rig {
     watchMachine: (_server, machine) => machine,
   });
 
-  /** A server, and its consensus as the checks hand it on. */
+  /** A server, and its consensus as wrapped by the checks. */
   async server(
     key: string,
     life = `incarnation of ${key}`,

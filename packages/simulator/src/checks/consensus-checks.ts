@@ -2,7 +2,7 @@ import type { Consensus, ConsensusFactory, ConsensusStatus, DiskConsensusContext
 import type { Control } from './control.ts';
 import type { Fail } from './violation.ts';
 
-/** What the checks know of one server's process. */
+/** The checks' view of one server process. */
 export interface WatchedProcess {
   readonly server: string;
   /** Its peer id. */
@@ -11,7 +11,7 @@ export interface WatchedProcess {
   readonly isAlive: () => boolean;
   /** Whether its disk was lost, so that it may have to be a learner. */
   readonly mayBeLearner: () => boolean;
-  /** Whether it is paused: then its state is outdated. */
+  /** Whether it is paused, which makes its state outdated. */
   readonly isPaused: () => boolean;
   /** Whether its disk was rolled back to an older copy that no server has detected yet. */
   readonly isRolledBack: () => boolean;
@@ -40,7 +40,7 @@ interface Watched extends WatchedProcess {
   hasStarted: boolean;
   /** Its disk lacks entries that it has acknowledged, and its peers know that. */
   hasForgotten: boolean;
-  /** While it leads: its term, and the commit index and last index at its beginning. */
+  /** While it leads: its term, and its commit index and last index at the start of the term. */
   leads: { readonly term: number; readonly commitIndex: number; readonly lastIndex: number } | undefined;
   told: string;
 }
@@ -52,7 +52,7 @@ interface Acknowledged {
   readonly index: number;
 }
 
-/** How long an acknowledgement from before a change of leader may be under way, ms. */
+/** How long an acknowledgement from before a change of leader may be in flight, ms. */
 const onTheWayMsMax = 1_500;
 
 /**

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Control } from './control.ts';
 import { KeptChecks } from './kept-checks.ts';
 
-/** At 60 s; since `calmSinceMs` all is well for `client-1` and the servers, and a failover takes 9 s at most. */
+/** A rig at 60 s. `client-1` and the servers are undisturbed since `calmSinceMs`, and a failover takes at most 9 s. */
 function checks(calmSinceMs: number | undefined, isSteady = true) {
   const broken: string[] = [];
   let control: Control | undefined;

@@ -88,7 +88,7 @@ class Rig {
   });
   #index = 0;
 
-  /** The next entry, at one server. `change` is what it does to the ledger. */
+  /** Applies the next entry at one server. `change` is its effect on the ledger. */
   apply(
     command: LedgerCommand,
     { reply = ok, events = [], change = () => {} }: Partial<LedgerResult> & { readonly change?: () => void } = {},
@@ -97,7 +97,7 @@ class Rig {
     return this.again('a', command, { reply, events, change });
   }
 
-  /** The newest entry, at another server. */
+  /** Applies the newest entry at another server. */
   again(
     server: string,
     command: LedgerCommand,

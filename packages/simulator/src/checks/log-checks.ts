@@ -23,7 +23,7 @@ interface AppliedEntry {
   readonly by: string;
 }
 
-/** An entry of the log, as the first server that applied it has it. */
+/** A log entry, as seen by the first server that applied it. */
 export interface FirstApplied {
   readonly index: number;
   readonly command: LedgerCommand;
@@ -107,7 +107,7 @@ export class LogChecks {
     return [...this.#grants.values()].filter(({ state }) => state !== 'lingering' && state !== 'borrowed');
   }
 
-  /** A client was told that it was granted this. */
+  /** Records that a client was told of this grant. */
   answered(grant: string, client: string): void {
     if (!this.#everGranted.has(grant))
       this.#parts.fail('I4', `${client} was told of grant ${grant}, which no server has in its log`);

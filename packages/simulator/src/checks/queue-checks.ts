@@ -5,7 +5,7 @@ import type { Fail } from './violation.ts';
 /** How long the head of a queue may take to resume in a new term before others are served first, ms: 1 s, measured by a clock that may run fast. */
 const headAwaitedMs = 980;
 
-/** What the checks of a queue need to know of the ledger before a command. */
+/** The ledger state before a command, as far as the queue checks need it. */
 export interface QueuesBefore {
   readonly command: LedgerCommand;
   /** The epoch of the command's session; 0: there is no session. */

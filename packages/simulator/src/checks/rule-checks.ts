@@ -63,7 +63,7 @@ export class RuleChecks {
   }
 }
 
-/** An `assign` names its pool by a number of the ledger. Only the seats of a grant tell which pool it is. */
+/** An `assign` names its pool by the ledger's serial, so the pool is inferred from the granted seats. */
 function isOfUnknownPool(command: LedgerCommand, reply: LedgerReply): boolean {
   return command.kind === 'assign' && command.pool !== undefined && reply.kind === 'rejected';
 }

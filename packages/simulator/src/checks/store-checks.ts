@@ -4,7 +4,7 @@ import type { Fail } from './violation.ts';
 
 /** A disk that may have been damaged. */
 export interface DamageableDisk {
-  /** The damaged place, in data that is known to be synced; undefined: there is none, or a store has read it since. */
+  /** The location of damage in synced data; undefined if there is none, or a store has read it since. */
   damagedAt: { readonly file: string; readonly offset: number } | undefined;
 }
 

@@ -1,6 +1,7 @@
 /**
- * What a run may break: the invariants of docs/guarantees.md, the order of a queue, the licensing `rules` of the reference model, the usage record,
- * seats that connected clients have `kept`, the `history` of what clients were told, progress once all faults are over, and assertions (`bug`).
+ * The properties that a run may violate: the invariants of docs/guarantees.md, queue order, the licensing `rules` of
+ * the reference model, the usage record, seats `kept` by connected clients, the clients' `history`, progress after the
+ * last fault, and assertions (`bug`).
  */
 export type BrokenPromise =
   | 'I1'
@@ -19,7 +20,7 @@ export type BrokenPromise =
   | 'progress'
   | 'bug';
 
-/** A broken promise. */
+/** A violated guarantee. */
 export class Violation extends Error {
   readonly promise: BrokenPromise;
 

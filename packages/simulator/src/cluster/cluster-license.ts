@@ -1,12 +1,12 @@
 import { ed25519Scheme, signLicense, type Terms } from '@lic/core';
 
-/** A key pair that comes from a number, so that a run can be repeated. */
+/** A key pair derived from a number, so that a run can be repeated. */
 export interface KeyPair {
   readonly publicKey: string;
   readonly privateKeyPem: string;
 }
 
-/** A server as its license names it. Its host has its name. */
+/** A server's entry in the license. Its host has the same name. */
 export interface NamedServer {
   readonly name: string;
   /** 1 is the primary. */
@@ -15,7 +15,7 @@ export interface NamedServer {
   readonly identity: KeyPair;
 }
 
-/** A feature as a license's terms have it. */
+/** A feature in the terms of a license. */
 export type Feature = Terms['features'][number];
 
 /** The most seats of an uncounted feature that a client asks for at once. */
@@ -50,7 +50,7 @@ export interface LicenseChanges {
   readonly features?: readonly Feature[];
   /** By rank: host ids that the license binds servers to. */
   readonly hostIds?: Readonly<Record<number, string>>;
-  /** By rank: other keys than the servers have. */
+  /** By rank: keys that replace the servers' own. */
   readonly keys?: Readonly<Record<number, string>>;
   /** Default: the {@link vendor}. */
   readonly signedBy?: KeyPair;

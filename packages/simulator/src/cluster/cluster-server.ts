@@ -17,7 +17,7 @@ import { type KeyPair, type NamedServer, vendor } from './cluster-license.ts';
 import { type KeepingLogger, keepingLogger, type LogLine } from './keeping-logger.ts';
 import { type ServerCosts, workingConsensus } from './server-costs.ts';
 
-/** What all servers of a cluster have in common. */
+/** The settings that all servers of a cluster share. */
 export interface ClusterServerParts {
   readonly world: VirtualWorld;
   readonly network: MemoryNetwork;
@@ -38,10 +38,10 @@ export interface ClusterServerParts {
   readonly more: Pick<ServerOptions, 'failback' | 'failbackAfterMs' | 'returnMsOfClient'>;
 }
 
-/** Of the log: small ones, so that a run goes through many. */
+/** The log's segment size. It is small, so that a run uses many segments. */
 const segmentBytes = [8_192, 16_384, 65_536];
 
-/** On its disk. */
+/** A path on the server's disk. */
 export const usageFolder = '/usage';
 
 /** One server of a cluster. Its host, disk, license file and clock survive a restart of its process. */
@@ -102,7 +102,7 @@ export class ClusterServer {
     this.disk.wipe();
   }
 
-  /** As licenses name it. */
+  /** Its entry in a license. */
   get named(): NamedServer {
     return this.#named;
   }
@@ -132,7 +132,10 @@ export class ClusterServer {
     return this.#server?.inspect().state ?? 'down';
   }
 
-  /** Starts a process on what the disk holds. Settles as `Server.start` does: virtual time has to go by meanwhile. */
+  /**
+   * Starts a process on the disk's current contents. Settles as `Server.start` does, so virtual time must advance
+   * meanwhile.
+   */
   start(options: { readonly isNew?: boolean } = {}): Promise<void> {
     if (this.#server !== undefined) throw new Error(`${this.name} is running`);
     const { world, network, timing, settings, service, costs, more } = this.#parts;
@@ -186,7 +189,7 @@ export class ClusterServer {
     return { consensus: wrapConsensus(consensus, this), store: wrapStore(store, this) };
   }
 
-  /** Ends the process in order (SIGTERM). */
+  /** Stops the process gracefully (SIGTERM). */
   async stop(options?: { readonly handover?: boolean }): Promise<void> {
     const { server } = this;
     await server.stop(options);

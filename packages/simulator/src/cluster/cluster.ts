@@ -40,7 +40,7 @@ export interface ClusterOptions extends Pick<ServerOptions, 'failback' | 'failba
   readonly timing?: ConsensusTiming;
   /** Whether the servers are started `--new`. Default true. */
   readonly isNew?: boolean;
-  /** Between hosts. Default 1 – 2 ms. */
+  /** The latency between hosts. Default 1 – 2 ms. */
   readonly latency?: Latency;
   readonly raft?: RaftOptions;
   /** Wraps a server's consensus. */
@@ -133,7 +133,7 @@ export class Cluster {
     return this.#parts.service;
   }
 
-  /** The servers that say that they are in control; more than one only while a deposed one has not noticed. */
+  /** The servers that claim to be in control. There are several only while a deposed leader has not noticed. */
   inControl(): readonly ClusterServer[] {
     return this.servers.filter(({ state }) => state === 'in-control');
   }
@@ -172,7 +172,7 @@ export class Cluster {
     return promise;
   }
 
-  /** A client of raw messages, connected to one server, on a host of its own. It has said hello. */
+  /** Connects a raw-message client on its own host to one server, and sends its hello. */
   async link(
     to: ClusterServer,
     options: { readonly host?: string; readonly hello?: HelloOptions | false } = {},
@@ -185,7 +185,7 @@ export class Cluster {
     return link;
   }
 
-  /** A session on a link of its own to one server; nothing of it is sent yet. */
+  /** Creates a session with its own link to one server. No request is sent yet. */
   async session(to: ClusterServer): Promise<ScriptedSession> {
     return new ScriptedSession(await this.link(to));
   }
@@ -214,7 +214,7 @@ export class Cluster {
     return signFor(this.named, changes);
   }
 
-  /** What `lic status` shows, asked of one server. */
+  /** The `lic status` report of one server. */
   status(of: ClusterServer): Promise<StatusReport> {
     return this.during(of.server.status());
   }

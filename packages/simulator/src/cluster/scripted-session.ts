@@ -20,7 +20,7 @@ export class ScriptedSession {
   #heartbeats = 0;
   #isDenied = false;
 
-  /** A new session, or with `of` a copy of one as it is now. */
+  /** Creates a new session or, with `of`, a copy of that session's current state. */
   constructor(link: ScriptedLink, of?: Pick<ScriptedSession, 'id' | 'secret' | 'epoch' | 'seq'>) {
     this.link = link;
     this.#host = link.host;

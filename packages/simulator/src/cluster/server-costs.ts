@@ -2,7 +2,7 @@ import type { ConsensusFactory } from '@lic/interfaces';
 import type { TransportCosts, VirtualRuntime } from '@lic/testkit';
 import { watching } from './watching.ts';
 
-/** Processor time of the things that a server does for others, ms. Its rounds and timers wait meanwhile. */
+/** The processor time of a server's operations, ms. Its rounds and timers wait meanwhile. */
 export interface ServerCosts extends TransportCosts {
   /** For each command that it proposes: a checkout, a resume. */
   readonly commandMs: number;

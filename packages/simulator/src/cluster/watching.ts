@@ -1,4 +1,6 @@
-/** The object with some of its methods replaced. Everything else goes to the original, also properties that are added later. */
+/**
+ * Overrides some methods of an object. Everything else is delegated to the original, including properties added later.
+ */
 export function watching<Watched extends object>(watched: Watched, instead: Partial<Watched>): Watched {
   return new Proxy(watched, {
     get: (target, name) => {

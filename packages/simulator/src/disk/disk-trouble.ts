@@ -56,7 +56,7 @@ export function makeTrouble(disk: LogDisk, random: SeededRandom): void {
   }
 }
 
-/** Ends all that {@link makeTrouble} has begun. */
+/** Ends all faults that {@link makeTrouble} has injected. */
 export function endTrouble(disk: LogDisk): void {
   disk.isFull = disk.faults.isReadOnly = disk.faults.hasNoHandles = false;
   disk.faults.forget();

@@ -48,7 +48,10 @@ export class DurableLog {
     return newest;
   }
 
-  /** Where a flipped bit must be found as damage: before the last whole batch, whose footer proves all data before it. */
+  /**
+   * The ranges in which a flipped bit must be reported as damage: all before the last complete batch, whose footer
+   * proves that they were synced.
+   */
   provenRanges(): FileRange[] {
     const segments = this.#segments();
     const read = segments.map(({ file }) => inspectSegment(file.durable));

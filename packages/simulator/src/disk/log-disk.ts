@@ -8,9 +8,15 @@ interface DamagedPlace {
   readonly offset: number;
 }
 
-/** A simulated disk with a server's log in its real format. It knows what is durable of the log, and flips bits where the server has to notice. */
+/**
+ * A simulated disk with a server's log in its real format. It knows which entries are durable, and flips bits that the
+ * server must detect.
+ */
 export class LogDisk extends SimulatedDisk {
-  /** Where {@link LogDisk.damage} has flipped a bit last. Reset by the check that has asked a store about it. */
+  /**
+   * The location of the last bit that {@link LogDisk.damage} flipped. The check resets it once a store has read the
+   * disk.
+   */
   damagedAt: DamagedPlace | undefined;
   readonly #log = new DurableLog(() => this.platter);
 

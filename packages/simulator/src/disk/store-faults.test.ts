@@ -117,7 +117,7 @@ describe('a process with too many open files', () => {
     await expect(store.saveSnapshot({ index: 3, term: 1, config }, chunks())).rejects.toEqual(
       refused('STORE_BLOCKED', true),
     );
-    // Larger than what is prepared.
+    // Larger than the preallocated space.
     await store.write({ entries: [entry(5, 20_000)] });
     await expect(store.write({ entries: [entry(6, 40_000)] })).rejects.toEqual(refused('STORE_BLOCKED', true));
     disk.faults.hasNoHandles = false;
@@ -154,7 +154,7 @@ describe('an I/O error', () => {
     await expect(store.write({ entries: [entry(4)] })).rejects.toEqual(refused('STORE_FAILED', false));
     undo();
     await store.close();
-    // Nothing was changed by that.
+    // The refused write changed nothing.
     expect(indexes(await store.open())).toEqual([1, 2, 3]);
   });
 

@@ -1,7 +1,7 @@
 import type { LogEntry, LogWrite, SnapshotMeta, StoreContents, Vote } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
 
-/** What a log should hold: a model of the contract of `LogStore`. Entries before the newest snapshot stay in it. */
+/** A model of the `LogStore` contract: the expected contents of a log. It keeps entries before the newest snapshot. */
 export interface LogModel {
   readonly vote: Vote;
   readonly baseIndex: number;
@@ -37,7 +37,7 @@ export function logLine({ vote, entries }: Pick<StoreContents, 'vote' | 'entries
   return `${vote.term}/${vote.votedFor} ${list.join(' ')}`;
 }
 
-/** A write as consensus may make it: never below the newest snapshot. */
+/** A write that consensus could make. It never goes below the newest snapshot. */
 export function drawWrite(random: SeededRandom, model: LogModel, snapshotIndex: number): LogWrite {
   const last = lastIndexOf(model);
   const term = Math.max(1, model.vote.term);

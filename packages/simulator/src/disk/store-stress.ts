@@ -25,8 +25,8 @@ export interface StressCounts {
 const livesPerRun = 8;
 
 /**
- * Runs the real log store on a simulated disk through several lives of its process. Each is ended by a crash at any moment, and has disk faults of
- * all kinds. After each the store must contain what {@link StoreExpectations} says.
+ * Runs the real log store on a simulated disk through several process lifetimes. Each has disk faults of all kinds, and
+ * ends in a crash at a random moment. After each, the store must match {@link StoreExpectations}.
  */
 export class StoreStress {
   readonly counts: StressCounts = { lives: 0, acknowledged: 0, faults: 0, damaged: 0, salvaged: 0 };
@@ -35,7 +35,7 @@ export class StoreStress {
   readonly #segmentBytes: number;
   readonly #expected = new StoreExpectations();
   #timers: (() => void)[] = [];
-  /** Counts processes: calls of an earlier one are never answered. */
+  /** The number of the current process. Calls of earlier ones are never answered. */
   #life = 0;
 
   constructor(seed: number | string) {
@@ -126,7 +126,7 @@ export class StoreStress {
       () => undefined,
       (caught: unknown) => caught,
     );
-    // Callbacks of a dead process may have ended the trouble meanwhile.
+    // Callbacks of a dead process may have ended the fault meanwhile.
     const isOver = !faults.hasNoHandles;
     faults.hasNoHandles = false;
     if (isOver && error === undefined) return store.close();
@@ -201,7 +201,7 @@ export class StoreStress {
     if (life === this.#life) endTrouble(this.#disk);
   }
 
-  /** Calls a few writes at once. */
+  /** Starts a few concurrent writes. */
   async #burst(store: LogStore): Promise<void> {
     const life = this.#life;
     const answers: Promise<string>[] = [];

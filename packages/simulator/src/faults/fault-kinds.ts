@@ -48,7 +48,7 @@ export const strangerFaultKinds = [
 /** One of {@link strangerFaultKinds}. */
 export type StrangerFault = (typeof strangerFaultKinds)[number];
 
-/** Everything that can go wrong in a run. */
+/** All kinds of fault in a run. */
 export const faultKinds = [...usualFaults, ...strangerFaultKinds] as const;
 
 /** One of {@link faultKinds}. */

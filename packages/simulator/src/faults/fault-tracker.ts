@@ -1,6 +1,6 @@
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 
-/** What a fault touches: whole hosts, or the links between two of them in either direction. */
+/** The scope of a fault: whole hosts, or the links between two of them in either direction. */
 export interface Disturbance {
   readonly hosts?: readonly string[];
   readonly links?: readonly (readonly [string, string])[];
@@ -31,7 +31,7 @@ const askedMs = 1_000;
 export class FaultTracker {
   /** Servers that have lost their disk and have not become voters again, and how it was lost. */
   readonly withoutMemory = new Map<ClusterServer, MemoryFault>();
-  /** Those of them that have noticed the loss, and are learners. */
+  /** The servers that have noticed the loss of their disk, and are learners. */
   readonly #learners = new Set<ClusterServer>();
   /** An exchange of machines, which loses a disk, is under way. No other disk may be lost until its outcome is known. */
   isReserved = false;
@@ -65,7 +65,7 @@ export class FaultTracker {
     if (all) this.#endedMs.set('*', nowMs);
   }
 
-  /** Since when nothing disturbs these hosts and the links between them, ms; undefined: something does. */
+  /** Since when these hosts and the links between them are undisturbed, ms; undefined if they are disturbed. */
   quietSinceMs(hosts: readonly string[]): number | undefined {
     for (const disturbance of this.#ongoing) if (concerns(disturbance, hosts)) return undefined;
     let sinceMs = this.#endedMs.get('*') ?? 0;
@@ -94,8 +94,8 @@ export class FaultTracker {
   }
 
   /**
-   * Since when these servers have been healthy, undisturbed and joined, ms (may be in the future: a start-up inquiry is under way);
-   * undefined: they are not.
+   * Since when these servers have been healthy, undisturbed and connected, ms; undefined if they are not. It lies in
+   * the future during a start-up inquiry.
    */
   healthySinceMs(servers: readonly ClusterServer[]): number | undefined {
     let sinceMs = this.quietSinceMs(servers.map(({ name }) => name));
@@ -108,7 +108,10 @@ export class FaultTracker {
     return sinceMs;
   }
 
-  /** Since when a quorum has been healthy, undisturbed and joined with these hosts, and nothing has changed anywhere, ms; undefined: there is none. */
+  /**
+   * Since when a quorum has been healthy, undisturbed and connected to these hosts, with no change anywhere, ms;
+   * undefined if there is no such quorum.
+   */
   calmSinceMs(hosts: readonly string[]): number | undefined {
     const { servers } = this.#parts;
     const quorums = servers.length < 3 ? [servers] : servers.map((out) => servers.filter((server) => server !== out));
@@ -143,7 +146,7 @@ export class FaultTracker {
   }
 }
 
-/** Takes part with a vote. */
+/** Whether the server participates as a voter. */
 export function isVoter(server: ClusterServer): boolean {
   if (!server.isUp) return false;
   const state = server.server.inspect().consensus?.state;
@@ -161,7 +164,7 @@ function isWell(server: ClusterServer): boolean {
   return status.state !== 'learner' && status.state !== 'fenced';
 }
 
-/** Has everything up to `lastIndex` on disk. */
+/** Whether the server has all entries up to `lastIndex` on disk. */
 function isInSync({ disk, server }: ClusterServer, lastIndex: number): boolean {
   return !disk.isWriting && (server.inspect().consensus?.lastIndex ?? 0) >= lastIndex;
 }

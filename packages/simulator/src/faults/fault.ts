@@ -4,7 +4,7 @@ import type { Plan } from '../simulation/plan.ts';
 import type { Product } from '../simulation/product.ts';
 import type { Disturbance, FaultTracker } from './fault-tracker.ts';
 
-/** What faults act on. */
+/** The targets of faults. */
 export interface FaultTools {
   readonly world: VirtualWorld;
   readonly network: MemoryNetwork;
@@ -12,7 +12,7 @@ export interface FaultTools {
   readonly servers: readonly ClusterServer[];
   readonly products: () => readonly Product[];
   readonly tracker: FaultTracker;
-  /** Starts a server's process on what its disk holds. */
+  /** Starts a server's process on its disk's current contents. */
   readonly boot: (server: ClusterServer) => void;
   /** Reports a dead client, so that another replaces it. */
   readonly buried: (product: Product) => void;
@@ -38,7 +38,7 @@ export interface Injected {
   readonly lastsMs?: number;
   /** Whether the next reclaim ends it early. */
   readonly endsInReclaim?: boolean;
-  /** A fault that follows once its moment has come. */
+  /** A follow-up fault, injected once its condition holds. */
   readonly followedBy?: Ambush;
 }
 
@@ -55,7 +55,7 @@ export function hostsOf({ servers, products }: FaultTools): readonly string[] {
   return [...servers, ...products()].map(({ name }) => name);
 }
 
-/** A client that works, if any. */
+/** A running client, if any. */
 export function someProduct({ products }: FaultTools, random: SeededRandom): Product | undefined {
   const all = products();
   return all.length === 0 ? undefined : random.pick(all);

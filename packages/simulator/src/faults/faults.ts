@@ -64,7 +64,7 @@ export class Faults {
     }
   }
 
-  /** Injects no more faults, and ends those that last. */
+  /** Stops injecting faults, and ends the active ones. */
   end(): void {
     this.#isOver = true;
     this.#ambushes.clear();
@@ -72,7 +72,7 @@ export class Faults {
     this.#parts.network.heal();
   }
 
-  /** Called after every event: some faults wait for their moment. */
+  /** Called after every event, since some faults wait for a certain state. */
   check(): void {
     for (const [fault, ambush] of this.#ambushes) {
       const injected = ambush.waitFor();

@@ -2,7 +2,7 @@ import type { Connection, Runtime, Transport } from '@lic/interfaces';
 import { protocolVersions } from '@lic/protocol';
 import { base64url } from '../cluster/scripted-link.ts';
 
-/** What a flood consists of. */
+/** The parameters of a flood. */
 export interface FloodHabits {
   /** The next message. */
   readonly say: (runtime: Runtime) => string;
@@ -60,7 +60,8 @@ export class Stranger {
       });
       if (this.#isOver) connection.abort();
       connection.send(this.#hello());
-      // A server closes connections that send before its welcome. Without reading answers one can only wait for a moment.
+      // A server closes connections that send before its welcome. A client that reads no answers can only wait briefly
+      // instead.
       if (habits.isDeaf === true) this.#soon(() => this.#burst(connection));
       else
         connection.onFrame(() => {

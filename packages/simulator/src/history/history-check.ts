@@ -10,9 +10,9 @@ export interface Unexplained {
 type Taken = Extract<AccountRecord, { f: 'taken' }>;
 
 /**
- * Compares what clients were told with the log. Each answer must be that of an entry which was applied between the beginning and the end of the call. So the
- * log is an order of all calls that agrees with real time. The reference model checks that it is also one in which each answer is right (`RuleChecks`): the
- * history is linearizable.
+ * Compares the clients' answers with the log. Each answer must match an entry that was applied between the start and
+ * the end of the call. So the log orders all calls consistently with real time. The reference model checks that each
+ * answer is correct in that order (`RuleChecks`), which makes the history linearizable.
  */
 export function checkHistory(records: readonly HistoryRecord[]): Unexplained | undefined {
   const reader = new Reader();
@@ -83,7 +83,7 @@ class Reader {
       this.#clients.add(client);
       return undefined;
     }
-    // The client itself says that the wait is over, while its request may be under way.
+    // The client times the wait out itself, while its request may still be in flight.
     if (type === 'info' || code === 'WAIT_OVER') return undefined;
     this.#open.delete(op);
     if (type === 'ok') return this.#readGrant(record, call);

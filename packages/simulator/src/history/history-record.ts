@@ -2,7 +2,7 @@
 export type HistoryRecord = CallRecord | SeenRecord | AccountRecord;
 
 interface Recorded {
-  /** From 0, without gaps: the real order of everything. */
+  /** The position in real-time order, from 0, without gaps. */
   readonly index: number;
   /** Virtual milliseconds since the run began. */
   readonly time: number;
@@ -14,7 +14,7 @@ export interface CallRecord extends Recorded {
   readonly f: 'checkout' | 'checkin';
   /** The call's number, the same in its invocation and its completion. */
   readonly op: number;
-  /** A thread of calls, one after the other; none after an `info`. */
+  /** A thread of sequential calls. It makes none after an `info`. */
   readonly process: number;
   /** One client process. The name of a dead one is never reused. */
   readonly client: string;
@@ -34,14 +34,14 @@ export interface CallRecord extends Recorded {
   readonly code?: string;
 }
 
-/** What clients believe. */
+/** A change in a client's belief about a grant. */
 export type SeenRecord = Recorded & { readonly type: 'info'; readonly client: string } & (
     | { readonly f: 'held'; readonly grant: string; readonly value: boolean }
     | { readonly f: 'ended'; readonly grant: string; readonly code: string }
     | { readonly f: 'died' }
   );
 
-/** What the servers have in their log, at the moment at which the first of them applied it. */
+/** An event of the servers' log, at the time when the first server applied it. */
 export type AccountRecord = Recorded & { readonly type: 'info' } & (
     | {
         readonly f: 'seats';
@@ -58,7 +58,7 @@ export type AccountRecord = Recorded & { readonly type: 'info' } & (
         readonly count: number;
         /** The number of the log's entry. */
         readonly entry: number;
-        /** The session that has it. */
+        /** The session that holds it. */
         readonly session: string;
         /** Grants that name the same share have the same seats. */
         readonly share?: string;

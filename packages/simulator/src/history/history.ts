@@ -13,7 +13,7 @@ export interface HistoryParts {
   readonly isHeld: (grant: string) => boolean;
 }
 
-/** Everything that clients asked, were told and believed in a run, and the servers' own account of it, in real order. */
+/** The calls, answers and beliefs of all clients in a run, and the events of the servers' log, in real-time order. */
 export class History implements CallObserver {
   readonly records: HistoryRecord[] = [];
   readonly #parts: HistoryParts;

@@ -9,7 +9,10 @@ export interface SourcePatch {
   readonly replace: string;
 }
 
-/** A bug that real systems had, or a rule of docs/guarantees.md left out, put into the sources while they are bundled. The product has no hook for it. */
+/**
+ * A bug that real systems had, or an omitted rule of docs/guarantees.md. It is patched into the sources during
+ * bundling, so the product needs no hook.
+ */
 export interface PlantedBug {
   readonly name: string;
   /** What is broken, in one sentence. */
@@ -21,5 +24,5 @@ export interface PlantedBug {
   readonly patches: readonly SourcePatch[];
 }
 
-/** The sources as they are. */
+/** The unpatched sources. */
 export const noBug: PlantedBug = { name: 'no-bug', what: 'Nothing is broken.', breaks: [], patches: [] };

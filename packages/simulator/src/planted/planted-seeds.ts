@@ -5,7 +5,7 @@ export interface RecordedSeed {
   readonly seconds: number;
   /** How many seeds a search needed. */
   readonly seeds: number;
-  /** The broken promise. */
+  /** The violated guarantee. */
   readonly promise: string;
 }
 

@@ -34,7 +34,7 @@ const silenceMsMin = 500;
 /** The limit from a client's first frame after a silence until its session is resumed. */
 const resumeMsMax = 500;
 
-/** Recognises rare paths in what the log does. */
+/** Recognises rare paths in the applied log. */
 export class LogPaths {
   readonly #parts: LogPathsParts;
   /** By session and sequence number: the term in which it was put in a queue, or granted first. */

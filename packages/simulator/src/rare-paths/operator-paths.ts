@@ -1,7 +1,7 @@
 import type { AdminRequest } from '@lic/protocol';
 import type { Coverage } from './rare-paths.ts';
 
-/** Recognises rare paths in what an operator asks and is answered: `done`, or the code of an error. */
+/** Recognises rare paths in an operator's requests and their outcomes: `done`, or an error code. */
 export function operatorPaths(coverage: Coverage, request: AdminRequest, outcome: string): void {
   if (outcome === 'POLICY_INVALID') coverage.sometimes('policyRefused');
   if (outcome !== 'done') return;

@@ -21,7 +21,7 @@ export interface Command {
   readonly plantedBugs: boolean;
   /** Searches only for this planted bug. */
   readonly bug: string | undefined;
-  /** Write down for the tests which seeds have found which bugs. */
+  /** Record for the tests which seeds found which bugs. */
   readonly record: boolean;
   /** One line of JSON instead of text. */
   readonly json: boolean;

@@ -2,7 +2,7 @@
 export interface Regression {
   readonly seed: number;
   readonly seconds: number;
-  /** What it found. */
+  /** The bug that it found. */
   readonly found: string;
 }
 

@@ -14,8 +14,8 @@ export interface SeedPool {
 const taskMsMax = 300_000;
 
 /**
- * One process for each of `jobs`; with one job everything is run right here. `program`: another bundle of the simulator than this one;
- * it always runs in processes of its own.
+ * Creates one process per job. With one job, everything runs in this process. `program` is another bundle of the
+ * simulator, which always runs in child processes.
  */
 export function seedPool(jobs: number, program?: string): SeedPool {
   if (jobs === 1 && program === undefined) return { run: runTask, close: () => {} };

@@ -1,7 +1,7 @@
 import { drawSchedule, type Schedule } from '../simulation/schedule.ts';
 import { runSchedule, type SeedResult } from './seeds.ts';
 
-/** What a process of the pool is told to run: a seed, or a schedule. */
+/** The task of a pool process: a seed, or a schedule. */
 export interface WorkerTask {
   readonly seed: number;
   readonly seconds: number;

@@ -2,7 +2,7 @@ import type { RunReport, SimulationOptions } from '../simulation/run-report.ts';
 import type { Schedule } from '../simulation/schedule.ts';
 import { Simulation } from '../simulation/simulation.ts';
 
-/** What happened in one run, or in many together. */
+/** The event counts of one run, or the totals of many. */
 interface RunCounts {
   readonly events: number;
   readonly virtualMs: number;
@@ -45,7 +45,7 @@ export const noCounts: RunCounts = {
   rarePaths: {},
 };
 
-/** Before the first seed. */
+/** The totals before the first seed. */
 export const noSeeds: SeedsOutcome = { seeds: 0, failed: undefined, ...noCounts };
 
 /** Runs one schedule. `traceLines`: how much of its trace is kept if it fails. */

@@ -19,7 +19,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true }));
 
-/** What the simulator prints with the bug in it, and its exit code. */
+/** Runs the simulator with the bug, and returns its output and exit code. */
 function simulate(...args: readonly (string | number)[]): Promise<{ readonly text: string; readonly code: unknown }> {
   return new Promise((resolve) => {
     execFile(process.execPath, [program, ...args.map(String)], { cwd: folder }, (error, stdout) =>

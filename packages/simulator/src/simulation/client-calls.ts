@@ -26,7 +26,7 @@ export type ClientOutcome =
   | { readonly kind: 'denied'; readonly code: string }
   /** A checkin is committed. */
   | { readonly kind: 'done' }
-  /** No answer came in time, or nobody waited for it: it may have taken effect, or may yet. */
+  /** No answer came in time, or the call was aborted. It may have taken effect, or may still do so. */
   | { readonly kind: 'unknown'; readonly code: string };
 
 /** Observes clients' calls and their outcomes, in real-time order. A call of a client that is killed never returns. */

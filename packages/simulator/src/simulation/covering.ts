@@ -16,7 +16,7 @@ const unowned: readonly Covered[] = [
   { name: 'mesh', version: '3.0' },
 ];
 
-/** Adds packages, suites and tokens that bring or cover some of the features, and others. */
+/** Adds packages, suites and tokens that provide or cover some of the features, and some new ones. */
 export function drawCovering(random: SeededRandom, features: readonly Feature[]): readonly Feature[] {
   if (!random.chance(shares.covering)) return features;
   const some = (): readonly Covered[] => {

@@ -37,7 +37,7 @@ describe('a full house keeps its seats, and control moves only at a fault', { ti
   });
 });
 
-/** What a long message costs depends on its length, which `each` would multiply: the small house has that flood. */
+/** `each` would multiply the length-dependent cost of a long message, so only the small scenario has that flood. */
 const otherFloods = strangerFaultKinds.filter((kind) => kind !== 'floodHuge');
 
 if (isLong)

@@ -26,7 +26,10 @@ export const clientWayMsMax = 6_000;
  */
 export class Liveness {
   readonly #parts: LivenessParts;
-  /** By the names of two healthy servers: since when neither is in control or knows who is, and by how many entries one was behind the other at most. */
+  /**
+   * By pair of healthy servers: since when neither is in control or knows the leader, and the largest gap between their
+   * logs.
+   */
   readonly #lost = new Map<string, { readonly sinceMs: number; readonly behind: number }>();
   /** How often a bound was checked. */
   judged = 0;
@@ -64,7 +67,7 @@ export class Liveness {
       );
   }
 
-  /** A server in control that is one of the core, or that one of the core hears. */
+  /** A server in control that is in the core, or that a server of the core hears. */
   #hasControl(core: readonly ClusterServer[]): boolean {
     const { servers } = this.#parts;
     const heard = core.flatMap((server) => (server.isUp ? (server.server.inspect().consensus?.leader ?? []) : []));

@@ -140,7 +140,7 @@ export class OperatorActions {
     if (servers.length < 3 || !random.fork('exchange').chance(exchangeShare)) {
       const first = await sign(id, { features });
       const set = random.fork('set');
-      // More seats of a feature, in a file of their own.
+      // Additional seats of a feature, in a separate license file.
       const more = set.chance(setShare) ? [moreOf(set.pick(features), set.between(1, 2))] : [];
       return more.length === 0 ? first : joinLicenses([first, await sign(`${id}-more`, { features: more })]);
     }
@@ -149,7 +149,7 @@ export class OperatorActions {
   }
 }
 
-/** The same feature again, with seats that are counted. */
+/** The same feature again, with counted seats. */
 function moreOf({ overdraft: _overdraft, ...feature }: Feature, count: number): Feature {
   return { ...feature, count };
 }

@@ -152,7 +152,7 @@ export class Operator {
   }
 }
 
-/** The codes of an error: its own, and the reason why a verb has failed. */
+/** The codes of an error: its own, and the verb's failure reason. */
 function codeOf(error: unknown): string {
   if (!isLicError(error) || error.code !== 'REFUSED') return errorCode(error) ?? '';
   const { code, reason } = error.details ?? {};

@@ -42,7 +42,7 @@ export const planSchema = z.strictObject({
   hold: rangeMsSchema,
   /** The longest that a checkout waits in the queue. */
   waitMsMax: ms,
-  /** People with a laptop, who borrow. */
+  /** The number of laptop users, who borrow. */
   travellers: z.int().min(0).default(0),
   /** Metered features of every license, and the number of products that use each. */
   metered: z.array(licenseFeatureSchema).default([]),
@@ -62,7 +62,7 @@ export type RangeMs = z.infer<typeof rangeMsSchema>;
 export interface Habits {
   readonly clients: number;
   readonly faults: readonly FaultKind[];
-  /** Between two faults. */
+  /** The time between two faults. */
   readonly faultEvery: RangeMs;
   /** How long a temporary fault lasts. */
   readonly faultLasts: RangeMs;
@@ -82,12 +82,13 @@ const meteredShare = 0.35;
 const crowdShare = 0.08;
 
 /**
- * Draws a plan. Small batches, windows and snapshots make rare interleavings common. What can be drawn differs by seed
- * (swarm testing): a run in which everything happens at once seldom makes progress.
+ * Draws a plan. Small batches, windows and snapshots make rare interleavings common. Each seed enables only some
+ * options (swarm testing), because a run with all of them seldom makes progress.
  */
 export function drawPlan(random: SeededRandom): Plan {
   const roundMs = random.pick([50, 100]);
-  // A generator of its own, as for terms and some actions, so that a change here does not change the rest of a seed's run.
+  // A separate generator, as for terms and some actions, so that a change here does not change the rest of a seed's
+  // run.
   const says = random.fork('says');
   const travels = random.fork('travels');
   const travellers = travels.chance(travelShare) ? travels.between(1, 2) : 0;

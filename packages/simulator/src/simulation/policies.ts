@@ -21,7 +21,7 @@ const shares = {
   unknown: 0.15,
 } as const;
 
-/** No rules any more. */
+/** An empty policy. */
 export const noPolicy = 'policy: 1';
 
 /**
@@ -43,7 +43,7 @@ export function drawPolicy(random: SeededRandom, features: readonly Feature[]): 
   return [...lines, ...(drawn.length > 0 ? ['features:', ...drawn] : [])].join('\n');
 }
 
-/** Rules of one feature, or of every one. */
+/** Draws the rules of one feature, or those for all features. */
 function drawRules(random: SeededRandom, name: string, features: readonly Feature[]): readonly string[] {
   const lingerSeconds = Math.max(...features.map((feature) => feature.lingerSeconds ?? 0));
   const overdraft = Math.max(...features.map((feature) => feature.overdraft ?? 0));

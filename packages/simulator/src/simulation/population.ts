@@ -23,7 +23,7 @@ export interface PopulationParts {
   readonly servers: readonly ClusterServer[];
   readonly note: (who: string, what: string) => void;
   readonly fail: Fail;
-  /** What clients may ask for now. */
+  /** The features that clients may request now. */
   readonly features: () => readonly Feature[];
   /** Observes all calls of products. */
   readonly calls: CallObserver;
@@ -43,7 +43,7 @@ export class Population {
   #products: readonly Product[] = [];
   #namedUsers: NamedUsers | undefined;
   #crowd: Crowd | undefined;
-  /** By slot: how many products have had it. */
+  /** By slot: the number of products that have used it. */
   readonly #lives = new Map<number, number>();
   #callsMade = 0;
   readonly travellers: Traveller[] = [];

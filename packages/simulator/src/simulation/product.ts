@@ -231,7 +231,8 @@ export class Product {
       },
       (error: unknown) => {
         answered({ kind: 'unknown', code: errorCode(error) });
-        // A late copy of its own resume may have raised the epoch: then it holds nothing, and can't know.
+        // A late copy of its own resume may have raised the epoch. The client then holds nothing, and can't know the
+        // outcome.
         if (!isSuperseded(error)) this.#unexpected(error, `the checkin of ${id}`);
       },
     );

@@ -65,7 +65,7 @@ export async function recover(parts: RecoveryParts): Promise<void> {
   stopMending();
 }
 
-/** Every server has the whole usage record, whatever became of its disk. */
+/** Every server has the whole usage record, whatever happened to its disk. */
 async function usageWhole({ servers, world, usage }: RecoveryParts): Promise<void> {
   for (const server of servers) {
     const untilMs = world.nowMs + recoveryMsMax;
@@ -134,7 +134,7 @@ async function takeEverything(parts: RecoveryParts): Promise<void> {
 }
 
 function isOneState({ servers, newestIndex }: RecoveryParts): boolean {
-  // The newest entry may be one of consensus itself.
+  // The newest entry may be internal to consensus.
   const places = new Set<string>();
   for (const server of servers) {
     if (!server.isUp) return false;

@@ -110,7 +110,7 @@ export class RunChecks {
     this.#trace.add('VIOLATION', this.#violation.message);
   };
 
-  /** Something was thrown: a violation, or an error of the product or the simulator. */
+  /** Records a thrown violation, or an error of the product or the simulator. */
   caught(error: unknown): void {
     const stack = error instanceof Error ? `${error.stack}` : String(error);
     this.#violation ??= error instanceof Violation ? error : new Violation('bug', stack);

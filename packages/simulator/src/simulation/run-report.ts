@@ -27,6 +27,6 @@ export interface RunReport {
 
 /** Options of a run. */
 export interface SimulationOptions {
-  /** Called at the end with all that clients asked, were told and believed. */
+  /** Called at the end with the clients' history. */
   readonly onHistory?: (records: readonly HistoryRecord[]) => void;
 }

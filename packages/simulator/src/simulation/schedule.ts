@@ -7,7 +7,7 @@ const scheduledSchema = z.strictObject({
   /** An event's details are drawn from the seed and this id, so they don't change if other events are removed. */
   id: z.int().min(1),
   atMs: z.number().min(0),
-  /** The rank of the server that it is about, or the one that is in control then. */
+  /** The rank of the target server, or whichever server is in control then. */
   server: z.union([z.int().min(1).max(3), z.literal('in-control')]),
 });
 
@@ -24,13 +24,13 @@ export type ScheduledFault = z.infer<typeof faultSchema>;
 /** A scheduled action of the operator. */
 export type ScheduledAction = z.infer<typeof actionSchema>;
 
-/** All that a run does. What is not in it (latencies, what clients ask for) is drawn from the seed. */
+/** The complete schedule of a run. Other details, such as latencies and client requests, are drawn from the seed. */
 const scheduleSchema = z.strictObject({
   seed: z.int(),
   /** Virtual time until all faults end. */
   seconds: z.number().positive(),
   plan: planSchema,
-  /** Numbers of the clients that work, from 1. */
+  /** The numbers of the active clients, from 1. */
   clients: z.array(z.int().min(1)),
   faults: z.array(faultSchema),
   actions: z.array(actionSchema),
@@ -58,7 +58,7 @@ const crowdMsMin = 400;
 const busyFrom = 20;
 /** The latency from which a link counts as slow. */
 const slowMsMin = 20;
-/** Appends under way at once over slow links, at least. */
+/** The minimum number of appends in flight over slow links. */
 const underWay = 8;
 
 /** Draws the schedule of a seed. */
@@ -105,9 +105,9 @@ export function drawSchedule(seed: number, seconds: number): Schedule {
 }
 
 /**
- * Adapts the limits of consensus to the load. One entry at a time, slow disks and links can't keep up with tens of clients, so servers report
- * early that they are busy. One append at a time over slow links allows a dozen commands a second, fewer than a few clients need, so several
- * appends may be under way.
+ * Adapts the consensus limits to the load. With one entry per batch, slow disks and links can't keep up with tens of
+ * clients, so servers report early that they are busy. One append in flight on a slow link allows only a dozen commands
+ * a second, too few even for a few clients, so several are allowed.
  */
 function withBounds(plan: Plan, clients: number): Plan {
   const { latency, sync, raft } = plan;

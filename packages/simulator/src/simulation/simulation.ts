@@ -53,7 +53,7 @@ export class Simulation {
   readonly #serverPaths: ServerPaths;
   /** The features of the license in force, without the metered ones and those of the crowd. */
   #features: readonly Feature[];
-  /** Those of them that are always in force. */
+  /** The features among them that are always in force. */
   #permanent: readonly Feature[] = [];
   #isRecovering = false;
 
@@ -277,7 +277,7 @@ export class Simulation {
 
   /** Called after every event. */
   #check(): void {
-    // Before a fault removes the state in which a rare path shows.
+    // Samples first, since a fault may remove the state in which a rare path shows.
     this.#serverPaths.check();
     this.#faults.check();
     this.#checks.check();

@@ -16,7 +16,7 @@ export interface SuccessorsParts {
   readonly loseDisk: (server: ClusterServer) => void;
 }
 
-/** How long the old machine runs on at most after the license has named the new one, ms. */
+/** The longest time for which the old machine keeps running after the license names the new one, ms. */
 const togetherMsMax = 2_000;
 /** Keys from this number on are those of successors. */
 const firstKey = 40;
@@ -63,7 +63,7 @@ export class Successors {
     const { tracker, note, boot, loseDisk } = this.#parts;
     if (server.key === identity.publicKey) return;
     if (!this.#licensed.has(identity.publicKey)) {
-      // A license that names the old machine was loaded since: it stays.
+      // A later license names the old machine again, so it stays.
       tracker.isReserved = false;
       return;
     }

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 /** Number of lines that are kept. The hash covers all lines. */
 const linesMax = 4_000;
 
-/** What happened in a run, for people and for comparing two runs byte for byte. */
+/** The events of a run, for reading and for comparing two runs byte for byte. */
 export class Trace {
   readonly #hash = createHash('sha256');
   readonly #nowMs: () => number;
@@ -13,7 +13,7 @@ export class Trace {
     this.#nowMs = nowMs;
   }
 
-  /** One line: true time, who, what. */
+  /** Adds a line with the true time, the actor and the event. */
   add(who: string, what: string): void {
     const line = `${this.#nowMs().toFixed(3).padStart(11)}  ${who.padEnd(12)} ${what}`;
     this.#hash.update(line).update('\n');

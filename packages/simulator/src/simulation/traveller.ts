@@ -66,7 +66,7 @@ class Crash extends Error {}
 /** A user with a laptop, who borrows seats, works without a server, and returns the borrow or lets it run out. Processes die now and then. */
 export class Traveller {
   readonly name: string;
-  /** The laptop's clocks: they go on while no process runs. */
+  /** The laptop's clocks, which keep running between processes. */
   readonly #laptop: VirtualRuntime;
   readonly #parts: TravellerParts;
   readonly #disk: { text: string | undefined; changesLeft: number } = { text: undefined, changesLeft: Infinity };

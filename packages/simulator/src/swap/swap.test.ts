@@ -9,7 +9,10 @@ import { RealTriad, until } from './real-triad.ts';
 
 const transports = { tcp: tcp(), ws: ws() };
 
-/** Every engine with every transport: the server names none of them (docs/architecture.md, Allowed imports). And once over IPv6. */
+/**
+ * Every engine with every transport, and once over IPv6. The server imports none of them (docs/architecture.md, Allowed
+ * imports).
+ */
 const plugIns = [
   ...(['raft', 'etcd'] as const).flatMap((engine) =>
     (['tcp', 'ws'] as const).map((scheme) => ({ engine, scheme, host: '127.0.0.1' as const })),

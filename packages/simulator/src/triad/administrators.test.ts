@@ -7,7 +7,7 @@ import type { ScriptedLink } from '../cluster/scripted-link.ts';
 
 const unauthorized = { t: 'error', code: 'UNAUTHORIZED' };
 
-/** What a request to the server is signed with, on this connection. */
+/** The signing context for a request to the server on this connection. */
 function scopeOf(link: ScriptedLink): ProofScope {
   const welcome = link.heard.find((message) => message.t === 'welcome');
   return { server: welcome!.server.key, challenge: welcome!.challenge! };
@@ -48,7 +48,7 @@ it('a signature is bound to one request, server and connection', async () => {
     await sign({}, 'another token'),
   ];
   for (const message of changed) expect(await link.ask(message)).toMatchObject(unauthorized);
-  // A burst is one line.
+  // A burst is logged as one line.
   expect(refusals(control)).toHaveLength(1);
   expect(await link.ask(await sign())).toMatchObject({ t: 'adminAnswer' });
 });
@@ -90,7 +90,7 @@ async function add(control: ClusterServer, link: ScriptedLink, name: string, rol
   return link.admin(control.adminToken, request);
 }
 
-/** What the usage record says of administrators. */
+/** The administrators' entries in the usage record. */
 async function actsAt(cluster: Cluster, server: ClusterServer) {
   const usage = await (await cluster.link(server)).admin(server.adminToken, { verb: 'usage' });
   const { lines } = (usage as unknown as { readonly result: { readonly lines: readonly string[] } }).result;
@@ -148,7 +148,7 @@ describe('an act without a quorum', () => {
     await cluster.run(2_000);
     await ask(cluster, cluster.server(3), 'form');
     await cluster.control();
-    // Only now is it known that all servers know administrators.
+    // Only now is it known that all servers support administrators.
     await cluster.during(cluster.server(1).start());
     await cluster.run(3 * soonMs);
     const act = { verb: 'form', by: `admin.token of ${cluster.server(3).name}`, done };

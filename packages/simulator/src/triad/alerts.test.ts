@@ -5,10 +5,12 @@ import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 
 const compare = { name: 'compare', version: '12.0', count: 1, leaseSeconds: 3_600 };
 const ending = { features: [{ ...compare, expiresAt: '2026-01-20' }] };
-/** An alert is out after so long, ms. */
+/** An alert is sent within this time, ms. */
 const settleMs = 7_000;
 
-/** A triad whose servers share one receiver. `news` lets time go by, and returns what has come since its last call. */
+/**
+ * A triad whose servers share one receiver. `news` advances time, and returns the alerts received since its last call.
+ */
 async function alerting(options: ClusterOptions = {}, changes: Partial<AlertOptions> = {}, senders = [1, 2, 3]) {
   const cluster = await Cluster.make({ features: [compare], failbackAfterMs: 2_000, ...options });
   const receiver = { alerts: [] as Alert[], attempts: 0, isDown: false, answerMs: 10 };

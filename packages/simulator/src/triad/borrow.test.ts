@@ -54,7 +54,7 @@ describe('a borrow', () => {
     if (first.t !== 'borrowed') throw new Error(JSON.stringify(first));
     const { untilMs, sinceMs } = first.borrow;
     expect(untilMs - sinceMs).toBe(hourMs);
-    // Its answer is lost with its server; the next in control answers the repeat, and signs again.
+    // The answer is lost with its server. The next server in control answers the repeat, and signs again.
     control.kill();
     const next = await cluster.control();
     const later = await cluster.link(next);
@@ -126,7 +126,7 @@ describe('a borrow', () => {
     await cluster.run(1_000);
     const survivor = cluster.server(3);
     survivor.kill();
-    // The survivor knows nothing of it.
+    // The surviving server does not have the borrow.
     await cluster.during(client.borrow('compare', { store, for: hourMs, count: 2 }));
     await cluster.during(client.close());
     for (const rank of [1, 2]) {
@@ -173,7 +173,7 @@ describe('a borrow', () => {
       details: { reason: 'BORROW_RETURNED' },
     });
     expect(await inUse()).toBe(0);
-    // Returned now, and from before the recovery all the same: its copy is counted no more than the seats that it was for.
+    // The borrow is from before the recovery, but has been returned, so its copy must not count either.
     const copy = borrowStore();
     const second = cluster.client({ user: 'bob', host: 'desk' });
     await cluster.until('checkouts to open', () => survivor.server.inspect().ledger.summary().isOpen, 200_000);

@@ -78,7 +78,7 @@ describe('random messages of clients', () => {
         for (const each of steps) {
           if (each.action === 'wait') {
             await cluster.run(each.ms);
-            // A witness that says nothing for a hold would be reclaimed, and rightly so.
+            // A witness that stays silent for a hold would correctly be reclaimed.
             witness.beat();
           } else {
             const link = links[each.link] as ScriptedLink;
@@ -158,7 +158,7 @@ describe('a welcome', () => {
     const cluster = await Cluster.start({ timing: wan });
     const link = await cluster.link(await cluster.control(), { hello: false });
     expect((await link.hello()).settings.repeatAfterMs).toBe(1_000);
-    // Failback is given a minute there.
+    // Failback takes a minute in that profile.
     const first = await cluster.control();
     first.kill();
     await cluster.control();

@@ -45,7 +45,7 @@ describe('a second process with the identity of a server that answers', () => {
     await cluster.run(3_000);
     third.kill();
     await cluster.run(15_000);
-    // It lacks what the first one had acknowledged: to the others it is an older copy (I8).
+    // It lacks entries that the original acknowledged, so the others treat it as a rolled-back copy (I8).
     expect(clone.state).toBe('learner');
     expect(clone.server.inspect().consensus?.trouble).toContain('older copy');
     expect(cluster.inControl()).toHaveLength(1);
@@ -106,7 +106,7 @@ describe('two processes of one server, each linked to another peer', () => {
 
   it('an older copy that an operator names has no vote under the incarnation that acknowledged more', async () => {
     const { cluster, first, third, clone } = await startDoubled();
-    /** The incarnation under which the server counts, as the one in control has it. */
+    /** The server's incarnation in the configuration of the server in control. */
     const counted = (): string | undefined =>
       first.server.inspect().consensus?.members.find(({ id, voter }) => voter && id === clone.key)?.incarnation;
     const before = counted();

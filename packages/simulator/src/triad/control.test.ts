@@ -185,7 +185,7 @@ describe('failback', () => {
     const giver = await cluster.control();
     await cluster.during(first.start());
     await cluster.until('the failback', () => cluster.inControl().includes(first), 20_000);
-    // It has lost its state with its process, and may not take control itself.
+    // It lost its state in the restart, and may not take control itself.
     giver.kill();
     await cluster.during(giver.start());
     await (await cluster.link(first)).admin(first.adminToken, { verb: 'drain', server: giver.name });
@@ -277,7 +277,7 @@ describe('a clock alarm', () => {
     await cluster.until('the handover', () => cluster.inControl().some((server) => server !== first), 10_000);
     const second = await cluster.control();
     expect((await cluster.status(second)).servers[0]).toMatchObject({ rank: 1, clockAlarm: true, state: 'standby' });
-    // It leads if nobody else can.
+    // It leads only if no other server can.
     await (await cluster.link(second)).admin(second.adminToken, { verb: 'drain', server: '3' });
     second.kill();
     const last = await cluster.control();

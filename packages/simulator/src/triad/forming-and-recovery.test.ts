@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 
-/** `compare` of the cluster's license has a lease of 10 s; sessions without grants have 60 s. */
+/** In the cluster's license, `compare` has a lease of 10 s. Sessions without grants have 60 s. */
 const longestHoldMs = 61_600;
 
 /** Sends a verb with the server's own token, and returns the outcome. */
@@ -64,12 +64,12 @@ describe('lic repair', () => {
     await cluster.until('the server to count again', () => allCount(cluster), 20_000);
     expect(boots(cluster)).toEqual(before);
     expect(broken.server.addresses).toEqual([broken.address]);
-    // Until it has applied what the others have.
+    // Waits until it has applied as much as the others.
     await cluster.run(200);
     const { stateHash, servers } = await cluster.status(broken);
     expect(stateHash).not.toBeNull();
     expect(new Set(servers.map((each) => each.state))).toEqual(new Set(['in-control', 'standby']));
-    // It counts: with it and one other there is a quorum.
+    // It votes again: it forms a quorum with one other server.
     cluster.server(2).kill();
     await cluster.run(2_000);
     expect((await session.checkin(grant.id)).t).toBe('done');
@@ -172,7 +172,7 @@ describe('lic repair', () => {
       code: 'REPAIR_NOT_POSSIBLE',
       message: expect.stringMatching(/primary is .*secondary-1 is unreachable/),
     });
-    // Its damaged log is as it was.
+    // Its damaged log is unchanged.
     broken.kill();
     await cluster.during(broken.start());
     await cluster.run(1_000);
@@ -288,7 +288,7 @@ describe('lic recover', () => {
     await cluster.until('all to count', () => allCount(cluster), 30_000);
     await cluster.until('checkouts to open', () => ledgerOf(cluster).summary().isOpen, 2 * longestHoldMs);
     expect(cluster.world.nowMs - recoveredMs).toBeGreaterThanOrEqual(longestHoldMs - 1_000);
-    // A full triad again: any one may go.
+    // The triad is complete again, so it survives the loss of any one server.
     survivor.kill();
     const next = await cluster.control();
     const session = await cluster.session(next);

@@ -42,7 +42,7 @@ it("a grant that exceeds the policy's idle limit ends as idle, and one in use do
     await cluster.run(2_000);
   }
   expect(idle.ended).toEqual({ code: 'idle' });
-  // Its product never said whether it is in use.
+  // Its product never reported activity.
   expect([busy.ended, silent.ended]).toEqual([undefined, undefined]);
   expect((await cluster.control()).server.inspect().ledger.grant(idle.id)).toBeUndefined();
 });

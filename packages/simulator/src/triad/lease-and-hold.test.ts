@@ -41,7 +41,7 @@ describe('a heartbeat', () => {
     await session.hold();
     await other.begin();
     for (let turn = 0; turn < 40; turn++) {
-      // At every phase of the rounds, and with acknowledgements of other sessions' commands on their way.
+      // Covers every phase of the rounds, with acknowledgements of other sessions' commands in flight.
       await cluster.run(7);
       if (turn % 2 === 0) other.link.send(other.checkoutMessage({ feature: 'nothing' }));
       await cluster.run(13);
@@ -64,7 +64,7 @@ describe('a heartbeat', () => {
     const grant = await session.hold();
     const other = await cluster.session(control);
     await other.begin();
-    // Nothing is committed for longer than the hold; rounds go on.
+    // Nothing is committed for longer than the hold, while rounds continue.
     const standbys = cluster.servers.filter((server) => server !== control);
     const goOn = standbys.map(({ disk }) => disk.stall());
     const link = await cluster.link(control);
@@ -132,7 +132,7 @@ describe('a heartbeat', () => {
     }
     const answers = session.link.heard.flatMap((message) => (message.t === 'heartbeatRefused' ? [message.code] : []));
     expect(answers.slice(0, 10)).toEqual(Array(10).fill('RESUME'));
-    // In spite of them the session was silent for its hold, and is gone.
+    // The session was still silent for its hold, and has ended.
     expect(await inUse(cluster)).toBe(0);
     session.beat();
     expect(await session.link.next('heartbeatRefused')).toMatchObject({ code: 'ENDED' });
@@ -275,11 +275,11 @@ describe('holds', () => {
     const session = await cluster.session(control);
     await session.hold();
     await cluster.run(9_000);
-    // The connection has just been used: nothing but the heartbeat comes during the stall.
+    // The connection has just been used, so only the heartbeat arrives during the stall.
     await session.link.status();
     control.runtime.pause();
     await cluster.run(3_000);
-    // The server finds it only after its own timers, which are late: the hold has passed by the clock.
+    // The server reads the heartbeat only after its overdue timers, when the hold has passed by the clock.
     session.beat();
     await cluster.run(500);
     control.runtime.resume();
@@ -317,7 +317,7 @@ describe('leases of a crowd that could not reconnect within one', () => {
     const grants = await cluster.during(Promise.all(clients.map((client) => client.checkout('compare'))));
     const ledger = () => cluster.inControl()[0]!.server.inspect().ledger;
     await cluster.until('the extension', () => ledger().leaseExtensionMs() > 0, 5_000);
-    // Each has heard of it by its next heartbeat.
+    // Each client learns of it by its next heartbeat.
     await cluster.run(1_000);
     let lost = 0;
     for (const grant of grants) grant.on('lost', () => lost++);

@@ -20,7 +20,7 @@ describe('a reload', () => {
     const cluster = await Cluster.start();
     const license = await cluster.signLicense({ id: 'license-2', features: more });
     cluster.server(2).licenseFile = license;
-    // Of the asked server's file, forwarded to the one in control.
+    // Reloads the asked server's file, which is forwarded to the server in control.
     expect(await reload(cluster, cluster.server(2))).toMatchObject({
       t: 'adminAnswer',
       result: { changed: true, verifiedBy: ['primary', 'secondary-1', 'secondary-2'] },
@@ -152,7 +152,7 @@ describe('licenses with the maximum number of features', () => {
   it('are refused if too long for the log, with the limit in the error', async () => {
     const cluster = await Cluster.start();
     const license = await cluster.signLicense({ id: 'license-2', features: more });
-    // JSON puts a character before each line end.
+    // JSON escapes each line end, which adds a character.
     const long = license + '\n'.repeat(commandBytesMax / 2);
     expect(await reload(cluster, cluster.server(1), long)).toMatchObject({
       t: 'error',

@@ -3,10 +3,10 @@ import { Cluster } from '../cluster/cluster.ts';
 import { keyPair, type NamedServer, signFor } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 
-/** With holds that outlast every test. */
+/** The holds outlast every test. */
 const features = [{ name: 'compare', version: '12.0', count: 3, leaseSeconds: 3_600 }];
 
-/** The keys of the voters of the configuration in force, as one server has it. */
+/** The voters' keys in one server's current configuration. */
 function votersAt(server: ClusterServer): readonly string[] {
   return (server.server.inspect().consensus?.members ?? []).flatMap(({ id, voter }) => (voter ? [id] : [])).sort();
 }
@@ -15,7 +15,7 @@ const membersAt = (server: ClusterServer): string => JSON.stringify(server.serve
 const keysOf = (servers: readonly (ClusterServer | NamedServer)[]): readonly string[] =>
   servers.map((server) => ('key' in server ? server.key : server.identity.publicKey)).sort();
 
-/** Ends the process, and puts an empty disk in. */
+/** Stops the process, and replaces its disk with an empty one. */
 function wipe(server: ClusterServer): void {
   if (server.isUp) server.kill();
   server.disk.wipe();
@@ -84,7 +84,7 @@ async function replace(cluster: Cluster, servers: readonly NamedServer[], next: 
   return { named, license, server: cluster.add(next, license) };
 }
 
-/** The same state on all of these, once they have applied the same. */
+/** Checks that these servers have the same state once they have applied the same entries. */
 async function expectSame(cluster: Cluster, servers: readonly ClusterServer[]): Promise<void> {
   const distinct = (look: (server: ClusterServer) => unknown) => new Set(servers.map(look)).size;
   const areEven = () => distinct(({ server }) => server.inspect().consensus?.appliedIndex) === 1;
@@ -162,7 +162,7 @@ describe('a server that is replaced', () => {
     const work = workOn(cluster);
     const { server, license } = await replace(cluster, cluster.named, await successorOf(rank));
     const whole = [...cluster.servers.filter((each) => each !== old)];
-    // The old one goes on while the new one is not there.
+    // The old server keeps serving while the new one is absent.
     await cluster.run(5_000);
     expect(old.state).toMatch(/standby|in-control/);
     expect(votersAt(await cluster.control())).toContain(old.key);
@@ -193,7 +193,7 @@ describe('a server that is replaced', () => {
     const whole = cluster.servers.filter((each) => each !== old);
     await untilWhole(cluster, whole);
     await expectSame(cluster, whole);
-    // And when it comes back, with its old license file, it is told.
+    // When the old server returns with its old license file, it is told of its removal.
     await cluster.during(old.start());
     await cluster.run(3_000);
     expect(old.state).toBe('forming');

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import { base64url } from '../cluster/scripted-link.ts';
 
-/** How many entries the log has, as the server in control has applied them. */
+/** The number of entries that the server in control has applied. */
 const entriesOf = async (cluster: Cluster): Promise<number> =>
   (await cluster.control()).server.inspect().consensus!.appliedIndex;
 
@@ -49,7 +49,7 @@ describe('a client whose first checkout is denied', () => {
   });
 });
 
-describe('what names a session or a borrow that is not there', () => {
+describe('a request that names an unknown session or borrow', () => {
   it('is answered as the ledger does, and adds nothing to the log', async () => {
     const cluster = await Cluster.start();
     const control = await cluster.control();

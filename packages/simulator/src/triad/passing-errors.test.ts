@@ -18,7 +18,7 @@ async function work(cluster: Cluster, times: number): Promise<void> {
   await cluster.during(client.close());
 }
 
-/** All have the same log, state and usage record, a vote, and nothing to complain of. */
+/** All servers have the same log, state and usage record, have a vote, and report no problem. */
 async function areInSync(cluster: Cluster): Promise<boolean> {
   const states = cluster.servers.map(({ state, server }) => {
     const { ledger, consensus } = server.inspect();

@@ -15,7 +15,7 @@ function holder(server: ClusterServer): string | undefined {
   return [...server.server.inspect().ledger.grants()].find(({ feature }) => feature === 'compare')?.session;
 }
 
-/** Sessions with a long lease of their own, so that only what a test says makes them silent. */
+/** Sessions with a long lease, so that they fall silent only when the test wants it. */
 async function sessions(cluster: Cluster, control: ClusterServer, count: number): Promise<ScriptedSession[]> {
   const made: ScriptedSession[] = [];
   for (let at = 0; at < count; at++) {

@@ -17,7 +17,7 @@ async function barred(...from: readonly string[]): Promise<{ cluster: Cluster; c
   return { cluster, client: cluster.client({ host: 'laptop' }) };
 }
 
-/** What the holder of a grant is told from now on. */
+/** Records the events of a grant from now on. */
 function news(grant: Grant): string[] {
   const told: string[] = [];
   for (const event of ['reconnecting', 'resumed', 'moving', 'lost', 'ended'] as const)
@@ -25,7 +25,7 @@ function news(grant: Grant): string[] {
   return told;
 }
 
-/** A session without any logic that a stand-by passes on. */
+/** A scripted session that a stand-by relays. */
 async function relayed(cluster: Cluster, by: ClusterServer, host?: string): Promise<ScriptedSession> {
   return new ScriptedSession(
     await cluster.link(by, { hello: { relay: true }, ...(host === undefined ? {} : { host }) }),
@@ -138,7 +138,7 @@ describe('a client that can reach only a stand-by', () => {
     const grant = await cluster.during(client.checkout('compare'));
     const told = news(grant);
     cluster.network.block(from, to);
-    // The next heartbeat goes after a quarter of the lease; unanswered, it starts the search.
+    // The next heartbeat is sent after a quarter of the lease. It goes unanswered, which starts the search.
     await cluster.until('the relay', () => told.includes('resumed'), 4_000);
     expect(told).toEqual(['reconnecting', 'resumed']);
     expect(relayedBy(await cluster.status(cluster.server(1)))).toHaveLength(1);
@@ -212,7 +212,7 @@ describe('a relayed session', () => {
     const [primary, relaying, other] = cluster.servers as [ClusterServer, ClusterServer, ClusterServer];
     const { link } = await relayed(cluster, relaying);
     await new ScriptedSession(link).hold();
-    // The stand-by hears of the change late, and goes on passing to the old one.
+    // The stand-by learns of the change late, and keeps relaying to the old leader.
     for (const from of [primary.name, other.name])
       cluster.network.setLatency({ minMs: 400, maxMs: 400 }, { from, to: relaying.name });
     const operator = await cluster.link(primary);

@@ -12,7 +12,7 @@ const features = [
   { name: 'compare', version: '12.0', count: 20, leaseSeconds: 10, borrow: { longestSeconds: 86_400, countMax: 3 } },
 ];
 
-/** A triad with copies of its disks. `rollBack` stops all servers and puts the copies in. */
+/** A triad with copies of its disks. `rollBack` stops all servers and restores the copies. */
 async function copied() {
   const cluster = await Cluster.start({ features });
   await cluster.run(2_000);
@@ -26,7 +26,7 @@ async function copied() {
   return { cluster, rollBack };
 }
 
-/** The texts of the notices `ROLLED_BACK` in a while. */
+/** The texts of the `ROLLED_BACK` notices after a short wait. */
 async function noticed(cluster: Cluster): Promise<string> {
   await cluster.run(4_000);
   const notices = noticesOf(await cluster.status(await cluster.control()));

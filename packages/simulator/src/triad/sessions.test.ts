@@ -276,7 +276,7 @@ describe('a feature with reclaim "disconnect"', () => {
     await cluster.run(1_000);
     expect(inUse(control)).toBe(2);
     const next = await failOver(cluster);
-    // Its new connection has not resumed yet: its end is not the session's.
+    // The new connection has not resumed yet, so closing it does not end the session.
     const link = await cluster.link(next);
     link.close();
     moved.link.close();

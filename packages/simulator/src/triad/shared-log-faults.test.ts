@@ -66,7 +66,7 @@ it.each(isLong ? [1, 2] : [1])(
         await cluster.run(forMs);
         server.runtime.resume();
       },
-      /** Clients that reach it alone wait for it, and have their last heartbeats answered when it wakes up. */
+      /** Clients that reach only this server wait for it, and their last heartbeats are answered when it wakes. */
       async pauseWithClients(server, forMs) {
         const others = cluster.servers.filter((other) => other !== server).map(({ name }) => name);
         cluster.network.partition(desks.slice(0, random.between(1, seats)), others);

@@ -14,7 +14,7 @@ const start = (options: ClusterOptions = {}): Promise<Cluster> =>
 const hashOf = (server: ClusterServer): string => server.server.inspect().ledger.hash();
 const inUseAt = (server: ClusterServer): number | undefined => server.server.inspect().ledger.pools()[0]?.inUse;
 
-/** All servers that run have applied the same, to the same state. */
+/** All running servers have applied the same entries, and have the same state. */
 const untilSame = (cluster: Cluster): Promise<number> =>
   cluster.until('the same state everywhere', () => {
     const up = cluster.servers.filter(({ isUp }) => isUp);
@@ -323,7 +323,7 @@ describe("an operator's verbs", () => {
   });
 });
 
-/** Waits until all of them may take control, as the one in control has it. */
+/** Waits until the server in control considers all of them electable. */
 async function untilIn(cluster: Cluster, servers: readonly ClusterServer[]): Promise<void> {
   const control = await cluster.control();
   await cluster.until('all to be members', () => {

@@ -3,7 +3,7 @@ import { Cluster } from '../cluster/cluster.ts';
 import { focusedSchedule } from '../planted/focus.ts';
 import { runSchedule } from '../seeds/seeds.ts';
 
-/** What chrony lets a clock gain or lose while it corrects it: `maxslewrate`, 83 333 ppm. */
+/** The rate at which chrony may slew a clock while correcting it: `maxslewrate`, 83 333 ppm. */
 const slewMax = 1 / 12;
 /** The default of a server's configuration. */
 const driftDefault = 0.2;
@@ -11,7 +11,7 @@ const driftDefault = 0.2;
 const { seeds, seconds } = process.env.LIC_LONG === '1' ? { seeds: 10, seconds: 10 } : { seeds: 1, seconds: 4 };
 
 /**
- * One seat, a client that is cut off with a slow clock, and one that waits for the seat at servers with fast ones.
+ * One seat, held by a cut-off client with a slow clock. Another client waits for it at servers with fast clocks.
  * Returns whether both hold it.
  */
 async function isOversold(drift: number): Promise<boolean> {
@@ -32,7 +32,7 @@ async function isOversold(drift: number): Promise<boolean> {
 
 it('a seat is not reassigned while held by a client whose clock is slewed as slow as chrony allows', async () => {
   expect(await isOversold(driftDefault)).toBe(false);
-  // The clocks of this test are apart by more than a drift of 1 % allows for.
+  // The clocks of this test diverge by more than a drift bound of 1 % allows.
   expect(await isOversold(0.01)).toBe(true);
 });
 

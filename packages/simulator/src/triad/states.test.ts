@@ -75,14 +75,14 @@ describe('two servers whose states differ, the third away', () => {
       t: 'denied',
       denial: { code: 'STATE_DIFFERS', message: expect.stringContaining('third') },
     });
-    // Nor is a place in the queue served.
+    // Queued checkouts are not served either.
     expect(await session.checkout({ waitMs: 60_000 })).toMatchObject({
       t: 'denied',
       denial: { code: 'STATE_DIFFERS' },
     });
     expect((await cluster.status(second)).notices).toContainEqual(expect.stringContaining('STATE_DIFFERS'));
     expect(first.server.inspect().ledger.grant(grant.id)?.state).toBe('active');
-    // Where control moves nothing is granted either.
+    // Nothing is granted after a move of control either.
     await (await cluster.link(first)).admin(first.adminToken, { verb: 'transfer', to: '2' });
     const other = await cluster.session(await cluster.control());
     expect(await other.checkout()).toMatchObject({ t: 'denied', denial: { code: 'STATE_DIFFERS' } });

@@ -61,7 +61,7 @@ describe('a status', () => {
       }
     }
     for (let turn = 0; turn < 20; turn++) {
-      // Reports at every stage of their making are under way while a seat is taken, or given back.
+      // Reports are in flight at every stage while a seat is taken or returned.
       for (const link of [near, far]) link.send({ t: 'status', id: link.nextId() });
       await cluster.run(10 * turn);
       const grant = await session.hold();
@@ -96,7 +96,7 @@ describe('a status', () => {
     const asOfMs = Date.parse(report.asOf ?? '');
     expect(asOfMs).toBeLessThanOrEqual(lostMs);
     expect(asOfMs).toBeGreaterThan(lostMs - 1_300);
-    // What is known here is shown all the same.
+    // The locally known state is still shown.
     expect(report.pools).toMatchObject([{ feature: 'compare', count: 3 }]);
     expect(report.servers.map(({ state }) => state)).toEqual(['unreachable', 'isolated', 'unreachable']);
   });
@@ -148,7 +148,7 @@ describe('a status', () => {
     await cluster.during(third.start());
     await cluster.run(3_000);
     expect(third.server.inspect().consensus?.appliedIndex).toBeGreaterThan(1_500);
-    // With the log moving on, and the third server late, only noted hashes can be compared.
+    // The log keeps advancing and the third server lags, so only recorded hashes can be compared.
     cluster.network.setLatency({ minMs: 300, maxMs: 300 }, { from: control.name, to: third.name });
     for (let turn = 0; turn < 200; turn++) {
       cluster.world.schedule(5 * turn, () => session.link.send(session.checkoutMessage({ feature: 'nothing' })));
@@ -157,7 +157,7 @@ describe('a status', () => {
     const report = await cluster.status(control);
     expect(report.servers[2]?.lastApplied).toBeLessThan(report.servers[0]?.lastApplied ?? 0);
     expect(report.notices).toEqual([]);
-    // Past the next mark there is something to compare again.
+    // After the next mark, there are hashes to compare again.
     for (let turn = 0; turn < 600; turn++) session.link.send(session.checkoutMessage({ feature: 'nothing' }));
     await cluster.run(3_000);
     const later = await cluster.status(control);
@@ -167,7 +167,7 @@ describe('a status', () => {
   it('with hashes that differ raises an alarm, in the status and in the log', async () => {
     const cluster = await Cluster.start();
     const control = await cluster.control();
-    // As if its memory had been corrupted: a command that the others never had.
+    // Simulates memory corruption with a command that the other servers never had.
     const bad = cluster.server(3).server.inspect().ledger;
     await cluster.run(500);
     bad.apply(0, new TextEncoder().encode(JSON.stringify({ kind: 'drain', server: control.key, on: true, at: 0 })));

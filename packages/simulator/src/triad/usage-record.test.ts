@@ -105,7 +105,7 @@ describe('the usage record of a triad', () => {
       await cluster.run(1_000);
     }
     expect(await cluster.status(await cluster.control())).toMatchObject({ term });
-    // They have given up asking each other by then.
+    // By then the servers have stopped asking each other.
     await cluster.run(15_000);
     for (const server of cluster.servers)
       expect(linesOf(await recordOf(server)).at(-1)).toMatchObject({ n: records(server) });

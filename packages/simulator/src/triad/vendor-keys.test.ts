@@ -7,7 +7,7 @@ import type { ClusterServer } from '../cluster/cluster-server.ts';
 const next = await keyPair(99);
 const both = [vendor.publicKey, next.publicKey];
 
-/** One server after the other is started again with another configuration. */
+/** Restarts the servers one by one with another configuration. */
 async function configure(cluster: Cluster, vendorKey: ClusterServer['vendorKey']): Promise<void> {
   for (const server of cluster.servers) {
     await cluster.during(server.stop());
@@ -59,7 +59,7 @@ it('a server whose configuration lost the key of the license in force goes on, a
   const client = cluster.client();
   await cluster.during(client.borrow('compare', { store, for: 3_600_000 }));
   await configure(cluster, next.publicKey);
-  // The license that the borrow is proved by is in the log.
+  // The license that proves the borrow is in the log.
   await cluster.during(client.presentBorrow(store));
   const { notices } = await cluster.status(await cluster.control());
   expect(notices).toContainEqual(expect.stringMatching(/^primary: .*expected one by the vendor's key/));

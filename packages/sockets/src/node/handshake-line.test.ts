@@ -126,7 +126,7 @@ it('alternates between fresh and patient connections, and takes last those that 
   expect(order[4]).toBe('tired');
 });
 
-it('on a stand-by, holds back a crowd bound for the server in control, and serves patient clients', async () => {
+it('on a stand-by, makes a crowd wait for the server in control, and serves patient clients', async () => {
   isSecondary = true;
   for (let at = 0; at < handshakeLimits.underWayMax; at++) await say('hello');
   await haveBegun(handshakeLimits.underWayMax);

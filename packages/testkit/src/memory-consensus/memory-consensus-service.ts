@@ -24,8 +24,8 @@ export interface MemoryConsensusService {
 const joinAgainMs = 200;
 
 /**
- * Makes a shared service with an empty log. The engines on it are the executable reference of the `Consensus` contract:
- * small, and written for correctness rather than speed. They run on any {@link Runtime}, virtual or real.
+ * Creates a shared service with an empty log. The engines on it are the executable reference of the `Consensus`
+ * contract: small, and written for correctness rather than speed. They run on any {@link Runtime}, virtual or real.
  */
 export function createMemoryConsensusService(options: MemoryConsensusServiceOptions): MemoryConsensusService {
   return serve(new SharedLog(), options);

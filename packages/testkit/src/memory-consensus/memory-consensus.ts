@@ -54,13 +54,13 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
   #givenUp: number | undefined;
   /** The latest response. Undefined while the service does not respond. */
   #answer: TurnAnswer | undefined;
-  /** Null as long as the members are those that formed the triad. */
+  /** Null while the members are the triad's founding members. */
   #changedMembers: readonly ConfiguredMember[] | null = null;
   #knownIndex = 0;
   #term = 0;
   /** The start time of the last answered transaction. */
   #answeredMs: number;
-  /** Since when nobody has been in control. */
+  /** Since when no server has been in control. */
   #vacantSinceMs: number | undefined;
   #isSilent = false;
   #isElectable = true;
@@ -252,7 +252,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
     };
   }
 
-  /** A server with a better rank asks sooner. An unelectable one asks only after control has long been vacant. */
+  /** A server with a better rank claims control sooner. An unelectable one claims it only after a long vacancy. */
   #wantsControl(nowMs: number): boolean {
     const { rankOf, self, timing } = this.#context;
     if (this.#trouble !== null || !this.#isVoter) return false;

@@ -60,7 +60,7 @@ export interface TurnAnswer {
   /** The highest term so far. */
   readonly term: number;
   readonly lastIndex: number;
-  /** `null`: those that formed the triad. */
+  /** `null`: the triad's founding members. */
   readonly members: readonly ConfiguredMember[] | null;
   /** Set if entries that the server lacks are compacted. */
   readonly snapshot: SharedSnapshot | null;
@@ -83,7 +83,7 @@ export class SharedLog {
   #controlUntilMs = 0;
   readonly #heard = new Map<PeerId, HeardServer>();
 
-  /** The triad's record: the first proposal, for ever. */
+  /** The triad's record. The first proposal wins, and never changes. */
   found(proposal: Uint8Array): Uint8Array {
     this.#record ??= proposal.slice();
     return this.#record.slice();

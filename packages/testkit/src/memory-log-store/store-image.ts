@@ -3,7 +3,7 @@ import type { LogEntry, LogWrite, SnapshotMeta, StoreContents, StoreDamage, Vote
 export interface StoredSnapshot {
   readonly meta: SnapshotMeta;
   readonly chunks: readonly Uint8Array[];
-  /** Its hash does not match any more. */
+  /** Set if the snapshot no longer matches its hash. */
   isDamaged: boolean;
 }
 

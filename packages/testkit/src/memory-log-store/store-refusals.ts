@@ -1,6 +1,6 @@
 import { LicError } from '@lic/interfaces';
 
-/** No space; nothing of the write counts. */
+/** The disk is full. The write has no effect. */
 export function storeFull(): LicError {
   return new LicError(
     'STORE_FULL',
@@ -11,7 +11,7 @@ export function storeFull(): LicError {
   );
 }
 
-/** Nothing can be written for now; nothing of the write counts. */
+/** The disk is temporarily unwritable. The write has no effect. */
 export function storeBlocked(): LicError {
   return new LicError(
     'STORE_BLOCKED',
@@ -41,7 +41,7 @@ export function storeClosed(): LicError {
   return new LicError('STORE_CLOSED', 'The store on the memory disk is not open. Call open() first.');
 }
 
-/** Another store has the disk. */
+/** Another store has the disk open. */
 export function storeInUse(): LicError {
   return new LicError(
     'STORE_IN_USE',

@@ -67,7 +67,7 @@ export class MemoryConnection implements Connection, Sender {
   readonly #onGone: () => void;
   readonly #watch: Timer;
   #closeEvent = new CloseEvent();
-  /** Arrived, and waiting for the receiver or for a paused process. */
+  /** Items that have arrived, and wait for the receiver or for a paused process. */
   #inbox: Item[] = [];
   #receiver: ((frame: Frame) => void) | undefined;
   /** Whether `send` accepts frames. */
@@ -157,7 +157,7 @@ export class MemoryConnection implements Connection, Sender {
   }
 
   setKeepAlive(): void {
-    // Nothing here keeps a process alive.
+    // A no-op, since a memory connection never keeps a process alive.
   }
 
   receive(item: Item): void {

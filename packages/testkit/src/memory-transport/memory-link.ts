@@ -1,7 +1,7 @@
 import type { MemoryConnection } from './memory-connection.ts';
 import type { Pipe } from './pipe.ts';
 
-/** Two pipes and the ends that exist so far. */
+/** A connection's two pipes, and its ends as far as they exist. */
 export interface MemoryLink {
   readonly hosts: readonly [dialer: string, acceptor: string];
   readonly up: Pipe;
@@ -20,7 +20,7 @@ export interface MemoryProcess {
   isAlive: boolean;
 }
 
-/** What transports see of the network. */
+/** The transports' view of the network. */
 export interface NetworkCore {
   readonly listeners: Map<string, MemoryListener>;
   /** Returns a port that has never been used. */

@@ -36,7 +36,7 @@ class Fixture {
     return this.b.listen('mem://b:1', { onConnection: (connection) => this.accepted.push(record(connection)) });
   }
 
-  /** The code with which a dial ends, or the connection; `pending` if neither has come after `forMs`. */
+  /** The dial's error code or connection; `pending` if it has not settled after `forMs`. */
   async dial(forMs = 100, transport = this.a): Promise<Connection | string> {
     let outcome: Connection | string = 'pending';
     transport.dial('mem://b:1').then(

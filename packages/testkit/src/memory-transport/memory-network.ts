@@ -28,11 +28,11 @@ export interface MemoryNetworkOptions {
   readonly world: VirtualWorld;
   /** Between different hosts. Default 1 – 5 ms; on one host there is none. */
   readonly latency?: Latency;
-  /** How the other end of a connection from this host sees its address (IPv6 as it is, without brackets). Default: its name. */
+  /** The address of this host as the other end of a connection sees it (IPv6 without brackets). Default: its name. */
   readonly addressOf?: (host: string) => string | undefined;
   /**
-   * Called for each frame that arrives. `isLate`: it is the first of its connection to arrive after one of a newer
-   * connection between the two hosts, in the same direction.
+   * Called for each frame that arrives. `isLate`: it is the first frame of its connection to be overtaken by a frame of
+   * a newer connection, between the same hosts and in the same direction.
    */
   readonly onArrival?: (from: string, to: string, isLate: boolean) => void;
 }

@@ -34,7 +34,7 @@ export function memoryWorld({ wrap = (factory) => factory }: MemoryWorldOptions 
     },
     async silentAddress() {
       const listener = await make('silent', {}).listen('mem://silent:0', {
-        // Once the dialer has been told that it is connected.
+        // Waits until the dialer knows that it is connected.
         onConnection: () => void world.schedule(100, () => network.halfOpen('dialer', 'silent')),
       });
       return listener.address;

@@ -11,7 +11,7 @@ export type Item =
   | { readonly kind: 'frame'; readonly frame: Frame; readonly byteCount: number; readonly sender: Sender }
   | { readonly kind: 'open' | 'accepted' | 'refused' | 'ping' | 'pong' | 'end' | 'reset' };
 
-/** What a pipe needs of the network. */
+/** A pipe's dependencies on the network. */
 export interface PipeWorld {
   readonly nowMs: number;
   readonly random: SeededRandom;
@@ -25,7 +25,10 @@ interface Travelling {
   readonly item: Item;
 }
 
-/** One direction of one connection: order is kept, each item takes its own latency, nothing passes while it is blocked. */
+/**
+ * One direction of one connection. Items keep their order, each has its own latency, and none passes while the pipe is
+ * blocked.
+ */
 export class Pipe {
   readonly from: string;
   readonly to: string;

@@ -50,7 +50,7 @@ describe('rate-limited transport', () => {
     const there = record(accepted[0] as Connection);
     const startedAtMs = world.nowMs;
     const answers = Array.from({ length: 20 }, () => dialed.send(new Uint8Array(1_000)));
-    // The first is on its way at once.
+    // The first frame is sent at once.
     expect(answers).toEqual(Array.from({ length: 20 }, (_, sent) => sent <= 5));
     let drainedAtMs = 0;
     void dialed.drained().then(() => {
@@ -60,7 +60,7 @@ describe('rate-limited transport', () => {
     expect(world.nowMs - startedAtMs).toBeGreaterThan(1_850);
     expect(world.nowMs - startedAtMs).toBeLessThan(1_950);
     expect(drainedAtMs - startedAtMs).toBeGreaterThan(1_750);
-    // The other way is as fast as ever.
+    // The other direction is not limited.
     const here = record(dialed);
     for (let sent = 0; sent < 20; sent++) there.connection.send(new Uint8Array(1_000));
     await world.run({ forMs: 2 });

@@ -6,7 +6,7 @@ import { runtimeProbes } from './probes.ts';
 import type { RuntimeCaseContext, RuntimeSuiteOptions } from './runtime-world.ts';
 import { timerCases } from './timer-cases.ts';
 
-/** Proves the contract of `Runtime`, sentence by sentence: of the real ones and of the virtual one. */
+/** Proves the contract of `Runtime`, sentence by sentence, for the real runtimes and the virtual one. */
 export function testRuntime(runner: SuiteRunner, { name, capabilities, makeWorld }: RuntimeSuiteOptions): void {
   const cases = casesOn(runner);
   const context: RuntimeCaseContext = { cases, capabilities, makeWorld: () => makeWorld() };

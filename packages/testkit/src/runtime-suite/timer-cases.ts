@@ -75,7 +75,7 @@ export function timerCases({ cases: { describe, it }, capabilities, makeWorld }:
         const first = runtime.setTimer(5, () => {
           seen.push('first');
           first.cancel();
-          // Due in the same moment.
+          // These timers are due at the same time.
           second.cancel();
         });
         const second = runtime.setTimer(5, () => seen.push('cancelled by its neighbour'));

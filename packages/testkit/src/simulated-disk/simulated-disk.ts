@@ -108,7 +108,7 @@ export class SimulatedDisk {
     return sum;
   }
 
-  /** Whether no file can grow. What was allocated before can be overwritten, and what is freed can be used. */
+  /** Whether the disk is full, so that no file can grow. Allocated space can be overwritten, and freed space reused. */
   get isFull(): boolean {
     return this.capacityBytes !== Number.POSITIVE_INFINITY;
   }

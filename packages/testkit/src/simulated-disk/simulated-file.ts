@@ -16,7 +16,7 @@ interface UnsyncedSector {
 /** Decides, sector by sector, whether one that was not synced is lost. */
 export type SectorLoss = () => boolean;
 
-/** What had been written when a sync began. */
+/** The writes made before a sync began. */
 export interface SyncPoint {
   readonly write: number;
   readonly sizeBytes: number;

@@ -1,9 +1,9 @@
 import { casePattern } from './promise.ts';
 import type { SuiteRunner } from './suite-runner.ts';
 
-/** One case of a suite, to be run by hand. */
+/** One case of a suite, to be run without a test runner. */
 export interface CollectedCase {
-  /** With the names of the groups that it is in, without the suite's. */
+  /** The name includes the case's groups, but not the suite. */
   readonly name: string;
   /** The sentence of the contract that it proves. */
   readonly promise: string;

@@ -16,7 +16,7 @@ it.each(Object.entries(everySuite))('%s names promises that stand in the contrac
   expect(unknown.map(({ name, promise }) => `${name}: ${promise}`)).toEqual([]);
 });
 
-/** What the comments of a source say, in one line. */
+/** Joins the comments of a source file into one line. */
 function wordsOf(source: string): string {
   return [...source.matchAll(/\/\*\*(.*?)\*\//gs)]
     .map(([, comment = '']) => comment.replace(/^\s*\* ?/gm, '').replace(/\{@link ([\w.]+)\}/g, '$1'))

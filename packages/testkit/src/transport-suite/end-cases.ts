@@ -4,7 +4,7 @@ import { connect, letPass } from './pair.ts';
 import { show, someBytes } from './recorder.ts';
 import type { CaseContext } from './transport-world.ts';
 
-/** How connections end: what arrives before, and what each side is told. */
+/** Cases for closing: the frames that arrive before, and the close event of each side. */
 export function endCases({ cases: { describe, it }, capabilities, withWorld }: CaseContext): void {
   const { canAbort, seesOrderlyEnd } = capabilities;
   const lingerMsMax = 200;

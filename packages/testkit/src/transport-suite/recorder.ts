@@ -4,9 +4,9 @@ import type { CloseReason, Connection, Frame } from '@lic/interfaces';
 export interface Recorder {
   readonly connection: Connection;
   readonly frames: readonly Frame[];
-  /** Every close event that came. More than one is a broken promise. */
+  /** All close events. More than one violates the contract. */
   readonly reasons: readonly CloseReason[];
-  /** Frames that came after the close event: a broken promise. */
+  /** Frames that arrived after the close event, which violates the contract. */
   readonly lateFrames: number;
   /** Resolves with all frames once `count` have arrived. */
   received(count: number): Promise<readonly Frame[]>;

@@ -3,7 +3,7 @@ import { connect } from './pair.ts';
 import { record } from './recorder.ts';
 import type { CaseContext } from './transport-world.ts';
 
-/** Half-open connections are found, and idle ones are left alone. */
+/** Cases for silence: half-open connections are detected, and idle ones stay open. */
 export function silenceCases({ cases: { describe, it }, capabilities, withWorld }: CaseContext): void {
   if (!capabilities.canHalfOpen) return;
   const limits = { pingAfterMs: 40, silenceMsMax: 160 };

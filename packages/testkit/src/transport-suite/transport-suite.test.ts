@@ -8,7 +8,7 @@ import { transportMutants } from './testing/transport-mutants.ts';
 import { testTransport } from './transport-suite.ts';
 import type { TransportCapabilities, TransportCapability } from './transport-world.ts';
 
-/** What the memory transport can do. */
+/** The capabilities of the memory transport. */
 const manifest: TransportCapabilities = {
   canAbort: true,
   seesOrderlyEnd: true,
@@ -60,7 +60,7 @@ describe('transport suite', () => {
     const cannotEnd = broken({ connection: (inner) => ({ close: () => inner.abort() }) });
     expect(await wrongCapabilities(casesOf(cannotEnd))).toContain('seesOrderlyEnd: true');
     const { canAbort, ...rest } = manifest;
-    // @ts-expect-error What TypeScript finds here nobody tells a caller in JavaScript.
+    // @ts-expect-error A JavaScript caller gets no type error for this.
     const misspelt: TransportCapabilities = { ...rest, canAbrot: canAbort };
     expect(await wrongCapabilities(casesOf(undefined, misspelt))).toContain('are all named');
   });

@@ -5,11 +5,11 @@ export interface GeneratedInput {
 }
 
 /**
- * The seed and the number of inputs for a test by generated input: the same in every run, unless `LIC_SEED` and `LIC_RUNS` name others. `LIC_LONG=1`
- * takes twenty times as many.
+ * The seed and the number of inputs for a property test. They are the same in every run, unless `LIC_SEED` and
+ * `LIC_RUNS` override them. `LIC_LONG=1` takes twenty times as many inputs.
  *
  * @param env `process.env`.
- * @throws `RangeError` for a value that is no whole number.
+ * @throws `RangeError` for a value that is not a whole number.
  */
 export function generatedInput(env: Readonly<Record<string, string | undefined>>, usualRuns: number): GeneratedInput {
   const numberIn = (name: string, usual: number): number => {

@@ -5,7 +5,7 @@ import type { SeededRandom } from './random.ts';
 export interface VirtualClockOptions {
   /** Wall clock at the world's beginning minus true time, ms. Default 0. */
   readonly wallOffsetMs?: number;
-  /** By how much both its clocks run fast, as a fraction: 0.01 gains 10 ms a second. Default 0. */
+  /** The rate by which both its clocks run fast, as a fraction: 0.01 gains 10 ms a second. Default 0. */
   readonly drift?: number;
 }
 
@@ -37,7 +37,7 @@ export interface VirtualRuntime extends Runtime {
   readonly workLeftMs: number;
 }
 
-/** 2026-01-01T00:00:00Z: what a wall clock without offset says at the world's beginning. */
+/** 2026-01-01T00:00:00Z: the time of a wall clock without offset when the world begins. */
 export const virtualEpochMs = Date.UTC(2026, 0, 1);
 /** The least wait for a timer that rounding has woken early. It is enough to advance the time. */
 const leastWaitMs = 1e-6;
@@ -65,7 +65,7 @@ export function virtualRuntime({ name, clock, random, schedule, trueMs }: Virtua
   let isTurnSet = false;
 
   const workLeftMs = (): number => Math.max(0, doneAtMs - trueMs());
-  /** The process's present, which is ahead of the world's by its unfinished work. */
+  /** The process's current time, which is ahead of the world's by its unfinished work. */
   const presentMs = (): number => Math.max(trueMs(), doneAtMs);
   const monotonic = (): number => anchorMonotonicMs + (presentMs() - anchorTrueMs) * (1 + drift);
   const setTurn = (): void => {

@@ -9,7 +9,7 @@ export interface RunLimits {
   readonly untilMs?: number;
   /** A duration from now. */
   readonly forMs?: number;
-  /** Asked after every event. */
+  /** Checked after every event. */
   readonly until?: () => boolean;
   /** Default 10 million: a run that goes on for ever is an error. */
   readonly eventsMax?: number;
@@ -118,7 +118,7 @@ export function createVirtualWorld(options: { readonly seed: number | string }):
   };
 }
 
-/** Every promise that can settle without an event has done so once a macrotask has gone by. */
+/** After one macrotask, every promise that needs no event has settled. */
 function settle(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);

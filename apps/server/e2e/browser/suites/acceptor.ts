@@ -3,7 +3,7 @@ import { runtime } from '@lic/runtime';
 import { ws } from '@lic/transport-ws';
 import type { News, Order } from './orders.ts';
 
-/** Carries out the orders of one page, whose channel this is, with the WebSocket transport of Node. */
+/** Executes the orders that a page sends over `channel`, with Node's WebSocket transport. */
 export function serveOrders(channel: Connection): void {
   const listeners = new Map<number, Listener>();
   const connections = new Map<number, Connection>();

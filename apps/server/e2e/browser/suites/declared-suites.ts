@@ -11,12 +11,12 @@ import {
 } from '@lic/testkit';
 import { ws } from '@lic/transport-ws';
 
-/** What a page has from the test process. */
+/** The services that the test process provides to the page. */
 export interface NodeSide {
   listen(limits: Partial<TransportLimits>): Transport['listen'];
-  /** Where a server accepts connections and says nothing. */
+  /** The address of a server that accepts connections and stays silent. */
   readonly hangingAddress: string;
-  /** An algorithm on node:crypto. */
+  /** Returns the node:crypto implementation of an algorithm. */
   scheme(alg: SignatureScheme['alg']): SignatureScheme;
 }
 

@@ -1,7 +1,7 @@
 import type { CloseReason, RemoteEnd } from '@lic/interfaces';
 import type { TransportLimits } from '@lic/testkit';
 
-/** What a page asks the test process to do with transports that listen; a page can't. Each has a number of the page's choice. */
+/** A page can't listen, so it sends these orders to the test process. The page chooses the listeners' numbers. */
 export type Order =
   | {
       readonly order: 'listen';
@@ -11,7 +11,7 @@ export type Order =
       readonly connectionsMax?: number;
     }
   | { readonly order: 'stop'; readonly listener: number }
-  /** The frame is the next message. */
+  /** The frame follows as the next message. */
   | { readonly order: 'send'; readonly connection: number }
   | { readonly order: 'read' | 'close' | 'abort'; readonly connection: number };
 
@@ -21,6 +21,6 @@ export type News =
   | { readonly news: 'refused'; readonly listener: number; readonly code: string; readonly message: string }
   | { readonly news: 'stopped'; readonly listener: number }
   | { readonly news: 'connection'; readonly listener: number; readonly connection: number; readonly remote: RemoteEnd }
-  /** The frame is the next message. */
+  /** The frame follows as the next message. */
   | { readonly news: 'frame'; readonly connection: number }
   | { readonly news: 'end'; readonly connection: number; readonly reason: CloseReason };

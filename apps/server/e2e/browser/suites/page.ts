@@ -2,7 +2,7 @@ import type { SignatureScheme } from '@lic/interfaces';
 import { declareSuites, namingRunner } from './declared-suites.ts';
 import { RemoteAcceptor } from './remote-acceptor.ts';
 
-/** Given by the test process: one call of a scheme on node:crypto. */
+/** Provided by the test process: calls a signature scheme on node:crypto. */
 declare const callScheme: (alg: string, method: string, parameters: readonly unknown[]) => Promise<never>;
 
 /** The page's own address. */

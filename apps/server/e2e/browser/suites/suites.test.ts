@@ -57,7 +57,7 @@ describe.skipIf(needsChromium !== '')(`suites in Chromium${needsChromium}`, () =
   });
 
   const runner = namingRunner(describe, (name, fullName) => {
-    // That is up to the version of Chromium, and nothing in a page needs it.
+    // `settlesAtOnce` depends on the Chromium version, and no page needs it.
     if (!name.startsWith('settlesAtOnce')) it(name, () => page.evaluate((wanted) => runCase(wanted), fullName));
   });
   const unused = (): never => {

@@ -21,7 +21,7 @@ export const serverKeys = [
   'ed25519:qR_cmkSxXVNIifvarH3DEpbHiGCfyM6AGNc1-lhRYZk',
 ] as const;
 
-/** A feature of a test license; name and count are what most tests care about. */
+/** A feature of a test license. Most tests need only name and count. */
 export interface TestFeature {
   readonly name: string;
   readonly count: number | 'uncounted';
@@ -97,7 +97,7 @@ export function secretHash(name: string): string {
   return [...name.padEnd(32, ' ')].map((char) => char.charCodeAt(0).toString(16).padStart(2, '0')).join('');
 }
 
-/** A command without its stamp: the rig knows the time. */
+/** A command without its timestamp, which the rig adds. */
 export type Unstamped = LedgerCommand extends infer C ? (C extends LedgerCommand ? Omit<C, 'at'> : never) : never;
 
 /** A ledger with a clock and an index, driven command by command through its bytes. */
@@ -188,7 +188,7 @@ export class TestClient {
     this.secretHash = secretHash(name);
   }
 
-  /** The envelope of the next request; `repeatOf`: of an earlier one. */
+  /** The envelope of the next request, or of the earlier request `repeatOf`. */
   envelope(repeatOf?: number) {
     const seq = repeatOf ?? ++this.seq;
     const awaited = Math.min(this.awaited, seq);

@@ -10,7 +10,7 @@ import { holdOf, leaseOf, type ModelSource } from './model-terms.ts';
 export class ModelCheckouts extends ModelGrants {
   isOpen = true;
   recoveredAtMs: number | null = null;
-  /** When the log began. */
+  /** The license time of the first entry. */
   readonly formedAtMs = this.timeMs;
 
   protected checkout(client: Client, command: CheckoutCommand): ModelReply {

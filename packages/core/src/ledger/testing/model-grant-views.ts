@@ -2,11 +2,11 @@ import type { Borrowed, Client, Held, Lingering } from './model-records.ts';
 import type { ModelGrant } from './model-replies.ts';
 import { licensedEndMs, type ModelPool } from './model-terms.ts';
 
-// Grants of the model as the ledger shows them.
+// Converts the model's grants to the ledger's views.
 
 const withoutSession = { session: '', leaseMs: 0, holdMs: 0, reclaim: 'lease' as const, checkoutSeq: 0 };
 
-/** `pool`: undefined where the license names it no more. */
+/** `pool` is undefined if the license no longer names it. */
 export function viewHeld(grant: Held, { user, host }: Client, pool: ModelPool | undefined): ModelGrant {
   return {
     session: grant.session,
@@ -48,7 +48,7 @@ function shareOf({ share }: Pick<Held, 'share'>): Pick<ModelGrant, 'share'> {
   return share === null ? {} : { share: share.first };
 }
 
-/** The seats as they were asked for and, where a suite or tokens serve them, the seats that this takes. */
+/** The requested seats, and the suite seats or tokens that they take, if any. */
 function seatsOf({ pool, as, price, count }: Pick<Held, 'pool' | 'as' | 'price' | 'count'>) {
   const [name = '', poolVersion = ''] = pool.split(' ');
   if (as === null) return { feature: name, version: poolVersion, count };

@@ -7,14 +7,14 @@ import { type Key, keyOf, type ModelGrant } from './model-replies.ts';
 import type { SeatHolder } from './model-seats.ts';
 import { baseLeaseOf, holdOf, inForce, leaseOf, type ModelPool, type ModelSource, poolsOf } from './model-terms.ts';
 
-/** Where seats come from, and how many. */
+/** A source of seats, and their number. */
 export interface Part {
   readonly pool: ModelSource;
   /** Seats of the requested feature. */
   readonly count: number;
 }
 
-/** How grants and queue places begin and end, and what stays of them. */
+/** Begins and ends the model's grants and queue places, and keeps their results. */
 export class ModelGrants extends ModelNames {
   /** Without a reason: a session that never began. */
   readonly past = new Map<string, { readonly reason: EndReason | undefined; readonly untilMs: number }>();
@@ -140,7 +140,7 @@ export class ModelGrants extends ModelNames {
     return this.held.filter(({ key }) => keys.includes(key));
   }
 
-  /** The hold of a session that has nothing. */
+  /** The hold of a session without grants or queue places. */
   protected baseHoldMs(): number {
     return holdOf(baseLeaseOf(this.settings), this.settings);
   }

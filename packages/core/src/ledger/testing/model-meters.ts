@@ -12,7 +12,7 @@ import { countOf, inForce, licensedEndMs, type ModelPool, startMsOf, sum } from 
 interface Used {
   readonly id: string;
   readonly pool: string;
-  /** The counter that counts them, by name. */
+  /** The name of their counter. */
   readonly counter: string;
   readonly atMs: number;
   readonly view: ConsumptionView;

@@ -87,7 +87,7 @@ export class ModelNames extends ModelReasons {
     return { kind: 'ok' };
   }
 
-  /** As the ledger shows them. */
+  /** The named seats in the form of the ledger's view. */
   viewNames(): readonly NamedSeatView[] {
     return this.names.map(({ pool, user, sinceMs, isFree }) => {
       const [feature = '', version = ''] = pool.split(' ');

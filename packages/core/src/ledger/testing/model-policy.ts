@@ -55,7 +55,7 @@ export class ModelPolicy {
     return rules.find((rule) => rule.feature === feature) ?? rules.find((rule) => rule.feature === '*');
   }
 
-  /** The rule that keeps the asker out, with the code of the denial. */
+  /** The rule that excludes the asker, with the denial code. */
   protected barredBy(ask: Ask): { readonly code: 'EXCLUDED' | 'NOT_INCLUDED'; readonly line: number } | null {
     const asker = this.askerOf(ask);
     const excluded = this.rulesFor('exclude', ask.feature, asker);

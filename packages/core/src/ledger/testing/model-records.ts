@@ -30,7 +30,7 @@ export interface Held {
   readonly isOverdraft: boolean;
   readonly display: string | undefined;
   readonly address: string | undefined;
-  /** The same object in all grants that have these seats; null: its seats are its own. */
+  /** The same object in all grants that share these seats; null if they are not shared. */
   readonly share: Share | null;
   ending: { readonly reason: EndReason; readonly note?: string } | null;
 }

@@ -113,7 +113,7 @@ export class ModelRequests extends ModelMeters {
     }
   }
 
-  /** Neither the session is known, nor its end: a recovery may have lost it. */
+  /** The session is unknown and has no remembered end: a recovery may have lost it. */
   protected unknown({ kind, epoch }: { readonly kind: string; readonly epoch: number }): ModelReply {
     if (this.recoveredAtMs === null) return refused('UNKNOWN_SESSION');
     return kind === 'goodbye' ? { kind: 'done', epoch } : refused('ENDED', 'recovered');

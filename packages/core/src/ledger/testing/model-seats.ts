@@ -61,7 +61,7 @@ export class ModelSeats extends ModelSources {
     return this.lingerMs(pool) + minimumSeconds > 0 ? { terms: `${user} on ${host}`, isShared: false } : null;
   }
 
-  /** The seats that the checkout would share: those of the oldest share that has room. */
+  /** The oldest share that has room for the checkout. */
   protected openShare(pool: ModelPool, ask: Ask): Share | null {
     return this.openShareOf(pool, this.holder(pool, ask));
   }

@@ -36,7 +36,7 @@ export class ModelSources extends ModelPolicy {
     return poolsOf(this.features).find((pool) => pool.key === key);
   }
 
-  /** All that could serve a feature, in the order of use. */
+  /** The sources of a feature, in the order of use. */
   protected sources(feature: string): readonly ModelSource[] {
     if (this.#sources.of !== this.features) this.#sources = { of: this.features, byFeature: new Map() };
     const { byFeature } = this.#sources;

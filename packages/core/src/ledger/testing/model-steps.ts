@@ -71,7 +71,7 @@ const stepLike = <Kind, Policy>(
       attempt: fc.integer({ min: 1, max: 3 }),
     }),
     awaits: fc.constantFrom('this', 'same', 'same', 'from1', 'beyond'),
-    // License time mostly goes on; sometimes a stamp is older than the last.
+    // License time usually advances, but some stamps are older than the last.
     laterMs: fc.oneof(
       { weight: 400, arbitrary: fc.constantFrom(0, 0, 0, 0, 500, 500, 4000, 20_000, -3000) },
       // Crosses into a new period.
@@ -107,9 +107,9 @@ export const stepArbitrary = stepOf(
     'z',
   ),
 );
-/** Seats that are shared and linger are few here, so that many wait for them. */
+/** Shared and lingering seats are scarce here, so that many checkouts wait for them. */
 export const sharingStepArbitrary = stepOf(fc.constantFrom('h', 'h', 'h', 'l'));
-/** Suites and tokens, with what they cover. */
+/** Suites and tokens, and the features that they cover. */
 export const coveredStepArbitrary = stepOf(fc.constantFrom('l', 'n', 't', 'v', 'v', 'v', 'w'));
 /** Named seats, of which there are fewer than users. Requests that are always denied are rare. */
 const namedFeature = fc.constantFrom('o', 'o', 'o', 'y', 'z');

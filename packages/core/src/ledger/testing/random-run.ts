@@ -23,7 +23,7 @@ const features: readonly TestFeature[] = [
 const fewer = licenseText([{ name: 'a', count: 2, version: '1.0' }, features[3]!, features[6]!]);
 const more = licenseText(features);
 
-/** One command of a random run; all of them are well formed and most take effect. */
+/** One command of a random run. All are well formed, and most take effect. */
 export const eventArbitrary = fc.record({
   what: fc.constantFrom(
     ...([

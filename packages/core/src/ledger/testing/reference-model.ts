@@ -37,7 +37,8 @@ export class ReferenceModel extends ModelRequests {
   #run(command: ModelCommand): ModelReply {
     this.timeMs = Math.max(this.timeMs, Math.floor(command.at));
     this.#passTime();
-    // In the order in which they ended: one that ended while leases were longer delays forgetting the later ones.
+    // Sessions are forgotten in the order of their ends, so one that ended during a lease extension delays the later
+    // ones.
     for (const [id, ended] of this.past) {
       if (ended.untilMs > this.timeMs) break;
       this.past.delete(id);

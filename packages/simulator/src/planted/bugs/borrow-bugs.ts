@@ -4,7 +4,7 @@ import type { PlantedBug } from '../planted-bug.ts';
 const ledger = 'packages/core/src/ledger';
 const client = 'packages/client/src';
 
-/** Laptops that borrow, and little else. */
+/** A workload that consists mostly of borrowing laptops. */
 const travelling: Focus = {
   faults: [],
   actions: [],

@@ -6,7 +6,7 @@ import { testTransport } from '../../transport-suite/transport-suite.ts';
 import type { CapabilityManifest } from '../manifest.ts';
 import type { SuiteRunner } from '../suite-runner.ts';
 
-/** A suite with all of its cases, to be read and not run. */
+/** A suite with all of its cases, for inspection only. */
 interface SuiteToRead {
   /** The files of `@lic/interfaces` that have the contract. */
   readonly contract: readonly string[];

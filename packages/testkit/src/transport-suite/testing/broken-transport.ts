@@ -1,6 +1,6 @@
 import type { Connection, Runtime, Transport, TransportFactory } from '@lic/interfaces';
 
-/** What is wrong with a transport. */
+/** The defects of a broken transport. */
 export interface Breakage {
   /** Overrides methods of each connection. */
   readonly connection?: (inner: Connection, runtime: Runtime) => Partial<Connection>;
