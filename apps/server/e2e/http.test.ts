@@ -8,7 +8,7 @@ import { TriadUnderTest } from './triad-under-test.ts';
 
 const patiently = { timeout: 60_000, interval: 200 };
 
-it('every server answers HTTPS, and `lic console` goes on while servers die', async () => {
+it('every server answers HTTPS, and `lic console` keeps working while servers die', async () => {
   await using triad = await TriadUnderTest.start(
     [{ name: 'compare', version: '1', count: 2 }],
     ['failback=sticky'],

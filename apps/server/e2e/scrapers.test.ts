@@ -93,7 +93,7 @@ it.each([
   expect(lines.filter((line) => line.endsWith('queued for 1 license'))).toHaveLength(1);
 });
 
-it('/metrics tells a handover from a failover, which includes the time to notice a frozen server', async () => {
+it('/metrics distinguishes a handover from a failover, which includes the time to notice a frozen server', async () => {
   await triad.whole();
   expect(await lic('transfer', '--dir', triad.triadPath)).toMatchObject({ code: 0 });
   const frozen = await triad.whole();

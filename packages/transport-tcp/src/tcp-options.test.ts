@@ -18,7 +18,7 @@ describe('tcp options', () => {
     expect(() => tcp(options)).toThrow(expect.toSatisfy((error) => isLicError(error, 'OPTION_INVALID')));
   });
 
-  it('say what listening on tls needs', async () => {
+  it('name the options that listening on tls needs', async () => {
     const listen = tcp()(context).listen('tls://127.0.0.1:0', { onConnection: () => {} });
     await expect(listen).rejects.toThrow(/can't listen on tls:.*key and a certificate/);
     const nonsense = tcp({ tls: { listen: { key: 'no key', cert: 'no certificate' } } })(context);

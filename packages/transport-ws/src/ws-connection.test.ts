@@ -150,7 +150,7 @@ describe('ws listener', () => {
       await once(dumb, 'close');
     }));
 
-  it('says what listening on wss needs', async () => {
+  it('names the options that listening on wss needs', async () => {
     const listen = ws()(context).listen('wss://127.0.0.1:0', { onConnection: () => {} });
     await expect(listen).rejects.toThrow(/can't listen on wss:.*key and a certificate/);
   });

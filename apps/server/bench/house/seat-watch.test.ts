@@ -30,7 +30,7 @@ it('starts from zero after a restart', () => {
   expect(watch.tally(150)).toEqual({ clients: 3, missing: 3, lost: 0, errors: 0, dials: 0, longestMs: 50 });
 });
 
-it('adds up what several processes have counted', () => {
+it('sums the counts of several processes', () => {
   const tally = { clients: 2, missing: 1, lost: 1, errors: 3, dials: 4, longestMs: 50 };
   expect(addUp([tally, { ...tally, longestMs: 70 }])).toEqual({
     clients: 4,

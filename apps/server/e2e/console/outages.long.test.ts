@@ -10,7 +10,7 @@ describe.skipIf(needsChromium !== '')(`the console of servers with TLS${needsChr
   });
   afterAll(() => site?.[Symbol.asyncDispose]());
 
-  it('goes on through `lic console` when the server in control is killed', async () => {
+  it('keeps working through `lic console` when the server in control is killed', async () => {
     const { triad } = site;
     const inControl = await triad.whole();
     await using command = new LicProcess('console', '--dir', triad.triadPath, '--no-open', '--json');

@@ -125,7 +125,7 @@ describe('lic restore', () => {
     await expectWholeRecord(ledger.usage().records);
   });
 
-  it('goes on under a license for new identity keys, and keeps usage files that have survived', async () => {
+  it('continues under a license for new identity keys, and keeps surviving usage files', async () => {
     await lose('data/log', 'license.lic', 'identity.key');
     await site.sign({ count: 7 });
     expect((await restore('--yes')).stderr).toContain('NOT_IN_LICENSE');

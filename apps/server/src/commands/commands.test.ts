@@ -66,7 +66,7 @@ it('generates an identity once, and prints the same one afterwards', async () =>
   });
 });
 
-it('signs terms in JSON and YAML, and tells good licenses from changed and foreign ones', async () => {
+it('signs terms in JSON and YAML, and distinguishes valid licenses from changed and foreign ones', async () => {
   await using folder = await TemporaryFolder.make();
   await lic('keygen', '-o', folder.at('v'));
   await lic('keygen', '-o', folder.at('rsa'), '--alg', 'RSA-PSS');

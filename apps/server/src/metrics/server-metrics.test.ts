@@ -25,7 +25,7 @@ const readings: ServerReadings = {
 };
 const metricsOn = (clock = runtime, read = async () => readings) => new ServerMetrics(clock, 'no such folder', read);
 
-it('escapes labels, and leaves out what is not known', async () => {
+it('escapes labels, and omits unknown values', async () => {
   const text = await metricsOn().text();
   expect(text).toContain(String.raw`lic_server_info{server="a \"b\"\\\n",`);
   expect(text).not.toMatch(/^lic_(term|log_bytes|disk_free_bytes) |NaN|undefined/m);

@@ -64,7 +64,7 @@ describe('a test server, while the test fakes clocks and timers', () => {
     expect(server.grants()).toMatchObject([{ id: grant.id }]);
   });
 
-  it('names what is wrong', async () => {
+  it('names the cause of an error', async () => {
     // @ts-expect-error As from JavaScript.
     await expect(startTestServer()).rejects.toThrow('"features" must be a list');
     // @ts-expect-error As from JavaScript.

@@ -285,7 +285,7 @@ describe('server discovery', () => {
     expect(client.sent).toEqual([]);
   });
 
-  test('a server that answers nothing while the others name it in control is dialled anew', () => {
+  test('a silent server that the others name as in control is redialled', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -296,7 +296,7 @@ describe('server discovery', () => {
     expect(client.openLinks().map(({ rank }) => rank)).toEqual([1]);
   });
 
-  test('a slow server is not left while nobody else is in control', () => {
+  test('a slow server is kept while no other is in control', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();

@@ -236,7 +236,7 @@ describe('exactly once', () => {
     expect(client.failure(checkin)).toMatchObject({ code: 'REFUSED', details: { code: 'SUPERSEDED' } });
   });
 
-  test('an end is acknowledged once, however often it is told', () => {
+  test('an end is acknowledged once, however often it is reported', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();

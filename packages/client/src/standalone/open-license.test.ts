@@ -162,7 +162,7 @@ describe('processes that share a store', () => {
   });
 });
 
-describe('what is refused', () => {
+describe('refusals', () => {
   test('a changed license, one for servers, a path, and a changed store', async () => {
     const { start, text, store } = await machineWith({ days: 30 });
     expect(await codeOf(start(0, { text: text.replace('"days": 30', '"days": 99') }))).toBe('LICENSE_SIGNATURE');

@@ -34,7 +34,7 @@ describeEtcd('an etcd that fails', () => {
   it.each([
     ['and its watch goes on', false],
     ['and its watch hangs', true],
-  ])('by losing answers: what one server writes is there once, %s', async (_, isDeaf) => {
+  ])('by losing answers: each write of a server is stored once, %s', async (_, isDeaf) => {
     await using proxy = await startEtcdProxy(cluster.endpoints[0]!);
     const namespace = `lost-answers-${isDeaf}`;
     let appends = 0;
@@ -155,7 +155,7 @@ describeEtcd('an etcd that fails', () => {
     await triad.propose('more');
   });
 
-  it('by losing its quorum: nothing can be decided, status says so, and all goes on when it is back', async () => {
+  it('by losing its quorum: nothing commits, status says so, and service resumes when it is back', async () => {
     await using triad = await new TestServers({ endpoints: cluster.endpoints, namespace: 'quorum' }).start('a', 'b');
     await triad.propose('before');
     const leader = await triad.decided();

@@ -105,7 +105,7 @@ describe('a leader', () => {
     expect(a.state.commit).toBe(1);
   });
 
-  it('counts no acknowledgement of another incarnation (I8), but goes on sending to it', () => {
+  it('counts no acknowledgement of another incarnation (I8), but keeps sending to it', () => {
     const a = leader({ term: 1 });
     a.deliver('b', { ...ack('b', 1, 1), incarnation: 'b-2' });
     expect(a.state.commit).toBe(0);

@@ -102,7 +102,7 @@ describe('a read barrier', () => {
     expect(a.read()).toBe(0);
   });
 
-  it('is refused by all but the one in control', () => {
+  it('is refused by every server but the leader', () => {
     expect(new CoreHarness({ term: 2, leader: 'b' }).read()).toBe(0);
   });
 

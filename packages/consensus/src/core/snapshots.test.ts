@@ -96,7 +96,7 @@ describe('a snapshot from the leader', () => {
     expect(b.state).toMatchObject({ commit: 9, applied: 9 });
   });
 
-  it('that came while a write was under way is not acknowledged by the end of that write', () => {
+  it('that arrived during a write is not acknowledged by the completion of that write', () => {
     const b = new CoreHarness({ id: 'b', term: 2, log: [1], disk: 'manual' });
     const entries = [2, 3, 4].map((index) => harnessEntry(index, 2));
     b.deliver('a', { type: 'append', term: 2, prevIndex: 1, prevTerm: 1, commit: 0, probe: false, entries });

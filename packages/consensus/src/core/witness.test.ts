@@ -74,7 +74,7 @@ describe('a server that starts', () => {
     expect(a.take('b', 'appendReply')).toMatchObject([{ match: 2 }]);
   });
 
-  it('is judged by what its disk held when it started, not by what a newer leader has replaced since', () => {
+  it("is judged by its disk's contents at the start, not by entries that a newer leader has replaced since", () => {
     const a = starting([1, 3], { disk: 'manual' });
     const entries = [harnessEntry(2, 4)];
     a.deliver('b', { type: 'append', term: 4, prevIndex: 1, prevTerm: 1, commit: 0, probe: true, entries });

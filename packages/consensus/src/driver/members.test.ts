@@ -131,7 +131,7 @@ describe('a change of members', () => {
     expect(a.consensus.status()).toMatchObject({ isChangingMembers: false, members: [a, b, c].map(voter) });
   });
 
-  it('is told to listeners, when it is in force and when it is committed', async () => {
+  it('is reported to listeners when it takes effect and when it is committed', async () => {
     const triad = await TestTriad.start('told');
     const [a, b] = triad.servers as [TestServer, TestServer, TestServer];
     await triad.decided();

@@ -111,7 +111,7 @@ describe('control', () => {
     await triad.settled(leader.consensus.readBarrier(), 1);
   });
 
-  it('is sought by a server that is not electable only when nobody else can win', async () => {
+  it('is sought by a non-electable server only when no other can win', async () => {
     const triad = await TestTriad.start('drained');
     triad.server('a').consensus.setElectable(false);
     const leader = await triad.decided();

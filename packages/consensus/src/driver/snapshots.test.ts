@@ -42,7 +42,7 @@ class SlowMachine extends ListMachine {
 }
 
 describe('snapshots', () => {
-  it('keep the log short on every server, and a restart goes on from one', async () => {
+  it('keep the log short on every server, and are used at a restart', async () => {
     const triad = await TestTriad.start('short log', small);
     const leader = await triad.decided();
     await proposeMany(triad, leader, 200);
@@ -89,7 +89,7 @@ describe('snapshots', () => {
     expect(triad.world.nowMs - stoppedMs).toBeLessThan(4.5 * chunkMs);
   });
 
-  it('bring a server up to date that was away for long, while others go on', async () => {
+  it('bring a long-absent server up to date while the others keep serving', async () => {
     const triad = await TestTriad.start('install', small);
     const leader = await triad.decided();
     const c = triad.server('c');
@@ -105,7 +105,7 @@ describe('snapshots', () => {
     expect(await triad.propose(leader, 'counts')).toBe('251');
   });
 
-  it('go on when the link closes half-way', async () => {
+  it('resume when the link closes half-way', async () => {
     const triad = await TestTriad.start('half-way', small);
     const leader = await triad.decided();
     const c = triad.server('c');

@@ -11,7 +11,7 @@ function elected(): CoreNetwork {
 }
 
 describe('messages', () => {
-  it('arrive when told to, in the order told', () => {
+  it('are delivered on request, in the requested order', () => {
     const net = elected();
     net.at('a').propose('x');
     expect(net.pending({ to: 'b' })).toMatchObject([{ from: 'a', message: { type: 'append' } }]);

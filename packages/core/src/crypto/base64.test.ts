@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { decodeBase64, decodeBase64url, encodeBase64, encodeBase64url } from './base64.ts';
 
 describe('base64', () => {
-  it('writes and reads what Buffer does', () => {
+  it('encodes and decodes as Buffer does', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
         const buffer = Buffer.from(bytes);

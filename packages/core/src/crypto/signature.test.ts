@@ -152,7 +152,7 @@ describe('the key cache', () => {
     expect(parsed).toHaveLength(66);
   });
 
-  it('does not remember what was refused', () => {
+  it('does not cache refused keys', () => {
     let attempts = 0;
     const parse = cached(() => {
       attempts += 1;

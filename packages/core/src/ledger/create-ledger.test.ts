@@ -71,7 +71,7 @@ describe('prepare', () => {
     await expect(ledger.prepare(other)).rejects.toMatchObject({ code: 'LICENSE_HASH' });
   });
 
-  it('rejects what can not be verified, which fences the server', async () => {
+  it('rejects an unverifiable license, which fences the server', async () => {
     const ledger = createLedger({ verifyLicense: () => Promise.reject(new Error('signed by somebody else')) });
     const install = { kind: 'install' as const, at: 0, license: open.license, licenseHash: anyHash };
     await expect(ledger.prepare(encodeCommand(open))).rejects.toThrow('somebody else');

@@ -4,7 +4,7 @@ import { IdIndex } from './id-index.ts';
 const ids = Array.from({ length: 2_000 }, (_, at) => Buffer.from(`${at * 7_919}`.padStart(16)).toString('base64url'));
 
 describe('an index of ids', () => {
-  it('finds what was deferred as if it had been set, in the same order', () => {
+  it('finds deferred records as if they had been set, in the same order', () => {
     const index = new IdIndex<{ readonly id: string; readonly turn: number }>();
     for (const id of ids) index.defer({ id, turn: 1 });
     // If an id is added twice, the later record wins, whether it was set or deferred.

@@ -107,7 +107,7 @@ describe('units of a metered feature', () => {
 });
 
 describe('the counter', () => {
-  it('goes on under another license, and where the feature was gone meanwhile', () => {
+  it('continues under another license, even if the feature was removed meanwhile', () => {
     const rig = new LedgerRig([render]);
     rig.client('ann').consume('render', { count: 8 });
     rig.run(install({ ...render, count: 5 }));

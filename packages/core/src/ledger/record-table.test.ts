@@ -4,7 +4,7 @@ import { IndexedHeap } from './indexed-heap.ts';
 import { RecordTable } from './record-table.ts';
 
 describe('a record table', () => {
-  it('has what was added and not deleted, in the order of serials', () => {
+  it('contains the added and not deleted records, in serial order', () => {
     const serial = fc.oneof(fc.integer({ min: 1, max: 40 }), fc.integer({ min: 1, max: 5000 }));
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.boolean(), serial), { maxLength: 100 }), (changes) => {

@@ -14,7 +14,7 @@ describe('exactly once (I5)', () => {
     expect(rig.pool('compare')).toMatchObject({ inUse: 1 });
   });
 
-  it('answers a repeat of what has ended by ENDED with the reason, never by the old grant', () => {
+  it('answers a repeat of an ended checkout with ENDED and the reason, never with the old grant', () => {
     const rig = rigOf();
     const a = rig.client('a');
     a.take('compare');

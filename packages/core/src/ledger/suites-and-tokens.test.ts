@@ -85,7 +85,7 @@ describe('a suite', () => {
     expect(rig.pool('studio')).toMatchObject({ inUse: 1 });
   });
 
-  it('ends grants of a feature that it covers no more, and no others', async () => {
+  it('ends only the grants of a feature that it no longer covers', async () => {
     const rig = new LedgerRig([studio]);
     const a = rig.client('a');
     const [first, second] = [a.take('compare'), a.take('merge')];

@@ -7,7 +7,7 @@ const endMs = Date.UTC(2026, 5, 11);
 describe('days of grace', () => {
   const newRig = () => new LedgerRig([{ name: 'compare', count: 3, expiresAt: '2026-06-10', graceDays: 2 }]);
 
-  it('let checkouts go on after the end, and say so in grant and pool', () => {
+  it('allow checkouts after the end, and are flagged in grant and pool', () => {
     const rig = newRig();
     const before = rig.client('a').checkout('compare');
     expect(before).toMatchObject({ kind: 'granted', grant: { state: 'active' } });
@@ -24,7 +24,7 @@ describe('days of grace', () => {
     expect([...rig.ledger.grants()].map(({ inGrace }) => inGrace)).toEqual([undefined, true]);
   });
 
-  it('end what is held when they are over, and no earlier', () => {
+  it('end the held grants when they are over, and no earlier', () => {
     const rig = newRig();
     rig.client('a').take('compare');
     rig.atMs = endMs + 2 * dayMs - 1;

@@ -106,7 +106,7 @@ describe('parseJson', () => {
     expect(refusal('["😀😀", x]')).toMatchObject({ column: 8, got: 'x' });
   });
 
-  it('accepts numbers to the edge of what is exact', () => {
+  it('accepts numbers up to the limit of exact representation', () => {
     expect(parseJson('[9007199254740991,-9007199254740991,1e15,0.1,5e-324,-0]', limits)).toEqual([
       9007199254740991, -9007199254740991, 1e15, 0.1, 5e-324, -0,
     ]);

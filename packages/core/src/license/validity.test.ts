@@ -20,7 +20,7 @@ describe('the validity of a feature', () => {
     expect(featureEndMs({ expiresAt: '2026-12-31T12:00:00.5Z' })).toBe(Date.UTC(2026, 11, 31, 12, 0, 0, 500));
   });
 
-  it('goes on for the days of grace after that', () => {
+  it('continues through the grace period', () => {
     expect(featureGraceEndMs({ expiresAt: '2026-12-31', graceDays: 7 })).toBe(Date.UTC(2027, 0, 8));
     expect(featureGraceEndMs({ expiresAt: '2026-12-31T12:00:00Z' })).toBe(Date.UTC(2026, 11, 31, 12));
     expect(featureGraceEndMs({})).toBe(Number.POSITIVE_INFINITY);

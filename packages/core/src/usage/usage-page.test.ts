@@ -54,7 +54,7 @@ const fields: { readonly [Of in Kind]: Readonly<Record<Field<Of>, 1>> } = {
 
 describe('examples/usage-record', () => {
   it.each([...files, ['vendor.pub', `${sampleVendor.publicKey}\n`] as const])(
-    'has %s as a ledger writes it (vitest -u writes it anew)',
+    'has %s as a ledger writes it (vitest -u regenerates it)',
     async (name, text) => {
       await expect(text).toMatchFileSnapshot(new URL(name, examples).pathname);
     },

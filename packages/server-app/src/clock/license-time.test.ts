@@ -127,7 +127,7 @@ describe('license time', () => {
     expect(story.after(minute)).toMatchObject({ stampMs: noon + minute, pendingLeapMs: 3 * hour + second });
   });
 
-  it('goes on from the last agreement where too few clocks can be read', () => {
+  it('continues from the last agreement if too few clocks can be read', () => {
     const story = new Story({});
     story.apply();
     story.offsMs = [30 * minute];
@@ -187,7 +187,7 @@ describe('license time', () => {
     ['one falls out for a moment', (story: Story) => (story.offsMs = [3 * hour, 0, 3 * hour])],
     ['the others can not be reached for a moment', (story: Story) => (story.offsMs = [3 * hour])],
     ['the agreed time itself moves', (story: Story) => (story.offsMs = [4 * hour, 4 * hour, 4 * hour])],
-  ])('counts the ten minutes anew when %s', (_what, disturb) => {
+  ])('restarts the ten minutes when %s', (_what, disturb) => {
     const story = new Story({});
     story.apply();
     story.offsMs = [3 * hour, 3 * hour, 3 * hour];
@@ -219,7 +219,7 @@ describe('license time', () => {
     expect(story.look()).toMatchObject({ stampMs: story.trueMs + 3 * hour, pendingLeapMs: null });
   });
 
-  it('treats what was applied elsewhere as elapsed', () => {
+  it('treats time applied on another server as elapsed', () => {
     const story = new Story({});
     story.apply();
     story.offsMs = [3 * hour, 3 * hour, 3 * hour];
@@ -258,7 +258,7 @@ const turn = fc.record({
 });
 
 describe('whatever the clocks say', () => {
-  it('stamps never run back once something was applied, and follow what was applied (I7)', () => {
+  it('stamps never run back after the first applied entry, and follow the applied time (I7)', () => {
     fc.assert(
       fc.property(fc.array(turn, { maxLength: 40 }), fc.constantFrom(0, noon), (turns, licenseTimeMs) => {
         const story = new Story({ licenseTimeMs });

@@ -126,7 +126,7 @@ describe('the clock of a triad', () => {
     expect(report?.ageMs).toBeLessThanOrEqual(1_500);
   });
 
-  it('goes on from the last agreement for a server that is cut off, and says so', async () => {
+  it('continues from the last agreement on a cut-off server, and reports that', async () => {
     const hall = await makeHall();
     await hall.run(1_000);
     hall.apply(0);

@@ -43,7 +43,7 @@ describe('forming', () => {
     expect(hall.servers.get(0)?.joined?.formed.isNew).toBe(false);
   });
 
-  it.each(everyone)('waits for the one that is missing, and says for whom (missing: %i)', async (missing) => {
+  it.each(everyone)('waits for a missing server, and names it (missing: %i)', async (missing) => {
     const hall = new FormingHosts(members);
     const present = everyone.filter((at) => at !== missing);
     for (const at of present) await hall.start(at);
@@ -94,7 +94,7 @@ describe('forming', () => {
     expect(hall.record(1)).toBeUndefined();
   });
 
-  it('of a license with one server needs nobody', async () => {
+  it('with a single-server license needs no peers', async () => {
     const hall = new FormingHosts(members);
     const server = await hall.start(0, { members: alone, isNew: false });
     await hall.until(() => server.joined !== undefined, 100);
@@ -120,7 +120,7 @@ describe('forming', () => {
     expect(again.joined).toEqual(before);
   });
 
-  it('tells a server whose key the license does not name', async () => {
+  it('reports a server whose key the license does not name', async () => {
     const hall = new FormingHosts(members);
     const stranger = await ed25519Scheme.generate(new Uint8Array(32).fill(50));
     const server = await hall.start(0, { members: { ...members, identities: [stranger] } });
@@ -128,7 +128,7 @@ describe('forming', () => {
     expect(server.reasons.at(-1)).toContain(stranger.publicKey);
   });
 
-  it('tells a server whose key the others do not know', async () => {
+  it('reports a server whose key the others do not know', async () => {
     const hall = new FormingHosts(members);
     const stranger = await ed25519Scheme.generate(new Uint8Array(32).fill(50));
     const endpoints = members.endpoints.map((endpoint, at) =>

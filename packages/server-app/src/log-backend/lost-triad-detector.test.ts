@@ -33,7 +33,7 @@ describe('a new folder has lost its triad', () => {
     expect(hasLostTriad({ ...lost, ...changes })).toBe(isLost);
   });
 
-  it('and is told so once, and not after it was stopped', async () => {
+  it('and is notified once, and not after it was stopped', async () => {
     const world = createVirtualWorld({ seed: 1 });
     let told = 0;
     let refusals: LostTriadFacts['refusals'] = [];

@@ -101,7 +101,7 @@ describe('two processes of one server, each linked to another peer', () => {
   });
 
   it.each(['at itself', 'at another server'])(
-    'the one that an operator names (%s) goes on; the other gets no link',
+    'the one that an operator names (%s) continues; the other gets no link',
     async (where) => {
       const watches = new Watches();
       const { a, b, c, clone } = await watches.startClones();

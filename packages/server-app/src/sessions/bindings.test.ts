@@ -32,7 +32,7 @@ it('binds a session only to the connection with the newest epoch', () => {
   expect(bindings.has('s')).toBe(false);
 });
 
-it('never binds to a connection that has ended while the command was under way', () => {
+it('never binds to a connection that closed while the command was in flight', () => {
   const bindings = new Bindings();
   bindings.bind('s', link(1), 1);
   bindings.bind('s', link(2, false), 2);

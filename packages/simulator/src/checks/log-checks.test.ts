@@ -188,7 +188,7 @@ describe('the check fires if', () => {
     expect(rig().ended('g1').broken).toEqual(['I4']);
   });
 
-  it('a client is told of what is not in the log (I4)', () => {
+  it('a client is told of a grant that is not in the log (I4)', () => {
     const told = rig();
     told.checks.answered('g1', 'a');
     expect(told.broken).toEqual(['I4']);

@@ -81,7 +81,7 @@ describe('a full disk', () => {
 });
 
 describe('a disk that is read-only for a while', () => {
-  it('refuses writes, is read, and is written again without being opened anew', async () => {
+  it('refuses writes, allows reads, and accepts writes again without a reopen', async () => {
     const { disk, store } = await smallStore();
     await store.saveSnapshot({ index: 2, term: 1, config }, chunks(Uint8Array.of(1)));
     disk.faults.isReadOnly = true;
@@ -130,7 +130,7 @@ describe('a process with too many open files', () => {
 });
 
 describe('an I/O error', () => {
-  it('of a write is final until the store is opened anew, and acknowledges nothing', async () => {
+  it('of a write is final until the store is reopened, and acknowledges nothing', async () => {
     const { disk, store } = await smallStore();
     disk.faults.inject({ meets: calls('write', /^log-.*seg$/), code: 'EIO', writtenBytes: 50 });
     await expect(store.write({ entries: [entry(4)] })).rejects.toEqual(refused('STORE_FAILED', false));
@@ -209,7 +209,7 @@ describe('a failed sync', () => {
     expect(indexes(await afterPowerCut(disk))).toEqual(seen);
   });
 
-  it('is final for its file: the log goes on in another one', async () => {
+  it('is final for its file: the log continues in another one', async () => {
     const { disk, store } = await afterFailedSync();
     await store.close();
     const written: string[] = [];

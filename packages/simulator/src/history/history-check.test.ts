@@ -65,7 +65,7 @@ describe('a history is rejected if', () => {
     expect(others.verdict).toMatch(/^history: /);
   });
 
-  it('a client was told what is not in the log (I4)', () => {
+  it("a client's answer is not in the log (I4)", () => {
     expect(script().ask(1).granted(1, 'g1').verdict).toMatch(/^I4: a was told of grant g1/);
     const early = script().ask(1).taken('g1').granted(1, 'g1').add({ f: 'checkin', type: 'ok', grant: 'g1' });
     expect(early.verdict).toMatch(/^I4: a .* given back grant g1/);

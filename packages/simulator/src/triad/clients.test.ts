@@ -140,7 +140,7 @@ describe('a client that goes away', () => {
 });
 
 describe('a welcome', () => {
-  it('tells who is in control, where all servers are, and when to ask elsewhere', async () => {
+  it('names the server in control and all addresses, and says when to try another server', async () => {
     const cluster = await Cluster.start();
     const link = await cluster.link(cluster.server(3), { hello: false });
     expect(await link.hello()).toMatchObject({

@@ -17,7 +17,7 @@ const says = (server: ClusterServer, part: string): boolean =>
   server.logger.lines.some(({ level, message }) => level === 'error' && message.includes(part));
 
 describe('a second process with the identity of a server that answers', () => {
-  it('takes no part at all, and the first goes on', async () => {
+  it('does not participate, and the first continues', async () => {
     const cluster = await Cluster.start({ features });
     const [first, third] = [cluster.server(1), cluster.server(3)];
     await cluster.run(2_000);
@@ -89,7 +89,7 @@ describe('two processes of one server, each linked to another peer', () => {
     expect([third.state, clone.state]).toEqual(['fenced', 'fenced']);
   });
 
-  it('the one that an operator names goes on, and the other takes no part until it ends', async () => {
+  it('the one that an operator names continues, and the other does not participate until it ends', async () => {
     const { cluster, first, second, third, clone } = await startDoubled();
     await keep(cluster, third);
     await cluster.run(1_000);

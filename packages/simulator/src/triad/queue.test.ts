@@ -140,7 +140,7 @@ describe('a queue', () => {
     expect(control.server.inspect().ledger.summary().queued).toBe(0);
   });
 
-  it('tells those who wait for a feature that a reload removes', async () => {
+  it('notifies queued clients when a reload removes their feature', async () => {
     const cluster = await Cluster.start({ features: one });
     const control = await cluster.control();
     const [a, b] = (await sessions(cluster, control, 2)) as [ScriptedSession, ScriptedSession];

@@ -254,7 +254,7 @@ describe('a relayed session', () => {
 });
 
 describe('a relayed client that does not read its answers', () => {
-  it('holds up nobody else', async () => {
+  it('delays no other client', async () => {
     const cluster = await Cluster.start({
       features: [{ name: 'compare', version: '12.0', count: 'uncounted', leaseSeconds: 600 }],
     });

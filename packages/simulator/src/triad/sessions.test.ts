@@ -72,7 +72,7 @@ describe('a repeated request', () => {
     expect(control.server.inspect().ledger.grant(second.id)).toBeDefined();
   });
 
-  it('is answered ENDED with the reason where what it obtained has ended, never the old "granted"', async () => {
+  it('is answered ENDED with the reason if its grant has ended, never with the old "granted"', async () => {
     const cluster = await Cluster.start({
       features: [
         { name: 'compare', version: '12.0', count: 3, leaseSeconds: 10 },

@@ -18,7 +18,7 @@ const says = (server: ClusterServer, part: string): boolean =>
 
 describe('a server whose state differs from the other two', () => {
   it.each([2, 3])(
-    '(a stand-by, rank %d) is told, alarms, and is refilled by itself; nobody is denied',
+    '(a stand-by, rank %d) is told, raises an alarm, and refills itself; no checkout is denied',
     async (rank) => {
       const cluster = await Cluster.start({ features });
       const bad = cluster.server(rank);

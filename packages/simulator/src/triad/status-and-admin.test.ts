@@ -45,7 +45,7 @@ describe('a status', () => {
     }
   });
 
-  it('sees what was committed before it was asked for, however many ask, also through a stand-by that is far away', async () => {
+  it('reflects all earlier commits, under concurrent requests and through a distant stand-by', async () => {
     const cluster = await Cluster.start({ latency: { minMs: 30, maxMs: 30 } });
     const control = await cluster.control();
     const [session, near, far] = [
@@ -72,7 +72,7 @@ describe('a status', () => {
     }
   });
 
-  it('says degraded and names who is missing, with a quorum all the same', async () => {
+  it('says degraded and names the missing server while a quorum remains', async () => {
     const cluster = await Cluster.start();
     cluster.server(3).kill();
     await cluster.run(1_500);

@@ -91,7 +91,7 @@ describe('the ledger version', () => {
 });
 
 describe('a server that does not know the ledger version in force', () => {
-  it('applies nothing and is fenced, with what to do about it', async () => {
+  it('applies nothing and is fenced, with advice', async () => {
     const cluster = await start();
     for (const rank of [3, 2, 1]) await upgrade(cluster, cluster.server(rank));
     await cluster.until('the raise', () => cluster.servers.every((server) => versionAt(server) === next.max), 10_000);
