@@ -8,7 +8,9 @@ export const poolKey = ({ feature, version }: Pick<Pool, 'feature' | 'version'>)
 export function withChangedPools(pools: Pool[], changed: readonly Pool[]): Pool[] {
   if (changed.length === 0) return pools;
   const byKey = new Map(changed.map((pool) => [poolKey(pool), pool]));
-  return pools.map((pool) => byKey.get(poolKey(pool)) ?? pool);
+  // Making a key for each of 10 000 pools would take longer than all the rest.
+  const features = new Set(changed.map(({ feature }) => feature));
+  return pools.map((pool) => (features.has(pool.feature) && byKey.get(poolKey(pool))) || pool);
 }
 
 /** The pools whose names have all the words, in any case. A suite and a pool of tokens are found by their features too. */
@@ -30,12 +32,18 @@ export function demandOf({ count, inUse, queued }: Pool): number {
   return count === 'uncounted' || count === 0 ? 0 : (inUse + queued) / count;
 }
 
-const names = new Intl.Collator('en', { numeric: true });
+/** Made at its first use, since that is slow and the first view needs none. */
+let names: Intl.Collator | undefined;
+function compareNames(a: string, b: string): number {
+  names ??= new Intl.Collator('en', { numeric: true });
+  return names.compare(a, b);
+}
+
 /** ISO times sort as texts, and a letter after all of them. */
 const endOf = ({ expiresAt = 'never' }: Pool) => expiresAt;
 
 export const poolOrders = {
-  name: (a, b) => names.compare(a.feature, b.feature),
+  name: (a, b) => compareNames(a.feature, b.feature),
   demand: (a, b) => demandOf(b) - demandOf(a),
   end: (a, b) => Number(endOf(a) > endOf(b)) - Number(endOf(a) < endOf(b)),
 } satisfies Record<string, (a: Pool, b: Pool) => number>;

@@ -1,7 +1,7 @@
 import type { StatusEvent } from '@lic/http-api';
-import { useMemo } from 'preact/hooks';
 import { type Pool, poolKey, poolOrders } from '../../api/pools.ts';
 import { useLicenses } from '../../page/use-answer.ts';
+import { useSorted } from '../../page/use-sorted.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { Loaded } from '../../parts/loaded.tsx';
 import { Restricted } from '../../parts/rights.tsx';
@@ -28,7 +28,7 @@ const columns: readonly Column<Pool>[] = [
 ];
 
 export function LicenseView({ status: { pools } }: { readonly status: StatusEvent }) {
-  const byEnd = useMemo(() => pools.toSorted(poolOrders.end), [pools]);
+  const byEnd = useSorted(pools, poolOrders.end);
   return (
     <>
       <Card title="License in force">

@@ -1,8 +1,8 @@
 import type { StatusEvent } from '@lic/http-api';
-import { useMemo } from 'preact/hooks';
 import { poolOrders } from '../../api/pools.ts';
 import { connection } from '../../page/connection.ts';
 import { linkTo } from '../../page/route.ts';
+import { useSorted } from '../../page/use-sorted.ts';
 import { Banner, Card } from '../../parts/blocks.tsx';
 import { countText, numberText, sumOf } from '../../text/numbers.ts';
 import { PoolTable } from '../seats/pool-table.tsx';
@@ -15,7 +15,7 @@ const busiestShown = 5;
 export function OverviewView({ status }: { readonly status: StatusEvent }) {
   const { pools, servers, noticeDetails = [] } = status;
   const isCurrent = connection.outage.value === undefined;
-  const busiest = useMemo(() => pools.toSorted(poolOrders.demand).slice(0, busiestShown), [pools]);
+  const busiest = useSorted(pools, poolOrders.demand).slice(0, busiestShown);
   const seats = sumOf(pools, ({ inUse, metered }) => (metered === undefined ? inUse : 0));
   const waiting = sumOf(pools, ({ queued }) => queued);
   return (

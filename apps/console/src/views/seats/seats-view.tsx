@@ -1,7 +1,7 @@
 import type { StatusEvent } from '@lic/http-api';
-import { useMemo } from 'preact/hooks';
 import { poolOrders } from '../../api/pools.ts';
 import { route, setParameters } from '../../page/route.ts';
+import { useSorted } from '../../page/use-sorted.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { Choice } from '../../parts/choice.tsx';
 import { countText } from '../../text/numbers.ts';
@@ -15,7 +15,7 @@ const orders = [
 
 export function SeatsView({ status: { pools } }: { readonly status: StatusEvent }) {
   const [order] = orders.find(([name]) => name === route.value.parameters['order']) ?? orders[0];
-  const sorted = useMemo(() => pools.toSorted(poolOrders[order]), [pools, order]);
+  const sorted = useSorted(pools, poolOrders[order]);
   return (
     <Card
       title={countText(pools.length, 'feature')}
