@@ -1,5 +1,6 @@
 import { errorMessage } from '@lic/interfaces';
 import type { ComponentChildren } from 'preact';
+import { connection } from '../page/connection.ts';
 import type { Answer } from '../page/use-answer.ts';
 import { Callout } from './blocks.tsx';
 import { Message } from './texts.tsx';
@@ -21,10 +22,11 @@ interface LoadedProps<Value> {
 
 /** Shows an answer, or why there is none. The answer to an earlier question fades if the new one takes long. */
 export function Loaded<Value>({ answer: { value, error, isPending }, children }: LoadedProps<Value>) {
+  const wait = connection.outage.value === undefined ? 'Loading…' : 'Waiting for a server…';
   return (
     <div class="loaded" aria-busy={isPending}>
       <Failure error={error} />
-      {value === undefined ? isPending && <p class="empty">Loading…</p> : children(value)}
+      {value === undefined ? isPending && <p class="empty">{wait}</p> : children(value)}
     </div>
   );
 }

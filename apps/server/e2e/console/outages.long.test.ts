@@ -39,9 +39,14 @@ describe.skipIf(needsChromium !== '')(`the console of servers with TLS${needsChr
     await tab.shows('No quorum');
     triad.killServer(3);
     await tab.shows('The page reaches no server');
+    await tab.card('secondary-2').getByText('Last known').waitFor();
+    await tab.page.getByRole('link', { name: 'Holders' }).click();
+    await tab.card('Queue').getByText('Waiting for a server').waitFor();
+    expect(await tab.flaws()).toEqual([]);
 
     for (const { rank } of triad.servers) triad.startServer(rank);
     await tab.shows('All is well');
     await tab.card('Tools').getByText('olga').waitFor();
+    await tab.shows('Nobody waits.');
   });
 });

@@ -12,7 +12,12 @@ export type Health = Pick<StatusEvent, 'quorum' | 'degraded' | 'open' | 'noticeD
 
 /** The overall state. It is good only if the report is current and has no notice that needs action. */
 export function verdictOn({ quorum, degraded, open, noticeDetails = [] }: Health, isCurrent: boolean): Verdict {
-  if (!isCurrent) return { tone: 'critical', title: 'No connection', text: 'The state of the servers is unknown.' };
+  if (!isCurrent)
+    return {
+      tone: 'critical',
+      title: 'No connection',
+      text: 'Check that the servers run, and that this machine reaches them.',
+    };
   if (!quorum)
     return {
       tone: 'critical',

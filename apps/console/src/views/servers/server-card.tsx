@@ -47,6 +47,8 @@ export function Duty({
   readonly server: Server;
   readonly status: StatusEvent;
 }) {
+  if (connection.outage.value !== undefined)
+    return <p class="muted">Last known: {states[server.state].label.toLowerCase()}.</p>;
   if (server.rank === inControl && control !== undefined)
     return (
       <p>
