@@ -24,7 +24,7 @@ export interface Action {
 }
 
 // Both outlive the row that they came from, which a live list may remove at any time.
-const pending = signal<Action | undefined>(undefined);
+const pending = signal<{ readonly action: Action; readonly id: number } | undefined>(undefined);
 const outcome = signal<string | undefined>(undefined);
 
 function dismiss(): void {
@@ -44,7 +44,7 @@ export function ActionButton({
 }) {
   const open = () => {
     dismiss();
-    pending.value = action;
+    pending.value = { action, id: (pending.value?.id ?? 0) + 1 };
   };
   return (
     <button type="button" class={look} aria-label={plain(action.title)} aria-haspopup="dialog" onClick={open}>
@@ -58,7 +58,7 @@ export function Confirmations() {
   useLayoutEffect(() => route.subscribe(dismiss), []);
   return (
     <>
-      {pending.value && <Dialog action={pending.value} />}
+      {pending.value && <Dialog key={pending.value.id} {...pending.value} />}
       <div class="toast" role="status">
         {outcome.value && (
           <div>
@@ -75,7 +75,7 @@ export function Confirmations() {
   );
 }
 
-function Dialog({ action }: { readonly action: Action }) {
+function Dialog({ action, id }: { readonly action: Action; readonly id: number }) {
   const { verb, title, effect, isHarmful, input } = action;
   const dialog = useRef<HTMLDialogElement>(null);
   const [text, setText] = useState(input?.initial ?? '');
@@ -91,8 +91,9 @@ function Dialog({ action }: { readonly action: Action }) {
       close();
     });
   };
+  // The browser tells of a closed dialog a moment later, when the next one may have been opened.
   const forget = () => {
-    pending.value = undefined;
+    if (pending.value?.id === id) pending.value = undefined;
   };
   // What was sent can't be cancelled, so the dialog stays for the answer.
   const stayWhileRunning = (event: Event) => task.isRunning && event.preventDefault();

@@ -154,6 +154,18 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
     await tab.card('Holders').getByText('Nothing was found.').waitFor();
   });
 
+  it('open a dialog right after another was closed', async () => {
+    await using tab = await site.open();
+    await tab.button('Sign in').click();
+    await tab.page.getByRole('dialog').waitFor();
+    await tab.page.evaluate(
+      "document.querySelector('dialog').close(); document.querySelector('[aria-haspopup]').click()",
+    );
+    await tab.page.getByRole('dialog').getByLabel('Token').fill(token);
+    await tab.page.keyboard.press('Enter');
+    await tab.card('Tools').getByText('olga').waitFor();
+  });
+
   it('name a user, and return a borrow', async () => {
     await using tab = await signedIn('holders?feature=sketch');
     await tab.confirm('Name a user of sketch', 'nils');
