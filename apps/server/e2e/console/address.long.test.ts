@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { LicProcess } from '../../src/testing/lic-process.ts';
+import { TemporaryFolder } from '../../src/testing/temporary-folder.ts';
+import { freeBasePort } from '../triad-under-test.ts';
+
+it('`lic triad` prints the address of a console that may run only its own scripts', async () => {
+  await using folder = await TemporaryFolder.make();
+  const triad = new LicProcess('triad', '--dir', folder.path, '--base-port', String(await freeBasePort()));
+  try {
+    const [address = ''] = /http:\/\/[\d.:]+/.exec(await triad.line('Console:')) ?? [];
+    const response = await fetch(address);
+    expect(await response.text()).toContain('<title>lic console</title>');
+    expect(response.headers.get('content-security-policy')).toMatch(/^default-src 'none'; script-src 'self';/);
+  } finally {
+    await triad.stop('SIGINT');
+  }
+});
