@@ -51,7 +51,7 @@ export async function joinTriad(settings: EtcdSettings, join: SharedJoin): Promi
 function recordIn(value: Buffer | undefined, namespace: string): Uint8Array {
   if (value?.[0] === formatVersion) return new Uint8Array(value.subarray(1));
   throw refused(
-    `What etcd has under "${namespace}/" is of format ${value?.[0] ?? 'unknown'}; this version knows format ${formatVersion}. Use a later version, ` +
+    `The data under "${namespace}/" in etcd has format ${value?.[0] ?? 'unknown'}; this version knows format ${formatVersion}. Use a later version, ` +
       'or another namespace.',
   );
 }

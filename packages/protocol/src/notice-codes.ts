@@ -104,7 +104,7 @@ export const noticeCodes = {
   },
   FEATURE_IN_GRACE: {
     severity: 'critical',
-    meaning: 'Features have ended, and are granted only in their days of grace.',
+    meaning: 'Features have ended, and are granted only during their grace period.',
     advice: renew,
   },
   FEATURE_ENDED: {

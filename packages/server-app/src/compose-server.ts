@@ -106,9 +106,10 @@ const returningMin = 1_000;
 /** With a shared log, how long a silent server delays a newer ledger version, ms. */
 const absentMsMax = 10 * 60_000;
 const identityInUseText = 'another process answers under this identity key (IDENTITY_IN_USE)';
-const refilledText = 'Its state differed from that of the other servers, so it has dropped it to read it anew.';
-const keptText = 'An operator has named this process of two with one identity.';
-const lostText = 'Its triad goes on as another instance, of which it holds nothing yet.';
+const refilledText =
+  'Its state differed from that of the other servers, so it discarded the state and is reloading it.';
+const keptText = 'Two processes had the same identity, and an operator chose to keep this one.';
+const lostText = 'Its triad continues as a new instance, and this server has no data of that instance yet.';
 
 /** Creates the components that a server has from its start. Nothing is dialled, read or written yet. */
 export function composeServer({ options, transports, backend, supervisor, recovery }: ServerParts): ComposedServer {

@@ -20,7 +20,7 @@ export async function importFlexnet(
   const imported = importLicense(read.text);
   if (imported === undefined)
     throw usageError(
-      `${file} is not a license file of FlexNet: no line begins with SERVER, VENDOR, FEATURE, INCREMENT, PACKAGE or UPGRADE. For an options file use lic import flexnet-options.`,
+      `${file} is not a FlexNet license file: no line begins with SERVER, VENDOR, FEATURE, INCREMENT, PACKAGE or UPGRADE. For an options file use lic import flexnet-options.`,
     );
   const { terms, moreTerms } = imported;
   const notes = [...encodingNotes(read), ...imported.notes];
@@ -33,11 +33,11 @@ export async function importFlexnet(
   for (const path of files)
     print(`Wrote ${path}. Fill in the missing fields, then: lic sign ${path} -k vendor.key -o acme.lic`);
   if (options.out === undefined && moreTerms.length > 0)
-    printError(`Not everything fits into one license: -o FILE also writes the ${moreTerms.length} other terms.`);
-  if ([terms, ...moreTerms].some(({ features }) => features.some((one) => one.expiresAt ?? one.startsAt)))
     printError(
-      'Dates count in UTC: a feature begins at 00:00 UTC of its first day, and ends at 24:00 UTC of its last.',
+      `This file needs more than one license. Use -o FILE to write the ${moreTerms.length} other terms files too.`,
     );
+  if ([terms, ...moreTerms].some(({ features }) => features.some((one) => one.expiresAt ?? one.startsAt)))
+    printError('Dates are in UTC. A feature begins at 00:00 UTC of its first day, and ends at 24:00 UTC of its last.');
   printNotes(notes);
   return 0;
 }

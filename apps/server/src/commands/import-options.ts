@@ -24,7 +24,7 @@ export async function importFlexnetOptions(file: string, options: ImportOptionsO
   const imported = importOptions(read.text, license);
   if (imported === undefined)
     throw usageError(
-      `${file} is not an options file of FlexNet: no line begins with one of its keywords, such as INCLUDE or RESERVE.`,
+      `${file} is not a FlexNet options file: no line begins with one of its keywords, such as INCLUDE or RESERVE.`,
     );
   const { policy } = imported;
   const notes = [...encodingNotes(read), ...imported.notes];
@@ -45,5 +45,5 @@ async function readLicense(file: string): Promise<ImportedLicense> {
   const { text } = await readAnyText(file, fileKinds.flexnetLicense);
   const license = importLicense(text);
   if (license !== undefined && license.terms.features.length > 0) return license;
-  throw usageError(`${file} is not a license file of FlexNet: no line in it licenses a feature.`);
+  throw usageError(`${file} is not a FlexNet license file: no line in it licenses a feature.`);
 }

@@ -18,11 +18,10 @@ interface SeatFacts {
 export function name(feature: string | undefined, user: string | undefined, options: NameOptions): Promise<number> {
   const { free, version, ...rest } = options;
   if (user === undefined && free === undefined) {
-    if (version !== undefined)
-      throw usageError('To whom does the seat of that version go? Use lic name FEATURE USER --version V.');
+    if (version !== undefined) throw usageError('--version needs a user. Use lic name FEATURE USER --version V.');
     return admin({ verb: 'names', ...(feature === undefined ? {} : { feature }) }, rest, showSeats);
   }
-  if (feature === undefined) throw usageError('Of which feature? Use lic name FEATURE --free USER.');
+  if (feature === undefined) throw usageError('--free needs a feature. Use lic name FEATURE --free USER.');
   const asked = { ...(user && { user }), ...(free && { free }), ...(version && { version }) };
   return admin({ verb: 'name', feature, ...asked }, rest);
 }

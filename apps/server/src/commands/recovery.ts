@@ -31,7 +31,7 @@ export async function recover(server: string | undefined, options: RecoverOption
     if ((server ?? keep) !== undefined)
       throw usageError('--rolled-back is for all servers: use no server and no --keep.');
     if (yes === true) return admin({ verb: 'rollbackAccept' }, options);
-    return notConfirmed('The servers would go on from their older data:', { consequences: ofRollback }, options);
+    return notConfirmed('The servers would continue from their older data:', { consequences: ofRollback }, options);
   }
   if (keep !== undefined) return send({ verb: 'recover', keep }, server, options);
   const meant = server ?? (await theOnlyOne(options));
@@ -53,14 +53,14 @@ function notConfirmed(
 
 const consequences = [
   'Data that only the other servers have is lost: seats granted by them may be in use, and their sessions end (reason recovered).',
-  'Nothing is granted until one longest hold has passed, so that no seat is granted twice.',
+  'Nothing is granted until the longest hold time has passed, so that no seat is granted twice.',
   'If the data folder is damaged, the log after the damage is lost.',
   'The other servers must return with empty data folders. One with its old folder is refused, and says so.',
   'With the log in etcd: entries lost there are lost as above, and the other servers return after `lic repair`.',
 ] as const;
 
 const ofRollback = [
-  'Nothing is granted until one longest hold has passed, so that no seat is granted twice. Seats that the servers know stay.',
+  'Nothing is granted until the longest hold time has passed, so that no seat is granted twice. Seats that the servers know stay.',
   'Seats borrowed since the copy count again once their users run `lic borrow FEATURE --present`.',
   'License, policy, administrators, named users and metered units stay those of the copy. Repeat later changes.',
   'The usage record gets a record of the kind "recovered", and the notice ROLLED_BACK ends.',
@@ -89,8 +89,8 @@ async function inTrouble(options: AdminOptions): Promise<string | undefined> {
 async function theOnlyOne(options: AdminOptions): Promise<string> {
   const reachable = (await known(options)).filter(({ state }) => state !== 'unreachable');
   const [first, ...more] = reachable;
-  if (first === undefined) throw usageError('No server could be reached. Start the one that shall continue.');
-  if (more.length > 0) throw usageError(`Which server shall continue? ${listed(reachable)}.`);
+  if (first === undefined) throw usageError('No server could be reached. Start the server that you want to recover.');
+  if (more.length > 0) throw usageError(`Name the server to recover: ${listed(reachable)}.`);
   return first.name;
 }
 

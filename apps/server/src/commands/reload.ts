@@ -49,7 +49,7 @@ export async function reload(files: readonly string[], { dryRun, yes, ...options
     };
     if (loss !== undefined) {
       show(`Nothing has changed: this license would end ${loss}.`, { ok: false, code: 'NOT_CONFIRMED' });
-      printError('To load it all the same, repeat the command with --yes.');
+      printError('To load it anyway, repeat the command with --yes.');
       return 2;
     }
     const { message, result } = dryRun === true ? tried : await ask({ verb: 'reload', ...license });
@@ -81,7 +81,7 @@ function remarkOn({ over, inUse, ends, inGrace, drops }: Preview['pools'][number
   if (ends === true) return style('red', inUse > 0 ? 'its grants end' : 'it ends');
   if (drops !== undefined) return style('red', `no longer covers ${plain(drops.join(', '))}`);
   if (over > 0) return style('yellow', `${over} too many in use`);
-  return inGrace === true ? style('yellow', 'expired, in its days of grace') : '';
+  return inGrace === true ? style('yellow', 'expired, in its grace period') : '';
 }
 
 function showPreview({ pools, holders, added, replaced, removed }: Preview): void {

@@ -68,7 +68,7 @@ export async function report(paths: readonly string[], options: ReportOptions): 
 
 /** `lic report --acts`: who did what as an administrator. */
 async function reportActs(paths: readonly string[], options: ReportOptions): Promise<number> {
-  if (options.feature !== undefined) throw usageError('--acts are of no feature: leave out --feature.');
+  if (options.feature !== undefined) throw usageError('--acts cannot be combined with --feature.');
   const choice = recordChoice(options);
   const acts: Act[] = [];
   const verdict = await checkUsage(linesFrom(paths, options), {

@@ -56,7 +56,7 @@ it('refuses to sign terms with placeholders', async () => {
   await using folder = await TemporaryFolder.make();
   await lic('keygen', '-o', folder.path);
   for (const [field, text] of [
-    ['licensee', json.replace('Köln GmbH', 'FILL IN: who may use it')],
+    ['licensee', json.replace('Köln GmbH', 'FILL IN: the name of the licensee')],
     ['features[0].vendorData', json.replace('"count":5', '"count":5,"vendorData":"Fill in"')],
   ] as const) {
     await writeFile(folder.at('terms.json'), text);

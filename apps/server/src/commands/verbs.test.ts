@@ -351,7 +351,9 @@ it('adds and removes an administrator, and lists the recorded acts', {
   ]);
   expect((await lic('report', '--acts', ...here())).stdout).toMatch(/ann +undrain +server: only/);
 
-  expect((await lic('admin', 'add', 'ben', ...here())).stdout).toContain('The earlier secret of ben no longer counts.');
+  expect((await lic('admin', 'add', 'ben', ...here())).stdout).toContain(
+    'The previous secret of ben is no longer valid.',
+  );
   expect((await lic('status', ...asAnn)).stderr).toContain('secret not accepted');
 });
 

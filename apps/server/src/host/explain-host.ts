@@ -18,7 +18,7 @@ export function explainHost(facts: HostFacts): void {
   );
   if (known.every(([, hashes]) => hashes.length === 0)) return;
   print('');
-  print('A license bound to this hostId fits as long as more than half of the facts that can be read are the same.');
+  print('A license bound to this hostId stays valid while more than half of the readable machine facts are unchanged.');
   const older = singleFactIdOf(facts);
   if (older !== undefined) print(`Older servers need a host id of one fact: ${older}`);
 }

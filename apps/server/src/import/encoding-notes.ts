@@ -8,7 +8,6 @@ export function encodingNotes({ text, encoding }: DecodedFile): readonly ImportN
   const at = lines.findIndex((line) => /^[^#]*[^\0-\x7f]/.test(line));
   if (at === -1) return [];
   const [keyword = ''] = lines[at]!.trim().split(/\s/);
-  const why =
-    'not in UTF-8, so its letters were read as Windows-1252 has them: save the file as UTF-8 if they are others.';
+  const why = 'the file is not in UTF-8 and was read as Windows-1252. If names look wrong, save it as UTF-8.';
   return [{ line: at + 1, keyword, why }];
 }

@@ -18,8 +18,8 @@ export async function newPassphrase(keyboard: Keyboard = process.stdin): Promise
   if (given !== undefined) return given;
   const typed = await askFor('Passphrase for the private key: ', keyboard);
   if (typed === '') throw usageError('The passphrase is empty, so it would protect nothing.', 'KEY_PASSPHRASE');
-  if ((await askFor('The same again: ', keyboard)) === typed) return typed;
-  throw usageError('These were two different passphrases. No key was made.', 'KEY_PASSPHRASE');
+  if ((await askFor('Repeat the passphrase: ', keyboard)) === typed) return typed;
+  throw usageError('The passphrases do not match. No key was created.', 'KEY_PASSPHRASE');
 }
 
 function passphraseGiven({ isTTY = false }: Keyboard): string | undefined {

@@ -18,7 +18,7 @@ export function commandSigner(command: string, publicKey: string): LicenseSigner
       const scheme = schemeFor(publicKey);
       if (await scheme.verify(publicKey, message, signature)) return signature;
       const expected = `an ${scheme.alg} signature by key ${keyIdOf(publicKey)}`;
-      throw failure(command, `expected ${expected}, got ${signature.length} bytes that are none`);
+      throw failure(command, `expected ${expected}, got ${signature.length} bytes that are not such a signature`);
     },
   };
 }
@@ -50,5 +50,5 @@ async function outputOf(command: string, input: Uint8Array): Promise<Buffer> {
 }
 
 function failure(command: string, why: string): LicError {
-  return new LicError('SIGNER_FAILED', `The signer has not signed: ${why}. Its command is:  ${command}`);
+  return new LicError('SIGNER_FAILED', `The signer failed: ${why}. Its command is:  ${command}`);
 }

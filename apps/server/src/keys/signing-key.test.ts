@@ -114,7 +114,7 @@ it('a passphrase is asked for at the terminal, and not shown', async () => {
   try {
     expect(await passphraseFor('vendor.key', keyboard)).toBe('secret');
     expect(await newPassphrase(keyboard)).toBe('one');
-    await expect(newPassphrase(keyboard)).rejects.toThrow('two different passphrases');
+    await expect(newPassphrase(keyboard)).rejects.toThrow('passphrases do not match');
     await expect(newPassphrase(keyboard)).rejects.toThrow('is empty');
     await expect(passphraseFor('vendor.key', keyboard)).rejects.toMatchObject({ code: 'INTERRUPTED' });
     expect(written.join('')).not.toMatch(/secret|one|two/);

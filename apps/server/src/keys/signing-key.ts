@@ -30,6 +30,6 @@ async function warnOfReaders(path: string): Promise<void> {
   if (!file.isFile() || (file.mode & readByOthers) === 0) return;
   const warning = style('yellow', 'Warning:', process.stderr);
   printError(
-    `${warning} other users of this machine can read the private key ${path}. Stop that:  chmod 600 ${typed(path)}`,
+    `${warning} other users of this machine can read the private key ${path}. To fix this, run:  chmod 600 ${typed(path)}`,
   );
 }

@@ -40,13 +40,13 @@ export function addAdminVerbs({ verb, runs }: CommandLine): void {
     .option('--yes', 'load them even if grants end')
     .action(runs(() => import('../commands/reload.ts'), 'reload'));
   admin('revoke <grant...>', 'end grants')
-    .option('--reason <text>', 'told to the client', 'revoked by an administrator')
+    .option('--reason <text>', 'the reason shown to the client', 'revoked by an administrator')
     .action(sends((grants: string[], { reason }: { reason: string }) => ({ verb: 'revoke', grants, reason })));
   admin('remove', 'end all grants of a dead holder: a session, a user, a host, or a user on a host')
     .option('--session <id>', 'the session of a client, as lic status --json with a token lists it')
     .option('--user <user>', 'this user, on any host unless --host is given')
     .option('--host <host>', 'this host, with any user unless --user is given')
-    .option('--reason <text>', 'told to the client', 'removed by an administrator')
+    .option('--reason <text>', 'the reason shown to the client', 'removed by an administrator')
     .action(runs(loadAdmin, 'remove'));
   admin('name [feature] [user]', 'list the owners of seats with named users; with a user or --free: change one')
     .option('--free <user>', 'this user loses the seat and is told to stop')
@@ -57,15 +57,17 @@ export function addAdminVerbs({ verb, runs }: CommandLine): void {
   const ofPeople = (usage: string, description: string): Command =>
     administers(people.command(usage).description(description));
   const loadPeople = () => import('../commands/administrators.ts');
-  ofPeople('add <name>', 'give somebody a right on all servers, and print the secret that proves it')
+  ofPeople('add <name>', 'add an administrator on all servers, and print their secret')
     .addOption(
-      new Option('--role <role>', 'each role may do what those before it may').choices(roles).default('viewer'),
+      new Option('--role <role>', 'each role includes the rights of the previous ones')
+        .choices(roles)
+        .default('viewer'),
     )
-    .option('--expires <duration>', 'how long the right lasts, such as 90d (default: it has no end)')
+    .option('--expires <duration>', 'how long the access lasts, such as 90d (default: no expiry)')
     .option('-o, --out <file>', 'a new file for the secret (default: it is printed)')
     .action(runs(loadPeople, 'addAdministrator'));
   ofPeople('list', 'list the administrators').action(runs(loadPeople, 'listAdministrators'));
-  ofPeople('remove <name>', 'take the right of an administrator on all servers').action(
+  ofPeople('remove <name>', 'remove an administrator from all servers').action(
     sends((name: string) => ({ verb: 'adminRemove', name })),
   );
 
@@ -98,41 +100,39 @@ export function addAdminVerbs({ verb, runs }: CommandLine): void {
       'explain the code of a denial, or the result that a checkout would have now (exit code 1: denied)',
     ),
   )
-    .option('--user <user>', 'who would ask (default: you)')
-    .option('--host <host>', 'from which host (default: this one)')
+    .option('--user <user>', 'the user to check (default: you)')
+    .option('--host <host>', 'the host to check (default: this one)')
     .option('--project <project>', 'the purpose of the seats, for rules of the policy')
     .option('--product <product>', 'the product that would ask, for rules of the policy')
     .option('--address <address>', "the client's address, for rules of the policy", ipAddress)
     .action(runs(() => import('../commands/explain.ts'), 'explain'));
   admin('time', 'show license time and the clocks of the servers')
-    .addArgument(new Argument('[accept]', 'with this word: let license time leap to the clocks').choices(['accept']))
+    .addArgument(new Argument('[accept]', 'set license time to the time of the clocks').choices(['accept']))
     .action(runs(loadAdmin, 'time'));
 
   admin(
     'repair [server]',
     'refill a server whose log is damaged or was restored to an older copy, or open its failed disk again',
   ).action(runs(loadRecovery, 'repair'));
-  admin('form', 'form a triad with two of three servers; the third joins when it comes').action(
-    runs(loadRecovery, 'form'),
-  );
+  admin('form', 'form a triad with two of three servers; the third can join later').action(runs(loadRecovery, 'form'));
   admin('recover [server]', 'let one server continue alone if the disks of the others are lost for good')
-    .option('--yes', 'the consequences are understood; without it they are only printed')
+    .option('--yes', 'confirm the action; without this option, only the consequences are printed')
     .option(
       '--keep [boot]',
-      'recover nothing: of two processes with one identity the asked one continues, or that with this boot id',
+      'instead of recovering, keep one of two processes with the same identity: the one asked, or the one with this boot id',
     )
     .option(
       '--rolled-back',
-      'all servers run on older copies of their data folders: record the loss, and go on with all',
+      'all servers run on older copies of their data folders: record the loss, and continue with all of them',
     )
     .action(runs(loadRecovery, 'recover'));
   admin('backup <file>', 'copy ledger, license, policy and usage record from running servers into one file').action(
     runs(() => import('../commands/backup.ts'), 'backup'),
   );
-  verb('restore <file>', 'begin a stopped server from a backup, if the data of all servers is lost')
+  verb('restore <file>', 'restore a stopped server from a backup, if the data of all servers is lost')
     .option('-c, --config <file>', "the server's configuration")
-    .option('--yes', 'the consequences are understood; without it they are only printed')
-    .option('--check', 'only read the whole backup, and say what it has')
+    .option('--yes', 'confirm the action; without this option, only the consequences are printed')
+    .option('--check', 'only verify the backup, and show its contents')
     .option('--json', 'one line of JSON')
     .action(runs(() => import('../commands/restore.ts'), 'restore'));
 }

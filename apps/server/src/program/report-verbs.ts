@@ -24,7 +24,7 @@ export function addReportVerbs({ verb, runs }: CommandLine): void {
   );
   choosesRecords(report)
     .addOption(new Option('--per <period>', 'peaks by').choices(['day', 'month', 'year']).default('month'))
-    .option('--acts', 'list what administrators did, and who it was, instead')
+    .option('--acts', 'list administrative actions and their authors instead')
     .enablePositionalOptions()
     .action(runs(load, 'report'));
   readsRecord(report.command('verify [path...]'))

@@ -104,11 +104,11 @@ export function addSeatVerbs({ verb, runs }: CommandLine): void {
   isKept(asksForOwnSeats(talks(borrow)))
     .option('--for <duration>', 'how long: 8h, 5d')
     .option('--until <time>', 'until when: 2026-12-24T18:00Z')
-    .option('--present', 'borrow nothing: show the servers what is borrowed, after a recovery')
+    .option('--present', 'after a recovery, present existing borrows to the servers instead of borrowing')
     .action(runs(loadBorrowing, 'borrow'));
   const giveBack = verb(
     'return <feature-or-id>',
-    'return a borrow; with an admin token and its id in a report: one whose machine is lost',
+    'return a borrow; if its machine is lost, use an admin token and the id from a report',
   );
   isKept(administers(giveBack)).action(runs(loadBorrowing, 'giveBack'));
 

@@ -17,7 +17,7 @@ export function actOf(record: UnchainedRecord): Act | undefined {
 /** Prints all acts, the newest last. */
 export function showActs(acts: readonly Act[]): void {
   if (acts.length === 0) {
-    print('The record has no act of an administrator in that time.');
+    print('The usage record has no administrative actions in that period.');
     return;
   }
   printTable(

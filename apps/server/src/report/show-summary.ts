@@ -13,7 +13,7 @@ const hourMs = 3_600_000;
 /** Prints a summary: the use of each pool, denials, waits and users. */
 export function showSummary({ from, to, pools, units, denials, waits, users }: UsageSummary, per: Period): void {
   if (from === null || to === null) {
-    print('There are no records of that time.');
+    print('There are no records in that period.');
     return;
   }
   print(`Usage from ${momentText(from)} to ${momentText(to)}`);

@@ -27,7 +27,7 @@ export function showVerdict(verdict: UsageVerdict, isVendorKnown: boolean): void
     ...lateText(verdict),
     ['licenses', licensesText(licenses, isVendorKnown)],
     ...(signed !== null && signed.server === null
-      ? [['', 'The keys that signed are unknown: use --license FILE.'] as const]
+      ? [['', 'The signing keys are unknown. Use --license FILE.'] as const]
       : []),
     ['newest', `${last.record}:${last.hash}`],
   ]);
@@ -42,7 +42,8 @@ export function warnOfBreak({ broken }: UsageVerdict): void {
 }
 
 function signedText({ signed, last }: UsageVerdict): string {
-  if (signed === null) return style('yellow', 'not signed: whoever can write the files may have changed everything');
+  if (signed === null)
+    return style('yellow', 'not signed: anyone with write access to the files could have changed them');
   const { record, server, key, at } = signed;
   // The signature itself is a record, too, and needs none.
   const newer = (last?.record ?? record) - record - 1;

@@ -178,7 +178,7 @@ it.each([
   ['grants?limit=1001', 400, '"limit"', undefined],
   ['grants?offset=x', 400, '"offset"', undefined],
   ['grants?user=ann', 400, 'no such parameter', undefined],
-  ['usage?zone=Mars', 400, 'no time zone', undefined],
+  ['usage?zone=Mars', 400, 'not a time zone', undefined],
   ['usage?from=2026-02-30', 400, 'expected a day', undefined],
   ['usage?from=2026-02-03&to=2026-02-01', 400, 'ends before', undefined],
   ['usage.csv?table=heat', 400, '"feature"', undefined],

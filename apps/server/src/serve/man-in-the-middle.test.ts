@@ -83,7 +83,7 @@ it('a man in the middle who opens TLS and relays everything is caught by clients
   await vi.waitFor(async () => {
     const report = await running[0]?.status();
     expect(report?.quorum).toBe(false);
-    expect(report?.notices.join('\n')).toMatch(/somebody in between opens the TLS connection.*\(PROOF_INVALID\)/);
+    expect(report?.notices.join('\n')).toMatch(/a proxy intercepts the TLS connection.*\(PROOF_INVALID\)/);
   }, soon);
   expect(grant.state).toBe('reconnecting');
 

@@ -14,7 +14,7 @@ export class Zone {
     try {
       this.#format = new Intl.DateTimeFormat('en-US', { timeZone, ...parts });
     } catch (cause) {
-      const message = `${JSON.stringify(timeZone)} is no time zone: expected a name such as Europe/Berlin.`;
+      const message = `${JSON.stringify(timeZone)} is not a time zone: expected a name such as Europe/Berlin.`;
       throw new LicError('BAD_MESSAGE', message, { cause });
     }
   }

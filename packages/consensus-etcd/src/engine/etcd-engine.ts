@@ -211,7 +211,7 @@ export class EtcdEngine<Result> implements Engine {
     if (this.isChangingMembers) return 'the change before is not committed yet';
     if (new Set(members.map(({ id }) => id)).size < members.length) return 'a member is named twice';
     if (!members.some(({ id, voter }) => voter && id === this.#context.self.id))
-      return 'this server itself would be no voter; hand control over first';
+      return 'this server would lose its vote; hand control over first';
     this.isChangingMembers = true;
     this.#writer?.add({ kind: 'config', data: encodeMembers(members) });
     return null;

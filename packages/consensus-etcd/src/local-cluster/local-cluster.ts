@@ -58,7 +58,7 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
   if (whyNoLocalCluster() !== undefined)
     throw new LicError(
       'ETCD_MISSING',
-      'No program etcd is on the PATH, and a local cluster is made of three: "apt-get install etcd-server" brings it to Debian.',
+      'A local cluster needs etcd, which is not on the PATH. On Debian, run "apt-get install etcd-server".',
     );
   for (let attempt = 1; ; attempt += 1) {
     const folder = await mkdtemp(join(tmpdir(), 'lic-etcd-'));

@@ -48,8 +48,7 @@ function whatIsMissing(raft: Raft, members: readonly ConfiguredMember[]): string
   const after = voters(members);
   const isIn = (list: readonly ConfiguredMember[], { id, incarnation }: ConfiguredMember) =>
     list.some((each) => each.id === id && each.incarnation === incarnation);
-  if (!isIn(after, { ...config.self, voter: true }))
-    return 'this server itself would be no voter; hand control over first';
+  if (!isIn(after, { ...config.self, voter: true })) return 'this server would lose its vote; hand control over first';
   const gone = before.filter((member) => !isIn(after, member));
   const come = after.filter((member) => !isIn(before, member));
   const isOneStep =
@@ -69,7 +68,7 @@ function voters(members: readonly ConfiguredMember[]): ConfiguredMember[] {
 function isFit(raft: Raft, { id, incarnation }: ConfiguredMember): string | null {
   const { state, config } = raft;
   const progress = state.peers.get(id);
-  if (progress === undefined) return `${id} is no member yet; it is to be a learner first`;
+  if (progress === undefined) return `${id} is not a member yet; add it as a learner first`;
   if (progress.incarnation !== incarnation || state.now - progress.answeredAt > config.timing.electionTimeoutMaxMs)
     return `${id} does not answer under the incarnation ${incarnation}`;
   // At least the term's first entry: a server that has acknowledged nothing in this term is not proved yet.

@@ -24,7 +24,7 @@ describe('a server whose invariant breaks', () => {
     await expect(a.consensus.changeMembers([])).rejects.toEqual(code('NOT_IN_CONTROL'));
     await expect(a.consensus.transferControl('b')).rejects.toEqual(code('NOT_IN_CONTROL'));
     expect(a.consensus.status().trouble).toMatch(/c claims to lead term 1/);
-    const broken = errors.find(({ text }) => text.includes('broke an invariant'))!;
+    const broken = errors.find(({ text }) => text.includes('violated an invariant'))!;
     expect(broken.fields.report).toMatchObject({ role: 'leader', term: 1, peers: [{ id: 'b' }, { id: 'c' }] });
     const { inputs } = broken.fields.report as { inputs: string[] };
     expect(inputs.length).toBeGreaterThan(10);

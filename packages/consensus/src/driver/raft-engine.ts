@@ -342,7 +342,7 @@ export class RaftEngine<Result> implements Engine {
   #break(error: unknown): void {
     if (this.#isStopped) return;
     const report = { ...reportOf(this.#core.state), inputs: this.#inputs.lines() };
-    this.#context.logger.error('consensus broke an invariant and takes no more part', { err: error, report });
+    this.#context.logger.error('consensus violated an invariant and has stopped', { err: error, report });
     this.#troubles.set('fenced', errorMessage(error));
     this.#end();
     // Not `queueMicrotask`, which a test with a server in its process may fake.

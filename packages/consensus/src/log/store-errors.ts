@@ -35,7 +35,7 @@ export class FinalFailure extends DiskError {
 function storeFull(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_FULL',
-    `No space left for the log in ${directory} (${errorMessage(cause)}). Nothing of this write counts. Free space; the next write tries again.`,
+    `No space left for the log in ${directory} (${errorMessage(cause)}). This write was discarded. Free space; the next write tries again.`,
     { retryable: true, cause, details: { directory } },
   );
 }
@@ -43,7 +43,7 @@ function storeFull(directory: string, cause: unknown): LicError {
 function storeBlocked(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_BLOCKED',
-    `The log in ${directory} can't be written now (${errorMessage(cause)}). Nothing of this write counts. Make the disk writable, or let the process open more files; the next write tries again.`,
+    `The log in ${directory} can't be written now (${errorMessage(cause)}). This write was discarded. Make the disk writable, or let the process open more files; the next write tries again.`,
     { retryable: true, cause, details: { directory } },
   );
 }
@@ -52,7 +52,7 @@ function storeBlocked(directory: string, cause: unknown): LicError {
 function storeInDoubt(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_FAILED',
-    `The disk under the log in ${directory} did not take a write now (${errorMessage(cause)}). This write does not count; the next one is tried in another file.`,
+    `The disk under the log in ${directory} rejected a write (${errorMessage(cause)}). This write was discarded. The next one uses another file.`,
     { retryable: true, cause, details: { directory } },
   );
 }
@@ -61,7 +61,7 @@ function storeInDoubt(directory: string, cause: unknown): LicError {
 function storeFailed(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_FAILED',
-    `The disk under the log in ${directory} failed (${errorMessage(cause)}). What was not acknowledged does not count. Repair the disk, then restart the server.`,
+    `The disk under the log in ${directory} failed (${errorMessage(cause)}). Unacknowledged writes may be lost. Repair the disk, then restart the server.`,
     { cause, details: { directory } },
   );
 }
@@ -99,7 +99,7 @@ export function storeVersion(file: string, found: number, known: number): LicErr
 export function storeGap(index: number, firstIndex: number, nextIndex: number): LicError {
   return new LicError(
     'STORE_GAP',
-    `Entry ${index} can't be appended: the index has to be between ${firstIndex} and ${nextIndex}. Nothing of this write counts.`,
+    `Entry ${index} can't be appended: the index has to be between ${firstIndex} and ${nextIndex}. This write was discarded.`,
     { details: { index, firstIndex, nextIndex } },
   );
 }

@@ -109,7 +109,7 @@ const read = (text: string): BorrowToken => {
   try {
     value = parseJson(text, limits);
   } catch (cause) {
-    throw refusal('BORROW_INVALID', 'its text is no JSON', cause);
+    throw refusal('BORROW_INVALID', 'its text is not JSON', cause);
   }
   const parsed = borrowTokenSchema.safeParse(value);
   if (parsed.success) return parsed.data;
@@ -122,7 +122,7 @@ function refusal(
   what: string,
   cause?: unknown,
 ): LicError {
-  const message = `The borrow token is of no use: ${what}. Borrow again while a server can be reached.`;
+  const message = `The borrow token cannot be used: ${what}. Borrow again while a server can be reached.`;
   return new LicError(code, message, { cause });
 }
 

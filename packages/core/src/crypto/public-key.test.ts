@@ -131,7 +131,7 @@ describe('public keys', () => {
     }
     // An RSA key's text is never an Ed25519 key in disguise, nor a key marked for PSS.
     expect(problemOf(() => publicKeyToDer(`rsa:${encodeBase64url(publicKeyToDer(ed25519Key))}`))).toContain(
-      'written in another way',
+      'encoding is not canonical',
     );
   });
 

@@ -99,7 +99,7 @@ export const publicKeyToDer = (publicKey: string): Uint8Array<ArrayBuffer> => {
     return invalidPublicKey('expected "ed25519:<base64url of 32 bytes>" or "rsa:<base64url SPKI>"');
   }
   const der = kind === 'ed25519' ? spki(ed25519Algorithm, bytes) : bytes;
-  return publicKeyFromDer(der) === publicKey ? der : invalidPublicKey('it is written in another way than it should be');
+  return publicKeyFromDer(der) === publicKey ? der : invalidPublicKey('its encoding is not canonical');
 };
 
 /** The algorithm of a public key, from the prefix of its text. @throws `KEY_INVALID`. */

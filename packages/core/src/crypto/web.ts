@@ -33,7 +33,7 @@ const unsupported = (expected: string, cause?: unknown): LicError =>
 /** Web Crypto is looked up at each use. A page that is not a secure context lacks it, but may still import this module. */
 const subtle = () => {
   const { crypto } = globalThis as Partial<typeof globalThis>;
-  if (crypto?.subtle === undefined) throw unsupported('Web Crypto, which a page has that was loaded over https');
+  if (crypto?.subtle === undefined) throw unsupported('Web Crypto, which is available only in pages loaded over https');
   return crypto.subtle;
 };
 

@@ -47,7 +47,7 @@ const keyIssue = ({ key }: LicenseServer, i: number): LicenseIssue[] => {
       {
         path: `servers[${i}].key`,
         problem: 'not an Ed25519 public key',
-        expected: 'what "lic identity" prints on that server',
+        expected: 'the key that "lic identity" prints on that server',
         got: show(key),
       },
     ];
@@ -85,18 +85,17 @@ const dependencyIssues = (feature: LicenseFeature, i: number): LicenseIssue[] =>
     issues.push({ path: `features[${i}].${field}`, problem, expected, got: show(feature[field]) });
   };
   if (graceDays !== undefined && expiresAt === undefined && days === undefined)
-    add('graceDays', 'days of grace for what never ends', 'expiresAt beside it');
+    add('graceDays', 'a grace period for a feature that never expires', 'expiresAt in the same feature');
   if (overdraft !== undefined && count === 'uncounted')
-    add('overdraft', 'seats above a count that there is not', 'a count that is a number');
+    add('overdraft', 'overdraft for an uncounted feature', 'a count that is a number');
   if (sharersMax !== undefined && sharedBy === undefined && named === undefined)
-    add('sharersMax', 'how many share what is not shared', 'sharedBy or named beside it');
-  if (sharersMax === 1 && named === undefined) add('sharersMax', 'one alone shares with nobody', 'at least 2');
-  if (new Set(sharedBy).size < (sharedBy?.length ?? 0)) add('sharedBy', 'the same twice', 'each of them once');
+    add('sharersMax', 'a sharing limit for seats that are not shared', 'sharedBy or named in the same feature');
+  if (sharersMax === 1 && named === undefined) add('sharersMax', 'a limit of 1 allows no sharing', 'at least 2');
+  if (new Set(sharedBy).size < (sharedBy?.length ?? 0)) add('sharedBy', 'a value is listed twice', 'each of them once');
   if (named === undefined) return issues;
-  if (count === 'uncounted') add('count', 'named users of seats that nobody counts', 'a count that is a number');
+  if (count === 'uncounted') add('count', 'named users for an uncounted feature', 'a count that is a number');
   for (const field of fieldsExcludedByNamed)
-    if (feature[field] !== undefined)
-      add(field, "it means nothing where each seat is one user's", 'either it or named');
+    if (feature[field] !== undefined) add(field, 'not allowed with named users', 'either this field or named');
   return issues;
 };
 
@@ -118,7 +117,7 @@ const featureIssues = (features: readonly LicenseFeature[]): LicenseIssue[] => [
       : [
           {
             path: `features[${i}].expiresAt`,
-            problem: 'over before it begins',
+            problem: 'the feature expires before it starts',
             expected: `later than startsAt, ${show(feature.startsAt)}`,
             got: show(feature.expiresAt),
           },

@@ -50,7 +50,7 @@ describe('several licenses', () => {
 
   it('are refused where two have one id, or each is superseded', async () => {
     const twin = await file('one');
-    expect(() => combineLicenses([one, twin])).toThrow('two of them have one id');
+    expect(() => combineLicenses([one, twin])).toThrow('two licenses have the same id');
     const [a, b] = [await file('a', { supersedes: ['b'] }), await file('b', { supersedes: ['a'] })];
     expect(() => combineLicenses([a, b])).toThrow('each is superseded by another');
   });

@@ -64,7 +64,7 @@ export const combineLicenses = (licenses: readonly License[]): License => {
   if (others.length === 0) return first;
   for (const other of others) {
     if (licenses.find(({ id }) => id === other.id) !== other)
-      throw refusal('two of them have one id', 'each id once', show(other.id));
+      throw refusal('two licenses have the same id', 'each id once', show(other.id));
     if (other.vendor !== first.vendor)
       throw refusal(`${first.id} and ${other.id} differ in vendor`, show(first.vendor), show(other.vendor));
     if (keysOf(other) !== keysOf(first))
@@ -114,6 +114,6 @@ function keysOf({ servers }: License): string {
 function refusal(problem: string, expected: string, got: string): LicError {
   return new LicError(
     'LICENSE_SET',
-    `These licenses do not go together: ${problem}: expected ${expected}, got ${got}.`,
+    `These licenses cannot be combined: ${problem}: expected ${expected}, got ${got}.`,
   );
 }

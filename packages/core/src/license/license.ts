@@ -46,14 +46,14 @@ const text = z
   .string()
   .max(licenseLimits.textCharsMax)
   .regex(/^[^\s\p{Cc}\p{Cs}]+(?: [^\s\p{Cc}\p{Cs}]+)*$/u)
-  .describe(`text of 1 to ${licenseLimits.textCharsMax} characters, words parted by single spaces`);
+  .describe(`text of 1 to ${licenseLimits.textCharsMax} characters, words separated by single spaces`);
 
 /** Like `text`, but longer. */
 const vendorData = z
   .string()
   .max(licenseLimits.vendorDataCharsMax)
   .regex(/^[^\s\p{Cc}\p{Cs}]+(?: [^\s\p{Cc}\p{Cs}]+)*$/u)
-  .describe(`text of 1 to ${licenseLimits.vendorDataCharsMax} characters, words parted by single spaces`);
+  .describe(`text of 1 to ${licenseLimits.vendorDataCharsMax} characters, words separated by single spaces`);
 
 const name = z
   .string()

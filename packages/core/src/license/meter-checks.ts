@@ -33,7 +33,7 @@ export const meterIssues = (features: readonly LicenseFeature[]): readonly Licen
           ? [
               {
                 path: `features[${i}].${kind}[${at}].name`,
-                problem: 'a metered feature, of which there are no seats',
+                problem: 'a metered feature, which has no seats',
                 expected: 'features that are not metered',
                 got: show(name),
               },
@@ -57,7 +57,7 @@ export const meterIssues = (features: readonly LicenseFeature[]): readonly Licen
     if (feature.count === 'uncounted')
       issues.push({
         path: `features[${i}].count`,
-        problem: 'units that are not counted',
+        problem: 'a metered feature cannot be uncounted',
         expected: 'a whole number',
         got: show(feature.count),
       });
@@ -65,7 +65,7 @@ export const meterIssues = (features: readonly LicenseFeature[]): readonly Licen
       if (value !== undefined && !meteredFields.has(field))
         issues.push({
           path: `features[${i}].${field}`,
-          problem: 'about seats that somebody holds, and a metered feature has units to be used up',
+          problem: 'this field applies to seats, but a metered feature has units',
           expected: 'nothing',
           got: show(value),
         });

@@ -44,13 +44,13 @@ const partOfIssues = (
       },
     ];
   const issues: LicenseIssue[] = Object.entries(others).flatMap(([field, value]) => {
-    const problem = 'said of seats that are those of the suite';
+    const problem = 'this field belongs on the suite, whose seats the feature uses';
     return value === undefined ? [] : [{ path: `${path}.${field}`, problem, expected: 'nothing', got: show(value) }];
   });
   if (!suites.some((suite) => suite.count === count))
     issues.push({
       path: `${path}.count`,
-      problem: 'not as many as the suite has',
+      problem: 'differs from the count of the suite',
       expected: show(suites[0]?.count),
       got: show(count),
     });
@@ -81,10 +81,15 @@ const tokenIssues = (feature: LicenseFeature, path: string): readonly LicenseIss
   const { count, sharedBy } = feature;
   const issues: LicenseIssue[] = [];
   if (count === 'uncounted')
-    issues.push({ path: `${path}.count`, problem: 'tokens without number', expected: 'a number', got: show(count) });
+    issues.push({
+      path: `${path}.count`,
+      problem: 'tokens cannot be uncounted',
+      expected: 'a number',
+      got: show(count),
+    });
   if (sharedBy !== undefined) {
-    const problem = 'tokens that are shared';
-    issues.push({ path: `${path}.sharedBy`, problem, expected: 'a suite for that', got: show(sharedBy) });
+    const problem = 'tokens cannot be shared';
+    issues.push({ path: `${path}.sharedBy`, problem, expected: 'a suite instead of tokens', got: show(sharedBy) });
   }
   return issues;
 };
@@ -95,7 +100,9 @@ const seatIssues = ({ count, package: packaged = [] }: LicenseFeature, path: str
     const where = `${path}.package[${at}].seats`;
     if (seats === undefined) return [];
     if (count === 'uncounted')
-      return [{ path: where, problem: 'a number of what is uncounted', expected: 'nothing', got: show(seats) }];
+      return [
+        { path: where, problem: 'a number of seats in an uncounted package', expected: 'nothing', got: show(seats) },
+      ];
     const expected = `at most ${licenseLimits.countMax} with the ${count} of the package`;
     return count * seats > licenseLimits.countMax
       ? [{ path: where, problem: 'too many seats', expected, got: show(seats) }]

@@ -37,8 +37,8 @@ describe('terms with packages, suites and tokens', () => {
       [{ ...studio, suite: [{ name: 'studio', version: '2.0' }] }],
       'features[0].suite[0].name the suite itself',
     ],
-    ['tokens without number', [{ ...units, count: 'uncounted' }], 'features[0].count tokens without number'],
-    ['shared tokens', [{ ...units, sharedBy: ['user'] }], 'features[0].sharedBy tokens that are shared'],
+    ['tokens cannot be uncounted', [{ ...units, count: 'uncounted' }], 'features[0].count tokens cannot be uncounted'],
+    ['shared tokens', [{ ...units, sharedBy: ['user'] }], 'features[0].sharedBy tokens cannot be shared'],
     ['a number of endless seats', [{ ...starter, count: 'uncounted' }], 'features[0].package[0].seats a number of'],
     [
       'more seats than may be',
@@ -54,12 +54,12 @@ describe('terms with packages, suites and tokens', () => {
     [
       'a part with another count',
       [studio, { ...compare, count: 4, partOf: 'studio' }],
-      'features[1].count not as many',
+      'features[1].count differs from the count',
     ],
     [
       'more said of a part',
       [studio, { ...compare, count: 5, partOf: 'studio', overdraft: 1 }],
-      'features[1].overdraft said of seats that are those of the suite',
+      'features[1].overdraft this field belongs on the suite, whose seats the feature uses',
     ],
   ])('are refused for %s', (_, features, expected) => {
     expect(wrong(...features)).toEqual([expect.stringContaining(expected)]);

@@ -92,13 +92,13 @@ class Parser {
       this.#path.push(key);
       if (Object.hasOwn(object, key)) {
         const before = offsets[keys.indexOf(key)] ?? 0;
-        this.#fail(`each key once (it stands at ${this.#place(before)} already)`, start);
+        this.#fail(`each key once (it first appears at ${this.#place(before)})`, start);
       }
       // Assigning to this key would set the prototype of the object instead of a property.
       if (key === '__proto__') this.#fail('no key of this name', start);
       keys.push(key);
       offsets.push(start);
-      if (!this.#accept(':')) this.#fail('":" behind the key');
+      if (!this.#accept(':')) this.#fail('":" after the key');
       object[key] = this.#value();
       this.#path.pop();
     } while (this.#accept(','));
@@ -151,12 +151,12 @@ class Parser {
     const kind = this.#text[start + 1] ?? '';
     if (kind === 'u') {
       const digits = this.#text.slice(start + 2, start + 6);
-      if (!/^[0-9a-fA-F]{4}$/.test(digits)) this.#fail('four hexadecimal digits behind "\\u"');
+      if (!/^[0-9a-fA-F]{4}$/.test(digits)) this.#fail('four hexadecimal digits after "\\u"');
       this.#offset += 6;
       return String.fromCharCode(Number.parseInt(digits, 16));
     }
     this.#offset += 2;
-    return escapes[kind] ?? this.#fail('one of " \\ / b f n r t u behind "\\"', start);
+    return escapes[kind] ?? this.#fail('one of " \\ / b f n r t u after "\\"', start);
   }
 
   #number(token: string, start: number): number {

@@ -98,15 +98,27 @@ describe('parseLicense', () => {
     [['features', 0, 'expiresAt'], null, { path: 'features[0].expiresAt', got: 'null' }],
     [['features', 0, 'graceDays'], 0, { path: 'features[0].graceDays', problem: 'too small', got: '0' }],
     [['features', 0, 'graceDays'], 367, { path: 'features[0].graceDays', expected: expect.stringContaining('366') }],
-    [['features', 1, 'graceDays'], 7, { path: 'features[1].graceDays', expected: 'expiresAt beside it', got: '7' }],
+    [
+      ['features', 1, 'graceDays'],
+      7,
+      { path: 'features[1].graceDays', expected: 'expiresAt in the same feature', got: '7' },
+    ],
     [['features', 0, 'metered'], 'week', { path: 'features[0].metered', expected: expect.stringContaining('"month"') }],
     [['features', 0, 'overdraft'], 0, { path: 'features[0].overdraft', problem: 'too small', got: '0' }],
     [['features', 1, 'overdraft'], 2, { path: 'features[1].overdraft', expected: 'a count that is a number' }],
     [['features', 0, 'sharedBy'], [], { path: 'features[0].sharedBy', problem: 'too short', got: 'a list of 0' }],
     [['features', 0, 'sharedBy'], 'user', { path: 'features[0].sharedBy', problem: 'wrong type', got: '"user"' }],
     [['features', 0, 'sharedBy'], ['pid'], { path: 'features[0].sharedBy[0]', got: '"pid"' }],
-    [['features', 0, 'sharedBy'], ['user', 'user'], { path: 'features[0].sharedBy', problem: 'the same twice' }],
-    [['features', 0, 'sharersMax'], 2, { path: 'features[0].sharersMax', expected: 'sharedBy or named beside it' }],
+    [
+      ['features', 0, 'sharedBy'],
+      ['user', 'user'],
+      { path: 'features[0].sharedBy', problem: 'a value is listed twice' },
+    ],
+    [
+      ['features', 0, 'sharersMax'],
+      2,
+      { path: 'features[0].sharersMax', expected: 'sharedBy or named in the same feature' },
+    ],
     [['features', 0, 'named'], 2, { path: 'features[0].named', expected: 'an object with changesMax and per' }],
     [['features', 0, 'named'], { changesMax: -1, per: 'month' }, { path: 'features[0].named.changesMax', got: '-1' }],
     [['features', 0, 'named'], { changesMax: 2, per: 'week' }, { path: 'features[0].named.per', got: '"week"' }],
@@ -148,7 +160,7 @@ describe('parseLicense', () => {
   ])('refuses %s together with named users, who each keep a seat', (field, value) => {
     const wrong = { ...feature, named, [field]: value };
     expect(issuesOf(() => parseLicense(licenseWith(['features', 0], wrong)))).toEqual([
-      expect.objectContaining({ path: `features[0].${field}`, expected: 'either it or named' }),
+      expect.objectContaining({ path: `features[0].${field}`, expected: 'either this field or named' }),
     ]);
   });
 
@@ -199,7 +211,7 @@ describe('parseLicense', () => {
       {
         path: 'vendor',
         problem: 'not valid JSON at line 5, column 3',
-        expected: 'each key once (it stands at line 4, column 3 already)',
+        expected: 'each key once (it first appears at line 4, column 3)',
         got: '"vendor"',
       },
     ]);
@@ -297,7 +309,7 @@ describe('parseTerms', () => {
     expect(runs('2026-01-02', '2026-01-01')).toEqual([
       {
         path: 'features[0].expiresAt',
-        problem: 'over before it begins',
+        problem: 'the feature expires before it starts',
         expected: 'later than startsAt, "2026-01-02"',
         got: '"2026-01-01"',
       },
@@ -388,7 +400,7 @@ describe('the limits of a license', () => {
       {
         path: 'id',
         problem: 'too long',
-        expected: `text of 1 to ${textCharsMax} characters, words parted by single spaces`,
+        expected: `text of 1 to ${textCharsMax} characters, words separated by single spaces`,
         got: expect.stringMatching(/^"x{59}… \(257 characters\)$/),
       },
     ]);

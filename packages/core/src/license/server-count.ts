@@ -10,7 +10,7 @@ export function needsSharedLog({ servers }: Pick<License, 'servers'>): string | 
   const { length } = servers;
   if (length <= 1 || length === 3) return null;
   return (
-    `The license names ${length} servers. Servers with logs of their own are one or three; ${length === 2 ? 'two' : 'so many'} need a log ` +
-    'that lies in an etcd cluster (consensus: {kind: etcd, …} in their configuration).'
+    `The license names ${length} servers. With local logs, a license must name one server or three; ${length === 2 ? 'two' : 'so many'} need a log ` +
+    'in an etcd cluster (consensus: {kind: etcd, …} in their configuration).'
   );
 }

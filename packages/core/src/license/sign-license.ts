@@ -106,7 +106,7 @@ export const verifyLicense = async (
   const expectedKeyId = expected.map(keyIdOf).join(' or ');
   const expectedAlg = [...new Set(expected.map(algOf))].join(' or ');
   const refuse = (problem: string): never => {
-    const message = `The signature of license ${parsed.id} (vendor ${parsed.vendor}) does not hold: ${problem}.`;
+    const message = `The signature of license ${parsed.id} (vendor ${parsed.vendor}) is not valid: ${problem}.`;
     const details = { keyId: { signed: keyId, expected: expectedKeyId }, alg: { signed: alg, expected: expectedAlg } };
     throw new LicError('LICENSE_SIGNATURE', message, { details });
   };

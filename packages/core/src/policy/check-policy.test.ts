@@ -30,12 +30,12 @@ describe('a policy that contradicts itself or can never match', () => {
     [
       'the same twice',
       ['compare: { exclude: [{ user: ann }, { user: ann }] }'],
-      '5 compare: exclude user ann: line 5 has',
+      '5 compare: exclude user ann: line 5 already has',
     ],
     [
       'the same address twice, written otherwise',
       ['compare:', '  include:', '    - { address: 10.1.2.3 }', '    - { address: 10.1.2.3/32 }'],
-      '8 compare: include address 10.1.2.3/32: line 7 has a rule of this kind',
+      '8 compare: include address 10.1.2.3/32: line 7 already has a rule of this kind',
     ],
     [
       'the same address twice, in two families',
@@ -51,12 +51,12 @@ describe('a policy that contradicts itself or can never match', () => {
     [
       'who is excluded as one of a group',
       ['compare: { exclude: [{ group: d }],', '  max: [{ user: ann, count: 1 }] }'],
-      '6 compare: max user ann 1: line 5 excludes everyone whom it names',
+      '6 compare: max user ann 1: line 5 excludes everyone in this rule',
     ],
     [
       'a group whose members are all excluded',
       ['compare: { exclude: [{ user: ann }, { user: bob }],', '  reserve: [{ group: d, count: 1 }] }'],
-      '6 compare: reserve group d 1: line 5 excludes everyone whom it names',
+      '6 compare: reserve group d 1: line 5 excludes everyone in this rule',
     ],
     [
       'a host that is excluded as one of a group',

@@ -63,7 +63,7 @@ export class RuleConflicts {
     for (const feature of new Set([rule.feature, '*'])) {
       const by = this.#excluder(feature, rule);
       if (by === undefined) continue;
-      const subject = by.by === rule.by && by.name === rule.name ? 'the same subject' : 'everyone whom it names';
+      const subject = by.by === rule.by && by.name === rule.name ? 'the same subject' : 'everyone in this rule';
       return `line ${by.line} excludes ${subject}, so this rule never matches: "${this.#kinds.exclude}" takes precedence.`;
     }
     return undefined;

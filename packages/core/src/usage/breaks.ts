@@ -3,15 +3,15 @@ export const usageBreakCodes = {
   EMPTY: 'There is no record at all.',
   NO_RECORD: 'The line is not a record: it was damaged, or the file is something else.',
   CUT: 'The last line is incomplete.',
-  BEGINNING_MISSING: 'The first records of the first file are missing. Only they say what they follow.',
+  BEGINNING_MISSING: 'The first records of the first file are missing. They are needed to verify the hash chain.',
   CHANGED: 'A record does not match its hash.',
   MISSING: 'Records are missing.',
   OUT_OF_ORDER: 'A record is at the wrong place.',
   LICENSE_NOT_VALID: 'The vendor has not signed a license in the record.',
   SIGNER_UNKNOWN: 'The license in force names no server with the key of a signature.',
   SIGNATURE_NOT_VALID: 'A signature does not match its key, or was changed.',
-  REWRITTEN: 'A server signed other records than these: they were changed, with new hashes from there on.',
-  NOT_AS_KNOWN: 'A record has another hash than an earlier check printed.',
+  REWRITTEN: 'A server signed different records. These were changed, and their hashes recomputed.',
+  NOT_AS_KNOWN: 'The hash of a record differs from the one that an earlier check printed.',
   KNOWN_MISSING: 'A record that an earlier check printed is missing: the end was cut off, or an older file deleted.',
 } as const;
 

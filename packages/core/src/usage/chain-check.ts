@@ -37,7 +37,7 @@ export class ChainCheck {
         ...place,
         code: 'CHANGED',
         record: record.n,
-        message: `Record ${record.n} is not what its hash was made of: it was changed, or the one before it was and got a new hash.`,
+        message: `Record ${record.n} does not match its hash. It was changed, or the previous record was changed and rehashed.`,
         expected: hashes?.expected ?? 'a hash at its end',
         found: hashes?.found ?? 'none',
       };
@@ -67,7 +67,7 @@ export class ChainCheck {
       const [verb, missing] = [found - record === 1 ? 'is' : 'are', recordsText(record, found - 1)];
       return { ...facts, code: 'MISSING', message: `${capital(missing)} ${verb} missing.` };
     }
-    return { ...facts, code: 'OUT_OF_ORDER', message: `Record ${found} stands where record ${record} should.` };
+    return { ...facts, code: 'OUT_OF_ORDER', message: `Record ${found} is in the place of record ${record}.` };
   }
 }
 
@@ -76,8 +76,8 @@ function beginningMissing({ n }: UsageLine, place: UsagePlace): UsageBreak {
     ...place,
     code: 'BEGINNING_MISSING',
     record: n,
-    message: `The record begins with record ${n}, which is not the first of a file: what stood before it in the file is missing.`,
-    expected: 'a first record that says what it follows, in "after"',
+    message: `The record begins with record ${n}, which is not the first of a file. The earlier records of that file are missing.`,
+    expected: 'a first record with the previous hash in "after"',
     found: `record ${n}, which does not`,
   };
 }

@@ -110,7 +110,7 @@ class UsageCheck {
     const { n, hash } = record;
     const known = this.#known.get(n);
     if (known !== undefined && known !== hash) {
-      const message = `Record ${n} is another one than was noted: this record, or one before it, was changed.`;
+      const message = `Record ${n} differs from the known hash. This record or an earlier one was changed.`;
       this.broken = { ...place, code: 'NOT_AS_KNOWN', record: n, message, expected: known, found: hash };
       return undefined;
     }
@@ -164,7 +164,7 @@ class UsageCheck {
         ...place,
         code: 'EMPTY',
         record: 1,
-        message: 'There is not one record.',
+        message: 'There are no records.',
         expected: 'records',
         found: 'none',
       };
@@ -175,7 +175,7 @@ class UsageCheck {
       ...place,
       code: 'KNOWN_MISSING',
       record: missing,
-      message: `Record ${missing} was noted, but is not here: ${where}.`,
+      message: `Record ${missing} is known from an earlier check, but is missing: ${where}.`,
       expected: `record ${missing}`,
       found: recordsText(first, last),
     };
@@ -198,7 +198,7 @@ function notRecord(
       message: `The file ends in the middle of record ${record}: it was cut, or a server is writing it just now.`,
     };
   const why = text.endsWith('\r')
-    ? 'its lines end as those of Windows do, so it was converted'
+    ? 'it has Windows line endings, so the file was converted'
     : 'it was damaged, or the file is something else';
-  return { ...facts, code: 'NO_RECORD', message: `The line is no record: ${why}.` };
+  return { ...facts, code: 'NO_RECORD', message: `The line is not a record: ${why}.` };
 }

@@ -98,7 +98,7 @@ export class SignatureCheck {
       return {
         ...facts,
         code: 'SIGNER_UNKNOWN',
-        message: `Record ${record} is a signature by a key that is none of the servers of the license in force.`,
+        message: `Record ${record} is signed with a key that belongs to no server of the license in force.`,
         expected: [...this.#servers.keys()].join(' or '),
         found: String(key),
       };
@@ -106,7 +106,7 @@ export class SignatureCheck {
       return {
         ...facts,
         code: 'SIGNATURE_NOT_VALID',
-        message: `Record ${record} has a signature that its key did not make for this record's number and hash.`,
+        message: `Record ${record} has a signature that does not match its key, record number and hash.`,
         expected: `a signature by ${server ?? 'the server'} (${key}) for record ${signed}, ${head}`,
         found: String(signature),
       };
@@ -116,7 +116,7 @@ export class SignatureCheck {
         ...facts,
         among: [Math.min(from, signed), signed],
         code: 'REWRITTEN',
-        message: `${server ?? 'A server'} signed other records than stand here: among ${recordsText(Math.min(from, signed), signed)} at least one was changed, added or removed, and the hashes made anew.`,
+        message: `${server ?? 'A server'} signed different records. Among ${recordsText(Math.min(from, signed), signed)} at least one was changed, added or removed, and the hashes were recomputed.`,
         expected: `record ${signed} with hash ${head}`,
         found: hash ?? 'no such record before the signature',
       };

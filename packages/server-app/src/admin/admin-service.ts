@@ -31,7 +31,10 @@ export class AdminService {
       // A newer server may know verbs that this one does not.
       const request = controlRequestSchema.safeParse(asked);
       if (!request.success)
-        throw new LicError('ADMIN_FAILED', 'The server in control does not know this verb: it runs another version.');
+        throw new LicError(
+          'ADMIN_FAILED',
+          'The server in control runs another version and does not know this command.',
+        );
       const { verb } = request.data;
       logger.info('an administrative verb came from a peer', { from: roster.nameOf(from), verb });
       return this.#runHere(request.data, by);
@@ -56,7 +59,7 @@ export class AdminService {
     if (leader === null || leader === self) {
       throw new LicError(
         state === 'isolated' ? 'NO_QUORUM' : 'NOT_IN_CONTROL',
-        'No server is known to be in control: administrative verbs need one. Try again, or see `lic status`.',
+        'Administrative commands need a server in control, and none is known. Try again, or see `lic status`.',
         { retryable: true },
       );
     }

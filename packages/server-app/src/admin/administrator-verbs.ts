@@ -11,8 +11,8 @@ export const admins: Verb<'admins'> = async ({ ledger, consensus, clock }) => {
   }));
   const message =
     administrators.length === 0
-      ? 'There are no administrators with names. Whoever has the admin.token of a server may do everything.'
-      : `${administrators.length} administrator${administrators.length === 1 ? '' : 's'}, and whoever has the admin.token of a server.`;
+      ? 'There are no named administrators. The admin.token of a server gives full access.'
+      : `${administrators.length} administrator${administrators.length === 1 ? '' : 's'}. The admin.token of a server also gives full access.`;
   return { message, result: { administrators } };
 };
 
@@ -23,12 +23,12 @@ export const adminAdd: Verb<'adminAdd'> = async ({ ledger, clock, commit }, { na
   const until = untilMs === undefined ? undefined : new Date(untilMs).toISOString();
   const end = until === undefined ? '' : ` until ${until.slice(0, 16).replace('T', ' ')} UTC`;
   return {
-    message: `${name} has the role ${role} on all servers${end}.${isReplaced ? ` The earlier secret of ${name} no longer counts.` : ''}`,
+    message: `${name} has the role ${role} on all servers${end}.${isReplaced ? ` The previous secret of ${name} is no longer valid.` : ''}`,
     result: { name, role, ...(until === undefined ? {} : { until }) },
   };
 };
 
 export const adminRemove: Verb<'adminRemove'> = async ({ commit }, { name }) => {
   await commit({ kind: 'admin', name });
-  return { message: `${name} is no administrator any more, on any server.`, result: { name } };
+  return { message: `${name} is no longer an administrator on any server.`, result: { name } };
 };

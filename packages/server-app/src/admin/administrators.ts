@@ -136,7 +136,7 @@ export class Administrators {
     }
     return new LicError(
       'UNAUTHORIZED',
-      `This is the admin.token of ${this.#context.roster.nameOf(peer)}, which counts there alone. Ask that server, or use the secret of an administrator.`,
+      `This is the admin.token of ${this.#context.roster.nameOf(peer)}, and is valid only there. Ask that server, or use the secret of an administrator.`,
     );
   }
 
@@ -149,4 +149,4 @@ export class Administrators {
 }
 
 const wrongProof =
-  'The signature is not valid for this request here: it may be a copy, or of another connection. Sign each request anew.';
+  'The signature is not valid for this request. It may be replayed or belong to another connection. Sign each request separately.';

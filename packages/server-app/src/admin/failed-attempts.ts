@@ -54,7 +54,7 @@ export class FailedAttempts {
     if (freeMs - nowMs > attemptLimits.waitMsMax)
       throw new LicError(
         'BUSY',
-        'Too many requests from your address had a wrong key of an administrator. Try again later.',
+        'Too many requests from your address had a wrong administrator key. Try again later.',
         { retryable: true },
       );
     failures.freeMs = freeMs;
@@ -78,7 +78,7 @@ export class FailedAttempts {
       this.#failures.delete(this.#failures.keys().next().value as string);
     if (failures.isLogged || (unknownKey !== undefined && failures.count <= attemptLimits.freeMax)) return;
     failures.isLogged = true;
-    this.#logger.warn("an administrator's request was refused; further ones of this address are only counted", {
+    this.#logger.warn("an administrator's request was refused; further refusals for this address are only counted", {
       address,
       what,
     });

@@ -12,7 +12,7 @@ export function findEndpoint(endpoints: readonly PeerEndpoint[], wanted: string 
   throw new LicError(
     'ADMIN_FAILED',
     wanted === undefined
-      ? `Say which server: ${names}.`
+      ? `Name one of the servers: ${names}.`
       : `No server is called ${JSON.stringify(wanted)}. There are: ${names}.`,
     { details: { reason: 'UNKNOWN_SERVER' } },
   );

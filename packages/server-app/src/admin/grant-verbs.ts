@@ -12,7 +12,7 @@ export const revoke: Verb<'revoke'> = async ({ ledger, commit }, { grants, reaso
   }
   await commit({ kind: 'revoke', grants, reason });
   return {
-    message: `${grants.length === 1 ? 'The grant is' : `${grants.length} grants are`} ending: seats come free once the client has stopped, at the latest when the hold has passed.`,
+    message: `${grants.length === 1 ? 'The grant is' : `${grants.length} grants are`} ending. The seats are freed when the client stops, or at the latest after the hold time.`,
     result: { grants },
   };
 };
@@ -21,14 +21,14 @@ export const revoke: Verb<'revoke'> = async ({ ledger, commit }, { grants, reaso
 export const remove: Verb<'remove'> = async ({ ledger, commit }, { holder, reason }) => {
   const grants = [...grantsOf(ledger, holder)].filter(({ state }) => state === 'active').map(({ id }) => id);
   if (grants.length === 0) {
-    const message = `${holderText(holder)} holds nothing that could be removed. \`lic status\` with a token lists who holds what.`;
+    const message = `${holderText(holder)} holds no grant that can be removed. \`lic status\` with a token lists the holders.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_HOLDER', ...holder } });
   }
   const { grantsPerCommandMax } = ledgerLimits;
   for (let at = 0; at < grants.length; at += grantsPerCommandMax)
     await commit({ kind: 'revoke', grants: grants.slice(at, at + grantsPerCommandMax), reason, as: 'removed' });
   return {
-    message: `${holderText(holder)} is removed: ${grants.length === 1 ? 'its grant is' : `its ${grants.length} grants are`} ending; seats come free once the client has stopped, at the latest when the hold has passed.`,
+    message: `${holderText(holder)} is removed: ${grants.length === 1 ? 'its grant is' : `its ${grants.length} grants are`} ending. The seats are freed when the client stops, or at the latest after the hold time.`,
     result: { grants },
   };
 };
@@ -44,7 +44,7 @@ const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow }) => 
   const { id, user, host, feature, count, untilMs } = view;
   const until = new Date(untilMs ?? 0).toISOString();
   return {
-    message: `${id} is returned: its seats are free. ${user}@${host} can't be told, and may go on until ${until}.`,
+    message: `${id} is returned: its seats are free. ${user}@${host} can't be notified, and may keep using them until ${until}.`,
     result: { borrow: id, user, host, feature, count, until },
   };
 };

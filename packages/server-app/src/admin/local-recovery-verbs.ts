@@ -31,12 +31,12 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     if (repair.kind === 'refill') {
       checkRefill(server, await others());
       restart(restartRefilled(store, runtime, `${server} is refilled from the other servers. ${repair.why}`));
-    } else restart(restartAsIs(`${server} opens its disk anew. ${repair.why}`));
+    } else restart(restartAsIs(`${server} reopens its data folder. ${repair.why}`));
     return {
       message:
         repair.kind === 'refill'
-          ? `${server} drops what its data folder holds and is refilled from the other servers now; it has no vote until it has caught up and both others count it in. \`lic status\` shows when. It was: ${repair.why}`
-          : `${server} opens its disk anew now, in the same process. It was: ${repair.why}`,
+          ? `${server} is discarding its data and is being refilled from the other servers. It has no vote until it has caught up and both others have accepted it. \`lic status\` shows when. Reason for the repair: ${repair.why}`
+          : `${server} is reopening its data folder, without a process restart. Reason for the repair: ${repair.why}`,
       result: { server, repair: repair.kind, why: repair.why },
     };
   }
@@ -46,11 +46,11 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     const condition = this.#condition();
     const { damage } = condition;
     checkRecovery(condition, server, await others());
-    const why = `${server} was recovered by an operator: it goes on alone as a new triad instance.`;
+    const why = `${server} was recovered by an operator. It continues alone as a new triad instance.`;
     restart(restartRecovered({ store, runtime, self, licenseHash: license.initial.hash, why }));
-    const lost = damage === undefined ? '' : ` What its log held behind the damage in ${damage.file} is lost.`;
+    const lost = damage === undefined ? '' : ` The log entries after the damage in ${damage.file} are lost.`;
     return {
-      message: `${server} goes on alone as a new triad instance.${lost} Checkouts open after one longest hold; sessions that it does not know have ended. The other servers join with empty data folders.`,
+      message: `${server} continues alone as a new triad instance.${lost} Checkouts open after the longest hold time. Sessions that are not in the log have ended. The other servers join with empty data folders.`,
       result: { server, damage: damage === undefined ? null : { ...damage } },
     };
   }
@@ -68,14 +68,14 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     if (formed === undefined)
       throw refusal(
         'FORM_NOT_POSSIBLE',
-        `No triad has formed: ${this.#parts.status.waitingFor ?? 'it takes too long.'}`,
+        `No triad has formed: ${this.#parts.status.waitingFor ?? 'the attempt timed out.'}`,
       );
     const { members } = formed.formation;
     const missing = members.flatMap(({ id, incarnation }) => (incarnation === absentIncarnation ? [nameOf(id)] : []));
     const tail =
       missing.length === 0
         ? ''
-        : ` ${missing.join(' and ')} was not there: it is let in when it comes with an empty data folder. Checkouts open after one longest hold.`;
+        : ` ${missing.join(' and ')} was not reachable, and can join later with an empty data folder. Checkouts open after the longest hold time.`;
     return { message: `The triad has formed.${tail}`, result: { absent: missing } };
   }
 

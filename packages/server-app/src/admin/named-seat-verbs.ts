@@ -11,7 +11,7 @@ export const names: Verb<'names'> = async ({ ledger, consensus }, { feature }) =
   const isWanted = (one: { readonly feature: string }) => feature === undefined || one.feature === feature;
   const pools = ledger.pools().filter((pool) => pool.named !== undefined && isWanted(pool));
   if (pools.length === 0 && feature !== undefined) {
-    const message = `The license has no named users of "${feature}". \`lic status\` says which features have.`;
+    const message = `The license has no named users of "${feature}". \`lic status\` shows the features that have named users.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_FEATURE', feature } });
   }
   // The ledger also remembers the named seats of earlier licenses.
@@ -44,10 +44,10 @@ export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version,
   await commit({ kind: 'name', ...asked });
   const pools = ledger.pools().filter((pool) => pool.feature === feature && pool.named !== undefined);
   const changesLeft = pools.reduce((sum, { named }) => sum + named!.changesLeft, 0);
-  const taken = free === undefined ? '' : `${free} has no seat of "${feature}" any more, and is told to stop.`;
+  const taken = free === undefined ? '' : `${free} no longer has a seat of "${feature}", and is told to stop.`;
   const given =
     user === undefined
-      ? 'Whoever asks next may have it.'
-      : `${user} has a seat of "${feature}"${free === undefined ? '' : ', at the latest when the hold of what was in use has passed'}.`;
+      ? 'The seat is available to the next user who requests it.'
+      : `${user} has a seat of "${feature}"${free === undefined ? '' : ', at the latest after the hold time of the previous user'}.`;
   return { message: [taken, given].filter((text) => text !== '').join(' '), result: { ...asked, changesLeft } };
 };

@@ -40,7 +40,7 @@ export const policyShow: Verb<'policyShow'> = async ({ ledger }) => {
 export const policyExplain: Verb<'policyExplain'> = async ({ ledger }, request) => {
   const { user, feature, host = '', display = '', address = '', project = '', product = '' } = request;
   if (!featureNames(ledger.license()?.features ?? []).has(feature)) {
-    const message = `"${feature}" is not licensed: no policy decides about it. \`lic status\` lists the features.`;
+    const message = `"${feature}" is not licensed, so no policy applies to it. \`lic status\` lists the features.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_FEATURE', feature } });
   }
   const explanation = ledger.explainPolicy(feature, { user, host, display, address, project, product });
@@ -69,7 +69,7 @@ function read(
 function linesOf(remarks: readonly PolicyIssue[]): readonly string[] {
   if (remarks.length === 0) return [];
   return [
-    'Under this license these have no effect:',
+    'These rules have no effect under this license:',
     ...remarks.map(({ line, message }) => `  line ${line}: ${message}`),
   ];
 }
@@ -84,8 +84,8 @@ function summaryOf(
     ...added.map((text) => `  + ${text}`),
     ...removed.map((text) => `  - ${text}`),
     deniedCount === 0
-      ? 'Nobody who holds or waits would be denied now.'
-      : `Of those who hold or wait now, ${deniedCount} would be denied. They keep what they have, and get no more:`,
+      ? 'No current holder or queued request would be denied.'
+      : `${deniedCount} of the current holders and queued requests would be denied. They keep their seats, but get no more:`,
     ...denied.map(({ user, host, feature, code, rule, has }) => {
       const how = has === undefined ? '' : `, ${has} held or waited for`;
       return `  ${user}@${host} ${feature}: ${code}, line ${rule.line} (${rule.text})${how}`;
@@ -111,7 +111,7 @@ function explain(explanation: PolicyExplanation, user: string, feature: string):
   ];
   return [
     allowed
-      ? `The policy lets ${user} have "${feature}": no rule is against it.`
+      ? `The policy lets ${user} have "${feature}": no rule denies it.`
       : `The policy denies ${user} "${feature}": ${code}, line ${rule?.line} (${rule?.text}).`,
     ...limits.map(({ line, text, has, max }) => `  line ${line}: ${text}: ${has} of ${max} are held or waited for`),
     ...reserved.map(({ line, text, unused }) => `  line ${line}: ${text}: ${unused} still free for ${user}`),

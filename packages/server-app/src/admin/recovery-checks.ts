@@ -22,7 +22,7 @@ export function repairOf(
   const { folder, failure, damage, status, view, isDuplicated, isRecovering } = own;
   if (isDuplicated)
     throw notPossible(server, 'two processes answer under its identity. Stop one, or see `lic recover --keep`.');
-  if (isRecovering) throw notPossible(server, 'it is being recovered, and is the only one that has anything.');
+  if (isRecovering) throw notPossible(server, 'it is being recovered, and has the only copy of the data.');
   if (failure?.code === 'FOLDER_FORMAT_UNKNOWN') throw notPossible(server, failure.message);
   if (failure !== null)
     return { kind: failure.code === 'FOLDER_RECORD_INVALID' ? 'refill' : 'reopen', why: failure.message };
@@ -34,7 +34,7 @@ export function repairOf(
     const isOut = status.state === 'learner' || status.state === 'fenced';
     return { kind: isOut ? 'refill' : 'reopen', why: trouble };
   }
-  const what = view.trouble === null ? '' : ` It says: ${view.trouble}`;
+  const what = view.trouble === null ? '' : ` It reports: ${view.trouble}`;
   throw new LicError(
     'REPAIR_NOT_NEEDED',
     `${server} is ${view.state}, and its disk is neither damaged nor rolled back nor failed: there is nothing to repair.${what}`,
@@ -47,7 +47,7 @@ export function checkRefill(server: string, others: readonly OtherServer[]): voi
   if (others.length === 0) {
     throw notPossible(
       server,
-      'it is the only server of its license: what it holds is the only copy. See `lic recover`.',
+      'it is the only server of its license, so it has the only copy of the data. See `lic recover`.',
     );
   }
   const isFit = ({ state }: OtherServer): boolean => state === 'in-control' || state === 'standby';
@@ -55,8 +55,8 @@ export function checkRefill(server: string, others: readonly OtherServer[]): voi
   const states = others.map(({ name, state }) => `${name} is ${state}`).join(', ');
   throw notPossible(
     server,
-    `${states}. Both others must be up and in sync, one of them in control: they count it in again, and until then its own copy may be ` +
-      'the last good one. Start them; if they are gone for good, see `lic recover`.',
+    `${states}. Both other servers must be up and in sync, with one in control. Until then, the copy on this server may be ` +
+      'the last good one. Start them. If they are permanently lost, see `lic recover`.',
     { others: others.map(({ name, state }) => ({ name, state })) },
   );
 }
@@ -70,8 +70,9 @@ export function checkRecovery(own: ServerCondition, server: string, others: read
     throw new LicError('RECOVER_NOT_POSSIBLE', why, { details });
   }
   if (folder === 'empty' || folder === undefined) {
-    const what = folder === undefined ? (failure?.message ?? '') : 'Its data folder is empty. To begin anew: lic form.';
-    throw new LicError('RECOVER_NOT_POSSIBLE', `${server} has no data to go on with. ${what}`, { details });
+    const what =
+      folder === undefined ? (failure?.message ?? '') : 'Its data folder is empty. To form a new triad, run lic form.';
+    throw new LicError('RECOVER_NOT_POSSIBLE', `${server} has no data to recover from. ${what}`, { details });
   }
   if (isRecovering) throw new LicError('RECOVER_NOT_NEEDED', `${server} is being recovered already.`, { details });
   const sound = others.filter(({ state }) => holdsVote.has(state));
@@ -82,7 +83,7 @@ export function checkRecovery(own: ServerCondition, server: string, others: read
     'RECOVER_NOT_NEEDED',
     isIn
       ? `${server} is ${view.state}: there is a quorum, and nothing to recover.`
-      : `${who}: with a sound copy of the log. With ${server} in order it makes a quorum; if this one is damaged, recover there instead.`,
+      : `${who}, with an intact copy of the log. That makes a quorum once ${server} is healthy. If ${server} is damaged, recover the other server instead.`,
     { details: { ...details, others: others.map(({ name, state }) => ({ name, state })) } },
   );
 }

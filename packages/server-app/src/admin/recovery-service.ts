@@ -30,7 +30,7 @@ export class RecoveryService {
     parts.calls.handle('life.run', async (params, from) => {
       const request = recoveryRequestSchema.safeParse(params);
       if (!request.success)
-        throw new LicError('ADMIN_FAILED', 'This server does not know the verb: it runs another version.');
+        throw new LicError('ADMIN_FAILED', 'This server runs another version and does not know this command.');
       parts.logger.warn('an administrative verb came from a peer', { from, verb: request.data.verb });
       return this.#runHere(request.data);
     });
@@ -59,14 +59,14 @@ export class RecoveryService {
     if (keep === true && peer !== self) {
       throw new LicError(
         'ADMIN_FAILED',
-        'Say which process of that server goes on: its boot id stands in `lic status` where two answer. Without one, ask the process that is to go on.',
+        'Give the boot id of the process to keep, as `lic status` shows it. Or send the command without a boot id to the process to keep.',
         { details: { reason: 'BOOT_ID_NEEDED' } },
       );
     }
     await keepProcess(peer, keep === true ? undefined : keep);
     const server = roster.nameOf(peer);
     return {
-      message: `The process of ${server} that was named goes on. The other one gets no link any more: stop it.`,
+      message: `The chosen process of ${server} continues. The servers now refuse links from the other process. Stop it.`,
       result: { server, kept: keep === true ? 'this' : keep },
     };
   }

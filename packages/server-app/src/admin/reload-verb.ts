@@ -40,7 +40,7 @@ export const reload: Verb<'reload'> = async (context, { license: text = '', dryR
   if (refusal !== null) throw new LicError(refusal.code, refusal.message);
   if (dryRun === true)
     return {
-      message: `A dry run: nothing has changed. ${checked.join(', ')} would take the license.`,
+      message: `A dry run: nothing has changed. ${checked.join(', ')} would accept the license.`,
       result: { licenseHash, changed: false, dryRun, verifiedBy: checked, ...(await preview(context, verified)) },
     };
 
@@ -48,7 +48,7 @@ export const reload: Verb<'reload'> = async (context, { license: text = '', dryR
   const ids = verified.licenses.map(({ id }) => id);
   const loaded = ids.length === 1 ? `The license ${ids[0]} is` : `The ${ids.length} licenses ${ids.join(', ')} are`;
   return {
-    message: `${loaded} in force. Verified before by ${checked.join(', ')}.`,
+    message: `${loaded} in force. Verified by ${checked.join(', ')}.`,
     result: { licenseHash, changed: true, verifiedBy: checked },
   };
 };

@@ -13,7 +13,7 @@ async function setDrained(
   await commit({ kind: 'drain', server: id, on });
   return {
     message: on
-      ? `${name} is drained: it stands for no election and gives control away. It votes, and stays so until undrained.`
+      ? `${name} is drained. It hands over control and does not take it again until it is undrained. It still votes.`
       : `${name} is no longer drained.`,
     result: { server: name, drained: on },
   };
@@ -43,7 +43,7 @@ export const time: Verb<'time'> = async ({ ledger, clock, runtime, roster, self 
     message:
       pendingLeapMs === null
         ? `License time is ${licenseTime}.`
-        : `License time is ${licenseTime}; the clocks are ${Math.round(pendingLeapMs / 60_000)} min ahead of it. Once they are right: lic time accept.`,
+        : `License time is ${licenseTime}; the clocks are ${Math.round(pendingLeapMs / 60_000)} min ahead of it. If the clocks are correct, run lic time accept.`,
     result: { licenseTime, agreed, here: new Date(runtime.now()).toISOString(), pendingLeapMs, clocks },
   };
 };
@@ -56,7 +56,7 @@ export const timeAccept: Verb<'timeAccept'> = async ({ clock, ledger, commit }) 
     message:
       leapMs === null
         ? 'License time agrees with the clocks; there was nothing to accept.'
-        : 'License time has moved to the clocks.',
+        : 'License time now matches the clocks.',
     result: { licenseTime: new Date(ledger.summary().licenseTimeMs).toISOString(), leapMs },
   };
 };

@@ -23,9 +23,9 @@ export class SharedRecoveryVerbs implements RecoveryVerbs {
       const what = `${server} is ${view.state}, and reports no trouble: there is nothing to repair.`;
       throw new LicError('REPAIR_NOT_NEEDED', what, { details: { server, state: view.state } });
     }
-    this.#parts.restart(restartAsIs(`${server} reads its state from the shared log anew. ${why}`));
+    this.#parts.restart(restartAsIs(`${server} reloads its state from the shared log. ${why}`));
     return {
-      message: `${server} reads its state from the shared log anew now, in the same process. It was: ${why}`,
+      message: `${server} is reloading its state from the shared log, without a process restart. Reason for the repair: ${why}`,
       result: { server, repair: 'reopen', why },
     };
   }
@@ -40,18 +40,18 @@ export class SharedRecoveryVerbs implements RecoveryVerbs {
     else if (trouble !== null)
       restart({ ...restartAsIs(`An operator has recovered ${server}. ${trouble}`), isRecovering: true });
     else {
-      const why = `${server} is ${state}. That a shared log may have lost entries is said by the server in control, or by one that is fenced for it: name that one (\`lic status\`).`;
+      const why = `${server} is ${state}. To recover a shared log, name the server in control, or a server that is fenced because of lost entries (\`lic status\`).`;
       throw new LicError('RECOVER_NOT_POSSIBLE', why, { details: { server, state } });
     }
     return {
       message:
-        'The log may have lost entries, and says so from now on. Checkouts open after one longest hold; sessions that it does not know have ended.',
+        'The log now records that it may have lost entries. Checkouts open after the longest hold time. Sessions that are not in the log have ended.',
       result: { server, damage: null },
     };
   }
 
   async form({ name: server }: AskedServer): Promise<AdminOutcome> {
-    const why = `The log of ${server} lies in a service that all servers share: the first one that reaches it forms the triad, alone. See \`lic status\`.`;
+    const why = `The log of ${server} is in a shared service. The first server that reaches the service forms the triad automatically. See \`lic status\`.`;
     throw new LicError('FORM_NOT_NEEDED', why, { details: { server } });
   }
 }

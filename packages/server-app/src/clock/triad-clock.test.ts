@@ -136,7 +136,7 @@ describe('the clock of a triad', () => {
     expect(a?.clock.isAgreed).toBe(false);
     expect(a?.clock.reports()).toEqual([]);
     expect(b?.clock.isAgreed).toBe(true);
-    expect(a?.logger.lines.some(({ message }) => message.startsWith('the clocks of too few'))).toBe(true);
+    expect(a?.logger.lines.some(({ message }) => message.startsWith('too few server clocks'))).toBe(true);
     const beforeMs = a?.clock.stampMs() ?? 0;
     a?.runtime.stepWall(3 * hour);
     await hall.run(10_000);

@@ -226,7 +226,7 @@ class ExchangedClock implements TriadClock {
       logger.warn('clock alarm: more than 60 s off the agreed clock', { servers: off });
     }
     if (before.isAgreed && !isAgreed) {
-      logger.warn('the clocks of too few servers agree: time goes on from the last agreement');
+      logger.warn('too few server clocks agree: time continues from the last agreed value');
     }
     if (now.isLeaping && !before.isLeaping) {
       logger.warn('license time would leap: it waits for ten minutes of agreement, or for `lic time accept`', {

@@ -93,7 +93,7 @@ export class FolderRecordStore {
         throw new LicError('OFFER_OUTDATED', "The offer does not name this server's data folder.", { retryable: true });
       }
       if (isPartial(before.offer) && before.offeredBy !== from) {
-        throw new LicError('OFFER_PENDING', 'This server is about to form with another one, as an operator has said.', {
+        throw new LicError('OFFER_PENDING', 'An operator has told this server to form a triad with another server.', {
           retryable: true,
         });
       }

@@ -93,7 +93,7 @@ function answerPeers(
   calls.handle('forming.offer', async (params, from) => {
     const offer = formedSchema.parse(params);
     if (from !== firstOf(endpoints)?.id && !isPartial(offer))
-      throw new LicError('OFFER_REFUSED', 'Only the server of the lowest rank offers.');
+      throw new LicError('OFFER_REFUSED', 'Only the server with the lowest rank may offer to form the triad.');
     if (offer.licenseHash !== licenseHash) {
       throw new LicError('LICENSE_DIFFERS', `This server has the license ${licenseHash}, not ${offer.licenseHash}.`);
     }
@@ -139,7 +139,7 @@ async function tryStep(options: FormTriadOptions, book: FolderRecordStore): Prom
     return formWithTwo(options, book, views);
   }
   const first = firstOf(endpoints);
-  if (first?.id !== self) return `${first?.name} is about to offer.`;
+  if (first?.id !== self) return `${first?.name} is about to start forming the triad.`;
   return offerTo(options, book, views);
 }
 
@@ -210,7 +210,7 @@ async function formWithTwo(
       views.filter(({ state }) => state !== undefined),
     );
   if (first !== undefined) await calls.call(first.id, 'forming.word', null, answerMsMax).catch(() => {});
-  return `${first?.name} is about to offer.`;
+  return `${first?.name} is about to start forming the triad.`;
 }
 
 function missingText({ network }: FormTriadOptions, missing: readonly PeerEndpoint[]): string {
@@ -219,6 +219,6 @@ function missingText({ network }: FormTriadOptions, missing: readonly PeerEndpoi
     const why = refusals.filter(({ peer }) => peer === id).map(({ code, message }) => `${code}: ${message}`);
     return why.length === 0 ? name : `${name} (${why.join('; ')})`;
   });
-  const exit = missing.length === 1 ? ' If it will not come: lic form.' : '';
+  const exit = missing.length === 1 ? ' To form without it, run lic form.' : '';
   return `${named.join(' and ')} can't be reached. All servers must be up to form.${exit}`;
 }

@@ -27,7 +27,7 @@ it.each([
 
 it('gives no warning earlier, or after the grace period', () => {
   expect(noticesAt(30.1)).toEqual([]);
-  expect(noticesAt(-1, 3)).toEqual([expect.stringMatching(/only in their days of grace: .*2027-01-03 UTC/)]);
+  expect(noticesAt(-1, 3)).toEqual([expect.stringMatching(/only during their grace period: .*2027-01-03 UTC/)]);
   expect(noticesAt(-3, 3)).toEqual([expect.stringContaining('every checkout of them is denied')]);
 });
 

@@ -12,7 +12,7 @@ const stages = {
   month: ['FEATURE_ENDING', 'warning', 'These features end within 30 days'],
   week: ['FEATURE_ENDING', 'warning', 'These features end within 7 days'],
   day: ['FEATURE_ENDING', 'critical', 'These features end within a day'],
-  grace: ['FEATURE_IN_GRACE', 'critical', 'These features have ended, and are granted only in their days of grace'],
+  grace: ['FEATURE_IN_GRACE', 'critical', 'These features have ended, and are granted only during their grace period'],
   ended: ['FEATURE_ENDED', 'critical', 'These features have ended, and every checkout of them is denied'],
   retired: ['FEATURE_ENDED', 'info', 'These features have ended'],
 } as const satisfies Record<string, readonly [NoticeCode, NoticeSeverity, string]>;

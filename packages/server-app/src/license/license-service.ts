@@ -90,7 +90,7 @@ export class LicenseService {
           `The license file on disk can't be used: ${trouble} The license in force is the log's.`,
         ),
       ];
-    const advice = 'It is an earlier one: let the server write the file, and restart it.';
+    const advice = 'The file has an earlier license. Make it writable for the server, then restart the server.';
     const text = 'The license file on disk is not the license in force.';
     return [notice('LICENSE_NOT_LOADED', text, this.#logged.has(hash) ? { advice } : {})];
   }

@@ -23,10 +23,16 @@ describe('a reload', () => {
 
   it.each([
     ['exchanges two servers', 'abc', 'ade', 'abc', /2 new server keys/],
-    ['makes one of three', 'abc', 'a', 'abc', /2 no more/],
+    ['makes one of three', 'abc', 'a', 'abc', /drops 2/],
     ['makes three of one', 'a', 'abc', 'a', /2 new server keys/],
-    ['exchanges a second while the first is under way', 'abd', 'aed', 'abcD', /server-d \(d\) is not in yet.*server-b/],
-    ['exchanges a second before the first is in', 'abd', 'aed', 'abD', /start server-d/],
+    [
+      'exchanges a second while the first is under way',
+      'abd',
+      'aed',
+      'abcD',
+      /server-d \(d\) has not joined yet.*server-b/,
+    ],
+    ['exchanges a second before the first is in', 'abd', 'aed', 'abD', /Start server-d/],
   ])('%s: is refused', (_what, current, next, configuration, message) => {
     const load = () => checkServerExchange(license(current), license(next), members(configuration));
     expect(load).toThrow(expect.objectContaining({ code: 'ONE_SERVER_AT_A_TIME' }));

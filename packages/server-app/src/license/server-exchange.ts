@@ -17,15 +17,15 @@ export function checkServerExchange(current: License, next: License, members: re
   const changes = serverChanges(current, next);
   if (!isOneServerAtMost(changes)) {
     throw refused(
-      `The new license names ${changes.added.length} new server keys, and ${changes.removed.length} no more. ` +
-        'Exchange one server after the other, each with a license of its own. Names, addresses and ranks may change freely.',
+      `The new license names ${changes.added.length} new server keys and drops ${changes.removed.length}. ` +
+        'Replace one server at a time, each with a separate license. Names, addresses and ranks may change freely.',
     );
   }
   if (next.servers.length === 1 && changes.added.length === 1) {
     throw new LicError(
       'LICENSE_REFUSED',
-      'The new license names another server in the place of the only one. That is no reload: stop this server, then start the new one ' +
-        'with that license. It forms anew, and grants after one longest hold.',
+      'The new license replaces the only server, which a reload cannot do. Stop this server, then start the new one ' +
+        'with that license. It starts with an empty ledger, and checkouts open after the longest hold time.',
       { details: { reason: 'ONLY_SERVER' } },
     );
   }
@@ -35,7 +35,7 @@ export function checkServerExchange(current: License, next: License, members: re
   if (missing === undefined || leaving === undefined) return;
   const nameOf = (key: string): string => current.servers.find((server) => server.key === key)?.name ?? key;
   throw refused(
-    `${missing.name} (${missing.key}) is not in yet, so ${nameOf(leaving)} can't be exchanged now: start ${missing.name}, or load a ` +
+    `${missing.name} (${missing.key}) has not joined yet, so ${nameOf(leaving)} can't be replaced now. Start ${missing.name}, or load a ` +
       'license with another server in its place. `lic status` shows when it has a vote.',
   );
 }

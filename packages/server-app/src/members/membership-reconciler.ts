@@ -110,11 +110,11 @@ export class MembershipReconciler extends PeriodicTask {
 
 /** The log line of each step. */
 const plainWords: Readonly<Record<MemberStep['kind'], string>> = {
-  readmit: 'a server has a new data folder, is caught up, and counts again',
+  readmit: 'a server with a new data folder has caught up and votes again',
   learn: 'a new server is sent the log; it has no vote yet',
   remove: 'a server that the license no longer names has lost its vote',
   admit: 'a server is caught up and has a vote now',
   forget: 'a learner that the license no longer names was removed',
-  follow: 'the servers of the license are those that may take control',
+  follow: 'the members now match the servers in the license',
   handOver: 'the license no longer names this server: it hands control over and is removed',
 };

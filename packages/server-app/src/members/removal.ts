@@ -35,4 +35,4 @@ export function removalOf({ self, servers, members, peers, refusals }: RemovalFa
 }
 
 const removed =
-  "The license of the triad names this server's key no more, and the other servers take no link from it: it has been replaced. Stop it.";
+  'This server has been replaced. The license no longer names its key, and the other servers refuse its links. Stop it.';

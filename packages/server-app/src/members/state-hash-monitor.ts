@@ -148,7 +148,7 @@ export class StateHashMonitor extends PeriodicTask {
   ): Promise<void> {
     const { logger, calls, roster, self } = this.#parts;
     const difference = { index, hashes };
-    logger.error('STATE HASH DIFFERS: servers have another state than the others', {
+    logger.error('STATE HASH DIFFERS: some servers have a different state than the others', {
       servers: odd.map((id) => roster.nameOf(id)),
       ...difference,
     });
@@ -180,8 +180,8 @@ export class StateHashMonitor extends PeriodicTask {
     if (this.#isOdd) return;
     this.#isOdd = true;
     const why =
-      `STATE HASH DIFFERS: this server's state at log index ${difference.index} is not that of the others. It takes no part ` +
-      'until it is refilled, which it begins by itself.';
+      `STATE HASH DIFFERS: this server's state at log index ${difference.index} differs from that of the others. It is out of service ` +
+      'until it is refilled, which starts automatically.';
     this.#parts.logger.error(why, { hashes: difference.hashes });
     this.#parts.control.yieldControl().then(
       () => this.#parts.onOdd(why),
@@ -196,7 +196,7 @@ function notesOf({ hashNotes, lastApplied, stateHash }: ServerFacts): readonly H
 
 function splitText(index: number): string {
   return (
-    `STATE HASH DIFFERS between servers at log index ${index}, and no third one shows which is right: nothing is granted ` +
-    '(STATE_DIFFERS) until it is started, and the odd one refilled.'
+    `STATE HASH DIFFERS between servers at log index ${index}. The third server is needed to decide which is right. Nothing is granted ` +
+    '(STATE_DIFFERS) until it is started and the differing server is refilled.'
   );
 }

@@ -88,7 +88,7 @@ export class DuplicateIdentityDetector extends PeriodicTask {
     if (peer === peers.self && !isTold) {
       throw new LicError(
         'KEEP_FAILED',
-        'No other server takes a link from this process, so none can be told that it goes on. Stop the other process, or ' +
+        'No other server accepts a link from this process, so it cannot tell them to keep it. Stop the other process, or ' +
           `name this one (boot id ${kept}) at another server.`,
         { retryable: true },
       );

@@ -133,7 +133,7 @@ async function exchange(
     if (frame[0] !== frameType.proof) throw garbage('Expected a proof after the hello.', theirs.from);
     const signed = transcript(isInitiator ? 'responder' : 'initiator', ...agreed);
     if (await scheme.verify(theirs.from, signed, frame.subarray(1))) return;
-    const orOpened = certificate.length > 0 ? ', or somebody in between opens the TLS connection on its way' : '';
+    const orOpened = certificate.length > 0 ? ', or a proxy intercepts the TLS connection' : '';
     throw new LicError(
       'PROOF_INVALID',
       `The peer that claims to be ${shortKey(theirs.from)} could not prove it${orOpened}.`,
@@ -184,7 +184,7 @@ function checkHello(hello: Hello, self: HandshakeSelf, dialled: PeerId | null): 
   if (instance !== null && hello.instance !== null && hello.instance !== instance) {
     throw refuse(
       'OTHER_INSTANCE',
-      `The peer belongs to triad instance ${hello.instance}, this server to ${instance}. One of the two data folders is not of this triad.`,
+      `The peer belongs to triad instance ${hello.instance}, this server to ${instance}. One of the two data folders belongs to another triad.`,
     );
   }
 }

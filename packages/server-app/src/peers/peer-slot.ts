@@ -282,7 +282,7 @@ export class PeerSlot implements LinkOwner {
   #isOfOurs(link: PhysicalLink): boolean {
     const instance = this.#context.self.instance();
     if (instance === null || link.instance === null || link.instance === instance) return true;
-    const message = `${this.endpoint.name} belongs to triad instance ${link.instance}, this server to ${instance}. One of the two data folders is not of this triad.`;
+    const message = `${this.endpoint.name} belongs to triad instance ${link.instance}, this server to ${instance}. One of the two data folders belongs to another triad.`;
     this.#context.refusals.note({ peer: link.peer, address: link.remote, code: 'OTHER_INSTANCE', message });
     link.close();
     if (this.#current === link) this.#lose(link, { kind: 'protocol', message });

@@ -75,15 +75,14 @@ export class BorrowService {
     const { borrow, user, host, feature, version, count, sinceMs, untilMs } = token;
     if (!this.#isOfThisTriad(token.licenses)) {
       const message =
-        'The borrow is of other servers: none that its license names is one of these. Show it to the servers that lent it.';
+        'The borrow comes from other servers: its license names none of these. Present it to the servers that issued it.';
       throw new LicError('BORROW_REFUSED', message, { details: { reason: 'BORROW_OTHER_TRIAD' } });
     }
     // The instance shows that the borrow is from before a recovery: license time may have been behind then. Only an accepted rollback keeps
     // the instance, and license time is not behind at that.
     const isSinceRecovery = token.instance === this.#instance && sinceMs >= (ledger.summary().recoveredAtMs ?? 0);
     if (isSinceRecovery && ledger.borrow(borrow) === undefined) {
-      const message =
-        'The borrow is of this triad as it is, which has lost nothing: it was returned, or is over. Borrow again.';
+      const message = 'This triad has lost no data, so the borrow was returned or has expired. Borrow again.';
       throw new LicError('BORROW_REFUSED', message, { details: { reason: 'BORROW_NOT_LOST' } });
     }
     await this.#commit({ kind: 'acceptBorrow', borrow, user, host, feature, version, count, sinceMs, untilMs });

@@ -61,7 +61,7 @@ export class LeaseExtender extends PeriodicTask {
     const { propose, logger } = this.#parts;
     try {
       await propose({ kind: 'extendLeases', byMs });
-      logger.info('leases are extended for the number of clients that are connected', { byMs });
+      logger.info('leases are extended because many clients are connected', { byMs });
     } catch (error) {
       logger.debug('leases could not be extended yet', { code: errorCode(error) });
     }

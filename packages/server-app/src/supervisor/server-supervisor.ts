@@ -174,7 +174,7 @@ export class ServerSupervisor implements Server {
       } catch (error) {
         logger.error('this server could not be restarted and tries again', { err: error, pauseMs });
         this.#server = last;
-        last.noteTrouble(`${request.why} That has failed so far and is tried again: ${errorMessage(error)}`);
+        last.noteTrouble(`${request.why} The restart has failed and will be retried: ${errorMessage(error)}`);
       }
       await this.#pause(pauseMs);
     }

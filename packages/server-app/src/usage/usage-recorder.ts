@@ -153,7 +153,7 @@ export class UsageRecorder {
       while (await this.#step()) this.#trouble = null;
       this.#trouble = null;
     } catch (error) {
-      const why = `The usage record can't be written: ${errorMessage(error)} Seats are granted all the same, and it is tried again.`;
+      const why = `The usage record can't be written: ${errorMessage(error)} Seats are still granted, and the write will be retried.`;
       if (this.#trouble === null) this.#parts.logger.warn('the usage record waits', { code: errorCode(error), why });
       this.#trouble = why;
       this.#later();

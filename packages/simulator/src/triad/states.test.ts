@@ -87,7 +87,7 @@ describe('two servers whose states differ, the third away', () => {
     const other = await cluster.session(await cluster.control());
     expect(await other.checkout()).toMatchObject({ t: 'denied', denial: { code: 'STATE_DIFFERS' } });
     await cluster.during(third.start());
-    await cluster.until('the odd one to be found', () => says(second, 'is not that of the others'), 30_000);
+    await cluster.until('the odd one to be found', () => says(second, 'differs from that of the others'), 30_000);
     const control = await cluster.control();
     expect(control).not.toBe(second);
     const again = await cluster.session(control);

@@ -67,7 +67,7 @@ export class WebSocketConnection implements Connection {
     if (bufferedAmount > sendBufferBytesMax)
       this.#fail(
         'overrun',
-        `more than ${sendBufferBytesMax} bytes wait for ${this.remote.address}: backpressure was not heeded`,
+        `more than ${sendBufferBytesMax} bytes wait for ${this.remote.address}: the sender ignored backpressure`,
       );
     return false;
   }

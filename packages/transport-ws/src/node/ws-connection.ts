@@ -131,7 +131,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     if (bufferedBytes > sendBufferBytesMax)
       this.#fail(
         'overrun',
-        `more than ${sendBufferBytesMax} bytes wait for ${this.remote.address}: backpressure was not heeded`,
+        `more than ${sendBufferBytesMax} bytes wait for ${this.remote.address}: the sender ignored backpressure`,
       );
     return false;
   }

@@ -24,7 +24,7 @@ function withFirstFeatures(entries: readonly Entry[], notes: Notes): readonly En
   return entries.filter((entry) => {
     const first = isCounted(entry) ? firsts.get(productOf(entry)) : undefined;
     if (first === undefined || first === entry) return true;
-    const why = `Left out: of several counted FEATURE lines of ${entry.name} only the first holds as FlexNet sorts them, line ${first.line}.`;
+    const why = `Left out: FlexNet uses only the first counted FEATURE line of ${entry.name} in its sort order, which is line ${first.line}.`;
     notes.add(entry.line, 'FEATURE', why);
     return false;
   });
@@ -47,7 +47,7 @@ function unpack(seats: readonly Seats[], packages: readonly Package[], notes: No
     const found = named.find(({ version }) => version === undefined || compareDecimal(version, own.version) === 0);
     const sharing = attributes.get('SUITE_DUP_GROUP');
     if (sharing !== undefined && found?.isSuite !== true)
-      notes.add(sharing.line, 'SUITE_DUP_GROUP', `Left out: ${own.name} is no suite.`);
+      notes.add(sharing.line, 'SUITE_DUP_GROUP', `Left out: ${own.name} is not a suite.`);
     if (found === undefined) {
       if (named.length > 0)
         notes.add(
@@ -72,12 +72,12 @@ function unpack(seats: readonly Seats[], packages: readonly Package[], notes: No
 
 function notePackage({ line, name, isSuite, attributes }: Package, isUsed: boolean, notes: Notes): void {
   if (!isUsed) {
-    const why = `It brings nothing: no line licenses ${name} in its version, or another PACKAGE line did before.`;
+    const why = `This package has no effect: no line licenses ${name} in this version, or an earlier PACKAGE line defines it.`;
     notes.add(line, 'PACKAGE', why);
   } else if (isSuite) {
     const why = [
-      `One seat of the suite ${name} is good for all of its features: the product checks out a feature, never the suite besides.`,
-      'The features stand in the terms once more, with "partOf": they add no seats.',
+      `One seat of the suite ${name} covers all of its features. The product must check out only the feature, not the suite as well.`,
+      'The terms list these features again with "partOf". Those entries add no seats.',
     ];
     notes.add(attributes.get('OPTIONS')?.line ?? line, 'OPTIONS', why.join(' '));
   }

@@ -34,9 +34,9 @@ export function readAttributes(words: readonly Word[], notes: Notes): Attributes
   const attributes = new Map<string, Word>();
   for (const word of words) {
     const key = word.key ?? bareKey(word, attributes);
-    if (key === undefined)
-      notes.add(word.line, word.value || '""', 'This word has no meaning here that is known: it was left out.');
-    else if (attributes.has(key)) notes.add(word.line, key, 'It stands twice in this line: the first one counts.');
+    if (key === undefined) notes.add(word.line, word.value || '""', 'This keyword is unknown and was left out.');
+    else if (attributes.has(key))
+      notes.add(word.line, key, 'This keyword appears twice in the line. The first value is used.');
     else attributes.set(key, word.key === undefined && flags.has(key) ? { ...word, value: '' } : word);
   }
   return attributes;
@@ -84,12 +84,12 @@ export function readEntry(record: FlexnetRecord, notes: Notes): Entry | undefine
   }
   const { START: startsAt, ISSUED: issuedAt = startsAt } = dates;
   if (expiresAt !== 'permanent' && startsAt !== undefined && startsAt > expiresAt)
-    return bad(`it is over on ${expiresAt}, before it begins on ${startsAt}`);
+    return bad(`it expires on ${expiresAt}, before its start on ${startsAt}`);
   if (/-\d\d$/.test(date) && expiresAt !== 'permanent')
-    notes.add(line, keyword, `${date} has a year of two digits, which is one of the last century: ${expiresAt}.`);
+    notes.add(line, keyword, `${date} has a two-digit year, which is read as 19xx: ${expiresAt}.`);
   const count = Number(number) > 0 ? Number(number) : 'uncounted';
   if (count === 'uncounted' && !attributes.has('HOSTID'))
-    notes.add(line, keyword, 'FlexNet refuses seats without a count that have no HOSTID. Here anybody could use them.');
+    notes.add(line, keyword, 'FlexNet refuses uncounted seats without a HOSTID. In lic, anybody can use them.');
   return {
     line,
     keyword,

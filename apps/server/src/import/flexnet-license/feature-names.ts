@@ -35,7 +35,7 @@ export class FeatureNames {
       this.#notes.add(
         entry.line,
         entry.keyword,
-        `${name} is no name here: the feature is ${free}, and the product has to ask for that.`,
+        `${name} is not a valid feature name in lic. It was renamed to ${free}, and the product must request that name.`,
       );
     this.#names.set(name.toLowerCase(), free);
     this.#taken.add(free.toLowerCase());

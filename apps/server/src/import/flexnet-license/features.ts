@@ -72,13 +72,13 @@ function readPool(pool: readonly Part[], notes: Notes): readonly LicenseFeature[
       notes.add(
         entry.line,
         entry.keyword,
-        `${count} seats are more than a license can say: it is ${licenseLimits.countMax}.`,
+        `${count} seats exceed the limit of a license. The count was reduced to ${licenseLimits.countMax}.`,
       );
     if (i > 0)
       notes.add(
         entry.line,
         entry.keyword,
-        `Its time is not that of the other seats of ${name} ${version}: they are in terms of their own, to be signed and loaded beside the first.`,
+        `The dates differ from those of the other seats of ${name} ${version}. These seats are in a separate terms file. Sign it and load it with the first.`,
       );
     return [
       {
@@ -102,7 +102,7 @@ function withoutBound(pool: readonly Part[], notes: Notes): readonly Part[] {
     notes.add(
       part.entry.line,
       part.entry.keyword,
-      `Left out: ${part.name} without a count was for one machine alone, and would make the counted seats of others endless.`,
+      `Left out: ${part.name} is uncounted and node-locked in this line. In lic it would make the counted seats unlimited too.`,
     );
   return pool.filter((part) => !isEndless(part));
 }
@@ -112,7 +112,7 @@ function noteAbsorbed(pool: readonly Part[], notes: Notes): void {
   const endless = pool.find(({ count }) => count === 'uncounted');
   if (endless === undefined) return;
   for (const { name, count, entry } of pool.filter((part) => part.count !== 'uncounted')) {
-    const why = `Its ${count} seats of ${name} add nothing: line ${endless.entry.line} has them without a count.`;
+    const why = `These ${count} seats of ${name} have no effect, because line ${endless.entry.line} makes the feature uncounted.`;
     notes.add(entry.line, entry.keyword, why);
   }
 }
@@ -124,7 +124,11 @@ function readCommon(parts: readonly Part[], notes: Notes): Partial<LicenseFeatur
   const noteDifferences = (field: string, text: (traits: Traits) => string, result: string): void => {
     for (const { entry, traits } of parts)
       if (first !== undefined && text(traits) !== text(first.traits))
-        notes.add(entry.line, field, `Not as in line ${first.entry.line}, but the seats are one pool here: ${result}.`);
+        notes.add(
+          entry.line,
+          field,
+          `The value differs from line ${first.entry.line}, but lic puts these seats in one pool: ${result}.`,
+        );
   };
   const sharedBy = all.some((traits) => traits.sharedBy.length === 0)
     ? []
@@ -132,7 +136,7 @@ function readCommon(parts: readonly Part[], notes: Notes): Partial<LicenseFeatur
   noteDifferences(
     'DUP_GROUP',
     ({ sharedBy: by }) => by.join(' '),
-    sharedBy.length === 0 ? 'nobody shares them' : `they are shared by ${sharedBy.join(' and ')}`,
+    sharedBy.length === 0 ? 'they are not shared' : `they are shared by ${sharedBy.join(' and ')}`,
   );
   const lingerSeconds = Math.max(...all.map((traits) => traits.lingerSeconds));
   noteDifferences('LINGER', (traits) => `${traits.lingerSeconds}`, `they linger for ${lingerSeconds} seconds`);
@@ -156,7 +160,7 @@ function readCommon(parts: readonly Part[], notes: Notes): Partial<LicenseFeatur
   noteDifferences(
     'VENDOR_STRING',
     (traits) => traits.vendorData ?? '',
-    'vendorData is left out. Give features that differ names that differ',
+    'vendorData is left out. To keep both values, give the features different names',
   );
   const suite = first?.suite ?? [];
   return {
@@ -172,7 +176,7 @@ function readCommon(parts: readonly Part[], notes: Notes): Partial<LicenseFeatur
 function noteVersions(seats: readonly Seats[], notes: Notes): void {
   const odd = seats.find(({ version }) => !isPlainVersion(version));
   if (odd === undefined) return;
-  const why = `Versions are compared number by number here, not as decimals: 1.10 is newer than 1.9. Let the product ask for as many digits as the license has (${odd.version}).`;
+  const why = `lic compares versions number by number, not as decimals: 1.10 is newer than 1.9. The product must request as many digits as the license has (${odd.version}).`;
   notes.add(odd.entry.line, odd.entry.keyword, why);
 }
 

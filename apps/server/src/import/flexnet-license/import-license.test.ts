@@ -335,7 +335,7 @@ it('treats servers with the same host id as one machine', () => {
     'FEATURE f acmed 1.0 permanent 5',
   );
   expect(terms.servers.map(({ name }) => name)).toEqual(['one', 'two', 'three']);
-  expect(notes).toContainEqual({ line: 2, keyword: 'SERVER', why: expect.stringContaining('the machine of line 1') });
+  expect(notes).toContainEqual({ line: 2, keyword: 'SERVER', why: expect.stringContaining('same host id as line 1') });
 });
 
 describe('seats that merge into one pool', () => {

@@ -57,7 +57,7 @@ export function importLicense(text: string): ImportedLicense | undefined {
   noteVendors(othersWith('VENDOR', 'DAEMON'), new Set(sellers.keys()), notes);
   for (const { attributes } of packages) noteOthers(attributes, usedOfPackages, notes);
   for (const { line } of othersWith('USE_SERVER'))
-    notes.add(line, 'USE_SERVER', 'Clients always ask the servers here.');
+    notes.add(line, 'USE_SERVER', 'This line is not needed: lic clients always use the servers.');
 
   const licensee = readLicensee(new Set(seats.map(({ entry }) => entry)), notes);
   const termsOf = (vendor: string, features: Terms['features']): Terms => ({
@@ -70,14 +70,18 @@ export function importLicense(text: string): ImportedLicense | undefined {
   const [terms, ...moreTerms] = [...sellers.values()].flatMap((own, i) => {
     const vendor = own[0]?.entry.vendor ?? '';
     for (const { entry } of i === 0 ? [] : own)
-      notes.add(entry.line, entry.keyword, `It is of another vendor, ${vendor}, who signs terms of their own.`);
+      notes.add(
+        entry.line,
+        entry.keyword,
+        `This line belongs to another vendor, ${vendor}, who must sign a separate license.`,
+      );
     const features = new FeatureNames(notes);
     const lists = readFeatures(own, features, notes);
     names.add(features);
     return lists.map((list) => termsOf(vendor, list));
   });
   names.addPackages(packages);
-  if (terms === undefined) notes.add(1, 'FEATURE', 'No line licenses anything: terms need at least one feature.');
+  if (terms === undefined) notes.add(1, 'FEATURE', 'No line licenses a feature. The terms need at least one.');
   const [vendor] = othersWith('VENDOR', 'DAEMON').flatMap(({ words }) => words[0]?.value ?? []);
   return { terms: terms ?? termsOf(vendor ?? 'vendor', []), moreTerms, names, notes: notes.list() };
 }
@@ -85,7 +89,7 @@ export function importLicense(text: string): ImportedLicense | undefined {
 function noteUnknown({ line, keyword, words }: FlexnetRecord, notes: Notes): void {
   const isDecimal = words.length === 0 && keyword.length < 200 && /^[^-\s]+-.*\d{3,}-\d+/.test(keyword);
   const why = isDecimal
-    ? 'A license in decimal form can\'t be read: "lminstall" of FlexNet turns it into a FEATURE line.'
-    : 'No line that licenses anything begins so: FlexNet takes it for a comment.';
+    ? 'A license in decimal form can\'t be read. Convert it to a FEATURE line with the FlexNet tool "lminstall".'
+    : 'This line does not begin with a known keyword. FlexNet treats it as a comment.';
   notes.add(line, keyword.replace(/:$/, '').slice(0, licenseLimits.nameCharsMax), why);
 }

@@ -1,30 +1,30 @@
 const toPolicy = (whose: string): string =>
-  `A license here names no ${whose}: everybody may use it, until an administrator's policy says "include".`;
+  `A lic license does not list ${whose}. To restrict the feature, add an "include" rule to the policy.`;
 
 /** Why a keyword of a FEATURE, INCREMENT, UPGRADE or PACKAGE line has no counterpart in the terms. */
 export const withoutCounterpart: Readonly<Record<string, string>> = {
-  ASSET_INFO: 'A remark of the administrator: there is no place for it.',
-  AUTH: 'A signature of FlexNet: "lic sign" makes the new one.',
-  CAPACITY: 'Seats are not weighed by the size of a machine here: each checkout takes as many as the product asks for.',
-  CK: 'A checksum of FlexNet: "lic sign" covers the whole license.',
-  DIST_INFO: 'A remark of the distributor: there is no place for it.',
-  FLOAT_OK: 'It goes with a dongle, and licenses here know none: the seats float without it.',
+  ASSET_INFO: 'Left out: the terms have no field for comments of the administrator.',
+  AUTH: 'The FlexNet signature is not needed. "lic sign" creates a new one.',
+  CAPACITY: 'lic does not count seats by machine capacity. Each checkout takes as many seats as the product requests.',
+  CK: 'The FlexNet checksum is not needed. "lic sign" signs the whole license.',
+  DIST_INFO: 'Left out: the terms have no field for comments of the distributor.',
+  FLOAT_OK: 'lic does not support dongles. The seats float without one.',
   HOST_BASED: toPolicy('hosts'),
-  ISSUED: 'It was used to tell what is superseded. "lic sign" writes the new date.',
-  ISSUER: 'The vendor whose key signs is the issuer.',
-  LICENSE_KEY: 'A signature of FlexNet: "lic sign" makes the new one.',
-  ONE_TS_OK: 'Terminal servers are like any other host here: checkouts from them are always allowed.',
-  PLATFORMS: 'Seats are not bound to platforms here: they can be used on all.',
-  SIGN: 'A signature of FlexNet: "lic sign" makes the new one.',
-  SIGN2: 'A signature of FlexNet: "lic sign" makes the new one.',
-  SN: 'A license here has one id for all of it: "lic sign --id".',
-  SORT: 'Order means nothing here. It was used to tell which FEATURE line is the first.',
-  TS_OK: 'Terminal servers are like any other host here: checkouts from them are always allowed.',
-  TZ: 'Seats are not bound to time zones here: they can be used in all.',
+  ISSUED: 'This date was used only to find superseded lines. "lic sign" writes the new date.',
+  ISSUER: 'Left out: the issuer is the vendor who signs the license.',
+  LICENSE_KEY: 'The FlexNet signature is not needed. "lic sign" creates a new one.',
+  ONE_TS_OK: 'This keyword is not needed: lic always allows checkouts from terminal servers.',
+  PLATFORMS: 'lic does not restrict seats by platform. They can be used on any platform.',
+  SIGN: 'The FlexNet signature is not needed. "lic sign" creates a new one.',
+  SIGN2: 'The FlexNet signature is not needed. "lic sign" creates a new one.',
+  SN: 'lic has one id for the whole license. Set it with "lic sign --id".',
+  SORT: 'lic has no sort order. This value was used only to find the first FEATURE line.',
+  TS_OK: 'This keyword is not needed: lic always allows checkouts from terminal servers.',
+  TZ: 'lic does not restrict seats by time zone. They can be used in any time zone.',
   USER_BASED: toPolicy('users'),
-  USER_INFO: 'A remark of the administrator: there is no place for it.',
-  VENDOR_INFO: 'A remark of the vendor: there is no place for it. What the product needs stands in vendorData.',
-  VM_PLATFORMS: 'Virtual machines are like any other host here: the seats can be used there, too.',
+  USER_INFO: 'Left out: the terms have no field for comments of the administrator.',
+  VENDOR_INFO: 'Left out: the terms have no field for comments of the vendor. Put data for the product in vendorData.',
+  VM_PLATFORMS: 'lic does not restrict seats to physical or virtual machines. They can be used on both.',
 };
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));

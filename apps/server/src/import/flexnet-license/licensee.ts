@@ -16,10 +16,10 @@ export function readLicensee(entries: Iterable<Entry>, notes: Notes): string {
       notes.add(
         notice.line,
         'NOTICE',
-        'There is no place for notices but "licensee", which says who may use all of it.',
+        'The terms have no field for notices, except one "licensee" for the whole license.',
       );
   }
   if (licensee !== undefined) return licensee;
   notes.add(1, 'NOTICE', 'No line says "Licensed to …": fill in "licensee".');
-  return 'FILL IN: who may use it';
+  return 'FILL IN: the name of the licensee';
 }

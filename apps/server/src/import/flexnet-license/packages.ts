@@ -44,7 +44,7 @@ export function readPackage({ line, words, isOpen }: FlexnetRecord, notes: Notes
   const options = attributes.get('OPTIONS');
   const isSuite = /^SUITE(?:_RESERVED)?$/i.test(options?.value ?? '');
   if (options !== undefined && !isSuite)
-    notes.add(options.line, 'OPTIONS', `${options.value} is not an option of packages that is known.`);
+    notes.add(options.line, 'OPTIONS', `${options.value} is not a known package option.`);
   const components: Component[] = [];
   for (const text of list?.value.split(/[\s,]+/) ?? []) {
     const [, component, version, multiple] = /^([^:]+)(?::([\d.]*))?(?::(\d{1,9}))?$/.exec(text) ?? [];
@@ -58,7 +58,11 @@ export function readPackage({ line, words, isOpen }: FlexnetRecord, notes: Notes
       continue;
     }
     if (isSuite && multiple !== undefined)
-      notes.add(list?.line ?? line, 'COMPONENTS', `${text} has a count, which a suite can't have: it is taken for 1.`);
+      notes.add(
+        list?.line ?? line,
+        'COMPONENTS',
+        `${text} has a count, which a suite can't have. The count 1 is used.`,
+      );
     components.push({
       name: component,
       version: version === '' ? undefined : version,

@@ -19,9 +19,9 @@ export function readServers(records: readonly FlexnetRecord[], notes: Notes): Li
       host === ''
         ? 'it names no host'
         : hosts.has(host)
-          ? 'its host stands there before'
+          ? 'an earlier line names the same host'
           : machines.has(machine)
-            ? `it is the machine of line ${machines.get(machine)}, by its host id`
+            ? `it has the same host id as line ${machines.get(machine)}`
             : servers.length === licenseLimits.serversMax
               ? `there are more than ${licenseLimits.serversMax} servers`
               : undefined;
@@ -34,15 +34,15 @@ export function readServers(records: readonly FlexnetRecord[], notes: Notes): Li
     const server = serverAt(first.value, readPort(others, notes), servers);
     servers.push(server);
     if (!server.address.includes(first.value) || /^(?:this_host|any)$/.test(host)) {
-      const why = `${first.value} is not where clients find a server: put the host's name into its address.`;
+      const why = `${first.value} is not an address that clients can reach. Put the host name into the server's address.`;
       notes.add(line, 'SERVER', why);
     }
-    const id = hostId === undefined ? '' : ` ${textOf(hostId)} does not bind it any more.`;
-    const missing = `Its key is missing: "lic identity" on ${server.name} prints it, and a hostId to bind the machine.`;
+    const id = hostId === undefined ? '' : ` ${textOf(hostId)} no longer binds the server.`;
+    const missing = `Fill in the key of this server. "lic identity" on ${server.name} prints the key and the hostId.`;
     notes.add(line, 'SERVER', `${missing}${id}`);
   }
   if (servers.length > 0) return servers;
-  const none = 'The file names no server, and seats are served by one: fill in its address, and the key that';
+  const none = 'The file names no server, but the seats need one. Fill in its address and the key that';
   notes.add(1, 'SERVER', `${none} "lic identity" prints there.`);
   return [serverAt('localhost', defaultPort, [])];
 }
@@ -64,7 +64,7 @@ function readPort(words: readonly Word[], notes: Notes): number {
       notes.add(
         line,
         word,
-        serverWords[word.toUpperCase()] ?? 'This word is not known in a SERVER line: it was left out.',
+        serverWords[word.toUpperCase()] ?? 'This keyword is unknown in a SERVER line and was left out.',
       );
     }
   }
@@ -72,8 +72,8 @@ function readPort(words: readonly Word[], notes: Notes): number {
 }
 
 const serverWords: Readonly<Record<string, string>> = {
-  PRIMARY_IS_MASTER: 'Servers do so unless told otherwise: "failback: auto" in their configuration.',
-  HEARTBEAT_INTERVAL: 'How soon servers notice that one is gone is set by "profile" in their configuration.',
+  PRIMARY_IS_MASTER: 'This is the default in lic: see "failback: auto" in the server configuration.',
+  HEARTBEAT_INTERVAL: 'The time to detect a failed server is set by "profile" in the server configuration.',
 };
 
 function serverAt(host: string, port: number, before: readonly LicenseServer[]): LicenseServer {

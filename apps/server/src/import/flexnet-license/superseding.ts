@@ -34,7 +34,7 @@ function newestReplacements<Line extends Entry | Package>(lines: readonly Line[]
     if (list === undefined) continue;
     const { issuedAt, vendor } = by;
     if (issuedAt === undefined) {
-      const why = 'Neither ISSUED nor START says from when: it was taken to replace what stands before it in the file.';
+      const why = 'The line has neither ISSUED nor START. It is assumed to supersede the lines above it.';
       notes.add(list.line, 'SUPERSEDE', why);
     }
     for (const name of list.value === '' ? [by.name] : list.value.split(/[\s,]+/)) {
@@ -58,7 +58,11 @@ function replacedBySign<Line extends Entry | Package>(lines: readonly Line[], no
     const list = by.attributes.get('SUPERSEDE_SIGN')!;
     const signs = [...list.value.matchAll(/([^\s"“”„{}:]{1,64}):\s*([0-9A-F ]+)/gi)];
     if (signs.length === 0)
-      notes.add(list.line, 'SUPERSEDE_SIGN', 'It names no feature:signature: nothing is superseded by it.');
+      notes.add(
+        list.line,
+        'SUPERSEDE_SIGN',
+        'The value is not of the form feature:signature, so it supersedes nothing.',
+      );
     for (const [, name = '', sign = ''] of signs) {
       const own = products.get(productOf({ vendor: by.vendor, name })) ?? [];
       const found = beginningWith(own, digitsOf(sign)).filter((line) => line !== by);

@@ -34,7 +34,7 @@ export function readTraits(attributes: Attributes, isSuite: boolean, notes: Note
     if (value === undefined)
       notes.add(word.line, key, `Left out: ${word.value || 'nothing'} is not a number of ${unit}.`);
     else if (value > most)
-      notes.add(word.line, key, `${value} ${unit} are more than a license can say: it is ${most}.`);
+      notes.add(word.line, key, `${value} ${unit} exceed the limit of a license. The value was reduced to ${most}.`);
     return Math.min(value ?? 0, most);
   };
   if (isSuite && group?.value.toUpperCase() === 'NONE')
@@ -63,7 +63,7 @@ export function noteOthers(attributes: Attributes, used: ReadonlySet<string>, no
     notes.add(
       line,
       spelling,
-      withoutCounterpart[key] ?? `It is not known in such a line: ${value || 'it'} was left out.`,
+      withoutCounterpart[key] ?? `This keyword is not valid in this kind of line, so ${value || 'it'} was left out.`,
     );
   }
 }
@@ -73,16 +73,20 @@ function readSharing(word: Word | undefined, notes: Notes): Pick<Traits, 'shared
   if (word === undefined || value === 'NONE') return { sharedBy: [], isForSite: false };
   const key = word.key ?? 'DUP_GROUP';
   if (value === 'SITE') {
-    notes.add(word.line, key, 'All users of the site share one seat, so there is nothing to count: it is "uncounted".');
+    notes.add(word.line, key, 'All users of the site share one seat, so the feature becomes "uncounted".');
     return { sharedBy: [], isForSite: true };
   }
   const sharedBy = [...new Set(value)].map((letter) => letters[letter]);
   if (sharedBy.includes(undefined)) {
-    notes.add(word.line, key, `${word.value} is neither NONE, SITE nor letters of UHDV: nobody shares seats.`);
+    notes.add(word.line, key, `${word.value} is neither NONE, SITE nor letters of UHDV. The seats are not shared.`);
     return { sharedBy: [], isForSite: false };
   }
   if (value.includes('V'))
-    notes.add(word.line, key, 'V is what the product names at its checkout: "shareKey" here ("key" in sharedBy).');
+    notes.add(
+      word.line,
+      key,
+      'V becomes "key" in sharedBy. The product must pass the value as "shareKey" at checkout.',
+    );
   // A fixed order, so that equal groups have equal texts.
   const order = Object.values(letters).filter((by) => sharedBy.includes(by));
   return { sharedBy: order, isForSite: false };
@@ -100,8 +104,8 @@ function readHost(word: Word | undefined, notes: Notes): boolean {
   if (word === undefined || word.value.toUpperCase() === 'ANY') return false;
   const isDemo = word.value.toUpperCase() === 'DEMO';
   const why = isDemo
-    ? 'A license for demonstrations runs on any machine. Nothing here tells the product that it is one: say so in vendorData.'
-    : `The seats were for ${word.value} alone. A license here binds servers, not the machines of users: any can use them, until an administrator's policy says "include".`;
+    ? 'A demo license runs on any machine. lic has no demo flag. If the product needs one, put it in vendorData.'
+    : `The seats were node-locked to ${word.value}. lic binds only servers, so any machine can use them. To restrict them, add an "include" rule to the policy.`;
   notes.add(word.line, 'HOSTID', why);
   return !isDemo;
 }

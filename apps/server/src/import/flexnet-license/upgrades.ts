@@ -48,10 +48,18 @@ export function moveUpgraded(entries: readonly Entry[], notes: Notes): readonly 
     }
     const moved = Math.min(count, source.count);
     if (moved < count)
-      notes.add(line, 'UPGRADE', `It moves ${moved} seats, not ${count}: line ${source.entry.line} has no more.`);
+      notes.add(
+        line,
+        'UPGRADE',
+        `Only ${moved} of ${count} seats are upgraded, because line ${source.entry.line} has no more.`,
+      );
     source.count -= moved;
     if (source.count === 0)
-      notes.add(source.entry.line, source.entry.keyword, `Line ${line} moves all its seats to version ${version}.`);
+      notes.add(
+        source.entry.line,
+        source.entry.keyword,
+        `Line ${line} upgrades all seats of this line to version ${version}.`,
+      );
     add(upgraded, entry, moved);
   }
   return seats.filter(({ count }) => count !== 0);

@@ -11,13 +11,13 @@ export function noteVendors(records: readonly FlexnetRecord[], sellers: Readonly
     const [vendor, ...others] = words;
     if (vendor === undefined) notes.add(line, keyword, 'This line was left out: it names no vendor.');
     else if (!sellers.has(vendor.value.toLowerCase()))
-      notes.add(line, keyword, `This line was left out: nothing here is licensed by ${vendor.value}.`);
+      notes.add(line, keyword, `This line was left out: the file has no feature of the vendor ${vendor.value}.`);
     let isProgramRead = false;
     for (const { line: at, key, value } of others) {
       // Without keywords the order is: program, options file, port.
       const kind = key ?? (/^\d+$/.test(value) ? 'PORT' : isProgramRead ? 'OPTIONS' : keyword);
       if (kind === keyword) isProgramRead = true;
-      const why = vendorWords[kind] ?? 'There is no program of the vendor to start.';
+      const why = vendorWords[kind] ?? 'lic has no vendor daemon.';
       notes.add(at, kind, `${value} was left out. ${why}`);
     }
   }
@@ -25,5 +25,5 @@ export function noteVendors(records: readonly FlexnetRecord[], sellers: Readonly
 
 const vendorWords: Readonly<Record<string, string>> = {
   OPTIONS: '"lic import flexnet-options" turns such a file into a policy.',
-  PORT: 'There is no program of the vendor, and so no port for it: a server has one port for all.',
+  PORT: 'lic has no vendor daemon, so it needs no second port.',
 };

@@ -13,8 +13,8 @@ export function convertRule(conversion: Conversion, count: number, subjects: Sub
   if (isList) for (const feature of features) draft.shut(include, feature, line);
   const isAllowing = isList || keyword === 'RESERVE';
   if (subjects.selectors.length === 0 || (isAllowing && subjects.isWider === true)) {
-    const effect = isList ? 'lets nobody in, but keeps the others out' : 'left out';
-    say(`${effect}: ${subjects.why ?? 'there is nobody whom it is for'}.`);
+    const effect = isList ? 'matches nobody, but still excludes everyone who is not on the list' : 'left out';
+    say(`${effect}: ${subjects.why ?? 'the rule names nobody'}.`);
   } else {
     if (subjects.why !== undefined) say(`${subjects.why}.`);
     if (keyword === 'MAX') limit(conversion, count, subjects);
@@ -30,12 +30,12 @@ function admit({ line, features, draft }: Conversion, kind: DraftKind, { selecto
 function limit(conversion: Conversion, count: number, subjects: Subjects): void {
   const { features, say } = conversion;
   if (count === 0) {
-    say('no seat at all means here that they are excluded.');
+    say('a limit of 0 seats becomes an "exclude" rule.');
     admit(conversion, 'exclude', subjects);
     return;
   }
   if (subjects.isOneGroup === true && subjects.selectors.length > 1)
-    say('hosts that the group names by address are counted apart: each address or range may have as many.');
+    say('the limit applies separately to each address or range in the group.');
   for (const feature of features)
     for (const selector of subjects.selectors)
       limitOne(conversion, feature, Math.min(count, policyLimits.countMax), selector, subjects.isEachGroup === true);
@@ -58,7 +58,7 @@ function limitOne(
   }
   const before = draft.find(rule);
   if (before !== undefined && !isEachGroup && before.amount !== count)
-    say(`line ${before.lines[0]} limits the same in "${feature}": the lower limit counts.`);
+    say(`line ${before.lines[0]} limits the same subject in "${feature}". The lower limit applies.`);
   const amount = isEachGroup ? (before?.amount ?? count) : Math.min(before?.amount ?? count, count);
   draft.add({ ...rule, amount }, line);
 }
@@ -69,11 +69,11 @@ function reserve({ line, features, draft, say }: Conversion, count: number, { se
     return;
   }
   if (selectors.some(({ name }) => name === '*')) {
-    say('left out: what is reserved for everyone is reserved for nobody.');
+    say('left out: a reservation for everyone has no effect.');
     return;
   }
   if (isOneGroup === true && selectors.length > 1)
-    say(`the seats are for "${selectors[0]!.name}" alone: a policy has no groups of names and addresses together.`);
+    say(`the seats are reserved only for "${selectors[0]!.name}". A policy group cannot mix names and addresses.`);
   for (const feature of features)
     for (const selector of isOneGroup === true ? selectors.slice(0, 1) : selectors) {
       const rule = { feature, kind: 'reserve', selector } as const;

@@ -29,17 +29,17 @@ export function convertSetting(conversion: Conversion, written: number): void {
   const { kind, seconds, strictest } = settings[keyword]!;
   const amount = withinBounds(conversion, kind, written, seconds);
   if (kind === 'linger' && amount === 0) {
-    say('left out: seats linger as the license says, never shorter.');
+    say('left out: a policy cannot shorten the linger time of the license.');
     return;
   }
   if (kind === 'longest' && amount === 0) {
-    say('for no time at all means here that nothing may be borrowed.');
+    say('a borrow time of 0 means that no seat may be borrowed.');
     for (const feature of features) draft.add({ feature, kind: 'countMax', amount: 0 }, line);
     return;
   }
   if (kind === 'keep')
     say(
-      'so many seats must be free when one is borrowed. In FlexNet they may be in use, as long as they are not borrowed.',
+      'in lic, this many seats must stay free when one is borrowed. In FlexNet they may be in use, as long as they are not borrowed.',
     );
   for (const feature of features) {
     const before = draft.find({ feature, kind });
@@ -47,7 +47,7 @@ export function convertSetting(conversion: Conversion, written: number): void {
       draft.add({ feature, kind, amount: strictest(before.amount!, amount) }, line);
       continue;
     }
-    for (const other of before?.lines ?? []) say(`left out of "${feature}": line ${line} says it anew.`, other);
+    for (const other of before?.lines ?? []) say(`left out of "${feature}": line ${line} overrides it.`, other);
     draft.put({ feature, kind, amount, lines: [line] });
   }
 }
@@ -56,10 +56,12 @@ function withinBounds({ say }: Conversion, kind: DraftKind, written: number, sec
   const meant = written * (seconds ?? 1);
   const most = seconds === undefined ? policyLimits.countMax : policyLimits.msMax / 1000;
   if (meant > most) {
-    say(`a policy says at most ${most}${seconds === undefined ? '' : ' s'}, not ${meant}.`);
+    say(`a policy allows at most ${most}${seconds === undefined ? '' : ' s'}, not ${meant}.`);
     return most;
   }
   if (kind !== 'idle' || meant >= idleSecondsMin) return meant;
-  say(`FlexNet waits for at least ${idleSecondsMin} s unless the vendor sets another time, so the policy says that.`);
+  say(
+    `FlexNet waits for at least ${idleSecondsMin} s unless the vendor sets another time, so the policy uses that minimum.`,
+  );
   return idleSecondsMin;
 }

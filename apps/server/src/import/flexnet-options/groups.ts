@@ -52,10 +52,10 @@ export function readGroups(lines: readonly OptionsLine[], note: (note: ImportNot
     const group = groups[kind].get(name) ?? { names: new Set(), ranges: new Set(), lines: [] };
     const unread = members.filter((member) => !addMember(group, kind, member));
     if (unread.length > 0)
-      say(`${list(unread)} left out of the group "${name}": a member is one name here, without wildcards.`);
+      say(`${list(unread)} left out of the group "${name}": each member must be a single name without wildcards.`);
     if (unread.length === members.length) continue;
     if (kind === 'hosts' && members.some((member) => readAddresses(member)?.isWider === false))
-      say('its addresses stand in rules of their own: a group has the names of hosts only.');
+      say('the addresses in this group become separate rules, because a host group contains only host names.');
     group.lines.push(line);
     groups[kind].set(name, group);
   }

@@ -1,17 +1,16 @@
 /** Why a policy can't have lines with these keywords. */
 const reasons: Readonly<Record<string, string>> = {
-  REPORTLOG: 'who used what is always recorded here: "lic report" shows it.',
-  NOLOG: 'a policy says who may have seats, not what is logged: each server has "logLevel" in its configuration.',
-  DEBUGLOG: 'a policy says who may have seats, not what is logged: each server has "logLevel" in its configuration.',
-  AUTOMATIC_REREAD: 'licenses are never read again by themselves here, only by "lic reload".',
+  REPORTLOG: 'lic always records usage. See "lic report".',
+  NOLOG: 'a policy does not control logging. Set "logLevel" in the configuration of each server.',
+  DEBUGLOG: 'a policy does not control logging. Set "logLevel" in the configuration of each server.',
+  AUTOMATIC_REREAD: 'lic does not reread licenses automatically. Use "lic reload".',
   FQDN_MATCHING:
-    'a host is compared by the whole name that the client says. Write it in the policy as "lic status" shows it.',
-  DAEMON_SELECT_TIMEOUT: "it sets up FlexNet's own daemon.",
+    'lic compares the full host name that the client reports. Write it in the policy as "lic status" shows it.',
+  DAEMON_SELECT_TIMEOUT: 'this setting applies only to the FlexNet daemon.',
   MAX_CONNECTIONS: 'a policy limits seats, not connections.',
 };
 
-const activation =
-  'there are no activations from trusted storage here. What is used without a server is borrowed: see "borrow" in the policy.';
+const activation = 'lic has no activations or trusted storage. For offline use, see "borrow" in the policy.';
 
 /** Why lines with this keyword are always left out; undefined if they are not. */
 export function reasonToLeaveOut(keyword: string): string | undefined {

@@ -67,10 +67,10 @@ export class LineConverter {
     else if (keyword === 'GROUPCASEINSENSITIVE')
       say(
         /^ON$/i.test(words[0] ?? '')
-          ? 'a policy ignores case for all users and hosts, also where a line names one by itself.'
-          : 'nothing to do: case counts in a policy, too.',
+          ? 'the policy ignores case in all user and host names, not only in groups.'
+          : 'not needed: a policy is case-sensitive by default.',
       );
-    else if (!Object.hasOwn(groupKeywords, keyword)) say('left out: this is no keyword of options files.');
+    else if (!Object.hasOwn(groupKeywords, keyword)) say('left out: the keyword is unknown.');
   }
 
   #read(line: number, keyword: keyof typeof shapes, words: readonly string[], say: Conversion['say']): void {
@@ -85,14 +85,14 @@ export class LineConverter {
       say(`left out: expected ${keyword} ${shape}.`);
       return;
     }
-    if (rest.length > 0) say(`${list(rest)} left out: a line is for one name. Write a GROUP for several.`);
+    if (rest.length > 0) say(`${list(rest)} left out: a line takes only one name. Write a GROUP for several.`);
     // The name of a feature may contain a colon.
     const [, named = '', part = ''] = /^(\S*?)(?:(?::|\s+)(\w+=.*))?$/s.exec(feature) ?? [];
     const features = named === '*' ? ['*'] : this.#featuresOf(named, say);
     if (features.length === 0) return;
     if (part !== '')
       say(
-        `for all of ${list(features)}, not only ${part.slice(0, 80)}: a policy does not tell a feature's licenses apart.`,
+        `applies to all of ${list(features)}, not only ${part.slice(0, 80)}: a policy cannot select one license of a feature.`,
       );
     const conversion = { line, keyword, features, draft: this.#draft, say, isPartial: part !== '' };
     if (shape.endsWith('NUMBER')) convertSetting(conversion, amount);
@@ -107,9 +107,7 @@ export class LineConverter {
     }
     if (this.#license === undefined) {
       if (!this.#isPackageNoted)
-        say(
-          `"${name}" and all names below are taken for features. If some are packages, give the license: --license FILE.`,
-        );
+        say(`"${name}" and all names below are treated as features. If some are packages, add --license FILE.`);
       this.#isPackageNoted = true;
       return [nameHere(name, say)];
     }
@@ -131,7 +129,7 @@ function nameHere(name: string, say: Conversion['say']): string {
 }
 
 function sayRenamed(name: string, here: string, say: Conversion['say']): void {
-  say(`"${name}" is no name of a feature here: it is called ${here}, as "lic import flexnet" calls it.`);
+  say(`"${name}" is not a valid feature name in lic. It becomes ${here}, as in "lic import flexnet".`);
 }
 
 function readCount(word: string | undefined): number | undefined {

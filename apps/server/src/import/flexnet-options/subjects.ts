@@ -49,7 +49,7 @@ export function subjectsOf(type: string, name: string, groups: Groups): Subjects
         ? named(plainTypes[type]!, name)
         : {
             selectors: [],
-            why: `"${type.slice(0, 40)}" is none of USER, HOST, DISPLAY, INTERNET, PROJECT, GROUP and HOST_GROUP`,
+            why: `"${type.slice(0, 40)}" is not one of USER, HOST, DISPLAY, INTERNET, PROJECT, GROUP and HOST_GROUP`,
           };
   }
 }
@@ -70,12 +70,12 @@ function everyone(by: Selector['by']): Subjects {
 
 function internet(name: string, addresses: Addresses | undefined): Subjects {
   if (addresses === undefined)
-    return { selectors: [], why: `"${name}" is no address, and none with * for its last parts` };
+    return { selectors: [], why: `"${name}" is neither an IP address nor an address that ends in *` };
   const { range, isWider } = addresses;
   return {
     selectors: [{ by: 'address', name: range }],
     isWider,
-    ...(isWider ? { why: `"${name}" is no range; the least that has all of them is ${range}` } : {}),
+    ...(isWider ? { why: `"${name}" is not a CIDR range; the smallest range that covers it is ${range}` } : {}),
   };
 }
 
@@ -86,7 +86,7 @@ function group(by: 'group' | 'hostGroup', name: string, groups: ReadonlyMap<stri
     return { selectors: [...groups].flatMap(([each, members]) => selectorsOf(by, each, members)), isEachGroup: true };
   return {
     selectors: [],
-    why: `no line defines the ${by === 'group' ? 'GROUP' : 'HOST_GROUP'} "${name}" with members that can be named`,
+    why: `no line defines the ${by === 'group' ? 'GROUP' : 'HOST_GROUP'} "${name}" with valid members`,
   };
 }
 

@@ -13,7 +13,7 @@ const borrowKinds = ['longest', 'countMax', 'keep'] as const;
 
 /** Writes a policy. A comment on each rule names its lines in the options file. */
 export function writePolicy(groups: Groups, rules: readonly DraftRule[]): WrittenPolicy {
-  const lines = ['# From an options file of FlexNet; "line" is where it says so.', 'policy: 1'];
+  const lines = ['# Converted from a FlexNet options file. "line" refers to that file.', 'policy: 1'];
   if (groups.ignoreCaseAt !== undefined) lines.push(`ignoreCase: true${source([groups.ignoreCaseAt])}`);
   const rulesAt = new Map<number, readonly DraftRule[]>();
   const write = (text: string, from: readonly DraftRule[]) => {

@@ -190,7 +190,7 @@ describe('thesis 4.2.2, removing the current leader', () => {
   it('is refused: it hands over first, and its successor removes it', () => {
     const net = elected();
     expect(net.at('a').changeMembers(['b', 'c'])).toEqual({
-      refused: 'this server itself would be no voter; hand control over first',
+      refused: 'this server would lose its vote; hand control over first',
     });
     net.at('a').transfer('b');
     net.stabilize();
