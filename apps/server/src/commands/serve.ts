@@ -8,6 +8,7 @@ import { whenParentIsGone } from '../host/parent.ts';
 import { createPinoLogger, type LevelledLogger } from '../logging/pino-logger.ts';
 import { print } from '../output/print.ts';
 import { hasTerminal } from '../run/terminal.ts';
+import { keepTicksFast } from '../serve/fast-ticks.ts';
 import { LiveSettings } from '../serve/live-settings.ts';
 import { oncePossible } from '../serve/once-possible.ts';
 import { composeServer, runServer, type StopReason } from '../serve/serve.ts';
@@ -26,6 +27,7 @@ export interface ServeOptions {
 /** `lic serve`: runs a server until SIGTERM or SIGINT. SIGHUP rereads a part of the configuration. */
 export async function serve(options: ServeOptions): Promise<number> {
   if (options.check === true) return (await import('./check.ts')).check(options);
+  keepTicksFast();
   const config = await readServerConfig(options.config);
   const logger = createPinoLogger(config.logLevel);
   let live: LiveSettings | undefined;
