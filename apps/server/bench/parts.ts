@@ -57,7 +57,7 @@ const parts: Record<string, Part> = {
     ];
     const plan = quick
       ? { rounds: 8, seconds: 1, loads: [1, 64], perSecond: 0 }
-      : { rounds: 15, seconds: 2, loads: [1, 16, 64, 256], perSecond: 1_000 };
+      : { rounds: 15, seconds: 1, loads: [1, 16, 64, 256], perSecond: 1_000 };
     await measureThroughput(contenders, plan, report);
   },
   kills: async ({ quick }, report) => {

@@ -1,14 +1,11 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { constants, setPriority } from 'node:os';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { processorMs } from '../processes.ts';
 import { addUp, type ClientModules, type CrowdOrder, type CrowdTask, type CrowdWord, type Tally } from './messages.ts';
 
 /** With more clients in one process, its event loop becomes the bottleneck. */
 const clientsOfProcess = 1_000;
-/** With more clients than that, their processes would leave the servers almost no processor time. So they run with a lower priority. */
-const equalClientsMax = 10_000;
 const script = fileURLToPath(new URL('./crowd-process.js', import.meta.url));
 
 /** The client of this commit, or of a built checkout of another one. */
@@ -34,8 +31,6 @@ export class Crowd implements Disposable {
     this.#clients = clients;
     this.#processes = Array.from({ length: Math.ceil(clients / clientsOfProcess) }, () => {
       const child = fork(script, { stdio: 'inherit' });
-      if (clients > equalClientsMax && child.pid !== undefined)
-        setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
       child.on('message', (said: CrowdWord) => {
         if (said.word === 'all') this.#hear(child, said.have ? said.atMs : undefined);
       });
