@@ -1,9 +1,8 @@
 import { errorMessage, type Logger } from '@lic/interfaces';
-import { mustBe } from './arguments.ts';
 
 /** The public part of an emitter. `Events` maps names to the arguments of listeners. */
 export interface Listenable<Events> {
-  /** Adds a listener, unless it was added before. Listeners are called in the order of their addition. Throws `INVALID_ARGUMENT` for an unknown name. */
+  /** Adds a listener, unless it was added before. Listeners are called in the order of their addition. An unknown name is logged as a warning. */
   on<Name extends keyof Events>(name: Name, listener: (event: Events[Name]) => void): this;
   off<Name extends keyof Events>(name: Name, listener: (event: Events[Name]) => void): this;
 }
@@ -22,8 +21,8 @@ export class Emitter<Events> implements Listenable<Events> {
 
   on<Name extends keyof Events>(name: Name, listener: (event: Events[Name]) => void): this {
     // A product that listens for a misspelt event would never hear that its seat is gone.
-    if (!this.#names.has(String(name))) throw mustBe('event', `one of ${[...this.#names].join(', ')}`, name);
-    if (typeof listener !== 'function') throw mustBe('listener', 'a function', listener);
+    if (!this.#names.has(String(name)))
+      this.#logger.warn('a listener was added for an unknown event', { event: String(name), known: [...this.#names] });
     this.#listeners ??= new Map();
     const listeners = this.#listeners.get(name) ?? new Set();
     listeners.add(listener);

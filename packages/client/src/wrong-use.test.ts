@@ -46,13 +46,20 @@ describe('misuse from JavaScript', async () => {
   });
 });
 
-test('a misspelt event is refused', async () => {
-  const { client, run } = await servedProduct();
+test('a misspelt event is logged, and stops no product that was written for the release', async () => {
+  const { options, run } = await servedProduct();
+  const warn = vi.fn();
+  const client = createClient({ ...options, logger: { debug() {}, info() {}, warn, error() {} } });
   const grant = await run(client.checkout('compare'));
+  grant.on('ended', () => {});
   // @ts-expect-error
-  expect(() => grant.on('end', () => {})).toThrow(expect.objectContaining(naming('event', 'lost, ended, got "end"')));
+  grant.on('end', () => {});
   // @ts-expect-error
-  expect(() => client.on('connect', () => {})).toThrow(expect.objectContaining(naming('event', 'connected')));
+  client.on('connect', () => {});
+  expect(warn.mock.calls.map(([, fields]) => fields)).toMatchObject([
+    { event: 'end', known: expect.arrayContaining(['ended']) },
+    { event: 'connect', known: expect.arrayContaining(['connected']) },
+  ]);
 });
 
 describe('the stack of a rejection', () => {
