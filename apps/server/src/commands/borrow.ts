@@ -65,7 +65,8 @@ async function take(feature: string, options: BorrowCliOptions): Promise<void> {
   );
   if (options.json !== true) {
     print(`Kept in ${file}.`);
-    print(`lic return ${plain(feature)} gives ${count === 1 ? 'it' : 'them'} back.`);
+    const place = options.file === undefined ? '' : ` --file ${file}`;
+    print(`lic return ${plain(feature)}${place} gives ${count === 1 ? 'it' : 'them'} back.`);
   }
 }
 

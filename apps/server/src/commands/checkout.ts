@@ -93,7 +93,7 @@ function eventText(event: SeatEvent): string {
     case 'resumed':
       return 'resumed: the same seats, on a new connection';
     case 'moving':
-      return `control is being handed over: ${plain(event.reason)}`;
+      return `moving to another server: ${plain(event.reason)}`;
     case 'lost':
       return 'LOST: the lease ended without an answer; still trying';
     case 'ended':

@@ -63,7 +63,7 @@ export class SeatSupervisor {
         this.#parts.note('looking for the server in control; the seat is still held');
         break;
       case 'moving':
-        this.#parts.note(`control is being handed over: ${event.reason}`);
+        this.#parts.note(`moving to another server: ${event.reason}`);
         break;
       case 'lost':
         this.#unanswered(grant);
