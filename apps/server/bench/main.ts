@@ -15,8 +15,10 @@ import { withMeasured } from './report/page.ts';
 import { Report } from './report/report.ts';
 
 /** Relative to dist/bench, where this runs. */
-const page = fileURLToPath(new URL('../../../../docs/benchmarks.md', import.meta.url));
-const readme = fileURLToPath(new URL('../../../../README.md', import.meta.url));
+const inRepository = (path: string): string => fileURLToPath(new URL(`../../../../${path}`, import.meta.url));
+const readme = inRepository('README.md');
+/** Administrators size a triad by the times of a full house. */
+const pageOf = (part: string): string => inRepository(part === 'house' ? 'docs/operations.md' : 'docs/benchmarks.md');
 
 async function main(): Promise<void> {
   const { values: options } = parseArgs({ options: benchOptions });
@@ -35,7 +37,8 @@ async function main(): Promise<void> {
     reports.push(report);
     await measure(options, report);
     if (!options['write-docs']) continue;
-    const run = { ...facts, results: report.results, ratios: report.ratios };
+    const run = { ...facts, results: report.results, ratios: report.ratios, overview: report.overview };
+    const page = pageOf(name);
     await writeFile(page, withMeasured(await readFile(page, 'utf8'), name, run));
     await writeFile(readme, withHeadlines(await readFile(readme, 'utf8'), run));
   }

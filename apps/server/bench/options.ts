@@ -4,7 +4,7 @@ export const benchOptions = {
   quick: { type: 'boolean', default: false },
   /** Also writes everything to this file. */
   json: { type: 'string' },
-  /** Also writes the tables of docs/benchmarks.md. */
+  /** Also writes the tables of the docs. */
   'write-docs': { type: 'boolean', default: false },
   /** The comma-separated parts to measure. Default: all. */
   only: { type: 'string' },

@@ -78,6 +78,36 @@ export async function measureFullHouses(cells: readonly Cell[], modules: ClientM
     comebacks.push([cell, comeback]);
   }
   for (const [cell, comeback] of comebacks) judge(cell, comeback, report);
+  report.overview = { head: overviewHead, rows: comebacks.map(([cell, comeback]) => overviewRow(cell, comeback)) };
+}
+
+const overviewHead = [
+  'Clients',
+  'over',
+  'all have their seats again after',
+  'goal',
+  'told "lost"',
+  'control moved',
+  'processor time: two servers',
+  'clients',
+  'connections a client',
+];
+
+function overviewRow({ scheme, clients, secondsMax }: Cell, comeback: Comeback): readonly string[] {
+  const { seconds, tally, moves, serverSeconds, clientSeconds } = comeback;
+  const inSeconds = (value: number): string => `${value.toFixed(1)} s`;
+  const isMissed = secondsMax !== undefined && (seconds ?? Infinity) > secondsMax;
+  return [
+    shownNumber(clients),
+    scheme,
+    seconds === undefined ? `not within ${backWithinMs / 1_000} s` : inSeconds(seconds),
+    secondsMax === undefined ? '' : `${secondsMax} s${isMissed ? ', **missed**' : ''}`,
+    shownNumber(tally.lost),
+    `${moves}×`,
+    inSeconds(serverSeconds),
+    inSeconds(clientSeconds),
+    (tally.dials / clients).toFixed(1),
+  ];
 }
 
 function judge({ scheme, clients, secondsMax }: Cell, comeback: Comeback, report: Report): void {

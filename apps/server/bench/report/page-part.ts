@@ -1,4 +1,4 @@
-/** Replaces one generated part of docs/benchmarks.md. Throws if the page has no marks for it. */
+/** Replaces one generated part of a page. Throws if the page has no marks for it. */
 export function withPart(page: string, part: string, text: string): string {
   const marks = { begin: `<!-- ${part}: begin -->`, end: `<!-- ${part}: end -->` };
   const [begin, end] = [page.indexOf(marks.begin), page.indexOf(marks.end)];

@@ -34,6 +34,12 @@ it('replaces the tables in docs/benchmarks.md repeatably, and leaves the rest un
   expect(written.endsWith(after)).toBe(true);
 });
 
+it('shows the overview of a part instead of its single results', () => {
+  const written = withMeasured(benchmarks, 'kills', { ...run, overview: { head: ['Clients'], rows: [['4,000']] } });
+  expect(written).toContain('| Clients |\n| --- |\n| 4,000 |');
+  expect(written).not.toContain('a ÷ b');
+});
+
 it('refuses a page that has no place for the tables', () => {
   expect(() => withMeasured('# Benchmarks', 'kills', run)).toThrow('lacks the markers');
 });

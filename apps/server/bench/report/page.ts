@@ -1,6 +1,6 @@
 import type { Machine } from './machine.ts';
 import { table, withPart } from './page-part.ts';
-import { type Ratio, type Result, shownNumber, shownSpread, subject } from './report.ts';
+import { type Overview, type Ratio, type Result, shownNumber, shownSpread, subject } from './report.ts';
 
 /** A whole run, as `--json` writes it. */
 export interface Run {
@@ -9,6 +9,7 @@ export interface Run {
   readonly isQuick: boolean;
   readonly results: readonly Result[];
   readonly ratios: readonly Ratio[];
+  readonly overview?: Overview | undefined;
 }
 
 /** Replaces the tables of one part of the benchmarks. A part that only prints lines has none. Throws if the page has no place for them. */
@@ -16,7 +17,7 @@ export function withMeasured(page: string, part: string, run: Run): string {
   return run.results.length + run.ratios.length === 0 ? page : withPart(page, part, tables(run));
 }
 
-function tables({ machine, commit, isQuick, results, ratios }: Run): string {
+function tables({ machine, commit, isQuick, results, ratios, overview }: Run): string {
   const facts = [
     `${machine.processors} processors (${machine.model})`,
     `${machine.memoryGiB} GiB`,
@@ -25,6 +26,8 @@ function tables({ machine, commit, isQuick, results, ratios }: Run): string {
     `Node ${machine.node}`,
     `etcd ${machine.etcd}`,
   ];
+  const origin = `Commit ${commit}, on ${facts.join(', ')}. Load average before the run: ${shownNumber(machine.loadBefore)}.${isQuick ? ' With `--quick`.' : ''}`;
+  if (overview !== undefined) return `${origin}\n\n${table(overview.head, overview.rows)}`;
   const goals = ratios.map((ratio) => [
     subject(ratio),
     shownSpread(ratio, ratio.unit),
@@ -33,7 +36,7 @@ function tables({ machine, commit, isQuick, results, ratios }: Run): string {
   ]);
   const values = results.map((result) => [subject(result), result.of, shownSpread(result, result.unit)]);
   return [
-    `Commit ${commit}, on ${facts.join(', ')}. Load average before the run: ${shownNumber(machine.loadBefore)}.${isQuick ? ' With `--quick`.' : ''}`,
+    origin,
     ...(goals.length > 0 ? [table(['Goal', 'reached', 'asked for', ''], goals)] : []),
     ...(values.length > 0 ? [table(['Measured', 'of', 'median (lowest – highest)'], values)] : []),
   ].join('\n\n');

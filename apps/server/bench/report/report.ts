@@ -30,10 +30,18 @@ export interface Ratio extends Subject, Spread {
   readonly met: boolean;
 }
 
+/** Rows for the docs, with their heading. */
+export interface Overview {
+  readonly head: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+}
+
 /** Collects the results, and prints each line as soon as it is measured. */
 export class Report {
   readonly results: Result[] = [];
   readonly ratios: Ratio[] = [];
+  /** If set, the docs show it instead of a row for each result and goal. */
+  overview: Overview | undefined;
   readonly #print: (line: string) => void;
 
   constructor(print: (line: string) => void) {
