@@ -5,7 +5,7 @@ import { clientMessageSchema } from './client-messages.ts';
 import { protocolVersions } from './limits.ts';
 import { serverMessageSchema } from './server-messages.ts';
 
-// The package's script `generate` sets this and writes the files anew; otherwise a difference fails.
+// With LIC_GENERATE=1 the files are written again; otherwise a difference fails.
 const isGenerating = process.env.LIC_GENERATE === '1';
 
 describe('the published JSON Schemas are those of the code', () => {
