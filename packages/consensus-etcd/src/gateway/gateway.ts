@@ -119,7 +119,11 @@ export class Gateway {
         // The request for a token has tried all members.
         if (signal?.aborted || isLicError(error, 'ETCD_SILENT')) continue;
         // A refused connection is fast, and does not show how long answers take.
-        if (this.#runtime.monotonic() - sentAt >= withinMs) this.#timeouts.took(withinMs);
+        const isTimedOut = this.#runtime.monotonic() - sentAt >= withinMs;
+        if (isTimedOut) this.#timeouts.took(withinMs);
+        // The end of the call may leave its last attempt a few milliseconds. The failure before that says more.
+        const isCutShort = isTimedOut && attempt > 0 && end - sentAt < Math.min(timeoutMs, attemptMsMax);
+        if (!isCutShort) this.#trouble = `etcd does not answer at ${endpoint.origin}: ${errorMessage(error)}`;
         this.#giveUp(endpoint, errorMessage(error));
       }
     }
@@ -133,7 +137,6 @@ export class Gateway {
 
   /** Changes to the next member, unless that has happened already. */
   #giveUp(endpoint: URL, why: string): void {
-    this.#trouble = `etcd does not answer at ${endpoint.origin}: ${why}`;
     if (endpoint !== this.endpoint || this.#settings.endpoints.length === 1) return;
     this.#logger.debug('changed to another member of etcd', { endpoint: endpoint.origin, why });
     this.#at = (this.#at + 1) % this.#settings.endpoints.length;
