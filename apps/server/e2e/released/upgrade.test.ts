@@ -100,7 +100,8 @@ describeEachRelease((released, { ledgerVersion }) => {
     const policyPath = join(triad.directory, 'policy.yaml');
     await writeFile(policyPath, 'policy: 1\nfeatures:\n  merge:\n    exclude:\n      - { user: eve }\n');
     await ask('policy', 'apply', policyPath);
-    const before = { policy: await ask('policy', 'show'), grants: await grantsOf(triad) };
+    const policy = async () => ({ ...((await ask('policy', 'show')) as object), message: 'worded by each release' });
+    const before = { policy: await policy(), grants: await grantsOf(triad) };
     const { last } = (await ask('report', 'verify')) as {
       readonly last: { readonly record: number; readonly hash: string };
     };
@@ -111,7 +112,7 @@ describeEachRelease((released, { ledgerVersion }) => {
     await triad.startAll();
     await witness.allResumed();
     expect(await heldIn(triad)).toEqual(held);
-    expect({ policy: await ask('policy', 'show'), grants: await grantsOf(triad) }).toEqual(before);
+    expect({ policy: await policy(), grants: await grantsOf(triad) }).toEqual(before);
     expect(await ask('report', 'verify', '--known', `${last.record}:${last.hash}`)).toMatchObject({
       holds: true,
       first: { record: 1 },
