@@ -41,7 +41,7 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
     })
     .describe(
       'Loads licenses in place of all that are in force. Result: `licenseHash`, `changed`, `verifiedBy`; with `dryRun` also `added`, `replaced`, `removed` (ids), ' +
-        '`pools` (`before`, `after`, `inUse`, `over`, `ends`, `inGrace`, `drops`), `holders`, `grantsEnding`',
+        '`pools` (`before`, `after`, `inUse`, `over`, `ends`, `inGrace`, `drops`), `endChanges` (`features`, `before`, `after`, `isEarlier`), `holders`, `grantsEnding`',
     )
     .meta({ role: 'admin' }),
   z

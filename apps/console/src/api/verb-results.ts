@@ -24,6 +24,9 @@ export const reloadPreviewSchema = z.object({
       drops: z.optional(texts),
     }),
   ),
+  endChanges: z.optional(
+    z.array(z.object({ features: texts, before: z.string(), after: z.string(), isEarlier: z.boolean() })),
+  ),
   grantsEnding: z.optional(z.number()),
   holders: z.array(z.object({ ...holder, count: z.number() })),
 });

@@ -55,6 +55,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     const before = await site.triad.status();
     await tab.drop(path);
     expect(await textOf(tab.row('Changed features', 'viewer'))).toMatch(/uncounted\s+0\s+11\s+Its grants end/);
+    expect(await textOf(tab.row('Changed ends', 'solver'))).toMatch(/UTC\s+\S+ UTC\s+Extended/);
     expect(await site.triad.status()).toMatchObject({ licenseHash: before.licenseHash });
     expect(await tab.confirm('Load the license')).toContain('This license ends 11 grants in use.');
     await tab.card('License in force').getByText('ACME-0043').waitFor();

@@ -8,6 +8,9 @@ import { type AdminOptions, administering } from './admin.ts';
 /** Options of `lic reload`. */
 export type ReloadOptions = AdminOptions & { readonly dryRun?: boolean; readonly yes?: boolean };
 
+/** Features that one line names. `--json` has all. */
+const namedFeaturesMax = 10;
+
 const ids = z.array(z.string());
 const ofFeature = z.object({ feature: z.string(), version: z.string() });
 const seats = z.union([z.number(), z.string()]);
@@ -29,6 +32,9 @@ const previewSchema = z.object({
   holders: z.array(ofFeature.extend({ user: z.string(), host: z.string(), count: z.number() })),
   /** Earlier releases do not count them. */
   grantsEnding: z.number().optional(),
+  endChanges: z
+    .array(z.object({ features: ids, before: z.string(), after: z.string(), isEarlier: z.boolean() }))
+    .optional(),
 });
 type Preview = z.infer<typeof previewSchema>;
 
@@ -84,9 +90,16 @@ function remarkOn({ over, inUse, ends, inGrace, drops }: Preview['pools'][number
   return inGrace === true ? style('yellow', 'expired, in its grace period') : '';
 }
 
-function showPreview({ pools, holders, added, replaced, removed }: Preview): void {
+function showPreview({ pools, holders, added, replaced, removed, endChanges = [] }: Preview): void {
   for (const [what, list] of Object.entries({ added, replaced, removed }))
     if (list.length > 0) print(`Licenses ${what}: ${plain(list.join(', '))}`);
+  for (const { features, before, after, isEarlier } of endChanges) {
+    const change = plain(`End moves from ${before} to ${after}`);
+    const more = features.length > namedFeaturesMax ? ` and ${features.length - namedFeaturesMax} more` : '';
+    print(
+      `${isEarlier ? style('yellow', change) : change}: ${plain(features.slice(0, namedFeaturesMax).join(', '))}${more}`,
+    );
+  }
   if (pools.length === 0) {
     print('No pool changes its number of seats.');
     return;

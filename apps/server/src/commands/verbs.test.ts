@@ -77,14 +77,16 @@ it('serves the licenses of all configured files, and reloads them from there', {
     { feature: 'merge', count: 1 },
   ]);
   expect(await json('reload')).toMatchObject({ code: 0, answer: { ok: true, changed: false } });
-  await sign('b', [{ ...merge, count: 3 }]);
+  await sign('b', [{ ...merge, count: 3, expiresAt: '2099-12-31' }]);
   const shown = await lic('reload', '--dry-run', ...here());
   expect(shown).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/^A dry run: nothing has changed.*\nLicenses replaced: b\n/) as string,
   });
   expect(shown.stdout).toMatch(/merge +3\.1 +1 +3 +0/);
+  expect(shown.stdout).toContain('End moves from permanent to 2099-12-31 UTC: merge 3.1');
   expect(shown.stdout).not.toMatch(/compare/);
+  await sign('b', [{ ...merge, count: 3 }]);
   expect((await status()).pools).toMatchObject([{ count: 4 }, { count: 1 }]);
   expect(await json('reload')).toMatchObject({ code: 0, answer: { changed: true, verifiedBy: ['only'] } });
   expect((await status()).pools).toMatchObject([{ count: 4 }, { count: 3 }]);
@@ -110,6 +112,7 @@ it('says in a dry run whose seats shrink, and keeps each license in its file', {
       removed: ['b'],
       pools: [{ feature: 'merge', version: '3.1', before: 3, after: 1, inUse: 3, over: 2 }],
       holders: [expect.objectContaining({ feature: 'merge', count: 3 })],
+      endChanges: [],
       grantsEnding: 0,
     },
   });

@@ -73,6 +73,22 @@ it('names what is added, replaced and removed', () => {
   });
 });
 
+it('groups the features whose end moves, although no number of seats changes', () => {
+  const names = ['compare', 'merge', 'view', 'edit'];
+  const ending = (...ends: (string | undefined)[]) =>
+    license(names.map((name, at) => ({ name, count: 10, ...(ends[at] === undefined ? {} : { expiresAt: ends[at] }) })));
+  const pools = names.map((feature) => pool(0, { feature }));
+  const before = ending('2026-12-31', '2026-12-31', undefined, '2026-12-31');
+  const after = ending('2027-12-31', '2027-12-31', '2027-12-31', '2026-12-31');
+  expect(preview(before, after, { pools })).toMatchObject({
+    pools: [],
+    endChanges: [
+      { features: ['compare 12.0', 'merge 12.0'], before: '2026-12-31 UTC', after: '2027-12-31 UTC', isEarlier: false },
+      { features: ['view 12.0'], before: 'permanent', after: '2027-12-31 UTC', isEarlier: true },
+    ],
+  });
+});
+
 it('lists the holders of a pool that becomes too small, in any spelling of its version', () => {
   expect(preview(inForce, license([{ version: '12', count: 3 }]))).toMatchObject({
     pools: [{ feature: 'compare', version: '12.0', before: 10, after: 3, inUse: 4, over: 1 }],

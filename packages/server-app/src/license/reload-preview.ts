@@ -1,5 +1,6 @@
 import {
   compareVersions,
+  endText,
   featureEndMs,
   featureGraceEndMs,
   featureStartMs,
@@ -32,6 +33,15 @@ export interface PoolPreview {
   readonly drops?: readonly string[];
 }
 
+/** Features whose end moves in the same way, as with a renewal. An end is a last day such as `2026-12-31 UTC`, or `permanent`. */
+export interface EndChange {
+  /** Each with its version. */
+  readonly features: readonly string[];
+  readonly before: string;
+  readonly after: string;
+  readonly isEarlier: boolean;
+}
+
 /** What a reload would change, at the license time of now. */
 export interface ReloadPreview {
   readonly added: readonly string[];
@@ -40,6 +50,7 @@ export interface ReloadPreview {
   readonly removed: readonly string[];
   /** Pools that change. */
   readonly pools: readonly PoolPreview[];
+  readonly endChanges: readonly EndChange[];
   /** Holders of seats in pools that shrink, at most {@link previewHoldersMax}. */
   readonly holders: readonly Pick<GrantView, 'feature' | 'version' | 'user' | 'host' | 'count'>[];
   /** How many grants are taken from their clients. */
@@ -77,6 +88,7 @@ export function* previewReload(sides: ReloadSides): Generator<void, ReloadPrevie
     replaced: gone.filter((id) => (next.has(id) || superseded.has(id)) && isReplaced(id)),
     removed: gone.filter((id) => !next.has(id) && !superseded.has(id)),
     pools: changes,
+    endChanges: yield* changedEnds(sides),
     ...(yield* affectedBy(changes, sides.grants)),
   };
 }
@@ -108,6 +120,25 @@ function* changedPools(sides: ReloadSides): Generator<void, readonly PoolPreview
     });
   }
   return changes;
+}
+
+/** Compares the latest end of each pool that is licensed on both sides. */
+function* changedEnds(sides: ReloadSides): Generator<void, readonly EndChange[]> {
+  const changes = new Map<string, EndChange & { readonly features: string[] }>();
+  const latestMs = (parts: readonly SuppliedFeature[]): number => Math.max(...parts.map(featureEndMs));
+  const shown = (endMs: number): string => (endMs === Infinity ? 'permanent' : endText(endMs));
+  let looks = 0;
+  for (const pool of poolsOf(sides)) {
+    if (++looks % looksPerStep === 0) yield;
+    if (pool.partsBefore.length === 0 || pool.partsAfter.length === 0) continue;
+    const [beforeMs, afterMs] = [latestMs(pool.partsBefore), latestMs(pool.partsAfter)];
+    if (beforeMs === afterMs) continue;
+    const key = `${beforeMs} ${afterMs}`;
+    if (!changes.has(key))
+      changes.set(key, { features: [], before: shown(beforeMs), after: shown(afterMs), isEarlier: afterMs < beforeMs });
+    changes.get(key)?.features.push(keyOf(pool));
+  }
+  return [...changes.values()];
 }
 
 /** All parts of a pool cover the same features. */

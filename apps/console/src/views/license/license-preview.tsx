@@ -25,6 +25,25 @@ const poolColumns: readonly Column<PoolChange>[] = [
   { title: 'Effect', cell: effectOf },
 ];
 
+/** Features that one row names. */
+const namedFeaturesMax = 10;
+
+const endColumns: readonly Column<NonNullable<ReloadPreview['endChanges']>[number]>[] = [
+  {
+    title: 'Features',
+    kind: 'name',
+    cell: ({ features }) => (
+      <>
+        <Name text={features.slice(0, namedFeaturesMax).join(', ')} />
+        {features.length > namedFeaturesMax && ` and ${numberText(features.length - namedFeaturesMax)} more`}
+      </>
+    ),
+  },
+  { title: 'Last day now', cell: ({ before }) => before },
+  { title: 'Afterwards', cell: ({ after }) => <b>{after}</b> },
+  { title: 'Effect', cell: ({ isEarlier }) => (isEarlier ? <Badge tone="warning">Ends earlier</Badge> : 'Extended') },
+];
+
 const holderColumns: readonly Column<ReloadPreview['holders'][number]>[] = [
   { title: 'User and host', kind: 'name', cell: ({ user, host }) => <Person user={user} host={host} /> },
   { title: 'Feature', kind: 'name', cell: ({ feature }) => <Name text={feature} /> },
@@ -33,7 +52,7 @@ const holderColumns: readonly Column<ReloadPreview['holders'][number]>[] = [
 
 /** What `lic reload --dry-run` prints. */
 export function LicensePreview({ preview }: { readonly preview: ReloadPreview }) {
-  const { pools, holders, ...ids } = preview;
+  const { pools, holders, endChanges = [], ...ids } = preview;
   const loss = lossText(preview);
   return (
     <>
@@ -43,6 +62,7 @@ export function LicensePreview({ preview }: { readonly preview: ReloadPreview })
         </Callout>
       )}
       <Changes {...ids} />
+      {endChanges.length > 0 && <Table label="Changed ends" rows={endChanges} columns={endColumns} empty="" />}
       <Table
         label="Changed features"
         rows={pools.toSorted((a, b) => b.over - a.over)}
