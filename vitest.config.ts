@@ -11,6 +11,9 @@ const endToEnd = ['apps/server/e2e/**', 'packages/consensus-etcd/**', 'tooling/f
 /** Long searches that have no brief form: `npm run test:long` alone runs them. */
 const exclude = [...configDefaults.exclude, ...(process.env.LIC_LONG === '1' ? [] : ['**/*.long.test.ts'])];
 
+/** Long tests run beside several builds of the whole repository. */
+const hangMs = process.env.LIC_LONG === '1' ? 360_000 : 120_000;
+
 export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
@@ -23,7 +26,7 @@ export default defineConfig({
     experimental: { fsModuleCache: true },
     // Only ends tests that hang, so it is long enough for a busy machine. A search with LIC_RUNS has no limit.
     testTimeout: process.env.LIC_RUNS === undefined ? 120_000 : 0,
-    hookTimeout: 120_000,
+    hookTimeout: hangMs,
     projects: [
       {
         extends: true,

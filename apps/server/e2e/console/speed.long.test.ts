@@ -54,7 +54,7 @@ async function firstViews(site: Site) {
   return times;
 }
 
-describe.skipIf(needsChromium !== '')(`the console on a slow processor${needsChromium}`, { timeout: 300_000 }, () => {
+describe.skipIf(needsChromium !== '')(`the console on a slow processor${needsChromium}`, { timeout: 600_000 }, () => {
   it('shows its first view', async () => {
     await using site = await startSampleSite();
     print('First view', await firstViews(site));
