@@ -5,16 +5,15 @@ import type { ClientOptions, TrustOptions } from '@lic/client';
 import { parseServers } from '@lic/client/node';
 import { errorCode, errorMessage, type TransportFactory } from '@lic/interfaces';
 import { tcp } from '@lic/transport-tcp';
-import { ws } from '@lic/transport-ws';
 import { addressExpected, isDialable } from '../config/address.ts';
-import { readServerConfig, type ServerConfig } from '../config/server-config.ts';
+import type { ServerConfig } from '../config/server-config.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readBytes, readText } from '../files/read-file.ts';
 import { readVendorKey } from '../keys/key-files.ts';
 import { printError } from '../output/print.ts';
 import type { Purpose } from '../seats/held-seats.ts';
-import { adminTokenPath } from '../serve/admin-token.ts';
 import { usageError } from '../usage-error.ts';
+import { wsOnDemand } from './ws-on-demand.ts';
 
 /** Options of every verb that connects to servers. */
 export interface ServerListOptions {
@@ -82,7 +81,9 @@ async function readToken(path: string): Promise<string> {
   return text.trim();
 }
 
+/** Imports the server's modules on demand: a job without `--dir` should not wait for them to load. */
 async function triadServers(directory: string): Promise<readonly KnownServer[]> {
+  const { adminTokenPath } = await import('../serve/admin-token.ts');
   const known = await Promise.all(
     (await triadConfigs(directory)).map(async ({ name, rank, config }) => {
       const token = await readFile(adminTokenPath(config.data), 'utf8').catch(() => undefined);
@@ -101,6 +102,7 @@ async function triadConfigs(directory: string) {
   const { servers } = JSON.parse(text) as {
     readonly servers: readonly { readonly name: string; readonly rank: number }[];
   };
+  const { readServerConfig } = await import('../config/server-config.ts');
   return Promise.all(
     servers.map(async ({ name, rank }): Promise<{ name: string; rank: number; config: ServerConfig }> => {
       return { name, rank, config: await readServerConfig(join(directory, name, 'config.yaml')) };
@@ -117,9 +119,9 @@ export async function resolveAccess(options: ServerListOptions): Promise<Access>
 
 /** The transports of the command. With `ca`, these authorities must have signed the certificates of servers. */
 export function transportsWith(ca?: Uint8Array): readonly TransportFactory[] {
-  if (ca === undefined) return [tcp(), ws()];
+  if (ca === undefined) return [tcp(), wsOnDemand()];
   const tls = { dial: { ca: Buffer.from(ca) } };
-  return [tcp({ tls }), ws({ tls })];
+  return [tcp({ tls }), wsOnDemand({ tls })];
 }
 
 /** The vendor's public key: `--vendor-key`, else that of the triad in `--dir`, else LIC_VENDOR_KEY. */
