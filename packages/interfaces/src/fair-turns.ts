@@ -10,6 +10,8 @@ export interface TurnShares {
   readonly crowdedPerKeyMax: number;
 }
 
+const unlimited: TurnShares = { allMax: Infinity, perKeyMax: Infinity, crowdedPerKeyMax: Infinity };
+
 /** Runs work of low priority: one piece at a time, each in its own turn of the event loop, and keys take turns. */
 export class FairTurns {
   readonly #runtime: Pick<Runtime, 'setTimer'>;
@@ -19,7 +21,7 @@ export class FairTurns {
   #admittedCount = 0;
   #isWorking = false;
 
-  constructor(runtime: Pick<Runtime, 'setTimer'>, shares: TurnShares) {
+  constructor(runtime: Pick<Runtime, 'setTimer'>, shares = unlimited) {
     this.#runtime = runtime;
     this.#shares = shares;
   }

@@ -77,6 +77,11 @@ export interface Connection {
    * closed if it sends too much.
    */
   setReading?(on: boolean): void;
+  /**
+   * Tells what the other side has turned out to be, for a listener that makes connections wait while it is busy. A `peer`, another server of the triad, never
+   * waits. A client with a `session` does not wait behind the other connections of its address.
+   */
+  markAs?(kind: 'peer' | 'session'): void;
 }
 
 export interface DialOptions {
@@ -129,8 +134,8 @@ export interface Listener {
   /** Stops accepting. Open connections stay open. Resolves when the address is free. Idempotent. */
   close(): Promise<void>;
   /**
-   * How long the oldest waiting connection has waited for its handshake, in milliseconds; 0 if none waits. A server does not count clients as silent that may be
-   * among them. Absent: handshakes never wait.
+   * How long the oldest waiting connection has waited for its handshake or to be read, in milliseconds; 0 if none waits. A server does not count clients as silent that may be
+   * among them. Absent: connections never wait.
    */
   longestWaitMs?(): number;
 }

@@ -40,6 +40,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame {
   readonly #parser: FrameParser;
   readonly #watch: Timer;
   readonly #unfinished: UnfinishedFrames | undefined;
+  readonly #reads: ConnectedSocket['reads'];
   readonly #closeEvent = new CloseEvent();
   #receiver: ((frame: Frame) => void) | undefined;
   /** Frames may be sent and are delivered. */
@@ -50,7 +51,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame {
   #linger: Timer | undefined;
   #socketError: Error | undefined;
 
-  constructor({ socket, ends, isTls, runtime, limits, silence, unfinished }: ConnectedSocket) {
+  constructor({ socket, ends, isTls, runtime, limits, silence, unfinished, reads }: ConnectedSocket) {
     this.remote = ends.remote;
     this.certificateSha256 = ends.certificateSha256;
     this.#socket = socket;
@@ -69,6 +70,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame {
     socket.on('close', () => this.#socketClosed());
     this.#watch = silence.add(this);
     this.#unfinished = unfinished;
+    this.#reads = reads;
   }
 
   get heardBytes(): number {
@@ -128,6 +130,10 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame {
     if (!this.#isOpen || this.#receiver === undefined) return;
     if (on) this.#socket.resume();
     else this.#socket.pause();
+  }
+
+  markAs(kind: 'peer' | 'session'): void {
+    this.#reads?.markAs(this.#socket, kind);
   }
 
   onClose(listener: (reason: CloseReason) => void): void {

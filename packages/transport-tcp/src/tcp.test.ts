@@ -206,6 +206,37 @@ describe('tls', () => {
   });
 });
 
+it.each(['tcp', 'tls'])(
+  '%s: a crowd that sends at once is read over several turns, and a peer at once',
+  async (scheme) => {
+    const heard: string[] = [];
+    // Each frame takes 1 ms.
+    const context = { runtime: { ...runtime, monotonic: () => heard.length }, logger: silentLogger };
+    const transport = tcp({ tls })(context);
+    const inTurn = { now: 0, most: 0 };
+    const listener = await transport.listen(`${scheme}://127.0.0.1:0`, {
+      onConnection: (connection) =>
+        connection.onFrame((frame) => {
+          if (frame === 'I am a peer') connection.markAs?.('peer');
+          heard.push(String(frame));
+          inTurn.most = Math.max(inTurn.most, ++inTurn.now);
+          runtime.setTimer(0, () => inTurn.now--);
+        }),
+    });
+    const crowd = await Promise.all(Array.from({ length: 100 }, () => transport.dial(listener.address)));
+    const peer = await transport.dial(listener.address);
+    peer.send('I am a peer');
+    await expect.poll(() => heard, { timeout: 60_000 }).toHaveLength(1);
+    for (const connection of crowd) connection.send('crowd');
+    peer.send('peer');
+    await expect.poll(() => heard, { timeout: 60_000 }).toHaveLength(crowd.length + 2);
+    expect(inTurn.most).toBeLessThan(crowd.length / 2);
+    expect(heard.indexOf('peer')).toBeLessThan(crowd.length / 2);
+    for (const connection of [peer, ...crowd]) connection.abort();
+    await listener.close();
+  },
+);
+
 function selfSigned(): { key: string; cert: string } {
   const pem = generateKeyPairSync('rsa', {
     modulusLength: 2048,

@@ -167,6 +167,31 @@ describe('requests in flight', () => {
   });
 });
 
+describe('waiting messages of all clients', () => {
+  it('are limited: the connections with the oldest are closed, unless they have few', async () => {
+    const { allWaitingCharsMax, waitingCharsMax, strangerUnderWayMax } = connectionLimits;
+    test.answered = new Promise(() => {});
+    const waitingWith = async (text: string): Promise<TestConnection> => {
+      const connection = await greeted();
+      for (let id = 1; id <= strangerUnderWayMax; id++) connection.receive(status(id));
+      connection.receive(text);
+      return connection;
+    };
+    const modest = await waitingWith(status(9));
+    const long = 'x'.repeat(8 * waitingCharsMax - connectionLimits.messageChars);
+    const flood: TestConnection[] = [];
+    while (flood.length < allWaitingCharsMax / (8 * waitingCharsMax) + 2) flood.push(await waitingWith(long));
+    expect(flood.filter(({ closed }) => closed !== undefined)).toEqual(flood.slice(0, 2));
+    expect(modest.closed).toBeUndefined();
+
+    // One that has ended with messages waiting is forgotten when they are dropped.
+    flood[2]!.end('reset');
+    expect(test.ends).toEqual([]);
+    await waitingWith(long);
+    expect(test.ends).toMatchObject([{ reason: { kind: 'reset' } }]);
+  });
+});
+
 describe('whatever a client sends', () => {
   const text = fc.oneof(
     fc.string({ unit: 'binary' }),

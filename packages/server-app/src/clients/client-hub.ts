@@ -1,4 +1,4 @@
-import type { Connection, Logger, PeerId, Runtime, Timer } from '@lic/interfaces';
+import { type Connection, type Logger, MemoryLimit, type PeerId, type Runtime, type Timer } from '@lic/interfaces';
 import { encodeServerMessage, type ServerMessage } from '@lic/protocol';
 import type { LimitedOptions } from '../client-limits.ts';
 import type { RelayedBy } from '../relay/relay-link.ts';
@@ -47,6 +47,7 @@ export class ClientHub {
       handlers: parts.handlers,
       turns: this.#turns,
       unread: new UnreadAnswers(parts.limits),
+      waiting: new MemoryLimit(connectionLimits.allWaitingCharsMax, (link) => link.dropWaiting()),
       limits: parts.limits,
       pages: parts.pages,
       onEnd: (link, reason) => {

@@ -1,4 +1,4 @@
-import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
+import { errorCode, errorMessage, FairTurns, isLicError, LicError } from '@lic/interfaces';
 import {
   type AdminMessage,
   type ClientMessage,
@@ -25,7 +25,7 @@ import type { ClientLink } from './client-link.ts';
 import { consensusErrorReply, errorReply, wrongToken } from './refusals.ts';
 
 /** The dependencies of {@link ClientRouter}. */
-export interface ClientRouterParts extends Pick<ServerContext, 'logger' | 'status'> {
+export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logger' | 'status'> {
   readonly administrators: Pick<Administrators, 'check'>;
   readonly ownActs: Pick<OwnActs, 'add'>;
   readonly queries: Pick<QueryService, 'run'>;
@@ -71,9 +71,12 @@ const sessionHandlers: Handlers<SessionRequest, SessionService> = {
 /** Gives each message of a greeted client to the service that answers it, or tells the client why none does. */
 export class ClientRouter {
   readonly #parts: ClientRouterParts;
+  /** A report may take a millisecond to send, and a thousand requests may have waited for the same one. */
+  readonly #reportTurns: FairTurns;
 
   constructor(parts: ClientRouterParts) {
     this.#parts = parts;
+    this.#reportTurns = new FairTurns(parts.runtime);
   }
 
   /** Resolves once the message is answered. Undefined for heartbeats, which don't count as requests under way: all of them wait for the same round. */
@@ -134,7 +137,8 @@ export class ClientRouter {
     const isFull = (token ?? proof) !== undefined;
     if (isFull && (await this.#senderOf(link, message)) === undefined) return;
     // A `statusAnswer` whose report is encoded once for all who have asked.
-    link.sendText(`{"t":"statusAnswer","id":${id},"report":${await this.#parts.reports.reportText(isFull)}}`);
+    const answer = `{"t":"statusAnswer","id":${id},"report":${await this.#parts.reports.reportText(isFull)}}`;
+    await this.#reportTurns.run(link.address, () => link.sendText(answer));
   }
 
   async #runAdmin(link: ClientLink, message: AdminMessage): Promise<void> {

@@ -5,6 +5,7 @@ import {
   type Frame,
   isLicError,
   type Logger,
+  type MemoryLimit,
   type PeerId,
   type Runtime,
 } from '@lic/interfaces';
@@ -38,6 +39,12 @@ export const connectionLimits = {
   badMessagesMax: 16,
   /** Characters of waiting messages. Beyond them nothing is read from the connection. A single message may be longer. */
   waitingCharsMax: 64 * 1024,
+  /** The same for all connections together. Beyond it the connection whose messages have waited longest is closed. */
+  allWaitingCharsMax: 32 * 1024 * 1024,
+  /** A connection with no more waiting characters than this does not count there, and is not closed. */
+  fewWaitingCharsMax: 2 * 1024,
+  /** What a waiting message counts besides its characters, for the memory that even an empty one takes. */
+  messageChars: 32,
   /**
    * Requests under way before a session is bound to the connection; later the administrator's `requestsPerConnection`. A denied first request takes as much work as a grant, since it is in the usage record, so a client
    * that has obtained nothing may have fewer under way.
@@ -65,6 +72,7 @@ export interface HubLinkParts {
   readonly handlers: ClientHandlers;
   readonly turns: ClientTurns;
   readonly unread: UnreadAnswers;
+  readonly waiting: MemoryLimit<HubLink>;
   readonly limits: LimitedOptions;
   readonly pages: Pick<WebPages, 'mayAdminister'>;
   /** The connection has ended, and all its messages were handled. */
@@ -145,6 +153,7 @@ export class HubLink implements ClientLink, Speaker, Reader {
     if (this.servesSession) return;
     this.#parts.turns.left(this);
     this.servesSession = true;
+    this.#connection.markAs?.('session');
     this.#pace = undefined;
     if (this.isWaiting) this.#parts.turns.queue(this);
   }
@@ -186,6 +195,28 @@ export class HubLink implements ClientLink, Speaker, Reader {
     this.#connection.abort();
   }
 
+  /** Too many messages of all clients wait: drops those of this one, and ends its connection. */
+  dropWaiting(): void {
+    this.#parts.logger.warn('a client was disconnected: too many messages wait', { remote: this.remote });
+    this.#forgetWaiting();
+    this.abort();
+    if (this.#lastWord !== undefined) this.#finish(this.#lastWord);
+  }
+
+  #forgetWaiting(): void {
+    this.#said = undefined;
+    this.#countWaiting(-this.#saidChars);
+  }
+
+  #countWaiting(change: number): void {
+    const { waitingCharsMax, fewWaitingCharsMax } = connectionLimits;
+    const wasCounted = this.#saidChars > fewWaitingCharsMax;
+    this.#saidChars += change;
+    this.#setReading(this.#saidChars <= waitingCharsMax);
+    if (this.#saidChars > fewWaitingCharsMax) this.#parts.waiting.hold(this, this.#saidChars);
+    else if (wasCounted) this.#parts.waiting.hold(this, 0);
+  }
+
   /** The connection has ended. */
   ended(reason: CloseReason): void {
     this.#lastWord = reason;
@@ -193,7 +224,7 @@ export class HubLink implements ClientLink, Speaker, Reader {
   }
 
   #finish(reason: CloseReason): void {
-    this.#said = undefined;
+    this.#forgetWaiting();
     this.end = reason;
     this.#parts.turns.left(this);
     this.#parts.unread.read(this);
@@ -210,17 +241,15 @@ export class HubLink implements ClientLink, Speaker, Reader {
     }
     this.#said ??= [];
     this.#said.push(frame);
-    this.#saidChars += frame.length;
-    if (this.#saidChars > connectionLimits.waitingCharsMax) this.#setReading(false);
     if (this.#mayAsk) turns.queue(this);
+    this.#countWaiting(frame.length + connectionLimits.messageChars);
   }
 
   takeNext(): void {
     const frame = this.#said?.shift();
     if (frame === undefined) return;
     if (this.#said?.length === 0) this.#said = undefined;
-    this.#saidChars -= frame.length;
-    if (this.#saidChars <= connectionLimits.waitingCharsMax) this.#setReading(true);
+    this.#countWaiting(-frame.length - connectionLimits.messageChars);
     if (this.isOpen) this.#ask(frame);
     if (this.#lastWord !== undefined && this.#said === undefined && this.end === undefined)
       this.#finish(this.#lastWord);

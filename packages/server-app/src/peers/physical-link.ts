@@ -70,6 +70,7 @@ export class PhysicalLink implements LinkCarrier {
 
   /** Begins to read. */
   open(): void {
+    this.#proven.connection.markAs?.('peer');
     this.#proven.connection.onClose((reason) => this.#onClose(reason));
     this.#proven.receive((frame) => this.#receive(frame));
   }

@@ -20,11 +20,13 @@ beforeEach(async () => {
   nowMs = 0;
   isSecondary = false;
   server = createServer();
-  begun = [];
+  // The server of the last test may still begin a handshake.
+  const begunHere: Socket[] = [];
+  begun = begunHere;
   clients = [];
   server.removeAllListeners('connection');
   server.on('connection', (socket: Socket) => {
-    begun.push(socket);
+    begunHere.push(socket);
     onBegun?.();
   });
   lineUpHandshakes(server, { runtime: frozen, silentMsMax: 60_000, isSecondary: () => isSecondary });
@@ -139,4 +141,10 @@ it('on a stand-by, makes a crowd wait for the server in control, and serves pati
   nowMs = handshakeLimits.givingUpMsMax + 1;
   end(1);
   await haveBegun(handshakeLimits.underWayMax + 1);
+});
+
+it('closes a connection that sends more than a first message of TLS', async () => {
+  const client = await say('a'.repeat(handshakeLimits.helloBytesMax + 1));
+  await new Promise((resolve) => client.resume().on('close', resolve));
+  expect(begun).toEqual([]);
 });

@@ -20,7 +20,7 @@ export const handshakeLimits = {
   givingUpMsMax: 6_000,
   /** A stand-by with so many waiting clients serves only those that do not give up: most of the others are served by the server in control, and leave. */
   standbyCrowdMin: 64,
-  /** Bytes read from a waiting connection. The first message of TLS is shorter. */
+  /** A waiting connection that sends more is closed. The first message of TLS is shorter. */
   helloBytesMax: 16 * 1024,
 } as const;
 
@@ -33,6 +33,8 @@ export interface HandshakeLineOptions {
   readonly silentMsMax: number;
   /** Takes connections that don't begin with a TLS handshake, with all that was read. Absent: their handshakes fail. */
   readonly takePlain?: (socket: Socket) => void;
+  /** Called before the handshake of a connection begins. */
+  readonly onBegin?: (socket: Socket) => void;
   /** As `ListenOptions` has it. */
   readonly isSecondary?: () => boolean;
 }
@@ -49,6 +51,7 @@ export function lineUpHandshakes(server: TlsServer, options: HandshakeLineOption
   const listeners = server.listeners('connection') as ((socket: Socket) => void)[];
   server.removeAllListeners('connection');
   const line = new HandshakeLine(options, (socket) => {
+    options.onBegin?.(socket);
     for (const listener of listeners) listener.call(server, socket);
   });
   server.on('connection', (socket: Socket) => line.add(socket));
@@ -174,18 +177,17 @@ class HandshakeLine {
     let lane: Lane | undefined;
     const onData = (bytes: Buffer): void => {
       heard.push(bytes);
-      if (heard.reduce((sum, { length }) => sum + length, 0) > handshakeLimits.helloBytesMax) socket.pause();
-      if (lane !== undefined) return;
       silence.cancel();
-      if (takePlain !== undefined && bytes[0] !== tlsHandshakeByte) {
+      if (takePlain !== undefined && heard[0]?.[0] !== tlsHandshakeByte) {
         socket.unshift(waiting.take());
         takePlain(socket);
-        return;
+      } else if (socket.bytesRead > handshakeLimits.helloBytesMax) socket.destroy();
+      else if (lane === undefined) {
+        lane = bytes.includes(peerProtocol) ? this.#peers : this.#clients;
+        lane.add(waiting);
+        this.#waiting.add(waiting);
+        this.#beginDue();
       }
-      lane = bytes.includes(peerProtocol) ? this.#peers : this.#clients;
-      lane.add(waiting);
-      this.#waiting.add(waiting);
-      this.#beginDue();
     };
     const { runtime, silentMsMax, takePlain } = this.#options;
     const silence = runtime.setTimer(silentMsMax, () => socket.destroy(), { keepAlive: false });

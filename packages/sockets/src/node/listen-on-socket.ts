@@ -5,6 +5,7 @@ import { type Address, formatAddress } from '../address.ts';
 import { countConnections } from './count-connections.ts';
 import { lineUpHandshakes } from './handshake-line.ts';
 import type { TlsSettings } from './options.ts';
+import type { ReadTurns } from './read-turns.ts';
 import { withDefaults } from './renewable-tls.ts';
 
 /**
@@ -27,6 +28,7 @@ export interface ProtocolServer {
 export interface SocketListenOptions {
   readonly address: Address;
   readonly context: TransportContext;
+  readonly reads: ReadTurns;
   readonly connectionsMax: number;
   readonly handshakeMsMax: number;
   /** Absent: no TLS. */
@@ -42,7 +44,7 @@ export interface SocketListenOptions {
 
 /** Binds a server to an address. Rejects with `LISTEN_FAILED`. */
 export async function listenOnSocket(options: SocketListenOptions): Promise<Listener> {
-  const { address, context, connectionsMax, handshakeMsMax, tls, acceptsPlain, isSecondary } = options;
+  const { address, context, reads, connectionsMax, handshakeMsMax, tls, acceptsPlain, isSecondary } = options;
   const { scheme, host, port } = address;
   const { runtime, logger } = context;
   const asked = formatAddress(scheme, host, port);
@@ -56,10 +58,14 @@ export async function listenOnSocket(options: SocketListenOptions): Promise<List
   const lineOptions = {
     runtime,
     silentMsMax: handshakeMsMax,
+    // From then on the TLS socket reads.
+    onBegin: (socket: Socket) => reads.remove(socket),
     ...(acceptsPlain ? { takePlain } : {}),
     ...(isSecondary && { isSecondary }),
   };
   const line = tls && lineUpHandshakes(server as TlsServer, lineOptions);
+  for (const event of ['connection', 'secureConnection'])
+    server.prependListener(event, (socket: Socket) => reads.add(socket));
   let isClosed = false;
   const bound = (): string => {
     const found = server.address();
@@ -89,7 +95,7 @@ export async function listenOnSocket(options: SocketListenOptions): Promise<List
   });
   server.on('error', (error) => logger.error('listener failed', { err: error, address: bound() }));
   return {
-    ...line,
+    longestWaitMs: () => Math.max(reads.longestWaitMs(), line?.longestWaitMs?.() ?? 0),
     address: bound(),
     close() {
       isClosed = true;

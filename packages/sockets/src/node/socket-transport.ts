@@ -17,6 +17,7 @@ import { type ConnectionEnds, endsOf } from './ends.ts';
 import { listenOnSocket, type ProtocolServer } from './listen-on-socket.ts';
 import { openSocket } from './open-socket.ts';
 import type { SocketOptions } from './options.ts';
+import { ReadTurns } from './read-turns.ts';
 
 /** What a protocol needs to know to make a {@link Connection} of a socket that is connected and that nobody reads yet. */
 export interface ConnectedSocket {
@@ -28,6 +29,8 @@ export interface ConnectedSocket {
   readonly silence: SilenceWatch;
   /** Of the listener that accepted the socket; absent if this side has dialled. */
   readonly unfinished?: UnfinishedFrames;
+  /** Of the listener, too. */
+  readonly reads?: Pick<ReadTurns, 'markAs'>;
 }
 
 /** What a protocol does with sockets that this side has dialled, and with servers. */
@@ -107,14 +110,16 @@ function listen(
 ): ReturnType<typeof listenOnSocket> {
   const { name, schemes } = protocol;
   const unfinished = new UnfinishedFrames();
+  const reads = new ReadTurns(context.runtime);
   const describe = (socket: Socket): ConnectedSocket => {
     const isTls = socket instanceof TLSSocket;
     const ends = endsOf(isTls ? schemes.secure : schemes.plain, socket);
-    return { socket, ends, isTls, runtime: context.runtime, limits, silence, unfinished };
+    return { socket, ends, isTls, runtime: context.runtime, limits, silence, unfinished, reads };
   };
   return listenOnSocket({
     address,
     context,
+    reads,
     connectionsMax,
     isSecondary,
     handshakeMsMax: limits.handshakeMsMax,

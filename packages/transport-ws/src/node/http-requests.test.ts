@@ -1,14 +1,15 @@
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import { createServer } from 'node:http';
+import { connect, Socket } from 'node:net';
 import { type HttpExchange, type HttpHandler, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, onTestFinished } from 'vitest';
-import { pipelinedMax } from './http-requests.ts';
-import { parsedPerTurnMax } from './paced-input.ts';
+import { endBadConnections, pipelinedMax } from './http-requests.ts';
 import { ws } from './ws.ts';
 
-async function setUp(onRequest: HttpHandler) {
-  const transport = ws()({ runtime, logger: silentLogger });
+async function setUp(onRequest: HttpHandler, monotonic = runtime.monotonic) {
+  const transport = ws()({ runtime: { ...runtime, monotonic }, logger: silentLogger });
   const listener = await transport.listen('ws://127.0.0.1:0', { onConnection() {}, onRequest });
   const socket = connect(Number(new URL(listener.address).port), '127.0.0.1').on('error', () => {});
   onTestFinished(() => listener.close());
@@ -45,16 +46,20 @@ it('ends a connection that sends thousands of requests at once, and tells the ha
   await expect.poll(() => taken.map(({ signal }) => signal.aborted)).toEqual(Array(pipelinedMax).fill(true));
 });
 
-it('parses a few pipelined requests per turn, and loses no byte', async () => {
+it('parses a few requests per turn, and loses no byte', async () => {
   const inTurn = { now: 0, most: 0 };
-  const { listener } = await setUp((exchange) => {
+  // Each request takes 1 ms.
+  let nowMs = 0;
+  const onRequest: HttpHandler = (exchange) => {
+    nowMs++;
     inTurn.most = Math.max(inTurn.most, ++inTurn.now);
     runtime.setTimer(0, () => inTurn.now--);
     void exchange.readBody().then(({ length }) => {
       exchange.begin(204, { read: String(length) });
       exchange.end();
     });
-  });
+  };
+  const { listener } = await setUp(onRequest, () => nowMs);
   const sockets = Array.from({ length: 100 }, () => connect(Number(new URL(listener.address).port), '127.0.0.1'));
   // After the first round all are accepted.
   for (const bytes of [0, 200_000, 1]) {
@@ -62,8 +67,33 @@ it('parses a few pipelined requests per turn, and loses no byte', async () => {
     const answers = await Promise.all(sockets.map((socket) => once(socket, 'data')));
     for (const answer of answers) expect(String(answer)).toContain(`read: ${bytes}\r`);
   }
-  // Those that are parsed at once, and those of the line.
-  expect(inTurn.most).toBeLessThanOrEqual(2 * parsedPerTurnMax);
+  expect(inTurn.most).toBeLessThan(sockets.length / 2);
+});
+
+it.each([
+  [400, 'nonsense\r\n\r\n'],
+  [431, head(`A: ${'a'.repeat(20_000)}`)],
+])('answers an invalid request with %i, and ends its connection', async (status, request) => {
+  const { ask, closed } = await setUp(echo);
+  expect(await ask(request)).toContain(`HTTP/1.1 ${status} `);
+  await closed;
+});
+
+it('ends overdue connections one in each turn', async () => {
+  const world = createVirtualWorld({ seed: 1 });
+  const server = createServer();
+  endBadConnections(server, world.runtime('server'));
+  const [slow, idle] = [new Socket().on('error', () => {}), new Socket()];
+  server.emit('clientError', { code: 'ERR_HTTP_REQUEST_TIMEOUT' }, slow);
+  server.emit('timeout', idle);
+  const ended = () => [slow.destroyed, idle.destroyed];
+  let between: boolean[] = [];
+  world.runtime('server').setTimer(0, () => (between = ended()));
+  await world.run({ forMs: 10 });
+  expect([between, ended()]).toEqual([
+    [true, false],
+    [true, true],
+  ]);
 });
 
 it('refuses a chunked body', async () => {

@@ -1,8 +1,8 @@
-import { IncomingMessage, type ServerResponse } from 'node:http';
+import { IncomingMessage, type Server, type ServerResponse, STATUS_CODES } from 'node:http';
 import type { Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { TLSSocket } from 'node:tls';
-import type { HttpExchange, HttpHandler } from '@lic/interfaces';
+import { errorCode, FairTurns, type HttpExchange, type HttpHandler, type Runtime } from '@lic/interfaces';
 
 /** Requests of one connection that are not answered yet. One more ends it. */
 export const pipelinedMax = 4;
@@ -10,7 +10,8 @@ export const pipelinedMax = 4;
 /** A connection is closed after a request with a longer body. */
 const skippedBytesMax = 4 * 1024 * 1024;
 
-const lengthRequired = 'HTTP/1.1 411 Length Required\r\nConnection: close\r\nContent-Length: 0\r\n\r\n';
+const refusal = (status: number): string =>
+  `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`;
 
 const unanswered = new WeakMap<Socket, number>();
 const count = (socket: Socket, change: 1 | -1): void =>
@@ -38,7 +39,7 @@ export class BoundedRequest extends IncomingMessage {
   refuse(): void {
     this.socket.on('error', () => {});
     if (this.#openCount > 1) this.socket.destroy();
-    else this.socket.end(lengthRequired, () => this.socket.destroy());
+    else this.socket.end(refusal(411), () => this.socket.destroy());
   }
 
   get #openCount(): number {
@@ -57,6 +58,26 @@ export class BoundedRequest extends IncomingMessage {
   set upgrade(isUpgrade: boolean) {
     this.isUpgrade = isUpgrade;
   }
+}
+
+/**
+ * Ends connections that are overdue or invalid, as Node would. But overdue ones end one in each turn of the event loop: thousands can be so at the same
+ * moment.
+ */
+export function endBadConnections(server: Server, runtime: Runtime): void {
+  const turns = new FairTurns(runtime);
+  const end = (socket: Socket, status?: number): void => {
+    if (status !== undefined && socket.writable && !unanswered.get(socket)) socket.write(refusal(status));
+    socket.destroy();
+  };
+  const endInTurn = (socket: Socket, status?: number): void =>
+    void turns.run(socket.pause().remoteAddress ?? '', () => end(socket, status));
+  server.on('timeout', (socket: Socket) => endInTurn(socket));
+  server.on('clientError', (error, socket: Socket) => {
+    const code = errorCode(error);
+    if (code === 'ERR_HTTP_REQUEST_TIMEOUT') endInTurn(socket, 408);
+    else end(socket, code === 'HPE_HEADER_OVERFLOW' ? 431 : 400);
+  });
 }
 
 /** Gives the requests of a server to a handler, and ends those that are open when the server closes. */

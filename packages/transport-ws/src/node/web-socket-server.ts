@@ -4,13 +4,14 @@ import type { Duplex } from 'node:stream';
 import { formatAddress } from '@lic/sockets';
 import type { ProtocolServer, ServerOptions } from '@lic/sockets/node';
 import { WebSocketServer } from 'ws';
-import { BoundedRequest, HttpRequests } from './http-requests.ts';
-import { PacedInput } from './paced-input.ts';
+import { BoundedRequest, endBadConnections, HttpRequests } from './http-requests.ts';
 import { WsConnection } from './ws-connection.ts';
 
 /** How long a request may take with its body, which may wait for its turn, ms. */
 const requestMsMax = 60_000;
 const headersMax = 100;
+/** Node makes an error for each overdue connection that it finds, so it should find few at a time, ms. */
+const checkEveryMs = 100;
 
 /** Creates an HTTP server that speaks WebSocket, and gives other requests to `onRequest`. */
 export function createWebSocketServer({
@@ -27,13 +28,18 @@ export function createWebSocketServer({
     // Node ends connections that take longer to send their request.
     headersTimeout: handshakeMsMax,
     requestTimeout: onRequest === undefined ? handshakeMsMax : Math.max(handshakeMsMax, requestMsMax),
-    connectionsCheckingInterval: handshakeMsMax,
+    connectionsCheckingInterval: Math.min(handshakeMsMax, checkEveryMs),
   };
   const requests = onRequest && new HttpRequests(onRequest);
   const answer = requests?.take.bind(requests) ?? explainWith(tls === undefined ? 'ws' : 'wss');
   const server = tls === undefined ? createServer(settings, answer) : createTlsServer({ ...settings, ...tls }, answer);
   server.maxHeadersCount = headersMax;
-  const input = new PacedInput(runtime, server, tls === undefined ? 'connection' : 'secureConnection');
+  endBadConnections(server, runtime);
+  // The HTTP parser reads past the stream, and so past the listener's turns, until somebody else has listened for data.
+  const listen = (): void => {};
+  server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Duplex) =>
+    socket.on('data', listen).off('data', listen),
+  );
   // A constant of its own: the types of ws don't know `closeTimeout`.
   const options = {
     noServer: true,
@@ -49,7 +55,6 @@ export function createWebSocketServer({
       return;
     }
     webSockets.handleUpgrade(request, stream, head, (webSocket) => {
-      input.release(request.socket);
       const connected = describe(request.socket);
       const origin = originOf(request);
       const remote = { ...connected.ends.remote, ...(origin === undefined ? {} : { origin }) };

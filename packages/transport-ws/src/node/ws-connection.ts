@@ -39,6 +39,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   readonly #limits: SocketLimits;
   readonly #watch: Timer;
   readonly #unfinished: UnfinishedFrames | undefined;
+  readonly #reads: ConnectedSocket['reads'];
   /** Bytes that the socket had read when the newest message was complete. */
   #wholeBytes: number;
   readonly #closeEvent = new CloseEvent();
@@ -60,7 +61,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   #drainWaiters: (() => void)[] = [];
 
   /** `webSocket` has just opened, on a socket that nobody else reads. */
-  constructor(webSocket: WebSocket, { socket, ends, limits, silence, unfinished }: ConnectedSocket) {
+  constructor(webSocket: WebSocket, { socket, ends, limits, silence, unfinished, reads }: ConnectedSocket) {
     this.remote = ends.remote;
     this.certificateSha256 = ends.certificateSha256;
     this.#webSocket = webSocket;
@@ -74,6 +75,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     webSocket.on('close', (code) => this.#closed(code));
     this.#watch = silence.add(this);
     this.#unfinished = unfinished;
+    this.#reads = reads;
     this.#wholeBytes = socket.bytesRead;
     // ws does not tell how much of an incomplete message it holds. Its own listener runs first.
     if (unfinished !== undefined) socket.on('data', () => this.#holdUnfinished());
@@ -153,6 +155,10 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     if (!this.#isOpen || this.#receiver === undefined) return;
     if (on) this.#webSocket.resume();
     else this.#webSocket.pause();
+  }
+
+  markAs(kind: 'peer' | 'session'): void {
+    this.#reads?.markAs(this.#socket, kind);
   }
 
   onClose(listener: (reason: CloseReason) => void): void {

@@ -1,0 +1,88 @@
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { createClient } from '@lic/client';
+import { tcp } from '@lic/transport-tcp';
+import { expect, it } from 'vitest';
+import { askHttp } from '../src/testing/http-client.ts';
+import { standStill, TriadUnderTest } from './triad-under-test.ts';
+
+const get = (path: string, more = ''): string => `GET ${path} HTTP/1.1\r\nHost: a\r\n${more}\r\n`;
+
+const hello = JSON.stringify({ t: 'hello', protocol: { min: 1, max: 1 }, nonce: 'A'.repeat(43), agent: 'flood' });
+const status = JSON.stringify({ t: 'status', id: 1 });
+const upgrade = get(
+  '/',
+  `Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${'A'.repeat(22)}==\r\n`,
+);
+/** Text frames of less than 126 bytes. */
+const tcpFrame = (text: string): string => String.fromCharCode(0, 0, 0, text.length, 1) + text;
+const wsFrame = (text: string): string => String.fromCharCode(0x81, 0x80 | text.length, 0, 0, 0, 0) + text;
+
+interface Flood {
+  /** What each connection sends at the same moment. None reads its answers. */
+  readonly bytes: string;
+  /** Sent before, each after the answer to the last. */
+  readonly greetings?: readonly string[];
+  readonly scheme?: 'tcp';
+  readonly connections?: number;
+}
+
+const floods: Record<string, Flood> = {
+  status: { bytes: get('/api/v1/status').repeat(4) },
+  events: { bytes: get('/api/v1/events') },
+  pages: { bytes: get('/api/v1/grants?limit=1000') },
+  searches: { bytes: get('/api/v1/grants?q=nobody') },
+  history: { bytes: get('/api/v1/history') },
+  metrics: { bytes: get('/metrics') },
+  pipelined: { bytes: get('/').repeat(2_500), connections: 5_000 },
+  chunks: { bytes: get('/', 'Transfer-Encoding: chunked\r\n') + '1\r\na\r\n'.repeat(10_000) },
+  headers: { bytes: get('/', 'a:\r\n'.repeat(15_000)) },
+  tokens: { bytes: get('/api/v1/me', 'Authorization: Bearer guess\r\n') },
+  tcp: { bytes: tcpFrame(status).repeat(2_500), greetings: [tcpFrame(hello)], scheme: 'tcp', connections: 3_000 },
+  ws: { bytes: wsFrame(status).repeat(2_400), greetings: [upgrade, wsFrame(hello)], connections: 3_000 },
+};
+
+async function open(port: number, greetings: readonly string[] = []): Promise<Socket> {
+  const socket = connect(port, '127.0.0.1').on('error', () => {});
+  await once(socket, 'connect');
+  for (const greeting of greetings) {
+    socket.write(greeting, 'latin1');
+    await once(socket, 'data');
+  }
+  return socket.pause();
+}
+
+it.each(Object.entries(floods))(
+  'a flood does not move control, exhaust a small heap, or stop checkouts: %s',
+  async (_, flood) => {
+    const features = Array.from({ length: 2_000 }, (_, n) => ({ name: `feature-${n}`, version: '1', count: 10 }));
+    const env = { NODE_OPTIONS: '--max-old-space-size=256' };
+    // To send the largest floods takes this process a whole processor, which servers on a small machine then lack.
+    const profile = flood.connections === undefined ? 'lan' : 'wan';
+    await using triad = await TriadUnderTest.start(features, ['failback=sticky', `profile=${profile}`], undefined, env);
+    const options = { servers: triad.addresses('tcp'), vendorKey: triad.vendorKey, transports: [tcp()] };
+    await using client = createClient({ ...options, identity: { user: 'ann', host: 'desk' } });
+    for (let at = 0; at < features.length; at += 50)
+      await Promise.all(features.slice(at, at + 50).map(({ name }) => client.checkout(name)));
+    const tcpPort = triad.basePort + 10 * ((await triad.whole()) - 1);
+    const http = `http://127.0.0.1:${tcpPort + 1}`;
+    const { term } = await triad.status();
+
+    const { greetings, scheme, connections = 1_500 } = flood;
+    const port = scheme === 'tcp' ? tcpPort : tcpPort + 1;
+    const sockets: Socket[] = [];
+    while (sockets.length < connections)
+      sockets.push(...(await Promise.all(Array.from({ length: 500 }, () => open(port, greetings)))));
+    // Answered once all connections before it are accepted.
+    await askHttp(`${http}/health`, { headers: { connection: 'close' } });
+    const bytes = Buffer.from(flood.bytes, 'latin1');
+    for (const socket of sockets) socket.write(bytes);
+    for (let n = 0; n < 20; n++) {
+      await (await client.checkout('feature-0'))[Symbol.asyncDispose]();
+      await standStill(50);
+    }
+    for (const socket of sockets) socket.destroy();
+    await expect.poll(async () => (await fetch(`${http}/ready`)).status, { timeout: 30_000 }).toBe(200);
+    expect((await triad.status()).term, await triad.logs()).toBe(term);
+  },
+);
