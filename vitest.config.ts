@@ -8,11 +8,22 @@ const conditions = ['@lic/source', 'module', 'node', 'development|production'];
 /** These start servers or etcd as processes of their own, and mostly wait for them. */
 const endToEnd = ['apps/server/e2e/**', 'packages/consensus-etcd/**', 'tooling/fault-lab/**'];
 
-/** Long searches that have no brief form: `npm run test:long` alone runs them. */
-const exclude = [...configDefaults.exclude, ...(process.env.LIC_LONG === '1' ? [] : ['**/*.long.test.ts'])];
+/** These build and install the whole repository. Beside them, servers of other tests would miss their election timeouts. */
+const installations = [
+  'apps/server/e2e/{installed,operations}/*.long.test.ts',
+  'apps/server/e2e/python-package.long.test.ts',
+];
 
-/** Long tests run beside several builds of the whole repository. */
-const hangMs = process.env.LIC_LONG === '1' ? 360_000 : 120_000;
+/** These show that control does not move under a load of their own, so no other test may add to it. */
+const floods = ['apps/server/e2e/flood.long.test.ts'];
+
+const isLong = process.env.LIC_LONG === '1';
+
+/** Long searches that have no brief form: `npm run test:long` alone runs them. */
+const exclude = [...configDefaults.exclude, ...(isLong ? [] : ['**/*.long.test.ts'])];
+
+/** Hooks of long tests build the whole repository. */
+const hangMs = isLong ? 360_000 : 120_000;
 
 export default defineConfig({
   resolve: { conditions },
@@ -33,9 +44,9 @@ export default defineConfig({
         test: {
           name: 'end-to-end',
           include: endToEnd.map((folder) => `${folder}/*.test.ts`),
-          exclude,
+          exclude: [...exclude, ...installations, ...floods],
           sequence: { groupOrder: 0 },
-          maxWorkers: 5,
+          maxWorkers: isLong ? 3 : 5,
         },
       },
       {
@@ -49,6 +60,11 @@ export default defineConfig({
           maxWorkers: availableParallelism() + 1,
         },
       },
+      {
+        extends: true,
+        test: { name: 'installations', include: installations, exclude, sequence: { groupOrder: 2 }, maxWorkers: 3 },
+      },
+      { extends: true, test: { name: 'floods', include: floods, exclude, sequence: { groupOrder: 3 }, maxWorkers: 1 } },
     ],
     coverage: { provider: 'v8', include: ['packages/*/src/**', 'apps/*/src/**'], exclude: testFileGlobs },
   },

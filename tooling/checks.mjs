@@ -28,10 +28,9 @@ const parallel = 2;
  * Runs checks, two at a time. Prints one line for a check that passes, and the whole output of one that fails.
  *
  * @param {readonly string[]} names The checks to run, all where there is none.
- * @param {(text: string) => void} [print]
  * @returns {Promise<import('./vitest/outcome-reporter.ts').Failure[]>} Those that failed.
  */
-export const runChecks = async (names, print = console.log) => {
+export const runChecks = async (names) => {
   const unknown = names.filter((name) => !(name in checks));
   if (unknown.length > 0)
     throw new Error(`No check ${unknown.join(', ')}: there are ${Object.keys(checks).join(', ')}`);
@@ -42,9 +41,9 @@ export const runChecks = async (names, print = console.log) => {
   const run = async (name) => {
     const [command, ...args] = checks[name] ?? [''];
     const { ok, output, seconds } = await capture(command, args);
-    print(`${ok ? 'ok    ' : 'FAILED'} ${name} (${seconds.toFixed(1)} s)`);
+    console.log(`${ok ? 'ok    ' : 'FAILED'} ${name} (${seconds.toFixed(1)} s)`);
     if (!ok) {
-      print(output.trimEnd());
+      console.log(output.trimEnd());
       failed.push({ name: `check ${name}`, message: output });
     }
   };

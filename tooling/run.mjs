@@ -35,19 +35,13 @@ const runBuilt = async (script, ...args) => (await bundle()) || attach(process.e
 /** @type {Outcome} */
 const notBuilt = { passed: 0, failed: [{ name: 'the build: its output is above', message: '' }], skipped: [] };
 
-/**
- * Runs all tests and, for CI, all checks at the same time: tests with servers leave processors idle.
- *
- * @returns {Promise<Outcome>}
- */
-const testAndCheck = async () => {
+/** Runs all checks, and then all tests: beside the checks, servers of tests could miss their timeouts. @returns {Promise<Outcome>} */
+const checkAndTest = async () => {
   const { runChecks } = await import('./checks.mjs');
   const { runTests } = await import('./tests.mjs');
   if ((await bundle()) !== 0) return notBuilt;
-  /** @type {string[]} */
-  const printed = [];
-  const [checks, outcome] = await Promise.all([runChecks([], (text) => printed.push(text)), runTests([])]);
-  console.log(`\n${printed.join('\n')}`);
+  const checks = await runChecks([]);
+  const outcome = await runTests([]);
   return { ...outcome, failed: [...checks, ...outcome.failed] };
 };
 
@@ -115,7 +109,7 @@ const commands = {
     runBuilt('apps/server/bin/lic.js', 'triad', '--terms', 'examples/acme.terms.json', '--dir', '.lic-data', ...args),
   test,
   'test:long': async (...args) => conclude({ 'npm run test:long': await testLong(args) }),
-  ci: async () => conclude({ 'npm test': await testAndCheck(), 'npm run test:long': await testLong([]) }),
+  ci: async () => conclude({ 'npm test': await checkAndTest(), 'npm run test:long': await testLong([]) }),
   build,
   prepare: ships('prepare', { needsBuild: true }),
   pack: ships('pack', { needsBuild: true }),
