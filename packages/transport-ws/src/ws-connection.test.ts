@@ -10,9 +10,11 @@ import {
   silentLogger,
 } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { unfinishedBytesMax } from '@lic/sockets';
 import { describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { ws } from './node/ws.ts';
+import { pieceBytes } from './node/ws-connection.ts';
 import type { WsOptions } from './node.ts';
 
 interface StrangerPair {
@@ -149,6 +151,27 @@ describe('ws listener', () => {
       dumb.on('error', () => {}).resume();
       await once(dumb, 'close');
     }));
+
+  it('ends the oldest connection when incomplete messages have too many fragments', async () => {
+    const ends: CloseReason[] = [];
+    const onConnection = (connection: Connection): void => {
+      connection.onFrame(() => {});
+      connection.onClose((reason) => ends.push(reason));
+    };
+    const listener = await ws()(context).listen('ws://127.0.0.1:0', { onConnection });
+    const fragments = 16_000;
+    const oneByte = (opcode: number): string => String.fromCharCode(opcode, 0x81, 0, 0, 0, 0, 97);
+    const strangers: WebSocket[] = [];
+    while (strangers.length <= unfinishedBytesMax / (fragments * pieceBytes)) {
+      const stranger = new WebSocket(listener.address).on('error', () => {});
+      strangers.push(stranger);
+      await once(stranger, 'open');
+      socketOf(stranger).write(oneByte(1) + oneByte(0).repeat(fragments), 'latin1');
+    }
+    await expect.poll(() => ends[0]?.message, { timeout: 60_000 }).toContain('too many messages are incomplete');
+    for (const stranger of strangers) stranger.terminate();
+    await listener.close();
+  });
 
   it('names the options that listening on wss needs', async () => {
     const listen = ws()(context).listen('wss://127.0.0.1:0', { onConnection: () => {} });

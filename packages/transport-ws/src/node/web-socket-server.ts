@@ -23,11 +23,12 @@ export function createWebSocketServer({
   onRequest,
 }: ServerOptions): ProtocolServer {
   const { frameBytesMax, handshakeMsMax, lingerMsMax } = limits;
+  // Node counts the silence before a request and its headers together.
+  const headersMsMax = 2 * handshakeMsMax;
   const settings = {
     IncomingMessage: BoundedRequest,
-    // Node ends connections that take longer to send their request.
-    headersTimeout: handshakeMsMax,
-    requestTimeout: onRequest === undefined ? handshakeMsMax : Math.max(handshakeMsMax, requestMsMax),
+    headersTimeout: headersMsMax,
+    requestTimeout: onRequest === undefined ? headersMsMax : Math.max(headersMsMax, requestMsMax),
     connectionsCheckingInterval: Math.min(handshakeMsMax, checkEveryMs),
   };
   const requests = onRequest && new HttpRequests(onRequest);

@@ -24,8 +24,8 @@ import { nextTick } from '@lic/sockets/node';
 import { WebSocket } from 'ws';
 import { endByCode } from '../close-codes.ts';
 
-/** What is read from a socket at once. */
-const chunkBytesMax = 64 * 1024;
+/** What each piece of an incomplete message counts besides its bytes. A piece is an object on the heap, which is scarcer than memory for buffers. */
+export const pieceBytes = 512;
 /** The longest text whose frame has its length in two bytes. */
 const plainCharsMax = 65_535;
 
@@ -77,7 +77,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     this.#unfinished = unfinished;
     this.#reads = reads;
     this.#wholeBytes = socket.bytesRead;
-    // ws does not tell how much of an incomplete message it holds. Its own listener runs first.
+    // The listener of ws runs first.
     if (unfinished !== undefined) socket.on('data', () => this.#holdUnfinished());
   }
 
@@ -106,10 +106,10 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     this.#fail('protocol', `${this.remote.address} sent a part of a message, and too many messages are incomplete`);
   }
 
-  /** Less than a chunk may belong to a complete message, and does not count. */
   #holdUnfinished(): void {
-    const bytes = this.#socket.bytesRead - this.#wholeBytes;
-    if (this.#isOpen) this.#unfinished?.hold(this, bytes > chunkBytesMax ? bytes : 0);
+    if (!this.#isOpen) return;
+    const pieces = piecesHeldBy(this.#webSocket);
+    this.#unfinished?.hold(this, pieces === 0 ? 0 : this.#socket.bytesRead - this.#wholeBytes + pieces * pieceBytes);
   }
 
   send(frame: Frame): boolean {
@@ -246,6 +246,13 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     for (const resolve of this.#drainWaiters) resolve();
     this.#drainWaiters = [];
   }
+}
+
+/** The chunks and fragments of an incomplete message. ws has no public way to tell. */
+function piecesHeldBy(webSocket: WebSocket): number {
+  const { _buffers, _fragments } = (webSocket as unknown as { _receiver: Record<'_buffers' | '_fragments', unknown[]> })
+    ._receiver;
+  return _buffers.length + _fragments.length;
 }
 
 /** Encodes an ASCII message as one frame without a mask (RFC 6455, 5.2). */
