@@ -43,7 +43,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     await tab.button('Who would be denied now?').click();
     expect(await textOf(tab.row('Who would be denied', 'kira'))).toMatch(/render\s+Line 13/);
     expect(await site.admin({ verb: 'policyShow' })).toMatchObject({ text: samplePolicy });
-    expect(await tab.confirm('Apply the policy')).toContain('1 user who holds or waits now would be denied');
+    expect(await tab.confirm('Apply the policy')).toContain('1 holder or waiting user would be denied');
     expect(await site.admin({ verb: 'policyShow' })).toMatchObject({ text });
   });
 

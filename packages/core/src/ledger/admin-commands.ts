@@ -24,7 +24,7 @@ import type { LedgerReply } from './results.ts';
  */
 export function applyInitialize(state: LedgerState, command: InitializeCommand): LedgerReply {
   if (state.license !== null)
-    return rejected('FORMED_ALREADY', 'The triad is formed: load another license with "lic reload".');
+    return rejected('FORMED_ALREADY', 'The triad is already formed. Load another license with "lic reload".');
   if (!knowsVersion(state.known, command.ledgerVersion)) return rejectVersion(state, command.ledgerVersion);
   const read = readLicenses(state, command);
   if (read instanceof LicError) return rejected(read.code, read.message);
@@ -59,10 +59,7 @@ export function applyEnableCheckouts(state: LedgerState): LedgerReply {
 /** Clients may still hold grants of the lost servers, so checkouts close for one longest hold. */
 export function applyRecover(state: LedgerState): LedgerReply {
   if (state.version < recoverVersion)
-    return rejected(
-      'LEDGER_VERSION',
-      `To recover needs ledger version ${recoverVersion}: ${state.version} is in force.`,
-    );
+    return rejected('LEDGER_VERSION', `Recovery needs ledger version ${recoverVersion}: ${state.version} is in force.`);
   state.isOpen = false;
   state.recoveredAtMs = state.timeMs;
   state.events.push({ kind: 'recovered' });
@@ -100,7 +97,7 @@ export function installable(
   if (texts.anyServers !== true && !mayExchange(state, serverChanges(inForce, license)))
     return rejected(
       'ONE_SERVER_AT_A_TIME',
-      'The license names more than one other server key than the one in force: exchange one server after the other.',
+      'The license changes more than one server key. Exchange one server at a time.',
     );
   return license;
 }
@@ -128,7 +125,7 @@ export function applyExtendLeases(state: LedgerState, { byMs }: ExtendLeasesComm
   if (state.version < leaseExtensionVersion)
     return rejected(
       'LEDGER_VERSION',
-      `To extend leases needs ledger version ${leaseExtensionVersion}: ${state.version} is in force.`,
+      `Extending leases needs ledger version ${leaseExtensionVersion}: ${state.version} is in force.`,
     );
   state.leaseExtensionMs = byMs;
   fitLeases(state, state.settings!);
@@ -138,7 +135,7 @@ export function applyExtendLeases(state: LedgerState, { byMs }: ExtendLeasesComm
 export function applyRaiseVersion(state: LedgerState, { ledgerVersion }: RaiseVersionCommand): LedgerReply {
   if (!knowsVersion(state.known, ledgerVersion)) return rejectVersion(state, ledgerVersion);
   if (ledgerVersion <= state.version)
-    return rejected('VERSION_IN_FORCE', `Ledger version ${state.version} is in force: it only ever rises.`);
+    return rejected('VERSION_IN_FORCE', `Ledger version ${state.version} is in force, and a version can't be lowered.`);
   const isRecordBegun = state.version < termsVersion && ledgerVersion >= termsVersion;
   state.version = ledgerVersion;
   // The usage record begins with the license in force.
@@ -162,12 +159,12 @@ function readLicenses(
 }
 
 function rejectVersion({ known: { max } }: LedgerState, version: number): LedgerReply {
-  return rejected('LEDGER_VERSION', `Ledger version ${version} is not known here. The newest that is known is ${max}.`);
+  return rejected('LEDGER_VERSION', `Ledger version ${version} is unknown to this server. Its newest is ${max}.`);
 }
 
 function rejectTerms(version: number) {
   return rejected(
     'LEDGER_VERSION',
-    `Ledger version ${version} is in force, and the license has terms of a later one: bring all servers up to date first.`,
+    `Ledger version ${version} is in force, and the license needs a later one. Update all servers first.`,
   );
 }

@@ -29,7 +29,7 @@ export function applyAdmin(state: LedgerState, { name, right }: AdminCommand): L
     if (others.some(({ key }) => key === right.key))
       return rejected('KEY_IN_USE', 'Another administrator has this key: each needs a secret of their own.');
     if (others.length >= ledgerLimits.administratorsMax)
-      return rejected('TOO_MANY_ADMINISTRATORS', `There are ${others.length} administrators, which is the most.`);
+      return rejected('TOO_MANY_ADMINISTRATORS', `There are ${others.length} administrators, which is the limit.`);
     const { key, role, untilMs } = right;
     administrators.set(name, { name, key, role, ...(untilMs === undefined ? {} : { untilMs }) });
   } else administrators.delete(name);
@@ -82,6 +82,6 @@ function isLasting(one: Administrator | undefined): boolean {
 function rejectVersion({ version }: LedgerState): LedgerReply {
   return rejected(
     'LEDGER_VERSION',
-    `Administrators need ledger version ${administratorsVersion}: ${version} is in force. Bring all servers up to date first.`,
+    `Administrators need ledger version ${administratorsVersion}: ${version} is in force. Update all servers first.`,
   );
 }

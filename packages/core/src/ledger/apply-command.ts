@@ -34,7 +34,7 @@ import {
 const noLines: readonly AddedLine[] = [];
 
 /** The reply to every command before `open`. */
-export const notFormed = rejected('NOT_FORMED', 'The first command opens the ledger: there is no license yet.');
+export const notFormed = rejected('NOT_FORMED', 'The ledger is not initialized: it has no license yet.');
 
 /** Applies one command: first advances license time, then carries the command out. Has no effect outside `state`. */
 export function applyCommand(state: LedgerState, command: LedgerCommand): LedgerResult {

@@ -26,6 +26,7 @@ import { viewBorrow } from './views.ts';
 
 /** Matches a client-generated id, as opposed to the short ids in reports (`b12`). */
 const ownId = /^[A-Za-z0-9_-]{22}$/;
+// Stored as results of requests, so the state hash covers the wording.
 const givenBack = 'The borrow under this id was given back: draw a new one.';
 const idInUse = 'Another user, or one on another host, has borrowed under this id: draw a new one.';
 
@@ -66,8 +67,7 @@ export function runBorrow(state: LedgerState, session: Session, command: BorrowC
 /** The answer to a repeated request for a borrow that was granted. */
 export function answerBorrow(state: LedgerState, { epoch }: Session, id: string): LedgerReply {
   const borrow = state.borrowsById.get(id);
-  if (borrow === undefined)
-    return refused('ENDED', 'The borrow is over: it was returned, or its end has passed.', 'expired');
+  if (borrow === undefined) return refused('ENDED', 'The borrow was returned or has expired.', 'expired');
   return { kind: 'borrowed', epoch, borrow: viewBorrow(borrow) };
 }
 
@@ -116,7 +116,7 @@ export function decideLost(state: LedgerState, command: AcceptBorrowCommand): So
   if (state.recoveredAtMs === 0)
     return rejected(
       'BORROW_NOT_LOST',
-      'The borrow is not known, and nothing was ever lost here: it was returned. Borrow again.',
+      'The borrow is unknown, and the servers have lost no data, so it was returned. Borrow again.',
     );
   const version = readVersion(command.version);
   const sources = state.features.get(command.feature)?.sources ?? [];
@@ -292,7 +292,7 @@ function claimOf(session: Session, { display = '', address = '' }: BorrowCommand
 export function rejectBorrowing({ version }: LedgerState): LedgerReply {
   return rejected(
     'LEDGER_VERSION',
-    `To borrow needs ledger version ${termsVersion}: ${version} is in force. Bring all servers up to date first.`,
+    `Borrowing needs ledger version ${termsVersion}: ${version} is in force. Update all servers first.`,
   );
 }
 

@@ -40,12 +40,11 @@ export function decodeCommand(bytes: Uint8Array): LedgerCommand {
   try {
     value = JSON.parse(decoder.decode(bytes));
   } catch (cause) {
-    throw new LicError('BAD_COMMAND', 'The bytes in the log are no JSON text: another program wrote them.', { cause });
+    throw new LicError('BAD_COMMAND', 'The log entry is not JSON: another program wrote it.', { cause });
   }
   const kind = isObject(value) ? value.kind : undefined;
   const badField = badFieldOf.get(kind as string);
-  if (badField === undefined)
-    throw new LicError('BAD_COMMAND', 'The command in the log is of no kind that is known here.');
+  if (badField === undefined) throw new LicError('BAD_COMMAND', 'The command in the log is of an unknown kind.');
   const field = badField(value as Record<string, unknown>);
   if (field !== undefined)
     throw new LicError('BAD_COMMAND', `The command "${kind}" in the log has a bad or missing "${field}".`, {

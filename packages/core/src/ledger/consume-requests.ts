@@ -30,6 +30,7 @@ interface Found {
   readonly count: number;
 }
 
+/** Stored as the result of a request, so the state hash covers the wording. */
 const givenBack = 'The units under this id were given back: draw a new one.';
 
 /**
@@ -59,7 +60,8 @@ export function runConsume(state: LedgerState, session: Session, command: Consum
 /** The answer to the first request and to every repeat. */
 export function answerConsumption(state: LedgerState, { epoch }: Session, id: string): LedgerReply {
   const consumption = state.consumptionsById.get(id);
-  if (consumption === undefined) return refused('REFUSED', 'The units were given back, or used too long ago to tell.');
+  if (consumption === undefined)
+    return refused('REFUSED', 'The units were returned, or their consumption is no longer remembered.');
   return { kind: 'consumed', epoch, consumption: JSON.parse(consumption.text) as ConsumptionView };
 }
 
@@ -187,6 +189,6 @@ function denyUsedUp(state: LedgerState, pools: readonly Pool[], command: Pick<Co
 export function rejectConsuming({ version }: LedgerState): LedgerReply {
   return rejected(
     'LEDGER_VERSION',
-    `To consume needs ledger version ${termsVersion}: ${version} is in force. Bring all servers up to date first.`,
+    `Consuming needs ledger version ${termsVersion}: ${version} is in force. Update all servers first.`,
   );
 }

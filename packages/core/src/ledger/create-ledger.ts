@@ -224,7 +224,7 @@ async function verify(options: LedgerOptions, command: InitializeCommand | Insta
 function unknownVersion(version: number, { min, max }: LedgerVersionRange): LicError {
   return new LicError(
     'LEDGER_VERSION',
-    `Ledger version ${version} is in force, this server knows ${min} to ${max}: update it, it applies nothing until then.`,
+    `Ledger version ${version} is in force, this server knows ${min} to ${max}. It applies nothing until it is updated.`,
     { details: { version, min, max } },
   );
 }

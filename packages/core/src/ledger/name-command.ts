@@ -28,7 +28,7 @@ export function applyName(state: LedgerState, command: NameCommand): LedgerReply
   if (state.version < termsVersion)
     return rejected(
       'LEDGER_VERSION',
-      `Named users need ledger version ${termsVersion}: ${state.version} is in force. Bring all servers up to date first.`,
+      `Named users need ledger version ${termsVersion}: ${state.version} is in force. Update all servers first.`,
     );
   const pool = namedPoolOf(state, command);
   if ('code' in pool) return pool;
@@ -37,12 +37,12 @@ export function applyName(state: LedgerState, command: NameCommand): LedgerReply
   const given = free === undefined || free === user ? undefined : seatOf(pool, free);
   // A repeat of a command that was carried out.
   if (free !== undefined && given === undefined && !isUsers)
-    return rejected('NOT_NAMED', `${free} has no seat of ${nameOf(pool)}. "lic name" lists who has.`);
+    return rejected('NOT_NAMED', `${free} has no seat of ${nameOf(pool)}. "lic name" lists the named users.`);
   const borrow = given && borrowOf(pool, given.user);
   if (borrow !== undefined) {
     const until = new Date(borrow.untilMs).toISOString();
     const what = `${free} has borrowed the seat of ${nameOf(pool)} until ${until}`;
-    return rejected('SEAT_BORROWED', `${what}: it can go to somebody else when that is over or returned.`);
+    return rejected('SEAT_BORROWED', `${what}. It can be reassigned once the borrow has expired or is returned.`);
   }
   const choice = user === undefined || isUsers ? undefined : chooseSeat(state, pool, user, given);
   if (typeof choice === 'string') return rejected(codeOf[choice], noSeatText(state, pool, user!, choice));
@@ -73,7 +73,7 @@ function namedPoolOf(
   }
   if (other === undefined) return pool;
   const versions = found.map((one) => one.version.text).join(', ');
-  return rejected('VERSION_NEEDED', `"${feature}" has named users in several versions: say which of ${versions}.`);
+  return rejected('VERSION_NEEDED', `"${feature}" has named users in several versions. Choose one of ${versions}.`);
 }
 
 /** The user's first borrow from the pool. */

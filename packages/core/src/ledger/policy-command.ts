@@ -20,7 +20,7 @@ export function applyPolicy(state: LedgerState, { text, document }: PolicyComman
   if (state.version < termsVersion)
     return rejected(
       'LEDGER_VERSION',
-      `A policy needs ledger version ${termsVersion}: ${state.version} is in force. Bring all servers up to date first.`,
+      `A policy needs ledger version ${termsVersion}: ${state.version} is in force. Update all servers first.`,
     );
   const tooNew = policyVersionProblem(document, state.version);
   if (tooNew !== undefined) return rejected('LEDGER_VERSION', tooNew);

@@ -9,13 +9,13 @@ export function refused(code: RefusalCode, message: string, reason?: EndReason):
 /** The refusal of a request whose session has ended or never began. */
 export function refuseSession(reason: SessionEnd): LedgerReply {
   return reason === 'denied'
-    ? refused('ENDED', 'The first request of the session obtained nothing, so there is no session: begin another one.')
+    ? refused('ENDED', 'The first request of the session was denied, so there is no session. Begin a new one.')
     : refuseEnded('The session', reason);
 }
 
 /** The refusal of a request whose grant or session has ended. */
 export function refuseEnded(what: string, reason: EndReason): LedgerReply {
-  return refused('ENDED', `${what} has ended (${reason}): check out anew.`, reason);
+  return refused('ENDED', `${what} has ended (${reason}). Check out again.`, reason);
 }
 
 export const superseded: LedgerReply = refused(

@@ -14,7 +14,7 @@ import { viewGrant, viewQueuedCheckout } from './views.ts';
 export function applyResume(state: LedgerState, command: ResumeCommand): LedgerReply {
   const session = state.sessionsById.get(command.session);
   if (session === undefined) return refuseResume(state, command.session);
-  if (command.secretHash !== session.secretHash) return refused('REFUSED', 'The secret is not that of the session.');
+  if (command.secretHash !== session.secretHash) return refused('REFUSED', 'The secret of the session is wrong.');
   if (command.request === session.resumeRequest) {
     if (command.attempt < session.resumeAttempt) return superseded;
     // An equal attempt is a duplicate proposal, and keeps the epoch that it got.
@@ -32,7 +32,7 @@ export function applyResume(state: LedgerState, command: ResumeCommand): LedgerR
 export function refuseResume(state: LedgerState, session: string): LedgerReply {
   const reason = endOfUnknown(state, session);
   return reason === undefined
-    ? refused('UNKNOWN_SESSION', 'The session is not known here: nothing of it stands.')
+    ? refused('UNKNOWN_SESSION', 'The session is unknown, and has no grants.')
     : refuseSession(reason);
 }
 

@@ -79,7 +79,7 @@ function refuseUnfit(state: LedgerState, request: Request): LedgerReply | undefi
   if (request.kind === 'borrow' && state.version < termsVersion) return rejectBorrowing(state);
   if (request.kind === 'consume' && state.version < termsVersion) return rejectConsuming(state);
   return request.awaited > request.seq
-    ? refused('REFUSED', 'A request is awaited itself: "awaited" is at most its sequence number.')
+    ? refused('REFUSED', '"awaited" must not be above the sequence number of its request.')
     : undefined;
 }
 
@@ -99,7 +99,7 @@ function refuseUnknown(state: LedgerState, request: Request): LedgerReply | unde
   if (isFirst) return undefined;
   return refused(
     'UNKNOWN_SESSION',
-    'The session is not known here, and this is not its first request: it was not run.',
+    'The session is unknown, and this is not its first request. The request was not run.',
   );
 }
 
@@ -108,7 +108,7 @@ function applyUnknown(state: LedgerState, request: Request): LedgerReply {
   if (refusal !== undefined) return refusal;
   // Only a checkout, borrow or consumption with an opening begins a session.
   if (!mayOpen(request) || request.opening === undefined)
-    return refused('REFUSED', 'The first request of a session says who asks: "opening" is missing.');
+    return refused('REFUSED', 'The first request of a session needs "opening".');
   const leavesNothing = state.version >= boundedDenialsVersion;
   const denial = denyMoreSessions(state, request);
   if (denial !== undefined) {

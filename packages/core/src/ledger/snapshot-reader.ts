@@ -76,7 +76,7 @@ function checked<T>(read: () => T): T {
     const what = cause instanceof Error ? cause.message : String(cause);
     throw new LicError(
       'SNAPSHOT_INVALID',
-      `This is no whole snapshot of the ledger: ${what}. Fetch it again from a peer.`,
+      `The snapshot of the ledger is damaged or incomplete: ${what}. Fetch it again from a peer.`,
       {
         cause,
       },

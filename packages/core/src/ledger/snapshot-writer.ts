@@ -61,7 +61,7 @@ export function writeSnapshot(state: LedgerState, onEnd: (snapshot: PendingSnaps
   }
   const nextBlock = (kind: (typeof kinds)[keyof typeof kinds]): Uint8Array | undefined => {
     if (isBroken)
-      throw new LicError('SNAPSHOT_BROKEN_OFF', 'The snapshot was broken off because too many newer ones were begun.', {
+      throw new LicError('SNAPSHOT_BROKEN_OFF', 'The snapshot was aborted because too many newer ones were begun.', {
         retryable: true,
       });
     for (let record = view.next(kind); record !== undefined; record = view.next(kind)) {

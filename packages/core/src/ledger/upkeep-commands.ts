@@ -111,7 +111,7 @@ export function applySettle(state: LedgerState, command: SettleCommand): LedgerR
 export function applyRevoke(state: LedgerState, command: RevokeCommand): LedgerReply {
   const grants = command.grants.flatMap((id) => state.grants.get(serialOf('g', id)) ?? []);
   if (grants.length === 0)
-    return rejected('UNKNOWN_GRANT', 'None of these grants stands: look at "lic status" for their ids.');
+    return rejected('UNKNOWN_GRANT', 'None of these grants exists. "lic status" shows their ids.');
   const reason = state.version >= termsVersion ? (command.as ?? 'revoked') : 'revoked';
   for (const grant of grants) makeEnding(state, grant, reason, command.reason);
   return ok;

@@ -6,7 +6,7 @@ const seatUse = {
   peakAt: z.string().nullable(),
   fullMs: z.number().describe('how long no licensed seat was free'),
   seatMs,
-  denied: z.int().describe('denials of the feature, in any version, for want of seats'),
+  denied: z.int().describe('denials of the feature, in any version, for lack of seats'),
 };
 const byWeekdayAndHour = z.array(z.array(z.number())).describe('7 weekdays from Monday, each with 24 hours');
 

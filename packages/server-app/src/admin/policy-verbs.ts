@@ -21,7 +21,7 @@ export const policyApply: Verb<'policyApply'> = async (context, { text }) => {
   const { ledger, commit } = context;
   const { document, remarks } = read(context, text);
   const tooNew = policyVersionProblem(document, ledger.summary().ledgerVersion);
-  if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${tooNew} Bring all servers up to date first.`);
+  if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${tooNew} Update all servers first.`);
   const preview = await previewOf(context, document);
   await commit({ kind: 'policy', text, document });
   const message = `The policy is in force on all servers, with ${rulesText(document.rules.length)}.`;

@@ -92,7 +92,7 @@ const freeSeat = ({ feature, version }: Pool, user: string): Action => ({
   verb: 'Free the seat',
   title: `Free the seat of ${user}`,
   effect: plain(
-    `${user} loses the seat of ${feature}, and is told to stop. Whoever is named or asks next may have it, if the license allows another change.`,
+    `${user} loses the seat of ${feature}, and is told to stop. The next user who is named or checks out gets it, if the license allows another change.`,
   ),
   isHarmful: true,
   run: () => send({ verb: 'name', feature, version, free: user }),

@@ -54,7 +54,7 @@ export function LicenseView({ status: { pools } }: { readonly status: StatusEven
           empty="No license is in force yet."
         />
       </Card>
-      <Card title="New license" note="You see what would change before anything does">
+      <Card title="New license" note="A preview comes before any change">
         <Restricted needs="admin" to="preview and load a license">
           <NewLicense />
         </Restricted>

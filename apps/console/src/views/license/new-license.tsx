@@ -76,7 +76,7 @@ export function NewLicense() {
 const load = (license: string, preview: ReloadPreview, onLoaded: () => void): Action => ({
   verb: 'Load the license',
   title: 'Load the license',
-  effect: `It replaces all licenses in force, on all servers. ${lossText(preview) ?? 'By the preview, nobody loses a seat.'}`,
+  effect: `It replaces all licenses in force, on all servers. ${lossText(preview) ?? 'Nobody loses a seat.'}`,
   isHarmful: lossText(preview) !== undefined,
   async run() {
     const message = await send({ verb: 'reload', license });
@@ -91,7 +91,7 @@ async function dryRun(files: readonly File[]): Promise<DryRun> {
   if (bytes === 0 || bytes > reloadBytesMax)
     throw new LicError(
       'LICENSE_REFUSED',
-      `This is no license: it has ${bytesText(bytes)}. Licenses have up to ${bytesText(reloadBytesMax)} together.`,
+      `This file is too large for a license: it has ${bytesText(bytes)}. Licenses have up to ${bytesText(reloadBytesMax)} together.`,
     );
   const license = (await Promise.all(files.map((file) => file.text()))).join('\n');
   const { message, result } = await connection.admin({ verb: 'reload', license, dryRun: true });

@@ -63,6 +63,6 @@ export function Issues({
 }
 
 export function deniedText({ deniedCount }: PolicyPreview): string {
-  if (deniedCount === 0) return 'Nobody who holds or waits now would be denied.';
-  return `${countText(deniedCount, 'user who holds or waits', 'users who hold or wait')} now would be denied. Holders keep what they have, and get no more.`;
+  if (deniedCount === 0) return 'No current holder or waiting user would be denied.';
+  return `${countText(deniedCount, 'holder or waiting user', 'holders or waiting users')} would be denied. Holders keep their seats, and get no more.`;
 }

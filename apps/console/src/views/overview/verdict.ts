@@ -29,7 +29,7 @@ export function verdictOn({ quorum, degraded, open, noticeDetails = [] }: Health
   if (pressing.some(({ severity }) => severity === 'critical'))
     return { tone: 'critical', title: 'Action needed', text };
   if (!open)
-    return { tone: 'warning', title: 'Not open yet', text: 'Checkouts open once nobody can hold a seat from before.' };
+    return { tone: 'warning', title: 'Not open yet', text: 'Checkouts open once all earlier seats have expired.' };
   if (degraded)
     return { tone: 'warning', title: 'Degraded', text: 'Seats are granted, but that stops if another server fails.' };
   if (pressing.length > 0) return { tone: 'warning', title: 'Needs attention', text: `Seats are granted. ${text}` };

@@ -56,5 +56,5 @@ export function Duty({
       </p>
     );
   const isResting = server.drained && server.state === 'standby';
-  return <p class="muted">{isResting ? 'Votes, but stands for no election.' : states[server.state].duty}</p>;
+  return <p class="muted">{isResting ? 'Votes, but does not take control.' : states[server.state].duty}</p>;
 }

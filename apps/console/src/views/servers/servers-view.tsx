@@ -109,7 +109,7 @@ function Facts({ server }: { readonly server: Server }) {
 const drain = ({ name, state }: Server): Action => ({
   verb: 'Drain',
   title: `Drain ${name}`,
-  effect: `${state === 'in-control' ? 'Control moves to another server, and clients keep their seats. ' : ''}${name} goes on voting, but stands for no election until it is undrained.`,
+  effect: `${state === 'in-control' ? 'Control moves to another server, and clients keep their seats. ' : ''}${name} keeps voting, but does not take control until it is undrained.`,
   run: () => send({ verb: 'drain', server: name }),
 });
 

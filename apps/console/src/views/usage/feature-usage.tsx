@@ -39,7 +39,7 @@ function Sections({ usage, query }: { readonly usage: Usage; readonly query: Per
           with no seat free
         </Figure>
         <Figure label="Denied" value={numberText(denied)}>
-          for want of seats
+          for lack of seats
         </Figure>
         <Figure label="Seat time" value={durationText(seatMs)}>
           by {usage.cut && 'at least '}

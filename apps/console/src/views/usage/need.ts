@@ -21,12 +21,12 @@ export function needOf(pool: PoolUse, per: 'day' | 'month', longestWaitMs: numbe
       ? `It was full ${per === 'day' ? 'on' : 'in'} ${numberText(full)} of ${countText(periods.length, per)}.`
       : `At most ${inUseText(peak)}, of ${numberText(seats)}.`;
   const shortages = [
-    denied > 0 && `${countText(denied, 'checkout was', 'checkouts were')} denied for want of seats.`,
+    denied > 0 && `${countText(denied, 'checkout was', 'checkouts were')} denied for lack of seats.`,
     longestWaitMs > 0 && `The longest wait in the queue was ${durationText(longestWaitMs)}.`,
   ].filter(Boolean);
   if (shortages.length > 0)
     return { tone: 'warning', title: `${name} was short of seats`, text: [use, ...shortages].join(' ') };
-  const text = `${use} Nobody was denied for want of seats, or waited.`;
+  const text = `${use} Nobody waited, or was denied for lack of seats.`;
   if (full > 0 || peak >= seats) return { tone: 'info', title: `${name} had just enough seats`, text };
   return { tone: 'good', title: `${name} had ${countText(seats - peak, 'seat')} to spare`, text };
 }

@@ -42,7 +42,7 @@ const poolColumns: readonly Column<Usage['pools'][number]>[] = [
     ),
   },
   { title: 'Full for', kind: 'number', cell: ({ fullMs }) => durationText(fullMs) },
-  { title: 'Denied for want of seats', kind: 'number', cell: ({ denied }) => numberText(denied) },
+  { title: 'Denied for lack of seats', kind: 'number', cell: ({ denied }) => numberText(denied) },
   { title: 'Seat time', kind: 'number', cell: ({ seatMs }) => durationText(seatMs) },
 ];
 
