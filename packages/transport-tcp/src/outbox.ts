@@ -46,15 +46,18 @@ export class Outbox {
   }
 
   add(frame: Frame, payloadBytes: number): void {
-    if (this.#gathered === undefined) this.#gathered = [{ frame, payloadBytes }];
-    else this.#gathered.push({ frame, payloadBytes });
-    this.#bytes += frameHeaderBytes + payloadBytes;
-    if (this.#bytes >= writeBytesMax) this.flush();
-    else if (!this.#isScheduled) {
+    const added = { frame, payloadBytes };
+    if (!this.#isScheduled) {
       this.#isScheduled = true;
       nextTick(this.#flushScheduled);
-      this.flush();
+      if (isAscii(added)) this.#writeText(withHeader(added));
+      else this.#writeBytes([added]);
+      return;
     }
+    if (this.#gathered === undefined) this.#gathered = [added];
+    else this.#gathered.push(added);
+    this.#bytes += frameHeaderBytes + payloadBytes;
+    if (this.#bytes >= writeBytesMax) this.flush();
   }
 
   /** Writes all gathered frames. */

@@ -47,11 +47,11 @@ export class CallDeadlines {
     if (this.#isAnswering && !isAnswering) checkouts.lookAgain();
     this.#isAnswering = isAnswering;
     const waitMs = this.#waitMs;
-    const hopeless = hopelessFailure(links);
+    const hopeless = session.bound === null ? hopelessFailure(links) : undefined;
     if (hopeless !== undefined) this.failAll(hopeless, session);
     checkouts.expire(nowMs, waitMs, this.#unhealthySinceMs, session, (request) => this.#failureOf(request, session));
     const noControl = (): Failure => this.noControl();
-    questions.expire(nowMs, waitMs, noControl);
+    if (questions.size > 0) questions.expire(nowMs, waitMs, noControl);
     // The requests continue in the background.
     checkins.expire(nowMs, waitMs, noControl);
   }

@@ -257,12 +257,13 @@ export class ClientLogic {
       this.#moving = null;
     this.#expire(nowMs);
     if (this.#isClosed) return;
-    steer(this.#view(), nowMs);
-    this.#noteHealth(nowMs);
+    const view = this.#view();
+    steer(view, nowMs);
+    this.#noteHealth(view, nowMs);
     this.#session.flush(nowMs);
     if (nowMs >= this.#beatDueMs()) this.#session.beat(nowMs);
     this.#questions.flush(this.#links, nowMs);
-    this.#links.dialDue(nowMs, searchPace(this.#view()));
+    if (this.#links.searchSinceMs !== null) this.#links.dialDue(nowMs, searchPace(this.#view()));
     this.#keepAlive();
   }
 
@@ -277,9 +278,9 @@ export class ClientLogic {
     if (this.#closing !== null && nowMs >= this.#closing.untilMs) this.#finishClose();
   }
 
-  #noteHealth(nowMs: number): void {
+  #noteHealth(view: SteeringView, nowMs: number): void {
     const isWanted = this.#isWanted();
-    this.#deadlines.noteHealth(isWanted && !isHealthy(this.#view(), nowMs), nowMs);
+    this.#deadlines.noteHealth(isWanted && !isHealthy(view, nowMs), nowMs);
     const isLeftover = !isWanted && !this.#session.requests.isEmpty && this.#session.bound === null;
     this.#leftoverSinceMs = isLeftover ? (this.#leftoverSinceMs ?? nowMs) : null;
   }

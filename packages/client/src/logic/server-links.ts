@@ -159,9 +159,8 @@ export class ServerLinks {
     if (kept !== undefined) kept.failures = 0;
   }
 
-  /** Dials the addresses that are due. */
+  /** During a search: dials the addresses that are due. */
   dialDue(nowMs: number, pace: SearchPace): void {
-    if (this.#searchSinceMs === null) return;
     for (;;) {
       const endpoint = this.#addresses.due(nowMs, this.#othersTime(pace));
       if (endpoint === undefined) return;
@@ -175,8 +174,9 @@ export class ServerLinks {
     }
   }
 
+  /** During a search: when the next address is due, monotonic ms. */
   nextDialMs(pace: SearchPace): number {
-    return this.#searchSinceMs === null ? Infinity : this.#addresses.nextDialMs(this.#othersTime(pace));
+    return this.#addresses.nextDialMs(this.#othersTime(pace));
   }
 
   accepted(id: LinkId, nowMs: number): void {

@@ -83,7 +83,7 @@ export function nextSteerMs(view: SteeringView, nowMs: number): number {
   const isUnplaced = place === null;
   const mayRelay = isUnplaced || links.get(place.link)?.isStale === true;
   return Math.min(
-    links.nextDialMs(searchPace(view)),
+    links.searchSinceMs === null ? Infinity : links.nextDialMs(searchPace(view)),
     links.nextDoubtMs(repeatAfterMs),
     view.returnTime.nextMs(nowMs),
     later(awaitedMs + slowAfterMs(view), nowMs),

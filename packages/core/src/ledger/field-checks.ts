@@ -15,6 +15,9 @@ export type Checked<F extends Fields> = {
 };
 type CheckedBy<C> = C extends Check<infer T> ? T : never;
 
+/** Declared once: inside a function the bundler would make a `new RegExp` of it for each call. */
+const loneSurrogate = /\p{Cs}/u;
+
 /** A whole number from 1. */
 export const countable = check<number>((value) => Number.isSafeInteger(value) && (value as number) >= 1);
 /** A whole number from 0. */
@@ -34,7 +37,7 @@ export const adminName = check<string>((value) => typeof value === 'string' && a
 
 /** A lone surrogate has no UTF-8 encoding, so a state that holds one could not be restored from a snapshot. */
 export function text(charsMax: number): Check<string> {
-  return check((value) => typeof value === 'string' && value.length <= charsMax && !/\p{Cs}/u.test(value));
+  return check((value) => typeof value === 'string' && value.length <= charsMax && !loneSurrogate.test(value));
 }
 
 export function list<T>(item: Check<T>, lengthMax: number): Check<readonly T[]> {

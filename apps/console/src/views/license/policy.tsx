@@ -76,7 +76,8 @@ function PolicyForm({ inForce }: { readonly inForce: string | null }) {
         {preview === undefined && trial.error === undefined && (
           <p class="muted">
             {inForce === null && 'No policy is in force: the license alone decides. '}
-            Edit the text, and try it against current holders and waiting users. Nothing changes until an admin applies it.
+            Edit the text, and try it against current holders and waiting users. Nothing changes until an admin applies
+            it.
           </p>
         )}
       </div>
