@@ -7,16 +7,7 @@ import {
   protocolLimits,
   roleFor,
 } from '@lic/protocol';
-import {
-  type ApiBackend,
-  actPageSchema,
-  denialPageSchema,
-  grantPageSchema,
-  historySchema,
-  licensesSchema,
-  queuePageSchema,
-  usageSchema,
-} from '@lic/protocol/api';
+import { type ApiBackend, resultSchemaOf, usageSchema } from '@lic/protocol/api';
 import * as z from 'zod';
 import { outcomeSchema } from './answers.ts';
 import type { ApiContext, Call } from './exchanges.ts';
@@ -33,14 +24,14 @@ interface Verb {
 }
 
 /** The verbs that are also answered to GET, with their result alone. */
-const queries: { readonly [Name in Verb['verb']]?: Pick<Route, 'path' | 'output'> } = {
-  licenses: { path: '/api/v1/licenses', output: licensesSchema },
-  grants: { path: '/api/v1/grants', output: grantPageSchema },
-  queue: { path: '/api/v1/queue', output: queuePageSchema },
-  denials: { path: '/api/v1/denials', output: denialPageSchema },
-  history: { path: '/api/v1/history', output: historySchema },
-  usageSummary: { path: '/api/v1/usage', output: usageSchema },
-  acts: { path: '/api/v1/acts', output: actPageSchema },
+const queryPaths: { readonly [Name in Verb['verb']]?: string } = {
+  licenses: '/api/v1/licenses',
+  grants: '/api/v1/grants',
+  queue: '/api/v1/queue',
+  denials: '/api/v1/denials',
+  history: '/api/v1/history',
+  usageSummary: '/api/v1/usage',
+  acts: '/api/v1/acts',
 };
 
 /** The routes of all verbs of the protocol, made from their schemas. */
@@ -52,15 +43,16 @@ export function verbRoutes({ backend }: ApiContext): Route[] {
 }
 
 function queryRoutes(backend: ApiBackend, { verb, description, input }: Verb): Route[] {
-  const query = queries[verb];
-  if (query === undefined) return [];
+  const path = queryPaths[verb];
+  if (path === undefined) return [];
   const role = isPublicVerb(verb) ? undefined : roleFor(verb);
   const ask = async (call: Call, fields: object) => {
     const access = await accessOf(backend, call.exchange, role);
     return (await access.run(checked(adminRequestSchema, { ...fields, verb }))).result;
   };
   const route: Route = {
-    ...query,
+    path,
+    output: resultSchemaOf(verb),
     method: 'get',
     description,
     role,
@@ -122,7 +114,7 @@ function adminRoute(backend: ApiBackend, { verb, description, input }: Verb): Ro
     description,
     role,
     input,
-    output: outcomeSchema,
+    output: outcomeSchema.extend({ result: resultSchemaOf(verb) }),
     async answer(call) {
       const { exchange } = call;
       const access = await accessOf(backend, exchange, role);

@@ -10,24 +10,24 @@ const drainedName = nameSchema.describe('a name or rank; needed if there are sev
 const policyText = z.string().max(protocolLimits.policyCharsMax).describe('the policy file');
 const reason = z.string().min(1).max(256).describe('told to the clients');
 
-// Each description is the verb's row in docs/protocol.md: what it does, and after "Result: " the facts in its answer. `role` is what its sender needs.
+// Each description is the verb's row in docs/protocol.md. `role` is what its sender needs. `api/verb-results.ts` has the facts in its answer.
 
 /** Verbs that the server in control carries out. Any other server forwards them to it. */
 export const controlRequestSchema = z.discriminatedUnion('verb', [
   z
     .strictObject({ verb: z.literal('drain'), server: drainedName.optional() })
-    .describe('Takes a server out of control until it is undrained. Result: `server`, `drained`')
+    .describe('Takes a server out of control until it is undrained')
     .meta({ role: 'operator' }),
   z
     .strictObject({ verb: z.literal('undrain'), server: drainedName.optional() })
-    .describe('Lets a drained server take control again. Result: `server`, `drained`')
+    .describe('Lets a drained server take control again')
     .meta({ role: 'operator' }),
   z
     .strictObject({
       verb: z.literal('transfer'),
       to: nameSchema.optional().describe('a name or rank, by default the best other server'),
     })
-    .describe('Hands control over. Result: `inControl`, `name`')
+    .describe('Hands control over')
     .meta({ role: 'operator' }),
   z
     .strictObject({
@@ -39,10 +39,7 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
         .describe('the text of all licenses, one after the other; by default the configured files of the asked server'),
       dryRun: z.boolean().optional().describe('all servers verify the licenses, and nothing changes'),
     })
-    .describe(
-      'Loads licenses in place of all that are in force. Result: `licenseHash`, `changed`, `verifiedBy`; with `dryRun` also `added`, `replaced`, `removed` (ids), ' +
-        '`pools` (`before`, `after`, `inUse`, `over`, `ends`, `inGrace`, `drops`), `endChanges` (`features`, `before`, `after`, `isEarlier`), `holders`, `grantsEnding`',
-    )
+    .describe('Loads licenses in place of all that are in force')
     .meta({ role: 'admin' }),
   z
     .strictObject({
@@ -50,21 +47,19 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
       grants: z.array(nameSchema).min(1).max(protocolLimits.grantsMax).describe('their ids'),
       reason,
     })
-    .describe('Ends grants. Result: `grants`')
+    .describe('Ends grants')
     .meta({ role: 'operator' }),
   z
     .strictObject({ verb: z.literal('policyCheck'), text: policyText })
-    .describe(
-      'A dry run of a policy. Result: `added`, `removed` (rules), `areGroupsChanged`, `denied` (`user`, `host`, `feature`, `code`, `rule`, `has`), `deniedCount`, `lines`',
-    )
+    .describe('A dry run of a policy')
     .meta({ role: 'viewer' }),
   z
     .strictObject({ verb: z.literal('policyApply'), text: policyText })
-    .describe('Checks a policy and puts it into force. Result: that of `policyCheck`, and `rules`: how many')
+    .describe('Checks a policy and puts it into force')
     .meta({ role: 'admin' }),
   z
     .strictObject({ verb: z.literal('policyShow') })
-    .describe('The policy in force. Result: `text` (null if there is none), `rules` (`line`, `text`), `lines`')
+    .describe('The policy in force')
     .meta({ role: 'viewer' }),
   z
     .strictObject({
@@ -77,10 +72,7 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
       project: nameSchema.optional(),
       product: nameSchema.optional(),
     })
-    .describe(
-      'Which rule of the policy decides for a user. Result: `user`, `feature`, `allowed`, `code`, `rule`, `limits` (`has`, `max`), `reserved` (`unused`), `keptForOthers`, ' +
-        '`priority`, `priorityRule`, `idleMs`, `lingerMs`, `overdraft`, `borrow`, `borrowBarredBy`, `lines`',
-    )
+    .describe('Which rule of the policy decides for a user')
     .meta({ role: 'viewer' }),
   z
     .strictObject({
@@ -94,7 +86,7 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
         .describe('`session`, or `user` and `host`, or one of the two'),
       reason,
     })
-    .describe('Ends all grants of a dead holder. Result: `grants`')
+    .describe('Ends all grants of a dead holder')
     .meta({ role: 'operator' }),
   z
     .strictObject({
@@ -107,24 +99,18 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
       product: nameSchema.optional(),
       address: nameSchema.optional().describe("the client's"),
     })
-    .describe(
-      'The result that a checkout by a client without seats would have now. Result: `granted`; if so `feature`, `version`, `count` and, for several features, `more`; else the fields of the denial',
-    )
+    .describe('The result that a checkout by a client without seats would have now')
     .meta({ role: 'viewer' }),
   z
     .strictObject({
       verb: z.literal('return'),
       borrow: nameSchema.describe('its id in reports, such as `b12`'),
     })
-    .describe(
-      'Returns a borrow in place of its client, which is not told and may use the seats until the end. Result: `borrow`, `user`, `host`, `feature`, `count`, `until`',
-    )
+    .describe('Returns a borrow in place of its client, which is not told and may use the seats until the end')
     .meta({ role: 'operator' }),
   z
     .strictObject({ verb: z.literal('names'), feature: nameSchema.optional() })
-    .describe(
-      'Lists the owners of seats with named users; from protocol version 3 on. Result: `seats` (`feature`, `version`, `user`, `since`, `isFree`), `cut`: there are more',
-    )
+    .describe('Lists the owners of seats with named users; from protocol version 3 on')
     .meta({ role: 'viewer' }),
   z
     .strictObject({
@@ -134,13 +120,11 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
       free: nameSchema.optional().describe('the user who loses a seat'),
       user: nameSchema.optional().describe('the user who gets one'),
     })
-    .describe(
-      'Frees a seat with a named user, gives one to a user, or both; from protocol version 3 on. Result: the fields of the request, `changesLeft`',
-    )
+    .describe('Frees a seat with a named user, gives one to a user, or both; from protocol version 3 on')
     .meta({ role: 'operator' }),
   z
     .strictObject({ verb: z.literal('admins') })
-    .describe('All administrators. Result: `administrators` (`name`, `role`, `key`, `until`, `hasEnded`)')
+    .describe('All administrators')
     .meta({ role: 'viewer' }),
   z
     .strictObject({
@@ -158,43 +142,34 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
         .optional()
         .describe('how long the right lasts; without it, it has no end'),
     })
-    .describe('Gives a right, in place of the one that the administrator has. Result: `name`, `role`, `until`')
+    .describe('Gives a right, in place of the one that the administrator has')
     .meta({ role: 'admin' }),
   z
     .strictObject({ verb: z.literal('adminRemove'), name: nameSchema })
-    .describe('Takes the right of an administrator. Result: `name`')
+    .describe('Takes the right of an administrator')
     .meta({ role: 'admin' }),
   z
     .strictObject({ verb: z.literal('alertsTest') })
-    .describe(
-      'Every server sends a test alert to its receivers. Result: `tests` (`server`, `to`, `error`), `failed`: how many',
-    )
+    .describe('Every server sends a test alert to its receivers')
     .meta({ role: 'operator' }),
   z
     .strictObject({
       verb: z.literal('backup'),
       next: id128Schema.optional().describe('of the previous answer, within 30 s; without it a backup begins'),
     })
-    .describe(
-      'A part of a snapshot of the ledger; at most two are read at a time. Result: `chunks` in base64, `next` (null at the end); in the first part `head` ' +
-        '(`takenAt`, `server`, `stateHash`, `license`, `records`: its last usage record)',
-    )
+    .describe('A part of a snapshot of the ledger; at most two are read at a time')
     .meta({ role: 'operator' }),
   z
     .strictObject({ verb: z.literal('rollbackAccept') })
-    .describe(
-      'Records a recovery after all servers were restored to older copies. Result: `holdMs`: the time until checkouts open',
-    )
+    .describe('Records a recovery after all servers were restored to older copies')
     .meta({ role: 'admin' }),
   z
     .strictObject({ verb: z.literal('time') })
-    .describe(
-      'License time and the clocks of the servers. Result: `licenseTime`, `agreed`, `here`, `pendingLeapMs`, `clocks` (`server`, `offsetMs`, `alarm`)',
-    )
+    .describe('License time and the clocks of the servers')
     .meta({ role: 'viewer' }),
   z
     .strictObject({ verb: z.literal('timeAccept') })
-    .describe('Lets license time leap to the clocks. Result: `licenseTime`, `leapMs`')
+    .describe('Lets license time leap to the clocks')
     .meta({ role: 'operator' }),
 ]);
 
@@ -202,11 +177,11 @@ export const controlRequestSchema = z.discriminatedUnion('verb', [
 export const recoveryRequestSchema = z.discriminatedUnion('verb', [
   z
     .strictObject({ verb: z.literal('repair'), server: serverName.optional() })
-    .describe('Refills a damaged server, or opens its disk again. Result: `server`, `repair`, `why`')
+    .describe('Refills a damaged server, or opens its disk again')
     .meta({ role: 'operator' }),
   z
     .strictObject({ verb: z.literal('form') })
-    .describe('Forms a triad from the asked server and one other. Result: `absent`')
+    .describe('Forms a triad from the asked server and one other')
     .meta({ role: 'admin' }),
   z
     .strictObject({
@@ -219,9 +194,7 @@ export const recoveryRequestSchema = z.discriminatedUnion('verb', [
           'of two processes with one identity, the boot id of the one that continues, or `true` for the asked one',
         ),
     })
-    .describe(
-      'Lets a server continue alone after the others are lost for good; with `keep` nothing is recovered. Result: `server`, `damage`; with `keep`: `server`, `kept`',
-    )
+    .describe('Lets a server continue alone after the others are lost for good; with `keep` nothing is recovered')
     .meta({ role: 'admin' }),
 ]);
 
@@ -231,9 +204,7 @@ const usageSchema = z
     verb: z.literal('usage'),
     from: z.int().min(1).optional().describe("the first record's number, by default 1"),
   })
-  .describe(
-    'Lines of the usage record, as many as fit a page of about 256 KiB. Result: `first`, `records`: the numbers of the first and last existing record; `lines`',
-  )
+  .describe('Lines of the usage record, as many as fit a page of about 256 KiB')
   .meta({ role: 'viewer' });
 
 /** A request for an administrative verb. */

@@ -1,5 +1,5 @@
 /**
- * The results of queries, and the contract between a server and its HTTP plug-in. Clients need neither, so they are not in the main module.
+ * The results of administrative verbs, and the contract between a server and its HTTP plug-in. Clients need neither, so they are not in the main module.
  *
  * @packageDocumentation
  */
@@ -21,3 +21,12 @@ export {
   queuePageSchema,
 } from './api/rows.ts';
 export { type Usage, usageSchema } from './api/usage.ts';
+export {
+  type BackupHead,
+  backupHeadSchema,
+  type ReloadPreview,
+  reloadPreviewSchema,
+  resultSchemaOf,
+  type VerbResult,
+  verbResults,
+} from './api/verb-results.ts';

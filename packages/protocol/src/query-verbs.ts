@@ -32,11 +32,11 @@ const dayOrMoment = z.union(
 export const querySchema = z.discriminatedUnion('verb', [
   z
     .strictObject({ verb: z.literal('me') })
-    .describe('Who asks, and which server answers. Result: `name`, `role`, `seesNames`, `server`')
+    .describe('Who asks, and which server answers')
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({ verb: z.literal('licenses') })
-    .describe('The licenses in force. Result: `licenses` (`id`, `vendor`, `licensee`, `issuedAt`)')
+    .describe('The licenses in force')
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({
@@ -49,15 +49,15 @@ export const querySchema = z.discriminatedUnion('verb', [
         .optional()
         .describe('the `next` of the page before, so that no grant is missed while others end'),
     })
-    .describe('Searches grants and borrows, oldest first. Result: `rows`, `total`, `next`')
+    .describe('Searches grants and borrows, oldest first')
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({ verb: z.literal('queue'), ...page, feature })
-    .describe('Searches waiting checkouts, each queue from its head. Result: `rows`, `total`')
+    .describe('Searches waiting checkouts, each queue from its head')
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({ verb: z.literal('denials'), ...page, feature })
-    .describe('Searches the latest denials, newest first, each with its rule. Result: `rows`, `total`')
+    .describe('Searches the latest denials, newest first, each with its rule')
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({
@@ -68,7 +68,7 @@ export const querySchema = z.discriminatedUnion('verb', [
         .optional()
         .describe(`up to ${queryLimits.historiesMax} features, by default the first of the license`),
     })
-    .describe('Seats in use during the last eight hours. Result: `from`, `stepMs`, `pools`')
+    .describe('Seats in use during the last eight hours')
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({
@@ -80,13 +80,11 @@ export const querySchema = z.discriminatedUnion('verb', [
       per: z.enum(['day', 'month']).optional().describe('`day`, the default, or `month`'),
       fewer: z.int().min(1).optional().describe('estimates who would have waited with so many seats fewer'),
     })
-    .describe(
-      'Sums up the usage record. Result: `from`, `to`, `zone`, `pools`, `users`, `projects`, `denials`, `waits`, `units`, `cut`, `skipped`',
-    )
+    .describe('Sums up the usage record')
     .meta({ role: 'viewer' }),
   z
     .strictObject({ verb: z.literal('acts'), ...page })
-    .describe('Searches what administrators did, newest first. Result: `rows`, `total`')
+    .describe('Searches what administrators did, newest first')
     .meta({ role: 'viewer' }),
 ]);
 

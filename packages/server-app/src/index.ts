@@ -7,7 +7,6 @@
 
 export { inSlices } from './admin/slices.ts';
 export type { Alert, AlertChannel, AlertOptions } from './alerts/alert-options.ts';
-export { type BackupHead, backupHeadSchema, backupPartSchema } from './backup/backup-service.ts';
 export { type RestoreOptions, restoreDataFolder } from './backup/restore-data-folder.ts';
 export type { ClientLimits } from './client-limits.ts';
 export { clockRules } from './clock/license-time.ts';

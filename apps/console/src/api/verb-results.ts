@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 
-// The protocol leaves the result of a verb untyped. These are the fields that the page reads.
+// The fields of results that the page reads. The protocol's own schemas need all of zod, which is larger than this page.
 
 const seats = z.union([z.number(), z.literal('uncounted')]);
 const texts = z.array(z.string());

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { nodeFileSystem } from '@lic/consensus';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
-import { type BackupHead, backupHeadSchema } from '@lic/server-app';
+import { type BackupHead, backupHeadSchema } from '@lic/protocol/api';
 import * as z from 'zod';
 import { usageError } from '../usage-error.ts';
 

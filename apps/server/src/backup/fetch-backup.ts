@@ -1,10 +1,10 @@
 import type { ServerConnection } from '@lic/client';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
+import { backupHeadSchema, verbResults } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
-import { backupHeadSchema, backupPartSchema, markOf } from '@lic/server-app';
+import { markOf } from '@lic/server-app';
 import { unwrapped } from '../servers/ask.ts';
-import { usagePageSchema } from '../servers/usage-pages.ts';
 import { headLine, ledgerLine } from './backup-file.ts';
 
 /** A server writes its usage record a moment after the ledger has it. It is asked so often, with this pause, ms. */
@@ -28,10 +28,10 @@ export async function* fetchBackup(
   };
   const first = await ask({ verb: 'backup' });
   const head = backupHeadSchema.parse(first['head']);
-  let part = backupPartSchema.parse(first);
+  let part = verbResults.backup.parse(first);
   yield [headLine(head), ...part.chunks.map(ledgerLine)];
   while (part.next !== null) {
-    part = backupPartSchema.parse(await ask({ verb: 'backup', next: part.next }));
+    part = verbResults.backup.parse(await ask({ verb: 'backup', next: part.next }));
     yield part.chunks.map(ledgerLine);
   }
   yield* usageThrough(head.records, ask);
@@ -41,7 +41,7 @@ export async function* fetchBackup(
 async function* usageThrough(last: number, ask: Ask): AsyncGenerator<readonly string[]> {
   let copied = 0;
   for (let from = 1, asks = 0; from <= last; ) {
-    const page = usagePageSchema.parse(await ask({ verb: 'usage', from }));
+    const page = verbResults.usage.parse(await ask({ verb: 'usage', from }));
     const lines: string[] = [];
     for (const line of page.lines) {
       const n = markOf(line)?.records ?? 0;

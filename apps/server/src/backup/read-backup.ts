@@ -1,6 +1,7 @@
 import { createLedger, type Ledger } from '@lic/core';
 import { errorMessage, isLicError } from '@lic/interfaces';
-import { type BackupHead, markOf } from '@lic/server-app';
+import type { BackupHead } from '@lic/protocol/api';
+import { markOf } from '@lic/server-app';
 import { plain, print } from '../output/print.ts';
 import { invalidBackup, ledgerChunksIn, readBackupHead, usageLinesIn } from './backup-file.ts';
 

@@ -1,14 +1,12 @@
-import * as z from 'zod';
+import { verbResults } from '@lic/protocol/api';
 import { plain, print, printTable, style } from '../output/print.ts';
 import { type AdminOptions, administering } from './admin.ts';
-
-const testsSchema = z.array(z.object({ server: z.string(), to: z.string().nullable(), error: z.string().nullable() }));
 
 /** `lic alerts test`: exit code 1 unless every server has reached each of its receivers. */
 export function testAlerts(options: AdminOptions): Promise<number> {
   return administering(options, async (ask) => {
     const { message, result } = await ask({ verb: 'alertsTest' });
-    const tests = testsSchema.parse(result['tests']);
+    const { tests } = verbResults.alertsTest.parse(result);
     const ok = tests.every(({ error }) => error === null);
     if (options.json === true)
       print(JSON.stringify({ ok, ...(ok ? {} : { code: 'ALERTS_FAILING' }), message, ...result }));

@@ -1,5 +1,6 @@
 import { licenseLimits } from '@lic/core';
-import * as z from 'zod';
+import { reloadPreviewSchema } from '@lic/protocol/api';
+import type * as z from 'zod';
 import { plain, print, printError, printTable, style } from '../output/print.ts';
 import { readLicenses } from '../triad/folder-license.ts';
 import { usageError } from '../usage-error.ts';
@@ -11,31 +12,8 @@ export type ReloadOptions = AdminOptions & { readonly dryRun?: boolean; readonly
 /** Features that one line names. `--json` has all. */
 const namedFeaturesMax = 10;
 
-const ids = z.array(z.string());
-const ofFeature = z.object({ feature: z.string(), version: z.string() });
-const seats = z.union([z.number(), z.string()]);
-const previewSchema = z.object({
-  added: ids,
-  replaced: ids,
-  removed: ids,
-  pools: z.array(
-    ofFeature.extend({
-      before: seats,
-      after: seats,
-      inUse: z.number(),
-      over: z.number(),
-      ends: z.boolean().optional(),
-      inGrace: z.boolean().optional(),
-      drops: ids.optional(),
-    }),
-  ),
-  holders: z.array(ofFeature.extend({ user: z.string(), host: z.string(), count: z.number() })),
-  /** Earlier releases do not count them. */
-  grantsEnding: z.number().optional(),
-  endChanges: z
-    .array(z.object({ features: ids, before: z.string(), after: z.string(), isEarlier: z.boolean() }))
-    .optional(),
-});
+/** Earlier releases send neither of the two. */
+const previewSchema = reloadPreviewSchema.partial({ grantsEnding: true, endChanges: true });
 type Preview = z.infer<typeof previewSchema>;
 
 /** `lic reload [FILE…]`: replaces all licenses by those in the files, by default the asked server's own. Exit code 2: grants would end, and `--yes` is missing. */

@@ -3,6 +3,7 @@ import { connectTo, createClient } from '@lic/client';
 import { type AdminRole, adminKeyOf } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
 import { adminRequestSchema, protocolLimits, roleFor } from '@lic/protocol';
+import { verbResults } from '@lic/protocol/api';
 import { ws } from '@lic/transport-ws';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import * as z from 'zod';
@@ -98,6 +99,24 @@ it('answers as its OpenAPI document says, and the reference has every path', asy
     const { status, body } = await askHttp(served.url + path, { token: 'vera' });
     expect([path, status, z.fromJSONSchema(schema).safeParse(body).error]).toEqual([path, 200, undefined]);
   }
+});
+
+it.each([
+  ['time', {}],
+  ['admins', {}],
+  ['names', {}],
+  ['usage', {}],
+  ['policyShow', {}],
+  ['policyCheck', { text: '{ policy: 1, features: { compare: { exclude: [{ user: walter }] } } }' }],
+  ['policyExplain', { user: 'dennis', feature: 'compare' }],
+  ['explain', { user: 'dennis', host: 'desk', feature: 'compare', count: 1 }],
+  ['explain', { user: 'ann', host: 'desk', feature: 'merge', count: 1 }],
+])('answers %s with exactly the fields that its OpenAPI document names', async (verb, fields) => {
+  const path = `/api/v1/admin/${verb}`;
+  const { schema } = (await read('openapi.json')).paths[path].post.responses[200].content['application/json'];
+  const { status, body } = await askHttp(served.url + path, { token: 'vera', body: fields });
+  expect([status, z.fromJSONSchema(schema).safeParse(body).error]).toEqual([200, undefined]);
+  expect(verbResults[verb as keyof typeof verbResults].parse(body.result)).toEqual(body.result);
 });
 
 it('shows a viewer who holds, who waits, who was denied by which rule, and the use', async () => {

@@ -1,10 +1,7 @@
 import type { UsageLines } from '@lic/core';
-import * as z from 'zod';
+import { verbResults } from '@lic/protocol/api';
 import { connect, tokenMissing, unwrapped } from './ask.ts';
 import type { Access, KnownServer } from './server-list.ts';
-
-/** The result of `usage`. */
-export const usagePageSchema = z.object({ first: z.int(), records: z.int(), lines: z.array(z.string()) });
 
 /**
  * All lines of the usage record. All servers have the same, so if one fails the next continues.
@@ -33,7 +30,7 @@ async function* pagesOf(server: KnownServer, access: Access, begin: number): Asy
   await using connection = await connect(server, access);
   for (let from = begin; ; ) {
     const { result } = await connection.admin({ verb: 'usage', from }, server.token ?? '');
-    const { first, lines } = usagePageSchema.parse(result);
+    const { first, lines } = verbResults.usage.parse(result);
     if (lines.length > 0) {
       yield { source: server.address, line: from, texts: lines };
       from += lines.length;

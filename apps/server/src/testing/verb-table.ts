@@ -1,20 +1,31 @@
 import { adminSchema, isPublicVerb, roleFor } from '@lic/protocol';
+import { resultSchemaOf } from '@lic/protocol/api';
 import * as z from 'zod';
 
 /** The reference of all administrative verbs of the protocol, as a table in Markdown. */
 export function verbTable(): string {
   const rows = adminSchema.shape.request.options.map((schema) => {
-    const [does = '', result = ''] = (schema.description ?? '').split('. Result: ');
+    const result = resultText(resultSchemaOf(schema.shape.verb.value));
     const fields = Object.entries<z.ZodType>(schema.shape).filter(([name]) => name !== 'verb');
     const role = isPublicVerb(schema.shape.verb.value) ? 'none' : `\`${roleFor(schema.shape.verb.value)}\``;
-    return `| \`${schema.shape.verb.value}\` | ${fields.map(fieldText).join(', ')} | ${role} | ${does} | ${result} |`;
+    return `| \`${schema.shape.verb.value}\` | ${fields.map((field) => fieldText(field, false)).join(', ')} | ${role} | ${schema.description} | ${result} |`;
   });
   return ['| verb | fields | role | what it does | `result` |', '|---|---|---|---|---|', ...rows].join('\n');
 }
 
-function fieldText([name, schema]: readonly [string, z.ZodType]): string {
+function resultText(schema: z.core.$ZodType): string {
+  if (schema instanceof z.ZodUnion) return schema.options.map(resultText).join('; or ');
+  return Object.entries<z.ZodType>((schema as z.ZodObject).shape)
+    .map((field) => fieldText(field, true))
+    .join(', ');
+}
+
+function fieldText([name, schema]: readonly [string, z.ZodType], isResult: boolean): string {
   const text = `\`${name}\`${schema.safeParse(undefined).success ? '?' : ''}`;
   const inner = schema instanceof z.ZodOptional ? (schema.unwrap() as z.ZodType) : schema;
-  const description = schema.description ?? inner.description;
-  return description === undefined ? text : `${text} (${description})`;
+  const row =
+    isResult && inner instanceof z.ZodArray && inner.element instanceof z.ZodObject ? inner.element : undefined;
+  const rowFields = row && `each with \`${Object.keys(row.shape).join('`, `')}\``;
+  const notes = [schema.description ?? inner.description, rowFields].filter((note) => note !== undefined);
+  return notes.length === 0 ? text : `${text} (${notes.join('; ')})`;
 }

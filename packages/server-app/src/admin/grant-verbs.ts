@@ -71,7 +71,7 @@ export const explain: Verb<'explain'> = async ({ consensus, ledger, contextOf },
   const [first, ...others] = found.seats;
   return {
     message: `${user} on ${host} ${isConsumption ? 'could use' : 'would be granted'} ${seats.join(' and ')} now.`,
-    result: { granted: true, ...first, ...(others.length === 0 ? {} : { more: others }) },
+    result: { granted: true, ...first!, ...(others.length === 0 ? {} : { more: others }) },
   };
 };
 

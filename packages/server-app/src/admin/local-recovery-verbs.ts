@@ -7,7 +7,7 @@ import { restartAsIs } from '../supervisor/restart-request.ts';
 import { checkRecovery, checkRefill, repairOf } from './recovery-checks.ts';
 import type { AskedServer, RecoveryContext, RecoveryVerbs } from './recovery-verbs.ts';
 import { conditionOf, type ServerCondition } from './server-condition.ts';
-import type { AdminOutcome } from './verbs.ts';
+import type { OutcomeOf } from './verbs.ts';
 
 /** The dependencies of {@link LocalRecoveryVerbs}. */
 export interface LocalRecoveryVerbsParts extends RecoveryContext {
@@ -25,7 +25,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     this.#parts = parts;
   }
 
-  async repair({ name: server, others }: AskedServer): Promise<AdminOutcome> {
+  async repair({ name: server, others }: AskedServer): Promise<OutcomeOf<'repair'>> {
     const { restart, store, runtime } = this.#parts;
     const repair = repairOf(this.#condition(), server);
     if (repair.kind === 'refill') {
@@ -41,7 +41,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     };
   }
 
-  async recover({ name: server, others }: AskedServer): Promise<AdminOutcome> {
+  async recover({ name: server, others }: AskedServer): Promise<OutcomeOf<'recover'>> {
     const { restart, store, runtime, self, license } = this.#parts;
     const condition = this.#condition();
     const { damage } = condition;
@@ -55,7 +55,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     };
   }
 
-  async form({ name: server, nameOf }: AskedServer): Promise<AdminOutcome> {
+  async form({ name: server, nameOf }: AskedServer): Promise<OutcomeOf<'form'>> {
     const { folder, failure } = this.#condition();
     const refusal = (code: string, why: string) => new LicError(code, why, { details: { server } });
     if (folder === 'formed')

@@ -9,7 +9,7 @@ import {
 import { checkPolicy, invalidPolicy, type PolicyIssue, parsePolicy } from '@lic/core/policy-text';
 import { LicError } from '@lic/interfaces';
 import { inSlices } from './slices.ts';
-import type { AdminOutcome, Verb, VerbContext } from './verbs.ts';
+import type { Verb, VerbContext } from './verbs.ts';
 
 export const policyCheck: Verb<'policyCheck'> = async (context, { text }) => {
   const { document, remarks } = read(context, text);
@@ -94,7 +94,7 @@ function summaryOf(
 }
 
 /** The first line is the message, the others are its details. */
-function outcomeOf([message = '', ...lines]: readonly string[], facts: AdminOutcome['result']): AdminOutcome {
+function outcomeOf<Facts extends object>([message = '', ...lines]: readonly string[], facts: Facts) {
   return { message, result: { ...facts, lines } };
 }
 

@@ -5,7 +5,7 @@ import { serverFactsSchema } from '../status/server-facts.ts';
 import { findEndpoint } from './find-endpoint.ts';
 import type { OtherServer } from './recovery-checks.ts';
 import type { RecoveryVerbs } from './recovery-verbs.ts';
-import { type AdminOutcome, outcomeSchema } from './verbs.ts';
+import { type AdminOutcome, type OutcomeOf, outcomeSchema } from './verbs.ts';
 
 /** The dependencies of {@link RecoveryService}. */
 export interface RecoveryServiceParts extends Pick<ServerContext, 'logger' | 'self' | 'calls' | 'roster'> {
@@ -54,7 +54,7 @@ export class RecoveryService {
     return verbs[verb]({ name: nameOf(self), nameOf, others: () => this.#others() });
   }
 
-  async #keep(peer: PeerId, keep: true | string): Promise<AdminOutcome> {
+  async #keep(peer: PeerId, keep: true | string): Promise<OutcomeOf<'recover'>> {
     const { keepProcess, self, roster } = this.#parts;
     if (keep === true && peer !== self) {
       throw new LicError(

@@ -1,5 +1,5 @@
 import { findEndpoint } from './find-endpoint.ts';
-import type { AdminOutcome, Verb, VerbContext } from './verbs.ts';
+import type { OutcomeOf, Verb, VerbContext } from './verbs.ts';
 
 export const drain: Verb<'drain'> = (context, { server }) => setDrained(context, server, true);
 export const undrain: Verb<'undrain'> = (context, { server }) => setDrained(context, server, false);
@@ -8,7 +8,7 @@ async function setDrained(
   { roster, commit }: VerbContext,
   wanted: string | undefined,
   on: boolean,
-): Promise<AdminOutcome> {
+): Promise<OutcomeOf<'drain'>> {
   const { id, name } = findEndpoint(roster.servers, wanted);
   await commit({ kind: 'drain', server: id, on });
   return {

@@ -2,7 +2,7 @@ import { LicError } from '@lic/interfaces';
 import { restartAsIs } from '../supervisor/restart-request.ts';
 import type { AskedServer, RecoveryContext, RecoveryVerbs } from './recovery-verbs.ts';
 import { conditionOf } from './server-condition.ts';
-import type { AdminOutcome } from './verbs.ts';
+import type { OutcomeOf } from './verbs.ts';
 
 /** The verbs of a server with a shared log. It has no data folder that could be damaged or formed. */
 export class SharedRecoveryVerbs implements RecoveryVerbs {
@@ -12,7 +12,7 @@ export class SharedRecoveryVerbs implements RecoveryVerbs {
     this.#parts = parts;
   }
 
-  async repair({ name: server }: AskedServer): Promise<AdminOutcome> {
+  async repair({ name: server }: AskedServer): Promise<OutcomeOf<'repair'>> {
     const { view, failure, isDuplicated } = conditionOf(this.#parts.status);
     if (isDuplicated) {
       const why = `${server} can't be repaired: two processes answer under its identity. Stop one, or see \`lic recover --keep\`.`;
@@ -30,7 +30,7 @@ export class SharedRecoveryVerbs implements RecoveryVerbs {
     };
   }
 
-  async recover({ name: server }: AskedServer): Promise<AdminOutcome> {
+  async recover({ name: server }: AskedServer): Promise<OutcomeOf<'recover'>> {
     const { recover, restart } = this.#parts;
     const { view, status, isDuplicated } = conditionOf(this.#parts.status);
     const { state } = view;
@@ -50,7 +50,7 @@ export class SharedRecoveryVerbs implements RecoveryVerbs {
     };
   }
 
-  async form({ name: server }: AskedServer): Promise<AdminOutcome> {
+  async form({ name: server }: AskedServer): Promise<OutcomeOf<'form'>> {
     const why = `The log of ${server} is in a shared service. The first server that reaches the service forms the triad automatically. See \`lic status\`.`;
     throw new LicError('FORM_NOT_NEEDED', why, { details: { server } });
   }

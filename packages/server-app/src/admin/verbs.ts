@@ -1,4 +1,5 @@
 import { type AdminRequest, type ControlRequest, type RecoveryRequest, recoveryRequestSchema } from '@lic/protocol';
+import type { VerbResult } from '@lic/protocol/api';
 import * as z from 'zod';
 import type { AlertService } from '../alerts/alert-service.ts';
 import type { BackupService } from '../backup/backup-service.ts';
@@ -13,6 +14,12 @@ export const outcomeSchema = z.object({ message: z.string(), result: z.record(z.
 
 /** The outcome of a verb: a sentence for people and facts for scripts. */
 export type AdminOutcome = z.infer<typeof outcomeSchema>;
+
+/** The outcome of one verb, with the facts that the protocol declares for it. */
+export interface OutcomeOf<Name extends AdminRequest['verb']> {
+  readonly message: string;
+  readonly result: VerbResult<Name>;
+}
 
 /** What the verbs of the server in control are carried out with. */
 export interface VerbContext extends MemberContext {
@@ -32,7 +39,7 @@ export interface VerbContext extends MemberContext {
 export type Verb<Name extends ControlRequest['verb']> = (
   context: VerbContext,
   request: Extract<ControlRequest, { verb: Name }>,
-) => Promise<AdminOutcome>;
+) => Promise<OutcomeOf<Name>>;
 
 /** Whether a verb is carried out by `RecoveryService`. */
 export function isRecoveryRequest(request: AdminRequest): request is RecoveryRequest {

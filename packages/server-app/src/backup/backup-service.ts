@@ -1,25 +1,10 @@
 import { joinLicenses } from '@lic/core';
 import { LicError, type Timer } from '@lic/interfaces';
-import * as z from 'zod';
+import type { BackupHead, VerbResult } from '@lic/protocol/api';
 import { drawId } from '../forming/folder-record.ts';
 import type { MemberContext } from '../server-context.ts';
 
-/** Describes the ledger at the moment of a backup. */
-export const backupHeadSchema = z.object({
-  takenAt: z.iso.datetime(),
-  /** The name of the server in control. */
-  server: z.string(),
-  stateHash: z.string(),
-  /** The last usage record that belongs to the backup. */
-  records: z.int().min(0),
-  /** The licenses in force, one after the other. */
-  license: z.string(),
-});
-export type BackupHead = z.infer<typeof backupHeadSchema>;
-
-/** Chunks of the ledger's snapshot in base64, and the cursor for more. */
-export const backupPartSchema = z.object({ chunks: z.array(z.string()), next: z.string().nullable() });
-type BackupPart = z.infer<typeof backupPartSchema>;
+type BackupPart = VerbResult<'backup'>;
 
 const backupLimits = {
   /** Backups under way. The ledger keeps four snapshots open, and consensus needs the others. */
@@ -45,7 +30,7 @@ export class BackupService {
   }
 
   /** The first part of a ledger that has all that was committed before. Throws `BUSY`, `NOT_READY`, and what a read barrier throws. */
-  async begin(): Promise<BackupPart & { head: BackupHead }> {
+  async begin(): Promise<BackupPart> {
     const { consensus, ledger, runtime, roster, self, isHalted } = this.#parts;
     await consensus.readBarrier();
     if (ledger.license() === null || isHalted())

@@ -1,6 +1,7 @@
 import type { GrantView, License, LicenseFeature, PoolView } from '@lic/core';
+import type { ReloadPreview } from '@lic/protocol/api';
 import { expect, it } from 'vitest';
-import { previewHoldersMax, previewReload, type ReloadPreview, type ReloadSides } from './reload-preview.ts';
+import { previewHoldersMax, previewReload, type ReloadSides } from './reload-preview.ts';
 
 const timeMs = Date.UTC(2026, 5, 15);
 type Terms = Partial<LicenseFeature> & Pick<LicenseFeature, 'count'>;

@@ -10,52 +10,15 @@ import {
   type SuppliedFeature,
   unpackFeatures,
 } from '@lic/core';
+import type { ReloadPreview } from '@lic/protocol/api';
 
 /** Holders that a preview names at most. */
 export const previewHoldersMax = 1_000;
 /** Grants or pools in one step of the work, which takes a few milliseconds at most. */
 const looksPerStep = 512;
 
-/** The usable seats of one version of a feature, before and after a reload. Outside of its licensed period a feature has none. */
-export interface PoolPreview {
-  readonly feature: string;
-  readonly version: string;
-  readonly before: number | 'uncounted';
-  readonly after: number | 'uncounted';
-  readonly inUse: number;
-  /** How many more seats are held than there will be. They stay granted, and nothing more is until there is room. */
-  readonly over: number;
-  /** The pool is removed or its period is over, so its grants end. */
-  readonly ends?: true;
-  /** All its seats are in their days of grace. */
-  readonly inGrace?: true;
-  /** Features, each with its version, that this suite or these tokens no longer cover. Their grants end. */
-  readonly drops?: readonly string[];
-}
-
-/** Features whose end moves in the same way, as with a renewal. An end is a last day such as `2026-12-31 UTC`, or `permanent`. */
-export interface EndChange {
-  /** Each with its version. */
-  readonly features: readonly string[];
-  readonly before: string;
-  readonly after: string;
-  readonly isEarlier: boolean;
-}
-
-/** What a reload would change, at the license time of now. */
-export interface ReloadPreview {
-  readonly added: readonly string[];
-  /** Ids that other licenses supersede, or that have another text. */
-  readonly replaced: readonly string[];
-  readonly removed: readonly string[];
-  /** Pools that change. */
-  readonly pools: readonly PoolPreview[];
-  readonly endChanges: readonly EndChange[];
-  /** Holders of seats in pools that shrink, at most {@link previewHoldersMax}. */
-  readonly holders: readonly Pick<GrantView, 'feature' | 'version' | 'user' | 'host' | 'count'>[];
-  /** How many grants are taken from their clients. */
-  readonly grantsEnding: number;
-}
+type PoolPreview = ReloadPreview['pools'][number];
+type EndChange = ReloadPreview['endChanges'][number];
 
 /** What {@link previewReload} compares. */
 export interface ReloadSides {

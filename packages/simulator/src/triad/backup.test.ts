@@ -1,5 +1,5 @@
 import { createLedger } from '@lic/core';
-import { backupHeadSchema, backupPartSchema } from '@lic/server-app';
+import { verbResults } from '@lic/protocol/api';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 
@@ -11,7 +11,7 @@ async function triad() {
     (await cluster.link(standby)).admin(standby.adminToken, { verb: 'backup', ...(next && { next }) });
   const part = async (next?: string) => {
     const answer = await ask(next);
-    return backupPartSchema.extend({ head: backupHeadSchema.optional() }).parse('result' in answer && answer.result);
+    return verbResults.backup.parse('result' in answer && answer.result);
   };
   await cluster.run(1_000);
   const text = `# ${'x'.repeat(300_000)}\npolicy: 1\n`;
