@@ -6,7 +6,9 @@ import { fileBorrowStore } from '@lic/client/node';
 import { tcp } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';
 import { consoleSteps, patternOf } from '../src/testing/console-blocks.ts';
-import { runLic, TriadUnderTest, until } from './triad-under-test.ts';
+import { runLic } from './run-lic.ts';
+import { TriadUnderTest } from './triad-under-test.ts';
+import { until } from './waiting.ts';
 
 const page = readFileSync(new URL('../../../docs/licensing.md', import.meta.url), 'utf8');
 /** Each command of the page with what it prints. */

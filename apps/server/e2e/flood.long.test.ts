@@ -4,7 +4,8 @@ import { createClient } from '@lic/client';
 import { tcp } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';
 import { askHttp } from '../src/testing/http-client.ts';
-import { standStill, TriadUnderTest } from './triad-under-test.ts';
+import { TriadUnderTest } from './triad-under-test.ts';
+import { standStill } from './waiting.ts';
 
 const get = (path: string, more = ''): string => `GET ${path} HTTP/1.1\r\nHost: a\r\n${more}\r\n`;
 

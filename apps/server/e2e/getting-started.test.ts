@@ -6,7 +6,8 @@ import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 import { lic } from '../src/testing/lic-process.ts';
 import { TemporaryFolder } from '../src/testing/temporary-folder.ts';
-import { freeBasePort, until } from './triad-under-test.ts';
+import { freeBasePort } from './free-ports.ts';
+import { until } from './waiting.ts';
 
 const page = readFileSync(new URL('../../../docs/getting-started.md', import.meta.url), 'utf8');
 /** The code block with this name in the page. */

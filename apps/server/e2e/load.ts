@@ -1,6 +1,6 @@
 import { type CheckoutOptions, type Client, isDenialError } from '@lic/client';
 import { errorCode } from '@lic/interfaces';
-import { standStill, until } from './triad-under-test.ts';
+import { standStill, until } from './waiting.ts';
 
 /** Options of a {@link Load}. */
 export interface LoadOptions {

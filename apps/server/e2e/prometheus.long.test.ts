@@ -8,7 +8,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { RunningProcess } from '../src/testing/lic-process.ts';
 import { lic } from '../src/testing/printed.ts';
-import { freeBasePort, TriadUnderTest, until } from './triad-under-test.ts';
+import { freeBasePort } from './free-ports.ts';
+import { TriadUnderTest } from './triad-under-test.ts';
+import { until } from './waiting.ts';
 
 const folder = fileURLToPath(new URL('../../../monitoring', import.meta.url));
 const shipped = (name: string) => readFileSync(join(folder, name), 'utf8');

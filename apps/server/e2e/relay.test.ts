@@ -1,7 +1,8 @@
 import type { StatusReport } from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { missingForNetworkLab, NetworkLab } from './network-lab.ts';
-import { serverNames, TriadUnderTest, until } from './triad-under-test.ts';
+import { serverNames, TriadUnderTest } from './triad-under-test.ts';
+import { until } from './waiting.ts';
 
 const leaseSeconds = 6;
 

@@ -7,7 +7,9 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { takeFromAgent } from '../src/seats/agent-seats.ts';
 import { isHeld } from '../src/seats/held-seats.ts';
 import { isAlive, LicProcess, lic } from '../src/testing/lic-process.ts';
-import { runLic, TriadUnderTest, until } from './triad-under-test.ts';
+import { runLic } from './run-lic.ts';
+import { TriadUnderTest } from './triad-under-test.ts';
+import { until } from './waiting.ts';
 
 // All tests share one triad. Each leaves it with three servers and no seat taken.
 

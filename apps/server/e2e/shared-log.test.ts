@@ -4,7 +4,9 @@ import { errorCode } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { tcp } from '@lic/transport-tcp';
 import { describe, expect, it } from 'vitest';
-import { runLic, standStill, TriadUnderTest, until } from './triad-under-test.ts';
+import { runLic } from './run-lic.ts';
+import { TriadUnderTest } from './triad-under-test.ts';
+import { standStill, until } from './waiting.ts';
 import { Witness } from './witness.ts';
 
 const clientCount = 12;

@@ -1,8 +1,7 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, createWriteStream, existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -10,7 +9,9 @@ import type { StatusReport } from '@lic/protocol';
 import { statusReport } from '../src/commands/status.ts';
 import { isAlive, lic, licCommand, RunningProcess } from '../src/testing/lic-process.ts';
 import { chooseLicense } from '../src/triad/folder-license.ts';
+import { freeBasePort } from './free-ports.ts';
 import type { NetworkLab } from './network-lab.ts';
+import { until } from './waiting.ts';
 
 /** The URL scheme of an address. */
 export type Scheme = 'tcp' | 'tls' | 'ws' | 'wss';
@@ -51,83 +52,6 @@ export interface ReadyServer {
   readonly pid: number;
   readonly addresses: readonly string[];
   readonly config: string;
-}
-
-/** The result of a `lic` command. */
-export interface Outcome {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-/** Runs `lic`, with `input` on its standard input, and waits for its end. `command`: the path of another version's. */
-export function runLic(
-  args: readonly string[],
-  env: NodeJS.ProcessEnv = {},
-  input = '',
-  command = lic,
-): Promise<Outcome> {
-  return new Promise((resolve) => {
-    const options = { env: { ...process.env, ...env } };
-    const child = execFile(process.execPath, [command, ...args], options, (error, stdout, stderr) => {
-      resolve({ code: typeof error?.code === 'number' ? error.code : error === null ? 0 : 1, stdout, stderr });
-    });
-    // A command may end without reading its input.
-    child.stdin?.on('error', () => {}).end(input);
-  });
-}
-
-/** After each probe {@link until} pauses this many times as long as the probe took, so that its caller does not keep the processors busy. */
-const pausePerProbe = 10;
-
-/** Polls until `probe` returns a value. Throws after `boundMs`, with the last error of `probe` as the cause. */
-export async function until<Value>(
-  what: string,
-  probe: () => Promise<Value | undefined>,
-  boundMs = 60_000,
-): Promise<Value> {
-  const endMs = performance.now() + boundMs;
-  let last: unknown;
-  while (performance.now() < endMs) {
-    const askedMs = performance.now();
-    try {
-      const value = await probe();
-      if (value !== undefined) return value;
-    } catch (error) {
-      last = error;
-    }
-    await new Promise((resolve) =>
-      setTimeout(resolve, Math.min(500, Math.max(50, pausePerProbe * (performance.now() - askedMs)))),
-    );
-  }
-  throw new Error(`waited ${boundMs} ms in vain for: ${what}`, { cause: last });
-}
-
-/** Sleeps in real time. Only for tests of the delay itself: otherwise wait for an event with {@link until}. */
-export function standStill(forMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, forMs));
-}
-
-/**
- * The first of 22 free ports for a triad. Ports from 32768 on are avoided, since Linux assigns them to outgoing
- * connections at any time. Concurrent test files use separate ranges, so that none takes a port that another has just
- * found free.
- */
-export async function freeBasePort(): Promise<number> {
-  const worker = Number(process.env.VITEST_POOL_ID ?? 0) % 10;
-  for (;;) {
-    const base = 20_000 + (Math.floor(Math.random() * 30) * 10 + worker) * 40;
-    const ports = [0, 1, 10, 11, 20, 21].map((offset) => base + offset);
-    if ((await Promise.all(ports.map(isFree))).every(Boolean)) return base;
-  }
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
 }
 
 /** Three real servers on real disks, which can be killed, paused and restarted one by one. */

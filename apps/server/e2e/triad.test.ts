@@ -3,7 +3,9 @@ import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 import { expect, it } from 'vitest';
 import { Load } from './load.ts';
-import { runLic, TriadUnderTest, until } from './triad-under-test.ts';
+import { runLic } from './run-lic.ts';
+import { TriadUnderTest } from './triad-under-test.ts';
+import { until } from './waiting.ts';
 import { Witness } from './witness.ts';
 
 const clientCount = 40;

@@ -7,7 +7,9 @@ import { runtime } from '@lic/runtime';
 import { tcp } from '@lic/transport-tcp';
 import { describe, expect, it } from 'vitest';
 import { Load } from './load.ts';
-import { runLic, TriadUnderTest, until } from './triad-under-test.ts';
+import { runLic } from './run-lic.ts';
+import { TriadUnderTest } from './triad-under-test.ts';
+import { until } from './waiting.ts';
 
 const clientCount = 8;
 const features = [

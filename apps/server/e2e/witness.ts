@@ -1,5 +1,5 @@
 import type { Grant } from '@lic/client';
-import { until } from './triad-under-test.ts';
+import { until } from './waiting.ts';
 
 /** Records the resumes and losses of grants that a test keeps. */
 export class Witness {

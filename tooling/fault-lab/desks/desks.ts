@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { sharedMs } from '../../../apps/server/bench/processes.ts';
 import type { NetworkLab } from '../../../apps/server/e2e/network-lab.ts';
-import { until } from '../../../apps/server/e2e/triad-under-test.ts';
+import { until } from '../../../apps/server/e2e/waiting.ts';
 import { RunningProcess } from '../../../apps/server/src/testing/lic-process.ts';
 import type { DeskPlan } from './desk-plan.ts';
 import type { Note } from './note.ts';

@@ -3,7 +3,8 @@ import { type Client, connectTo, createClient, type ServerConnection } from '@li
 import type { StatusReport } from '@lic/protocol';
 import { tcp } from '@lic/transport-tcp';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { TriadUnderTest, until } from '../../../apps/server/e2e/triad-under-test.ts';
+import { TriadUnderTest } from '../../../apps/server/e2e/triad-under-test.ts';
+import { until } from '../../../apps/server/e2e/waiting.ts';
 import { adminTokenPath } from '../../../apps/server/src/serve/admin-token.ts';
 import { writtenBytes } from '../nemesis/disk-faults.ts';
 import { isHealthy, statusOf } from '../servers/health.ts';

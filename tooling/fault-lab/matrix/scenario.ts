@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { sharedMs } from '../../../apps/server/bench/processes.ts';
-import { serverNames, until } from '../../../apps/server/e2e/triad-under-test.ts';
+import { serverNames } from '../../../apps/server/e2e/triad-under-test.ts';
+import { until } from '../../../apps/server/e2e/waiting.ts';
 import type { Note } from '../desks/note.ts';
 import { labPace } from '../desks/pace.ts';
 import { gatherEvidence } from '../judge/evidence.ts';

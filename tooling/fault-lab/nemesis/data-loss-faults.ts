@@ -1,6 +1,6 @@
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { standStill, until } from '../../../apps/server/e2e/triad-under-test.ts';
+import { standStill, until } from '../../../apps/server/e2e/waiting.ts';
 import { isHealthy, statusOf } from '../servers/health.ts';
 import { type FaultTools, healedWithAct, type Injector } from './fault.ts';
 

@@ -1,4 +1,5 @@
-import { serverNames, standStill } from '../../../apps/server/e2e/triad-under-test.ts';
+import { serverNames } from '../../../apps/server/e2e/triad-under-test.ts';
+import { standStill } from '../../../apps/server/e2e/waiting.ts';
 import { RefusedCalls } from '../servers/refused-calls.ts';
 import { dataLossFaults } from './data-loss-faults.ts';
 import { diskFaults } from './disk-faults.ts';

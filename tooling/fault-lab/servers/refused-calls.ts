@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { standStill } from '../../../apps/server/e2e/triad-under-test.ts';
+import { standStill } from '../../../apps/server/e2e/waiting.ts';
 
 /** Every error that `systemErrorKind` counts as temporary. */
 export const transientErrors = [

@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { TriadUnderTest, until } from '../../e2e/triad-under-test.ts';
+import { TriadUnderTest } from '../../e2e/triad-under-test.ts';
+import { until } from '../../e2e/waiting.ts';
 import type { ContenderClient } from '../contenders/contender.ts';
 import { triadClient, triadContender } from '../contenders/triad.ts';
 import { timesInControl } from '../failover/times-in-control.ts';

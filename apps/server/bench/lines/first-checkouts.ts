@@ -2,7 +2,9 @@ import { createClient } from '@lic/client';
 import type { TransportFactory } from '@lic/interfaces';
 import { tcp } from '@lic/transport-tcp';
 import { BlackHole } from '../../e2e/black-hole.ts';
-import { runLic, type TriadUnderTest, until } from '../../e2e/triad-under-test.ts';
+import { runLic } from '../../e2e/run-lic.ts';
+import type { TriadUnderTest } from '../../e2e/triad-under-test.ts';
+import { until } from '../../e2e/waiting.ts';
 import { quantile, shownMs } from '../quantiles.ts';
 
 /**

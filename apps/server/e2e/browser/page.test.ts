@@ -1,7 +1,8 @@
 import type { Client, Grant } from '@lic/client';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { standStill, TriadUnderTest, until } from '../triad-under-test.ts';
+import { TriadUnderTest } from '../triad-under-test.ts';
+import { standStill, until } from '../waiting.ts';
 import { openInBackground } from './background-page.ts';
 import { launchChromium, needsChromium } from './chromium.ts';
 import { type ServedPage, serveExamplePage } from './example-page.ts';

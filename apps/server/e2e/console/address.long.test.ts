@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LicProcess } from '../../src/testing/lic-process.ts';
 import { TemporaryFolder } from '../../src/testing/temporary-folder.ts';
-import { freeBasePort } from '../triad-under-test.ts';
+import { freeBasePort } from '../free-ports.ts';
 
 it('`lic triad` prints the address of a console that may run only its own scripts', async () => {
   await using folder = await TemporaryFolder.make();

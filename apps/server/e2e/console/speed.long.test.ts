@@ -1,7 +1,7 @@
 import { loadavg } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import { needsChromium } from '../browser/chromium.ts';
-import { standStill } from '../triad-under-test.ts';
+import { standStill } from '../waiting.ts';
 import { views } from './console-tab.ts';
 import { startSampleSite } from './sample-site.ts';
 import { Site } from './site.ts';

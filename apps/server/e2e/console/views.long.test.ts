@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import type { BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { needsChromium } from '../browser/chromium.ts';
-import { standStill, until } from '../triad-under-test.ts';
+import { standStill, until } from '../waiting.ts';
 import { textOf, views } from './console-tab.ts';
 import { sampleFeatures, samplePolicy, startSampleSite } from './sample-site.ts';
 import type { Site } from './site.ts';

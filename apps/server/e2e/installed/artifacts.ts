@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { lic } from '../../src/testing/lic-process.ts';
-import { until } from '../triad-under-test.ts';
+import { until } from '../waiting.ts';
 import { sh } from './shell.ts';
 
 /** The repository's root folder. */

@@ -4,7 +4,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { until } from '../triad-under-test.ts';
+import { until } from '../waiting.ts';
 import { buildMsMax, releaseFolder, repository } from './artifacts.ts';
 import { DebianSystem, type Launch, whyNoDebian } from './debian-system.ts';
 import { instructions } from './dockerfile.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { productVersion } from '../../src/product-version.ts';
-import { until } from '../triad-under-test.ts';
+import { until } from '../waiting.ts';
 import { buildMsMax } from './artifacts.ts';
 import { DebianSystem, whyNoDebian } from './debian-system.ts';
 

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { productVersion } from '../../src/product-version.ts';
 import { RunningProcess } from '../../src/testing/lic-process.ts';
 import { TemporaryFolder } from '../../src/testing/temporary-folder.ts';
-import { freeBasePort } from '../triad-under-test.ts';
+import { freeBasePort } from '../free-ports.ts';
 import { buildMsMax, builtClone, madeOnce, releaseFolder, repository, snapshot } from './artifacts.ts';
 import { sh } from './shell.ts';
 

@@ -5,7 +5,7 @@ import { TemporaryFolder } from '../../src/testing/temporary-folder.ts';
 import { debianArchive } from '../installed/debian-system.ts';
 import { outputOf } from '../installed/shell.ts';
 import type { LabHost } from '../network-lab.ts';
-import { until } from '../triad-under-test.ts';
+import { until } from '../waiting.ts';
 import { block } from './page.ts';
 
 /** A Debian with `sudo`. The packages that the page installs are in apt's cache, since the machines have no route to a mirror. */

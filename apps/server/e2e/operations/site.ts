@@ -4,7 +4,7 @@ import { lic } from '../../src/testing/printed.ts';
 import { TemporaryFolder } from '../../src/testing/temporary-folder.ts';
 import { builtDeb } from '../installed/artifacts.ts';
 import { NetworkLab } from '../network-lab.ts';
-import { until } from '../triad-under-test.ts';
+import { until } from '../waiting.ts';
 import { Machine } from './machine.ts';
 
 const names = ['lic1', 'lic2', 'lic3'] as const;

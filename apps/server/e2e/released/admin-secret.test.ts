@@ -1,7 +1,8 @@
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { adminTokenPath } from '../../src/serve/admin-token.ts';
-import { type Outcome, runLic, TriadUnderTest } from '../triad-under-test.ts';
+import { type Outcome, runLic } from '../run-lic.ts';
+import { TriadUnderTest } from '../triad-under-test.ts';
 import { describeEachRelease } from './each-release.ts';
 import { today, type Version } from './releases.ts';
 import { features } from './seats.ts';

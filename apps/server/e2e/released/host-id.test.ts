@@ -2,7 +2,7 @@ import { hostHere } from '@lic/client/node';
 import { isHost } from '@lic/core';
 import { expect, it } from 'vitest';
 import { TemporaryFolder } from '../../src/testing/temporary-folder.ts';
-import { runLic } from '../triad-under-test.ts';
+import { runLic } from '../run-lic.ts';
 import { describeEachRelease } from './each-release.ts';
 
 describeEachRelease((released) => {

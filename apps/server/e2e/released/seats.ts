@@ -2,7 +2,8 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Client } from '@lic/client';
 import { expect } from 'vitest';
-import { type Scheme, type TriadUnderTest, until } from '../triad-under-test.ts';
+import type { Scheme, TriadUnderTest } from '../triad-under-test.ts';
+import { until } from '../waiting.ts';
 import { Witness } from '../witness.ts';
 import type { Version } from './releases.ts';
 

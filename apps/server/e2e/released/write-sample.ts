@@ -1,6 +1,8 @@
 import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runLic, TriadUnderTest, until } from '../triad-under-test.ts';
+import { runLic } from '../run-lic.ts';
+import { TriadUnderTest } from '../triad-under-test.ts';
+import { until } from '../waiting.ts';
 import { packLogs } from './packed-logs.ts';
 import type { Version } from './releases.ts';
 

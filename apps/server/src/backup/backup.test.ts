@@ -2,7 +2,7 @@ import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Server } from '@lic/server-app';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { until } from '../../e2e/triad-under-test.ts';
+import { until } from '../../e2e/waiting.ts';
 import { CustomerSite } from '../testing/customer-site.ts';
 import { lic } from '../testing/printed.ts';
 import { modeOf } from '../testing/temporary-folder.ts';

@@ -2,7 +2,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { StatusReport } from '@lic/protocol';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { until } from '../../e2e/triad-under-test.ts';
+import { until } from '../../e2e/waiting.ts';
 import { isAlive, LicProcess } from '../testing/lic-process.ts';
 import { lic } from '../testing/printed.ts';
 import { TemporaryFolder } from '../testing/temporary-folder.ts';

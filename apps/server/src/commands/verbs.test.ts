@@ -2,7 +2,7 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import { licenseLimits } from '@lic/core';
 import type { StatusReport } from '@lic/protocol';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { until } from '../../e2e/triad-under-test.ts';
+import { until } from '../../e2e/waiting.ts';
 import { consoleSteps, patternOf } from '../testing/console-blocks.ts';
 import { LicProcess } from '../testing/lic-process.ts';
 import { lic } from '../testing/printed.ts';

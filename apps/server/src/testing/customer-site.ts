@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { silentLogger } from '@lic/interfaces';
 import type { Server } from '@lic/server-app';
-import { freeBasePort } from '../../e2e/triad-under-test.ts';
+import { freeBasePort } from '../../e2e/free-ports.ts';
 import { readServerConfig } from '../config/server-config.ts';
 import { loadOrMakeIdentity, makeVendorKey } from '../keys/key-files.ts';
 import { composeServer } from '../serve/serve.ts';
