@@ -200,7 +200,7 @@ export class HubLink implements ClientLink, Speaker, Reader {
     this.#parts.logger.warn('a client was disconnected: too many messages wait', { remote: this.remote });
     this.#forgetWaiting();
     this.abort();
-    if (this.#lastWord !== undefined) this.#finish(this.#lastWord);
+    if (this.#lastWord !== undefined && this.end === undefined) this.#finish(this.#lastWord);
   }
 
   #forgetWaiting(): void {
