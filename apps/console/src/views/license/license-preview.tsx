@@ -62,7 +62,13 @@ export function LicensePreview({ preview }: { readonly preview: ReloadPreview })
         </Callout>
       )}
       <Changes {...ids} />
-      {endChanges.length > 0 && <Table label="Changed ends" rows={endChanges} columns={endColumns} empty="" />}
+      {endChanges.length > 0 && (
+        <>
+          <h3>Last days that move</h3>
+          <Table label="Changed ends" rows={endChanges} columns={endColumns} empty="" />
+        </>
+      )}
+      <h3>Seats that change</h3>
       <Table
         label="Changed features"
         rows={pools.toSorted((a, b) => b.over - a.over)}
