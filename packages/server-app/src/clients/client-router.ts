@@ -127,9 +127,8 @@ export class ClientRouter {
       return;
     }
     const what = state === 'in-control' ? 'is about to serve' : `is ${state}`;
-    link.send(
-      errorReply('NOT_READY', `This server ${what}${trouble === null ? '' : `: ${trouble}`}.`, { id, control }),
-    );
+    const why = trouble === null ? '' : `: ${trouble.replace(/\.$/, '')}`;
+    link.send(errorReply('NOT_READY', `This server ${what}${why}.`, { id, control }));
   }
 
   async #sendStatus(link: ClientLink, message: StatusMessage): Promise<void> {
