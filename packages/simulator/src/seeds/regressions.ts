@@ -138,4 +138,9 @@ export const regressions: readonly Regression[] = [
     found:
       'who takes every seat in the end did not wait for one that lingered by a license time which wrong clocks had moved on',
   },
+  {
+    seed: 229_213_373,
+    seconds: 10,
+    found: 'the plan allowed one entry for each sync of a slow disk, so commands waited for longer than a lease',
+  },
 ];

@@ -56,8 +56,10 @@ const longReturnShare = 0.3;
 const crowdMin = 6;
 const crowdMsMin = 400;
 const busyFrom = 20;
-/** The latency from which a link counts as slow. */
+/** The latency from which a link or a disk counts as slow. */
 const slowMsMin = 20;
+/** The longest pause of clients that count as eager. */
+const eagerMsMax = 200;
 /** The minimum number of appends in flight over slow links. */
 const underWay = 8;
 
@@ -107,13 +109,17 @@ export function drawSchedule(seed: number, seconds: number): Schedule {
 /**
  * Adapts the consensus limits to the load. With one entry per batch, slow disks and links can't keep up with tens of
  * clients, so servers report early that they are busy. One append in flight on a slow link allows only a dozen commands
- * a second, too few even for a few clients, so several are allowed.
+ * a second, too few even for a few clients, so several are allowed. So it is on a slow disk, if clients hardly pause:
+ * commands would wait for longer than the shortest lease.
  */
 function withBounds(plan: Plan, clients: number): Plan {
-  const { latency, sync, raft } = plan;
+  const { latency, sync, raft, think } = plan;
   const isCrowded = clients > crowdMin && clients * (latency.maxMs + sync.maxMs) > crowdMsMin;
+  const isDiskBound = sync.maxMs > slowMsMin && raft.appendsInFlightMax === 1 && think.maxMs <= eagerMsMax;
   const isHampered =
-    latency.maxMs > slowMsMin && raft.appendEntriesMax === 1 && (raft.appendsInFlightMax ?? underWay) < underWay;
+    (latency.maxMs > slowMsMin || isDiskBound) &&
+    raft.appendEntriesMax === 1 &&
+    (raft.appendsInFlightMax ?? underWay) < underWay;
   return {
     ...plan,
     raft: {
