@@ -46,7 +46,8 @@ export default defineConfig({
           include: endToEnd.map((folder) => `${folder}/*.test.ts`),
           exclude: [...exclude, ...installations, ...floods],
           sequence: { groupOrder: 0 },
-          maxWorkers: isLong ? 3 : 5,
+          // Five are quicker, and three make timeouts less likely where time matters less.
+          maxWorkers: isLong || process.env.LIC_CI === '1' ? 3 : 5,
         },
       },
       {

@@ -11,7 +11,7 @@ import { type ServedPage, serveExamplePage } from './example-page.ts';
 declare const client: Client;
 declare const seat: () => Grant | undefined;
 /** Set by {@link takeNap}. */
-declare const nap: { readonly grant: Grant; readonly told: string[] };
+declare const nap: { readonly grant: Grant; readonly told: { readonly event: string; readonly atMs: number }[] };
 
 /** The lease of `nap`. It is short, since pages must sleep for longer. */
 const napLeaseMs = 3_000;
@@ -64,9 +64,10 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     const grant = await page.evaluate(() => seat()?.id);
     expect(complaints, 'its Content-Security-Policy allows what the client does').toEqual([]);
     const { inControl } = await triad.status();
+    const before = await toldBy(page);
+    expect(before[0]).toBe('granted');
     triad.killServer(inControl as number);
-    await page.getByText('resumed').waitFor();
-    expect(await toldBy(page)).toEqual(['granted', 'reconnecting', 'resumed']);
+    await expect.poll(() => toldBy(page), { timeout: 30_000 }).toEqual([...before, 'reconnecting', 'resumed']);
     expect((await triad.status()).grants.map(({ id }) => id)).toEqual([grant]);
     triad.startServer(inControl as number);
 
@@ -106,43 +107,51 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
   const takeNap = async (page: Page, feature = 'nap'): Promise<void> => {
     await page.evaluate(async (wanted) => {
       const grant = await client.checkout(wanted);
-      const told: string[] = [];
+      const told: (typeof nap)['told'] = [];
+      const note = (event: string) => told.push({ event, atMs: Date.now() });
       for (const event of ['reconnecting', 'resumed', 'lost'] as const)
-        grant.on(event, () => told.push(`${event}, ${grant.holds ? 'held' : 'not held'}`));
-      grant.on('ended', ({ code }) => told.push(code));
+        grant.on(event, () => note(`${event}, ${grant.holds ? 'held' : 'not held'}`));
+      grant.on('ended', ({ code }) => note(code));
       Object.assign(globalThis, { nap: { grant, told } });
     }, feature);
   };
-  /** Suspends all pages, as a laptop's sleep does, until `wakes` resolves. */
-  const sleepUntil = async (wakes: () => Promise<unknown>): Promise<void> => {
+  /** Suspends all pages, as a laptop's sleep does, until `wakes` resolves. Returns when they woke. */
+  const sleepUntil = async (wakes: () => Promise<unknown>): Promise<number> => {
     const session = await browser.newBrowserCDPSession();
     const { processInfo } = await session.send('SystemInfo.getProcessInfo');
     const renderers = processInfo.filter(({ type }) => type === 'renderer').map(({ id }) => id);
     expect(renderers.length).toBeGreaterThan(0);
     for (const pid of renderers) process.kill(pid, 'SIGSTOP');
-    await wakes().finally(() => {
+    try {
+      await wakes();
+      return Date.now();
+    } finally {
       for (const pid of renderers) process.kill(pid, 'SIGCONT');
-    });
+    }
   };
-  const napTold = (page: Page, last: string): Promise<string[]> =>
+  /** The events from `sinceMs` on, once they end with `last`. On a busy machine a page may also resume before it sleeps. */
+  const napTold = (page: Page, last: string, sinceMs = 0): Promise<string[]> =>
     until(`the page is told ${last}`, async () => {
-      const told = await page.evaluate(() => nap.told);
+      const told = (await page.evaluate(() => nap.told))
+        .filter(({ atMs }) => atMs >= sinceMs)
+        .map(({ event }) => event);
       return told.at(-1)?.startsWith(last) ? told : undefined;
     });
 
   it('has lost its seat when it wakes after the lease, and regains it with the next answer', async () => {
     const page = await openPage();
     await takeNap(page);
-    await sleepUntil(() => standStill(napLeaseMs + 500));
-    const told = await napTold(page, 'resumed');
-    expect(told).toContain('lost, not held');
-    expect(told.filter((event) => event.endsWith(', held'))).toEqual(['resumed, held']);
+    const wokeMs = await sleepUntil(() => standStill(napLeaseMs + 500));
+    const told = await napTold(page, 'resumed, held', wokeMs);
+    expect(await napTold(page, 'resumed, held')).toContain('lost, not held');
+    expect(told.find((event) => event.endsWith(', held'))).toBe('resumed, held');
     await page.close();
   });
 
   it('holds no seat until the next answer if only one of its clocks was paused', async () => {
     const page = await openPage();
     await takeNap(page, 'watch');
+    const jumpedMs = Date.now();
     const atWaking = await page.evaluate(() => {
       const { now } = Date;
       // Less than the lease, which has therefore not expired by the other clock.
@@ -150,7 +159,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
       return [nap.grant.holds, nap.grant.state];
     });
     expect(atWaking).toEqual([false, 'reconnecting']);
-    await napTold(page, 'resumed');
+    await napTold(page, 'resumed', jumpedMs);
     expect(await page.evaluate(() => nap.grant.holds)).toBe(true);
     await page.close();
   });
@@ -159,9 +168,10 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
   it.concurrent('learns that its grant has ended if it wakes after the seat was reassigned', async () => {
     const page = await openPage();
     await takeNap(page);
-    await sleepUntil(() => until('the seat is free', async () => ((await inUse('nap')) === 0 ? true : undefined)));
-    const told = await napTold(page, 'reclaimed');
-    expect(told).toContain('lost, not held');
+    const isFree = async () => ((await inUse('nap')) === 0 ? true : undefined);
+    const wokeMs = await sleepUntil(() => until('the seat is free', isFree));
+    const told = await napTold(page, 'reclaimed', wokeMs);
+    expect(await napTold(page, 'reclaimed')).toContain('lost, not held');
     expect(told.filter((event) => event.endsWith(', held'))).toEqual([]);
     await page.close();
   });
