@@ -77,7 +77,7 @@ export const querySchema = z.discriminatedUnion('verb', [
       to: dayOrMoment.optional().describe('the last day, or a moment'),
       feature: nameSchema.optional().describe('this feature only, with its periods and its heat map'),
       zone: nameSchema.optional().describe('the time zone of days and hours, such as `Europe/Berlin`, by default UTC'),
-      per: z.enum(['day', 'month']).optional().describe('`day`, the default, or `month`'),
+      per: z.enum(['day', 'month', 'year']).optional().describe('`day`, the default, `month` or `year`'),
       fewer: z.int().min(1).optional().describe('estimates who would have waited with so many seats fewer'),
     })
     .describe('Sums up the usage record')

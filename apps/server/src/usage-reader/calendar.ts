@@ -13,18 +13,21 @@ export interface Quarters {
 
 const unused: SeatUse = { peak: 0, peakAt: null, fullMs: 0, seatMs: 0 };
 
-/** Adds quarters up to the days or months of a time zone, and to its hours of the week. */
+/** How much of a day's text names its period. */
+const periodChars = { day: 10, month: 7, year: 4 } as const;
+
+/** Adds quarters up to the days, months or years of a time zone, and to its hours of the week. */
 export function calendarOf(
   quarters: Quarters,
   { fromMs, toMs }: TimeSpan,
-  { zone, per }: { readonly zone: Zone; readonly per: 'day' | 'month' },
+  { zone, per }: { readonly zone: Zone; readonly per: keyof typeof periodChars },
 ): Calendar {
   const periods = new Map<string, Calendar['periods'][number]>();
   const week = Array.from({ length: 7 }, () => Array.from({ length: 24 }, () => ({ peak: 0, seatMs: 0, ms: 0 })));
   for (let atMs = fromMs - (fromMs % quarterMs); atMs < toMs; atMs += quarterMs) {
     const { day, weekday, hour } = zone.at(atMs);
     const { peak, peakAt, fullMs, seatMs } = quarters.use.get(atMs) ?? unused;
-    const period = per === 'day' ? day : day.slice(0, 7);
+    const period = day.slice(0, periodChars[per]);
     const sum = periods.get(period) ?? { period, ...unused, denied: 0 };
     periods.set(period, {
       ...sum,
