@@ -20,6 +20,8 @@ const debianPackages = {
   black: 'black',
   promtool: 'prometheus',
   socat: 'socat',
+  curl: 'curl',
+  openssl: 'openssl',
   etcd: 'etcd-server',
   ip: 'iproute2',
   strace: 'strace',

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { adminKeyOf } from '@lic/core';
@@ -5,12 +6,16 @@ import { expect, it } from 'vitest';
 import { type Asking, askHttp, listenTo } from '../src/testing/http-client.ts';
 import { LicProcess } from '../src/testing/lic-process.ts';
 import { TriadUnderTest } from './triad-under-test.ts';
+import { until } from './waiting.ts';
 
 const patiently = { timeout: 60_000, interval: 200 };
 
-it('every server answers HTTPS, and `lic console` keeps working while servers die', async () => {
+it('every server answers HTTPS, and seats and `lic console` keep working while servers die', async () => {
   await using triad = await TriadUnderTest.start(
-    [{ name: 'compare', version: '1', count: 2 }],
+    [
+      { name: 'compare', version: '1', count: 2 },
+      { name: 'render', version: '1', count: 10, metered: 'once' },
+    ],
     ['failback=sticky'],
     'wss',
   );
@@ -58,9 +63,29 @@ it('every server answers HTTPS, and `lic console` keeps working while servers di
 
   using events = await listenTo(`${origin}/api/v1/events`, { token });
   await events.until('"drained":true');
+  const who = { user: 'ann', host: 'desk' };
+  const seat = { ...who, key: randomUUID(), feature: 'compare', count: 2 };
+  const next = { ...who, key: randomUUID(), feature: 'compare', waitMs: 600_000 };
+  const units = { ...who, key: randomUUID(), feature: 'render', count: 3 };
+  const repeated = (rank: number, verb: string, body: object) =>
+    until(`an answer to ${verb}`, async () => {
+      const answer = await ask(rank, `/api/v1/${verb}`, { body });
+      return answer.body.retryable === true ? undefined : answer.body;
+    });
+  const held = await repeated(first, 'checkout', seat);
+  expect(await repeated(first, 'consume', units)).toMatchObject({ left: 7 });
+  const waiting = repeated(second, 'checkout', next);
+  await triad.until('a checkout waits', ({ pools }) => pools[0]?.queued === 1);
   await triad.agreed();
   triad.killServer(first);
   await events.until('"quorum":true,"stale":false,"degraded":true');
+  expect(await repeated(last, 'checkout', seat)).toEqual(held);
+  expect(await repeated(second, 'renew', { key: seat.key })).toEqual(held);
+  expect(await repeated(last, 'consume', units)).toMatchObject({ left: 7 });
+  expect((await triad.status()).pools).toMatchObject([{ inUse: 2, queued: 1 }, { inUse: 3 }]);
+  expect(await repeated(last, 'checkin', { key: seat.key })).toEqual({ grants: [held.grants[0].id] });
+  expect(await waiting).toMatchObject({ grants: [{ feature: 'compare' }] });
+  expect((await askLocal('checkout', { body: seat })).status).toBe(404);
   // Read by a process that the server starts.
   expect((await askLocal('acts?limit=1')).body.rows).toMatchObject([{ by: 'ann', verb: 'drain' }]);
 
@@ -68,5 +93,6 @@ it('every server answers HTTPS, and `lic console` keeps working while servers di
   await events.until('"quorum":false');
   await expect.poll(() => probes(last), patiently).toEqual([200, 503, 503]);
   expect((await ask(last, '/api/v1/admin/transfer', { token: 'secret', body: {} })).status).toBe(503);
+  expect(await ask(last, '/api/v1/renew', { body: { key: next.key } })).toMatchObject({ status: 503 });
   expect(await local.stop('SIGINT')).toBe(0);
 });

@@ -1,76 +1,10 @@
 import { gunzipSync } from 'node:zlib';
-import { type HttpExchange, silentLogger } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
-import type { ApiBackend } from '@lic/protocol/api';
-import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
-import { httpApi } from './http-api.ts';
 import { httpLimits } from './limits.ts';
+import { reportWith, setUp } from './plug-in.test.fixture.ts';
 
 // Tests that need remote addresses or virtual time. The tests of `lic serve` use a real server.
-
-const reportWith = (...inUse: number[]): StatusReport => ({
-  ...{ quorum: true, stale: false, degraded: false, inControl: 1, term: 1, open: true, sessions: 0, grantsCut: false },
-  ...{ licenseHash: null, licenseTime: null, stateHash: null, hashIndex: null, servers: [], grants: [], notices: [] },
-  pools: inUse.map((used, n) => ({ feature: `f${n}`, version: '1', count: 9, inUse: used, free: 9 - used, queued: 0 })),
-});
-
-function setUp() {
-  const world = createVirtualWorld({ seed: 1 });
-  const server = { report: reportWith(0, 0), reports: 0, secrets: 0, unread: 0 };
-  const backend: ApiBackend = {
-    health: async () => ({ server: 'a', state: 'standby', isHealthy: true, isReady: true }),
-    addresses: () => ['tls://a:7411', 'wss://a:7412', 'ws://a:7412', 'wss://b:443', 'ws://c:7412'],
-    rightOfPage: () => 'read',
-    async access(_address, secret) {
-      if (secret !== undefined) server.secrets++;
-      return {
-        caller: { name: null, role: null, seesNames: false, server: 'a' },
-        isValid: () => true,
-        async status() {
-          server.reports++;
-          return server.report;
-        },
-        run: () => Promise.reject(new Error('a bug in /secret/path')),
-      };
-    },
-    countUnread(bytes) {
-      server.unread += bytes;
-      return () => {
-        server.unread -= bytes;
-      };
-    },
-  };
-  const options = { version: '1', metrics: async () => 'up 1\n', assets: { '/': { type: 'text/html', text: '<p>ä' } } };
-  const handle = httpApi(options)({ runtime: world.runtime('a'), logger: silentLogger, backend });
-  const ask = (target: string, request: Partial<HttpExchange> = {}) => {
-    const gone = new AbortController();
-    const headers: Record<string, string> = {};
-    const client = { status: 0, headers, body: Buffer.alloc(0), isReading: true, resume() {}, gone };
-    gone.signal.addEventListener('abort', () => client.resume());
-    handle({
-      ...{ target, method: 'GET', address: '192.0.2.1', isEncrypted: false, headers: {}, signal: gone.signal },
-      readBody: async () => new Uint8Array(),
-      begin: (status, fields) => void Object.assign(client, { status, headers: fields }),
-      write: (bytes) =>
-        new Promise((resolve) => {
-          client.body = Buffer.concat([client.body, bytes]);
-          client.resume = resolve;
-          if (client.isReading) resolve();
-        }),
-      end() {},
-      abort: () => gone.abort(),
-      ...request,
-    });
-    return client;
-  };
-  const answer = async (...request: Parameters<typeof ask>) => {
-    const client = ask(...request);
-    await world.run({ forMs: 1 });
-    return client;
-  };
-  return { world, server, ask, answer };
-}
 
 const eventsIn = ({ body }: { readonly body: Buffer }): string[] =>
   [...body.toString().matchAll(/^event: (\w+)\ndata: (.*)/gm)].map(([, name, data = '']) => {

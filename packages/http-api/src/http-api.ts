@@ -6,6 +6,7 @@ import { browserHeaders } from './browser-headers.ts';
 import { type ApiContext, type Call, serveInTurns } from './exchanges.ts';
 import { openApiOf } from './openapi.ts';
 import { failureOf, jsonType, refusalOf, responseOf } from './responses.ts';
+import { seatRoutes } from './seats/seat-routes.ts';
 import { metricsRoute, probeRoutes, statusRoutes } from './server-routes.ts';
 import { verbRoutes } from './verb-routes.ts';
 
@@ -36,6 +37,7 @@ function appOf(context: ApiContext, { version, metrics, assets = {} }: HttpApiOp
     ...probeRoutes(context),
     ...(metrics === undefined ? [] : [metricsRoute(context, metrics)]),
     ...statusRoutes(context),
+    ...seatRoutes(context),
     ...verbRoutes(context),
   ];
   const app = new Hono<{ Bindings: Call }>();

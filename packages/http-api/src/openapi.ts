@@ -16,7 +16,7 @@ export function openApiOf(routes: readonly Route[], version: string) {
       schemas: { Failure: schemaOf(failureSchema), StatusEvent: schemaOf(statusEventSchema) },
       responses: {
         Refused: {
-          description: `${codes.join(', ')}. Other codes have 503 if a retry can help, and else 422.`,
+          description: `${codes.join(', ')}, 409 any denial. Other codes have 503 if a retry can help, and else 422.`,
           content: { [jsonType]: { schema: { $ref: '#/components/schemas/Failure' } } },
         },
       },

@@ -1,3 +1,4 @@
+import { denialCodes } from '@lic/core';
 import { isLicError, type Logger } from '@lic/interfaces';
 import type { Failure } from './answers.ts';
 
@@ -20,7 +21,7 @@ export function responseOf(bytes: Uint8Array, headers: Readonly<Record<string, s
 export const json = (value: unknown, status = 200): Response =>
   responseOf(jsonBytes(value), { 'content-type': jsonType }, status);
 
-/** The status of each error code. Others are 503 if a retry can help, and else 422. */
+/** The status of each error code. Denials are 409. Others are 503 if a retry can help, and else 422. */
 export const statuses: Readonly<Record<string, number>> = {
   BAD_MESSAGE: 400,
   UNAUTHORIZED: 401,
@@ -29,8 +30,10 @@ export const statuses: Readonly<Record<string, number>> = {
   TLS_REQUIRED: 403,
   NOT_FOUND: 404,
   METHOD_NOT_ALLOWED: 405,
+  ENDED: 410,
   BODY_TOO_LARGE: 413,
   BUSY: 429,
+  QUEUED: 429,
   INTERNAL: 500,
 };
 
@@ -44,9 +47,14 @@ export function failureOf(error: unknown, logger: Logger): Failure {
   return { code: 'INTERNAL', message: "The request failed: see the server's log.", retryable: true, details: {} };
 }
 
+function statusOf({ code, retryable }: Failure): number {
+  if (code in denialCodes) return 409;
+  return statuses[code] ?? (retryable ? 503 : 422);
+}
+
 /** The status, headers and body that refuse a request. */
 export function refusalOf(failure: Failure) {
-  const status = statuses[failure.code] ?? (failure.retryable ? 503 : 422);
+  const status = statusOf(failure);
   const { allow } = failure.details;
   const headers = {
     'content-type': jsonType,

@@ -1,4 +1,4 @@
-import { isLicError, LicError } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
 import {
   type AdminRequest,
   adminRequestSchema,
@@ -10,6 +10,7 @@ import {
 import { type ApiBackend, resultSchemaOf, usageSchema } from '@lic/protocol/api';
 import * as z from 'zod';
 import { outcomeSchema } from './answers.ts';
+import { readFields } from './body.ts';
 import type { ApiContext, Call } from './exchanges.ts';
 import { json, responseOf, utf8 } from './responses.ts';
 import { accessOf } from './rights.ts';
@@ -116,38 +117,9 @@ function adminRoute(backend: ApiBackend, { verb, description, input }: Verb): Ro
     input,
     output: outcomeSchema.extend({ result: resultSchemaOf(verb) }),
     async answer(call) {
-      const { exchange } = call;
-      const access = await accessOf(backend, exchange, role);
-      const bytes = Number(exchange.headers['content-length'] ?? 0);
-      if (bytes > bytesMax)
-        throw new LicError('BODY_TOO_LARGE', `The body has more than ${bytesMax} bytes.`, {
-          details: { limit: bytesMax },
-        });
-      // Bodies share the limit of unread answers, so that many unfinished ones can't fill the memory.
-      const markRead = backend.countUnread(bytes, () => exchange.abort());
-      const text = await readText(call).finally(markRead);
-      return json(await call.inTurn(access.run(requestOf(verb, text === '' ? '{}' : text, bytesMax))));
+      const access = await accessOf(backend, call.exchange, role);
+      const decode = (text: string) => decodeAdminRequest(verb, text, bytesMax);
+      return json(await call.inTurn(access.run(await readFields(backend, call, { bytesMax, decode }))));
     },
   };
-}
-
-/** An error leads to the OpenAPI document, since the caller does not speak the protocol. */
-function requestOf(verb: Verb['verb'], text: string, bytesMax: number): AdminRequest {
-  try {
-    return decodeAdminRequest(verb, text, bytesMax);
-  } catch (error) {
-    if (!isLicError(error)) throw error;
-    const message = error.message
-      .replace('The message', 'The body')
-      .replace('docs/protocol.md', '/api/v1/openapi.json');
-    throw new LicError(error.code, message, { details: error.details });
-  }
-}
-
-async function readText(call: Call): Promise<string> {
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(await call.inTurn(call.exchange.readBody()));
-  } catch (cause) {
-    throw new LicError('BAD_MESSAGE', 'The body is not complete, or not in UTF-8.', { cause });
-  }
 }

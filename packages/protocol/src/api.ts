@@ -1,5 +1,5 @@
 /**
- * The results of administrative verbs, and the contract between a server and its HTTP plug-in. Clients need neither, so they are not in the main module.
+ * The results of administrative verbs, the requests for seats over HTTP, and the contract between a server and its HTTP plug-in. Clients need none of them, so they are not in the main module.
  *
  * @packageDocumentation
  */
@@ -20,6 +20,7 @@ export {
   type QueuePage,
   queuePageSchema,
 } from './api/rows.ts';
+export { type SeatAnswer, type SeatRequest, type SeatVerb, seatVerbs } from './api/seats.ts';
 export { type Usage, usageSchema } from './api/usage.ts';
 export {
   type BackupHead,

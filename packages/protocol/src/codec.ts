@@ -1,4 +1,5 @@
 import { LicError } from '@lic/interfaces';
+import type * as z from 'zod';
 import { adminRequestSchema } from './admin-verbs.ts';
 import { type AdminRequest, type ClientMessage, clientMessageSchema } from './client-messages.ts';
 import { protocolLimits } from './limits.ts';
@@ -23,6 +24,11 @@ export function decodeAdminRequest(verb: AdminRequest['verb'], text: string, byt
       typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value, verb } : value,
     );
   return decode(text, check, bytesMax, assertSimple);
+}
+
+/** Decodes the body of an HTTP request that has this schema. Limits and errors are those of {@link decodeClientMessage}. */
+export function decodeFields<Fields>(schema: z.ZodType<Fields>, text: string): Fields {
+  return decode(text, (value) => schema.safeParse(value), protocolLimits.messageBytesMax, assertSimple);
 }
 
 /**

@@ -43,6 +43,7 @@ export {
 export {
   decodeAdminRequest,
   decodeClientMessage,
+  decodeFields,
   decodeServerMessage,
   encodeClientMessage,
   encodeServerMessage,

@@ -39,6 +39,7 @@ export function createApiBackend(current: () => ApiParts): ApiBackend {
         run: (request) => run(server, request, { address, by: bearer?.by }),
       };
     },
+    accept: (connection) => current().hub.accept(connection),
     countUnread(bytes, abort) {
       const { unread } = current().hub;
       const reader = { abort };

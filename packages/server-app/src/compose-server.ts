@@ -47,6 +47,7 @@ import type { MemberContext, ServerContext } from './server-context.ts';
 import type { ServerOptions } from './server-options.ts';
 import { ActiveClock } from './sessions/active-clock.ts';
 import { BorrowService } from './sessions/borrow-service.ts';
+import { isOverHttp } from './sessions/over-http.ts';
 import { AddressCheck } from './status/address-check.ts';
 import { ownFacts } from './status/own-facts.ts';
 import { RelayWatch } from './status/relay-watch.ts';
@@ -271,7 +272,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     counts,
     runtime,
     logger,
-    isCrowdExpected: () => ledger.summary().sessions - (sessions()?.boundSessions ?? 0) >= returningMin,
+    isCrowdExpected: () => ledger.summary().sessions - (sessions()?.settledSessions ?? 0) >= returningMin,
     servesSessions: () => sessions() !== undefined,
     acceptPeer: (connection, firstFrame) => peers.accept(connection, firstFrame),
     handlers: {
@@ -282,7 +283,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
       greeted: (link, welcome) => announcer.tellNewcomer(link, welcome),
       mayBeLong: (sender) => administrators.mayBeLong(sender),
       message: (link, message): Promise<void> | undefined => {
-        if (link.relayedBy !== undefined) relayWatch.heard(link.relayedBy);
+        if (link.relayedBy !== undefined && !isOverHttp(link)) relayWatch.heard(link.relayedBy);
         return router.receive(link, message);
       },
       closed: (link, reason) => {

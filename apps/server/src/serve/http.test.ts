@@ -3,7 +3,7 @@ import { connectTo, createClient } from '@lic/client';
 import { type AdminRole, adminKeyOf } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
 import { adminRequestSchema, protocolLimits, roleFor } from '@lic/protocol';
-import { verbResults } from '@lic/protocol/api';
+import { seatVerbs, verbResults } from '@lic/protocol/api';
 import { ws } from '@lic/transport-ws';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import * as z from 'zod';
@@ -93,6 +93,7 @@ it('answers as its OpenAPI document says, and the reference has every path', asy
   const page = await readFile(new URL('../../../../docs/reference/http.md', import.meta.url), 'utf8');
   for (const { shape } of adminRequestSchema.options)
     expect(paths).toHaveProperty([`/api/v1/admin/${shape.verb.value}`]);
+  for (const verb of Object.keys(seatVerbs)) expect(paths).toHaveProperty([`/api/v1/${verb}`]);
   for (const path of Object.keys(paths).filter((one) => 'get' in paths[one])) {
     expect(page).toContain(`\`${path}\``);
     const schema = paths[path].get.responses[200].content['application/json']?.schema;
@@ -131,6 +132,7 @@ it('shows a viewer who holds, who waits, who was denied by which rule, and the u
     pools: [{ peak: 1 }],
     projects: [{ project: 'bridge' }],
   });
+  expect((await read('usage?feature=compare&per=year')).pools[0].periods.at(-1).period).toMatch(/^\d{4}$/);
   expect(await read('usage.csv?table=users')).toMatch(/feature,user,.*\r\ncompare,'=holly,1,1,/);
 });
 

@@ -1,4 +1,4 @@
-import type { HttpHandler, Logger, Runtime } from '@lic/interfaces';
+import type { Connection, HttpHandler, Logger, Runtime } from '@lic/interfaces';
 import type { AdminRequest } from '../client-messages.ts';
 import type { ServerState, StatusReport } from '../values.ts';
 import type { Caller } from './rows.ts';
@@ -32,6 +32,11 @@ export interface ApiBackend {
   rightOfPage(origin: string): 'none' | 'read' | 'administer';
   /** Recognises a caller from this IP address. Rejects with `UNAUTHORIZED` for a wrong secret, and with `BUSY` after many of them. */
   access(address: string, secret: string | undefined): Promise<ApiAccess>;
+  /**
+   * Takes a connection like that of any client, and sets its receiver at once. Its address has the scheme `http` or `https`, which tells that its session
+   * goes on without it. Absent: no seats are served here.
+   */
+  readonly accept?: (connection: Connection) => void;
   /** Counts an answer as unread until the returned function is called. Calls `abort` if the client has to be disconnected for it. */
   countUnread(bytes: number, abort: () => void): () => void;
 }

@@ -1,6 +1,7 @@
 import type { CloseReason, Connection, Logger, PeerId, PeerLink } from '@lic/interfaces';
 import { type ClientMessage, encodeClientMessage, protocolVersions } from '@lic/protocol';
 import type { ClientLink } from '../clients/client-link.ts';
+import { isOverHttp } from '../sessions/over-http.ts';
 import { FairOutbox } from './fair-outbox.ts';
 import {
   decodeRelayFrame,
@@ -117,7 +118,8 @@ export class RelayLink {
     this.#passed.set(client, passed);
     this.#byRelay.set(passed.relay, passed);
     const { remote, protocol } = client;
-    this.#owner.logger.info('a client is relayed through this server', { remote, to: this.#link.peer });
+    const level = isOverHttp(client) ? 'debug' : 'info';
+    this.#owner.logger[level]('a client is relayed through this server', { remote, to: this.#link.peer });
     this.#outbox.add(asked(passed.relay), [encodeRelayJson(relayFrame.open, passed.relay, { remote, protocol })]);
     return passed;
   }

@@ -39,6 +39,18 @@ it('never binds to a connection that closed while the command was in flight', ()
   expect(bindings.has('s')).toBe(false);
 });
 
+it('expects a client to reconnect, and no caller over HTTP', () => {
+  const bindings = new Bindings();
+  const [client, request] = [link(1), { ...link(2), remote: 'https://192.0.2.1' }];
+  bindings.bind('client', client, 1);
+  bindings.bind('caller', request, 1);
+  bindings.unbindLink(client);
+  bindings.unbindLink(request);
+  expect([bindings.settled, bindings.has('caller')]).toEqual([1, false]);
+  bindings.unbind('caller');
+  expect(bindings.settled).toBe(0);
+});
+
 it('tells clients how long reconnecting takes, once it takes long', () => {
   const bindings = new Bindings();
   const links = Array.from({ length: 2_500 }, (_, id) => link(id));

@@ -1,4 +1,5 @@
 import type { ClientLink } from '../clients/client-link.ts';
+import { isOverHttp } from './over-http.ts';
 
 /** The connection of a session: it has one at a time (docs/guarantees.md, Q2 One connection). */
 export interface Binding {
@@ -13,6 +14,8 @@ const returnCosts = { plainMs: 2, encryptedMs: 8, toldFromMs: 5_000 } as const;
 export class Bindings {
   readonly #bySession = new Map<string, Binding>();
   readonly #byLink = new Map<ClientLink, Set<string>>();
+  /** Sessions of HTTP callers between two requests. */
+  readonly #resting = new Set<string>();
   readonly #costMs: (link: ClientLink) => number;
   #returnMs = 0;
 
@@ -32,8 +35,9 @@ export class Bindings {
     return this.#returnMs < returnCosts.toldFromMs ? undefined : this.#returnMs;
   }
 
-  get size(): number {
-    return this.#bySession.size;
+  /** Sessions whose clients won't reconnect: they are bound, or have no lasting connection. */
+  get settled(): number {
+    return this.#bySession.size + this.#resting.size;
   }
 
   get(session: string): Binding | undefined {
@@ -67,6 +71,7 @@ export class Bindings {
   }
 
   unbind(session: string): void {
+    this.#resting.delete(session);
     const binding = this.#bySession.get(session);
     if (binding === undefined) return;
     this.#bySession.delete(session);
@@ -82,6 +87,7 @@ export class Bindings {
       epoch: this.#bySession.get(session)?.epoch ?? 0,
     }));
     for (const { session } of unbound) this.unbind(session);
+    if (isOverHttp(link)) for (const { session } of unbound) this.#resting.add(session);
     return unbound;
   }
 }

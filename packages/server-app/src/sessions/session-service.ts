@@ -96,7 +96,8 @@ export class SessionService {
   async request(link: ClientLink, message: SessionMessage): Promise<void> {
     const isOpening = mayOpen(message);
     if (!isOpening && !this.#isBound(link, message)) return;
-    if (isOpening && !this.#shares.mayOpen(link.address)) {
+    // The repeat of a first request takes no further share.
+    if (isOpening && !this.#shares.mayOpen(link.address) && !this.#shares.knows(message.session)) {
       const what = `The clients at ${link.address} have as many sessions as one address may. Close some, or have the administrator raise limits.sessionsPerAddress.`;
       link.send(errorReply('BUSY', what, { id: message.id }));
       return;
@@ -206,9 +207,9 @@ export class SessionService {
     return this.#returning.isThere;
   }
 
-  /** Sessions that are bound to a connection. */
-  get boundSessions(): number {
-    return this.#bindings.size;
+  /** Sessions whose clients won't reconnect. */
+  get settledSessions(): number {
+    return this.#bindings.settled;
   }
 
   /** How long it takes until all clients have reconnected if this server is lost, ms; undefined if they are few. */

@@ -1,0 +1,216 @@
+import { spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import * as z from 'zod';
+import { outputOf } from '../../e2e/installed/shell.ts';
+import { type Asking, askHttp } from '../testing/http-client.ts';
+import { InProcessTriad } from '../testing/in-process-triad.ts';
+
+const pool = (name: string, count: number, terms: object = { leaseSeconds: 60 }) => ({
+  ...{ name, version: '12.0', count },
+  ...terms,
+});
+const features = [
+  pool('compare', 2, { leaseSeconds: 60, reclaim: 'disconnect', borrow: { longestSeconds: 172_800, countMax: 2 } }),
+  pool('merge', 1),
+  pool('scarce', 1, { leaseSeconds: 10 }),
+  pool('plenty', 100),
+  // It has the default lease.
+  pool('brief', 1, {}),
+  pool('render', 100, { metered: 'once' }),
+];
+
+const limits = { sessionsPerAddress: 8 };
+
+let triad: InProcessTriad;
+let control: string;
+let standBy: string;
+let paths: Record<string, { post: { responses: { 200: { content: { 'application/json': { schema: object } } } } } }>;
+
+beforeAll(async () => {
+  triad = await InProcessTriad.start(features, { lease: '1s', allowShortLeases: true, limits });
+  const { servers, inControl } = await triad.status();
+  const urlOf = (isInControl: boolean) => {
+    const { addresses = [] } = servers.find(({ rank }) => (rank === inControl) === isInControl) ?? {};
+    return addresses.find((address) => address.startsWith('ws'))?.replace(/^wss?/, 'http') ?? '';
+  };
+  [control, standBy] = [urlOf(true), urlOf(false)];
+  ({ paths } = (await askHttp(`${control}/api/v1/openapi.json`)).body);
+});
+afterAll(() => triad[Symbol.asyncDispose]());
+
+/** Also holds each answer against the OpenAPI document. */
+async function post(verb: string, body: object, url = standBy, asking: Asking = {}) {
+  const answer = await askHttp(`${url}/api/v1/${verb}`, { body, ...asking });
+  const { schema } = paths[`/api/v1/${verb}`]!.post.responses[200].content['application/json'];
+  if (answer.status === 200) expect(z.fromJSONSchema({ ...schema }).safeParse(answer.body).error).toBeUndefined();
+  return answer;
+}
+
+/** A request with a new key, which is checked in after the test. */
+function wish(feature: string, fields: object = {}) {
+  const key = randomUUID();
+  onTestFinished(async () => expect(await post('checkin', { key })).toMatchObject({ status: 200 }));
+  return { key, user: 'ann', host: 'desk', feature, ...fields };
+}
+
+const inUse = async (feature: string) => (await triad.status()).pools.find((one) => one.feature === feature)?.inUse;
+const until = (feature: string, wanted: { inUse?: number; queued?: number }) =>
+  triad.until(JSON.stringify(wanted), ({ pools }) =>
+    pools.some(
+      (one) => one.feature === feature && one.inUse === (wanted.inUse ?? 1) && one.queued === (wanted.queued ?? 0),
+    ),
+  );
+
+it('grants several features once, however often and wherever it is asked, until the checkin', async () => {
+  const request = wish('compare', { count: 3, countMin: 1, more: [{ feature: 'merge' }] });
+  const { key } = request;
+  const copies = await Promise.all([control, standBy, standBy].map((url) => post('checkout', request, url)));
+  const { body } = copies[0]!;
+  expect(body).toMatchObject({ leaseMs: 60_000, grants: [{ feature: 'compare', count: 2 }, { feature: 'merge' }] });
+  copies.push(await post('renew', { key }, control), await post('renew', { key }), await post('checkout', request));
+  expect(copies.map((copy) => copy.body)).toEqual(copies.map(() => body));
+  expect([await inUse('compare'), await inUse('merge')]).toEqual([2, 1]);
+  expect((await post('checkout', { ...request, more: undefined })).body.code).toBe('REFUSED');
+
+  expect((await post('checkin', { key })).body.grants).toHaveLength(2);
+  expect((await post('checkin', { key })).body).toEqual({ grants: [] });
+  for (const late of [await post('checkout', request), await post('renew', { key })])
+    expect(late).toMatchObject({ status: 410, body: { code: 'ENDED', details: { reason: 'sessionEnded' } } });
+  expect([await inUse('compare'), await inUse('merge')]).toEqual([0, 0]);
+});
+
+it('denies with code and rule, by the license and by the policy, and masks other holders', async () => {
+  await post('checkout', wish('merge', { user: 'holly' }));
+  const holders = [{ user: '***' }];
+  expect(await post('checkout', wish('compare', { more: [{ feature: 'merge' }] }))).toMatchObject({
+    status: 409,
+    body: { code: 'NO_SEATS', details: { feature: 'merge', holders, rule: { where: 'features[merge].count' } } },
+  });
+  const policy = triad.folder.at('policy.yaml');
+  const apply = async (text: string) => {
+    await writeFile(policy, text);
+    expect(await triad.lic('policy', 'apply', policy)).toMatchObject({ code: 0 });
+  };
+  await apply('{ policy: 1, features: { compare: { exclude: [{ address: 127.0.0.1 }] } } }');
+  onTestFinished(() => apply('{ policy: 1 }'));
+  for (const url of [control, standBy])
+    expect((await post('checkout', wish('compare'), url)).body).toMatchObject({
+      code: 'EXCLUDED',
+      details: { rule: { source: 'policy' } },
+    });
+});
+
+it('renews nothing once a part is revoked, and keeps its seat until the checkin', async () => {
+  const request = wish('compare', { more: [{ feature: 'merge' }] });
+  const { key } = request;
+  await triad.lic('revoke', (await post('checkout', request)).body.grants[1].id, '--reason', 'needed elsewhere');
+  const ended = { status: 410, body: { details: { reason: 'revoked', note: 'needed elsewhere' } } };
+  expect(await post('checkout', request)).toMatchObject(ended);
+  expect(await post('renew', { key })).toMatchObject(ended);
+  expect(await inUse('merge')).toBe(1);
+  await post('checkin', { key });
+  expect([await inUse('compare'), await inUse('merge')]).toEqual([0, 0]);
+});
+
+it('reclaims the seat of a silent caller, whose checkin then frees the rest', async () => {
+  const request = wish('merge', { more: [{ feature: 'brief' }] });
+  expect((await post('checkout', request)).body.leaseMs).toBe(1_000);
+  await until('brief', { inUse: 0 });
+  expect(await post('renew', { key: request.key })).toMatchObject({ body: { details: { reason: 'reclaimed' } } });
+  expect((await post('checkin', { key: request.key })).body.grants).toHaveLength(1);
+  expect(await inUse('merge')).toBe(0);
+});
+
+it('serves a queue in order, also between two requests of a waiting caller', async () => {
+  await using holder = triad.client('holly');
+  const held = await holder.checkout('scarce');
+  const [first, second] = [wish('scarce', { waitMs: 600_000 }), wish('scarce', { waitMs: 600_000 })];
+  const queued = post('checkout', first);
+  await until('scarce', { queued: 1 });
+  const behind = post('checkout', second, control);
+  await until('scarce', { queued: 2 });
+  expect(await queued).toMatchObject({ status: 429, body: { code: 'QUEUED', details: { position: 1 } } });
+  await held.checkin();
+  expect(await behind).toMatchObject({ status: 429 });
+  expect(await post('checkout', first)).toMatchObject({ status: 200 });
+
+  expect((await post('checkout', wish('scarce', { waitMs: 1 }))).body.code).toBe('WAIT_OVER');
+  const next = post('checkout', second);
+  await post('checkin', { key: first.key });
+  expect(await next).toMatchObject({ status: 200, body: { leaseMs: 10_000 } });
+});
+
+it('borrows once under a key, into a file that products open', async () => {
+  const request = wish('compare', { host: hostname(), ends: { inMs: 60_000 } });
+  const { body } = await post('borrow', request);
+  expect((await post('borrow', request, control)).body.borrow).toEqual(body.borrow);
+  expect(await triad.status()).toMatchObject({ grants: [{ state: 'borrowed' }] });
+  const file = triad.folder.at('ann.borrow');
+  await writeFile(file, JSON.stringify(body));
+  expect(await triad.lic('borrow', '--file', file)).toMatchObject({ code: 0 });
+  await post('return', { key: request.key });
+  expect((await post('borrow', request)).body.code).toBe('REFUSED');
+  expect(await inUse('compare')).toBe(0);
+  expect((await post('borrow', wish('merge', { ends: { inMs: 1_000 } }))).body.code).toBe('BORROW_NOT_LICENSED');
+});
+
+it('uses units once under a key, and gives them back under it', async () => {
+  const request = wish('render', { count: 60 });
+  const copies = await Promise.all([control, standBy, standBy].map((url) => post('consume', request, url)));
+  expect(copies.map(({ body }) => body.left)).toEqual([40, 40, 40]);
+  expect(await post('consume', wish('render', { count: 60 }))).toMatchObject({
+    status: 409,
+    body: { code: 'USED_UP' },
+  });
+  await post('return', { key: request.key });
+  expect(await inUse('render')).toBe(0);
+});
+
+it("counts each checkout against its address's sessions, and neither a repeat nor a consumption", async () => {
+  await triad.until('earlier sessions have ended', ({ sessions }) => sessions === 0);
+  expect(await post('consume', wish('render'))).toMatchObject({ status: 200 });
+  const requests = Array.from({ length: limits.sessionsPerAddress }, () => wish('plenty'));
+  for (const request of requests) expect(await post('checkout', request)).toMatchObject({ status: 200 });
+  expect(await post('checkout', wish('plenty'))).toMatchObject({ status: 429, body: { code: 'BUSY' } });
+  expect(await post('checkout', requests[0]!)).toMatchObject({ status: 200 });
+});
+
+it('serves the web pages that `origins` lets connect, and checks a token that is sent', async () => {
+  const from = async (origin: string) =>
+    (await post('checkout', wish('compare'), standBy, { headers: { origin } })).status;
+  expect(await from('https://elsewhere.example.com')).toBe(200);
+  for (const name of InProcessTriad.names) await triad.reread(name, { origins: ['https://app.example.com'] });
+  expect([await from('https://elsewhere.example.com'), await from('null')]).toEqual([403, 403]);
+  expect(await from('https://app.example.com')).toBe(200);
+  expect((await post('checkout', wish('merge'), standBy, { token: 'wrong' })).status).toBe(401);
+});
+
+it.each([
+  [{ key: 'k'.repeat(21) }, 'key'],
+  [{ user: undefined }, 'user'],
+  [{ more: [{ feature: 'merge', count: 0 }] }, 'more.0.count'],
+  [{ seq: 2 }, ''],
+])('refuses a checkout with %j', async (fields, path) => {
+  expect(await post('checkout', wish('compare', fields))).toMatchObject({ status: 400, body: { details: { path } } });
+});
+
+it('runs the examples of docs/reference/http.md', async ({ skip }) => {
+  skip(spawnSync('which', ['curl', 'openssl']).status !== 0, 'needs curl and openssl');
+  const page = readFileSync(new URL('../../../../docs/reference/http.md', import.meta.url), 'utf8');
+  const block = (kind: string) => new RegExp(`\`\`\`${kind}\n(.*?)\`\`\``, 's').exec(page)?.[1] ?? '';
+  const script = (block('sh seats') + block('sh borrow')).replace('http://127.0.0.1:7412', standBy);
+  const printed = (await outputOf(['bash', '-ec', script], triad.folder.path)).trimEnd().split('\n');
+  const withoutNumbers = (line = '') => line.trim().replaceAll(/"g\d+"|\d{13}/g, '');
+  expect(withoutNumbers(printed.at(-5))).toBe(withoutNumbers(block('json seats')));
+  expect(printed.slice(-4).map((line) => JSON.parse(line))).toMatchObject([
+    { grants: { length: 2 } },
+    {},
+    {},
+    { count: 5 },
+  ]);
+  expect(await inUse('compare')).toBe(0);
+});

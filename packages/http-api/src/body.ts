@@ -1,0 +1,43 @@
+import { isLicError, LicError } from '@lic/interfaces';
+import type { ApiBackend } from '@lic/protocol/api';
+import type { Call } from './exchanges.ts';
+
+/** How the body of one route is read. */
+export interface BodyFormat<Fields> {
+  readonly bytesMax: number;
+  /** Throws `BAD_MESSAGE`, as the protocol's decoders do. */
+  decode(text: string): Fields;
+}
+
+/** Reads the fields of a POST. An empty body has none. Rejects with `BODY_TOO_LARGE` or `BAD_MESSAGE`. */
+export async function readFields<Fields>(
+  backend: ApiBackend,
+  call: Call,
+  { bytesMax, decode }: BodyFormat<Fields>,
+): Promise<Fields> {
+  const { exchange } = call;
+  const bytes = Number(exchange.headers['content-length'] ?? 0);
+  if (bytes > bytesMax)
+    throw new LicError('BODY_TOO_LARGE', `The body has more than ${bytesMax} bytes.`, { details: { limit: bytesMax } });
+  // Bodies share the limit of unread answers, so that many unfinished ones can't fill the memory.
+  const markRead = backend.countUnread(bytes, () => exchange.abort());
+  const text = await readText(call).finally(markRead);
+  try {
+    return decode(text === '' ? '{}' : text);
+  } catch (error) {
+    if (!isLicError(error)) throw error;
+    // The caller does not speak the protocol.
+    const message = error.message
+      .replaceAll('The message', 'The body')
+      .replace('docs/protocol.md', '/api/v1/openapi.json');
+    throw new LicError(error.code, message, { details: error.details });
+  }
+}
+
+async function readText(call: Call): Promise<string> {
+  try {
+    return new TextDecoder('utf-8', { fatal: true }).decode(await call.inTurn(call.exchange.readBody()));
+  } catch (cause) {
+    throw new LicError('BAD_MESSAGE', 'The body is not complete, or not in UTF-8.', { cause });
+  }
+}

@@ -1,0 +1,110 @@
+import { LicError } from '@lic/interfaces';
+import type { ServerMessage, WireGrant, WireQueuePlace } from '@lic/protocol';
+import type { SeatAnswer, SeatRequest } from '@lic/protocol/api';
+import { httpLimits } from '../limits.ts';
+import { type Conversation, errorOf } from './conversation.ts';
+import { credentialsOf } from './credentials.ts';
+import { assertSameFeatures, deniedError, firstRequest } from './first-request.ts';
+
+type Held = SeatAnswer<'checkout'>;
+type Resumed = Extract<ServerMessage, { t: 'resumed' }>;
+
+/** Takes seats in a session of their own. A repeat takes nothing more, and extends their lease (docs/guarantees.md, I5 Exactly once). */
+export async function checkout(server: Conversation, request: SeatRequest<'checkout'>): Promise<Held> {
+  const asked = [request, ...(request.more ?? [])];
+  const held = await take(server, request, asked.length);
+  assertSameFeatures(asked, held.grants);
+  return held;
+}
+
+async function take(server: Conversation, request: SeatRequest<'checkout'>, features: number): Promise<Held> {
+  const credentials = credentialsOf(request.key);
+  const message = { t: 'checkout', ...firstRequest(request, credentials) } as const;
+  const reply = await server.ask(message, 'granted', 'queued', 'denied', 'error');
+  if (reply.t === 'denied') throw deniedError(reply);
+  if (reply.t === 'queued') return wait(server, { session: credentials.session, epoch: reply.epoch }, reply.place);
+  if (reply.t === 'granted') {
+    const grants = [reply.grant, ...(reply.more ?? [])];
+    if (grants.length === features) return heldOf(grants, reply);
+  } else if (reply.code === 'ENDED') throw ended(reply);
+  else if (reply.code !== 'SUPERSEDED') throw errorOf(reply);
+  // The checkout was renewed before, or a part of it has ended. Only a resume tells what it has.
+  return renew(server, request);
+}
+
+/** Extends the lease, if all seats of the checkout are still there. */
+export async function renew(server: Conversation, { key }: SeatRequest<'renew'>): Promise<Held> {
+  const reply = await resume(server, key);
+  if (reply.t === 'error') throw ended(reply);
+  const { grants, queue, epoch } = reply;
+  if (queue[0] !== undefined) return wait(server, { session: credentialsOf(key).session, epoch }, queue[0]);
+  const end = grants.find(({ ending }) => ending !== undefined)?.ending ?? reply.ended[0];
+  if (end !== undefined || grants.length === 0) throw ended(end ?? {});
+  return heldOf(grants, reply);
+}
+
+/** Ends the session with all that it has. That also acknowledges grants that are ending (docs/guarantees.md, L5 Ending grants). */
+export async function checkin(server: Conversation, { key }: SeatRequest<'checkin'>): Promise<SeatAnswer<'checkin'>> {
+  const reply = await resume(server, key);
+  if (reply.t === 'error') return { grants: [] };
+  const { grants, epoch } = reply;
+  // The checkout took one number for each feature. The ledger remembers ended grants, since their numbers are still awaited.
+  const seq = Math.max(1, grants.length + reply.ended.length) + 1;
+  await server.ask({ t: 'goodbye', session: credentialsOf(key).session, seq, awaited: 1, attempt: 1, epoch }, 'done');
+  return { grants: grants.map(({ id }) => id) };
+}
+
+/** Binds the session to this request. Every resume of a session is the same one, so none supersedes another. An `error`: there is no such session. */
+async function resume(server: Conversation, key: string) {
+  const { session, secret } = credentialsOf(key);
+  const message = { t: 'resume', session, secret, epoch: 1, request: session, attempt: 1 } as const;
+  const reply = await server.ask(message, 'resumed', 'error');
+  if (reply.t === 'error' && reply.code !== 'ENDED' && reply.code !== 'UNKNOWN_SESSION') throw errorOf(reply);
+  return reply;
+}
+
+/** Waits for a seat for a quarter of the lease at most, so that most of the lease is left, and only a caller who asks again keeps the place. */
+async function wait(
+  server: Conversation,
+  binding: { readonly session: string; readonly epoch: number },
+  { position, untilMs }: WireQueuePlace,
+): Promise<Held> {
+  const beat = await server.say({ t: 'heartbeat', ...binding, number: 1 }, 'heartbeatAnswer', 'heartbeatRefused');
+  const forMs = beat.t === 'heartbeatAnswer' ? Math.min(beat.leaseMs / 4, httpLimits.queuedMsMax) : 0;
+  const result = await server.notice(forMs, 'granted', 'denied');
+  if (result?.t === 'granted') return heldOf([result.grant], result);
+  if (result?.t === 'denied') throw deniedError(result);
+  // Only sessions that are bound get freed seats (docs/guarantees.md, Q3 Queue order).
+  server.stay(httpLimits.turnKeptMs);
+  throw new LicError(
+    'QUEUED',
+    `The checkout has place ${position} in the queue. Repeat the request to go on waiting.`,
+    {
+      retryable: true,
+      details: { position, untilMs },
+    },
+  );
+}
+
+function heldOf(grants: readonly WireGrant[], { leaseExtensionMs = 0 }: Pick<Resumed, 'leaseExtensionMs'>): Held {
+  return {
+    leaseMs: Math.min(...grants.map(({ leaseMs }) => leaseMs)) + leaseExtensionMs,
+    grants: grants.map(({ leaseMs: _lease, reclaim: _reclaim, state: _state, checkoutSeq: _seq, ...grant }) => grant),
+  };
+}
+
+function ended({
+  reason,
+  note,
+}: {
+  readonly reason?: string | undefined;
+  readonly note?: string | undefined;
+}): LicError {
+  const what =
+    reason === undefined
+      ? 'No seats are held under this key.'
+      : `The checkout has ended (${reason}). Stop using its seats and check in.`;
+  return new LicError('ENDED', `${what} A new checkout needs a new key.`, {
+    details: { reason, note },
+  });
+}

@@ -1,0 +1,129 @@
+import { encodeBase64url } from '@lic/core';
+import { type Connection, type HttpExchange, LicError, type Runtime } from '@lic/interfaces';
+import {
+  type ClientMessage,
+  decodeServerMessage,
+  type ErrorMessage,
+  encodeClientMessage,
+  type ServerMessage,
+} from '@lic/protocol';
+import { httpLimits } from '../limits.ts';
+import { RequestConnection } from './request-connection.ts';
+
+type Reply<Type extends ServerMessage['t']> = Extract<ServerMessage, { t: Type }>;
+type WithoutId<Message> = Message extends { id: number } ? Omit<Message, 'id'> : never;
+
+const unknownOutcome = (why: string): LicError =>
+  new LicError('UNKNOWN', `${why}, so the request may or may not have been carried out. Repeat it, at any server.`, {
+    retryable: true,
+  });
+const controlMoved = 'Control has moved';
+
+/** The messages that one HTTP request exchanges with the server, as a client would. They go one at a time. */
+export class Conversation {
+  /** Random, and known to this server alone. */
+  readonly nonce: string;
+  readonly #runtime: Runtime;
+  readonly #connection: RequestConnection;
+  readonly #inbox: ServerMessage[] = [];
+  #failure: LicError | undefined;
+  #wake = (): void => {};
+  #lastId = 0;
+  #staysMs = 0;
+
+  constructor(runtime: Runtime, exchange: HttpExchange, accept: (connection: Connection) => void) {
+    this.nonce = encodeBase64url(runtime.random(32));
+    this.#runtime = runtime;
+    this.#connection = new RequestConnection(exchange, {
+      onText: (text) => this.#receive(decodeServerMessage(text)),
+      onClosed: () => this.#fail(unknownOutcome('This server is stopping')),
+    });
+    const onGone = (): void => this.#fail(unknownOutcome('The caller has gone'));
+    exchange.signal.addEventListener('abort', onGone);
+    if (exchange.signal.aborted) onGone();
+    accept(this.#connection);
+  }
+
+  /** Sends a request, and resolves to its answer. Rejects with the server's error, unless `expected` has `error`. */
+  async ask<Type extends ServerMessage['t']>(
+    request: WithoutId<ClientMessage>,
+    ...expected: readonly Type[]
+  ): Promise<Reply<Type>> {
+    const id = ++this.#lastId;
+    const reply = await this.#exchange({ ...request, id }, (message) => 'id' in message && message.id === id);
+    if (isOneOf(reply, expected)) return reply;
+    throw reply.t === 'error' ? errorOf(reply) : new Error(`${request.t} was answered with ${reply.t}`);
+  }
+
+  /** Sends a message that has no id, and resolves to its answer. */
+  say<Type extends ServerMessage['t']>(message: ClientMessage, ...expected: readonly Type[]): Promise<Reply<Type>> {
+    return this.#exchange(message, (reply) => isOneOf(reply, expected)) as Promise<Reply<Type>>;
+  }
+
+  /** Waits for a message that was not asked for. Undefined if none comes in time. */
+  notice<Type extends ServerMessage['t']>(forMs: number, ...expected: readonly Type[]) {
+    return this.#next(forMs, (message) => isOneOf(message, expected)) as Promise<Reply<Type> | undefined>;
+  }
+
+  /** Keeps the session bound for so long after the end. */
+  stay(forMs: number): void {
+    this.#staysMs = forMs;
+  }
+
+  end(): void {
+    if (this.#staysMs === 0) this.#connection.leave();
+    else this.#runtime.setTimer(this.#staysMs, () => this.#connection.leave(), { keepAlive: false });
+  }
+
+  async #exchange(message: ClientMessage, isAnswer: (reply: ServerMessage) => boolean): Promise<ServerMessage> {
+    if (this.#failure === undefined) this.#connection.tell(encodeClientMessage(message));
+    const reply = await this.#next(httpLimits.replyMsMax, isAnswer);
+    if (reply === undefined) throw unknownOutcome('The server in control has not answered in time');
+    return reply;
+  }
+
+  async #next(forMs: number, isWanted: (message: ServerMessage) => boolean): Promise<ServerMessage | undefined> {
+    let isLate = false;
+    const timer = this.#runtime.setTimer(forMs, () => {
+      isLate = true;
+      this.#wake();
+    });
+    while (!this.#inbox.some(isWanted) && this.#failure === undefined && !isLate)
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+    timer.cancel();
+    const at = this.#inbox.findIndex(isWanted);
+    if (at >= 0) return this.#inbox.splice(at, 1)[0];
+    if (this.#failure !== undefined) throw this.#failure;
+    return undefined;
+  }
+
+  #receive(message: ServerMessage): void {
+    // A stand-by drops the requests that it has relayed when control moves.
+    if (message.t === 'control') this.#fail(unknownOutcome(controlMoved));
+    else if (message.t === 'error' && message.id === undefined) this.#fail(errorOf(message));
+    else this.#inbox.push(message);
+    this.#wake();
+  }
+
+  #fail(failure: LicError): void {
+    this.#failure ??= failure;
+    this.#wake();
+  }
+}
+
+function isOneOf<Type extends ServerMessage['t']>(
+  message: ServerMessage,
+  types: readonly Type[],
+): message is Reply<Type> {
+  return types.some((type) => type === message.t);
+}
+
+/** The server's error, in the words of HTTP where those of the protocol would not help. */
+export function errorOf({ code, message, retryable, reason, details }: ErrorMessage): LicError {
+  if (code === 'UNKNOWN') return unknownOutcome(controlMoved);
+  if (code === 'RESUME') return unknownOutcome('Another request with this key came in between');
+  const text = code === 'NOT_IN_CONTROL' ? 'Control is being decided. Repeat the request, at any server.' : message;
+  return new LicError(code, text, { retryable, details: { ...details, ...(reason !== undefined && { reason }) } });
+}

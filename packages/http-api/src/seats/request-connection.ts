@@ -1,0 +1,74 @@
+import type { CloseReason, Connection, Frame, HttpExchange } from '@lic/interfaces';
+
+/** The side of the plug-in. */
+export interface ConnectionOwner {
+  onText(text: string): void;
+  /** The server has closed the connection. */
+  onClosed(): void;
+}
+
+/**
+ * The connection in memory that a server sees for one HTTP request. It never ends in order, since the caller goes on working after the answer
+ * (docs/guarantees.md, L6 Release on disconnect).
+ */
+export class RequestConnection implements Connection {
+  readonly remote: Connection['remote'];
+  readonly #owner: ConnectionOwner;
+  #receiver: ((frame: Frame) => void) | undefined;
+  readonly #ended: Promise<CloseReason>;
+  #end: ((reason: CloseReason) => void) | undefined;
+
+  constructor({ address, isEncrypted, headers: { origin } }: HttpExchange, owner: ConnectionOwner) {
+    const host = address.includes(':') ? `[${address}]` : address;
+    this.remote = { address: `${isEncrypted ? 'https' : 'http'}://${host}`, ...(origin !== undefined && { origin }) };
+    this.#owner = owner;
+    this.#ended = new Promise((resolve) => {
+      this.#end = resolve;
+    });
+  }
+
+  /** Gives the server a message. The server has set its receiver when it accepted the connection. */
+  tell(text: string): void {
+    if (this.#end !== undefined) this.#receiver?.(text);
+  }
+
+  /** Ends the connection from the side of the plug-in. */
+  leave(): void {
+    this.#finish({ kind: 'reset', message: 'The HTTP request is over.' });
+  }
+
+  send(frame: Frame): boolean {
+    if (this.#end === undefined || typeof frame !== 'string') return false;
+    this.#owner.onText(frame);
+    return true;
+  }
+
+  drained(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  onFrame(receiver: (frame: Frame) => void): void {
+    this.#receiver = receiver;
+  }
+
+  onClose(listener: (reason: CloseReason) => void): void {
+    void this.#ended.then(listener);
+  }
+
+  close(): void {
+    this.#finish({ kind: 'local', message: 'This server has ended the HTTP request.' });
+    this.#owner.onClosed();
+  }
+
+  abort(): void {
+    this.close();
+  }
+
+  /** Does nothing: the socket of the request keeps the process alive. */
+  setKeepAlive(): void {}
+
+  #finish(reason: CloseReason): void {
+    this.#end?.(reason);
+    this.#end = undefined;
+  }
+}

@@ -1,0 +1,86 @@
+import * as z from 'zod';
+import { checkoutItem, countSchema } from '../checkout-item.ts';
+import { borrowSchema, checkoutSchema, consumeSchema, presentSchema } from '../client-messages.ts';
+import { protocolLimits } from '../limits.ts';
+import { borrowedSchema, consumptionSchema, grantSchema } from '../values.ts';
+
+/** Long enough for 128 random bits in base64. */
+const keyCharsMin = 22;
+
+const key = z
+  .string()
+  .min(keyCharsMin)
+  .max(protocolLimits.nameCharsMax)
+  .describe('a random secret that the caller draws for each checkout, borrow or consumption, such as a UUID');
+const count = countSchema.default(1);
+const { secret: _secret, ...who } = checkoutSchema.shape.opening.unwrap().shape;
+
+/** Fields of the protocol that follow from the key. */
+const ofSession = {
+  t: true,
+  id: true,
+  session: true,
+  seq: true,
+  awaited: true,
+  attempt: true,
+  epoch: true,
+  opening: true,
+} as const;
+
+const more = z
+  .array(z.strictObject({ ...checkoutItem, count }))
+  .min(1)
+  .max(protocolLimits.moreFeaturesMax);
+
+const heldSchema = z.object({
+  leaseMs: z.number().describe('the seats may be used for so long after this request was sent'),
+  grants: z.array(grantSchema.omit({ leaseMs: true, reclaim: true, state: true, ending: true, checkoutSeq: true })),
+});
+
+/** The requests for seats and units of a caller without a lasting connection, and their answers. Their fields are those of the protocol's messages. */
+export const seatVerbs = {
+  checkout: {
+    description:
+      'Takes seats of one feature, or of several together. With `waitMs` it waits in the queue: repeat the request while the answer is QUEUED',
+    input: checkoutSchema.omit(ofSession).extend({ key, ...who, count, more: more.optional() }),
+    output: heldSchema,
+  },
+  renew: {
+    description: 'Extends the lease of the seats of a checkout. After ENDED, stop using them and check in',
+    input: z.strictObject({ key }),
+    output: heldSchema,
+  },
+  checkin: {
+    description: 'Gives the seats of a checkout back, or its place in the queue',
+    input: z.strictObject({ key }),
+    output: z.object({ grants: z.array(z.string()).describe('the ids of the grants that this request has ended') }),
+  },
+  borrow: {
+    description: 'Takes seats until a time, for use without a server. The answer is the file that products open',
+    input: borrowSchema.omit({ ...ofSession, borrow: true }).extend({ key, ...who, count }),
+    output: z.object({
+      borrow: borrowedSchema,
+      token: z.string().describe('proves the borrow on its host'),
+      markMs: z.number().describe('products count no earlier time than this, UTC milliseconds'),
+    }),
+  },
+  return: {
+    description: 'Gives a borrow back, or units whose answer the caller has stopped waiting for',
+    input: z.strictObject({ key }),
+    output: z.object({}),
+  },
+  present: {
+    description: 'Shows a borrow to servers that may have lost it in a recovery. The body may be its whole file',
+    input: z.object({ token: presentSchema.shape.token }),
+    output: z.object({}),
+  },
+  consume: {
+    description: 'Uses up units of a metered feature',
+    input: consumeSchema.omit({ ...ofSession, consumption: true }).extend({ key, ...who, count }),
+    output: consumptionSchema,
+  },
+} as const;
+
+export type SeatVerb = keyof typeof seatVerbs;
+export type SeatRequest<Verb extends SeatVerb> = z.infer<(typeof seatVerbs)[Verb]['input']>;
+export type SeatAnswer<Verb extends SeatVerb> = z.infer<(typeof seatVerbs)[Verb]['output']>;
