@@ -76,14 +76,8 @@ async function wait(
   if (result?.t === 'denied') throw deniedError(result);
   // Only sessions that are bound get freed seats (docs/guarantees.md, Q3 Queue order).
   server.stay(httpLimits.turnKeptMs);
-  throw new LicError(
-    'QUEUED',
-    `The checkout has place ${position} in the queue. Repeat the request to go on waiting.`,
-    {
-      retryable: true,
-      details: { position, untilMs },
-    },
-  );
+  const message = `The checkout has place ${position} in the queue. Repeat the request to go on waiting.`;
+  throw new LicError('QUEUED', message, { retryable: true, details: { position, untilMs } });
 }
 
 function heldOf(grants: readonly WireGrant[], { leaseExtensionMs = 0 }: Pick<Resumed, 'leaseExtensionMs'>): Held {
@@ -93,18 +87,10 @@ function heldOf(grants: readonly WireGrant[], { leaseExtensionMs = 0 }: Pick<Res
   };
 }
 
-function ended({
-  reason,
-  note,
-}: {
-  readonly reason?: string | undefined;
-  readonly note?: string | undefined;
-}): LicError {
+function ended({ reason, note }: Partial<NonNullable<WireGrant['ending']>>): LicError {
   const what =
     reason === undefined
       ? 'No seats are held under this key.'
       : `The checkout has ended (${reason}). Stop using its seats and check in.`;
-  return new LicError('ENDED', `${what} A new checkout needs a new key.`, {
-    details: { reason, note },
-  });
+  return new LicError('ENDED', `${what} A new checkout needs a new key.`, { details: { reason, note } });
 }
