@@ -14,8 +14,8 @@ const installations = [
   'apps/server/e2e/python-package.long.test.ts',
 ];
 
-/** These show that control does not move under a load of their own, so no other test may add to it. */
-const floods = ['apps/server/e2e/flood.long.test.ts'];
+/** These run servers under a load of their own, so no other test may add to it. */
+const floods = ['apps/server/e2e/flood.long.test.ts', 'apps/server/e2e/operations/sizing.long.test.ts'];
 
 const isLong = process.env.LIC_LONG === '1';
 
@@ -63,7 +63,13 @@ export default defineConfig({
       },
       {
         extends: true,
-        test: { name: 'installations', include: installations, exclude, sequence: { groupOrder: 2 }, maxWorkers: 3 },
+        test: {
+          name: 'installations',
+          include: installations,
+          exclude: [...exclude, ...floods],
+          sequence: { groupOrder: 2 },
+          maxWorkers: 3,
+        },
       },
       { extends: true, test: { name: 'floods', include: floods, exclude, sequence: { groupOrder: 3 }, maxWorkers: 1 } },
     ],

@@ -23,11 +23,13 @@ const debianPackages = {
   curl: 'curl',
   openssl: 'openssl',
   etcd: 'etcd-server',
+  etcdctl: 'etcd-client',
   ip: 'iproute2',
   strace: 'strace',
   faketime: 'faketime',
   chromium: 'chromium',
   mmdebstrap: 'mmdebstrap',
+  buildah: 'buildah',
   'docker-compose': 'docker-compose',
 };
 

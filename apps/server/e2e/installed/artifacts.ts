@@ -1,6 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { lic } from '../../src/testing/lic-process.ts';
+import { named } from '../operations/page.ts';
 import { until } from '../waiting.ts';
 import { sh } from './shell.ts';
 
@@ -49,6 +50,6 @@ export async function releaseFolder(): Promise<string> {
 /** The package that `npm run deb` makes. `LIC_DEB` names one that is made already. */
 export async function builtDeb(): Promise<string> {
   if (process.env.LIC_DEB !== undefined) return process.env.LIC_DEB;
-  const folder = await madeOnce('deb', (path) => sh(`npm run deb -- '${path}'`, repository));
+  const folder = await madeOnce('deb', (path) => sh(`${named('npm run deb')} -- '${path}'`, repository));
   return join(folder, ...readdirSync(folder));
 }

@@ -35,6 +35,9 @@ export async function debianArchive(name: string, options: string): Promise<stri
   return archive;
 }
 
+/** The archive of a minimal Debian without Node. */
+export const minimalArchive = (): Promise<string> => debianArchive('bookworm', '--include=systemd,passwd');
+
 /** A minimal Debian without Node, in a chroot whose network is a loopback of its own. systemd is installed, but does not run. */
 export class DebianSystem implements AsyncDisposable {
   readonly #root: TemporaryFolder;
@@ -53,7 +56,7 @@ export class DebianSystem implements AsyncDisposable {
 
   static async make(): Promise<DebianSystem> {
     const root = await TemporaryFolder.make();
-    await sh(`tar --numeric-owner -xf '${await debianArchive('bookworm', '--include=systemd,passwd')}'`, root.path);
+    await sh(`tar --numeric-owner -xf '${await minimalArchive()}'`, root.path);
     const system = new DebianSystem(root);
     await system.#network.line('ready');
     return system;

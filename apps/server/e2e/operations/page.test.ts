@@ -1,12 +1,39 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { blocks } from './page.ts';
+import { blocks, spans } from './page.ts';
+
+const tests = [
+  ...readdirSync(import.meta.dirname).filter((file) => file.endsWith('.long.test.ts')),
+  'site.ts',
+  '../installed/artifacts.ts',
+]
+  .map((file) => readFileSync(new URL(file, import.meta.url), 'utf8'))
+  .join();
+const scripts = blocks.filter(({ language }) => language !== 'yaml' && language !== 'json');
+
+/** What the page quotes of the output of programs. All other code of several words is a setting or a command. */
+const quotes = [
+  'In sync',
+  'Catching up',
+  'standby, catching up',
+  'STATE HASH DIFFERS',
+  'the ledger version in force was raised',
+  'there is no JSON gateway',
+  'socket hang up',
+  'permission denied',
+  'invalid user ID or password',
+  'user name is empty',
+];
 
 it('every block of commands in docs/operations.md has a name, by which a test runs it', () => {
-  const tests = ['package.long.test.ts', 'containers.long.test.ts', 'site.ts']
-    .map((file) => readFileSync(new URL(file, import.meta.url), 'utf8'))
-    .join();
-  const commands = blocks.filter(({ language }) => language !== 'yaml' && language !== 'json');
-  expect(commands.filter(({ name }) => !tests.includes(`.run('${name}')`))).toEqual([]);
-  expect(new Set(commands.map(({ name }) => name)).size).toBe(commands.length);
+  expect(scripts.filter(({ name }) => !tests.includes(`.run('${name}')`))).toEqual([]);
+  expect(new Set(scripts.map(({ name }) => name)).size).toBe(scripts.length);
+});
+
+it('every command in the sentences and tables of docs/operations.md is in a block, or a test runs it by its text', () => {
+  const commands = spans.filter((text) => /\s/.test(text) && !/^\w+: /.test(text) && !quotes.includes(text));
+  const inBlocks = ` ${scripts.map(({ text }) => text).join(' ')} `.replaceAll(/\s+/g, ' ');
+  const run = [...tests.matchAll(/\bnamed\(\s*(['"])(.+?)\1/g)].map(([, , text]) => text);
+  expect(commands).toContain('lic status');
+  expect(commands.filter((text) => !inBlocks.includes(` ${text} `) && !run.includes(text))).toEqual([]);
 });

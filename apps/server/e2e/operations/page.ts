@@ -18,3 +18,14 @@ export function block(name: string): string {
   if (found === undefined) throw new Error(`docs/operations.md has no block ${name}`);
   return found.text;
 }
+
+/** All code in the sentences and tables of the page, each once. */
+export const spans = [
+  ...new Set([...page.replaceAll(/^ *```.*?^ *```/gms, '').matchAll(/`([^`]+)`/g)].map(([, text = '']) => text)),
+];
+
+/** A command that the page names in a sentence or a table. `values` take the place of its placeholders and examples. */
+export function named(command: string, values: Readonly<Record<string, string>> = {}): string {
+  if (!spans.includes(command)) throw new Error(`docs/operations.md does not name ${command}`);
+  return Object.entries(values).reduce((text, [name, value]) => text.replace(name, value), command);
+}

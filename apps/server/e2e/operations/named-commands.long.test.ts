@@ -1,0 +1,93 @@
+// Commands that docs/operations.md names in sentences and tables, each in the situation that the page names it for.
+import { cp, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { licCommand, RunningProcess } from '../../src/testing/lic-process.ts';
+import { outputOf } from '../installed/shell.ts';
+import { missingForNetworkLab, NetworkLab } from '../network-lab.ts';
+import { serverNames, TriadUnderTest } from '../triad-under-test.ts';
+import { until } from '../waiting.ts';
+import { adminShell } from './admin-shell.ts';
+import { named } from './page.ts';
+
+const timeout = 300_000;
+const features = [{ name: 'compare', version: '1.0', count: 1, borrow: { longestSeconds: 86_400, countMax: 1 } }];
+const settings = { failback: 'sticky', lease: '10s' };
+
+it('shows holders, denials and peaks', { timeout }, async () => {
+  await using triad = await TriadUnderTest.startServers({ features, settings });
+  const sh = adminShell(triad.triadPath);
+  await sh('lic borrow compare --for 1h');
+  await expect(sh('lic checkout compare')).rejects.toThrow('NO_SEATS');
+
+  const { servers, noticeDetails } = JSON.parse(await sh(named('lic status --json')));
+  expect([servers, noticeDetails]).toMatchObject([serverNames.map(() => ({ member: 'voter' })), []]);
+  expect(await sh(named('lic status --lmstat'))).toContain('Total of 1 license in use');
+  expect(await sh(named('lic explain CODE', { CODE: 'NO_SEATS' }))).toContain('Wait in the queue');
+  expect(await sh(named('lic report'))).toMatch(/compare +NO_SEATS +1/);
+  expect(await sh(named('lic report --per day'))).toMatch(/\d{4}-\d\d-\d\d +1 /);
+
+  const limits = await readFile(`/proc/${triad.pidOf(1)}/limits`, 'utf8');
+  expect(/^Max open files +(\d+)/m.exec(limits)?.[1]).toBe((await sh(named('ulimit -Hn'))).trim());
+});
+
+it('repairs an older copy of a folder, and counts a borrow again after a recovery', { timeout }, async () => {
+  await using triad = await TriadUnderTest.startServers({ features, settings });
+  const sh = adminShell(triad.triadPath);
+  const inControl = await triad.whole();
+  const [last = '', ...others] = [...serverNames.slice(inControl), ...serverNames.slice(0, inControl)];
+  const [data, copy] = [triad.dataOf(last), join(triad.directory, 'copy')];
+  const restart = async (meanwhile: () => Promise<unknown>) => {
+    await triad.stopServer(last);
+    await meanwhile();
+    triad.startServer(last);
+  };
+  await restart(() => cp(data, copy, { recursive: true }));
+  await triad.whole();
+  await sh('lic run --feature compare -- true');
+  await triad.agreed();
+  await restart(() => rm(data, { recursive: true }).then(() => cp(copy, data, { recursive: true })));
+  await triad.until('it is noticed', ({ servers }) => servers.some(({ trouble }) => trouble?.includes('older')));
+  await sh(named('lic repair SERVER', { SERVER: last }));
+  await triad.whole();
+  await triad.agreed();
+
+  await restart(async () => {
+    await sh('lic borrow compare --for 1h');
+    await Promise.all(others.map((name) => triad.stopServer(name, 'SIGKILL')));
+  });
+  await until('a recovery', () => sh(`lic recover ${last} --yes`));
+  await triad.until('the borrow is unknown', ({ quorum, pools }) => quorum && pools[0]?.inUse === 0);
+  await sh(named('lic borrow FEATURE --present', { FEATURE: 'compare' }));
+  expect((await triad.status()).grants).toMatchObject([{ state: 'borrowed' }]);
+});
+
+it('keeps one of two processes with one identity', { timeout }, async ({ skip }) => {
+  const missing = missingForNetworkLab();
+  skip(missing !== '', missing);
+  using lab = new NetworkLab([...serverNames, 'clone']);
+  await using triad = await TriadUnderTest.startServers({ features, settings, lab });
+  const [first, second, third] = serverNames;
+  const [original, copy] = [join(triad.triadPath, third), join(triad.triadPath, 'clone')];
+  await triad.stopServer(third);
+  await cp(original, copy, { recursive: true });
+  const config = JSON.parse(await readFile(join(copy, 'config.yaml'), 'utf8'));
+  const listen = [`tcp://${lab.host('clone').address}:${triad.basePort}`];
+  await writeFile(join(copy, 'config.yaml'), JSON.stringify({ ...config, data: join(copy, 'data'), listen }));
+  lab.part([third], [second]);
+  lab.part(['clone'], [first]);
+  triad.startServer(third);
+  const [enter = '', ...args] = lab.host('clone').enter;
+  await using clone = new RunningProcess(enter, ...args, ...licCommand, 'serve', '-c', join(copy, 'config.yaml'));
+  await clone.line('Neither votes');
+  await until('both are told', async () => triad.logOf(third).find((line) => line.includes('Neither votes')));
+
+  const token = join(original, 'data/admin.token');
+  const here = `--servers ${triad.addresses('tcp', third)} --token-file '${token}' --vendor-key ${triad.vendorKey}`;
+  const line = `${named('lic recover --keep', { lic: `'${licCommand.join("' '")}'` })} ${here}`;
+  await outputOf([...lab.host(third).enter, 'sh', '-c', line]);
+  lab.heal();
+  await triad.whole();
+  await clone.stop('SIGTERM');
+  await adminShell(triad.triadPath, lab.host(third).enter)('lic run --feature compare -- true');
+});

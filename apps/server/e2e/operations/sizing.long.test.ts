@@ -1,0 +1,31 @@
+// The measurements that docs/operations.md names, each with options that make it small. Their figures are not judged.
+import { expect, it } from 'vitest';
+import { TemporaryFolder } from '../../src/testing/temporary-folder.ts';
+import { repository } from '../installed/artifacts.ts';
+import { outputOf } from '../installed/shell.ts';
+import { missingForNetworkLab } from '../network-lab.ts';
+import { named } from './page.ts';
+
+const timeout = 600_000;
+const sh = (line: string) => outputOf(['bash', '-ec', line], repository);
+
+it('measures a full house', { timeout }, async () => {
+  expect(await sh(`${named('npm run bench -- --only house')} --house tcp:100`)).toMatch(/100 .*tcp/);
+});
+
+it('measures a curve', { timeout }, async () => {
+  await using folder = await TemporaryFolder.make();
+  const line = `${named('npm run soak -- --curves')} --only features --record '${folder.at('curves.jsonl')}'`;
+  expect(await sh(line)).toContain('"curve":"features","size":10000');
+});
+
+it('runs a soak whose servers recover from their faults', { timeout }, async ({ skip }) => {
+  const missing = missingForNetworkLab();
+  skip(missing !== '', missing);
+  await using folder = await TemporaryFolder.make();
+  const line = `${named('npm run soak')} -- --hours 0.01 --clients 30 --seed 1 --record '${folder.at('soak.jsonl')}'`;
+  // It is too short to tell what grows, and ends with 1 for that.
+  const printed = await sh(`${line} || [ $? = 1 ]`);
+  expect(printed).toMatch(/ s {2}recovery\n.* found\. The full record/s);
+  expect(printed.match(/^FOUND (?!.*let the soak run longer).*/gm)).toBeNull();
+});
