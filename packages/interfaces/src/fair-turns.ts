@@ -10,25 +10,41 @@ export interface TurnShares {
   readonly crowdedPerKeyMax: number;
 }
 
-const unlimited: TurnShares = { allMax: Infinity, perKeyMax: Infinity, crowdedPerKeyMax: Infinity };
+/** The options of {@link FairTurns}. Without shares, all requests are admitted. */
+export interface FairTurnsOptions extends Partial<TurnShares> {
+  /** The share of the time that the work may take. */
+  readonly timeShare?: number;
+}
 
-/** Runs work of low priority: one piece at a time, each in its own turn of the event loop, and keys take turns. */
+/** How work of low priority rests. */
+export const restLimits = {
+  /** The default of `timeShare`. */
+  timeShare: 0.2,
+  /** Work goes on until it owes this much rest, ms. */
+  creditMs: 20,
+  /** The longest rest, ms. A piece may have waited for a disk or for another process. */
+  restMsMax: 250,
+} as const;
+
+/** Runs work of low priority: one piece at a time, each in its own turn of the event loop, keys take turns, and all of it takes only a share of the time. */
 export class FairTurns {
-  readonly #runtime: Pick<Runtime, 'setTimer'>;
-  readonly #shares: TurnShares;
+  readonly #runtime: Pick<Runtime, 'monotonic' | 'setTimer'>;
+  readonly #options: FairTurnsOptions;
   readonly #line = new FairLine<() => Promise<void>>();
   readonly #admitted = new Map<string, number>();
   #admittedCount = 0;
   #isWorking = false;
+  /** When the work so far has had its rest, monotonic ms. */
+  #restedAtMs = -Infinity;
 
-  constructor(runtime: Pick<Runtime, 'setTimer'>, shares = unlimited) {
+  constructor(runtime: Pick<Runtime, 'monotonic' | 'setTimer'>, options: FairTurnsOptions = {}) {
     this.#runtime = runtime;
-    this.#shares = shares;
+    this.#options = options;
   }
 
   /** Counts a request against the share of its key until it has settled. Rejects with `BUSY` beyond the share. */
   async admit<Result>(key: string, request: () => Promise<Result>): Promise<Result> {
-    const { allMax, perKeyMax, crowdedPerKeyMax } = this.#shares;
+    const { allMax = Infinity, perKeyMax = Infinity, crowdedPerKeyMax = Infinity } = this.#options;
     const share = this.#admittedCount < allMax / 2 ? perKeyMax : crowdedPerKeyMax;
     if (this.#admittedCount >= allMax || (this.#admitted.get(key) ?? 0) >= share)
       throw new LicError('BUSY', 'Too many such requests are under way. Try again shortly.', { retryable: true });
@@ -49,9 +65,31 @@ export class FairTurns {
   }
 
   #next(): void {
-    const work = this.#line.next();
-    this.#isWorking = work !== undefined;
-    if (work !== undefined) this.#runtime.setTimer(0, () => void work().then(() => this.#next()));
+    this.#isWorking = this.#line.size > 0;
+    if (!this.#isWorking) return;
+    const restMs = this.#restedAtMs - restLimits.creditMs - this.#runtime.monotonic();
+    if (restMs > 0) this.#runtime.setTimer(restMs, () => this.#work());
+    else this.#work();
+  }
+
+  /** Two timers in a row enclose the piece together with what its callers do with the result. */
+  #work(): void {
+    const runtime = this.#runtime;
+    let beganMs = 0;
+    let done = Promise.resolve();
+    runtime.setTimer(0, () => {
+      beganMs = runtime.monotonic();
+      done = this.#line.next()?.() ?? done;
+    });
+    runtime.setTimer(0, () => void done.then(() => this.#worked(beganMs)));
+  }
+
+  #worked(beganMs: number): void {
+    const { timeShare = restLimits.timeShare } = this.#options;
+    const nowMs = this.#runtime.monotonic();
+    const restedAtMs = Math.max(this.#restedAtMs, beganMs) + (nowMs - beganMs) / timeShare;
+    this.#restedAtMs = Math.min(restedAtMs, nowMs + restLimits.creditMs + restLimits.restMsMax);
+    this.#next();
   }
 
   #count(key: string, change: 1 | -1): void {

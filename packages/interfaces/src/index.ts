@@ -3,6 +3,8 @@
  *
  * @packageDocumentation
  */
+
+export { AddressPace, addressPaceLimits } from './address-pace.ts';
 export {
   type Applied,
   absentIncarnation,
@@ -28,7 +30,7 @@ export { consensusErrors } from './consensus-errors.ts';
 export { type ErrorCode, errorCodes, type KnownErrorCode } from './error-codes.ts';
 export { errorCode, errorMessage, isLicError, LicError, type LicErrorOptions } from './errors.ts';
 export { FairLine } from './fair-line.ts';
-export { FairTurns, type TurnShares } from './fair-turns.ts';
+export { FairTurns, type FairTurnsOptions, restLimits, type TurnShares } from './fair-turns.ts';
 export type { FileSystem, OpenFile, OpenMode } from './file-system.ts';
 export { plain, visible } from './hidden-characters.ts';
 export type { HttpExchange, HttpHandler } from './http-exchange.ts';

@@ -1,4 +1,4 @@
-import { errorCode, errorMessage, FairTurns, isLicError, LicError } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import {
   type AdminMessage,
   type ClientMessage,
@@ -23,6 +23,7 @@ import type { StatusService } from '../status/status-service.ts';
 import type { UsageRecorder } from '../usage/usage-recorder.ts';
 import type { ClientLink } from './client-link.ts';
 import { consensusErrorReply, errorReply, wrongToken } from './refusals.ts';
+import { ReportSender } from './report-sender.ts';
 
 /** The dependencies of {@link ClientRouter}. */
 export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logger' | 'status'> {
@@ -71,12 +72,11 @@ const sessionHandlers: Handlers<SessionRequest, SessionService> = {
 /** Gives each message of a greeted client to the service that answers it, or tells the client why none does. */
 export class ClientRouter {
   readonly #parts: ClientRouterParts;
-  /** A report may take a millisecond to send, and a thousand requests may have waited for the same one. */
-  readonly #reportTurns: FairTurns;
+  readonly #reports: ReportSender;
 
   constructor(parts: ClientRouterParts) {
     this.#parts = parts;
-    this.#reportTurns = new FairTurns(parts.runtime);
+    this.#reports = new ReportSender(parts.runtime, parts.reports);
   }
 
   /** Resolves once the message is answered. Undefined for heartbeats, which don't count as requests under way: all of them wait for the same round. */
@@ -135,9 +135,7 @@ export class ClientRouter {
     const { id, token, proof } = message;
     const isFull = (token ?? proof) !== undefined;
     if (isFull && (await this.#senderOf(link, message)) === undefined) return;
-    // A `statusAnswer` whose report is encoded once for all who have asked.
-    const answer = `{"t":"statusAnswer","id":${id},"report":${await this.#parts.reports.reportText(isFull)}}`;
-    await this.#reportTurns.run(link.address, () => link.sendText(answer));
+    await this.#reports.send(link, id, isFull);
   }
 
   async #runAdmin(link: ClientLink, message: AdminMessage): Promise<void> {

@@ -13,7 +13,7 @@ import { grantPage, queuePage } from './seat-pages.ts';
 
 /** Queries that may wait, of each administrator or else address. Together they stay below the requests that clients may have under way. */
 const shares = {
-  quick: { allMax: 256, perKeyMax: 64, crowdedPerKeyMax: 4 },
+  quick: { allMax: 256, perKeyMax: 64, crowdedPerKeyMax: 4, timeShare: 0.1 },
   slow: { allMax: 32, perKeyMax: 8, crowdedPerKeyMax: 2 },
 } as const;
 /** How long a search may block the event loop at a time, ms. Anybody may keep one running, and each checkout takes several turns. */

@@ -51,7 +51,9 @@ export function grantInReport(grant: GrantView, relayedBy?: string): StatusRepor
 
 /** Leaves out undefined fields. */
 function given<Fields extends object>(fields: Fields): { [Name in keyof Fields]?: NonNullable<Fields[Name]> } {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
+  const kept: Partial<Fields> = {};
+  for (const name in fields) if (fields[name] !== undefined) kept[name] = fields[name];
+  return kept as never;
 }
 
 function instant(ms: number): string {
