@@ -1,4 +1,4 @@
-import { LicError } from '@lic/interfaces';
+import { addressPaceLimits, LicError } from '@lic/interfaces';
 import { encodeClientMessage, protocolLimits } from '@lic/protocol';
 import { createVirtualWorld, generatedInput, type VirtualWorld } from '@lic/testkit';
 import fc from 'fast-check';
@@ -85,6 +85,7 @@ describe('a greeted connection', () => {
     expect(connection.closed).toBeUndefined();
     connection.receive(status(1));
     for (let bad = 1; bad < connectionLimits.badMessagesMax; bad++) connection.receive(hello);
+    await world.run({ forMs: 1_000 });
     expect(connection.closed).toBeUndefined();
     connection.receive('nonsense');
     expect(connection.closed).toBeDefined();
@@ -235,7 +236,7 @@ describe('whatever a client sends', () => {
         const connection = await greeted();
         const understood = test.messages.length;
         for (const each of texts) connection.receive(each);
-        await world.settle();
+        await world.run({ forMs: texts.length * addressPaceLimits.delayMsMax });
         expect(test.messages.length - understood + connection.sent.length).toBe(texts.length);
         for (const message of connection.sent) {
           expect(message).toMatchObject({ t: 'error', code: expect.stringMatching(/^(BAD_MESSAGE|HELLO_EXPECTED)$/) });

@@ -1,4 +1,12 @@
-import { type Connection, type Logger, MemoryLimit, type PeerId, type Runtime, type Timer } from '@lic/interfaces';
+import {
+  AddressPace,
+  type Connection,
+  type Logger,
+  MemoryLimit,
+  type PeerId,
+  type Runtime,
+  type Timer,
+} from '@lic/interfaces';
 import { encodeServerMessage, type ServerMessage } from '@lic/protocol';
 import type { LimitedOptions } from '../client-limits.ts';
 import type { RelayedBy } from '../relay/relay-link.ts';
@@ -6,7 +14,6 @@ import { ClientTurns } from './client-turns.ts';
 import type { ConnectionCounts } from './connection-counts.ts';
 import { type ClientHandlers, connectionLimits, HubLink, type HubLinkParts } from './hub-link.ts';
 import { errorReply, originRefused } from './refusals.ts';
-import { HelloPace } from './stranger-pace.ts';
 import { UnreadAnswers } from './unread-answers.ts';
 import type { WebPages } from './web-pages.ts';
 
@@ -33,27 +40,29 @@ export class ClientHub {
   /** Connections without a first frame, with the timers that close them. */
   readonly #silent = new Map<Connection, Timer>();
   readonly #turns: ClientTurns;
-  readonly #hellos: HelloPace;
+  /** Delays the hellos of an address whose connections keep ending without a session. Connections that get one cost nothing, so a crowd is not slowed down. */
+  readonly #hellos: AddressPace;
   readonly #linkParts: HubLinkParts;
   #nextId = 1;
 
   constructor(parts: ClientHubParts) {
     this.#parts = parts;
     this.#turns = new ClientTurns(parts.runtime, () => parts.isCrowdExpected());
-    this.#hellos = new HelloPace(parts.runtime);
+    this.#hellos = new AddressPace(parts.runtime);
     this.#linkParts = {
       runtime: parts.runtime,
       logger: parts.logger,
       handlers: parts.handlers,
       turns: this.#turns,
+      pace: new AddressPace(parts.runtime),
+      servesSessions: () => parts.servesSessions(),
       unread: new UnreadAnswers(parts.limits),
       waiting: new MemoryLimit(connectionLimits.allWaitingCharsMax, (link) => link.dropWaiting()),
       limits: parts.limits,
       pages: parts.pages,
       onEnd: (link, reason) => {
         this.#links.delete(link);
-        if (!link.servesSession && parts.servesSessions() && !parts.isCrowdExpected())
-          this.#hellos.endedWithoutSession(link.address);
+        if (!link.servesSession && parts.servesSessions() && !parts.isCrowdExpected()) this.#hellos.count(link.address);
         parts.counts.left(link);
         parts.handlers.closed(link, reason);
       },

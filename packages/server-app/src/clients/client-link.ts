@@ -27,6 +27,8 @@ export interface ClientLink {
   send(message: ServerMessage): void;
   /** Sends a message that is encoded already. */
   sendText(text: string): void;
+  /** Sends a message of the server in control to a relayed client. That client may then send one more, so it keeps the pace of that server. */
+  sendRelayed(text: string): void;
   /** Ends the connection in order. */
   close(): void;
 }

@@ -1,4 +1,5 @@
 import {
+  type AddressPace,
   type CloseReason,
   type Connection,
   errorMessage,
@@ -8,6 +9,7 @@ import {
   type MemoryLimit,
   type PeerId,
   type Runtime,
+  type Timer,
 } from '@lic/interfaces';
 import {
   type ClientMessage,
@@ -24,10 +26,10 @@ import {
 import { clientLimit, type LimitedOptions } from '../client-limits.ts';
 import type { RelayedBy } from '../relay/relay-link.ts';
 import { hostOf } from '../sessions/session-commands.ts';
+import { Allowance, allowanceLimits } from './allowance.ts';
 import type { ClientLink } from './client-link.ts';
 import type { ClientTurns, Speaker } from './client-turns.ts';
 import { errorReply, originRefused, wrongToken } from './refusals.ts';
-import { Pace } from './stranger-pace.ts';
 import type { Reader, UnreadAnswers } from './unread-answers.ts';
 import type { WebPages } from './web-pages.ts';
 
@@ -41,7 +43,7 @@ export const connectionLimits = {
   waitingCharsMax: 64 * 1024,
   /** The same for all connections together. Beyond it the connection whose messages have waited longest is closed. */
   allWaitingCharsMax: 32 * 1024 * 1024,
-  /** A connection with no more waiting characters than this does not count there, and is not closed. */
+  /** A connection with no more waiting characters than this does not count there, and is not closed. One without a session is read only up to them. */
   fewWaitingCharsMax: 2 * 1024,
   /** What a waiting message counts besides its characters, for the memory that even an empty one takes. */
   messageChars: 32,
@@ -71,6 +73,9 @@ export interface HubLinkParts {
   readonly logger: Logger;
   readonly handlers: ClientHandlers;
   readonly turns: ClientTurns;
+  /** Of the messages beyond the allowance of their connection. */
+  readonly pace: AddressPace;
+  servesSessions(): boolean;
   readonly unread: UnreadAnswers;
   readonly waiting: MemoryLimit<HubLink>;
   readonly limits: LimitedOptions;
@@ -110,9 +115,9 @@ export class HubLink implements ClientLink, Speaker, Reader {
   };
   /** The client has unread answers. Until it has read them, none of its messages is handled. */
   #isBehind = false;
-  /** Of its requests, until it has a session. */
-  #pace: Pace | undefined;
-  #isDelayed = false;
+  /** Of its messages that change no seat. */
+  #allowance: Allowance | undefined;
+  #delay: Timer | undefined;
   /** How the connection has ended. Messages that came before are handled first. */
   #lastWord: CloseReason | undefined;
 
@@ -143,10 +148,19 @@ export class HubLink implements ClientLink, Speaker, Reader {
     return this.#said !== undefined && this.#mayAsk;
   }
 
+  get #isServed(): boolean {
+    return this.servesSession && this.#parts.servesSessions();
+  }
+
+  /** Such a client's waiting messages are dropped when its connection ends, or they would take the turns of its address for minutes. */
+  get #isFlooding(): boolean {
+    return this.#delay !== undefined && !this.servesSession;
+  }
+
   get #mayAsk(): boolean {
     const allowed = clientLimit(this.#parts.limits, 'requestsPerConnection');
     const underWayMax = this.servesSession ? allowed : Math.min(allowed, connectionLimits.strangerUnderWayMax);
-    return !this.#isBehind && !this.#isDelayed && this.#underWay < underWayMax;
+    return !this.#isBehind && this.#delay === undefined && this.#underWay < underWayMax;
   }
 
   beginSession(): void {
@@ -154,23 +168,32 @@ export class HubLink implements ClientLink, Speaker, Reader {
     this.#parts.turns.left(this);
     this.servesSession = true;
     this.#connection.markAs?.('session');
-    this.#pace = undefined;
+    this.#allowance = undefined;
+    this.#delay?.cancel();
+    this.#delay = undefined;
     if (this.isWaiting) this.#parts.turns.queue(this);
   }
 
   /** Handles no message for so long. */
   delay(delayMs: number): void {
     if (delayMs === 0) return;
-    this.#isDelayed = true;
     const goOn = (): void => {
-      this.#isDelayed = false;
+      this.#delay = undefined;
       if (this.isWaiting) this.#parts.turns.queue(this);
     };
-    this.#parts.runtime.setTimer(delayMs, goOn, { keepAlive: false });
+    this.#delay = this.#parts.runtime.setTimer(delayMs, goOn, { keepAlive: false });
   }
 
   send(message: ServerMessage): void {
+    // Of these requests, only the answer shows that they change no seat.
+    if (message.t === 'error' && this.#isServed) this.#pace();
+    if (message.t === 'denied' && this.#isServed) this.#pace(allowanceLimits.denialWeight);
     this.sendText(encodeServerMessage(message));
+  }
+
+  sendRelayed(text: string): void {
+    this.#allowance?.giveBack();
+    this.sendText(text);
   }
 
   sendText(text: string): void {
@@ -212,7 +235,7 @@ export class HubLink implements ClientLink, Speaker, Reader {
     const { waitingCharsMax, fewWaitingCharsMax } = connectionLimits;
     const wasCounted = this.#saidChars > fewWaitingCharsMax;
     this.#saidChars += change;
-    this.#setReading(this.#saidChars <= waitingCharsMax);
+    this.#setReading(this.#saidChars <= (this.servesSession ? waitingCharsMax : fewWaitingCharsMax));
     if (this.#saidChars > fewWaitingCharsMax) this.#parts.waiting.hold(this, this.#saidChars);
     else if (wasCounted) this.#parts.waiting.hold(this, 0);
   }
@@ -220,7 +243,7 @@ export class HubLink implements ClientLink, Speaker, Reader {
   /** The connection has ended. */
   ended(reason: CloseReason): void {
     this.#lastWord = reason;
-    if (this.#said === undefined || this.#isClosed || !this.isGreeted) this.#finish(reason);
+    if (this.#said === undefined || this.#isClosed || !this.isGreeted || this.#isFlooding) this.#finish(reason);
   }
 
   #finish(reason: CloseReason): void {
@@ -251,7 +274,8 @@ export class HubLink implements ClientLink, Speaker, Reader {
     if (this.#said?.length === 0) this.#said = undefined;
     this.#countWaiting(-frame.length - connectionLimits.messageChars);
     if (this.isOpen) this.#ask(frame);
-    if (this.#lastWord !== undefined && this.#said === undefined && this.end === undefined)
+    else this.#forgetWaiting();
+    if (this.#lastWord !== undefined && (this.#said === undefined || this.#isFlooding) && this.end === undefined)
       this.#finish(this.#lastWord);
   }
 
@@ -261,11 +285,17 @@ export class HubLink implements ClientLink, Speaker, Reader {
     this.#underWay++;
     this.#parts.turns.asked();
     answered.then(this.#onAnswered, this.#onAnswered);
-    if (this.servesSession) return;
-    const nowMs = this.#parts.runtime.monotonic();
-    this.#pace ??= new Pace();
-    this.#pace.count(nowMs);
-    this.delay(this.#pace.reserveTurn(nowMs));
+  }
+
+  /** Counts a message that changes no seat. Beyond the connection's allowance, the next one waits for a turn of the address. */
+  #pace(weight = 1): void {
+    const { runtime, pace, servesSessions } = this.#parts;
+    const { session, stranger } = allowanceLimits;
+    // A client at a stand-by has no session there, but may be relayed, or wait for an election.
+    this.#allowance ??= new Allowance(this.servesSession || !servesSessions() ? session : stranger);
+    if (this.#allowance.take(runtime.monotonic(), weight)) return;
+    pace.count(this.address, weight);
+    if (this.#delay === undefined) this.delay(pace.reserveTurn(this.address));
   }
 
   #setReading(on: boolean): void {
@@ -296,6 +326,7 @@ export class HubLink implements ClientLink, Speaker, Reader {
     if (this.isGreeted) {
       this.#badMessages = 0;
       if (isAdministrative(message) && !this.#mayAdminister) return this.#refusePage(message);
+      if (!this.#isServed || changesNoSeat.has(message.t)) this.#pace();
       return this.#parts.handlers.message(this, message);
     }
     const text = 'The first message of a connection is a hello, and its welcome is awaited.';
@@ -335,6 +366,7 @@ export class HubLink implements ClientLink, Speaker, Reader {
         ...(code === 'BAD_MESSAGE' ? { details } : {}),
       }),
     );
+    if (!this.#isServed) this.#pace();
     this.#badMessages++;
     if (this.#badMessages < connectionLimits.badMessagesMax && (this.isGreeted || this.#isGreeting)) return undefined;
     this.#parts.logger.warn('a client was turned away', { remote: this.remote, code });
@@ -342,6 +374,8 @@ export class HubLink implements ClientLink, Speaker, Reader {
     return undefined;
   }
 }
+
+const changesNoSeat: ReadonlySet<ClientMessage['t']> = new Set(['heartbeat', 'status', 'admin']);
 
 /** Whether a message is for administrators alone. */
 function isAdministrative(message: ClientMessage): boolean {

@@ -62,6 +62,8 @@ export interface TestHub {
   welcome: () => Promise<WelcomeMessage>;
   /** Settles when the server has answered what it is told. */
   answered: Promise<void> | undefined;
+  /** What the server does with a message besides. */
+  onMessage?: (link: ClientLink) => void;
   connect(): TestConnection;
 }
 
@@ -115,6 +117,7 @@ export function makeHub(runtime: VirtualRuntime): TestHub {
         mayBeLong: (sender) => 'token' in sender && sender.token === adminToken,
         message: (link, message) => {
           test.messages.push({ link, message });
+          test.onMessage?.(link);
           return test.answered;
         },
         closed: (link, reason) => void test.ends.push({ link, reason }),

@@ -159,7 +159,7 @@ export class RelayLink {
       case relayFrame.answeredLast: {
         const passed = this.#byRelay.get(relay);
         const text = passed?.answer.add(body, type === relayFrame.answeredLast);
-        if (text !== undefined) passed?.client.sendText(text);
+        if (text !== undefined) passed?.client.sendRelayed(text);
         return;
       }
       case relayFrame.ended: {

@@ -79,6 +79,7 @@ export function testClient(id: number, mayBeRelayed = true): TestClient {
     beginSession() {},
     send: (message) => void told.push(JSON.stringify(message)),
     sendText: (text) => void told.push(text),
+    sendRelayed: (text) => void told.push(text),
     close() {},
   };
 }

@@ -16,6 +16,7 @@ const link = (id: number, isOpen = true, isEncrypted = false): ClientLink => ({
   beginSession() {},
   send() {},
   sendText() {},
+  sendRelayed() {},
   close() {},
 });
 

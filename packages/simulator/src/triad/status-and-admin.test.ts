@@ -118,7 +118,7 @@ describe('a status', () => {
     const session = await cluster.session(control);
     await session.begin();
     for (let turn = 0; turn < 1_100; turn++) session.link.send(session.checkoutMessage({ feature: 'nothing' }));
-    await cluster.run(1_000);
+    await cluster.run(5_000);
     // The third server gets a steady stream of entries late, so it always lags.
     cluster.network.setLatency({ minMs: 300, maxMs: 300 }, { from: 'primary', to: 'secondary-2' });
     for (let turn = 0; turn < 200; turn++) {
