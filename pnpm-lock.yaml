@@ -465,6 +465,9 @@ importers:
       '@lic/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../testkit
 
   packages/testkit:
     dependencies:

@@ -171,6 +171,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame {
   }
 
   #take(kind: number, bytes: Buffer, start: number, end: number): boolean {
+    this.#reads?.delivered(this.#socket, end - start);
     if (kind === frameKind.binary) {
       this.#receiver?.(new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start));
     } else if (kind === frameKind.text) {

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { addressPaceLimits, type Runtime } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { ReadTurns, readLimits } from './read-turns.ts';
@@ -73,4 +74,28 @@ it.each(['peer', 'session'] as const)('reads a %s while the others wait, and say
   expect(reads.longestWaitMs()).toBeGreaterThan(0);
   await heard(crowd);
   await expect.poll(() => reads.longestWaitMs(), { timeout: 60_000 }).toBe(0);
+});
+
+it.each([
+  ['are cut off', (socket: Socket) => socket.destroy(), true],
+  ['are closed in order', (socket: Socket) => socket.end(), false],
+])('tells whether to delay the new sockets of an address whose sockets %s', async (_, end, isDelayed) => {
+  const delays: number[] = [];
+  const setTimer: Runtime['setTimer'] = (delayMs, callback) => {
+    delays.push(delayMs);
+    return runtime.setTimer(0, callback);
+  };
+  const reads = new ReadTurns({ ...runtime, setTimer, monotonic: () => 0 });
+  const server = createServer((socket) => {
+    reads.add(socket);
+    socket.on('data', () => end(socket)).on('close', () => server.emit('ended'));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  for (let opened = 0; opened < 2 * readLimits.cutOffPerSecond; opened++) {
+    const client = connect((server.address() as AddressInfo).port, '127.0.0.1').on('error', () => {});
+    client.resume().write('nonsense');
+    await once(server, 'ended');
+  }
+  expect(Math.max(0, ...delays)).toBe(isDelayed ? addressPaceLimits.delayMsMax : 0);
 });

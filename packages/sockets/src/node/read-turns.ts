@@ -1,5 +1,8 @@
-import { Socket } from 'node:net';
-import { FairLine, type Runtime } from '@lic/interfaces';
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import { AddressPace, addressPaceLimits, FairLine, type Runtime } from '@lic/interfaces';
+import { ReadCredit, SlowReads } from './read-credit.ts';
+import { stopReading } from './socket-handle.ts';
 
 /** Limits of reading from the sockets of a listener in one turn of the event loop. */
 export const readLimits = {
@@ -13,19 +16,9 @@ export const readLimits = {
   /** Sockets that resume in the first turn after a pause. Their number doubles with each turn, up to `resumedMax`. */
   resumedMin: 8,
   resumedMax: 1_024,
+  /** Sockets of one address that may be cut off for what they sent, or end with bytes that wait, before its new ones are delayed. */
+  cutOffPerSecond: 25,
 } as const;
-
-/**
- * Node's handle of a socket. `pause()` is no substitute: a paused socket still reads 64 KiB. `reading` is whether Node wants to read, and is left as it is, so
- * that Node does not start a handle that was stopped here.
- */
-interface Handle {
-  readonly reading?: boolean;
-  readStart(): void;
-  readStop(): void;
-}
-
-const handleOf = (socket: Socket): Handle | null => (socket as unknown as { _handle: Handle | null })._handle;
 
 /**
  * Keeps turns of the event loop short (docs/guarantees.md, B1 Servers come first). Node reads from all sockets that have data or have closed before it runs a
@@ -34,8 +27,13 @@ const handleOf = (socket: Socket): Handle | null => (socket as unknown as { _han
  */
 export class ReadTurns {
   readonly #runtime: Runtime;
-  /** Each with its lane: its address, of which those with a session have a second one. The socket that was read longest ago is first. */
-  readonly #sockets = new Map<Socket, string>();
+  /** The socket that was read longest ago is first. Each address has a lane, and a second one for its sockets with a session. */
+  readonly #sockets = new Map<Socket, ReadCredit>();
+  /** Also of removed sockets, which may still hold bytes. */
+  readonly #credits = new WeakMap<Socket, ReadCredit>();
+  readonly #slow: SlowReads;
+  /** Delays the new sockets of an address whose sockets keep being cut off: each costs work before it can be told from a client's. */
+  readonly #cutOff: AddressPace;
   readonly #paused = new FairLine<Socket>();
   /** Shared by all sockets, so that an idle one takes little memory. */
   readonly #hooks: {
@@ -54,19 +52,22 @@ export class ReadTurns {
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
+    this.#slow = new SlowReads(runtime);
+    this.#cutOff = new AddressPace(runtime);
+    const credits = this.#credits;
     const onRead = (socket: Socket, bytes = 0): void => this.#onRead(socket, bytes);
-    const remove = (socket: Socket): void => this.remove(socket);
+    const onClose = (socket: Socket): void => this.#onClose(socket);
     this.#hooks = {
       push(chunk) {
         onRead(this, chunk?.length);
-        return Socket.prototype.push.call(this, chunk);
+        return credits.get(this)?.push(chunk) ?? false;
       },
       // A read that finds a reset pushes nothing.
       onError() {
         onRead(this);
       },
       onClose() {
-        remove(this);
+        onClose(this);
       },
     };
   }
@@ -74,23 +75,38 @@ export class ReadTurns {
   /** The socket reads in turns until it closes or is removed. */
   add(socket: Socket): void {
     if (this.#sockets.has(socket) || socket.destroyed) return;
-    this.#sockets.set(socket, socket.remoteAddress ?? '');
+    const credit = new ReadCredit(socket, this.#slow);
+    this.#sockets.set(socket, credit);
+    this.#credits.set(socket, credit);
+    // With TLS, the socket below has waited.
+    if (!(socket instanceof TLSSocket)) credit.delay(this.#cutOff.reserveTurn(socket.remoteAddress ?? ''));
     socket.push = this.#hooks.push;
     socket.on('error', this.#hooks.onError).on('close', this.#hooks.onClose);
   }
 
   /** The socket never pauses from now on. */
   remove(socket: Socket): void {
-    const lane = this.#sockets.get(socket);
+    const credit = this.#sockets.get(socket);
+    if (credit === undefined) return;
     this.#sockets.delete(socket);
-    if (lane !== undefined && this.#paused.delete(lane, socket)) resume(socket);
+    credit.exempt();
+    if (this.#paused.delete(credit.lane, socket)) credit.resume();
   }
 
   /** As `Connection` has it. */
   markAs(socket: Socket, kind: 'peer' | 'session'): void {
-    if (!this.#sockets.has(socket)) return;
-    this.remove(socket);
-    if (kind === 'session') this.#sockets.set(socket, `session ${socket.remoteAddress}`);
+    const credit = this.#sockets.get(socket);
+    if (credit === undefined || kind === 'peer') {
+      this.remove(socket);
+      return;
+    }
+    if (this.#paused.delete(credit.lane, socket)) credit.resume();
+    credit.lane = `session ${socket.remoteAddress}`;
+  }
+
+  /** A message of this length has come from the socket. */
+  delivered(socket: Socket, bytes: number): void {
+    this.#sockets.get(socket)?.earn(bytes);
   }
 
   /** How long sockets have been waiting to be read, ms; 0 if none waits. */
@@ -98,11 +114,19 @@ export class ReadTurns {
     return this.#pausedSinceMs === undefined ? 0 : this.#runtime.monotonic() - this.#pausedSinceMs;
   }
 
+  #onClose(socket: Socket): void {
+    const credit = this.#sockets.get(socket);
+    if (credit !== undefined && (credit.isHeld || wasCutOff(socket)))
+      this.#cutOff.count(socket.remoteAddress ?? '', addressPaceLimits.perSecond / readLimits.cutOffPerSecond);
+    this.#credits.get(socket)?.drop();
+    this.remove(socket);
+  }
+
   #onRead(socket: Socket, bytes: number): void {
-    const lane = this.#sockets.get(socket);
-    if (lane === undefined) return;
+    const credit = this.#sockets.get(socket);
+    if (credit === undefined) return;
     this.#sockets.delete(socket);
-    this.#sockets.set(socket, lane);
+    this.#sockets.set(socket, credit);
     this.#bytes += bytes;
     if (++this.#reads < readLimits.readsPerCheck && this.#bytes < readLimits.bytesPerCheck) return;
     this.#reads = 0;
@@ -116,12 +140,8 @@ export class ReadTurns {
   }
 
   #pauseAll(): void {
-    for (const [socket, lane] of this.#sockets) {
-      const handle = handleOf(socket);
-      if (handle?.reading !== true) continue;
-      handle.readStop();
-      this.#paused.add(lane, socket);
-    }
+    for (const [socket, { lane, isHeld }] of this.#sockets)
+      if (!isHeld && stopReading(socket)) this.#paused.add(lane, socket);
     this.#turnSinceMs = this.#runtime.monotonic();
     this.#resumedNext = readLimits.resumedMin;
     if (this.#pausedSinceMs !== undefined) return;
@@ -140,14 +160,14 @@ export class ReadTurns {
         this.#pausedSinceMs = undefined;
         return;
       }
-      resume(socket);
+      this.#credits.get(socket)?.resume();
     }
     this.#resumedNext = Math.min(2 * this.#resumedNext, readLimits.resumedMax);
     this.#resumeSoon();
   }
 }
 
-function resume(socket: Socket): void {
-  const handle = handleOf(socket);
-  if (handle?.reading === true) handle.readStart();
+/** Whether this side has destroyed a socket that had sent something. One with a timeout was idle between HTTP requests. */
+function wasCutOff(socket: Socket): boolean {
+  return socket.bytesRead > 0 && !socket.readableEnded && !socket.writableEnded && !socket.errored && !socket.timeout;
 }

@@ -30,7 +30,7 @@ export interface ConnectedSocket {
   /** Of the listener that accepted the socket; absent if this side has dialled. */
   readonly unfinished?: UnfinishedFrames;
   /** Of the listener, too. */
-  readonly reads?: Pick<ReadTurns, 'markAs'>;
+  readonly reads?: Pick<ReadTurns, 'markAs' | 'delivered'>;
 }
 
 /** What a protocol does with sockets that this side has dialled, and with servers. */

@@ -1,15 +1,15 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { connect, Socket } from 'node:net';
-import { type HttpExchange, type HttpHandler, silentLogger } from '@lic/interfaces';
+import { type HttpExchange, type HttpHandler, type Runtime, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 import { endBadConnections, pipelinedMax } from './http-requests.ts';
 import { ws } from './ws.ts';
 
-async function setUp(onRequest: HttpHandler, monotonic = runtime.monotonic) {
-  const transport = ws()({ runtime: { ...runtime, monotonic }, logger: silentLogger });
+async function setUp(onRequest: HttpHandler, clock: Partial<Runtime> = {}) {
+  const transport = ws()({ runtime: { ...runtime, ...clock }, logger: silentLogger });
   const listener = await transport.listen('ws://127.0.0.1:0', { onConnection() {}, onRequest });
   const socket = connect(Number(new URL(listener.address).port), '127.0.0.1').on('error', () => {});
   onTestFinished(() => listener.close());
@@ -59,7 +59,12 @@ it('parses a few requests per turn, and loses no byte', async () => {
       exchange.end();
     });
   };
-  const { listener } = await setUp(onRequest, () => nowMs);
+  // Rests between the slow turns of long bodies take no real time.
+  const setTimer: Runtime['setTimer'] = (delayMs, callback) => {
+    nowMs += delayMs;
+    return runtime.setTimer(0, callback);
+  };
+  const { listener } = await setUp(onRequest, { monotonic: () => nowMs, setTimer });
   const sockets = Array.from({ length: 100 }, () => connect(Number(new URL(listener.address).port), '127.0.0.1'));
   // After the first round all are accepted.
   for (const bytes of [0, 200_000, 1]) {

@@ -210,6 +210,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   #take(data: Buffer, isBinary: boolean): void {
     this.#wholeBytes = this.#socket.bytesRead;
     if (!this.#isOpen) return;
+    this.#reads?.delivered(this.#socket, data.length);
     // ws has checked that a text is UTF-8.
     this.#receiver?.(isBinary ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength) : data.toString());
   }
