@@ -11,6 +11,7 @@ import { measureManyGrants } from './crowd/million-grants.ts';
 import { measureHandovers } from './failover/handovers.ts';
 import { measureKills } from './failover/kills.ts';
 import { measureFloods } from './flood/flood.ts';
+import { floodKinds } from './flood/kinds.ts';
 import { type Cell, fullHouses, mondays, parseCells, smallCrowds } from './house/cells.ts';
 import { clientModules } from './house/crowd.ts';
 import { measureFullHouses } from './house/full-house.ts';
@@ -78,7 +79,7 @@ const parts: Record<string, Part> = {
   },
   house: (options, report) => measureFullHouses(crowds(options, fullHouses), clientsOf(options), report),
   monday: (options, report) => measureMondays(crowds(options, mondays), clientsOf(options), report),
-  flood: ({ quick }, report) => measureFloods(quick ? 1 : 5, report),
+  flood: ({ quick }, report) => measureFloods(quick ? floodKinds.slice(0, 5) : floodKinds, quick ? 1 : 5, report),
   grants: (_, report) => measureManyGrants(1_000_000, report),
   jobs: async ({ quick }, report) => {
     await using triad = await startTriad();

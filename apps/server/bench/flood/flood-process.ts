@@ -3,19 +3,18 @@
  *
  * node flood-process.js PORT KIND
  *
- * It prints a line after its first welcome. It exits when its standard input closes, or after `secondsMax` or
- * `messagesMax`, and prints the number of messages sent.
+ * It prints a line after its first welcome. It exits when its standard input closes, or after `secondsMax`,
+ * and prints the number of messages sent.
  */
 import { once } from 'node:events';
 import { writeSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { type FloodKind, floodKinds, hello } from './kinds.ts';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { drawn, type FloodKind, firstCheckout, floodKinds, hello } from './kinds.ts';
 
 const secondsMax = 30;
-const messagesMax = 5_000_000;
-/** The number of messages in one write. */
-const inRow = 200;
+/** The size of one write. */
+const rowBytes = 32 * 1024;
 /** The delay before redialing after a refused or closed connection. */
 const againAfterMs = 10;
 
@@ -28,32 +27,46 @@ function end(): void {
   process.exit();
 }
 
-/** Encodes a text frame (docs/protocol.md). */
-function frame(text: string): Buffer {
-  const header = Buffer.alloc(5, 1);
-  header.writeUInt32BE(Buffer.byteLength(text));
-  return Buffer.concat([header, Buffer.from(text)]);
+/** The messages of one write. */
+interface Row {
+  readonly bytes: Buffer;
+  readonly count: number;
 }
 
-function send(socket: Socket, texts: readonly string[]): boolean {
-  messages += texts.length;
-  if (messages >= messagesMax) end();
-  return socket.write(Buffer.concat(texts.map(frame)));
+function rowOf(message: NonNullable<FloodKind['message']>, session: string, firstId: number): Row {
+  const count = Math.ceil(rowBytes / message(firstId, session).length);
+  return { bytes: Buffer.concat(Array.from({ length: count }, (_, at) => message(firstId + at, session))), count };
 }
 
-async function floodOver(socket: Socket, { isReading, request }: FloodKind): Promise<void> {
+function send(socket: Socket, { bytes, count }: Row): boolean {
+  messages += count;
+  return socket.write(bytes);
+}
+
+/** The row of a flood that names no session of its own. It is made once for all connections. */
+let sharedRow: Row | undefined;
+
+async function floodOver(socket: Socket, chosen: FloodKind): Promise<void> {
+  const { isDeaf, isCounting, hasSeat, greetings = () => [hello()], message } = chosen;
   const closed = new Promise((resolve) => socket.once('close', resolve));
-  send(socket, [hello()]);
-  // A server refuses any message that arrives before its welcome.
-  await Promise.race([once(socket, 'data'), closed]);
+  const session = drawn(16);
+  for (const greeting of [...greetings(), ...(hasSeat ? [firstCheckout(session)] : [])]) {
+    send(socket, { bytes: greeting, count: 1 });
+    // A server refuses any message that arrives before its welcome.
+    await Promise.race([once(socket, 'data'), closed]);
+  }
   if (!isGreeted) console.log('greeted');
   isGreeted = true;
-  if (request === undefined) return;
-  if (isReading) socket.resume();
-  else socket.pause();
-  for (let id = 1; !socket.destroyed; id += inRow) {
-    const row = Array.from({ length: inRow }, (_, at) => request(id + at));
+  if (message === undefined) return;
+  if (isDeaf) socket.pause();
+  else socket.resume();
+  sharedRow ??= rowOf(message, session, 1);
+  let row = hasSeat ? rowOf(message, session, 1) : sharedRow;
+  for (let id = 1; !socket.destroyed; id += row.count) {
+    if (isCounting) row = rowOf(message, session, id);
     if (!send(socket, row)) await Promise.race([once(socket, 'drain'), closed]);
+    // Other connections get their turn, also while the system takes all that this one writes.
+    else await nextTurn();
   }
 }
 

@@ -1,13 +1,27 @@
 import { decodeClientMessage } from '@lic/protocol';
 import { expect, it } from 'vitest';
-import { floodKinds, hello } from './kinds.ts';
+import { drawn, firstCheckout, floodKinds, hello } from './kinds.ts';
 
-it('floods with nothing but valid messages', () => {
-  expect(decodeClientMessage(hello())).toMatchObject({ t: 'hello' });
-  const requests = floodKinds.flatMap(({ request }) => (request === undefined ? [] : [request]));
-  expect(requests.map((request) => decodeClientMessage(request(7)))).toMatchObject([
-    { t: 'status', id: 7 },
-    { t: 'status', id: 7 },
-    { t: 'checkout', id: 7, seq: 1 },
+it('floods with valid messages, unless the name of the flood says otherwise', () => {
+  const session = drawn(16);
+  const isValid = (frame: Buffer): boolean => {
+    try {
+      return Boolean(decodeClientMessage(frame.toString('utf8', 5)));
+    } catch {
+      return false;
+    }
+  };
+  const invalid = floodKinds.filter(
+    ({ greetings = () => [hello()], message = () => hello() }) =>
+      ![...greetings(), firstCheckout(session), message(7, session)].every(isValid),
+  );
+  expect(invalid.map(({ name }) => name)).toEqual([
+    'WebSocket pongs',
+    'tcp pings',
+    'empty messages',
+    'messages of 16 MB',
+    'HTTP requests on many connections',
+    'pipelined HTTP requests',
+    'connections that send nonsense',
   ]);
 });
