@@ -1,225 +1,388 @@
 import { type AdminRole, adminNamePattern, adminRoles } from '@lic/core';
 import * as z from 'zod';
 import { checkoutItem, moreItems } from './checkout-item.ts';
+import { ifUsed } from './if-used.ts';
 import { protocolLimits } from './limits.ts';
 import { querySchema } from './query-verbs.ts';
-import { id128Schema, nameSchema } from './values.ts';
+import { denialSchema, id128Schema, nameSchema } from './values.ts';
+import * as facts from './verb-facts.ts';
 
 const serverName = nameSchema.describe('a name or rank, by default the asked server');
 const drainedName = nameSchema.describe('a name or rank; needed if there are several servers');
 const policyText = z.string().max(protocolLimits.policyCharsMax).describe('the policy file');
 const reason = z.string().min(1).max(256).describe('told to the clients');
 
-// Each description is the verb's row in docs/protocol.md. `role` is what its sender needs. `api/verb-results.ts` has the facts in its answer.
+interface Declaration<Fields, Result> {
+  /** The verb's row in docs/protocol.md and in the OpenAPI document. */
+  readonly help: string;
+  /** What its sender needs. */
+  readonly role: AdminRole;
+  readonly fields: Fields;
+  /** The facts in its answer, which type its handler. A function, since few programs need them. */
+  readonly result: () => Result;
+}
+
+/** The schema of a verb's request, which also has that of its result. */
+function verb<const Name extends string, Fields extends z.ZodRawShape, Result extends z.ZodType>(
+  name: Name,
+  { help, role, fields, result }: Declaration<Fields, Result>,
+) {
+  const request = z.strictObject({ verb: z.literal(name), ...fields });
+  return Object.assign(request.describe(help).meta({ role }), { result });
+}
 
 /** Verbs that the server in control carries out. Any other server forwards them to it. */
-export const controlRequestSchema = z.discriminatedUnion('verb', [
-  z
-    .strictObject({ verb: z.literal('drain'), server: drainedName.optional() })
-    .describe('Takes a server out of control until it is undrained')
-    .meta({ role: 'operator' }),
-  z
-    .strictObject({ verb: z.literal('undrain'), server: drainedName.optional() })
-    .describe('Lets a drained server take control again')
-    .meta({ role: 'operator' }),
-  z
-    .strictObject({
-      verb: z.literal('transfer'),
-      to: nameSchema.optional().describe('a name or rank, by default the best other server'),
-    })
-    .describe('Hands control over')
-    .meta({ role: 'operator' }),
-  z
-    .strictObject({
-      verb: z.literal('reload'),
-      license: z
-        .string()
-        .max(protocolLimits.reloadBytesMax)
-        .optional()
-        .describe('the text of all licenses, one after the other; by default the configured files of the asked server'),
-      dryRun: z.boolean().optional().describe('all servers verify the licenses, and nothing changes'),
-    })
-    .describe('Loads licenses in place of all that are in force')
-    .meta({ role: 'admin' }),
-  z
-    .strictObject({
-      verb: z.literal('revoke'),
-      grants: z.array(nameSchema).min(1).max(protocolLimits.grantsMax).describe('their ids'),
-      reason,
-    })
-    .describe('Ends grants')
-    .meta({ role: 'operator' }),
-  z
-    .strictObject({ verb: z.literal('policyCheck'), text: policyText })
-    .describe('A dry run of a policy')
-    .meta({ role: 'viewer' }),
-  z
-    .strictObject({ verb: z.literal('policyApply'), text: policyText })
-    .describe('Checks a policy and puts it into force')
-    .meta({ role: 'admin' }),
-  z
-    .strictObject({ verb: z.literal('policyShow') })
-    .describe('The policy in force')
-    .meta({ role: 'viewer' }),
-  z
-    .strictObject({
-      verb: z.literal('policyExplain'),
-      user: nameSchema,
-      feature: nameSchema,
-      host: nameSchema.optional(),
-      display: nameSchema.optional(),
-      address: nameSchema.optional(),
-      project: nameSchema.optional(),
-      product: nameSchema.optional(),
-    })
-    .describe('Which rule of the policy decides for a user')
-    .meta({ role: 'viewer' }),
-  z
-    .strictObject({
-      verb: z.literal('remove'),
-      holder: z
-        .union([
-          z.strictObject({ session: id128Schema }),
-          z.strictObject({ user: nameSchema, host: nameSchema.optional() }),
-          z.strictObject({ host: nameSchema }),
-        ])
-        .describe('`session`, or `user` and `host`, or one of the two'),
-      reason,
-    })
-    .describe('Ends all grants of a dead holder')
-    .meta({ role: 'operator' }),
-  z
-    .strictObject({
-      verb: z.literal('explain'),
-      ...checkoutItem,
-      more: moreItems.optional(),
-      user: nameSchema,
-      host: nameSchema,
-      project: nameSchema.optional(),
-      product: nameSchema.optional(),
-      address: nameSchema.optional().describe("the client's"),
-    })
-    .describe('The result that a checkout by a client without seats would have now')
-    .meta({ role: 'viewer' }),
-  z
-    .strictObject({
-      verb: z.literal('return'),
-      borrow: nameSchema.describe('its id in reports, such as `b12`'),
-    })
-    .describe('Returns a borrow in place of its client, which is not told and may use the seats until the end')
-    .meta({ role: 'operator' }),
-  z
-    .strictObject({ verb: z.literal('names'), feature: nameSchema.optional() })
-    .describe('Lists the owners of seats with named users; from protocol version 3 on')
-    .meta({ role: 'viewer' }),
-  z
-    .strictObject({
-      verb: z.literal('name'),
-      feature: nameSchema,
-      version: nameSchema.optional().describe('if several versions have named users'),
-      free: nameSchema.optional().describe('the user who loses a seat'),
-      user: nameSchema.optional().describe('the user who gets one'),
-    })
-    .describe('Frees a seat with a named user, gives one to a user, or both; from protocol version 3 on')
-    .meta({ role: 'operator' }),
-  z
-    .strictObject({ verb: z.literal('admins') })
-    .describe('All administrators')
-    .meta({ role: 'viewer' }),
-  z
-    .strictObject({
-      verb: z.literal('adminAdd'),
-      name: z.string().regex(adminNamePattern).describe('letters, digits, and `.`, `_`, `-`, `@` between them'),
-      key: z
-        .string()
-        .regex(/^ed25519:[A-Za-z0-9_-]{43}$/)
-        .describe('the public key of their secret'),
-      role: z.enum(adminRoles).describe('`viewer`, `operator` or `admin`'),
-      forMs: z
-        .int()
-        .min(1)
-        .max(protocolLimits.rightMsMax)
-        .optional()
-        .describe('how long the right lasts; without it, it has no end'),
-    })
-    .describe('Gives a right, in place of the one that the administrator has')
-    .meta({ role: 'admin' }),
-  z
-    .strictObject({ verb: z.literal('adminRemove'), name: nameSchema })
-    .describe('Takes the right of an administrator')
-    .meta({ role: 'admin' }),
-  z
-    .strictObject({ verb: z.literal('alertsTest') })
-    .describe('Every server sends a test alert to its receivers')
-    .meta({ role: 'operator' }),
-  z
-    .strictObject({
-      verb: z.literal('backup'),
-      next: id128Schema.optional().describe('of the previous answer, within 30 s; without it a backup begins'),
-    })
-    .describe('A part of a snapshot of the ledger; at most two are read at a time')
-    .meta({ role: 'operator' }),
-  z
-    .strictObject({ verb: z.literal('rollbackAccept') })
-    .describe('Records a recovery after all servers were restored to older copies')
-    .meta({ role: 'admin' }),
-  z
-    .strictObject({ verb: z.literal('time') })
-    .describe('License time and the clocks of the servers')
-    .meta({ role: 'viewer' }),
-  z
-    .strictObject({ verb: z.literal('timeAccept') })
-    .describe('Lets license time leap to the clocks')
-    .meta({ role: 'operator' }),
-]);
+export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
+  z.discriminatedUnion('verb', [
+    verb('drain', {
+      help: 'Takes a server out of control until it is undrained',
+      role: 'operator',
+      fields: { server: drainedName.optional() },
+      result: facts.drained,
+    }),
+    verb('undrain', {
+      help: 'Lets a drained server take control again',
+      role: 'operator',
+      fields: { server: drainedName.optional() },
+      result: facts.drained,
+    }),
+    verb('transfer', {
+      help: 'Hands control over',
+      role: 'operator',
+      fields: {
+        to: nameSchema.optional().describe('a name or rank, by default the best other server'),
+      },
+      result: () => z.object({ inControl: z.int().describe('the rank'), name: z.string() }),
+    }),
+    verb('reload', {
+      help: 'Loads licenses in place of all that are in force',
+      role: 'admin',
+      fields: {
+        license: z
+          .string()
+          .max(protocolLimits.reloadBytesMax)
+          .optional()
+          .describe(
+            'the text of all licenses, one after the other; by default the configured files of the asked server',
+          ),
+        dryRun: z.boolean().optional().describe('all servers verify the licenses, and nothing changes'),
+      },
+      result: () =>
+        z.object({
+          licenseHash: z.string(),
+          changed: z.boolean(),
+          verifiedBy: facts.texts().optional().describe('absent if the license is in force already'),
+          dryRun: z.literal(true).optional().describe('the following fields come with it'),
+          ...facts.reloadPreview().partial().shape,
+        }),
+    }),
+    verb('revoke', {
+      help: 'Ends grants',
+      role: 'operator',
+      fields: {
+        grants: z.array(nameSchema).min(1).max(protocolLimits.grantsMax).describe('their ids'),
+        reason,
+      },
+      result: facts.ended,
+    }),
+    verb('policyCheck', {
+      help: 'A dry run of a policy',
+      role: 'viewer',
+      fields: { text: policyText },
+      result: facts.policyPreview,
+    }),
+    verb('policyApply', {
+      help: 'Checks a policy and puts it into force',
+      role: 'admin',
+      fields: { text: policyText },
+      result: () => facts.policyPreview().extend({ rules: z.int().describe('how many') }),
+    }),
+    verb('policyShow', {
+      help: 'The policy in force',
+      role: 'viewer',
+      fields: {},
+      result: () =>
+        z.object({
+          text: z.string().nullable().describe('null if there is no policy'),
+          rules: z.array(facts.rule()).optional(),
+          lines: facts.lines(),
+        }),
+    }),
+    verb('policyExplain', {
+      help: 'Which rule of the policy decides for a user',
+      role: 'viewer',
+      fields: {
+        user: nameSchema,
+        feature: nameSchema,
+        host: nameSchema.optional(),
+        display: nameSchema.optional(),
+        address: nameSchema.optional(),
+        project: nameSchema.optional(),
+        product: nameSchema.optional(),
+      },
+      result: () =>
+        z.object({
+          user: z.string(),
+          feature: z.string(),
+          allowed: z.boolean(),
+          code: z.string().optional(),
+          rule: facts.rule().optional(),
+          limits: z.array(facts.rule().extend({ has: z.number(), max: z.number() })),
+          reserved: z.array(facts.rule().extend({ unused: z.number() })),
+          keptForOthers: z.number(),
+          priority: z.number(),
+          priorityRule: facts.rule().optional(),
+          idleMs: z.number().optional(),
+          lingerMs: z.number().optional(),
+          overdraft: z.number().optional(),
+          borrow: z.object({ longestMs: z.number(), countMax: z.number(), keep: z.number() }).partial().optional(),
+          borrowBarredBy: facts.rule().optional(),
+          lines: facts.lines(),
+        }),
+    }),
+    verb('remove', {
+      help: 'Ends all grants of a dead holder',
+      role: 'operator',
+      fields: {
+        holder: z
+          .union([
+            z.strictObject({ session: id128Schema }),
+            z.strictObject({ user: nameSchema, host: nameSchema.optional() }),
+            z.strictObject({ host: nameSchema }),
+          ])
+          .describe('`session`, or `user` and `host`, or one of the two'),
+        reason,
+      },
+      result: facts.ended,
+    }),
+    verb('explain', {
+      help: 'The result that a checkout by a client without seats would have now',
+      role: 'viewer',
+      fields: {
+        ...checkoutItem,
+        more: moreItems.optional(),
+        user: nameSchema,
+        host: nameSchema,
+        project: nameSchema.optional(),
+        product: nameSchema.optional(),
+        address: nameSchema.optional().describe("the client's"),
+      },
+      result: () =>
+        z.discriminatedUnion('granted', [
+          z.object({ granted: z.literal(true), ...facts.foreseen().shape, more: z.array(facts.foreseen()).optional() }),
+          z.object({ granted: z.literal(false), ...denialSchema.shape }),
+        ]),
+    }),
+    verb('return', {
+      help: 'Returns a borrow in place of its client, which is not told and may use the seats until the end',
+      role: 'operator',
+      fields: {
+        borrow: nameSchema.describe('its id in reports, such as `b12`'),
+      },
+      result: () =>
+        z.object({
+          borrow: z.string(),
+          ...facts.holder(),
+          feature: z.string(),
+          count: z.int(),
+          until: facts.instant(),
+        }),
+    }),
+    verb('names', {
+      help: 'Lists the owners of seats with named users; from protocol version 3 on',
+      role: 'viewer',
+      fields: { feature: nameSchema.optional() },
+      result: () =>
+        z.object({
+          seats: z.array(
+            z.object({ ...facts.pool(), user: z.string(), since: facts.instant(), isFree: z.literal(true).optional() }),
+          ),
+          cut: z.boolean().describe('there are more'),
+        }),
+    }),
+    verb('name', {
+      help: 'Frees a seat with a named user, gives one to a user, or both; from protocol version 3 on',
+      role: 'operator',
+      fields: {
+        feature: nameSchema,
+        version: nameSchema.optional().describe('if several versions have named users'),
+        free: nameSchema.optional().describe('the user who loses a seat'),
+        user: nameSchema.optional().describe('the user who gets one'),
+      },
+      result: () =>
+        z.object({
+          feature: z.string(),
+          version: z.string().optional(),
+          free: z.string().optional(),
+          user: z.string().optional(),
+          changesLeft: z.number(),
+        }),
+    }),
+    verb('admins', {
+      help: 'All administrators',
+      role: 'viewer',
+      fields: {},
+      result: () =>
+        z.object({
+          administrators: z.array(
+            z.object({
+              name: z.string(),
+              role: z.enum(adminRoles),
+              key: z.string(),
+              until: facts.instant().optional(),
+              hasEnded: z.boolean().optional(),
+            }),
+          ),
+        }),
+    }),
+    verb('adminAdd', {
+      help: 'Gives a right, in place of the one that the administrator has',
+      role: 'admin',
+      fields: {
+        name: z.string().regex(adminNamePattern).describe('letters, digits, and `.`, `_`, `-`, `@` between them'),
+        key: z
+          .string()
+          .regex(/^ed25519:[A-Za-z0-9_-]{43}$/)
+          .describe('the public key of their secret'),
+        role: z.enum(adminRoles).describe('`viewer`, `operator` or `admin`'),
+        forMs: z
+          .int()
+          .min(1)
+          .max(protocolLimits.rightMsMax)
+          .optional()
+          .describe('how long the right lasts; without it, it has no end'),
+      },
+      result: () => z.object({ name: z.string(), role: z.enum(adminRoles), until: facts.instant().optional() }),
+    }),
+    verb('adminRemove', {
+      help: 'Takes the right of an administrator',
+      role: 'admin',
+      fields: { name: nameSchema },
+      result: () => z.object({ name: z.string() }),
+    }),
+    verb('alertsTest', {
+      help: 'Every server sends a test alert to its receivers',
+      role: 'operator',
+      fields: {},
+      result: () =>
+        z.object({
+          tests: z.array(z.object({ server: z.string(), to: z.string().nullable(), error: z.string().nullable() })),
+          failed: z.int().describe('how many'),
+        }),
+    }),
+    verb('backup', {
+      help: 'A part of a snapshot of the ledger; at most two are read at a time',
+      role: 'operator',
+      fields: {
+        next: id128Schema.optional().describe('of the previous answer, within 30 s; without it a backup begins'),
+      },
+      result: () =>
+        z.object({
+          head: facts.backupHead().optional().describe('in the first part'),
+          chunks: facts.texts().describe('in base64'),
+          next: z.string().nullable().describe('null at the end'),
+        }),
+    }),
+    verb('rollbackAccept', {
+      help: 'Records a recovery after all servers were restored to older copies',
+      role: 'admin',
+      fields: {},
+      result: () => z.object({ holdMs: z.number().describe('the time until checkouts open') }),
+    }),
+    verb('time', {
+      help: 'License time and the clocks of the servers',
+      role: 'viewer',
+      fields: {},
+      result: () =>
+        z.object({
+          licenseTime: facts.instant(),
+          agreed: facts.instant(),
+          here: facts.instant(),
+          pendingLeapMs: z.number().nullable(),
+          clocks: z.array(z.object({ server: z.string(), offsetMs: z.number(), alarm: z.boolean() })),
+        }),
+    }),
+    verb('timeAccept', {
+      help: 'Lets license time leap to the clocks',
+      role: 'operator',
+      fields: {},
+      result: () => z.object({ licenseTime: facts.instant(), leapMs: z.number().nullable() }),
+    }),
+  ]),
+);
 
 /** Verbs that the named server carries out itself, with or without a quorum. */
-export const recoveryRequestSchema = z.discriminatedUnion('verb', [
-  z
-    .strictObject({ verb: z.literal('repair'), server: serverName.optional() })
-    .describe('Refills a damaged server, or opens its disk again')
-    .meta({ role: 'operator' }),
-  z
-    .strictObject({ verb: z.literal('form') })
-    .describe('Forms a triad from the asked server and one other')
-    .meta({ role: 'admin' }),
-  z
-    .strictObject({
-      verb: z.literal('recover'),
-      server: serverName.optional(),
-      keep: z
-        .union([z.literal(true), id128Schema])
-        .optional()
-        .describe(
-          'of two processes with one identity, the boot id of the one that continues, or `true` for the asked one',
-        ),
-    })
-    .describe('Lets a server continue alone after the others are lost for good; with `keep` nothing is recovered')
-    .meta({ role: 'admin' }),
-]);
+export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
+  z.discriminatedUnion('verb', [
+    verb('repair', {
+      help: 'Refills a damaged server, or opens its disk again',
+      role: 'operator',
+      fields: { server: serverName.optional() },
+      result: () => z.object({ server: z.string(), repair: z.enum(['refill', 'reopen']), why: z.string() }),
+    }),
+    verb('form', {
+      help: 'Forms a triad from the asked server and one other',
+      role: 'admin',
+      fields: {},
+      result: () => z.object({ absent: facts.texts().describe('names of servers') }),
+    }),
+    verb('recover', {
+      help: 'Lets a server continue alone after the others are lost for good; with `keep` nothing is recovered',
+      role: 'admin',
+      fields: {
+        server: serverName.optional(),
+        keep: z
+          .union([z.literal(true), id128Schema])
+          .optional()
+          .describe(
+            'of two processes with one identity, the boot id of the one that continues, or `true` for the asked one',
+          ),
+      },
+      result: () =>
+        z.object({
+          server: z.string(),
+          damage: z.object({ file: z.string(), offset: z.int(), what: z.string() }).nullable().optional(),
+          kept: z.string().optional().describe('with `keep`, in place of `damage`'),
+        }),
+    }),
+  ]),
+);
 
 /** Any server answers this itself. */
-const usageSchema = z
-  .strictObject({
-    verb: z.literal('usage'),
-    from: z.int().min(1).optional().describe("the first record's number, by default 1"),
-  })
-  .describe('Lines of the usage record, as many as fit a page of about 256 KiB')
-  .meta({ role: 'viewer' });
+const usageSchema = /* @__PURE__ */ ifUsed(() =>
+  verb('usage', {
+    help: 'Lines of the usage record, as many as fit a page of about 256 KiB',
+    role: 'viewer',
+    fields: {
+      from: z.int().min(1).optional().describe("the first record's number, by default 1"),
+    },
+    result: () =>
+      z.object({
+        first: z.int().describe('the number of the first existing record'),
+        records: z.int().describe('that of the last'),
+        lines: facts.texts(),
+      }),
+  }),
+);
+
+/** All verbs but the queries. */
+export const declaredVerbs = /* @__PURE__ */ ifUsed(
+  () => [...controlRequestSchema.options, ...recoveryRequestSchema.options, usageSchema] as const,
+);
 
 /** A request for an administrative verb. */
-export const adminRequestSchema = z.discriminatedUnion('verb', [
-  ...controlRequestSchema.options,
-  ...recoveryRequestSchema.options,
-  usageSchema,
-  ...querySchema.options,
-]);
+export const adminRequestSchema = /* @__PURE__ */ ifUsed(() =>
+  z.discriminatedUnion('verb', [...declaredVerbs, ...querySchema.options]),
+);
 
 export type ControlRequest = z.infer<typeof controlRequestSchema>;
 export type RecoveryRequest = z.infer<typeof recoveryRequestSchema>;
 
-const roles = new Map(
-  adminRequestSchema.options.map((schema) => [schema.shape.verb.value, schema.meta()?.['role'] as AdminRole]),
+const roles = /* @__PURE__ */ ifUsed(
+  () =>
+    new Map(
+      adminRequestSchema.options.map((schema) => [schema.shape.verb.value, schema.meta()?.['role'] as AdminRole]),
+    ),
 );
 
 /** The role that an administrator needs for a verb. */

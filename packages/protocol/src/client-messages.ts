@@ -2,6 +2,7 @@ import { releaseSchema } from '@lic/core';
 import * as z from 'zod';
 import { adminRequestSchema } from './admin-verbs.ts';
 import { checkoutItem, countSchema, moreItems } from './checkout-item.ts';
+import { ifUsed } from './if-used.ts';
 import { protocolLimits } from './limits.ts';
 import { id128Schema, nameSchema, nonceSchema } from './values.ts';
 
@@ -155,31 +156,35 @@ export const statusSchema = z.strictObject({
 });
 
 /** An administrative request, with `proof`, or with `token` for servers whose welcome has no `challenge`. */
-export const adminSchema = z.strictObject({
-  t: z.literal('admin'),
-  id,
-  token: nameSchema.optional(),
-  proof: proof.optional(),
-  request: adminRequestSchema,
-});
+export const adminSchema = /* @__PURE__ */ ifUsed(() =>
+  z.strictObject({
+    t: z.literal('admin'),
+    id,
+    token: nameSchema.optional(),
+    proof: proof.optional(),
+    request: adminRequestSchema,
+  }),
+);
 
 /** Everything that a client may send. */
-export const clientMessageSchema = z.discriminatedUnion('t', [
-  helloSchema,
-  checkoutSchema,
-  cancelSchema,
-  checkinSchema,
-  acknowledgeSchema,
-  goodbyeSchema,
-  borrowSchema,
-  consumeSchema,
-  returnSchema,
-  presentSchema,
-  resumeSchema,
-  heartbeatSchema,
-  statusSchema,
-  adminSchema,
-]);
+export const clientMessageSchema = /* @__PURE__ */ ifUsed(() =>
+  z.discriminatedUnion('t', [
+    helloSchema,
+    checkoutSchema,
+    cancelSchema,
+    checkinSchema,
+    acknowledgeSchema,
+    goodbyeSchema,
+    borrowSchema,
+    consumeSchema,
+    returnSchema,
+    presentSchema,
+    resumeSchema,
+    heartbeatSchema,
+    statusSchema,
+    adminSchema,
+  ]),
+);
 
 export type ClientMessage = z.infer<typeof clientMessageSchema>;
 export type HelloMessage = z.infer<typeof helloSchema>;

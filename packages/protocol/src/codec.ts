@@ -6,7 +6,7 @@ import { protocolLimits } from './limits.ts';
 import { type MessageCheck, messageCheck } from './message-check.ts';
 import { type ServerMessage, serverMessageSchema } from './server-messages.ts';
 
-const checkClientMessage = messageCheck(clientMessageSchema);
+const checkClientMessage = /* @__PURE__ */ messageCheck(clientMessageSchema);
 const checkServerMessage = messageCheck(serverMessageSchema);
 
 /**

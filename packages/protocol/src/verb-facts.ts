@@ -1,0 +1,68 @@
+// Parts of the results of administrative verbs. They are functions, so that a command does not spend its start on making them.
+import * as z from 'zod';
+
+export const texts = () => z.array(z.string());
+export const instant = () => z.string().describe('in ISO 8601, UTC');
+export const pool = () => ({ feature: z.string(), version: z.string() });
+export const holder = () => ({ user: z.string(), host: z.string() });
+export const rule = () => z.object({ line: z.int(), text: z.string() });
+export const lines = () => texts().describe('details of the message, for people');
+const seats = () => z.union([z.number(), z.literal('uncounted')]);
+const taken = () => z.object({ ...pool(), count: z.int() });
+export const foreseen = () => taken().extend({ takes: taken().optional().describe('of a suite, or tokens') });
+export const drained = () => z.object({ server: z.string(), drained: z.boolean() });
+export const ended = () => z.object({ grants: texts().describe('their ids') });
+
+/** What a reload would change, at the present license time. */
+export const reloadPreview = () =>
+  z.object({
+    added: texts().describe('ids of licenses'),
+    replaced: texts().describe('ids of licenses that others supersede, or that have another text'),
+    removed: texts(),
+    pools: z
+      .array(
+        z.object({
+          ...pool(),
+          before: seats().describe('usable seats; none outside of the licensed period'),
+          after: seats(),
+          inUse: z.number(),
+          over: z.number().describe('seats that are held beyond `after`; they stay granted'),
+          ends: z.literal(true).optional().describe('it is removed or its period is over, so its grants end'),
+          inGrace: z.literal(true).optional().describe('all its seats are in their grace period'),
+          drops: texts()
+            .optional()
+            .describe('features that this suite or these tokens no longer cover; their grants end'),
+        }),
+      )
+      .describe('those that change'),
+    endChanges: z
+      .array(z.object({ features: texts(), before: z.string(), after: z.string(), isEarlier: z.boolean() }))
+      .describe(
+        'features whose end moves in the same way; an end is a last day such as `2026-12-31 UTC`, or `permanent`',
+      ),
+    holders: z.array(z.object({ ...pool(), ...holder(), count: z.number() })).describe('of seats in pools that shrink'),
+    grantsEnding: z.int(),
+  });
+
+export const policyPreview = () =>
+  z.object({
+    added: texts().describe('rules'),
+    removed: texts(),
+    areGroupsChanged: z.boolean(),
+    denied: z
+      .array(z.object({ ...holder(), feature: z.string(), code: z.string(), rule: rule(), has: z.number().optional() }))
+      .describe('current holders and waiting users who would be denied'),
+    deniedCount: z.int(),
+    remarks: z.array(z.object({ line: z.int(), message: z.string() })).describe('rules without an effect'),
+    lines: lines(),
+  });
+
+/** The ledger at the moment of a backup. */
+export const backupHead = () =>
+  z.object({
+    takenAt: z.iso.datetime(),
+    server: z.string().describe('the name of the server in control'),
+    stateHash: z.string(),
+    records: z.int().min(0).describe('the last usage record that belongs to the backup'),
+    license: z.string().describe('the licenses in force, one after the other'),
+  });
