@@ -121,6 +121,11 @@ export interface ListenOptions {
    */
   readonly acceptsPlain?: boolean;
   /**
+   * Anybody may connect, and honest connections send short frames unless they are marked as peers. A transport may then read all other bytes slowly, also
+   * those that were sent before a close.
+   */
+  readonly expectsFloods?: boolean;
+  /**
    * Whether another server can do more for clients, as at a stand-by. While many wait for their handshakes, a transport may let them wait for a few seconds
    * then: most are served by the other one meanwhile, and close.
    */

@@ -148,7 +148,7 @@ export class ServerSupervisor implements Server {
       }
       this.#listeners = [
         ...this.#listeners,
-        await transport.listen(address, { onConnection, onRequest, acceptsPlain, isSecondary }),
+        await transport.listen(address, { onConnection, onRequest, acceptsPlain, isSecondary, expectsFloods: true }),
       ];
     }
     this.#logger.info('listening', { addresses: this.addresses });

@@ -85,7 +85,7 @@ it.each([
     delays.push(delayMs);
     return runtime.setTimer(0, callback);
   };
-  const reads = new ReadTurns({ ...runtime, setTimer, monotonic: () => 0 });
+  const reads = new ReadTurns({ ...runtime, setTimer, monotonic: () => 0 }, { expectsFloods: true });
   const server = createServer((socket) => {
     reads.add(socket);
     socket.on('data', () => end(socket)).on('close', () => server.emit('ended'));

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { AddressPace, addressPaceLimits, FairLine, type Runtime } from '@lic/interfaces';
+import { AddressPace, addressPaceLimits, FairLine, type ListenOptions, type Runtime } from '@lic/interfaces';
 import { ReadCredit, SlowReads } from './read-credit.ts';
 import { stopReading } from './socket-handle.ts';
 
@@ -27,6 +27,7 @@ export const readLimits = {
  */
 export class ReadTurns {
   readonly #runtime: Runtime;
+  readonly #expectsFloods: boolean;
   /** The socket that was read longest ago is first. Each address has a lane, and a second one for its sockets with a session. */
   readonly #sockets = new Map<Socket, ReadCredit>();
   /** Also of removed sockets, which may still hold bytes. */
@@ -50,7 +51,8 @@ export class ReadTurns {
   #pausedSinceMs: number | undefined;
   #resumedNext: number = readLimits.resumedMin;
 
-  constructor(runtime: Runtime) {
+  constructor(runtime: Runtime, { expectsFloods = false }: Pick<ListenOptions, 'expectsFloods'> = {}) {
+    this.#expectsFloods = expectsFloods;
     this.#runtime = runtime;
     this.#slow = new SlowReads(runtime);
     this.#cutOff = new AddressPace(runtime);
@@ -78,8 +80,9 @@ export class ReadTurns {
     const credit = new ReadCredit(socket, this.#slow);
     this.#sockets.set(socket, credit);
     this.#credits.set(socket, credit);
+    if (!this.#expectsFloods) credit.exempt();
     // With TLS, the socket below has waited.
-    if (!(socket instanceof TLSSocket)) credit.delay(this.#cutOff.reserveTurn(socket.remoteAddress ?? ''));
+    else if (!(socket instanceof TLSSocket)) credit.delay(this.#cutOff.reserveTurn(socket.remoteAddress ?? ''));
     socket.push = this.#hooks.push;
     socket.on('error', this.#hooks.onError).on('close', this.#hooks.onClose);
   }
@@ -106,7 +109,7 @@ export class ReadTurns {
 
   /** A message of this length has come from the socket. */
   delivered(socket: Socket, bytes: number): void {
-    this.#sockets.get(socket)?.earn(bytes);
+    if (this.#expectsFloods) this.#sockets.get(socket)?.earn(bytes);
   }
 
   /** How long sockets have been waiting to be read, ms; 0 if none waits. */

@@ -106,11 +106,12 @@ function dial(
 function listen(
   { protocol, options, limits, silence, context }: Parts,
   address: Address,
-  { connectionsMax = limits.connectionsMax, acceptsPlain = false, isSecondary, onConnection, onRequest }: ListenOptions,
+  { connectionsMax = limits.connectionsMax, acceptsPlain = false, expectsFloods, ...hooks }: ListenOptions,
 ): ReturnType<typeof listenOnSocket> {
+  const { isSecondary, onConnection, onRequest } = hooks;
   const { name, schemes } = protocol;
   const unfinished = new UnfinishedFrames();
-  const reads = new ReadTurns(context.runtime);
+  const reads = new ReadTurns(context.runtime, { expectsFloods });
   const describe = (socket: Socket): ConnectedSocket => {
     const isTls = socket instanceof TLSSocket;
     const ends = endsOf(isTls ? schemes.secure : schemes.plain, socket);

@@ -10,7 +10,7 @@ import { ws } from './ws.ts';
 
 async function setUp(onRequest: HttpHandler, clock: Partial<Runtime> = {}) {
   const transport = ws()({ runtime: { ...runtime, ...clock }, logger: silentLogger });
-  const listener = await transport.listen('ws://127.0.0.1:0', { onConnection() {}, onRequest });
+  const listener = await transport.listen('ws://127.0.0.1:0', { onConnection() {}, onRequest, expectsFloods: true });
   const socket = connect(Number(new URL(listener.address).port), '127.0.0.1').on('error', () => {});
   onTestFinished(() => listener.close());
   const closed = new Promise((resolve) => socket.resume().on('close', resolve));
