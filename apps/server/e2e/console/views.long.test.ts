@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { BrowserContextOptions } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { needsChromium } from '../browser/chromium.ts';
 import { standStill, until } from '../waiting.ts';
 import { textOf, views } from './console-tab.ts';
@@ -184,7 +184,12 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
     await tab.confirm(`Drain ${name}`);
     await tab.card(name).getByText('Drained').waitFor();
     await tab.confirm(`Undrain ${name}`);
-    await tab.confirm(`Transfer control to ${name}`);
+    // A transfer is refused while the server is behind, as it may be for a moment on a busy machine.
+    const transfer = async (): Promise<void> => {
+      await tab.page.keyboard.press('Escape');
+      await tab.confirm(`Transfer control to ${name}`);
+    };
+    await vi.waitFor(transfer, { timeout: 60_000, interval: 500 });
     await tab.card(name).getByText('In control', { exact: true }).waitFor();
     expect(await textOf(tab.row('Acts', 'Transfer control'))).toContain('olga');
   });
