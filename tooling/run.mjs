@@ -9,10 +9,10 @@ bootstrap();
 const { attach, capture, root, StepError } = await import('./process.mjs');
 const { packageFolders } = await import('./packages.mjs');
 
-/** Bundles every package. Silent on success, because a script may parse the output of the next step. */
+/** Bundles every package, unless turbo has the result for these sources. Silent on success, because a script may parse the output of the next step. */
 const bundle = async () => {
   console.error('Building');
-  const { ok, output } = await capture('turbo', ['run', 'build', '--output-logs=errors-only']);
+  const { ok, output } = await capture('turbo', ['run', 'bundle', '--output-logs=errors-only']);
   if (!ok) console.error(output.trimEnd());
   else await (await import('./bundle-command.mjs')).bundleCommand();
   return ok ? 0 : 1;
@@ -55,7 +55,7 @@ const testLong = async (args) => {
 const conclude = async (outcomes) => {
   const { summary } = await import('./tests.mjs');
   for (const [name, outcome] of Object.entries(outcomes)) console.log(`\n${summary(name, outcome)}`);
-  // Whoever sees only the end of a long log still learns all that failed.
+  // The end of a long log must name all failures.
   const failures = Object.values(outcomes).flatMap(({ failed }) => failed);
   if (failures.length > 1) console.log(`\n${failures.map(({ name }) => `FAILED ${name}`).join('\n')}`);
   return Object.values(outcomes).every(({ passed, failed }) => failed.length === 0 && passed > 0) ? 0 : 1;
@@ -111,6 +111,11 @@ const commands = {
   'test:long': async (...args) => conclude({ 'npm run test:long': await testLong(args) }),
   ci: async () => conclude({ 'npm test': await checkAndTest(), 'npm run test:long': await testLong([]) }),
   build,
+  // Turbo's one task. Examples come last, because their pages contain the bundles of the packages.
+  bundle: async () => {
+    await (await import('./bundle-packages.mjs')).bundlePackages(packageFolders());
+    return 0;
+  },
   prepare: ships('prepare', { needsBuild: true }),
   pack: ships('pack', { needsBuild: true }),
   binary: ships('binary', { needsBuild: false }),

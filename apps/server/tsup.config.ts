@@ -1,7 +1,7 @@
 import { preset } from '../../tooling/tsup.ts';
 
 const common = preset();
-// The tools beside the command use the testkit, which is built at the same time: it can't be a part of their bundles.
+// The tools beside the command import the testkit at run time, as they do the other packages.
 const external = [...(common.external ?? []), '@lic/testkit'];
 
 export default [

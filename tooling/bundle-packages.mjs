@@ -1,0 +1,19 @@
+// Bundles packages in one process. A process for each package takes five times as long.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'tsup';
+import { root } from './process.mjs';
+
+/**
+ * Writes each package's bundles into its `dist`, in the given order.
+ *
+ * @param {readonly string[]} folders Those without a `tsup.config.ts` are skipped.
+ */
+export const bundlePackages = async (folders) => {
+  for (const folder of folders.filter((path) => existsSync(join(path, 'tsup.config.ts')))) {
+    // tsup reads its configuration in the working folder, and esbuild keeps the one in which it was loaded.
+    process.chdir(folder);
+    await build({ esbuildOptions: (options) => void Object.assign(options, { absWorkingDir: folder }) });
+  }
+  process.chdir(root);
+};
