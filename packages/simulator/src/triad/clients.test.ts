@@ -1,6 +1,6 @@
 import type { ClientMessage } from '@lic/protocol';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ScriptedLink } from '../cluster/scripted-link.ts';
 import { ScriptedSession } from '../cluster/scripted-session.ts';
@@ -181,4 +181,21 @@ describe('a welcome', () => {
       (await link.next('control', { where: ({ term, control }) => term > 1 && control !== null })).control?.rank,
     ).toBe((await cluster.control()).rank);
   });
+});
+
+it('every server tells its transport to expect floods (B3)', async () => {
+  const cluster = await Cluster.make();
+  const expectsFloods: unknown[] = [];
+  const transport = cluster.network.transport.bind(cluster.network);
+  vi.spyOn(cluster.network, 'transport').mockImplementation((...args) => (context) => {
+    const made = transport(...args)(context);
+    const listen = made.listen.bind(made);
+    vi.spyOn(made, 'listen').mockImplementation((address, options) => {
+      expectsFloods.push(options.expectsFloods);
+      return listen(address, options);
+    });
+    return made;
+  });
+  await cluster.startAll();
+  expect(expectsFloods).toEqual([true, true, true]);
 });
