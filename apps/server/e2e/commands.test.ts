@@ -2,29 +2,38 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { StatusReport } from '@lic/protocol';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { until } from '../../e2e/waiting.ts';
-import { isAlive, LicProcess } from '../testing/lic-process.ts';
-import { lic } from '../testing/printed.ts';
-import { TemporaryFolder } from '../testing/temporary-folder.ts';
+import { isAlive, LicProcess } from '../src/testing/lic-process.ts';
+import { lic } from '../src/testing/printed.ts';
+import { TemporaryFolder } from '../src/testing/temporary-folder.ts';
+import { freeBasePort } from './free-ports.ts';
+import type { Scheme } from './triad-under-test.ts';
+import { until } from './waiting.ts';
 
 // The tests share one triad and run in order, because starting three processes is slow.
 
-const basePort = 29_511;
 const names = ['primary', 'secondary-1', 'secondary-2'];
 const timeout = 60_000;
 
 let folder: TemporaryFolder;
 let triad: LicProcess;
 let pids: readonly number[];
+let basePort: number;
 
 interface Ready {
   readonly vendorKey: string;
   readonly servers: readonly { readonly rank: number; readonly name: string; readonly pid: number }[];
 }
 
-async function start(port: number): Promise<Ready> {
+/** The address of a server's listener. */
+const addressOf = (scheme: Scheme, rank: number): string =>
+  `${scheme}://127.0.0.1:${basePort + 10 * (rank - 1) + (scheme.startsWith('ws') ? 1 : 0)}`;
+
+/** Starts `lic triad` at other ports than the last time. */
+async function start(): Promise<Ready> {
+  const before = basePort;
+  while (basePort === before) basePort = await freeBasePort();
   triad = new LicProcess(
-    ...['triad', '--terms', folder.at('terms.json'), '--dir', folder.at('t'), '--base-port', String(port)],
+    ...['triad', '--terms', folder.at('terms.json'), '--dir', folder.at('t'), '--base-port', String(basePort)],
     ...['--set', 'failbackAfter=1s', '--json'],
   );
   const ready = JSON.parse(await triad.line('"ready"')) as Ready;
@@ -37,13 +46,18 @@ beforeAll(async () => {
   const servers = names.map((name, index) => ({ rank: index + 1, name }));
   const features = [{ name: 'compare', version: '12.0', count: 2 }];
   await writeFile(folder.at('terms.json'), JSON.stringify({ vendor: 'acme', licensee: 'Test', servers, features }));
-  expect(await start(basePort)).toMatchObject({
+  expect(await start()).toMatchObject({
     vendorKey: expect.stringMatching(/^ed25519:/) as string,
-    servers: [
-      { rank: 1, name: 'primary', addresses: ['tcp://127.0.0.1:29511', 'ws://127.0.0.1:29512'] },
-      { rank: 2, name: 'secondary-1', addresses: ['tcp://127.0.0.1:29521', 'ws://127.0.0.1:29522'] },
-      { rank: 3, name: 'secondary-2', addresses: ['tcp://127.0.0.1:29531', 'ws://127.0.0.1:29532'] },
-    ],
+    servers: names.map((name, at) => ({
+      rank: at + 1,
+      name,
+      addresses: [addressOf('tcp', at + 1), addressOf('ws', at + 1)],
+    })),
+  });
+  // Another server may have won the first election, and then gives control back.
+  await until('all servers take part under the primary', async () => {
+    const { inControl: rank, degraded } = await status();
+    return rank === 1 && !degraded ? true : undefined;
   });
 }, timeout);
 
@@ -54,9 +68,9 @@ afterAll(async () => {
 
 const here = () => ['--dir', folder.at('t')];
 const tokenOf = (name: string): string => folder.at('t', name, 'data', 'admin.token');
-const asStranger = (scheme: 'tcp' | 'ws' | 'tls' | 'wss') => [
+const asStranger = (scheme: Scheme) => [
   ...['--vendor-key', folder.at('t', 'vendor', 'vendor.pub'), '--servers'],
-  [1, 11, 21].map((offset) => `${scheme}://127.0.0.1:${29_510 + offset + (scheme.startsWith('ws') ? 1 : 0)}`).join(),
+  [1, 2, 3].map((rank) => addressOf(scheme, rank)).join(),
 ];
 const holding = (...args: readonly string[]) => new LicProcess('checkout', 'compare', '--json', ...here(), ...args);
 
@@ -284,8 +298,8 @@ it('does not start a killed child again, and says how; a second triad is refused
   expect(degraded.stdout).toContain('unreachable');
   await using primary = new LicProcess('serve', '-c', config, '--json');
   const ready = JSON.parse(await primary.line('"ready"')) as object;
-  expect(ready).toMatchObject({ pid: primary.pid, addresses: ['tls://127.0.0.1:29511', 'wss://127.0.0.1:29512'] });
-  const second = await lic('triad', ...here(), '--base-port', '29611');
+  expect(ready).toMatchObject({ pid: primary.pid, addresses: [addressOf('tls', 1), addressOf('wss', 1)] });
+  const second = await lic('triad', ...here(), '--base-port', String(await freeBasePort()));
   expect(second).toMatchObject({ code: 1, stderr: expect.stringContaining('(ALREADY_RUNNING)') as string });
   await inControl(1);
   expect(await holder.stop('SIGINT')).toBe(0);
@@ -326,12 +340,10 @@ it('stops its servers when it is killed, and restarts from their disks at other 
   const { stdout } = await lic('status', '--json', ...here());
   expect(JSON.parse(stdout)).toMatchObject({ quorum: false, stale: true });
 
-  await start(basePort + 200);
+  await start();
   const report = await status();
   expect(report).toMatchObject({ quorum: true, grants: [{ id: grant.id }], pools: [{ count: 5 }, { count: 1 }] });
-  expect(report.servers[2]?.addresses).toEqual(
-    expect.arrayContaining(['tls://127.0.0.1:29731', 'wss://127.0.0.1:29732']),
-  );
+  expect(report.servers[2]?.addresses).toEqual(expect.arrayContaining([addressOf('tls', 3), addressOf('wss', 3)]));
   expect(
     triad.lines.some((line) => line.includes('npx --no lic reload')),
     'the old terms differ now',
