@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { testFileGlobs } from './tooling/boundaries/table.mjs';
+import { SlowFirst } from './tooling/vitest/slow-first.ts';
 
 // Tests read the sources of every package, so they need no build.
 const conditions = ['@lic/source', 'module', 'node', 'development|production'];
@@ -31,6 +32,7 @@ export default defineConfig({
   test: {
     globalSetup: 'tooling/vitest/global-setup.ts',
     passWithNoTests: true,
+    sequence: { sequencer: SlowFirst },
     // Tests keep no state between files, so files can share a process. Importing everything for each file would double the time.
     isolate: false,
     // Both projects and the next run share the transformed sources.

@@ -7,9 +7,21 @@ let folder: string | undefined;
 
 /** Bundles the `lic` command from the sources, once for all tests that start it. */
 export async function setup(): Promise<void> {
+  if (process.env.LIC_LONG !== '1') setAuthoritiesAside();
   folder = await mkdtemp(join(tmpdir(), 'lic-command-'));
   await bundleCommand(folder);
   process.env.LIC_COMMAND = join(folder, 'bin/lic.js');
+}
+
+/**
+ * Node parses `NODE_EXTRA_CA_CERTS` at every start, which can double the cost of a start. Tests start hundreds of processes,
+ * and only the build of a release needs the certificates, for npm's registry.
+ */
+function setAuthoritiesAside(): void {
+  const { NODE_EXTRA_CA_CERTS: path } = process.env;
+  if (path === undefined) return;
+  process.env.LIC_REGISTRY_CA_CERTS = path;
+  delete process.env.NODE_EXTRA_CA_CERTS;
 }
 
 export async function teardown(): Promise<void> {

@@ -9,8 +9,8 @@ export interface LoadOptions {
   readonly checkout?: CheckoutOptions;
 }
 
-/** The pause between two operations of a client. Tests check progress, not throughput. */
-const pauseMs = 100;
+/** The rate of all clients together. Tests check progress, not throughput. */
+const operationsPerSecondMax = 40;
 
 /** Takes and returns seats of `merge` until it is stopped or its clients close, and counts the outcomes. */
 export class Load {
@@ -26,7 +26,8 @@ export class Load {
 
   constructor(clients: readonly Client[], options: LoadOptions = {}) {
     this.#options = options;
-    this.#loops = clients.map((client) => this.#run(client));
+    const pauseMs = (1_000 * clients.length) / operationsPerSecondMax;
+    this.#loops = clients.map((client) => this.#run(client, pauseMs));
   }
 
   /** Waits for this many further operations. */
@@ -40,7 +41,7 @@ export class Load {
     await Promise.all(this.#loops);
   }
 
-  async #run(client: Client): Promise<void> {
+  async #run(client: Client, pauseMs: number): Promise<void> {
     while (!this.#isOver) {
       try {
         await client.withLicense('merge', () => this.#operate(), this.#options.checkout);

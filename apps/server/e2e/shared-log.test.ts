@@ -4,6 +4,7 @@ import { errorCode } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { tcp } from '@lic/transport-tcp';
 import { describe, expect, it } from 'vitest';
+import { expectOneHistory } from './one-history.ts';
 import { runLic } from './run-lic.ts';
 import { TriadUnderTest } from './triad-under-test.ts';
 import { standStill, until } from './waiting.ts';
@@ -13,7 +14,7 @@ const clientCount = 12;
 /** Longer than a failover takes on a busy machine. */
 const leaseMs = 10_000;
 /** The pause between two requests of the {@link Intruder}, ms. */
-const pauseMs = 50;
+const pauseMs = 250;
 
 /** Keeps asking for a seat while all are held, and counts the answers. It must never get one. */
 class Intruder {
@@ -62,10 +63,13 @@ describe.skipIf(missing !== undefined)(title, () => {
         `consensus={kind: etcd, endpoints: [${cluster.endpoints.join(', ')}]}`,
         'allowShortLeases=true',
         'failback=sticky',
+        'snapshotEntries=50',
       ],
     );
 
-  it('neither duplicate nor lose a seat, whichever server dies or pauses', { timeout: 180_000 }, async () => {
+  it('neither duplicate nor lose a seat or a usage record, whichever server dies or pauses', {
+    timeout: 180_000,
+  }, async () => {
     await using cluster = await startLocalCluster({ runtime });
     await using triad = await start(cluster);
     const clients = Array.from({ length: clientCount }, (_, at) => client(triad, `user-${at}`));
@@ -100,7 +104,7 @@ describe.skipIf(missing !== undefined)(title, () => {
     // It is paused for longer than any lease, and resumes as a stale leader.
     rank = await inControl(triad, rank);
     await witness.resumeAfter(() => triad.pauseServer(rank));
-    await standStill(2 * leaseMs);
+    await standStill(1.5 * leaseMs);
     triad.resumeServer(rank);
 
     await triad.whole();
@@ -113,6 +117,7 @@ describe.skipIf(missing !== undefined)(title, () => {
     const others = notices.filter((notice) => !notice.includes('A link with'));
     expect([pools[0]?.inUse, others]).toEqual([clientCount, []]);
     await Promise.all(clients.map((one) => one.close()));
+    await expectOneHistory(triad);
   });
 
   it('grant nothing after etcd has lost the log, until an operator runs a recovery', {

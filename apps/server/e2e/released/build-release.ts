@@ -58,7 +58,9 @@ async function extract(commit: string, tree: string): Promise<void> {
 async function install(tree: string): Promise<void> {
   const { packageManager } = await manifestIn(tree);
   const args = ['install', '--frozen-lockfile', '--prod', '--ignore-scripts', '--filter', '@lic/server...'];
-  await run('npx', ['-y', String(packageManager), ...args], { cwd: tree, shell: process.platform === 'win32' });
+  // `global-setup.ts` has set these certificates aside.
+  const env = { NODE_EXTRA_CA_CERTS: process.env.LIC_REGISTRY_CA_CERTS, ...process.env };
+  await run('npx', ['-y', String(packageManager), ...args], { cwd: tree, env, shell: process.platform === 'win32' });
 }
 
 /** Bundles command and client with their dependencies, laid out as the package `@lic/server`. */

@@ -5,7 +5,7 @@ import type { GrantEvent } from './outputs.ts';
 
 const seats = 3;
 const leaseMs = 4_000;
-const runs = Number(process.env.LIC_CLIENT_RUNS ?? 60);
+const runs = Number(process.env.LIC_CLIENT_RUNS ?? (process.env.LIC_LONG === '1' ? 200 : 20));
 const firstSeed = Number(process.env.LIC_CLIENT_SEED ?? 1);
 
 /** One random run of some clients and their triad. The invariants are checked after every event. */

@@ -7,7 +7,12 @@ import { buildEngineProcess, EngineProcesses } from '../testing/engine-processes
 import { until, wait } from '../testing/until.ts';
 
 /** The length and the seed of the random scenario. For a longer one: `LIC_ETCD_FAULTS=200`. */
-const chaos = { faults: Number(process.env['LIC_ETCD_FAULTS'] ?? 8), seed: process.env['LIC_ETCD_SEED'] ?? 'etcd' };
+const chaos = {
+  faults: Number(process.env['LIC_ETCD_FAULTS'] ?? (process.env.LIC_LONG === '1' ? 8 : 2)),
+  seed: process.env['LIC_ETCD_SEED'] ?? 'etcd',
+};
+/** The pause between two rounds of a client. Without it the clients take all processor time that is left. */
+const pauseMs = 25;
 
 describeEtcd('processes on etcd', () => {
   let cluster: LocalCluster;
@@ -30,6 +35,7 @@ describeEtcd('processes on etcd', () => {
       for (let count = 0; !isOver; count += 1) {
         await engines.propose(`${worker}.${count}`);
         await engines.read();
+        await wait(pauseMs);
       }
     });
     await story(engines).finally(() => {

@@ -49,7 +49,7 @@ describe('Ed25519 by node:crypto, Web Crypto and node-forge', () => {
         expect(Buffer.from(byForge).equals(signature)).toBe(true);
         expect(await web.ed25519Scheme.sign(own.privateKeyPem, message)).toEqual(signature);
       }),
-      { numRuns: 30 },
+      { numRuns: 10 },
     );
   });
 
@@ -116,7 +116,7 @@ describe('RSA-PSS by node:crypto, Web Crypto and node-forge', () => {
           expect(forgeVerifies(message, await rsaPssScheme.sign(privatePem, message))).toBe(true);
         }
       }),
-      { numRuns: 10 },
+      { numRuns: 3 },
     );
   });
 

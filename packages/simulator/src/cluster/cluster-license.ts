@@ -29,8 +29,14 @@ export function countedSeats({ count }: Feature): number {
 /** The features of a cluster's license, by default. */
 export const defaultFeatures: readonly Feature[] = [{ name: 'compare', version: '12.0', count: 3, leaseSeconds: 10 }];
 
-/** One Ed25519 key pair for each number. */
-export const keyPair = (fill: number): Promise<KeyPair> => ed25519Scheme.generate(new Uint8Array(32).fill(fill));
+const keyPairs = new Map<number, Promise<KeyPair>>();
+
+/** One Ed25519 key pair for each number. It is made once, because hundreds of clusters use the same. */
+export function keyPair(fill: number): Promise<KeyPair> {
+  const pair = keyPairs.get(fill) ?? ed25519Scheme.generate(new Uint8Array(32).fill(fill));
+  keyPairs.set(fill, pair);
+  return pair;
+}
 
 /** The key pair that signs the licenses of all clusters. */
 export const vendor: KeyPair = await keyPair(1);

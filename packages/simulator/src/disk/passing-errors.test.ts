@@ -5,14 +5,14 @@ import { describe, expect, it } from 'vitest';
 import { LogDisk } from './log-disk.ts';
 import { simulatedLogStore } from './simulated-log-store.ts';
 
-/** All errors that `systemErrorKind` counts as temporary. A short run tries one of each kind. */
-const codes =
-  process.env.LIC_LONG === '1'
-    ? [
-        ...['ENOSPC', 'EDQUOT', 'EFBIG'],
-        ...['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS', 'EAGAIN', 'EINTR', 'EBUSY', 'ETIMEDOUT', 'EROFS'],
-      ]
-    : ['ENOSPC', 'EMFILE'];
+/** All errors that `systemErrorKind` counts as temporary. */
+const codes = [
+  ...['ENOSPC', 'EDQUOT', 'EFBIG'],
+  ...['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS', 'EAGAIN', 'EINTR', 'EBUSY', 'ETIMEDOUT', 'EROFS'],
+];
+/** The errors to try at a call. A short run tries one, and all in turn. */
+const codesAt = (call: number): readonly string[] =>
+  process.env.LIC_LONG === '1' ? codes : [codes[call % codes.length]!];
 /** A temporarily refused call must succeed within this many attempts. */
 const attemptsMax = 5;
 
@@ -113,7 +113,7 @@ describe('a temporary error', () => {
     const calls = await callsOfOneLife();
     expect(new Set(calls.map(({ kind }) => kind)).size).toBe(8);
     for (const [at, { kind, name }] of calls.entries())
-      for (const code of codes) {
+      for (const code of codesAt(at)) {
         const disk = newDisk();
         let call = 0;
         disk.faults.inject({ meets: () => call++ === at, code });

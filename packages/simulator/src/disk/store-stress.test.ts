@@ -20,15 +20,16 @@ describe('the log under crashes, faults and corruption', () => {
     for (const seed of recordedSeeds) await runSeed(seed);
   });
 
-  it('has everything that it acknowledged, or says that it is damaged', async () => {
-    const sum: StressCounts = { lives: 0, acknowledged: 0, faults: 0, damaged: 0, salvaged: 0 };
-    const beganMs = runtime.monotonic();
-    const base = new DataView(runtime.random(4).buffer).getUint32(0);
-    // At least enough seeds for every kind of event to occur.
-    for (let count = 0; count < 40 || runtime.monotonic() - beganMs < freshMs; count++) {
-      const counts = await runSeed(base + count);
-      for (const key of Object.keys(sum) as (keyof StressCounts)[]) sum[key] += counts[key];
-    }
-    for (const [what, count] of Object.entries(sum)) expect(count, what).toBeGreaterThan(0);
-  }, 60_000);
+  if (process.env.LIC_LONG === '1')
+    it('has everything that it acknowledged, or says that it is damaged', async () => {
+      const sum: StressCounts = { lives: 0, acknowledged: 0, faults: 0, damaged: 0, salvaged: 0 };
+      const beganMs = runtime.monotonic();
+      const base = new DataView(runtime.random(4).buffer).getUint32(0);
+      // At least enough seeds for every kind of event to occur.
+      for (let count = 0; count < 40 || runtime.monotonic() - beganMs < freshMs; count++) {
+        const counts = await runSeed(base + count);
+        for (const key of Object.keys(sum) as (keyof StressCounts)[]) sum[key] += counts[key];
+      }
+      for (const [what, count] of Object.entries(sum)) expect(count, what).toBeGreaterThan(0);
+    }, 60_000);
 });

@@ -11,7 +11,7 @@ import { runSchedule } from './seeds.ts';
 
 const isLong = process.env.LIC_LONG === '1';
 /** Fresh seeds of each commit. */
-const seeds = isLong ? 60 : 2;
+const seeds = 60;
 const seconds = 10;
 
 let folder: string;
@@ -46,6 +46,7 @@ function simulate(...args: readonly (string | number)[]): Promise<{ readonly tex
 it('runs a seed again exactly, here and in another process', { timeout: 120_000 }, async () => {
   const first = await runSchedule(drawSchedule(7, 2));
   expect(await runSchedule(drawSchedule(7, 2))).toEqual(first);
+  expect(first.violation).toBeUndefined();
   expect(first.events).toBeGreaterThan(1_000);
   const { text } = await simulate('--seed', 7, '--seconds', 2);
   expect(text).toContain(`trace ${first.traceHash}`);
@@ -61,11 +62,12 @@ it.each(isLong ? regressions : [])(
   },
 );
 
-it('keeps all invariants over fresh seeds with random faults, and recovers once they are healed', {
-  timeout: 600_000,
-}, async () => {
-  const { text, code } = await simulate('--seed', freshSeed(), '--seeds', seeds, '--seconds', seconds);
-  process.stdout.write(text);
-  expect(code, text).toBe(0);
-  expect(text).toMatch(/^seeds from \d+ on/);
-});
+if (isLong)
+  it('keeps all invariants over fresh seeds with random faults, and recovers once they are healed', {
+    timeout: 600_000,
+  }, async () => {
+    const { text, code } = await simulate('--seed', freshSeed(), '--seeds', seeds, '--seconds', seconds);
+    process.stdout.write(text);
+    expect(code, text).toBe(0);
+    expect(text).toMatch(/^seeds from \d+ on/);
+  });

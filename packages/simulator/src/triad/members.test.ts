@@ -47,7 +47,7 @@ function workOn(cluster: Cluster): { readonly outcomes: string[]; stop(): Promis
         const grant = await client.checkout('compare');
         outcomes.push('granted');
         await grant.checkin();
-        await new Promise<void>((resolve) => pause.setTimer(10, resolve));
+        await new Promise<void>((resolve) => pause.setTimer(50, resolve));
       } catch (error) {
         outcomes.push((error as { readonly code?: string }).code ?? String(error));
       }

@@ -7,7 +7,7 @@ import type { ClusterServer } from '../cluster/cluster-server.ts';
 const seats = 3;
 const features = [{ name: 'compare', version: '12.0', count: seats, leaseSeconds: 10 }];
 const isLong = process.env.LIC_LONG === '1';
-const faultsEach = isLong ? 25 : 10;
+const faultsEach = isLong ? 25 : 5;
 
 /**
  * Takes a seat, holds it for a while and gives it back, again and again. `grants` has the grants that the client

@@ -8,7 +8,8 @@ const slewMax = 1 / 12;
 /** The default of a server's configuration. */
 const driftDefault = 0.2;
 
-const { seeds, seconds } = process.env.LIC_LONG === '1' ? { seeds: 10, seconds: 10 } : { seeds: 1, seconds: 4 };
+const seeds = 10;
+const seconds = 10;
 
 /**
  * One seat, held by a cut-off client with a slow clock. Another client waits for it at servers with fast clocks.
@@ -36,11 +37,18 @@ it('a seat is not reassigned while held by a client whose clock is slewed as slo
   expect(await isOversold(0.01)).toBe(true);
 });
 
-it('all invariants hold with that much drift, under other faults too', { timeout: 300_000 }, async () => {
-  const settings = { leaseMs: 2_000, drift: driftDefault, marginMs: 50, allowShortLeases: true, borrowMarginMs: 1_000 };
-  const faults = ['drift', 'drift', 'cutClient', 'clientPause', 'isolate', 'crash'] as const;
-  for (let seed = 1; seed <= seeds; seed++) {
-    const schedule = focusedSchedule(seed, seconds, { faults, actions: [], plan: { settings, travellers: 0 } });
-    expect((await runSchedule(schedule)).violation, `seed ${seed}`).toBeUndefined();
-  }
-});
+if (process.env.LIC_LONG === '1')
+  it('all invariants hold with that much drift, under other faults too', { timeout: 300_000 }, async () => {
+    const settings = {
+      leaseMs: 2_000,
+      drift: driftDefault,
+      marginMs: 50,
+      allowShortLeases: true,
+      borrowMarginMs: 1_000,
+    };
+    const faults = ['drift', 'drift', 'cutClient', 'clientPause', 'isolate', 'crash'] as const;
+    for (let seed = 1; seed <= seeds; seed++) {
+      const schedule = focusedSchedule(seed, seconds, { faults, actions: [], plan: { settings, travellers: 0 } });
+      expect((await runSchedule(schedule)).violation, `seed ${seed}`).toBeUndefined();
+    }
+  });

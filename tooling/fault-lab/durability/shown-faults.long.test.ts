@@ -101,19 +101,17 @@ describe.skipIf(missing !== '')(`a server whose machine fails it${missing === ''
     3 * boundMs,
   );
 
-  // Filling the log once more is slow. The short run has this fault on a simulated disk.
-  if (process.env.LIC_LONG === '1')
-    it(
-      'says that it may open too few files, and goes on once it may open more',
-      async () => {
-        await whole();
-        const heal = limitProcess(triad.pidOf('secondary-1'), 'nofile', 3);
-        expect(await fillLog('secondary-1')).toMatch(/can't be written now .*EMFILE.* let the process open more files/);
-        heal();
-        await whole();
-      },
-      3 * boundMs,
-    );
+  it(
+    'says that it may open too few files, and goes on once it may open more',
+    async () => {
+      await whole();
+      const heal = limitProcess(triad.pidOf('secondary-1'), 'nofile', 3);
+      expect(await fillLog('secondary-1')).toMatch(/can't be written now .*EMFILE.* let the process open more files/);
+      heal();
+      await whole();
+    },
+    3 * boundMs,
+  );
 
   it(
     'waits for a disk that is read-only when it starts',

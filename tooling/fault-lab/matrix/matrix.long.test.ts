@@ -5,10 +5,7 @@ import { cells } from './cells.ts';
 
 const missing = whyNoLocalCluster();
 
-/** The short run tests one cell. Other tests cover etcd and plain TCP. */
-const played = process.env.LIC_LONG === '1' ? cells : cells.filter(({ name }) => name === 'raft ws tls');
-
-for (const cell of played) {
+for (const cell of cells) {
   const reason = cell.engine === 'etcd' ? missing : undefined;
   it.skipIf(reason !== undefined)(
     `no seat is lost or granted twice on ${cell.name}${reason === undefined ? '' : ` (${reason})`}`,

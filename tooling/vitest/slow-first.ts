@@ -1,0 +1,32 @@
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+/** Test files that take long for their size. */
+const slowFiles: readonly string[] = [
+  'apps/server/e2e/shared-log.test.ts',
+  'apps/server/e2e/console/console.test.ts',
+  'apps/server/e2e/released/upgrade.test.ts',
+  'apps/server/e2e/browser/page.test.ts',
+  'packages/consensus-etcd/src/engine/contract.test.ts',
+  'apps/server/e2e/run-and-agent.test.ts',
+  'apps/server/e2e/commands.test.ts',
+  'apps/server/e2e/triad.test.ts',
+  'apps/server/e2e/borrow.test.ts',
+  'apps/server/e2e/getting-started.test.ts',
+  'apps/server/e2e/released/side-by-side.test.ts',
+  'packages/simulator/src/seeds/seeds.test.ts',
+  'packages/simulator/src/planted/planted-search.test.ts',
+  'packages/simulator/src/triad/returning-crowd.test.ts',
+  'tooling/models.test.ts',
+];
+
+/**
+ * Starts the slow files first, so that no processor is idle while the last of them runs. Without durations of an earlier
+ * run, vitest orders files by size.
+ */
+export class SlowFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const isSlow = ({ moduleId }: TestSpecification): boolean => slowFiles.some((path) => moduleId.endsWith(path));
+    const sorted = await super.sort(files);
+    return [...sorted.filter(isSlow), ...sorted.filter((file) => !isSlow(file))];
+  }
+}
