@@ -6,7 +6,7 @@ export default preset({
     'src/crypto/node.ts',
     'src/crypto/web.ts',
     'src/policy/policy-text.ts',
-    // What the client imports has files of its own: a page that bundles the client has nothing of the ledger.
+    // Modules that the client imports have files of their own: a page that bundles the client has nothing of the ledger.
     'src/borrow/borrow-token.ts',
     'src/license/verify-license-set.ts',
     'src/ledger/admin-roles.ts',

@@ -20,7 +20,7 @@ const tcpFrame = (text: string): string => String.fromCharCode(0, 0, 0, text.len
 const wsFrame = (text: string): string => String.fromCharCode(0x81, 0x80 | text.length, 0, 0, 0, 0) + text;
 
 interface Flood {
-  /** What each connection sends at the same moment. None reads its answers. */
+  /** The bytes that all connections send at the same moment. None reads its answers. */
   readonly bytes: string;
   /** Sent before, each after the answer to the last. */
   readonly greetings?: readonly string[];

@@ -9,7 +9,7 @@ export function ownCommand(...args: readonly string[]): readonly [program: strin
   return [process.execPath, isSingleExecutable() ? args : [...process.argv.slice(1, 2), ...args]];
 }
 
-/** What the user types to start this `lic`, for hints. */
+/** The command that the user types to start this `lic`, for hints. */
 export function typedCommand(): string {
   if (isSingleExecutable()) return quoted(process.argv0);
   const isThis = (path: string): boolean =>

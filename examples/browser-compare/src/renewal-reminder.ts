@@ -3,7 +3,7 @@ import type { Grant } from '@lic/client';
 const dayMs = 86_400_000;
 const remindDays = 30;
 
-/** What to tell the user in the last days of the license. Both dates are the servers', so a wrong clock here does not matter. */
+/** The reminder for the user in the last days of the license. Both dates are the servers', so a wrong clock here does not matter. */
 export function renewalReminder({ expiresAt, since, inGrace }: Grant): string | undefined {
   if (expiresAt === undefined) return undefined;
   if (inGrace) return 'Your license has ended. Please renew it.';

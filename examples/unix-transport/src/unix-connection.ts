@@ -24,7 +24,7 @@ export interface UnixLimits {
   readonly lingerMsMax: number;
 }
 
-/** What a connection needs besides its socket. */
+/** The dependencies of a connection besides its socket. */
 export interface UnixConnectionParts {
   /** The listener's address. The dialling side has none. */
   readonly address: string;

@@ -1,5 +1,5 @@
 /**
- * What the client costs per checkout and checkin, and the codec per message. From the repository's root:
+ * Measures the client's cost per checkout and checkin, and the codec's per message. From the repository's root:
  *
  *     npx esbuild packages/client/bench/pipeline.ts --bundle --platform=node --format=esm --conditions=@lic/source \
  *       | node --input-type=module -

@@ -19,7 +19,7 @@ import { type Holding, newHolding } from './logic/holding.ts';
 import type { WantedFeature } from './logic/inputs.ts';
 import { type OpenBorrow, openBorrow, tokenIn } from './open-borrow.ts';
 
-/** What grants from borrows need from their client. */
+/** The client's dependencies that borrowed grants use. */
 export interface BorrowedGrantsParts {
   readonly runtime: Runtime;
   readonly logger: Logger;

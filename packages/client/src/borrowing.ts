@@ -8,7 +8,7 @@ import { base64url } from './logic/entropy.ts';
 import type { Question, Wanted, WantedFeature } from './logic/inputs.ts';
 import { type Borrowed, describe, stopUsing } from './open-borrow.ts';
 
-/** What borrowing needs from its client. */
+/** The client's dependencies that borrowing uses. */
 export interface BorrowingParts {
   readonly runtime: Runtime;
   /** Undefined: tokens can't be verified, so nothing is borrowed. */

@@ -13,7 +13,7 @@ export const entropyBytes = 4 * entropyBytesMin;
 /** A timer that is late by more than this means that the process was suspended, ms. */
 const stallMsMin = 50;
 
-/** What the driver connects. */
+/** The logic, and the effects that the driver connects it to. */
 export interface DriverParts {
   readonly runtime: Runtime;
   readonly logger: Logger;

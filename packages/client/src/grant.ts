@@ -71,7 +71,7 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** What a grant needs from its client. */
+/** The client's functions that a grant calls. */
 export interface GrantParts {
   readonly logger: Logger;
   readonly runtime: Runtime;

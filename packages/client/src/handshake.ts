@@ -21,7 +21,7 @@ import { base64url } from './logic/entropy.ts';
 import { type Send, sendSigned } from './send-signed.ts';
 import { checkCertificate, type Trust } from './trust.ts';
 
-/** What reaching and verifying a server needs. */
+/** The dependencies of a handshake, which reaches and verifies a server. */
 export interface HandshakeParts {
   readonly runtime: Runtime;
   readonly transport: Transport;

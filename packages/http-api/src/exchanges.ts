@@ -3,10 +3,10 @@ import type { HttpApiFactory } from '@lic/protocol/api';
 import { httpLimits } from './limits.ts';
 import { failureOf, refusalOf } from './responses.ts';
 
-/** What a server gives its plug-in. */
+/** The context that a server passes to its plug-in. */
 export type ApiContext = Parameters<HttpApiFactory>[0];
 
-/** What routes get besides the request. */
+/** The context of a route besides the request. */
 export interface Call {
   readonly exchange: HttpExchange;
   /** Waits for a result, and then for this client's next turn: many requests may have waited for the same result. */

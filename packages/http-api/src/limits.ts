@@ -2,7 +2,7 @@
 export const httpLimits = {
   /** Requests that are open at one time, event streams included. The key is the client's address. */
   open: { allMax: 4_096, perKeyMax: 512, crowdedPerKeyMax: 16 },
-  /** What is sent to all clients together in one turn of the event loop. */
+  /** The bytes sent to all clients together in one turn of the event loop. */
   pieceBytes: 64 * 1024,
   /** A client that takes longer to read a piece is disconnected. */
   pieceMsMax: 30_000,

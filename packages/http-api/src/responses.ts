@@ -37,7 +37,7 @@ export const statuses: Readonly<Record<string, number>> = {
   INTERNAL: 500,
 };
 
-/** What a client is told of an error. An unexpected one is a bug, and only the log has its text. */
+/** Converts an error for the client. An unexpected one is a bug, and only the log has its text. */
 export function failureOf(error: unknown, logger: Logger): Failure {
   if (isLicError(error)) {
     const { code, message, retryable, details } = error;

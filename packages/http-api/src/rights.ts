@@ -21,7 +21,7 @@ export function originsOf(backend: ApiBackend, { isEncrypted }: HttpExchange): s
     .map((address) => new URL(address.replace('ws', 'http')).origin);
 }
 
-/** What the web page that sent a request may do. Programs send no origin, and may do all that their token allows. */
+/** The rights of the web page that sent a request. Programs send no origin, and may do all that their token allows. */
 export function rightOfPage(backend: ApiBackend, { headers, isEncrypted }: HttpExchange) {
   const { origin, host = '' } = headers;
   if (origin === undefined) return 'administer';

@@ -7,7 +7,7 @@ import type { StateMachine } from './state-machine.ts';
 /** The state of a server in consensus (docs/guarantees.md, F2 Server states; `forming` comes before consensus starts). */
 export type ConsensusState = 'standby' | 'candidate' | 'in-control' | 'isolated' | 'learner' | 'fenced';
 
-/** What consensus knows now. Cheap to get, and may be outdated at once. */
+/** The current state of consensus. Cheap to get, and may be outdated at once. */
 export interface ConsensusStatus {
   readonly state: ConsensusState;
   readonly term: number;
@@ -166,7 +166,7 @@ export interface ConsensusTiming {
   readonly electionTimeoutMaxMs: number;
 }
 
-/** What a server passes to every consensus engine. */
+/** The context that a server passes to every consensus engine. */
 export interface ConsensusContext {
   readonly runtime: Runtime;
   readonly logger: Logger;
@@ -189,7 +189,7 @@ export interface DiskConsensusContext extends ConsensusContext {
   readonly isRecovering?: boolean;
 }
 
-/** What `raft(options)` returns: the application chooses the engine, the server passes the context. */
+/** The result of `raft(options)`: the application chooses the engine, the server passes the context. */
 export type ConsensusFactory = <Result>(context: DiskConsensusContext) => Consensus<Result>;
 
 /** The incarnation of all members if the log is in a shared service, since they have no data that they could lose. */
@@ -207,7 +207,7 @@ export interface SharedJoin {
 }
 
 /**
- * What `etcd(options)` returns: an engine whose log is in a shared service, which replicates it. Servers then have no log of their own, and any number of those
+ * The result of `etcd(options)`: an engine whose log is in a shared service, which replicates it. Servers then have no log of their own, and any number of those
  * that the license names may run.
  */
 export interface SharedConsensus {

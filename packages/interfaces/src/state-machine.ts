@@ -1,5 +1,5 @@
 /**
- * What consensus replicates. Deterministic: the same commands at the same indexes give the same results, state and hash on every server
+ * The replicated state machine. Deterministic: the same commands at the same indexes give the same results, state and hash on every server
  * (docs/guarantees.md, I9 Same inputs, same state).
  */
 export interface StateMachine<Result> {

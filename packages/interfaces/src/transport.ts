@@ -169,5 +169,5 @@ export interface TransportContext {
   readonly logger: Logger;
 }
 
-/** What `tcp(options)` returns. Products pass factories, and the client or server passes the context. */
+/** The result of `tcp(options)`. Products pass factories, and the client or server passes the context. */
 export type TransportFactory = (context: TransportContext) => Transport;

@@ -4,7 +4,7 @@ import type { AdminMessage, StatusMessage } from './client-messages.ts';
 /** Prefix of the signed text, so that a signature for anything else is not valid for a request. */
 export const adminContext = 'lic-admin-1';
 
-/** What a request is bound to besides its content: both are in the server's welcome. */
+/** The values that a request is bound to besides its content: both are in the server's welcome. */
 export interface ProofScope {
   /** The identity key of the asked server. */
   readonly server: string;

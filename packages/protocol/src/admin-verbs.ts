@@ -15,7 +15,7 @@ const reason = z.string().min(1).max(256).describe('told to the clients');
 interface Declaration<Fields, Result> {
   /** The verb's row in docs/protocol.md and in the OpenAPI document. */
   readonly help: string;
-  /** What its sender needs. */
+  /** The role that its sender needs. */
   readonly role: AdminRole;
   readonly fields: Fields;
   /** The facts in its answer, which type its handler. A function, since few programs need them. */

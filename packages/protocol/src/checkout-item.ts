@@ -13,7 +13,7 @@ export const checkoutItem = {
   version: nameSchema.optional(),
   /** The release date of the product. */
   releasedAt: releaseSchema.optional(),
-  /** What the license may share seats by, besides user and host. */
+  /** A property by which the license may share seats, besides user and host. */
   display: nameSchema.optional(),
   shareKey: nameSchema.optional(),
   count: countSchema,

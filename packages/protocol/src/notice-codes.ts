@@ -1,6 +1,6 @@
 import type { NoticeSeverity } from './values.ts';
 
-/** What all notices of one code have in common. A notice may have another severity, or more exact advice. */
+/** The defaults of all notices of one code. A notice may have another severity, or more exact advice. */
 export interface NoticeCodeEntry {
   readonly severity: NoticeSeverity;
   readonly meaning: string;

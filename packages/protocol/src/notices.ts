@@ -1,7 +1,7 @@
 import { type NoticeCode, noticeCodes } from './notice-codes.ts';
 import { type Notice, noticeSeverities, type StatusReport } from './values.ts';
 
-/** What a notice has besides its code and text. */
+/** The fields of a notice besides its code and text. */
 export interface NoticeOptions extends Partial<Pick<Notice, 'severity' | 'advice' | 'feature'>> {
   /** Tells notices of one code and server apart. It must not change while the cause lasts. */
   readonly about?: string;

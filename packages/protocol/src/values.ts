@@ -129,7 +129,7 @@ export const noticeSchema = z.object({
   /** Set if it is about exactly one feature. */
   feature: z.string().optional(),
   text: z.string(),
-  /** What to do. Commands and keys stand in backticks. */
+  /** The remedy. Commands and keys stand in backticks. */
   advice: z.string(),
 });
 

@@ -13,7 +13,7 @@ export const foreseen = () => taken().extend({ takes: taken().optional().describ
 export const drained = () => z.object({ server: z.string(), drained: z.boolean() });
 export const ended = () => z.object({ grants: texts().describe('their ids') });
 
-/** What a reload would change, at the present license time. */
+/** The changes that a reload would make, at the present license time. */
 export const reloadPreview = () =>
   z.object({
     added: texts().describe('ids of licenses'),

@@ -4,7 +4,7 @@ import { errorMessage, type LogEntry, type Runtime, type StateMachine } from '@l
 const sliceMs = 10;
 const entriesBetweenClockReads = 64;
 
-/** What an {@link Applier} reports, in log order. */
+/** The events of an {@link Applier}, in log order. */
 export interface ApplierEvents<Result> {
   /** A command was applied. */
   onResult(entry: LogEntry, result: Result): void;

@@ -24,7 +24,7 @@ interface MemberChange {
   readonly reject: (error: LicError) => void;
 }
 
-/** What listeners were told last. */
+/** The state that listeners were told last. */
 type Reported = Pick<Engine, 'state' | 'leader' | 'members' | 'isChangingMembers' | 'trouble'>;
 
 /**

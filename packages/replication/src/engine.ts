@@ -39,12 +39,12 @@ export interface Engine {
   stop(): Promise<void>;
 }
 
-/** What an engine reports, in log order. */
+/** The events of an engine, in log order. */
 export interface EngineEvents<Result> {
   /** The oldest command that was not sent yet is in the log at `index`, or on its way there: from now on it may take effect. */
   onSent(index: number, term: number): void;
   onApplied(entry: LogEntry, result: Result): void;
-  /** Read rounds up to this one are confirmed, and what was committed then is applied. */
+  /** Read rounds up to this one are confirmed, and the entries that were committed then are applied. */
   onReads(throughRound: number): void;
   /** No server accepted the handover. */
   onTransferFailed(why?: string): void;

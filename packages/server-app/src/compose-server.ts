@@ -57,7 +57,7 @@ import { restartAsIs, type SupervisorHandle } from './supervisor/restart-request
 import { UsageRecorder } from './usage/usage-recorder.ts';
 import { UsageSigner } from './usage/usage-signer.ts';
 
-/** What a server is composed from. */
+/** The dependencies of a server. */
 export interface ServerParts {
   readonly options: ServerOptions;
   readonly transports: readonly Transport[];

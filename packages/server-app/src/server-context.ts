@@ -30,7 +30,7 @@ export interface ServerContext {
   /** Agreed among the servers: commands are stamped with it. */
   readonly clock: TriadClock;
   readonly status: ServerStatus;
-  /** What this server tells the others of itself. */
+  /** The facts that this server reports to the others. */
   readonly facts: () => Promise<ServerFacts>;
   /** Whether clients wait to be heard, or many come back after a failover. */
   readonly isCrowded: () => boolean;

@@ -38,7 +38,7 @@ export interface UsageOptions {
   readonly signAfterMs?: number;
 }
 
-/** What a server is made from. All plug-ins are given as contracts. */
+/** Options of a server. All plug-ins are given as contracts. */
 export type ServerOptions = DiskServerOptions | SharedServerOptions;
 
 /** A server with its log on a disk of its own. One or three form a triad. */

@@ -1,5 +1,5 @@
 /**
- * What transports over sockets share, under Node and in browsers. `@lic/sockets/node` has what needs Node.
+ * Code that transports over sockets share, under Node and in browsers. `@lic/sockets/node` has what needs Node.
  *
  * @packageDocumentation
  */

@@ -18,7 +18,7 @@ export interface DeskPlan {
   readonly writes: 'notes' | 'tallies';
 }
 
-/** What a product may ask for. */
+/** A feature that a product may ask for. */
 export interface DeskFeature {
   readonly name: string;
   readonly count: number;

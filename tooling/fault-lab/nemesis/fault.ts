@@ -5,7 +5,7 @@ import type { LogArchive } from '../judge/log-archive.ts';
 import type { LabDisks } from '../servers/lab-disks.ts';
 import type { PlannedFault } from './plan.ts';
 
-/** What faults act on. */
+/** The targets of faults. */
 export interface FaultTools {
   readonly lab: NetworkLab;
   readonly triad: TriadUnderTest;

@@ -14,7 +14,7 @@ import { LicError } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 
-/** What each path of the API answers. */
+/** The response type of each path of the API. */
 export interface Answers {
   readonly me: Me;
   readonly licenses: Licenses;

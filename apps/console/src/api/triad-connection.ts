@@ -109,7 +109,7 @@ export class TriadConnection {
     return session;
   }
 
-  /** What was loaded with a token must not stay on the page until a server answers again. */
+  /** Data that was loaded with a token must not stay on the page until a server answers again. */
   #forget(): void {
     this.#heardMs = undefined;
     batch(() => {

@@ -3,7 +3,7 @@ import { type Query, queryText } from '../api/endpoint.ts';
 
 export type ViewName = 'overview' | 'seats' | 'holders' | 'usage' | 'license' | 'servers' | 'search';
 
-/** What the address says after `#/`. Filters are part of it, so a link shows others the same. */
+/** The part of the page's address after `#/`. Filters are part of it, so a link shows others the same. */
 export const route = signal(readAddress());
 
 export const linkTo = (view: ViewName, query: Query = {}): string => `#/${view}${queryText(query)}`;

@@ -95,7 +95,7 @@ function Dialog({ action, id }: { readonly action: Action; readonly id: number }
   const forget = () => {
     if (pending.value?.id === id) pending.value = undefined;
   };
-  // What was sent can't be cancelled, so the dialog stays for the answer.
+  // A request that was sent can't be cancelled, so the dialog stays for the answer.
   const stayWhileRunning = (event: Event) => task.isRunning && event.preventDefault();
   return (
     <dialog

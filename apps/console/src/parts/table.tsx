@@ -14,7 +14,7 @@ export interface Column<Row> {
 }
 
 interface TableProps<Row> {
-  /** What the rows are, for screen readers. */
+  /** The table's name, for screen readers. */
   readonly label: string;
   /** The first one names the row. */
   readonly columns: readonly Column<Row>[];

@@ -51,7 +51,7 @@ export function Shell() {
         </h1>
         <ConnectionTrouble />
         {status && (
-          // What was loaded with a right is dropped with it.
+          // A change of role drops the data that was loaded with the earlier one.
           <Contained key={`${view.name} ${connection.current.me.role}`}>
             <view.Content status={status} />
           </Contained>

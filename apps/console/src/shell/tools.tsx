@@ -9,7 +9,7 @@ import { Icon } from '../parts/icon.tsx';
 import { maySignIn, signIn } from '../parts/rights.tsx';
 import { verdictOn } from '../views/overview/verdict.ts';
 
-/** What stands above every view. */
+/** The toolbar above every view. */
 export function Tools({ status }: { readonly status: StatusEvent }) {
   const { tone, title } = verdictOn(status, connection.outage.value === undefined);
   return (

@@ -18,7 +18,7 @@ export interface FloodKind {
   readonly hasSeat?: true;
   /** Each message differs from all before it. Otherwise one write is repeated, which leaves the processors to the servers. */
   readonly isCounting?: true;
-  /** What is sent again and again, numbered from 1. Undefined: the client disconnects after its greetings, and dials again. */
+  /** The repeated message, numbered from 1. Undefined: the client disconnects after its greetings, and dials again. */
   readonly message?: (id: number, session: string) => Buffer;
 }
 

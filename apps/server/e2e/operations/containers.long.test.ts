@@ -9,7 +9,7 @@ import { machineArchive } from './machine.ts';
 import { block } from './page.ts';
 import { eventually, Site, shortLease } from './site.ts';
 
-/** What the stand-in for `docker` takes for granted, and what it reads. */
+/** The settings that the stand-in for `docker` assumes or reads. */
 const serviceSchema = z.object({
   image: z.literal('lic'),
   network_mode: z.literal('host'),

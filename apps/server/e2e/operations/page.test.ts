@@ -11,7 +11,7 @@ const tests = [
   .join();
 const scripts = blocks.filter(({ language }) => language !== 'yaml' && language !== 'json');
 
-/** What the page quotes of the output of programs. All other code of several words is a setting or a command. */
+/** Output of programs that the page quotes. All other code of several words is a setting or a command. */
 const quotes = [
   'In sync',
   'Catching up',

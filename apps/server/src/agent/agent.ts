@@ -12,7 +12,7 @@ export const jobsMax = 10_000;
 /** How long a stopping agent waits for jobs that hold seats, ms. Most jobs are short. */
 export const stopWaitMs = 10_000;
 
-/** What an agent needs. */
+/** The dependencies of an agent. */
 export interface AgentParts {
   readonly runtime: Runtime;
   /** How long seats are passed on from job to job, counted from their grant, ms. 0: not at all. */

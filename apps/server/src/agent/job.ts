@@ -20,7 +20,7 @@ export interface JobConnection {
   end(): void;
 }
 
-/** What a job needs of its agent. */
+/** The agent's functions that a job calls. */
 export interface JobParts {
   take(wanted: SeatRequest, purpose: Purpose, options: TakeOptions): Promise<JobSeats | Refusal>;
   /** Takes seats back. `isSound`: the next job can certainly hold them. */

@@ -6,7 +6,7 @@ import { momentText } from '../output/readable.ts';
 /** Mail programs show no more of a subject. */
 const subjectCharsMax = 140;
 
-/** What has happened, in one line. */
+/** An alert in one line. */
 export function headline(alert: Alert): string {
   const word = alert.state === 'firing' ? alert.severity : alert.state;
   return plain(`[lic ${alert.vendor}] ${word.toUpperCase()}: ${noticeText(alert)}`);

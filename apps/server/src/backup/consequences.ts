@@ -2,7 +2,7 @@ import type { VerifiedLicenses } from '@lic/core';
 import { clockRules } from '@lic/server-app';
 import type { Backup } from './read-backup.ts';
 
-/** What follows from going back to a backup under this license, at `nowMs`. Terms that the license does not have are not mentioned. */
+/** The consequences of restoring a backup under this license, at `nowMs`. Terms that the license does not have are not mentioned. */
 export function consequencesOf(
   { ledger }: Backup,
   { license, hash }: VerifiedLicenses,

@@ -34,7 +34,7 @@ export async function readBackup(path: string): Promise<Backup> {
   return { head, ledger, usageRecords };
 }
 
-/** What a backup has, for people and scripts. */
+/** A summary of a backup, for people and scripts. */
 export function backupFacts({ head, ledger, usageRecords }: Backup) {
   const { id = '', vendor = '', licensee = '' } = ledger.license() ?? {};
   const counts = { grants: 0, borrows: 0 };

@@ -53,7 +53,7 @@ function checkSize(license: string): string {
   );
 }
 
-/** What clients lose, if anything. A smaller count takes no seat from anybody. */
+/** Describes the grants that clients lose, if any. A smaller count takes no seat from anybody. */
 function lossText({ grantsEnding, pools }: Preview): string | undefined {
   if (grantsEnding === undefined)
     return pools.some(({ ends, inUse }) => ends === true && inUse > 0) ? 'grants' : undefined;

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 
-/** What a source file imports when it is loaded: neither types nor what it loads later. */
+/** The static imports of a source file: neither types nor what it loads later. */
 function importsOf(path: string): readonly string[] {
   const source = readFileSync(path, 'utf8');
   return [...source.matchAll(/^(?:import|export) (?!type )[^;]*?from '([^']+)';$/gms)].map(([, from = '']) => from);

@@ -8,7 +8,7 @@ afterEach(() => {
 
 type ServerInReport = StatusReport['servers'][number];
 
-/** What `lic status` prints where the servers have applied so much. */
+/** The output of `lic status` for these applied indexes. */
 const shown = (...applied: readonly number[]): string =>
   shownFor(applied.map((lastApplied): Partial<ServerInReport> => ({ lastApplied })));
 

@@ -1,4 +1,4 @@
-/** What an address is to be, for errors. */
+/** The expected form of an address, for errors. */
 export const addressExpected = 'expected tcp://host:port, tls://, ws:// or wss://, an IPv6 host in brackets';
 
 const pattern = /^(?:tcp|tls|ws|wss):\/\/(?:\[[0-9a-f:.]+(?:%[\w.-]+)?\]|[\w.-]+):(\d{1,5})$/i;

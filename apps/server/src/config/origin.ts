@@ -1,4 +1,4 @@
-/** What an origin is to be, for errors. */
+/** The expected form of an origin, for errors. */
 export const originExpected = 'expected the origin of a page, such as https://app.example.com, without a path';
 
 const pattern = /^[a-z][a-z0-9+.-]*:\/\/[^/?#\s]*$/i;

@@ -10,14 +10,14 @@ type Pool = StatusReport['pools'][number];
 type Grant = StatusReport['grants'][number];
 type Waiting = QueuePage['rows'][number];
 
-/** What `lmstat -a` shows. The report has all grants. */
+/** The data of `lmstat -a`. The report has all grants. */
 export interface LmstatFacts {
   readonly report: Pick<StatusReport, 'quorum' | 'servers' | 'pools' | 'grants' | 'licenseTime'>;
   readonly vendor: string;
   readonly queue: readonly Waiting[];
 }
 
-/** What the lines of all features share. */
+/** Values that are the same in the lines of all features. */
 interface Shared {
   readonly vendor: string;
   /** `host/port` of the server in control. */

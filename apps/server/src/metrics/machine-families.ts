@@ -7,7 +7,7 @@ import { type Family, single } from './family.ts';
 /** `lic serve` loads this module as it starts. */
 const startSeconds = Math.floor(runtime.now() / 1000);
 
-/** Reads what needs system calls, without blocking. What this system can't tell is undefined. */
+/** Reads the values that need system calls, without blocking. A value that this system can't tell is undefined. */
 export async function readMachine(dataFolder: string) {
   const unknown = () => undefined;
   // One call at a time, so that the log's writes always find a free thread.

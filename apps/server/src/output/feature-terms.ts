@@ -3,7 +3,7 @@ import { coverageTexts } from './coverage.ts';
 import { plain, print, printTable, style } from './print.ts';
 import { momentText, spanText } from './readable.ts';
 
-/** What a feature or a pool counts. */
+/** The counts of a feature or a pool. */
 interface Counted extends Pick<LicenseFeature, 'count' | 'overdraft' | 'metered'> {
   readonly named?: object | undefined;
 }

@@ -1,6 +1,6 @@
 import type { License } from '@lic/core';
 
-/** What a license without servers is, and where it works. */
+/** Describes a license without servers: its kind, and where it works. */
 export function standaloneText({ hostId, features }: License): string {
   const isTrial = features.some(({ days }) => days !== undefined);
   const kind = isTrial ? 'trial' : features.every(({ count }) => count === 1) ? 'single-seat' : 'stand-alone';

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 
 type Action = (...args: never[]) => Promise<number>;
 
-/** What verbs are declared with. */
+/** The functions that declare verbs. */
 export interface CommandLine {
   /** Adds a verb. */
   readonly verb: (usage: string, description: string) => Command;

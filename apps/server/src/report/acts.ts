@@ -3,7 +3,7 @@ import { plain, print, printTable } from '../output/print.ts';
 import { momentText } from '../output/readable.ts';
 import type { UnchainedRecord } from './mask.ts';
 
-/** What an administrator asked for. `done`: when, if it was recorded later. */
+/** An administrator's request. `done`: when, if it was recorded later. */
 export type Act = Pick<UnchainedRecord, 'n' | 'at'> &
   Pick<Extract<UsageLine, { kind: 'act' }>, 'by' | 'verb' | 'about' | 'done'>;
 

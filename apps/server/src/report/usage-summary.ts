@@ -37,7 +37,7 @@ export function isOf(
   return features.has(record.feature) || (record.takes !== undefined && features.has(record.takes.feature));
 }
 
-/** What to sum up. */
+/** Options of a usage summary. */
 export interface SummaryOptions {
   readonly span: TimeSpan;
   readonly per: Period;

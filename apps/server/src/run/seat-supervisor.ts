@@ -14,7 +14,7 @@ const waitLeases = 1.5;
 /** The servers' limit of a wait, ms. */
 const waitMsMax = 86_400_000;
 
-/** What a supervisor needs. */
+/** The dependencies of a supervisor. */
 export interface SeatSupervisorParts {
   readonly runtime: Runtime;
   readonly source: SeatSource;

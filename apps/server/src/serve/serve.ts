@@ -94,7 +94,7 @@ function limitsOf({ limits: { unreadMiB, ...limits } }: ServerConfig): Partial<C
   return unreadMiB === undefined ? limits : { ...limits, unreadChars: unreadMiB * 1024 * 1024 };
 }
 
-/** What ends a running server. */
+/** The reason why a running server stops. */
 export type StopReason = 'SIGTERM' | 'SIGINT' | 'SIGHUP' | 'parent';
 
 /** A handover takes at most one election timeout. A server that takes longer than this in addition is ended, ms. */

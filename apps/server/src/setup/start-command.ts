@@ -8,7 +8,7 @@ import { debianService } from './debian-service.ts';
 export const openingDelayNote =
   'After a first start, checkouts open a little more than one lease later (73 s by default): clients might still hold seats of earlier servers.';
 
-/** What an administrator types to start the server with this configuration. A container has the paths of the package, but not its units. */
+/** The command that starts the server with this configuration. A container has the paths of the package, but not its units. */
 export function startCommand(configPath: string, hasUnits = existsSync('/lib/systemd/system/lic.service')): string {
   const service = hasUnits ? debianService(resolve(configPath)) : undefined;
   return service === undefined

@@ -21,7 +21,7 @@ export class InProcessTriad implements AsyncDisposable {
   static readonly names = ['lic1', 'lic2', 'lic3'];
   readonly folder: TemporaryFolder;
   readonly prepared: TriadFolder;
-  /** What the servers have logged as warnings, each after its name. */
+  /** The warnings that the servers have logged, each after its server's name. */
   readonly warnings: string[] = [];
   readonly #running = new Map<string, { readonly server: Server; readonly live: LiveSettings }>();
   #signed = 0;

@@ -5,7 +5,7 @@ import { quarterMs, type Zone } from './zone.ts';
 
 type Calendar = Required<Pick<Usage['pools'][number], 'periods' | 'heat'>>;
 
-/** What happened to a pool, by the start of each quarter of an hour. */
+/** A pool's use and denials, by the start of each quarter of an hour. */
 export interface Quarters {
   readonly use: ReadonlyMap<number, SeatUse>;
   readonly denied: ReadonlyMap<number, number>;

@@ -7,7 +7,7 @@ import { ownCommand } from '../own-command.ts';
 /** Limits of the process that reads. Beyond them it is ended, and the request fails. */
 export const readerLimits = { ms: 120_000, heapMiB: 1_024, answerBytes: 16 * 1024 * 1024 } as const;
 
-/** What `lic report read` prints. */
+/** The output of `lic report read`. */
 export type ReaderAnswer<Result> = { readonly result: Result } | { readonly code: string; readonly message: string };
 
 /** Reads a usage record in another process of `lic`, so that it takes neither time of the server's event loop nor its memory. */

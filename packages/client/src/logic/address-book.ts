@@ -50,7 +50,7 @@ export interface OthersTime {
   readonly redialMs: number;
 }
 
-/** What an address book needs. */
+/** The dependencies of an address book. */
 export interface AddressBookParts {
   readonly addresses: readonly string[];
   readonly schemes: readonly string[];
@@ -179,7 +179,7 @@ export class AddressBook {
     if (!isOfNetwork(failure)) endpoint.failures = Math.max(endpoint.failures, refusedFailures);
     const pauseMs = Math.min(redialMsMax, redialMsMin * 2 ** Math.min(endpoint.failures, 20));
     endpoint.link = null;
-    // What was said of control before it failed is outdated.
+    // Hints about control from before the failure are outdated.
     endpoint.isUrgent = false;
     endpoint.failure = failure;
     endpoint.timeouts = tookTooLong.has(failure.code) ? Math.min(endpoint.timeouts + 1, timeoutsMax) : 0;

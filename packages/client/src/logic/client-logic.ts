@@ -23,7 +23,7 @@ import {
   repeatAfterMsDefault,
 } from './timing.ts';
 
-/** What a client's logic needs. */
+/** Options of a client's logic. */
 export interface LogicOptions {
   /** The configured addresses, best first. */
   readonly addresses: readonly string[];

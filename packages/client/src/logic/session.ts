@@ -22,7 +22,7 @@ interface Binding extends Place {
   readonly sentMs: number;
 }
 
-/** What a session needs. */
+/** The dependencies of a session. */
 export interface SessionParts {
   readonly entropy: Entropy;
   readonly identity: Identity;

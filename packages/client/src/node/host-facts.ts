@@ -38,7 +38,7 @@ async function devices(
   return found.filter((value) => value !== undefined);
 }
 
-/** What Linux says about the machine in files below `root`. */
+/** Reads the machine's facts from Linux's files below `root`. */
 export async function readLinuxFacts(root = '/'): Promise<HostFacts> {
   const machineId = (await readText(root, 'etc/machine-id')) ?? (await readText(root, 'var/lib/dbus/machine-id'));
   const productUuid = await readText(root, 'sys/class/dmi/id/product_uuid');

@@ -36,7 +36,7 @@ export interface StoredSession {
   seenMs: number;
 }
 
-/** What a store has of one license. Times are UTC milliseconds. */
+/** A store's record of one license. Times are UTC milliseconds. */
 export interface StoredLicense {
   readonly firstUseMs: number;
   /** The latest time that was observed. */

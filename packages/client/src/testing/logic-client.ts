@@ -48,7 +48,7 @@ export class LogicClient {
   }[] = [];
   readonly dialled: string[] = [];
   readonly dialledMs: number[] = [];
-  /** What each dial multiplies its time limits with. */
+  /** The factor of the time limits of each dial. */
   readonly patience: number[] = [];
   /** Connections that were ended by this side, and whether in order. */
   readonly hungUp: { readonly link: LinkId; readonly isOrderly: boolean }[] = [];
@@ -320,5 +320,5 @@ export class LogicClient {
   }
 }
 
-/** What arrives is another object than what was sent, without the fields that are undefined. */
+/** Copies a message as the wire does, without the fields that are undefined. */
 const overWire = <Message>(message: Message): Message & Record<string, unknown> => JSON.parse(JSON.stringify(message));

@@ -16,7 +16,7 @@ export type ControlStep =
   /** End a term of this server's that is over here already. */
   | { readonly kind: 'release'; readonly term: number };
 
-/** What may change the decision. */
+/** An event that may change the decision. */
 export type ControlInput =
   /** A newer state of control in etcd. */
   | { readonly kind: 'view'; readonly view: ControlView }

@@ -57,7 +57,7 @@ export class EtcdEngine<Result> implements Engine {
   #isCurrent = false;
   #fenced: string | null = null;
   #suspended: string | null = null;
-  /** What etcd refuses now. */
+  /** The reason why etcd refuses requests now. */
   #refusal: string | null = null;
   #tick: Timer | undefined;
 

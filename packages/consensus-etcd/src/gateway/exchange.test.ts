@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { Exchange } from './exchange.ts';
 
 it('a gRPC-only etcd port is reported as such', async () => {
-  // What etcd 3.5 sends there first: settings of HTTP/2.
+  // The first bytes that etcd 3.5 sends there: settings of HTTP/2.
   const settings = Buffer.from('000006040000000000000500004000', 'hex');
   const port = createServer((socket) => socket.on('error', () => {}).write(settings)).listen(0, '127.0.0.1');
   await once(port, 'listening');

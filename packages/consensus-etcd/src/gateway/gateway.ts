@@ -13,7 +13,7 @@ const pauseMsMax = 200;
 const newTokensMax = 10;
 
 export interface CallOptions {
-  /** Gives up: the promise rejects. What was sent may yet take effect. */
+  /** Gives up: the promise rejects. A request that was sent may yet take effect. */
   readonly signal?: AbortSignal;
   /** Ends the repetition. A request that is under way may continue. */
   readonly enough?: AbortSignal;

@@ -2,7 +2,7 @@ import { LicError } from '@lic/interfaces';
 import { type Answer, noGateway } from './exchange.ts';
 
 /**
- * What helps against an error of etcd:
+ * The remedy for an error of etcd:
  * - `elsewhere`: another member, since this one has no leader, is overloaded, stopping or a learner.
  * - `token`: a new token, since this one has expired, users were changed, or authentication was turned on.
  * - `lease`: a new lease, since this one has expired.

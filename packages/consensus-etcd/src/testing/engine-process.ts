@@ -12,7 +12,7 @@ import type { EtcdOptions } from '../options.ts';
 import { ListMachine } from './list-machine.ts';
 import { testLogger, testTiming } from './test-context.ts';
 
-/** What the process is started with, as JSON in its first argument. */
+/** The options of the process, as JSON in its first argument. */
 export interface EngineStart {
   readonly id: PeerId;
   readonly peers: readonly PeerId[];

@@ -12,7 +12,7 @@ import { until } from './until.ts';
 /** How long a peer network takes to be sure that a process is gone. Milliseconds. */
 const lostAfterMs = 15;
 
-/** What the parent knows of one process. */
+/** The parent's view of one process. */
 interface Engine {
   readonly id: PeerId;
   readonly child: ChildProcess;

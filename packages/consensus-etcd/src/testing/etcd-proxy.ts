@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 
 /**
- * What the proxy does with a request. `pass`: forwards it and its response. `loseAnswer`: forwards it, then breaks the
+ * The proxy's action for a request. `pass`: forwards it and its response. `loseAnswer`: forwards it, then breaks the
  * connection. `swallowAnswer`: forwards it and never responds. `hang`: holds it.
  */
 export type Fate = 'pass' | 'loseAnswer' | 'swallowAnswer' | 'hang';

@@ -7,7 +7,7 @@ import { configuration } from './membership.ts';
 import type { Configuration, RaftConfig, RaftLog, RaftState, StoredLog } from './state.ts';
 import { prove, witnesses } from './witness.ts';
 
-/** What a core starts from. */
+/** The initial state of a core. */
 export interface RaftStart {
   readonly vote: Vote;
   readonly snapshot?: SnapshotMeta | undefined;

@@ -47,7 +47,7 @@ export interface WriteRequest {
   readonly entries: readonly LogEntry[];
 }
 
-/** What to do after the newest inputs, in the order of the fields. */
+/** The driver's work after the newest inputs, in the order of the fields. */
 export interface Ready {
   /** To send now. Acknowledgements and votes are included only once the disk has what they promise. */
   readonly messages: readonly Outgoing[];

@@ -71,7 +71,7 @@ export interface AppendRefused {
 }
 
 /**
- * What a member has acknowledged in `term`: everything up to `index` is on its disk. The entry there is of `entryTerm`; 0: unknown.
+ * A member's acknowledgement in `term`: everything up to `index` is on its disk. The entry there is of `entryTerm`; 0: unknown.
  */
 export interface Acknowledged {
   readonly id: PeerId;
@@ -101,7 +101,7 @@ export interface Round {
   readonly term: number;
   readonly round: number;
   readonly commit: number;
-  /** What each member has acknowledged, so that others notice if it restarts with less on disk. */
+  /** Each member's acknowledgement, so that others notice if it restarts with less on disk. */
   readonly acknowledged: readonly Acknowledged[];
 }
 

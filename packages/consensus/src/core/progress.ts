@@ -54,7 +54,7 @@ function neededToLeave(state: RaftState): readonly Member[] {
   return voters.length - leaving.length < quorumOf(replaced) ? leaving : [];
 }
 
-/** Records that the peer answered under `incarnation`, when `round` was the newest. What another incarnation acknowledged does not count. */
+/** Records that the peer answered under `incarnation`, when `round` was the newest. Acknowledgements of another incarnation do not count. */
 export function noteAnswer(progress: Progress, incarnation: string, now: number, round = 0): void {
   progress.answeredAt = now;
   if (progress.incarnation === incarnation) return;

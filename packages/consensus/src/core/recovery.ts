@@ -3,7 +3,7 @@ import { encodeConfiguration } from '../wire/configuration.ts';
 import { currentVote, type RaftStart, storedConfigurations, storedLog } from './initial-state.ts';
 import { lastIndex } from './log.ts';
 
-/** What `lic recover` writes before the server takes part again. */
+/** The writes of `lic recover` before the server takes part again. */
 export interface RecoveryWrite {
   /** Comes first: `LogStore.resetTo`. */
   readonly reset: SnapshotMeta | null;

@@ -156,14 +156,14 @@ export interface RaftState {
    * start.
    */
   provedTerm: number;
-  /** What was on disk when the server started. */
+  /** The log on disk when the server started. */
   stored: StoredLog;
   /** Peers that have not answered yet what they know of this server, and when they were asked last. */
   toAsk: Set<PeerId>;
   askedWitnessesAt: number;
   /** How long to wait for the last of them. */
   provingUntil: number;
-  /** What other members have acknowledged. */
+  /** The acknowledgements of other members. */
   witnessed: Map<PeerId, Acknowledged>;
   electable: boolean;
   disk: 'well' | 'full' | 'failed';

@@ -19,7 +19,7 @@ export function noteAcknowledged(raft: Raft, about: Acknowledged): void {
   if (isNewer) witnessed.set(about.id, about);
 }
 
-/** What each member has acknowledged, this leader included. Sent with each round. */
+/** Each member's acknowledgement, this leader's included. Sent with each round. */
 export function acknowledgedByAll(raft: Raft): Acknowledged[] {
   const { state, config } = raft;
   const { durableTo } = state.log;

@@ -72,7 +72,7 @@ export class PeerLinks {
   #take(link: PeerLink): void {
     if (this.#isStopped) return;
     const { peer } = link;
-    // What was under way on the older link may be lost.
+    // Messages in flight on the older link may be lost.
     if (this.#current.has(peer)) this.#events.onLink(peer, false);
     this.#current.set(peer, link);
     this.#events.onLink(peer, true);

@@ -63,7 +63,7 @@ function makeEngine<Result>(
     return new RaftEngine(context, machine, settings, events);
   } catch (error) {
     if (!isLicError(error, 'RAFT_INVARIANT')) throw error;
-    // What is stored breaks an invariant: this server stays up to report it, and uses nothing of it.
+    // The stored state breaks an invariant: this server stays up to report it, and uses nothing of it.
     const engine = new RaftEngine({ ...context, contents: nothingStored }, machine, settings, events);
     engine.fence(errorMessage(error));
     return engine;

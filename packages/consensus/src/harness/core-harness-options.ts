@@ -36,12 +36,12 @@ export interface HarnessSnapshot {
   readonly commands?: readonly string[];
 }
 
-/** What a leader knows of another member. Defaults are those after an election. */
+/** A leader's view of another member's progress. Defaults are those after an election. */
 export type HarnessProgress = Partial<
   Pick<Progress, 'mode' | 'match' | 'next' | 'incarnation' | 'probing' | 'inFlight' | 'round' | 'commitTold'>
 >;
 
-/** What a restarted server finds on its disk. */
+/** The disk contents of a restarted server. */
 export interface HarnessStored {
   readonly vote: Vote;
   readonly entries: readonly LogEntry[];
@@ -82,10 +82,10 @@ export interface CoreHarnessOptions {
   readonly heardAt?: number;
   /** The votes that a candidate has received, without its own. */
   readonly votes?: Readonly<Record<PeerId, boolean>>;
-  /** What a leader knows of the others. */
+  /** A leader's view of the others' progress. */
   readonly progress?: Readonly<Record<PeerId, HarnessProgress>>;
 
-  /** What a restarted server finds on its disk; in place of `term`, `votedFor`, `log`, `snapshot`, `durable`, `commit` and `applied`. */
+  /** The disk contents of a restarted server; in place of `term`, `votedFor`, `log`, `snapshot`, `durable`, `commit` and `applied`. */
   readonly stored?: HarnessStored;
   /** A complete state, such as a clone of another core's. Replaces everything above but `id`, `members` and `incarnation`. */
   readonly state?: RaftState;

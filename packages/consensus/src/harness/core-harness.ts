@@ -33,7 +33,7 @@ export class CoreHarness {
   readonly options: CoreHarnessOptions;
   readonly config: RaftConfig;
   readonly core: RaftCore;
-  /** What is left after a crash. */
+  /** The state that survives a crash. */
   readonly disk: HarnessDisk;
   /** All entries that were committed since this harness was created, in order. */
   readonly committed: LogEntry[] = [];

@@ -54,7 +54,7 @@ function endOfLastBatch(bytes: Uint8Array): number {
   return bytes.subarray(0, 2 * segmentHeaderBytes - 256).findLastIndex((byte) => byte !== 0) + 1;
 }
 
-/** What has become of {@link smallLog}. */
+/** Classifies the recovered contents of {@link smallLog}. */
 function verdict(contents: StoreContents): 'whole' | 'damage' | 'last batch cut' | 'LOST' {
   if (contents.damage !== undefined) return 'damage';
   const found = indexes(contents).join();

@@ -62,7 +62,7 @@ interface Candidate {
 
 /**
  * Reads all segments in the order of their numbers, and tells the end of the log from damage. An invalid batch is a torn tail, which is cut off, unless
- * something after it (the footer of the next batch, a seal, the header of the next segment) proves that it was synced. What remains is durable
+ * something after it (the footer of the next batch, a seal, the header of the next segment) proves that it was synced. The remaining log is durable
  * when this resolves. Throws `STORE_VERSION`.
  */
 export async function recoverLog(

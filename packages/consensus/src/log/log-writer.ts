@@ -9,7 +9,7 @@ import { sealOffset } from './segment-scan.ts';
 import { FileInDoubt, storeGap, storeMisuse } from './store-errors.ts';
 import { settleTail } from './tail-settling.ts';
 
-/** What each write changes: where the log begins and ends, term and vote. */
+/** The state that each write changes: where the log begins and ends, term and vote. */
 export interface LogState {
   readonly vote: Vote;
   /** The entry before the first that is kept. */

@@ -59,7 +59,7 @@ export class SegmentFiles {
   /** Returns the prepared segment, of at least `bytesMin`. May be called again after an error of the file system. */
   async take(bytesMin: number): Promise<ReadySegment> {
     let ready = await this.#preparing;
-    // What failed in the background may succeed now.
+    // An attempt that failed in the background may succeed now.
     if (ready === undefined || 'error' in ready) ready = await this.#make();
     this.#preparing = Promise.resolve(ready);
     const large = await this.extend(ready, bytesMin).catch(async (error: unknown) => {

@@ -75,7 +75,7 @@ export async function scanBatches(
   return { ...end, lastBatchOffset, brokenOffset: offset };
 }
 
-/** What follows the last valid batch of a segment. */
+/** The bytes after the last valid batch of a segment. */
 export interface SegmentRest {
   /** Whether any byte is not zero. */
   readonly isUsed: boolean;

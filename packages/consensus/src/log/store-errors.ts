@@ -14,7 +14,7 @@ export function storeError(directory: string, error: unknown): LicError {
 export class DiskError extends LicError {}
 
 /**
- * A sync of a file failed. What processes read from it may be in memory only, and later syncs of that file prove
+ * A sync of a file failed. Data that processes read from it may be in memory only, and later syncs of that file prove
  * nothing. The file is not written again, and its valid part is copied into another one.
  */
 export class FileInDoubt extends DiskError {

@@ -22,7 +22,7 @@ export interface OpenedFolder {
   readonly writer: LogWriter | undefined;
 }
 
-/** What {@link StoreFolder.salvage} needs to know of a damaged folder. */
+/** A damaged folder, as {@link StoreFolder.salvage} needs it. */
 interface DamagedFolder {
   readonly sound: SoundLog;
   readonly damagedFiles: readonly string[];
@@ -165,7 +165,7 @@ export class StoreFolder {
     }
     this.#snapshots = found.filter((snapshot) => !damaged.includes(snapshot));
     await this.#keepSnapshots(2);
-    // What a process did just before it died may be in memory only.
+    // The last changes of a process that died may be in memory only.
     await this.#fileSystem.syncFolder(this.#directory);
     const writer = await this.#beginWriter(log);
     if (newest === undefined || contains(log, newest)) return { folder: this, contents, writer };

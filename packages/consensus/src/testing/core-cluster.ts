@@ -341,7 +341,7 @@ export class CoreCluster {
     this.#collect(server);
   }
 
-  /** What the driver does when the receiver of a snapshot is silent. */
+  /** Repeats a snapshot whose receiver is silent, as the driver does. */
   #retrySnapshots({ id, core }: ClusterServer): void {
     for (const [to, { mode }] of core.state.peers) {
       const isUnderWay = this.#transit.some(

@@ -19,7 +19,7 @@ export class CoreInvariants {
   readonly #asked = new Map<string, string>();
   /** The servers that have had each entry on disk, as `id/incarnation`. */
   readonly #copies = new Map<string, Set<string>>();
-  /** What was committed at each index. */
+  /** The committed entry at each index. */
   readonly #committed = new Map<number, LogEntry>();
   readonly #applied = new Map<PeerId, number>();
   readonly #commits = new Map<PeerId, number>();

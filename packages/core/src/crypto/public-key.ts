@@ -49,7 +49,7 @@ const bitLength = (integer: Uint8Array): number => {
 
 const isOdd = (integer: Uint8Array): boolean => ((integer.at(-1) ?? 0) & 1) === 1;
 
-/** What is wrong with an RSAPublicKey (RFC 8017, appendix A.1.1), or null. */
+/** Describes the defect of an RSAPublicKey (RFC 8017, appendix A.1.1), or returns null. */
 const rsaKeyProblem = (key: Uint8Array<ArrayBuffer>): string | null => {
   const [content] = readElements(key, [derTag.sequence]) ?? [];
   const [modulus, exponent] = (content && readElements(content, [derTag.integer, derTag.integer])) ?? [];

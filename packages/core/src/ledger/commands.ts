@@ -425,11 +425,11 @@ export type LedgerCommand = { readonly [K in keyof CommandFields]: CommandOf<K> 
 
 export interface LedgerSettings extends Checked<typeof settings> {}
 export interface SessionOpening extends Checked<typeof opening> {}
-/** What a checkout asks for of one feature. */
+/** A checkout's request for one feature. */
 export interface CheckoutItem extends Checked<typeof item> {}
 
 /**
- * A request of a session that is safe to repeat (I5). What `apply` does with it, in this order:
+ * A request of a session that is safe to repeat (I5). `apply` takes these steps, in this order:
  *
  * - Unknown session: `ENDED` while its end is remembered, or after a `recover` (a goodbye is `done` then); begun by a
  *   checkout with sequence 1, epoch 0 and an opening; else `UNKNOWN_SESSION`, never run.

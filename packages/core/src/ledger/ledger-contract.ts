@@ -92,7 +92,7 @@ export interface Ledger extends StateMachine<LedgerResult> {
   /** The policy in force, as text and parsed. Null if none was ever set. */
   policy(): { readonly text: string; readonly document: PolicyDocument } | null;
   /**
-   * What a policy would change, and who would be denied, as of the first step. O(grants + queue places), in steps of
+   * Previews a policy's changes and denials, as of the first step. O(grants + queue places), in steps of
    * less than a millisecond. The caller may apply commands between the steps, and must call `return` if it stops early.
    */
   previewPolicy(document: PolicyDocument): Generator<void, PolicyPreview>;

@@ -50,7 +50,7 @@ export interface LeaseBounds {
   readonly longestHoldMs: number;
   readonly shortestHoldMs: number;
   /**
-   * What the lease extension adds to each hold. It is included in the two bounds above, but not in `baseHoldMs` or in
+   * The time that the lease extension adds to each hold. It is included in the two bounds above, but not in `baseHoldMs` or in
    * stored records.
    */
   readonly extraHoldMs: number;

@@ -33,8 +33,8 @@ export const ledgerLimits = {
   /** Grants that one command may name. */
   grantsPerCommandMax: 10_000,
   /**
-   * Grants and queue places that the passing of license time ends in one command, so that no command blocks a server. What is
-   * left stays due (`nextDeadlineMs`) and ends with the next commands.
+   * Grants and queue places that the passing of license time ends in one command, so that no command blocks a server. The
+   * rest stays due (`nextDeadlineMs`) and ends with the next commands.
    */
   endsPerCommandMax: 1000,
   /** Concurrent snapshots; beginning one more aborts the oldest. */

@@ -28,7 +28,7 @@ export interface PolicyDenial {
   readonly has?: number;
 }
 
-/** What a policy would change if it were put into force now. */
+/** The changes that a policy would make if it were put into force now. */
 export interface PolicyPreview {
   readonly added: readonly string[];
   readonly removed: readonly string[];

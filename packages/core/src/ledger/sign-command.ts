@@ -5,7 +5,7 @@ import { ok, rejected } from './replies.ts';
 import type { LedgerReply } from './results.ts';
 
 /**
- * Adds a signature to the usage record if it covers new records. It is not verified here, since that is asynchronous. Whoever checks the record verifies it,
+ * Adds a signature to the usage record if it covers new records. It is not verified here, since that is asynchronous. The check of the record verifies it,
  * and a wrong one does not damage the chain.
  */
 export function applySign(state: LedgerState, { signed, head, key, signature }: SignCommand): LedgerReply {

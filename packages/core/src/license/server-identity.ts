@@ -3,13 +3,13 @@ import { compareHost, isHost } from './host-binding.ts';
 import type { HostFacts } from './host-id.ts';
 import type { License, LicenseServer } from './license.ts';
 
-/** What identifies a server. */
+/** The identity of a server. */
 export interface ServerIdentity {
   /** The public part of the identity key, as text. */
   readonly publicKey: string;
   /** The host id. Required if the license binds the server to one. */
   readonly hostId?: string | undefined;
-  /** What identifies its machine. With it, a license's host id fits as long as most facts are the same. */
+  /** The facts that identify its machine. With it, a license's host id fits as long as most facts are the same. */
   readonly hostFacts?: HostFacts | undefined;
 }
 

@@ -18,7 +18,7 @@ export interface UnsignedLicense {
   readonly issuedAt: string;
 }
 
-/** What {@link signLicense} makes a license from. */
+/** Options of {@link signLicense}. */
 export interface SignLicenseOptions extends UnsignedLicense {
   /** The vendor's key: PKCS#8 PEM. */
   readonly privateKeyPem: string;

@@ -1,4 +1,4 @@
-/** What a rule can identify its subject by. User, host, display, project and product are what the client says. The server sees the address itself. */
+/** The properties by which a rule can identify its subject. User, host, display, project and product are what the client says. The server sees the address itself. */
 export const selectorKinds = [
   'user',
   'group',

@@ -4,7 +4,7 @@ import { parseVersion } from '../license/versions.ts';
 import { isBorrowerKind, type PolicyRule, ruleText, settingKinds } from './document.ts';
 import type { PolicyIssue } from './issues.ts';
 
-/** What all license files together say about one version of a feature. */
+/** One version of a feature, summed over all license files. */
 interface Licensed {
   readonly name: string;
   readonly count: number;
@@ -14,7 +14,7 @@ interface Licensed {
   readonly model: Model;
 }
 
-/** What the license counts: floating seats, seats with named users, or metered units. */
+/** The license model: floating seats, seats with named users, or metered units. */
 type Model = 'seats' | 'named' | 'metered';
 
 /** Kinds of rules that have no effect on features of a model, and why. */

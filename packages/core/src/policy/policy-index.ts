@@ -19,7 +19,7 @@ export interface FeaturePolicy {
   readonly reservations: Reservations;
 }
 
-/** What the rules of a feature decide for an asker. The counts in it are the policy's own, so they change with later grants. */
+/** The verdict of a feature's rules on an asker. The counts in it are the policy's own, so they change with later grants. */
 export interface Verdict {
   /** The first `exclude` rule that applies. */
   readonly excludedBy: PolicyRule | undefined;
@@ -65,7 +65,7 @@ export class PolicyIndex {
     return found;
   }
 
-  /** What the rules of a feature decide for an asker. The last verdict is cached, because one command asks for it several times. */
+  /** Applies a feature's rules to an asker. The last verdict is cached, because one command asks for it several times. */
   judge(feature: string, asker: Asker): Verdict {
     const last = this.#last;
     if (last !== undefined && last.feature === feature && isSame(last.asker, asker)) return last.verdict;

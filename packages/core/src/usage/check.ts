@@ -17,7 +17,7 @@ export interface UsageLines {
   readonly isOpen?: boolean;
 }
 
-/** What a usage record is checked against. */
+/** Options of the check of a usage record. */
 export interface UsageCheckOptions {
   /**
    * The vendor's public key as text, or all that have signed licenses in the record; without it nobody vouches for these licenses, and so for the servers'

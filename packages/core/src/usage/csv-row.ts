@@ -1,6 +1,6 @@
 import { plain } from '@lic/interfaces';
 
-/** What a cell may have. */
+/** The value of a cell. */
 export type CsvValue = string | number | boolean | null | undefined;
 
 /** Spreadsheets run texts that begin so as formulas, and clients choose names (OWASP, CSV Injection). */

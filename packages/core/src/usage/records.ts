@@ -106,7 +106,7 @@ export type UsageRecord =
   | { readonly kind: 'seatFreed'; readonly feature: string; readonly version: string; readonly user: string }
   /** Checkouts were opened. */
   | { readonly kind: 'opened' }
-  /** An operator has recovered the triad. Checkouts are closed, and what only other servers knew may be lost. */
+  /** An operator has recovered the triad. Checkouts are closed, and entries that only other servers had may be lost. */
   | { readonly kind: 'recovered' }
   /**
    * An administrator was about to act; the next records are what came of it. `by`: the name, or `admin.token of SERVER`. `about`: the request in short.

@@ -3,7 +3,7 @@ import type { AdminRequest } from '../client-messages.ts';
 import type { ServerState, StatusReport } from '../values.ts';
 import type { Caller } from './rows.ts';
 
-/** What a server knows of itself without asking another one. */
+/** A server's own health, known without asking another server. */
 export interface ServerHealth {
   readonly server: string;
   readonly state: ServerState;
@@ -13,7 +13,7 @@ export interface ServerHealth {
   readonly isReady: boolean;
 }
 
-/** What one caller may ask and do. Its methods reject with `LicError`s whose codes are those of the protocol. */
+/** The queries and verbs of one caller. Its methods reject with `LicError`s whose codes are those of the protocol. */
 export interface ApiAccess {
   readonly caller: Caller;
   /** False once the right has ended, or the server has. */
@@ -23,12 +23,12 @@ export interface ApiAccess {
   run(request: AdminRequest): Promise<{ readonly message: string; readonly result: Readonly<Record<string, unknown>> }>;
 }
 
-/** What an HTTP plug-in gets of a server. */
+/** A server, as an HTTP plug-in sees it. */
 export interface ApiBackend {
   health(): Promise<ServerHealth>;
   /** The addresses of all servers of the triad. */
   addresses(): readonly string[];
-  /** What a web page of this origin may do. */
+  /** The rights of a web page of this origin. */
   rightOfPage(origin: string): 'none' | 'read' | 'administer';
   /** Recognises a caller from this IP address. Rejects with `UNAUTHORIZED` for a wrong secret, and with `BUSY` after many of them. */
   access(address: string, secret: string | undefined): Promise<ApiAccess>;

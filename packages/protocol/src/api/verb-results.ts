@@ -13,7 +13,7 @@ import {
 } from './rows.ts';
 import { usageSchema } from './usage.ts';
 
-/** What a reload would change, at the present license time. */
+/** The changes that a reload would make, at the present license time. */
 export const reloadPreviewSchema = reloadPreview();
 /** The ledger at the moment of a backup. */
 export const backupHeadSchema = backupHead();

@@ -9,7 +9,7 @@ import { reload } from './reload-verb.ts';
 import * as serverVerbs from './server-verbs.ts';
 import type { Verb } from './verbs.ts';
 
-/** What the server in control does for each administrative verb. The functions have the names of the verbs. */
+/** The handler of each administrative verb at the server in control. The functions have the names of the verbs. */
 export const controlVerbs: { readonly [Name in ControlRequest['verb']]: Verb<Name> } = {
   ...administratorVerbs,
   ...backupVerbs,

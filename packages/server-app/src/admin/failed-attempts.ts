@@ -25,7 +25,7 @@ interface Failures {
   readonly keys: Set<string>;
 }
 
-/** What is known of a failed attempt. */
+/** The details of a failed attempt. */
 export interface FailedAttempt {
   readonly address: string;
   /** The verb, or `status`. */

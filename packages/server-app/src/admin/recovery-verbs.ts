@@ -13,7 +13,7 @@ export interface AskedServer {
 }
 
 /**
- * What an operator can do about the server that is asked, whatever state it is in. Each verb is answered before it begins. Throws
+ * The verbs that act on the server that is asked, whatever state it is in. Each verb is answered before it begins. Throws
  * `LicError`s with the codes of docs/operations.md.
  */
 export interface RecoveryVerbs {
@@ -22,7 +22,7 @@ export interface RecoveryVerbs {
   form(asked: AskedServer): Promise<AdminOutcome>;
 }
 
-/** What the verbs work with. */
+/** The context of the recovery verbs. */
 export interface RecoveryContext extends Pick<ServerContext, 'runtime' | 'self' | 'license' | 'status'> {
   /** Resolves when this server has formed or found its triad. */
   readonly joined: Promise<void>;

@@ -3,7 +3,7 @@ import type { ControlView } from '../control/control-view.ts';
 import type { FolderKind } from '../forming/folder-record-store.ts';
 import type { ServerStatus } from '../status/server-status.ts';
 
-/** What decides whether a server can be repaired or recovered. */
+/** The facts that decide whether a server can be repaired or recovered. */
 export interface ServerCondition {
   /** Of the data folder; undefined: its record can't be read. */
   readonly folder: FolderKind | undefined;

@@ -21,7 +21,7 @@ export interface OutcomeOf<Name extends AdminRequest['verb']> {
   readonly result: VerbResult<Name>;
 }
 
-/** What the verbs of the server in control are carried out with. */
+/** The context of the verbs of the server in control. */
 export interface VerbContext extends MemberContext {
   readonly alerts: Pick<AlertService, 'test'>;
   readonly backups: BackupService;

@@ -90,7 +90,7 @@ export class AlertBook {
     this.#observation = undefined;
   }
 
-  /** What a channel has yet to take, as far as the last observation confirms it. Oldest first. */
+  /** The alerts that a channel has yet to take, as far as the last observation confirms them. Oldest first. */
   due({ id, severity }: Pick<AlertChannel, 'id' | 'severity'>): readonly AlertEntry[] {
     if (this.#observation === undefined) return [];
     const { present, isGone, nowMs } = this.#observation;

@@ -26,7 +26,7 @@ export interface AlertChannel {
   send(alert: Alert, signal: AbortSignal): Promise<void>;
 }
 
-/** What is sent, and to whom. Without channels nothing is. */
+/** The receivers of alerts, and the timing. Without channels nothing is. */
 export interface AlertOptions {
   readonly channels: readonly AlertChannel[];
   /** How long a notice must last before it is sent, and be gone before it is resolved, ms. */

@@ -15,7 +15,7 @@ export interface AlertServiceParts extends ServerContext {
   readonly demand: DemandWatch;
 }
 
-/** What servers tell each other. `sending`: the channels that are being given an alert. */
+/** The message that servers exchange about alerts. `sending`: the channels that are being given an alert. */
 const shareSchema = z.object({ entries: alertEntriesSchema, canSend: z.boolean(), sending: z.array(z.string()) });
 type Share = z.infer<typeof shareSchema>;
 

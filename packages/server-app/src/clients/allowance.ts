@@ -6,7 +6,7 @@ export const allowanceLimits = {
   /** Of a connection with a session. Heartbeats need a small part of it. */
   session: { perSecond: 10, burst: 10 },
   stranger: { perSecond: 1, burst: 3 },
-  /** What a denial to a client with a session counts. An agent may ask a full pool for many jobs. */
+  /** The weight of a denial to a client with a session. An agent may ask a full pool for many jobs. */
   denialWeight: 0.25,
 } as const;
 

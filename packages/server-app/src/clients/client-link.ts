@@ -10,7 +10,7 @@ export interface ClientLink {
   readonly address: string;
   /** The version of the client protocol that is spoken; 0 before the welcome. */
   readonly protocol: number;
-  /** What administrators sign with their requests on this connection; undefined before the welcome, and for a relayed client. */
+  /** The challenge that administrators sign with their requests on this connection; undefined before the welcome, and for a relayed client. */
   readonly challenge: string | undefined;
   /** The stand-by that relays this client; undefined if it is connected to this server. */
   readonly relayedBy: PeerId | undefined;

@@ -54,7 +54,7 @@ type Handlers<Message extends { readonly t: string }, Server> = {
   ) => Promise<void>;
 };
 
-/** What the server in control does with each message of a session. */
+/** The handler of each message of a session at the server in control. */
 const sessionHandlers: Handlers<SessionRequest, SessionService> = {
   heartbeat: (sessions, link, message) => sessions.heartbeat(link, message),
   resume: (sessions, link, message) => sessions.resume(link, message),

@@ -4,7 +4,7 @@ import { ClientTurns, type Speaker, turnLimits } from './client-turns.ts';
 
 let world: VirtualWorld;
 let turns: ClientTurns;
-/** What has been taken, in order. */
+/** The messages that were taken, in order. */
 let taken: string[];
 /** Time that work takes: on virtual time it takes none by itself. */
 let spentMs: number;

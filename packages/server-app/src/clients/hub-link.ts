@@ -45,7 +45,7 @@ export const connectionLimits = {
   allWaitingCharsMax: 32 * 1024 * 1024,
   /** A connection with no more waiting characters than this does not count there, and is not closed. One without a session is read only up to them. */
   fewWaitingCharsMax: 2 * 1024,
-  /** What a waiting message counts besides its characters, for the memory that even an empty one takes. */
+  /** The overhead of a waiting message in characters, because even an empty one takes memory. */
   messageChars: 32,
   /**
    * Requests under way before a session is bound to the connection; later the administrator's `requestsPerConnection`. A denied first request takes as much work as a grant, since it is in the usage record, so a client

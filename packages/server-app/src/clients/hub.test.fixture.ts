@@ -62,7 +62,7 @@ export interface TestHub {
   welcome: () => Promise<WelcomeMessage>;
   /** Settles when the server has answered what it is told. */
   answered: Promise<void> | undefined;
-  /** What the server does with a message besides. */
+  /** An additional handler of each message. */
   onMessage?: (link: ClientLink) => void;
   connect(): TestConnection;
 }

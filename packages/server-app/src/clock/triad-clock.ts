@@ -33,7 +33,7 @@ export interface TriadClock {
   onChange(listener: () => void): void;
 }
 
-/** What a triad's clock is made from. */
+/** Options of a triad's clock. */
 export interface TriadClockOptions {
   readonly runtime: Runtime;
   readonly logger: Logger;

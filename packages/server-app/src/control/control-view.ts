@@ -2,7 +2,7 @@ import type { PeerId } from '@lic/interfaces';
 import type { ControlHint, ServerState } from '@lic/protocol';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 
-/** What this server knows of control at this moment. */
+/** This server's current view of control. */
 export interface ControlView {
   readonly state: ServerState;
   readonly term: number;

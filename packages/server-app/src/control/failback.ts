@@ -1,7 +1,7 @@
 /** Entries that a peer may lack and still count as caught up, since some are always being replicated. */
 export const caughtUpEntriesMax = 1_000;
 
-/** What decides whether control should move on purpose, at the server in control. */
+/** The facts by which the server in control decides on a planned handover. */
 export interface FailbackFacts {
   /** Monotonic ms. */
   readonly nowMs: number;

@@ -1,6 +1,6 @@
 import type { Consensus } from '@lic/interfaces';
 
-/** What may keep a server from taking part. */
+/** A reason that may keep a server from taking part. */
 export type SuspensionCause = 'identity' | 'clone' | 'state';
 
 /** Suspends consensus while there is any cause for it, with the reason of one of them. */

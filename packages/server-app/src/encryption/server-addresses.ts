@@ -12,7 +12,7 @@ import {
   schemePairsOf,
 } from './listening.ts';
 
-/** What {@link ServerAddresses.follow} needs. */
+/** The dependencies of {@link ServerAddresses.follow}. */
 export interface PeerListeningParts {
   readonly runtime: Runtime;
   readonly peers: Pick<TriadPeers, 'peers' | 'bootIdOf' | 'onChange'>;
@@ -53,7 +53,7 @@ export class ServerAddresses {
     return { ...endpoint, addresses: reachableAt(addresses, listening, this.#pairs) };
   }
 
-  /** What this server dials in turn. Another one may have been restarted with or without TLS since it was asked. */
+  /** The addresses that this server dials in turn. Another one may have been restarted with or without TLS since it was asked. */
   forPeers(endpoint: PeerEndpoint): PeerEndpoint {
     const { addresses } = endpoint;
     const likeOwn = reachableAt(addresses, this.#own, this.#pairs);

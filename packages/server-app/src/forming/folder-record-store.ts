@@ -9,7 +9,7 @@ import {
   readFolder,
 } from './folder-record.ts';
 
-/** What a data folder holds. `data`: a log, but no record of its triad. */
+/** The contents of a data folder. `data`: a log, but no record of its triad. */
 export type FolderKind = 'empty' | 'data' | 'formed';
 
 /** The stored record of this server's data folder. Changes are made one at a time, and are durable before any peer is told. */

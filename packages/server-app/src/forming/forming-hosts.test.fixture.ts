@@ -59,7 +59,7 @@ export class FormingHosts {
     return this.disks[at] as MemoryDisk;
   }
 
-  /** What is durable on a disk. */
+  /** The durable record on a disk. */
   record(at: number): FolderRecord | undefined {
     const { owner } = this.disk(at).image;
     return owner === undefined ? undefined : decodeFolder(owner);

@@ -18,7 +18,7 @@ import { WakeSignal } from './wake-signal.ts';
 
 export type { FormedRecord } from './folder-record.ts';
 
-/** What a triad is formed with. */
+/** Options for forming a triad. */
 export interface FormTriadOptions {
   readonly runtime: Runtime;
   readonly logger: Logger;

@@ -21,7 +21,7 @@ interface Ending {
   readonly pool: PoolPeriods;
   readonly stage: keyof typeof stages;
   readonly endMs: number;
-  /** What another license leaves of the pool afterwards. */
+  /** The pool's count that another license leaves afterwards. */
   readonly left?: number;
 }
 

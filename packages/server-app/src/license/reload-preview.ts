@@ -20,7 +20,7 @@ const looksPerStep = 512;
 type PoolPreview = ReloadPreview['pools'][number];
 type EndChange = ReloadPreview['endChanges'][number];
 
-/** What {@link previewReload} compares. */
+/** The two sides that {@link previewReload} compares. */
 export interface ReloadSides {
   readonly filesBefore: readonly License[];
   readonly filesAfter: readonly License[];

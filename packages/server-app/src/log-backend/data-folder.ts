@@ -5,7 +5,7 @@ import { FolderRecordStore } from '../forming/folder-record-store.ts';
 
 /** This server's data folder: its record, its damage, and why it can't be used. */
 export class DataFolder {
-  /** What the store holds. A recovery has cut damaged parts off. */
+  /** The store's contents. A recovery has cut damaged parts off. */
   readonly contents: StoreContents;
   /** Rejects where the record can't be read. */
   readonly opening: Promise<FolderRecordStore>;

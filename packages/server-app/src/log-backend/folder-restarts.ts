@@ -20,7 +20,7 @@ export function restartRefilled(store: LogStore, runtime: Runtime, why: string):
   };
 }
 
-/** What a recovery needs to know. */
+/** Options of a recovery. */
 export interface RecoveryOptions {
   readonly store: LogStore;
   readonly runtime: Runtime;

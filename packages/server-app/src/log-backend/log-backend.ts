@@ -37,7 +37,7 @@ export interface InitialLicense {
   readonly throughIndex: number;
 }
 
-/** What a server joins its triad with. */
+/** The dependencies of a server that joins its triad. */
 export interface JoinParts extends Pick<ServerContext, 'self' | 'peers' | 'calls'> {
   /** The license's servers, this one among them. */
   readonly endpoints: readonly PeerEndpoint[];

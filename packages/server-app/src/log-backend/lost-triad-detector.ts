@@ -2,7 +2,7 @@ import type { ConsensusStatus, PeerId, Runtime } from '@lic/interfaces';
 import type { Refusal } from '../peers/refusals.ts';
 import { PeriodicTask } from '../periodic-task.ts';
 
-/** What shows that a new folder has joined a triad which was given up. */
+/** The facts that show whether a new folder has joined a triad which was given up. */
 export interface LostTriadFacts {
   readonly self: { readonly id: PeerId; readonly incarnation: string };
   readonly status: ConsensusStatus;

@@ -9,7 +9,7 @@ export interface AnsweredPeer {
   readonly isCaughtUp: boolean;
 }
 
-/** What the next step follows from, at the server in control. */
+/** The facts by which the server in control chooses the next step. */
 export interface MemberFacts {
   readonly self: PeerId;
   /** The committed configuration. */

@@ -1,7 +1,7 @@
 import type { PeerId } from '@lic/interfaces';
 import type { Refusal } from '../peers/refusals.ts';
 
-/** What shows whether a server was removed from its triad. */
+/** The facts that show whether a server was removed from its triad. */
 export interface RemovalFacts {
   readonly self: PeerId;
   /** The servers of the newest known license; null before there is one. */

@@ -4,7 +4,7 @@ import { peerLimits } from './peer-frames.ts';
 /** How a link ended. */
 export type LinkEnd = Parameters<Parameters<PeerLink['onClose']>[0]>[0];
 
-/** What carries the frames of all channels of a link. */
+/** The link that carries the frames of all channels. */
 export interface LinkCarrier {
   readonly peer: PeerId;
   readonly bootId: string;

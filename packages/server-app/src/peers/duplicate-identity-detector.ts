@@ -39,7 +39,7 @@ export class DuplicateIdentityDetector extends PeriodicTask {
   /** For each identity that is in use twice, the boot ids of its processes. */
   readonly #found = new Map<PeerId, Set<string>>();
   readonly #looking = new Set<PeerId>();
-  /** What the peers were told last, and how many runs ago. */
+  /** The last announcement to the peers, and how many runs ago it was. */
   #told = '';
   #looks = 0;
   #isInConflict = false;

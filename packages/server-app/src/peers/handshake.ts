@@ -34,7 +34,7 @@ export interface HandshakeSelf {
   isMember(peer: PeerId): boolean;
 }
 
-/** What a handshake runs on. */
+/** Options of a handshake. */
 export interface HandshakeOptions {
   readonly runtime: Runtime;
   readonly scheme: SignatureScheme;

@@ -4,7 +4,7 @@ import type { PeerEndpoint } from './peer-endpoint.ts';
 import { peerLimits } from './peer-frames.ts';
 import type { SlotContext } from './slot-context.ts';
 
-/** What a dialler asks and tells the owner of the links. */
+/** The owner of the links, as a dialler sees it. */
 export interface DiallerOwner {
   endpoint(): PeerEndpoint;
   /** Whether a link is missing. */

@@ -97,7 +97,7 @@ export function decodeHello(frame: Uint8Array): Hello {
 }
 
 /**
- * What the server in `role` signs: the context, its role, and both hellos, each part behind its length. The hellos have both keys, nonces and boot ids and the
+ * The bytes that the server in `role` signs: the context, its role, and both hellos, each part behind its length. The hellos have both keys, nonces and boot ids and the
  * instance, so a signature is valid for this connection, pair and direction only. Over TLS {@link certificatePart} comes last, which excludes a man in the
  * middle.
  */
@@ -133,7 +133,7 @@ export function encodeBytes(type: number, bytes: Uint8Array): Uint8Array {
 
 /** Why a connection is refused. The sender may not be authenticated, so the receiver only logs it. */
 export const refuseSchema = z.strictObject({ code: z.string().regex(/^[A-Z_]{1,40}$/) });
-/** What a linked peer is told about the link itself. */
+/** A notice to a linked peer about the link itself. */
 export const noticeSchema = z.strictObject({ kind: z.enum(['replaced', 'renewing', 'identity-in-use', 'stopping']) });
 export const pingSchema = z.strictObject({ id: z.int().min(0) });
 /** Assigns an id to a channel: data frames that follow carry it. */

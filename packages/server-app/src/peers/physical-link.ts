@@ -18,7 +18,7 @@ import {
   pingSchema,
 } from './peer-frames.ts';
 
-/** What a link tells its owner. */
+/** The callbacks of a link's owner. */
 export interface LinkOwner {
   /** The peer has sent a notice about the link. */
   onNotice(link: PhysicalLink, kind: NoticeKind): void;

@@ -19,7 +19,7 @@ export interface LinkTimes {
   lossJitterMs(): number;
 }
 
-/** What all slots of one server share. */
+/** The context that all slots of one server share. */
 export interface SlotContext {
   readonly runtime: Runtime;
   readonly logger: Logger;

@@ -53,7 +53,7 @@ export interface TriadPeers extends PeerNetwork {
   stop(): Promise<void>;
 }
 
-/** What the links of one server are made from. */
+/** Options of one server's links. */
 export interface TriadPeersOptions {
   readonly runtime: Runtime;
   readonly logger: Logger;

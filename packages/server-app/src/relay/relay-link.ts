@@ -24,7 +24,7 @@ export interface RelayedBy {
   readonly protocol: number;
 }
 
-/** What a link tells its owner. */
+/** The callbacks of a link's owner. */
 export interface RelayLinkOwner {
   readonly logger: Logger;
   /** Takes the connection of a client that the peer has greeted. */

@@ -84,7 +84,7 @@ export function testClient(id: number, mayBeRelayed = true): TestClient {
   };
 }
 
-/** What the server in control sees of a relayed client. */
+/** A relayed client, as the server in control sees it. */
 export interface TestServed {
   readonly connection: Connection;
   readonly relayedBy: RelayedBy;

@@ -1,7 +1,7 @@
 import type { CloseReason, Connection, Frame } from '@lic/interfaces';
 import { relayLimits } from './relay-limits.ts';
 
-/** What carries the frames of one relayed client to the server that it is connected to. */
+/** The channel that carries the frames of one relayed client to the server that it is connected to. */
 export interface RelayWire {
   send(text: string): void;
   /** Bytes that have not gone out yet. */

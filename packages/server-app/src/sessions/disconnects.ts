@@ -11,7 +11,7 @@ export class Disconnects {
     this.#parts = parts;
   }
 
-  /** The session's client has closed its connection. What is still being granted to it ends as well. */
+  /** The session's client has closed its connection. Grants that are still being committed for it end as well. */
   left(session: string, epoch: number): void {
     this.#epochs.set(session, epoch);
     this.granted(session);

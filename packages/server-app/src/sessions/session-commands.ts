@@ -16,7 +16,7 @@ import type { Unstamped } from '../propose.ts';
 /** A command that is still being built. To copy it for each optional field would take most of a checkout's time. */
 type Writable<Part> = { -readonly [Key in keyof Part]: Part[Key] };
 
-/** What the server in control adds to a request for seats. */
+/** The context that the server in control adds to a request for seats. */
 export interface RequestContext {
   readonly isPastQueue: boolean;
   readonly isHalted: boolean;

@@ -7,7 +7,7 @@ import type { ServerContext } from '../server-context.ts';
 import { refusalNotices } from './refusal-notices.ts';
 import type { ServerFacts } from './server-facts.ts';
 
-/** What the components of a server add to its facts. */
+/** The facts that the components of a server contribute. */
 export interface ComponentFacts {
   readonly notices: readonly Notice[];
   readonly counts: Pick<ConnectionCounts, 'all' | 'plain' | 'origins'>;
@@ -15,7 +15,7 @@ export interface ComponentFacts {
   readonly plainPeers: readonly PeerId[];
 }
 
-/** What this server tells the others of itself. */
+/** Collects the facts that this server reports to the others. */
 export async function ownFacts(
   context: Omit<ServerContext, 'facts'>,
   stateMachine: LedgerStateMachine,

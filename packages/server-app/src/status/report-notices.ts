@@ -1,7 +1,7 @@
 import { type Notice, notice, noticeFromSentence } from '@lic/protocol';
 import type { ServerFacts } from './server-facts.ts';
 
-/** What a report knows of a server that answers. */
+/** The facts of a server that answers, for a report. */
 export interface KnownServer extends ServerFacts {
   /** Its addresses at which nothing listens. */
   readonly closed: readonly string[];

@@ -1,7 +1,7 @@
 import { noticeSchema, serverStateSchema } from '@lic/protocol';
 import * as z from 'zod';
 
-/** What a server tells the others of itself. A newer server may add fields. */
+/** The facts that a server reports to the others. A newer server may add fields. */
 export const serverFactsSchema = z.object({
   state: serverStateSchema,
   pid: z.int().nullable(),

@@ -28,7 +28,7 @@ export class ServerStatus {
   consensus: Pick<Consensus<unknown>, 'status' | 'readBarrier'> | undefined;
   /** Sessions are served here. */
   isServing = false;
-  /** What it waits for before it can join its triad. */
+  /** The condition that it waits for before it can join its triad. */
   waitingFor: string | null = null;
   /** Why it takes no part in any triad until it is repaired. */
   failure: { readonly code: string; readonly message: string } | null = null;

@@ -32,7 +32,7 @@ export interface StatusServiceParts
   readonly addresses?: Pick<AddressCheck, 'closed'> | undefined;
   /** Since when and why this server is in control. */
   readonly control: () => StatusReport['control'];
-  /** What components know of the triad as a whole. */
+  /** The components' notices about the triad as a whole. */
   readonly notices: () => readonly Notice[];
   /** How many clients each stand-by relays to this server. */
   readonly relayed: () => ReadonlyMap<PeerId, number>;

@@ -20,7 +20,7 @@ export function restartAsIs(why: string): RestartRequest {
   return { why, prepare: async () => {} };
 }
 
-/** What a server may ask of its supervisor, which outlives it. */
+/** A server's handle on its supervisor, which outlives it. */
 export interface SupervisorHandle {
   /** Listens on the server's addresses, once for all restarts. From now on connections are given to the server that called it. */
   open(): Promise<void>;

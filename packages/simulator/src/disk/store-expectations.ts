@@ -10,7 +10,7 @@ export function insist(holds: boolean, what: () => string): asserts holds {
 }
 
 /**
- * What a log store may contain after a crash: everything that it acknowledged, plus any prefix of the pending calls. It
+ * The allowed contents of a log store after a crash: everything that it acknowledged, plus any prefix of the pending calls. It
  * may contain less only after bit rot, and must then report damage.
  */
 export class StoreExpectations {
@@ -34,7 +34,7 @@ export class StoreExpectations {
   #isWiping = false;
   /** Whether bits rotted since the store was opened last. */
   #isRotten = false;
-  /** All entries and votes that were ever written. What is left of a damaged log may be old, but not invented. */
+  /** All entries and votes that were ever written. The rest of a damaged log may be old, but not invented. */
   readonly #everWritten = new Set<string>();
 
   get log(): LogModel {
@@ -127,7 +127,7 @@ export class StoreExpectations {
     this.replaceLog(isBehind ? { ...this.#log, baseIndex: snapshotIndex, entries: [] } : this.#log);
   }
 
-  /** Compares what an opened store contains with what it may contain. What was found is durable, so it is expected from now on. */
+  /** Compares the contents of an opened store with the allowed ones. They are durable, so they are expected from now on. */
   compare(contents: StoreContents, owner: string): void {
     const { vote, entries, snapshot, damage } = contents;
     const isEmpty = vote.term === 0 && entries.length === 0 && snapshot === undefined && owner === '';

@@ -15,7 +15,7 @@ export interface SourcePatch {
  */
 export interface PlantedBug {
   readonly name: string;
-  /** What is broken, in one sentence. */
+  /** The defect, in one sentence. */
   readonly what: string;
   /** The bug counts as found only if one of these checks fails. */
   readonly breaks: readonly BrokenPromise[];

@@ -24,7 +24,7 @@ export interface RecoveryParts {
   readonly operator: Operator;
   readonly travellers: readonly Traveller[];
   readonly consumers: readonly Consumer[];
-  /** What is borrowed at the newest entry. */
+  /** The borrowed grants at the newest entry. */
   readonly borrowed: () => readonly GrantView[];
   readonly newestIndex: () => number;
   readonly usage: UsageChecks;

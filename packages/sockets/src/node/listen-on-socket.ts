@@ -24,7 +24,7 @@ export interface ProtocolServer {
   readonly onClose?: () => void;
 }
 
-/** What {@link listenOnSocket} takes. */
+/** Options of {@link listenOnSocket}. */
 export interface SocketListenOptions {
   readonly address: Address;
   readonly context: TransportContext;

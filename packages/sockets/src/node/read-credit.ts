@@ -16,11 +16,11 @@ export const creditLimits = {
   turnMs: 0.25,
   /** The share of the time that all sockets of a listener without credit get together. */
   timeShare: 0.03,
-  /** What they have read and is not parsed yet, in bytes. Beyond it the socket that has waited longest is closed. */
+  /** The bytes that they have read and that are not parsed yet. Beyond it the socket that has waited longest is closed. */
   heldBytesMax: 64 * 1024 * 1024,
 } as const;
 
-/** What the sockets of one listener share. */
+/** The turns and the memory limit that the sockets of one listener share. */
 export class SlowReads {
   readonly runtime: Runtime;
   readonly turns: FairTurns;

@@ -19,7 +19,7 @@ import { openSocket } from './open-socket.ts';
 import type { SocketOptions } from './options.ts';
 import { ReadTurns } from './read-turns.ts';
 
-/** What a protocol needs to know to make a {@link Connection} of a socket that is connected and that nobody reads yet. */
+/** A connected socket that nobody reads yet, of which a protocol makes a {@link Connection}. */
 export interface ConnectedSocket {
   readonly socket: Socket;
   readonly ends: ConnectionEnds;
@@ -33,7 +33,7 @@ export interface ConnectedSocket {
   readonly reads?: Pick<ReadTurns, 'markAs' | 'delivered'>;
 }
 
-/** What a protocol does with sockets that this side has dialled, and with servers. */
+/** A protocol's handling of dialled sockets, and of servers. */
 export interface SocketProtocol {
   /** Also the name of the factory, for error messages. */
   readonly name: string;
@@ -43,7 +43,7 @@ export interface SocketProtocol {
   createServer(options: ServerOptions): ProtocolServer;
 }
 
-/** What {@link SocketProtocol.createServer} is given. */
+/** Options of {@link SocketProtocol.createServer}. */
 export interface ServerOptions {
   /** Absent: no TLS. */
   readonly tls: TlsOptions | undefined;

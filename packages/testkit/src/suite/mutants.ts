@@ -2,7 +2,7 @@ import type { CollectedCase } from './collected-cases.ts';
 
 /** A deliberately broken implementation, to prove that a suite detects its bug. */
 export interface Mutant<Broken> {
-  /** What is wrong with it, as in "notices one that …". */
+  /** Its defect, as in "notices one that …". */
   readonly deed: string;
   /** The change that causes the bug. */
   readonly broken: Broken;

@@ -73,7 +73,7 @@ export function createWebSocketServer({
 /** The longest origin: a scheme, a name of 253 characters and a port. */
 const originCharsMax = 280;
 
-/** The page that asks; undefined for a program. What no browser would send counts as a page without an origin. */
+/** The page that asks; undefined for a program. A value that no browser would send counts as a page without an origin. */
 function originOf({ headers: { origin } }: IncomingMessage): string | undefined {
   return origin !== undefined && origin.length > originCharsMax ? 'null' : origin;
 }

@@ -24,7 +24,7 @@ import { nextTick } from '@lic/sockets/node';
 import { WebSocket } from 'ws';
 import { endByCode } from '../close-codes.ts';
 
-/** What each piece of an incomplete message counts besides its bytes. A piece is an object on the heap, which is scarcer than memory for buffers. */
+/** The overhead in bytes of each piece of an incomplete message. A piece is an object on the heap, which is scarcer than memory for buffers. */
 export const pieceBytes = 512;
 /** The longest text whose frame has its length in two bytes. */
 const plainCharsMax = 65_535;

@@ -7,7 +7,7 @@ export type Grant = GrantPage['rows'][number];
 
 const reasonLabel = 'Reason, which the user is told';
 
-/** What an operator can do about a grant in its state. */
+/** The actions that an operator has for a grant in its state. */
 export function actionsOn(grant: Grant): readonly Action[] {
   if (grant.state === 'borrowed') return [giveBack(grant)];
   return grant.state === 'active' ? [revoke(grant), remove(grant)] : [];

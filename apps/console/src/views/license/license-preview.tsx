@@ -50,7 +50,7 @@ const holderColumns: readonly Column<ReloadPreview['holders'][number]>[] = [
   { title: 'Seats', cell: ({ count }) => numberText(count) },
 ];
 
-/** What `lic reload --dry-run` prints. */
+/** The preview of a reload, as `lic reload --dry-run` prints it. */
 export function LicensePreview({ preview }: { readonly preview: ReloadPreview }) {
   const { pools, holders, endChanges = [], ...ids } = preview;
   const loss = lossText(preview);

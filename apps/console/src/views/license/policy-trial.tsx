@@ -22,7 +22,7 @@ const columns: readonly Column<PolicyPreview['denied'][number]>[] = [
   },
 ];
 
-/** What `lic policy check` prints. */
+/** The preview of a policy, as `lic policy check` prints it. */
 export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
   const { added, removed, areGroupsChanged, denied, remarks } = preview;
   return (

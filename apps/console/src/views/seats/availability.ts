@@ -11,7 +11,7 @@ export interface Rating {
   readonly text: string;
 }
 
-/** What a checkout would find now, as far as the license decides it. `timeMs` is license time. */
+/** A pool's availability for a checkout now, as far as the license decides it. `timeMs` is license time. */
 export function availabilityOf(
   pool: Pool,
   timeMs: number,

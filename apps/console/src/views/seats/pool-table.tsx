@@ -16,7 +16,7 @@ const historyStepMs = 5 * 60_000;
 
 interface PoolTableProps {
   readonly pools: readonly Pool[];
-  /** What selects and orders the pools. */
+  /** The search text, which selects and orders the pools. */
   readonly filter?: string;
   readonly limit?: number;
 }
@@ -100,7 +100,7 @@ function countCell(count: number) {
   return count === 0 ? <span class="muted zero">0</span> : <b>{numberText(count)}</b>;
 }
 
-/** What a pool counts, unless it is plain seats. */
+/** The kind of a pool, unless it has plain seats. */
 function kindText(pool: Pool): string {
   const { metered, named, suite } = pool;
   if (metered !== undefined) return metered === 'once' ? 'Units' : `Units per ${metered}`;

@@ -39,7 +39,7 @@ export function ServerCard({ server: { name, rank, state, drained }, children }:
   );
 }
 
-/** What a server does. For the one in control: since when, and why. */
+/** A server's role. For the one in control: since when, and why. */
 export function Duty({
   server,
   status: { control, inControl },

@@ -4,7 +4,7 @@ import type { Groups } from './groups.ts';
 import type { PolicyDraft } from './policy-draft.ts';
 import { type WrittenPolicy, writePolicy } from './write-policy.ts';
 
-/** What {@link settlePolicy} needs besides the policy. */
+/** The inputs of {@link settlePolicy} besides the policy. */
 interface Settling {
   /** The licensed features, if known. */
   readonly features: readonly LicenseFeature[] | undefined;

@@ -145,7 +145,7 @@ export class ModelGrants extends ModelNames {
     return holdOf(baseLeaseOf(this.settings), this.settings);
   }
 
-  /** What the extension of all leases adds to each hold. */
+  /** The time that the extension of all leases adds to each hold. */
   protected extraHoldMs(): number {
     return Math.ceil(this.leaseExtensionMs * (1 + this.settings.drift));
   }

@@ -60,7 +60,7 @@ export const borrowBugs: readonly PlantedBug[] = [
   },
   {
     name: 'borrow-asked-before-it-is-kept',
-    what: 'A client that dies before it has its token knows nothing of what it was lent.',
+    what: 'A client that dies before it has its token has no record of its borrow.',
     breaks: ['I5'],
     focus: { ...travelling, plan: lasting },
     patches: [

@@ -39,7 +39,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
   },
   {
     name: 'older-epoch-served',
-    what: 'A connection that a newer one has taken the place of is served.',
+    what: 'A connection that a newer one has replaced is served.',
     breaks: ['rules'],
     focus: {
       faults: ['lateFrames', 'slowLink', 'oneWay', 'halfOpen', 'crash', 'reset', 'pause'],

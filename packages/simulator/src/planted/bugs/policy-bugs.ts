@@ -22,7 +22,7 @@ const busy: NonNullable<Focus['plan']> = {
 export const policyBugs: readonly PlantedBug[] = [
   {
     name: 'limits-lost-with-snapshot',
-    what: 'A server that was filled by a snapshot has not counted for the limits of the policy what is held.',
+    what: 'A server that was filled by a snapshot does not count held seats for the limits of the policy.',
     breaks: ['rules', 'I9', 'bug'],
     focus: {
       faults: ['crash', 'diskLost'],
@@ -42,7 +42,7 @@ export const policyBugs: readonly PlantedBug[] = [
   },
   {
     name: 'exclude-ignored-in-queue',
-    what: 'Who waits and is kept out by a new policy goes on waiting, and is served.',
+    what: 'A queued checkout that a new policy excludes stays queued, and is served.',
     breaks: ['rules'],
     focus: { faults: [], actions: ['policy'], plan: busy },
     patches: [
@@ -88,7 +88,7 @@ export const policyBugs: readonly PlantedBug[] = [
   },
   {
     name: 'policy-widens',
-    what: 'A limit of the overdraft is taken for seats that the policy gives.',
+    what: "A policy's limit of the overdraft is mistaken for additional seats.",
     breaks: ['rules'],
     focus: { faults: [], actions: ['policy'], plan: busy },
     patches: [

@@ -114,7 +114,7 @@ export const replicationBugs: readonly PlantedBug[] = [
   },
   {
     name: 'read-from-deposed',
-    what: 'A server that has been deposed and does not know it confirms reads by its own word.',
+    what: 'A deposed leader that has not noticed confirms reads without a quorum.',
     breaks: ['I1', 'I3', 'bug'],
     focus: { faults: ['isolate', 'pause', 'island'], everyMs: 1_500, actions: [], lastsMs: [500, 2_500] },
     patches: [

@@ -21,7 +21,7 @@ const returningSlowly: Focus = {
 export const sessionBugs: readonly PlantedBug[] = [
   {
     name: 'heartbeat-without-round',
-    what: "A heartbeat is answered without a quorum's word.",
+    what: "A heartbeat is answered without a quorum's confirmation.",
     breaks: ['I3'],
     focus: {
       faults: ['island'],
@@ -79,7 +79,7 @@ export const sessionBugs: readonly PlantedBug[] = [
   },
   {
     name: 'heard-not-noted',
-    what: "A session's silence is counted from its beginning, whatever was heard of it since.",
+    what: "A session's silence is counted from its beginning, not from its last message.",
     breaks: ['I3'],
     focus: { faults: [], actions: [], plan: { hold: { minMs: 3_000, maxMs: 20_000 } } },
     patches: [

@@ -32,7 +32,7 @@ export const storageBugs: readonly PlantedBug[] = [
   },
   {
     name: 'failed-sync-ignored',
-    what: 'A sync that fails is taken for one that went well.',
+    what: 'A failed sync is treated as a success.',
     breaks: ['I1', 'I4', 'bug'],
     focus: { faults: ['diskFailed'], actions: [] },
     patches: [
@@ -45,7 +45,7 @@ export const storageBugs: readonly PlantedBug[] = [
   },
   {
     name: 'failed-write-acknowledged',
-    what: 'A write that fails is taken for one that went well.',
+    what: 'A failed write is treated as a success.',
     breaks: ['I1', 'I4', 'bug'],
     focus: { faults: ['diskFailed', 'diskFull'], actions: [] },
     patches: [
