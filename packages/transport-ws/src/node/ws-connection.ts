@@ -40,8 +40,8 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   readonly #watch: Timer;
   readonly #unfinished: UnfinishedFrames | undefined;
   readonly #reads: ConnectedSocket['reads'];
-  /** Bytes that the socket had read when the newest message was complete. */
-  #wholeBytes: number;
+  /** Bytes since the chunk that completed the newest message; undefined during that chunk. */
+  #partBytes: number | undefined = 0;
   readonly #closeEvent = new CloseEvent();
   readonly #endTurn = (): void => {
     this.#isHoldingBack = false;
@@ -76,9 +76,8 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     this.#watch = silence.add(this);
     this.#unfinished = unfinished;
     this.#reads = reads;
-    this.#wholeBytes = socket.bytesRead;
     // The listener of ws runs first.
-    if (unfinished !== undefined) socket.on('data', () => this.#holdUnfinished());
+    if (unfinished !== undefined) socket.on('data', (chunk: Buffer) => this.#holdUnfinished(chunk.length));
   }
 
   get heardBytes(): number {
@@ -106,10 +105,11 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     this.#fail('protocol', `${this.remote.address} sent a part of a message, and too many messages are incomplete`);
   }
 
-  #holdUnfinished(): void {
+  #holdUnfinished(chunkBytes: number): void {
     if (!this.#isOpen) return;
+    this.#partBytes = this.#partBytes === undefined ? 0 : this.#partBytes + chunkBytes;
     const pieces = piecesHeldBy(this.#webSocket);
-    this.#unfinished?.hold(this, pieces === 0 ? 0 : this.#socket.bytesRead - this.#wholeBytes + pieces * pieceBytes);
+    this.#unfinished?.hold(this, pieces === 0 ? 0 : this.#partBytes + pieces * pieceBytes);
   }
 
   send(frame: Frame): boolean {
@@ -208,7 +208,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   }
 
   #take(data: Buffer, isBinary: boolean): void {
-    this.#wholeBytes = this.#socket.bytesRead;
+    this.#partBytes = undefined;
     if (!this.#isOpen) return;
     this.#reads?.delivered(this.#socket, data.length);
     // ws has checked that a text is UTF-8.
