@@ -58,16 +58,19 @@ function speaker(
   };
 }
 
-it('handles messages at once while the turn has time left, and no more', () => {
-  for (let workedMs = 0; workedMs < turnLimits.workMsMax; workedMs++) {
-    expect(turns.mayWorkNow(newcomer)).toBe(true);
+it.each([
+  { who: 'newcomers', servesSession: false, turnMs: turnLimits.workMsMax },
+  { who: 'clients with a session', servesSession: true, turnMs: turnLimits.longWorkMsMax },
+])('handles messages of $who at once while the turn has time left, and no more', ({ servesSession, turnMs }) => {
+  for (let workedMs = 0; workedMs < turnMs; workedMs++) {
+    expect(turns.mayWorkNow({ servesSession })).toBe(true);
     spentMs += 1;
     turns.worked();
   }
-  expect(turns.mayWorkNow(newcomer)).toBe(false);
+  expect(turns.mayWorkNow({ servesSession })).toBe(false);
   // Other work has had as much time since.
-  spentMs += turnLimits.workMsMax;
-  expect(turns.mayWorkNow(newcomer)).toBe(true);
+  spentMs += turnMs;
+  expect(turns.mayWorkNow({ servesSession })).toBe(true);
 });
 
 it('serves addresses round-robin, so that one with a thousand connections delays another by one message', async () => {

@@ -4,8 +4,11 @@ import { FairLine, type Runtime } from '@lic/interfaces';
 export const turnLimits = {
   /** Work for clients in one turn of the event loop, ms. Messages of other servers, the disk and timers come in between. */
   workMsMax: 3,
-  /** The same while at least `crowdMin` connections wait. Longer turns cost less for each message, because its command shares a commit with more others. */
-  crowdWorkMsMax: 10,
+  /**
+   * The same for clients with a session, and while at least `crowdMin` connections wait. Longer turns cost less for each message, because its command shares a
+   * commit with more others.
+   */
+  longWorkMsMax: 10,
   crowdMin: 128,
   /** Requests under way at once, since all their results are handled together. */
   underWayMax: 1_024,
@@ -60,7 +63,7 @@ export class ClientTurns {
     const isFree = servesSession
       ? this.#sessionsWaiting === 0
       : this.#line.size === 0 && this.#arrivingSinceMs === undefined;
-    return isFree && this.#mayWork();
+    return isFree && this.#mayWork(servesSession);
   }
 
   /**
@@ -110,11 +113,12 @@ export class ClientTurns {
   }
 
   /** Time that was spent on other work is subtracted. */
-  #mayWork(): boolean {
+  #mayWork(servesSession = false): boolean {
     const nowMs = this.#runtime.monotonic();
     this.#workedMs = Math.max(0, this.#workedMs - (nowMs - this.#restedFromMs));
     this.#restedFromMs = nowMs;
-    const workMsMax = this.#line.size < turnLimits.crowdMin ? turnLimits.workMsMax : turnLimits.crowdWorkMsMax;
+    const isLong = servesSession || this.#line.size >= turnLimits.crowdMin;
+    const workMsMax = isLong ? turnLimits.longWorkMsMax : turnLimits.workMsMax;
     return this.#workedMs < workMsMax && this.#underWay < turnLimits.underWayMax;
   }
 
