@@ -32,8 +32,6 @@ interface Said extends Speaker {
   left: number;
 }
 
-const newcomer = { servesSession: false };
-
 /** A connection with waiting messages, each of which takes `workMs`. */
 function speaker(
   name: string,
