@@ -28,6 +28,7 @@ import { endByCode } from '../close-codes.ts';
 export const pieceBytes = 512;
 /** The longest text whose frame has its length in two bytes. */
 const plainCharsMax = 65_535;
+const asText = { binary: false };
 
 /** Frames over one WebSocket. */
 export class WsConnection implements Connection, Watched, UnfinishedFrame {
@@ -126,7 +127,9 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     else {
       this.#writePlain();
       this.#cork();
-      this.#webSocket.send(frame, this.#onWritten);
+      // ws masks a buffer into one piece with its header, but writes a string as two.
+      if (typeof frame === 'string') this.#webSocket.send(Buffer.from(frame), asText, this.#onWritten);
+      else this.#webSocket.send(frame, this.#onWritten);
     }
     const { bufferedBytes } = this;
     if (bufferedBytes <= highWaterBytes) return true;
