@@ -7,8 +7,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '@lic/interfaces';
-import { benchOptions } from './options.ts';
-import { chooseParts } from './parts.ts';
+import { compareWith } from './against/against.ts';
+import { benchOptions, choose } from './options.ts';
+import { parts } from './parts.ts';
 import { withHeadlines } from './report/headlines.ts';
 import { assertQuiet, commitMeasured, machineFacts } from './report/machine.ts';
 import { withMeasured } from './report/page.ts';
@@ -22,6 +23,8 @@ const pageOf = (part: string): string => inRepository(part === 'house' ? 'docs/o
 
 async function main(): Promise<void> {
   const { values: options } = parseArgs({ options: benchOptions });
+  if (options.against !== undefined && options['write-docs'])
+    throw new Error('--write-docs does not go with --against');
   const machine = machineFacts();
   if (options['write-docs']) assertQuiet(machine);
   const commit = commitMeasured();
@@ -31,8 +34,14 @@ async function main(): Promise<void> {
       .join(', ')}\n`,
   );
   const facts = { machine, commit, isQuick: options.quick };
+  const writeJson = async (measured: object): Promise<void> => {
+    if (options.json !== undefined)
+      await writeFile(options.json, `${JSON.stringify({ ...facts, ...measured }, null, 2)}\n`);
+  };
+  if (options.against !== undefined)
+    return writeJson({ pairs: await compareWith(options.against, options, (line) => console.log(line)) });
   const reports: Report[] = [];
-  for (const [name, measure] of chooseParts(options.only?.split(','))) {
+  for (const [name, measure] of choose(parts, options.only)) {
     const report = new Report((line) => console.log(line));
     reports.push(report);
     await measure(options, report);
@@ -42,10 +51,9 @@ async function main(): Promise<void> {
     await writeFile(page, withMeasured(await readFile(page, 'utf8'), name, run));
     await writeFile(readme, withHeadlines(await readFile(readme, 'utf8'), run));
   }
-  if (options.json === undefined) return;
   const results = reports.flatMap((report) => report.results);
   const ratios = reports.flatMap((report) => report.ratios);
-  await writeFile(options.json, `${JSON.stringify({ ...facts, results, ratios }, null, 2)}\n`);
+  await writeJson({ results, ratios });
 }
 
 try {

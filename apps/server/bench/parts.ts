@@ -1,6 +1,6 @@
 import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { runtime } from '@lic/runtime';
-import { TriadUnderTest } from '../e2e/triad-under-test.ts';
+import { startTriad } from './build.ts';
 import { etcdContender } from './contenders/etcd.ts';
 import { floorContender } from './contenders/floor.ts';
 import { floorWithLedgerContender } from './contenders/floor-with-ledger.ts';
@@ -29,14 +29,12 @@ import { measureThroughput } from './throughput/throughput.ts';
 /** A part of the benchmark that can run alone. */
 type Part = (options: BenchOptions, report: Report) => Promise<void>;
 
-const seats = [{ name: 'compare', version: '12.0', count: 1_000 }];
-const startTriad = (): Promise<TriadUnderTest> => TriadUnderTest.start(seats, ['failback=sticky']);
-
 const crowds = ({ quick, house }: BenchOptions, usual: readonly Cell[]): readonly Cell[] =>
   house !== undefined ? parseCells(house) : quick ? smallCrowds : usual;
 const clientsOf = (options: BenchOptions): ClientModules => clientModules(options['house-client']);
 
-const parts: Record<string, Part> = {
+/** The parts by their names. */
+export const parts: Readonly<Record<string, Part>> = {
   disk: async (_, report) => {
     const { perSecond, latenciesMs } = await measureDisk(3);
     report.say(
@@ -88,12 +86,3 @@ const parts: Record<string, Part> = {
   },
   ledger: ({ quick }, report) => printLedgerCosts(quick, (line) => report.say(line)),
 };
-
-/** The parts that are named, or all. Throws if a name is unknown. */
-export function chooseParts(names: readonly string[] = Object.keys(parts)): readonly (readonly [string, Part])[] {
-  return names.map((name) => {
-    const part = parts[name];
-    if (part === undefined) throw new Error(`no part ${name}: there are ${Object.keys(parts).join()}`);
-    return [name, part];
-  });
-}

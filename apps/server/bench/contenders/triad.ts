@@ -1,14 +1,18 @@
-import { type Client, createClient, type Grant } from '@lic/client';
-import { tcp } from '@lic/transport-tcp';
-import { ws } from '@lic/transport-ws';
+import type { Client, Grant } from '@lic/client';
 import type { TriadUnderTest } from '../../e2e/triad-under-test.ts';
+import { ownBuild } from '../build.ts';
 import type { Contender, ContenderClient } from './contender.ts';
 
 /** A client of the triad that knows all three servers. */
-export function triadClient(triad: TriadUnderTest, user: string, transport: 'tcp' | 'ws' = 'tcp'): Client {
-  return createClient({
+export function triadClient(
+  triad: TriadUnderTest,
+  user: string,
+  transport: 'tcp' | 'ws' = 'tcp',
+  build = ownBuild,
+): Client {
+  return build.createClient({
     servers: triad.addresses(transport),
-    transports: [transport === 'tcp' ? tcp() : ws()],
+    transports: [build[transport]()],
     vendorKey: triad.vendorKey,
     identity: { user, host: 'bench' },
     controlWaitMs: 30_000,
@@ -16,13 +20,13 @@ export function triadClient(triad: TriadUnderTest, user: string, transport: 'tcp
 }
 
 /** Clients that alternate checkouts and checkins. Each is one command. */
-export function triadContender(triad: TriadUnderTest, transport: 'tcp' | 'ws'): Contender {
+export function triadContender(triad: TriadUnderTest, transport: 'tcp' | 'ws', build = ownBuild): Contender {
   let clients = 0;
   return {
     name: 'triad',
     transport,
     connect: async (): Promise<ContenderClient> => {
-      const client = triadClient(triad, `${transport}-${++clients}`, transport);
+      const client = triadClient(triad, `${transport}-${++clients}`, transport, build);
       // Opens the session before the measurement starts.
       await client.withLicense('compare', () => {});
       let grant: Grant | undefined;

@@ -1,9 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Client, createClient } from '@lic/client';
-import { tcp } from '@lic/transport-tcp';
-import { ws } from '@lic/transport-ws';
-import { type Scheme, TriadUnderTest } from '../../e2e/triad-under-test.ts';
+import type { Client } from '@lic/client';
+import type { Scheme, TriadUnderTest } from '../../e2e/triad-under-test.ts';
+import { type Build, ownBuild, startTriad } from '../build.ts';
 import { processorMs, residentBytes } from '../processes.ts';
 import { spread } from '../quantiles.ts';
 import type { Report } from '../report/report.ts';
@@ -50,6 +49,7 @@ export async function connectIdle(
   scheme: Scheme,
   clients: Client[],
   count: number,
+  { createClient, tcp, ws } = ownBuild,
 ): Promise<void> {
   const inControl = await triad.whole();
   const servers = triad.addresses(scheme, inControl);
@@ -76,7 +76,7 @@ export async function connectIdle(
  */
 export async function measureIdleMemory(scheme: Scheme, wanted: number, report: Report): Promise<void> {
   const count = connectionsLet(wanted);
-  const memory = spread([await kilobytes(scheme, count)]);
+  const memory = spread([await idleKilobytes(scheme, count)]);
   report.compare({ what: 'memory of an idle client', unit: 'KB', clients: count, transport: scheme }, memory, {
     below: kilobytesMax[scheme] ?? 0,
   });
@@ -91,10 +91,11 @@ export async function measureIdleCore(scheme: Scheme, wanted: number, report: Re
   });
 }
 
-async function kilobytes(scheme: Scheme, count: number): Promise<number> {
+/** The leader's memory for one more idle client. */
+export async function idleKilobytes(scheme: Scheme, count: number, build = ownBuild): Promise<number> {
   // Otherwise the young generation varies by 30 MB with the traffic, which is more than thousands of clients take.
   const options = `--max-semi-space-size=1 --import ${collector}`;
-  return withCrowd(scheme, count, { NODE_OPTIONS: options }, async (pid, connect) => {
+  return withCrowd({ build, scheme, count, env: { NODE_OPTIONS: options } }, async (pid, connect) => {
     // The first clients cover the fixed cost. The rest show the marginal cost of a client.
     const first = Math.ceil(count / 4);
     await connect(first);
@@ -106,7 +107,7 @@ async function kilobytes(scheme: Scheme, count: number): Promise<number> {
 
 /** Uses the default heap, because a small young generation is collected more often. */
 function coreUsed(scheme: Scheme, count: number): Promise<readonly number[]> {
-  return withCrowd(scheme, count, {}, async (pid, connect) => {
+  return withCrowd({ build: ownBuild, scheme, count, env: {} }, async (pid, connect) => {
     await connect(count);
     await sleep(settledMs);
     const used: number[] = [];
@@ -119,19 +120,24 @@ function coreUsed(scheme: Scheme, count: number): Promise<readonly number[]> {
   });
 }
 
+interface CrowdOptions {
+  readonly build: Build;
+  readonly scheme: Scheme;
+  readonly count: number;
+  readonly env: NodeJS.ProcessEnv;
+}
+
 /** Starts a fresh triad. `use` gets the leader's process, and a function that connects clients up to a given number. */
 async function withCrowd<Found>(
-  scheme: Scheme,
-  count: number,
-  env: NodeJS.ProcessEnv,
+  { build, scheme, count, env }: CrowdOptions,
   use: (pid: number, connect: (count: number) => Promise<void>) => Promise<Found>,
 ): Promise<Found> {
-  const seats = [{ name: 'compare', version: '12.0', count }];
-  await using triad = await TriadUnderTest.start(seats, ['failback=sticky'], scheme, env);
+  const features = [{ name: 'compare', version: '12.0', count }];
+  await using triad = await startTriad(build, { features, scheme, env });
   const inControl = await triad.whole();
   const pid = triad.servers.find(({ rank }) => rank === inControl)?.pid ?? 0;
   const clients: Client[] = [];
-  const found = await use(pid, (wanted) => connectIdle(triad, scheme, clients, wanted));
+  const found = await use(pid, (wanted) => connectIdle(triad, scheme, clients, wanted, build));
   await Promise.all(clients.map((client) => client.close()));
   return found;
 }

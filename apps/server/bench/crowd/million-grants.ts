@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileLogStore } from '@lic/consensus';
-import { createLedger, encodeCommand, type Ledger } from '@lic/core';
+import type { Ledger } from '@lic/core';
 import type { SnapshotMeta } from '@lic/interfaces';
-import { TriadUnderTest } from '../../e2e/triad-under-test.ts';
+import type { TriadUnderTest } from '../../e2e/triad-under-test.ts';
+import { type Build, ownBuild, startTriad } from '../build.ts';
 import { triadContender } from '../contenders/triad.ts';
 import { hostOf, sessionId, userOf } from '../ledger/names.ts';
 import { quantile, spread } from '../quantiles.ts';
@@ -21,7 +21,10 @@ const snapshotsWatched = 3;
 const logOf = (triad: TriadUnderTest, name: string): string => join(triad.triadPath, name, 'data', 'log');
 
 /** Reads the ledger and its log position from a stopped server's folder. */
-async function readLedger(directory: string): Promise<{ readonly ledger: Ledger; readonly meta: SnapshotMeta }> {
+async function readLedger(
+  directory: string,
+  { fileLogStore, createLedger }: Build,
+): Promise<{ readonly ledger: Ledger; readonly meta: SnapshotMeta }> {
   const store = fileLogStore({ directory });
   const { entries } = await store.open();
   const snapshot = await store.readSnapshot();
@@ -38,7 +41,7 @@ async function readLedger(directory: string): Promise<{ readonly ledger: Ledger;
 }
 
 /** Applies checkouts directly to the ledger until it has `grants` grants. Returns the number of entries applied. */
-function fill(ledger: Ledger, { index }: SnapshotMeta, grants: number): number {
+function fill(ledger: Ledger, { index }: SnapshotMeta, grants: number, { encodeCommand }: Build): number {
   const { licenseTimeMs: at, grants: held } = ledger.summary();
   for (let count = held; count < grants; count++) {
     const session = Math.floor(count / grantsPerSession);
@@ -68,14 +71,14 @@ function fill(ledger: Ledger, { index }: SnapshotMeta, grants: number): number {
  * Gives all servers a snapshot with `grants` grants, and returns its size in bytes. The servers must be stopped, with a
  * snapshot and with no grants except those planted before.
  */
-export async function plant(triad: TriadUnderTest, grants: number): Promise<number> {
-  const { ledger, meta } = await readLedger(logOf(triad, triad.servers[0]?.name ?? ''));
-  const entries = fill(ledger, meta, grants);
+export async function plant(triad: TriadUnderTest, grants: number, build = ownBuild): Promise<number> {
+  const { ledger, meta } = await readLedger(logOf(triad, triad.servers[0]?.name ?? ''), build);
+  const entries = fill(ledger, meta, grants, build);
   const chunks: Uint8Array[] = [];
   for await (const chunk of ledger.snapshot()) chunks.push(chunk.slice());
   const planted = { ...meta, index: meta.index + entries };
   for (const { name } of triad.servers) {
-    const store = fileLogStore({ directory: logOf(triad, name) });
+    const store = build.fileLogStore({ directory: logOf(triad, name) });
     await store.open();
     await store.saveSnapshot(
       planted,
@@ -89,10 +92,12 @@ export async function plant(triad: TriadUnderTest, grants: number): Promise<numb
   return chunks.reduce((sum, { length }) => sum + length, 0);
 }
 
-/** Latencies while the server in control takes snapshots, and while it does not. */
-async function measureSnapshots(
+/** The p99 latency while the server in control takes so many snapshots, and between them. */
+export async function p99OfSnapshots(
   triad: TriadUnderTest,
-): Promise<{ readonly during: number[]; readonly before: number[] }> {
+  count: number,
+  build = ownBuild,
+): Promise<{ readonly duringMs: number; readonly beforeMs: number }> {
   const during: number[] = [];
   const before: number[] = [];
   const { inControl } = await triad.status();
@@ -105,11 +110,11 @@ async function measureSnapshots(
     if (isTaken && !is) snapshots++;
     isTaken = is;
   }, 5);
-  const contender = triadContender(triad, 'tcp');
+  const contender = triadContender(triad, 'tcp', build);
   const clients = await Promise.all(Array.from({ length: clientsAtOnce }, () => contender.connect()));
   await Promise.all(
     clients.map(async (client) => {
-      while (snapshots < snapshotsWatched) {
+      while (snapshots < count) {
         const startedMs = performance.now();
         await client.commit();
         (isTaken ? during : before).push(performance.now() - startedMs);
@@ -118,50 +123,58 @@ async function measureSnapshots(
     }),
   );
   clearInterval(look);
-  return { during, before };
+  return { duringMs: quantile(during, 0.99), beforeMs: quantile(before, 0.99) };
 }
 
 /** Runs clients until all servers have a snapshot. */
-export async function workUntilSnapshot(triad: TriadUnderTest): Promise<void> {
-  const contender = triadContender(triad, 'tcp');
+export async function workUntilSnapshot(triad: TriadUnderTest, build = ownBuild): Promise<void> {
+  const contender = triadContender(triad, 'tcp', build);
   const clients = await Promise.all(Array.from({ length: clientsAtOnce }, () => contender.connect()));
   for (let commands = 0; commands < commandsForSnapshot; ) commands += (await closedLoop(clients, 1)).perSecond;
   await Promise.all(clients.map((client) => client.close()));
 }
 
-/** Measures the cost of many grants: disk space, start time after a power cut, and latency during a snapshot. */
-export async function measureManyGrants(grants: number, report: Report): Promise<void> {
-  const seats = [
+/** Starts servers whose snapshots have so many grants. */
+export async function startWithManyGrants(
+  grants: number,
+  build = ownBuild,
+): Promise<{ readonly triad: TriadUnderTest; readonly snapshotBytes: number }> {
+  const features = [
     { name: 'compare', version: '12.0', count: 1_000 },
     { name: heldFeature, version: '12.0', count: grants, leaseSeconds: 86_400 },
   ];
-  await using triad = await TriadUnderTest.start(seats, ['failback=sticky']);
-  await workUntilSnapshot(triad);
+  const triad = await startTriad(build, { features });
+  await workUntilSnapshot(triad, build);
   await triad.stopAll();
-  const snapshotBytes = await plant(triad, grants);
-  const subject = `of ${grants.toLocaleString('en')} grants`;
-  report.compare(
-    { what: `snapshot ${subject}, with their sessions`, unit: 'bytes each' },
-    spread([snapshotBytes / grants]),
-    {
-      atMost: 60,
-    },
-  );
-
+  const snapshotBytes = await plant(triad, grants, build);
   await triad.startAll();
+  return { triad, snapshotBytes };
+}
+
+/** Cuts the power of all servers. Returns the time from their start to the next granted checkout. */
+export async function restartSeconds(triad: TriadUnderTest, build = ownBuild): Promise<number> {
   await triad.cutPower();
   const startedMs = performance.now();
   await triad.startAll();
-  const client = await triadContender(triad, 'tcp').connect();
-  const tookSeconds = (performance.now() - startedMs) / 1_000;
+  const client = await triadContender(triad, 'tcp', build).connect();
+  const tookMs = performance.now() - startedMs;
   await client.close();
-  report.compare({ what: `power cut ${subject} → next checkout`, unit: 's' }, spread([tookSeconds]), { below: 5 });
+  return tookMs / 1_000;
+}
 
-  const { during, before } = await measureSnapshots(triad);
-  const [taken, else_] = [quantile(during, 0.99), quantile(before, 0.99)];
-  report.add({ of: 'triad', what: `p99 while no snapshot ${subject} is taken`, unit: 'ms', ...spread([else_]) });
-  report.add({ of: 'triad', what: `p99 while one is taken`, unit: 'ms', ...spread([taken]) });
-  report.compare({ what: `p99 while a snapshot ${subject} is taken ÷ p99 before` }, spread([taken / else_]), {
+/** Measures the cost of many grants: disk space, start time after a power cut, and latency during a snapshot. */
+export async function measureManyGrants(grants: number, report: Report): Promise<void> {
+  const planted = await startWithManyGrants(grants);
+  await using triad = planted.triad;
+  const subject = `of ${grants.toLocaleString('en')} grants`;
+  const bytesEach = spread([planted.snapshotBytes / grants]);
+  report.compare({ what: `snapshot ${subject}, with their sessions`, unit: 'bytes each' }, bytesEach, { atMost: 60 });
+  const seconds = spread([await restartSeconds(triad)]);
+  report.compare({ what: `power cut ${subject} → next checkout`, unit: 's' }, seconds, { below: 5 });
+  const { duringMs, beforeMs } = await p99OfSnapshots(triad, snapshotsWatched);
+  report.add({ of: 'triad', what: `p99 while no snapshot ${subject} is taken`, unit: 'ms', ...spread([beforeMs]) });
+  report.add({ of: 'triad', what: `p99 while one is taken`, unit: 'ms', ...spread([duringMs]) });
+  report.compare({ what: `p99 while a snapshot ${subject} is taken ÷ p99 before` }, spread([duringMs / beforeMs]), {
     atMost: 2,
   });
 }

@@ -1,5 +1,6 @@
 import { errorCode } from '@lic/interfaces';
 import type { TriadUnderTest } from '../../e2e/triad-under-test.ts';
+import type { Build } from '../build.ts';
 import { triadContender } from '../contenders/triad.ts';
 
 /** A command as its client saw it. */
@@ -15,9 +16,9 @@ export class AskingClient implements AsyncDisposable {
   #isOver = false;
   #loop: Promise<void> = Promise.resolve();
 
-  static async start(triad: TriadUnderTest): Promise<AskingClient> {
+  static async start(triad: TriadUnderTest, build: Build): Promise<AskingClient> {
     const asking = new AskingClient();
-    const client = await triadContender(triad, 'tcp').connect();
+    const client = await triadContender(triad, 'tcp', build).connect();
     asking.#loop = asking.#run(client.commit).finally(client.close);
     return asking;
   }

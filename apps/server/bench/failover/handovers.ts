@@ -1,16 +1,15 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { connectTo } from '@lic/client';
-import { tcp } from '@lic/transport-tcp';
 import type { TriadUnderTest } from '../../e2e/triad-under-test.ts';
+import { ownBuild } from '../build.ts';
 import { spread } from '../quantiles.ts';
 import type { Report } from '../report/report.ts';
 import { AskingClient } from './asking-client.ts';
 
 /** Pauses the server in control. Its connections stay open, so only timeouts detect the loss. */
-async function cutSilently(triad: TriadUnderTest): Promise<number> {
+export async function cutSilently(triad: TriadUnderTest, build = ownBuild): Promise<number> {
   const inControl = await triad.whole();
-  await using client = await AskingClient.start(triad);
+  await using client = await AskingClient.start(triad, build);
   await client.answeredAfter(performance.now());
   triad.pauseServer(inControl);
   const cutMs = performance.now();
@@ -21,16 +20,17 @@ async function cutSilently(triad: TriadUnderTest): Promise<number> {
 }
 
 /** Runs `lic transfer`. Returns the longest wait and the refusals of a client that sends requests throughout. */
-async function handOver(
+export async function handOver(
   triad: TriadUnderTest,
+  build = ownBuild,
 ): Promise<{ readonly waitMs: number; readonly refusals: readonly string[] }> {
   const inControl = await triad.whole();
   const server = triad.servers.find(({ rank }) => rank === inControl);
   const to = triad.servers.find(({ rank }) => rank !== inControl);
   const address = server?.addresses.find((each) => each.startsWith('tcp:')) ?? '';
   const token = await readFile(join(triad.triadPath, server?.name ?? '', 'data', 'admin.token'), 'utf8');
-  await using connection = await connectTo(address, { vendorKey: triad.vendorKey, transports: [tcp()] });
-  await using client = await AskingClient.start(triad);
+  await using connection = await build.connectTo(address, { vendorKey: triad.vendorKey, transports: [build.tcp()] });
+  await using client = await AskingClient.start(triad, build);
   await client.answeredAfter(performance.now());
   const beganMs = performance.now();
   await connection.admin({ verb: 'transfer', to: to?.name ?? '' }, token.trim());

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LocalCluster, LocalMember } from '@lic/consensus-etcd/local-cluster';
 import type { TriadUnderTest } from '../../e2e/triad-under-test.ts';
+import { ownBuild } from '../build.ts';
 import { commandBytes } from '../contenders/contender.ts';
 import { EtcdClient } from '../contenders/etcd-client.ts';
 import { triadClient } from '../contenders/triad.ts';
@@ -8,9 +9,9 @@ import { spread } from '../quantiles.ts';
 import type { Report } from '../report/report.ts';
 
 /** From `kill -9` of the server in control to the next checkout that is granted, on a client that was connected to it. */
-async function killServerInControl(triad: TriadUnderTest): Promise<number> {
+export async function killServerInControl(triad: TriadUnderTest, build = ownBuild): Promise<number> {
   const inControl = await triad.whole();
-  await using client = triadClient(triad, 'failover');
+  await using client = triadClient(triad, 'failover', 'tcp', build);
   await client.withLicense('compare', () => {});
   triad.killServer(inControl);
   const killedMs = performance.now();

@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { TriadUnderTest } from '../../e2e/triad-under-test.ts';
+import type { TriadUnderTest } from '../../e2e/triad-under-test.ts';
 import { until } from '../../e2e/waiting.ts';
+import { startTriad } from '../build.ts';
 import type { ContenderClient } from '../contenders/contender.ts';
 import { triadClient, triadContender } from '../contenders/triad.ts';
 import { timesInControl } from '../failover/times-in-control.ts';
@@ -64,10 +65,7 @@ function addressToFlood(triad: TriadUnderTest, { isWs, isRelayed }: FloodKind): 
  * triad, since the triad may not survive it.
  */
 async function measureFlood(kind: FloodKind, rounds: number, report: Report): Promise<void> {
-  await using triad = await TriadUnderTest.start(
-    [{ name: 'compare', version: '12.0', count: 1_000 }],
-    ['failback=sticky'],
-  );
+  await using triad = await startTriad();
   await triad.whole();
   await using holder = triadClient(triad, 'holder');
   await Promise.all(Array.from({ length: heldSeats }, () => holder.checkout('compare')));

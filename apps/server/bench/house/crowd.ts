@@ -1,6 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
+import { builtModule } from '../build.ts';
 import { processorMs } from '../processes.ts';
 import { addUp, type ClientModules, type CrowdOrder, type CrowdTask, type CrowdWord, type Tally } from './messages.ts';
 
@@ -11,11 +12,10 @@ const script = fileURLToPath(new URL('./crowd-process.js', import.meta.url));
 /** The client of this commit, or of a built checkout of another one. */
 export function clientModules(directory?: string): ClientModules {
   if (directory === undefined) return { client: '@lic/client', tcp: '@lic/transport-tcp', ws: '@lic/transport-ws' };
-  const built = (path: string): string => new URL(`packages/${path}`, pathToFileURL(`${directory}/`)).href;
   return {
-    client: built('client/dist/index.js'),
-    tcp: built('transport-tcp/dist/index.js'),
-    ws: built('transport-ws/dist/node.js'),
+    client: builtModule(directory, 'client'),
+    tcp: builtModule(directory, 'transport-tcp'),
+    ws: builtModule(directory, 'transport-ws', 'node'),
   };
 }
 

@@ -1,13 +1,13 @@
 import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { ownBuild } from '../build.ts';
 import type { LedgerCost } from './cost.ts';
 
 const grantCounts = [1_000, 100_000, 1_000_000];
 /** The largest size takes minutes. */
 const quickGrantCounts = grantCounts.slice(0, 2);
-const rulesOfPolicy = 10_000;
-const script = fileURLToPath(new URL('./ledger.js', import.meta.url));
+/** The size of the large policy. */
+export const rulesOfPolicy = 10_000;
 
 /**
  * Prints the ledger's costs at growing sizes, with and without a large policy. Each line is printed as soon as it is
@@ -15,9 +15,9 @@ const script = fileURLToPath(new URL('./ledger.js', import.meta.url));
  */
 export async function printLedgerCosts(isQuick: boolean, print: (line: string) => void): Promise<void> {
   for (const grants of isQuick ? quickGrantCounts : grantCounts) {
-    const bare = await measure(grants, 0);
+    const bare = await measureLedger(grants, 0);
     print(`ledger       ${shown(grants).padStart(9)} grants   no policy      ${described(bare)}`);
-    const ruled = await measure(grants, rulesOfPolicy);
+    const ruled = await measureLedger(grants, rulesOfPolicy);
     const ratio = `   ${(ruled.commandsPerSecond / bare.commandsPerSecond).toFixed(2)} of the commands without`;
     print(
       `ledger       ${shown(grants).padStart(9)} grants   ${shown(ruled.rules)} rules   ${described(ruled)}${ratio}`,
@@ -27,8 +27,13 @@ export async function printLedgerCosts(isQuick: boolean, print: (line: string) =
 }
 
 /** Runs in a fresh process, so that no heap or compiled code is left from another line. */
-async function measure(grants: number, rules: number): Promise<LedgerCost> {
-  const { stdout } = await promisify(execFile)(process.execPath, ['--expose-gc', script, `${grants}`, `${rules}`]);
+export async function measureLedger(grants: number, rules: number, { ledgerScript } = ownBuild): Promise<LedgerCost> {
+  const { stdout } = await promisify(execFile)(process.execPath, [
+    '--expose-gc',
+    ledgerScript,
+    `${grants}`,
+    `${rules}`,
+  ]);
   return JSON.parse(stdout) as LedgerCost;
 }
 

@@ -1,10 +1,8 @@
-import { createClient } from '@lic/client';
 import type { TransportFactory } from '@lic/interfaces';
-import { tcp } from '@lic/transport-tcp';
 import { BlackHole } from '../../e2e/black-hole.ts';
 import { runLic } from '../../e2e/run-lic.ts';
 import type { TriadUnderTest } from '../../e2e/triad-under-test.ts';
-import { until } from '../../e2e/waiting.ts';
+import { ownBuild } from '../build.ts';
 import { quantile, shownMs } from '../quantiles.ts';
 
 /**
@@ -13,48 +11,59 @@ import { quantile, shownMs } from '../quantiles.ts';
  * defaults. The primary is killed in between.
  */
 export async function measureFirstCheckouts(triad: TriadUnderTest, rounds: number): Promise<readonly string[]> {
-  const [primary = ''] = triad.addresses('tcp');
-  const isInControl = (isPrimary: boolean) => async () => {
-    const { inControl } = await triad.status();
-    return inControl !== null && (inControl === 1) === isPrimary ? true : undefined;
+  const measure = async (transport: TransportFactory): Promise<string> => {
+    const tookMs: number[] = [];
+    while (tookMs.length < rounds) tookMs.push(await firstCheckoutMs(triad, transport));
+    return `${rounds} rounds   median ${shownMs(quantile(tookMs, 0.5))}   worst ${shownMs(Math.max(...tookMs))}`;
   };
-  await until('all are in sync', async () => ((await triad.status()).degraded ? undefined : true));
-  await runLic(['transfer', '1', '--dir', triad.triadPath]);
-  await until('the primary is in control', isInControl(true));
-  const relayed = await measure(triad, rounds, dropping(primary));
-
-  triad.killServer(1);
-  await until('another server is in control', isInControl(false));
-  using _ = await BlackHole.open(Number(new URL(primary).port));
+  const relayed = await measure(await withUnreachablePrimary(triad));
+  using _ = await withoutPrimary(triad);
   return [
     `unreachable  first checkout while packets to the primary, in control, are dropped: through a stand-by   ${relayed}`,
-    `             the same while another server is in control                                            ${await measure(triad, rounds, tcp())}`,
+    `             the same while another server is in control                                            ${await measure(ownBuild.tcp())}`,
   ];
 }
 
-async function measure(triad: TriadUnderTest, rounds: number, transport: TransportFactory): Promise<string> {
-  const tookMs: number[] = [];
-  for (let round = 0; round < rounds; round++) {
-    await using client = createClient({
-      servers: triad.addresses('tcp'),
-      transports: [transport],
-      vendorKey: triad.vendorKey,
-      identity: { user: `first-${round}`, host: 'bench' },
-    });
-    const startedMs = performance.now();
-    const grant = await client.checkout('compare');
-    tookMs.push(performance.now() - startedMs);
-    await grant.checkin();
-  }
-  return `${rounds} rounds   median ${shownMs(quantile(tookMs, 0.5))}   worst ${shownMs(Math.max(...tookMs))}`;
+/** Gives control to the primary. Returns a transport that does not reach it. */
+export async function withUnreachablePrimary(triad: TriadUnderTest, build = ownBuild): Promise<TransportFactory> {
+  await triad.whole();
+  await runLic(['transfer', '1', '--dir', triad.triadPath], {}, '', build.command);
+  await triad.until('the primary is in control', ({ inControl }) => inControl === 1);
+  return dropping(build.tcp(), triad.addresses('tcp')[0]);
+}
+
+/** Kills the primary, and drops the packets to its address until the result is disposed. */
+export async function withoutPrimary(triad: TriadUnderTest): Promise<Disposable> {
+  triad.killServer(1);
+  await triad.until('another server is in control', ({ inControl }) => inControl !== null && inControl !== 1);
+  return BlackHole.open(Number(new URL(triad.addresses('tcp')[0] ?? '').port));
+}
+
+/** How long the first checkout of a new client takes. */
+export async function firstCheckoutMs(
+  triad: TriadUnderTest,
+  transport: TransportFactory,
+  build = ownBuild,
+): Promise<number> {
+  await using client = build.createClient({
+    servers: triad.addresses('tcp'),
+    transports: [transport],
+    vendorKey: triad.vendorKey,
+    identity: { user: 'first', host: 'bench' },
+  });
+  const startedMs = performance.now();
+  const grant = await client.checkout('compare');
+  const tookMs = performance.now() - startedMs;
+  await grant.checkin();
+  return tookMs;
 }
 
 /**
- * A TCP transport on which dials to one address hang, as behind a firewall that drops packets. Servers still reach it.
+ * A transport on which dials to one address hang, as behind a firewall that drops packets. Servers still reach it.
  */
-function dropping(dropped: string): TransportFactory {
+function dropping(transport: TransportFactory, dropped: string | undefined): TransportFactory {
   return (context) => {
-    const inner = tcp()(context);
+    const inner = transport(context);
     return {
       ...inner,
       dial: (address, options) =>

@@ -3,10 +3,12 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import type { TriadUnderTest } from '../../e2e/triad-under-test.ts';
 import { lic } from '../../src/testing/lic-process.ts';
+import { ownBuild } from '../build.ts';
 import { childrenProcessorMs } from '../processes.ts';
 import { spread } from '../quantiles.ts';
 import type { Report } from '../report/report.ts';
 
+const job = ['run', '--feature', 'compare', '--', 'true'];
 const jobsPerRound = 10;
 
 /** The goals are 0.25 s and 0.2 s of processor time on a machine where Node alone takes 0.09 s. */
@@ -20,7 +22,7 @@ type Cost = Readonly<Record<(typeof measures)[number]['key'], number>>;
 /** The average cost of running Node with these arguments, from start to exit. */
 async function costOf(args: readonly string[], env: NodeJS.ProcessEnv): Promise<Cost> {
   const [startedMs, usedMs] = [performance.now(), childrenProcessorMs()];
-  for (let job = 0; job < jobsPerRound; job++) {
+  for (let done = 0; done < jobsPerRound; done++) {
     const child = spawn(process.execPath, args, { stdio: 'inherit', env: { ...process.env, ...env } });
     const [code] = await once(child, 'exit');
     if (code !== 0) throw new Error(`${args.join(' ')} ended with ${code}`);
@@ -31,14 +33,23 @@ async function costOf(args: readonly string[], env: NodeJS.ProcessEnv): Promise<
   };
 }
 
+const serversOf = (triad: TriadUnderTest): NodeJS.ProcessEnv => ({
+  LIC_SERVERS: triad.addresses('tcp').join(','),
+  LIC_VENDOR_KEY: triad.vendorKey,
+  LIC_AGENT: '',
+});
+
+/** The cost of a job that asks the servers itself. */
+export function costOfJob(triad: TriadUnderTest, { command } = ownBuild): Promise<Cost> {
+  return costOf([command, ...job], serversOf(triad));
+}
+
 /** Measures the overhead of a seat for a short job, with and without an agent. */
 export async function measureShortJobs(triad: TriadUnderTest, rounds: number, report: Report): Promise<void> {
-  const job = [lic, 'run', '--feature', 'compare', '--', 'true'];
-  const servers = { LIC_SERVERS: triad.addresses('tcp').join(','), LIC_VENDOR_KEY: triad.vendorKey, LIC_AGENT: '' };
   const socket = join(triad.directory, 'agent.sock');
   const agent = spawn(process.execPath, [lic, 'agent', '--json', '--socket', socket], {
     stdio: ['ignore', 'pipe', 'inherit'],
-    env: { ...process.env, ...servers },
+    env: { ...process.env, ...serversOf(triad) },
   });
   await once(agent.stdout, 'data');
   const ways = ['node -e 0', 'lic run', 'lic run, agent'] as const;
@@ -46,8 +57,8 @@ export async function measureShortJobs(triad: TriadUnderTest, rounds: number, re
   while (costs.length < rounds)
     costs.push({
       'node -e 0': await costOf(['-e', '0'], {}),
-      'lic run': await costOf(job, servers),
-      'lic run, agent': await costOf(job, { LIC_AGENT: socket }),
+      'lic run': await costOfJob(triad),
+      'lic run, agent': await costOf([lic, ...job], { LIC_AGENT: socket }),
     });
   agent.kill('SIGTERM');
   await once(agent, 'exit');

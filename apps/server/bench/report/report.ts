@@ -1,7 +1,7 @@
 import type { Spread } from '../quantiles.ts';
 
 /** The measured quantity and its load. */
-interface Subject {
+export interface Subject {
   readonly what: string;
   /** How many clients at once, if that is varied. */
   readonly clients?: number;
