@@ -26,6 +26,7 @@ import { base64url } from './logic/entropy.ts';
 import type { Holding } from './logic/holding.ts';
 import type { CallId, Question, Wanted } from './logic/inputs.ts';
 import type { CallOutput, ClientEvent } from './logic/outputs.ts';
+import { SmallMap } from './logic/small-map.ts';
 import { defaultTiming } from './logic/timing.ts';
 import type { Borrowed } from './open-borrow.ts';
 import { namesOf } from './option-names.ts';
@@ -124,7 +125,7 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
   readonly #borrowing: Borrowing;
   readonly #borrowedGrants: BorrowedGrants;
   readonly #trustsAnyServer: boolean;
-  readonly #grants = new Map<Holding, HeldGrant>();
+  readonly #grants = new SmallMap<Holding, HeldGrant>();
   readonly #grantParts: GrantParts;
   #closed: Promise<void> | undefined;
 

@@ -5,6 +5,7 @@ import type { ClientLogic } from './logic/client-logic.ts';
 import { entropyBytesMin } from './logic/entropy.ts';
 import type { Clocks, Input, LinkId } from './logic/inputs.ts';
 import type { CallOutput, Output } from './logic/outputs.ts';
+import { SmallMap } from './logic/small-map.ts';
 import type { Trust } from './trust.ts';
 
 /** Random bytes that the logic gets at a time. */
@@ -34,7 +35,7 @@ export interface DriverParts {
  */
 export class Driver {
   readonly #parts: DriverParts;
-  readonly #links = new Map<LinkId, OpenedConnection | AbortController>();
+  readonly #links = new SmallMap<LinkId, OpenedConnection | AbortController>();
   readonly #inputs: Input[] = [];
   #isBusy = false;
   #keepAlive = true;

@@ -2,10 +2,9 @@ import type { Runtime } from '@lic/interfaces';
 import { errorOf } from './errors.ts';
 import type { CallId } from './logic/inputs.ts';
 import type { Failure } from './logic/outputs.ts';
+import { SmallMap } from './logic/small-map.ts';
 import type { CheckoutOptions } from './options.ts';
-
-/** A stack takes as long to capture as the rest of a checkout. So a client that makes more calls in a second captures none until it has slowed down. */
-export const stacksPerSecondMax = 20;
+import { StackBudget } from './stack-budget.ts';
 
 export type CallOptions = Pick<CheckoutOptions, 'signal' | 'onQueued'>;
 
@@ -22,22 +21,19 @@ export interface Call {
 
 /** The promises of calls that the logic settles by their numbers. The stack of a rejection shows the product's line that asked. */
 export class PendingCalls {
-  readonly #runtime: Runtime;
+  readonly #stacks: StackBudget;
   readonly #onAborted: (call: CallId) => void;
-  readonly #calls = new Map<CallId, Call>();
+  readonly #calls = new SmallMap<CallId, Call>();
   #nextCall = 1;
-  #callsInSecond = 0;
-  #secondEndsMs = -Infinity;
-  #wasBusy = false;
 
   constructor(runtime: Runtime, onAborted: (call: CallId) => void) {
-    this.#runtime = runtime;
+    this.#stacks = StackBudget.of(runtime);
     this.#onAborted = onAborted;
   }
 
   start<Value>(begin: (call: CallId) => void, { signal, onQueued }: CallOptions): Promise<Value> {
     const call = this.#nextCall++;
-    const site = this.#mayCaptureStack() ? new Error() : undefined;
+    const site = this.#stacks.take() ? new Error() : undefined;
     return new Promise<Value>((resolve, reject) => {
       const unlisten = signal && this.#giveUpOn(signal, call);
       this.#calls.set(call, { resolve, reject, onQueued, unlisten, site });
@@ -73,16 +69,6 @@ export class PendingCalls {
     };
     signal.addEventListener('abort', giveUp);
     return () => signal.removeEventListener('abort', giveUp);
-  }
-
-  #mayCaptureStack(): boolean {
-    const nowMs = this.#runtime.monotonic();
-    if (nowMs >= this.#secondEndsMs) {
-      this.#wasBusy = this.#callsInSecond > stacksPerSecondMax && nowMs < this.#secondEndsMs + 1_000;
-      this.#callsInSecond = 0;
-      this.#secondEndsMs = nowMs + 1_000;
-    }
-    return ++this.#callsInSecond <= stacksPerSecondMax && !this.#wasBusy;
   }
 }
 

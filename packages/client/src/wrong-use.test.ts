@@ -1,7 +1,7 @@
 import type { TransportFactory } from '@lic/interfaces';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { createClient } from './client.ts';
-import { stacksPerSecondMax } from './pending-calls.ts';
+import { type Client, createClient } from './client.ts';
+import { stacksPerSecondMax } from './stack-budget.ts';
 import { servedProduct } from './testing/product.ts';
 
 const naming = (argument: string, words: string) => ({
@@ -90,6 +90,14 @@ describe('the stack of a rejection', () => {
     expect(await run(stackOf(onClick()))).not.toContain('onClick');
     await world.run({ forMs: 1_000 });
     expect(await run(stackOf(onClick()))).toContain('onClick');
+  });
+
+  test('is not captured by many calm clients that keep their process busy together', async () => {
+    const { options, run } = await servedProduct();
+    const clients = Array.from({ length: 2 * stacksPerSecondMax }, () => createClient(options));
+    const onClick = (client: Client) => client.checkout('unknown');
+    const stacks = await run(Promise.all(clients.map((client) => stackOf(onClick(client)))));
+    expect(stacks.filter((stack) => stack?.includes('onClick'))).toHaveLength(stacksPerSecondMax);
   });
 });
 

@@ -1,11 +1,12 @@
 import type { CallId } from './inputs.ts';
 import type { Emit, Failure } from './outputs.ts';
+import { SmallMap } from './small-map.ts';
 
 /** The checkins that a call waits for. Their requests are in the session's queue and continue after the call has failed. */
 export class Checkins {
   readonly #emit: Emit;
   /** Call → its time, monotonic ms; oldest first. */
-  readonly #startedMs = new Map<CallId, number>();
+  readonly #startedMs = new SmallMap<CallId, number>();
 
   constructor(emit: Emit) {
     this.#emit = emit;
@@ -33,7 +34,8 @@ export class Checkins {
 
   /** Fails the calls that have waited for `waitMs`. */
   expire(nowMs: number, waitMs: number, failureOf: () => Failure): void {
-    for (const [call, startedMs] of this.#startedMs) {
+    if (nowMs < this.nextDeadlineMs(waitMs)) return;
+    for (const [call, startedMs] of this.#startedMs.entries()) {
       if (nowMs < startedMs + waitMs) return;
       this.#fail(call, failureOf());
     }
@@ -44,8 +46,7 @@ export class Checkins {
   }
 
   nextDeadlineMs(waitMs: number): number {
-    const oldest = this.#startedMs.values().next();
-    return oldest.done === true ? Infinity : oldest.value + waitMs;
+    return (this.#startedMs.first ?? Infinity) + waitMs;
   }
 
   #fail(call: CallId, failure: Failure): void {

@@ -3,6 +3,7 @@ import type { CallId, Wanted } from './inputs.ts';
 import type { Emit, Failure } from './outputs.ts';
 import type { Request } from './request-queue.ts';
 import type { Session } from './session.ts';
+import { SmallMap } from './small-map.ts';
 import { consumptionWaitMsMax, openingPauseMsMin, waitGraceMs } from './timing.ts';
 
 /** A product's call for seats. */
@@ -27,10 +28,10 @@ interface Checkout extends CheckoutCall {
 /** The checkouts without a result, of all sessions of a client. */
 export class Checkouts {
   readonly #emit: Emit;
-  readonly #byCall = new Map<CallId, Checkout>();
-  readonly #queued = new Map<number, Checkout>();
+  readonly #byCall = new SmallMap<CallId, Checkout>();
+  readonly #queued = new SmallMap<number, Checkout>();
   /** Checkouts that wait for the servers to open, and when each is repeated, monotonic ms. They need no session meanwhile. */
-  readonly #postponed = new Map<CallId, CheckoutCall & { readonly untilMs: number }>();
+  readonly #postponed = new SmallMap<CallId, CheckoutCall & { readonly untilMs: number }>();
   /** No deadline is earlier; monotonic ms. */
   #nextDeadlineMs = Infinity;
   #wantedCount = 0;
@@ -172,7 +173,7 @@ export class Checkouts {
 
   /** After a resume: checkouts whose queue place is gone are queued again, for the rest of their wait. */
   keepPlaces(standing: ReadonlySet<number>, session: Session, nowMs: number): void {
-    for (const [seq, checkout] of [...this.#queued]) {
+    for (const [seq, checkout] of [...this.#queued.entries()]) {
       if (standing.has(seq)) continue;
       this.#remove(checkout);
       this.#ask(checkout, session, nowMs);

@@ -44,7 +44,8 @@ export class ClientLogic {
   readonly #checkouts: Checkouts;
   readonly #questions: Questions;
   readonly #returnTime = new ReturnTime(this.#entropy);
-  readonly #conversation: Conversation;
+  /** Its fields are set, since getters of an object literal would give each client a hidden class of its own. */
+  readonly #conversation: { -readonly [Key in keyof Conversation]: Conversation[Key] };
   #outputs: Output[] = [];
   readonly #checkins: Checkins;
   readonly #deadlines: CallDeadlines;
@@ -90,7 +91,7 @@ export class ClientLogic {
       this.#entropy.fill(input.bytes);
       return [];
     }
-    this.#clocks = clocks;
+    this.#clocks = this.#conversation.clocks = clocks;
     if (!this.#isClosed) {
       this.#take(input);
       if (!this.#isClosed) this.#settle();
@@ -175,6 +176,7 @@ export class ClientLogic {
 
   #linkUp(id: LinkId, welcome: WelcomeMessage): void {
     this.#settings = welcome.settings;
+    this.#conversation.repeatAfterMs = welcome.settings.repeatAfterMs;
     const { returnOverMs } = welcome.settings;
     if (returnOverMs !== undefined) this.#returnTime.overMs = returnOverMs;
     const link = this.#links.up(id, welcome, this.#clocks.monotonicMs);
@@ -219,7 +221,7 @@ export class ClientLogic {
     }
     // The client stops holding before it sends the checkin (docs/guarantees.md, L5 Ending grants).
     session.holdings.end(holding, 'checkedIn');
-    session.releasing.add(grant);
+    session.releasing.set(grant, true);
     session.requests.add({ t: 'checkin', grant }, call);
     this.#checkins.begin(call, this.#clocks.monotonicMs);
   }
@@ -339,8 +341,7 @@ export class ClientLogic {
     const session = this.#session;
     if (this.#isWanted() || !session.requests.isEmpty || session.requests.isUnused) return;
     const idleMs = this.#clocks.monotonicMs - session.holdings.confirmedMs;
-    if (session.bound === null || idleMs > idleSessionFraction * this.#settings.leaseMs)
-      this.#session = this.#newSession();
+    if (session.bound === null || idleMs > idleSessionFraction * this.#settings.leaseMs) this.#replaceSession();
   }
 
   #sessionOver(reason: EndReason): void {
@@ -351,11 +352,15 @@ export class ClientLogic {
       if (reason === 'superseded') this.#checkins.unknown(call);
       else this.#checkins.done(call);
     }
-    this.#session = this.#newSession();
+    this.#replaceSession();
     const nowMs = this.#clocks.monotonicMs;
     for (const borrow of this.#checkouts.moveTo(this.#session, nowMs))
       this.#questions.tell({ t: 'return', borrow }, nowMs);
     this.#finishClose();
+  }
+
+  #replaceSession(): void {
+    this.#session = this.#conversation.session = this.#newSession();
   }
 
   #newSession(): Session {
@@ -365,7 +370,6 @@ export class ClientLogic {
   }
 
   #newConversation(): Conversation {
-    const logic = this;
     return {
       links: this.#links,
       checkouts: this.#checkouts,
@@ -373,15 +377,9 @@ export class ClientLogic {
       questions: this.#questions,
       returnTime: this.#returnTime,
       entropy: this.#entropy,
-      get clocks() {
-        return logic.#clocks;
-      },
-      get session() {
-        return logic.#session;
-      },
-      get repeatAfterMs() {
-        return logic.#settings.repeatAfterMs;
-      },
+      clocks: this.#clocks,
+      session: this.#session,
+      repeatAfterMs: this.#settings.repeatAfterMs,
       sessionOver: (reason) => this.#sessionOver(reason),
       goodbyeDone: () => this.#finishClose(),
       moving: (reason, to) => {

@@ -170,7 +170,7 @@ function takeGrantedAll(conversation: Conversation, request: Request, grants: re
 }
 
 function release(session: Session, grant: string): void {
-  session.releasing.add(grant);
+  session.releasing.set(grant, true);
   session.requests.add({ t: 'checkin', grant }, null);
 }
 
@@ -269,7 +269,7 @@ function stopEnding(conversation: Conversation, grant: string, reason: EndReason
   const { session } = conversation;
   end(conversation, grant, reason, note);
   if (session.releasing.has(grant)) return;
-  session.releasing.add(grant);
+  session.releasing.set(grant, true);
   session.requests.add({ t: 'acknowledge', grants: [grant] }, null);
 }
 

@@ -1,5 +1,6 @@
 import type { Entropy } from './entropy.ts';
 import type { LinkId } from './inputs.ts';
+import { SmallMap } from './small-map.ts';
 
 /** Longest pause after a refused or unanswered heartbeat, ms. */
 const retryMsMax = 1_000;
@@ -14,7 +15,7 @@ const soonerMax = 0.1;
 export class Heartbeats {
   readonly #send: (link: LinkId, number: number, nowMs: number) => void;
   /** Number → time of sending, monotonic ms; oldest first. */
-  readonly #outstanding = new Map<number, number>();
+  readonly #outstanding = new SmallMap<number, number>();
   #number = 0;
   #lastMs = -Infinity;
   #isForced = false;
@@ -33,8 +34,7 @@ export class Heartbeats {
 
   /** When the oldest unanswered heartbeat was sent, monotonic ms; Infinity if there is none. */
   oldestOutMs(): number {
-    const oldest = this.#outstanding.values().next();
-    return oldest.done === true ? Infinity : oldest.value;
+    return this.#outstanding.first ?? Infinity;
   }
 
   /** Sends the next one at once. */
@@ -64,8 +64,8 @@ export class Heartbeats {
     this.#lastMs = nowMs;
     this.#isForced = false;
     this.#outstanding.set(this.#number, nowMs);
-    if (this.#outstanding.size > outstandingMax)
-      this.#outstanding.delete(this.#outstanding.keys().next().value as number);
+    const [oldest = 0] = this.#outstanding.keys();
+    if (this.#outstanding.size > outstandingMax) this.#outstanding.delete(oldest);
     this.#send(link, this.#number, nowMs);
   }
 

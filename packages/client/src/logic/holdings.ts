@@ -3,6 +3,7 @@ import type { WireGrant } from '@lic/protocol';
 import { type GrantState, type Holding, newHolding } from './holding.ts';
 import type { Clocks } from './inputs.ts';
 import type { Emit, GrantEvent } from './outputs.ts';
+import { SmallMap } from './small-map.ts';
 import { clockPartingGraceMs, clockPartingMsMax } from './timing.ts';
 
 /**
@@ -10,7 +11,7 @@ import { clockPartingGraceMs, clockPartingMsMax } from './timing.ts';
  * the newest answered request. This upholds I3 on the client's side.
  */
 export class Holdings {
-  readonly #standing = new Map<string, Holding>();
+  readonly #standing = new SmallMap<string, Holding>();
   readonly #emit: Emit;
   /** When the newest answered heartbeat or command was sent, monotonic ms. */
   #confirmedMs = -Infinity;

@@ -9,6 +9,7 @@ import {
 } from './address-book.ts';
 import type { LinkFailure, LinkId } from './inputs.ts';
 import type { Emit } from './outputs.ts';
+import { SmallMap } from './small-map.ts';
 
 /** A connection to a verified server. */
 export interface ServerLink {
@@ -54,8 +55,8 @@ export interface SearchPace {
  */
 export class ServerLinks {
   readonly #addresses: AddressBook;
-  readonly #dialling = new Map<LinkId, Endpoint>();
-  readonly #open = new Map<LinkId, ServerLink>();
+  readonly #dialling = new SmallMap<LinkId, Endpoint>();
+  readonly #open = new SmallMap<LinkId, ServerLink>();
   readonly #emit: Emit;
   #nextLink = 1;
   #searchSinceMs: number | null = null;

@@ -7,6 +7,7 @@ import type { Clocks, LinkId } from './inputs.ts';
 import type { Emit } from './outputs.ts';
 import { RequestQueue } from './request-queue.ts';
 import type { ServerLink } from './server-links.ts';
+import { SmallMap } from './small-map.ts';
 
 /** The connection that the session is bound to, with the term of its server at the time. */
 export interface Place {
@@ -41,11 +42,11 @@ export class Session {
   readonly holdings: Holdings;
   readonly heartbeats: Heartbeats;
   /** Grants whose checkin or acknowledgement is pending. */
-  readonly releasing = new Set<string>();
+  readonly releasing = new SmallMap<string, true>();
   readonly #parts: SessionParts;
   readonly #secret: string;
   /** Unanswered resumes: id → time of sending. */
-  readonly #resumesOut = new Map<number, number>();
+  readonly #resumesOut = new SmallMap<number, number>();
   #resume: { readonly request: string; attempt: number } | null = null;
   #epoch = 0;
   #bound: Place | null = null;
