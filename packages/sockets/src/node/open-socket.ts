@@ -1,3 +1,4 @@
+import { Buffer } from 'node:buffer';
 import { type LookupAddress, lookup as systemLookup } from 'node:dns';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
@@ -43,7 +44,8 @@ export async function openSocket({
   onAccepted,
 }: OpenSocketOptions): Promise<Socket> {
   const addresses = isIP(host) === 0 ? inTurn(await addressesOf(host, lookup, signal)) : [host];
-  const socket = await firstOf(addresses, port, runtime, signal);
+  const dial = tls === undefined ? connectWithSharedBuffer : connect;
+  const socket = await firstOf(addresses, (to) => dial({ host: to, port }), runtime, signal);
   onAccepted();
   if (tls === undefined) return socket;
   const { options, takesAnyCertificate, isPeer } = tls;
@@ -59,6 +61,16 @@ export async function openSocket({
     socket,
   });
   return opened(secured, 'secureConnect', signal);
+}
+
+let readBuffer: Buffer | undefined;
+
+/** Node allocates 64 KiB for each read, which takes longer than copying a message out of one buffer for all sockets. */
+function connectWithSharedBuffer(to: { readonly host: string; readonly port: number }): Socket {
+  readBuffer ??= Buffer.allocUnsafeSlow(64 * 1024);
+  const callback = (bytes: number, buffer: Uint8Array): boolean => socket.push(Buffer.from(buffer.subarray(0, bytes)));
+  const socket = connect({ ...to, onread: { buffer: readBuffer, callback } });
+  return socket;
 }
 
 function addressesOf(host: string, lookup: LookupFunction, signal: AbortSignal): Promise<readonly LookupAddress[]> {
@@ -100,7 +112,7 @@ function inTurn(found: readonly LookupAddress[]): readonly string[] {
 /** Connects to the first address that answers, and gives up the others. */
 async function firstOf(
   addresses: readonly string[],
-  port: number,
+  dial: (host: string) => Socket,
   runtime: Runtime,
   signal: AbortSignal,
 ): Promise<Socket> {
@@ -117,7 +129,7 @@ async function firstOf(
         const host = addresses[tried];
         if (host === undefined || rest.signal.aborted) return;
         tried++;
-        opened(connect({ host, port }), 'connect', rest.signal).then(resolve, (error: Error) => {
+        opened(dial(host), 'connect', rest.signal).then(resolve, (error: Error) => {
           errors.push(error);
           if (errors.length === addresses.length)
             reject(errors.find((one) => errorCode(one) !== 'ECONNREFUSED') ?? error);

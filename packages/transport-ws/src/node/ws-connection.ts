@@ -28,6 +28,7 @@ import { endByCode } from '../close-codes.ts';
 export const pieceBytes = 512;
 /** The longest text whose frame has its length in two bytes. */
 const plainCharsMax = 65_535;
+const headerBytesMax = 14;
 const asText = { binary: false };
 
 /** Frames over one WebSocket. */
@@ -119,6 +120,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     const { highWaterBytes, sendBufferBytesMax } = this.#limits;
     const payloadBytes = typeof frame === 'string' ? Buffer.byteLength(frame) : frame.byteLength;
     checkFrameSize(payloadBytes, this.#limits, this.remote.address);
+    const isFirst = !this.#isHoldingBack;
     this.#holdBack();
     // Servers send frames without a mask, so ASCII text needs no buffer, and one write instead of two. Order is kept, since without compression ws writes at
     // once.
@@ -126,10 +128,11 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
       this.#plain += plainFrame(frame);
     else {
       this.#writePlain();
-      this.#cork();
-      // ws masks a buffer into one piece with its header, but writes a string as two.
-      if (typeof frame === 'string') this.#webSocket.send(Buffer.from(frame), asText, this.#onWritten);
-      else this.#webSocket.send(frame, this.#onWritten);
+      // ws masks a buffer into one piece with its header, but writes a string, or a frame without a mask, as two.
+      if (!isFirst || this.#isAccepted) this.#cork();
+      const onWritten = this.#callbackFor(payloadBytes + headerBytesMax);
+      if (typeof frame === 'string') this.#webSocket.send(Buffer.from(frame), asText, onWritten);
+      else this.#webSocket.send(frame, onWritten);
     }
     const { bufferedBytes } = this;
     if (bufferedBytes <= highWaterBytes) return true;
@@ -207,7 +210,14 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     if (text === '') return;
     this.#plain = '';
     // Nothing follows a close frame.
-    if (this.#webSocket.readyState === WebSocket.OPEN) this.#socket.write(text, 'latin1', this.#onWritten);
+    if (this.#webSocket.readyState !== WebSocket.OPEN) return;
+    this.#socket.write(text, 'latin1', this.#callbackFor(text.length));
+  }
+
+  /** A callback costs Node a tick of its own, so there is none for a write that nobody has to wait for. */
+  #callbackFor(bytes: number): (() => void) | undefined {
+    const isNegligible = this.#socket.writableLength === 0 && bytes <= this.#limits.lowWaterBytes;
+    return isNegligible ? undefined : this.#onWritten;
   }
 
   #take(data: Buffer, isBinary: boolean): void {
@@ -262,6 +272,7 @@ function piecesHeldBy(webSocket: WebSocket): number {
 /** Encodes an ASCII message as one frame without a mask (RFC 6455, 5.2). */
 function plainFrame(text: string): string {
   const { length } = text;
-  const header = length < 126 ? [0x81, length] : [0x81, 126, length >>> 8, length & 255];
-  return String.fromCharCode(...header) + text;
+  const header =
+    length < 126 ? String.fromCharCode(0x81, length) : String.fromCharCode(0x81, 126, length >>> 8, length & 255);
+  return header + text;
 }
