@@ -9,7 +9,11 @@ export interface ReadySegment {
   readonly sizeBytes: number;
 }
 
-const zeros = new Uint8Array(1_024 * 1_024);
+/**
+ * Linux may cache the bytes of one write as one unit, and then walks all of that unit for each later write and sync within it. With 1 MiB a sync took a
+ * sixth more processor time, and counted as 1 MiB written.
+ */
+const zeros = new Uint8Array(128 * 1_024);
 const namePattern = /^log-(\d{10})\.seg$/;
 /** Name of a segment that is not complete yet. */
 export const preparingName = 'log-next.tmp';
