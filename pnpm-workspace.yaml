@@ -39,7 +39,6 @@ catalog:
   fast-check: 4.10.2
   node-forge: 1.4.3
   pino: 10.4.0
-  prom-client: 15.1.3
   ws: 8.23.0
   yaml: 2.9.1
   zod: 4.6.7

@@ -1,10 +1,13 @@
+import { Histogram } from './histogram.ts';
+
 /** A value with the values of its labels. Without a value the series is left out. */
-export type Sample = readonly [value: number | boolean | undefined, ...labels: string[]];
+export type Sample = readonly [value: number | boolean | Histogram | undefined, ...labels: string[]];
 
 /** A metric whose series are read from a source at each scrape. */
 export interface Family<Source> {
-  /** Names that end in `_total` are counters, the others gauges. */
   readonly name: string;
+  /** Default: a counter if the name ends in `_total`, else a gauge. */
+  readonly type?: 'histogram';
   readonly help: string;
   readonly labels: readonly string[];
   readonly samples: (source: Source) => Iterable<Sample>;
@@ -23,12 +26,18 @@ const samplesPerStep = 250;
  */
 export function* writeFamilies<Source>(families: readonly Family<Source>[], source: Source): Generator<void, string> {
   const parts: string[] = [];
-  for (const { name, help, labels, samples } of families) {
-    const lines = [`# HELP ${name} ${help}\n# TYPE ${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}\n`];
+  for (const { name, type, help, labels, samples } of families) {
+    const lines = [
+      `# HELP ${name} ${help}\n# TYPE ${name} ${type ?? (name.endsWith('_total') ? 'counter' : 'gauge')}\n`,
+    ];
     let seen = 0;
     for (const [value, ...values] of samples(source)) {
-      if (value !== undefined)
-        lines.push(`${name}${labelsText(labels, values)} ${value === Infinity ? '+Inf' : Number(value)}\n`);
+      if (value instanceof Histogram)
+        for (const [suffix, number, bound] of value.series()) {
+          const all = bound === undefined ? values : [...values, numberText(bound)];
+          lines.push(`${name}${suffix}${labelsText([...labels, 'le'], all)} ${number}\n`);
+        }
+      else if (value !== undefined) lines.push(`${name}${labelsText(labels, values)} ${numberText(value)}\n`);
       if (++seen % samplesPerStep > 0) continue;
       parts.push(lines.splice(0).join(''));
       yield;
@@ -37,6 +46,8 @@ export function* writeFamilies<Source>(families: readonly Family<Source>[], sour
   }
   return parts.join('');
 }
+
+const numberText = (value: number | boolean): string => (value === Infinity ? '+Inf' : String(Number(value)));
 
 function labelsText(names: readonly string[], values: readonly string[]): string {
   return values.length === 0 ? '' : `{${values.map((value, at) => `${names[at]}="${escaped(value)}"`).join(',')}}`;

@@ -1,0 +1,41 @@
+import { type Family, single } from './family.ts';
+import { Histogram } from './histogram.ts';
+
+const latencyBounds = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
+const takeoverBounds = [0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
+
+/** The durations that a server measures. */
+export class Timings {
+  readonly commits = new Histogram(latencyBounds);
+  readonly failovers = new Histogram(takeoverBounds);
+  readonly handovers = new Histogram(takeoverBounds);
+  readonly delays = new Histogram(latencyBounds);
+}
+
+export const timingFamilies: readonly Family<Timings>[] = [
+  {
+    name: 'lic_commit_duration_seconds',
+    type: 'histogram',
+    help: 'Time from proposing a command until it is committed and applied.',
+    labels: [],
+    samples: ({ commits }) => [[commits]],
+  },
+  single('lic_failovers_total', 'Times that this server took control unplanned.', ({ failovers }) => failovers.count),
+  {
+    name: 'lic_takeover_duration_seconds',
+    type: 'histogram',
+    help: 'Time from the last message of the previous server in control until this one served: failover, or planned handover.',
+    labels: ['kind'],
+    samples: ({ failovers, handovers }) => [
+      [failovers, 'failover'],
+      [handovers, 'handover'],
+    ],
+  },
+  {
+    name: 'lic_event_loop_delay_seconds',
+    type: 'histogram',
+    help: 'How late a timer fires, sampled ten times a second while the server is scraped.',
+    labels: [],
+    samples: ({ delays }) => [[delays]],
+  },
+];
