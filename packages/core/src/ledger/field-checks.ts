@@ -64,8 +64,17 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
 /** Returns a function that names the first field that does not pass its check. */
 export function findBad(fields: Fields): (value: Readonly<Record<string, unknown>>) => string | undefined {
   const checks = Object.entries(fields);
-  return (value) => {
-    for (const [field, passes] of checks) if (!passes(value[field])) return field;
-    return undefined;
+  const byField = new Map(checks.map(([field, passes]) => [field, { passes, isRequired: !passes(undefined) }]));
+  const required = [...byField.values()].filter(({ isRequired }) => isRequired).length;
+  // Most optional fields are absent, and reading one by its name takes longer than checking one that is there.
+  const isValid = (value: Readonly<Record<string, unknown>>): boolean => {
+    let missing = required;
+    for (const field in value) {
+      const known = byField.get(field);
+      if (known?.passes(value[field]) === false) return false;
+      if (known?.isRequired === true) missing--;
+    }
+    return missing === 0;
   };
+  return (value) => (isValid(value) ? undefined : checks.find(([field, passes]) => !passes(value[field]))?.[0]);
 }

@@ -175,20 +175,26 @@ function viewOrigin({ covered, isOfTokens, parts }: Pool, timeMs: number): PoolO
 /** O(distinct leases of the session). */
 export function viewSession(session: Session, bounds: LeaseBounds): SessionView {
   const { baseLeaseMs, baseHoldMs, extraHoldMs } = bounds;
-  const leases = session.leases.length > 0 ? session.leases : [{ leaseMs: baseLeaseMs, holdMs: baseHoldMs }];
+  const { id, epoch, user, host, leases } = session;
+  let leaseMsMin = leases[0]?.leaseMs ?? baseLeaseMs;
+  let holdMsMin = leases[0]?.holdMs ?? baseHoldMs;
+  for (const { leaseMs, holdMs } of leases) {
+    leaseMsMin = Math.min(leaseMsMin, leaseMs);
+    holdMsMin = Math.min(holdMsMin, holdMs);
+  }
   return {
-    id: session.id,
-    epoch: session.epoch,
-    user: session.user,
-    host: session.host,
-    leaseMsMin: leases.reduce((least, { leaseMs }) => Math.min(least, leaseMs), Number.POSITIVE_INFINITY),
+    id,
+    epoch,
+    user,
+    host,
+    leaseMsMin,
     holdMsMax: longestHoldOf(session, bounds),
-    holdMsMin: leases.reduce((least, { holdMs }) => Math.min(least, holdMs), Number.POSITIVE_INFINITY) + extraHoldMs,
+    holdMsMin: holdMsMin + extraHoldMs,
   };
 }
 
 /** The session's longest hold, or that of the default lease if it has no grants or queue places. */
 export function longestHoldOf({ leases }: Session, { baseHoldMs, extraHoldMs }: LeaseBounds): number {
-  const longestMs = leases.length === 0 ? baseHoldMs : Math.max(...leases.map(({ holdMs }) => holdMs));
+  const longestMs = leases.length === 0 ? baseHoldMs : leases.reduce((most, { holdMs }) => Math.max(most, holdMs), 0);
   return longestMs + extraHoldMs;
 }

@@ -16,7 +16,7 @@ type Recording = {
 /** Converts each kind of event to a record. Undefined: the event has none, because others cover it. */
 const recordOf: Recording = {
   granted: ({ grant, place }, state) => {
-    const seats = { kind: 'granted' as const, ...seatsOf(grant, state) };
+    const seats = seatsOf('granted', grant, state);
     const { share, overdraft, inGrace } = grant;
     const project = projectOf(state.sessionsById.get(grant.session), state);
     if ((place ?? share ?? overdraft ?? inGrace ?? project) === undefined) return seats;
@@ -50,23 +50,21 @@ const recordOf: Recording = {
   },
   ending: ({ kind, grant }, state) => {
     const { reason, note } = grant.ending!;
-    return { kind, ...seatsOf(grant, state), reason, ...(note === undefined ? {} : { note }) };
+    return { ...seatsOf(kind, grant, state), reason, ...(note === undefined ? {} : { note }) };
   },
   ended: ({ kind, grant, reason, note }, state) => {
-    const record = { kind, ...seatsOf(grant, state), since: instant(grant.sinceMs), reason };
+    const record = Object.assign(seatsOf(kind, grant, state), { since: instant(grant.sinceMs), reason });
     return note === undefined ? record : { ...record, note };
   },
-  lingering: ({ kind, grant }, state) => ({ kind, ...seatsOf(grant, state), until: instant(grant.untilMs!) }),
-  lingered: ({ kind, grant }, state) => ({ kind, ...seatsOf(grant, state) }),
+  lingering: ({ kind, grant }, state) => ({ ...seatsOf(kind, grant, state), until: instant(grant.untilMs!) }),
+  lingered: ({ kind, grant }, state) => seatsOf(kind, grant, state),
   borrowed: ({ kind, grant }, state) => ({
-    kind,
-    ...seatsOf(grant, state),
+    ...seatsOf(kind, grant, state),
     until: instant(grant.untilMs!),
     ...projectOf(borrowBy(state, grant.id), state),
   }),
   borrowEnded: ({ kind, grant, reason }, state) => ({
-    kind,
-    ...seatsOf(grant, state),
+    ...seatsOf(kind, grant, state),
     since: instant(grant.sinceMs),
     reason,
   }),
@@ -128,13 +126,17 @@ function projectOf(holder: { readonly project: string } | undefined, { version }
 }
 
 // Written field by field, because a spread costs as much as all of them.
-function seatsOf(view: GrantView, state: LedgerState): RecordedSeats {
+function seatsOf<Kind extends string>(
+  kind: Kind,
+  view: GrantView,
+  state: LedgerState,
+): RecordedSeats & { readonly kind: Kind } {
   const { id: grant, feature, version, count, user, host, takes } = view;
   const pool = poolOf(state, takes ?? view) ?? unlicensed;
   const { inUse } = pool;
   const seats = pool.count === Number.POSITIVE_INFINITY ? null : pool.count;
-  if (takes === undefined) return { grant, feature, version, count, user, host, inUse, seats };
-  return { grant, feature, version, count, takes, user, host, inUse, seats };
+  if (takes === undefined) return { kind, grant, feature, version, count, user, host, inUse, seats };
+  return { kind, grant, feature, version, count, takes, user, host, inUse, seats };
 }
 
 /** Stands for a pool that is no longer licensed, after its last grant has ended. */

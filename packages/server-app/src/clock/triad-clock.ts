@@ -111,8 +111,9 @@ class ExchangedClock implements TriadClock {
   stampMs(): number {
     const { runtime, licenseTimeMs } = this.#options;
     const last = this.#lastStamp;
+    const appliedMs = licenseTimeMs();
     // Many commands are stamped within a millisecond: the last stamp is used again, unless a later one was applied.
-    if (runtime.monotonic() - last.atMs < 1 && last.ms >= licenseTimeMs() && licenseTimeMs() > 0) return last.ms;
+    if (runtime.monotonic() - last.atMs < 1 && last.ms >= appliedMs && appliedMs > 0) return last.ms;
     return this.#decide().stampMs;
   }
 
@@ -204,7 +205,12 @@ class ExchangedClock implements TriadClock {
     const monotonicMs = runtime.monotonic();
     const decision = decideClock(this.#state, {
       monotonicMs,
-      clocksMs: [runtime.now(), ...this.#others().flatMap((peer) => this.#clockOf(peer) ?? [])],
+      clocksMs: [
+        runtime.now(),
+        ...this.#others()
+          .map((peer) => this.#clockOf(peer))
+          .filter((ms) => ms !== undefined),
+      ],
       members: this.#options.isAloneEnough === true ? 1 : this.#options.members().length,
       licenseTimeMs: this.#options.licenseTimeMs(),
     });

@@ -115,9 +115,10 @@ export class SessionService {
       return;
     }
     // A first request that is denied leaves no session that would say who asked.
-    const user = 'opening' in message ? message.opening?.user : undefined;
+    const opening = 'opening' in message ? message.opening : undefined;
+    const user = reply.kind === 'denied' ? (opening?.user ?? this.#userOf(session)) : undefined;
     const { areNamesPublic } = this.#parts.options;
-    this.#answer(link, replyMessage({ id, seq, user: user ?? this.#userOf(session), areNamesPublic }, reply));
+    this.#answer(link, replyMessage({ id, seq, user, areNamesPublic }, reply));
   }
 
   /** Takes borrowed seats back, or accepts those from before a recovery. This needs no session, and may be repeated. */
