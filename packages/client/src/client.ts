@@ -1,4 +1,5 @@
 import type { LicError, Runtime } from '@lic/interfaces';
+import { SmallMap } from '@lic/interfaces';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { runtime as platformRuntime } from '@lic/runtime';
 import {
@@ -26,7 +27,6 @@ import { base64url } from './logic/entropy.ts';
 import type { Holding } from './logic/holding.ts';
 import type { CallId, Question, Wanted } from './logic/inputs.ts';
 import type { CallOutput, ClientEvent } from './logic/outputs.ts';
-import { SmallMap } from './logic/small-map.ts';
 import { defaultTiming } from './logic/timing.ts';
 import type { Borrowed } from './open-borrow.ts';
 import { namesOf } from './option-names.ts';

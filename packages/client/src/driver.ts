@@ -1,11 +1,10 @@
-import { errorMessage, type Logger, type Runtime, type Timer, type Transport } from '@lic/interfaces';
+import { errorMessage, type Logger, type Runtime, SmallMap, type Timer, type Transport } from '@lic/interfaces';
 import type { ClientMessage } from '@lic/protocol';
 import { linkFailure, type OpenedConnection, openConnection } from './handshake.ts';
 import type { ClientLogic } from './logic/client-logic.ts';
 import { entropyBytesMin } from './logic/entropy.ts';
 import type { Clocks, Input, LinkId } from './logic/inputs.ts';
 import type { CallOutput, Output } from './logic/outputs.ts';
-import { SmallMap } from './logic/small-map.ts';
 import type { Trust } from './trust.ts';
 
 /** Random bytes that the logic gets at a time. */

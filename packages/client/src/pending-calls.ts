@@ -1,8 +1,8 @@
 import type { Runtime } from '@lic/interfaces';
+import { SmallMap } from '@lic/interfaces';
 import { errorOf } from './errors.ts';
 import type { CallId } from './logic/inputs.ts';
 import type { Failure } from './logic/outputs.ts';
-import { SmallMap } from './logic/small-map.ts';
 import type { CheckoutOptions } from './options.ts';
 import { StackBudget } from './stack-budget.ts';
 

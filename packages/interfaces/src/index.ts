@@ -40,6 +40,7 @@ export { MemoryLimit } from './memory-limit.ts';
 export type { PeerChannel, PeerId, PeerLink, PeerNetwork } from './peer-network.ts';
 export type { Runtime, Timer, TimerOptions } from './runtime.ts';
 export type { SignatureScheme } from './signature-scheme.ts';
+export { SmallMap } from './small-map.ts';
 export type { StateMachine } from './state-machine.ts';
 export { isPassing, type SystemErrorKind, systemErrorKind } from './system-errors.ts';
 export type {

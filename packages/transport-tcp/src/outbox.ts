@@ -28,10 +28,6 @@ export class Outbox {
   #gathered: Gathered[] | undefined;
   #bytes = 0;
   #isScheduled = false;
-  readonly #flushScheduled = (): void => {
-    this.#isScheduled = false;
-    this.flush();
-  };
 
   /** `onWritten` is called whenever the buffer may have shrunk to `lowWaterBytes`. */
   constructor(socket: Socket, lowWaterBytes: number, onWritten: () => void) {
@@ -49,7 +45,10 @@ export class Outbox {
     const added = { frame, payloadBytes };
     if (!this.#isScheduled) {
       this.#isScheduled = true;
-      nextTick(this.#flushScheduled);
+      nextTick(() => {
+        this.#isScheduled = false;
+        this.flush();
+      });
       if (isAscii(added)) this.#writeText(withHeader(added));
       else this.#writeBytes([added]);
       return;

@@ -31,6 +31,26 @@ it('escapes labels, and omits unknown values', async () => {
   expect(text).not.toMatch(/^lic_(term|log_bytes|disk_free_bytes) |NaN|undefined/m);
 });
 
+it('writes histograms with cumulative buckets, whose bounds are inclusive', async () => {
+  const metrics = metricsOn();
+  for (const durationMs of [1, 2, 60_000]) metrics.committed(durationMs);
+  metrics.tookControl('failover', 70);
+  expect((await metrics.text()).split('\n')).toEqual(
+    expect.arrayContaining([
+      '# TYPE lic_commit_duration_seconds histogram',
+      'lic_commit_duration_seconds_bucket{le="0.0005"} 0',
+      'lic_commit_duration_seconds_bucket{le="0.001"} 1',
+      'lic_commit_duration_seconds_bucket{le="5"} 2',
+      'lic_commit_duration_seconds_bucket{le="+Inf"} 3',
+      'lic_commit_duration_seconds_sum 60.003',
+      'lic_commit_duration_seconds_count 3',
+      'lic_takeover_duration_seconds_bucket{kind="failover",le="0.1"} 1',
+      'lic_takeover_duration_seconds_count{kind="handover"} 0',
+      'lic_failovers_total 1',
+    ]),
+  );
+});
+
 it('writes 10 000 features in small steps', () => {
   const pools = Array.from({ length: 10_000 }, (_, at) => ({ ...pool, feature: `f${at}` }));
   let inStep = 0;

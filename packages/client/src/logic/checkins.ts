@@ -1,6 +1,6 @@
+import { SmallMap } from '@lic/interfaces';
 import type { CallId } from './inputs.ts';
 import type { Emit, Failure } from './outputs.ts';
-import { SmallMap } from './small-map.ts';
 
 /** The checkins that a call waits for. Their requests are in the session's queue and continue after the call has failed. */
 export class Checkins {

@@ -1,9 +1,9 @@
+import { SmallMap } from '@lic/interfaces';
 import type { WireConsumption, WireDenial, WireGrant, WireQueuePlace } from '@lic/protocol';
 import type { CallId, Wanted } from './inputs.ts';
 import type { Emit, Failure } from './outputs.ts';
 import type { Request } from './request-queue.ts';
 import type { Session } from './session.ts';
-import { SmallMap } from './small-map.ts';
 import { consumptionWaitMsMax, openingPauseMsMin, waitGraceMs } from './timing.ts';
 
 /** A product's call for seats. */

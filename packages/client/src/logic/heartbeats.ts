@@ -1,6 +1,6 @@
+import { SmallMap } from '@lic/interfaces';
 import type { Entropy } from './entropy.ts';
 import type { LinkId } from './inputs.ts';
-import { SmallMap } from './small-map.ts';
 
 /** Longest pause after a refused or unanswered heartbeat, ms. */
 const retryMsMax = 1_000;

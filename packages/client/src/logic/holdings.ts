@@ -1,9 +1,9 @@
 import type { EndReason } from '@lic/core';
+import { SmallMap } from '@lic/interfaces';
 import type { WireGrant } from '@lic/protocol';
 import { type GrantState, type Holding, newHolding } from './holding.ts';
 import type { Clocks } from './inputs.ts';
 import type { Emit, GrantEvent } from './outputs.ts';
-import { SmallMap } from './small-map.ts';
 import { clockPartingGraceMs, clockPartingMsMax } from './timing.ts';
 
 /**

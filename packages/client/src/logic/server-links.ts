@@ -1,3 +1,4 @@
+import { SmallMap } from '@lic/interfaces';
 import type { ControlHint, ServerState, WelcomeMessage } from '@lic/protocol';
 import {
   AddressBook,
@@ -9,7 +10,6 @@ import {
 } from './address-book.ts';
 import type { LinkFailure, LinkId } from './inputs.ts';
 import type { Emit } from './outputs.ts';
-import { SmallMap } from './small-map.ts';
 
 /** A connection to a verified server. */
 export interface ServerLink {

@@ -1,3 +1,4 @@
+import { SmallMap } from '@lic/interfaces';
 import type { CheckoutMessage, ClientMessage, ResumeMessage } from '@lic/protocol';
 import type { Identity } from '../options.ts';
 import type { Entropy } from './entropy.ts';
@@ -7,7 +8,6 @@ import type { Clocks, LinkId } from './inputs.ts';
 import type { Emit } from './outputs.ts';
 import { RequestQueue } from './request-queue.ts';
 import type { ServerLink } from './server-links.ts';
-import { SmallMap } from './small-map.ts';
 
 /** The connection that the session is bound to, with the term of its server at the time. */
 export interface Place {

@@ -6,7 +6,7 @@ import type { Outcome, Outcomes } from './records.ts';
  * takes more memory.
  */
 export class SortedOutcomes implements Outcomes {
-  readonly #sorted: Outcome[] = [];
+  #sorted: Outcome[] = [];
 
   get(seq: number): Outcome | undefined {
     const outcome = this.#sorted[this.#find(seq)];
@@ -17,7 +17,9 @@ export class SortedOutcomes implements Outcomes {
     const seq = seqOf(outcome);
     const at = this.#find(seq);
     const found = this.#sorted[at];
-    if (found === undefined) this.#sorted.push(outcome);
+    // Many sessions have one outcome, and `push` would allocate room for 17.
+    if (this.#sorted.length === 0) this.#sorted = [outcome];
+    else if (found === undefined) this.#sorted.push(outcome);
     else if (seqOf(found) === seq) this.#sorted[at] = outcome;
     else this.#sorted.splice(at, 0, outcome);
   }

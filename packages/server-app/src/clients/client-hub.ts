@@ -94,17 +94,23 @@ export class ClientHub {
     }
     this.#turns.arrived();
     this.#awaitHello(connection);
-    connection.onClose(() => this.#heard(connection));
+    let link: HubLink | undefined;
+    connection.onClose((reason) => (link === undefined ? this.#heard(connection) : link.ended(reason)));
     connection.onFrame((frame) => {
-      this.#heard(connection);
-      if (typeof frame === 'string') this.#addClient(connection).receive(frame);
-      else this.#parts.acceptPeer(connection, frame);
+      if (link === undefined) {
+        this.#heard(connection);
+        if (typeof frame !== 'string') return this.#parts.acceptPeer(connection, frame);
+        link = this.#addClient(connection);
+      }
+      link.receive(frame);
     });
   }
 
   /** Takes over the connection of a client that another server has greeted and relays. */
   acceptRelayed(connection: Connection, relayedBy: RelayedBy): void {
-    this.#addClient(connection, relayedBy);
+    const link = this.#addClient(connection, relayedBy);
+    connection.onClose((reason) => link.ended(reason));
+    connection.onFrame((frame) => link.receive(frame));
   }
 
   /** How many clients each other server relays. */
@@ -144,8 +150,6 @@ export class ClientHub {
     link.delay(this.#hellos.reserveTurn(link.address));
     this.#links.add(link);
     this.#parts.counts.came(link);
-    connection.onClose((reason) => link.ended(reason));
-    connection.onFrame((frame) => link.receive(frame));
     return link;
   }
 }

@@ -108,11 +108,6 @@ export class HubLink implements ClientLink, Speaker, Reader {
   #saidChars = 0;
   #isReading = true;
   #underWay = 0;
-  readonly #onAnswered = (): void => {
-    this.#underWay--;
-    this.#parts.turns.answered();
-    if (this.isWaiting) this.#parts.turns.queue(this);
-  };
   /** The client has unread answers. Until it has read them, none of its messages is handled. */
   #isBehind = false;
   /** Of its messages that change no seat. */
@@ -284,7 +279,12 @@ export class HubLink implements ClientLink, Speaker, Reader {
     if (answered === undefined) return;
     this.#underWay++;
     this.#parts.turns.asked();
-    answered.then(this.#onAnswered, this.#onAnswered);
+    const onAnswered = (): void => {
+      this.#underWay--;
+      this.#parts.turns.answered();
+      if (this.isWaiting) this.#parts.turns.queue(this);
+    };
+    answered.then(onAnswered, onAnswered);
   }
 
   /** Counts a message that changes no seat. Beyond the connection's allowance, the next one waits for a turn of the address. */

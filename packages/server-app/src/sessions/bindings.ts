@@ -1,3 +1,4 @@
+import { SmallMap } from '@lic/interfaces';
 import type { ClientLink } from '../clients/client-link.ts';
 import { isOverHttp } from './over-http.ts';
 
@@ -13,7 +14,7 @@ const returnCosts = { plainMs: 2, encryptedMs: 8, toldFromMs: 5_000 } as const;
 /** Which session is bound to which connection, for one term. */
 export class Bindings {
   readonly #bySession = new Map<string, Binding>();
-  readonly #byLink = new Map<ClientLink, Set<string>>();
+  readonly #byLink = new Map<ClientLink, SmallMap<string, Binding>>();
   /** Sessions of HTTP callers between two requests. */
   readonly #resting = new Set<string>();
   readonly #costMs: (link: ClientLink) => number;
@@ -60,14 +61,12 @@ export class Bindings {
     if (current !== undefined && current.epoch > epoch) return;
     this.unbind(session);
     if (!link.isOpen) return;
-    this.#bySession.set(session, { link, epoch });
-    const sessions = this.#byLink.get(link);
-    if (sessions !== undefined) {
-      sessions.add(session);
-      return;
-    }
-    this.#byLink.set(link, new Set([session]));
-    this.#returnMs += this.#costMs(link);
+    const binding = { link, epoch };
+    const sessions = this.#byLink.get(link) ?? new SmallMap();
+    if (sessions.size === 0) this.#returnMs += this.#costMs(link);
+    sessions.set(session, binding);
+    this.#byLink.set(link, sessions);
+    this.#bySession.set(session, binding);
   }
 
   unbind(session: string): void {
@@ -82,10 +81,7 @@ export class Bindings {
 
   /** Unbinds all sessions of a connection that has ended, and returns them with their epochs. */
   unbindLink(link: ClientLink): readonly { readonly session: string; readonly epoch: number }[] {
-    const unbound = [...(this.#byLink.get(link) ?? [])].map((session) => ({
-      session,
-      epoch: this.#bySession.get(session)?.epoch ?? 0,
-    }));
+    const unbound = [...(this.#byLink.get(link)?.entries() ?? [])].map(([session, { epoch }]) => ({ session, epoch }));
     for (const { session } of unbound) this.unbind(session);
     if (isOverHttp(link)) for (const { session } of unbound) this.#resting.add(session);
     return unbound;

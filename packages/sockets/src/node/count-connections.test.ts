@@ -12,9 +12,13 @@ afterEach(() => {
   server.close();
 });
 
-it('reserves some connections for addresses other than the busiest', async () => {
-  let taken = 0;
-  countConnections(server, { connectionsMax: 5, logger: silentLogger, address: () => 'here' }, () => void taken++);
+it('reserves some connections for addresses other than the busiest, and counts none that has closed', async () => {
+  const taken: Socket[] = [];
+  countConnections(
+    server,
+    { connectionsMax: 5, logger: silentLogger, address: () => 'here' },
+    (socket) => void taken.push(socket),
+  );
   await new Promise<void>((resolve) => server.listen(0, '0.0.0.0', resolve));
   const dial = async (localAddress: string): Promise<Socket> => {
     const accepted = once(server, 'connection');
@@ -25,9 +29,12 @@ it('reserves some connections for addresses other than the busiest', async () =>
   };
   const busy: Socket[] = [];
   for (let at = 0; at < 5; at++) busy.push(await dial('127.0.0.1'));
-  expect(taken).toBe(4);
+  expect(taken).toHaveLength(4);
   await dial('127.0.0.2');
-  expect(taken).toBe(5);
+  expect(taken).toHaveLength(5);
   await dial('127.0.0.3');
-  expect(taken).toBe(5);
+  expect(taken).toHaveLength(5);
+  await once(taken[0]!.destroy(), 'close');
+  await dial('127.0.0.1');
+  expect(taken).toHaveLength(6);
 });

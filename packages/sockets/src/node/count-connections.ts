@@ -28,6 +28,14 @@ export function countConnections(
     socket.on('error', () => {});
     socket.resetAndDestroy();
   };
+  // One listener for all sockets, so that an idle one takes little memory. Node remembers an address that was read once.
+  function onClose(this: Socket): void {
+    const from = this.remoteAddress ?? '';
+    open--;
+    const left = (byAddress.get(from) ?? 0) - 1;
+    if (left > 0) byAddress.set(from, left);
+    else byAddress.delete(from);
+  }
   server.on('connection', (socket: Socket) => {
     const from = socket.remoteAddress ?? '';
     const ofAddress = byAddress.get(from) ?? 0;
@@ -35,12 +43,7 @@ export function countConnections(
     if (ofAddress >= perAddressMax) return turnAway(socket, `${from} has as many as one address may`);
     open++;
     byAddress.set(from, ofAddress + 1);
-    socket.on('close', () => {
-      open--;
-      const left = (byAddress.get(from) ?? 0) - 1;
-      if (left > 0) byAddress.set(from, left);
-      else byAddress.delete(from);
-    });
+    socket.on('close', onClose);
     take(socket);
   });
 }

@@ -42,6 +42,11 @@ export class BoundedRequest extends IncomingMessage {
     else this.socket.end(refusal(411), () => this.socket.destroy());
   }
 
+  /** The connection carries no more requests. */
+  upgraded(): void {
+    unanswered.delete(this.socket);
+  }
+
   get #openCount(): number {
     return unanswered.get(this.socket) ?? 0;
   }

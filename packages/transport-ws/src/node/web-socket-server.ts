@@ -56,6 +56,7 @@ export function createWebSocketServer({
       return;
     }
     webSockets.handleUpgrade(request, stream, head, (webSocket) => {
+      request.upgraded();
       const connected = describe(request.socket);
       const origin = originOf(request);
       const remote = { ...connected.ends.remote, ...(origin === undefined ? {} : { origin }) };

@@ -45,13 +45,6 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   /** Bytes since the chunk that completed the newest message; undefined during that chunk. */
   #partBytes: number | undefined = 0;
   readonly #closeEvent = new CloseEvent();
-  readonly #endTurn = (): void => {
-    this.#isHoldingBack = false;
-    this.#writePlain();
-    if (this.#isCorked) this.#socket.uncork();
-    this.#isCorked = false;
-  };
-  readonly #onWritten = (): void => this.#wakeDrained();
   #receiver: ((frame: Frame) => void) | undefined;
   /** Frames may be sent and are delivered. */
   #isOpen = true;
@@ -196,7 +189,14 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   #holdBack(): void {
     if (this.#isHoldingBack) return;
     this.#isHoldingBack = true;
-    nextTick(this.#endTurn);
+    nextTick(() => this.#endTurn());
+  }
+
+  #endTurn(): void {
+    this.#isHoldingBack = false;
+    this.#writePlain();
+    if (this.#isCorked) this.#socket.uncork();
+    this.#isCorked = false;
   }
 
   #cork(): void {
@@ -217,7 +217,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   /** A callback costs Node a tick of its own, so there is none for a write that nobody has to wait for. */
   #callbackFor(bytes: number): (() => void) | undefined {
     const isNegligible = this.#socket.writableLength === 0 && bytes <= this.#limits.lowWaterBytes;
-    return isNegligible ? undefined : this.#onWritten;
+    return isNegligible ? undefined : () => this.#wakeDrained();
   }
 
   #take(data: Buffer, isBinary: boolean): void {
