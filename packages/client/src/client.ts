@@ -1,5 +1,4 @@
-import type { LicError, Runtime } from '@lic/interfaces';
-import { SmallMap } from '@lic/interfaces';
+import { type LicError, type Runtime, SmallMap } from '@lic/interfaces';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { runtime as platformRuntime } from '@lic/runtime';
 import {

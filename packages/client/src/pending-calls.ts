@@ -1,5 +1,4 @@
-import type { Runtime } from '@lic/interfaces';
-import { SmallMap } from '@lic/interfaces';
+import { type Runtime, SmallMap } from '@lic/interfaces';
 import { errorOf } from './errors.ts';
 import type { CallId } from './logic/inputs.ts';
 import type { Failure } from './logic/outputs.ts';

@@ -1,4 +1,4 @@
-/** Counts durations in buckets. Each command is observed, and a histogram of prom-client takes as long for that as the ledger for a checkin. */
+/** Counts durations in buckets. Each command is observed, for which a histogram of prom-client takes more than a microsecond. */
 export class Histogram {
   /** The upper bounds in seconds, rising. The last one is infinite. */
   readonly #bounds: readonly number[];

@@ -39,8 +39,6 @@ export class SlowReads {
 export class ReadCredit {
   /** Sockets with the same lane share its turns. */
   lane: string;
-  /** The number of the socket's newest read among those of its listener; undefined if it takes no turns. */
-  lastRead: number | undefined;
   readonly #socket: Socket;
   readonly #slow: SlowReads;
   #credit: number = creditLimits.bytesMax;

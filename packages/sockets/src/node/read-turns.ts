@@ -28,7 +28,7 @@ export const readLimits = {
 export class ReadTurns {
   readonly #runtime: Runtime;
   readonly #expectsFloods: boolean;
-  /** Each address has a lane, and a second one for its sockets with a session. */
+  /** The socket that was read longest ago is first. Each address has a lane, and a second one for its sockets with a session. */
   readonly #sockets = new Map<Socket, ReadCredit>();
   /** Also of removed sockets, which may still hold bytes. */
   readonly #credits = new WeakMap<Socket, ReadCredit>();
@@ -42,8 +42,6 @@ export class ReadTurns {
     onError(this: Socket): void;
     onClose(this: Socket): void;
   };
-  /** All reads so far. */
-  #readCount = 0;
   /** Since the last check. */
   #reads = 0;
   #bytes = 0;
@@ -59,17 +57,16 @@ export class ReadTurns {
     this.#slow = new SlowReads(runtime);
     this.#cutOff = new AddressPace(runtime);
     const credits = this.#credits;
-    const onRead = (credit: ReadCredit | undefined, bytes = 0): void => this.#onRead(credit, bytes);
+    const onRead = (socket: Socket, bytes = 0): void => this.#onRead(socket, bytes);
     const onClose = (socket: Socket): void => this.#onClose(socket);
     this.#hooks = {
       push(chunk) {
-        const credit = credits.get(this);
-        onRead(credit, chunk?.length);
-        return credit?.push(chunk) ?? false;
+        onRead(this, chunk?.length);
+        return credits.get(this)?.push(chunk) ?? false;
       },
       // A read that finds a reset pushes nothing.
       onError() {
-        onRead(credits.get(this));
+        onRead(this);
       },
       onClose() {
         onClose(this);
@@ -81,7 +78,6 @@ export class ReadTurns {
   add(socket: Socket): void {
     if (this.#sockets.has(socket) || socket.destroyed) return;
     const credit = new ReadCredit(socket, this.#slow);
-    credit.lastRead = ++this.#readCount;
     this.#sockets.set(socket, credit);
     this.#credits.set(socket, credit);
     if (!this.#expectsFloods) credit.exempt();
@@ -96,7 +92,6 @@ export class ReadTurns {
     const credit = this.#sockets.get(socket);
     if (credit === undefined) return;
     this.#sockets.delete(socket);
-    credit.lastRead = undefined;
     credit.exempt();
     if (this.#paused.delete(credit.lane, socket)) credit.resume();
   }
@@ -130,9 +125,11 @@ export class ReadTurns {
     this.remove(socket);
   }
 
-  #onRead(credit: ReadCredit | undefined, bytes: number): void {
-    if (credit?.lastRead === undefined) return;
-    credit.lastRead = ++this.#readCount;
+  #onRead(socket: Socket, bytes: number): void {
+    const credit = this.#sockets.get(socket);
+    if (credit === undefined) return;
+    this.#sockets.delete(socket);
+    this.#sockets.set(socket, credit);
     this.#bytes += bytes;
     if (++this.#reads < readLimits.readsPerCheck && this.#bytes < readLimits.bytesPerCheck) return;
     this.#reads = 0;
@@ -146,8 +143,7 @@ export class ReadTurns {
   }
 
   #pauseAll(): void {
-    const byLastRead = [...this.#sockets].sort(([, one], [, other]) => one.lastRead! - other.lastRead!);
-    for (const [socket, { lane, isHeld }] of byLastRead)
+    for (const [socket, { lane, isHeld }] of this.#sockets)
       if (!isHeld && stopReading(socket)) this.#paused.add(lane, socket);
     this.#turnSinceMs = this.#runtime.monotonic();
     this.#resumedNext = readLimits.resumedMin;

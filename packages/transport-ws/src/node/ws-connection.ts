@@ -28,6 +28,7 @@ import { endByCode } from '../close-codes.ts';
 export const pieceBytes = 512;
 /** The longest text whose frame has its length in two bytes. */
 const plainCharsMax = 65_535;
+/** Of a frame with a long length and a mask (RFC 6455, 5.2). */
 const headerBytesMax = 14;
 const asText = { binary: false };
 
