@@ -16,9 +16,8 @@ function encode(kind: number, payload: Uint8Array): Buffer {
 
 function parse(chunks: readonly Buffer[]): { frames: string[]; problem: string | undefined; isMidFrame: boolean } {
   const frames: string[] = [];
-  const parser = new FrameParser(frameBytesMax, (kind, bytes, start, end) => {
-    frames.push(`${kind} ${bytes.toString('hex', start, end)}`);
-    return true;
+  const parser = new FrameParser(frameBytesMax, {
+    takeFrame: (kind, bytes, start, end) => frames.push(`${kind} ${bytes.toString('hex', start, end)}`) > 0,
   });
   for (const chunk of chunks) {
     const problem = parser.push(chunk);
@@ -77,12 +76,9 @@ describe('frame parser', () => {
 
   it('hands out a frame that lies in one chunk without copying it', () => {
     const chunk = encode(2, Buffer.from('payload'));
-    let seen: Buffer | undefined;
-    new FrameParser(frameBytesMax, (_kind, bytes) => {
-      seen = bytes;
-      return true;
-    }).push(chunk);
-    expect(seen).toBe(chunk);
+    const seen: Buffer[] = [];
+    new FrameParser(frameBytesMax, { takeFrame: (_kind, bytes) => seen.push(bytes) > 0 }).push(chunk);
+    expect(seen[0]).toBe(chunk);
   });
 
   it('allocates nothing for an announced length, and copies each byte a bounded number of times', () => {
@@ -90,7 +86,7 @@ describe('frame parser', () => {
     announced.writeUInt32BE(2 ** 30);
     const before = process.memoryUsage().arrayBuffers;
     const parsers = Array.from({ length: 50 }, () => {
-      const parser = new FrameParser(2 ** 30, () => true);
+      const parser = new FrameParser(2 ** 30, { takeFrame: () => true });
       parser.push(announced);
       return parser;
     });
@@ -115,7 +111,7 @@ describe('frame parser', () => {
 
   it('stops within a chunk when the sink asks it to', () => {
     let frames = 0;
-    const parser = new FrameParser(frameBytesMax, () => ++frames < 2);
+    const parser = new FrameParser(frameBytesMax, { takeFrame: () => ++frames < 2 });
     const frame = encode(1, Buffer.from('x'));
     parser.push(Buffer.concat([frame, frame, frame]));
     expect(frames).toBe(2);

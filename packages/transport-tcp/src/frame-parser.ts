@@ -1,8 +1,11 @@
 import { Buffer } from 'node:buffer';
 import { frameHeaderBytes, frameKind } from './frame-format.ts';
 
-/** Called with each complete frame, whose payload is `bytes` from `start` to `end`. Returns whether to continue. */
-export type FrameSink = (kind: number, bytes: Buffer, start: number, end: number) => boolean;
+/** Receives the frames of a {@link FrameParser}. */
+export interface FrameSink {
+  /** Called with each complete frame, whose payload is `bytes` from `start` to `end`. Returns whether to continue. */
+  takeFrame(kind: number, bytes: Buffer, start: number, end: number): boolean;
+}
 
 /** First allocation for a frame that arrives in pieces, unless the frame is smaller. */
 const assemblyBytesMin = 16 * 1024;
@@ -50,7 +53,7 @@ export class FrameParser {
       const whole = this.#assembly;
       this.#assembly = none;
       this.#have = 0;
-      if (!this.#sink(whole[4] as number, whole, frameHeaderBytes, frameBytes)) return undefined;
+      if (!this.#sink.takeFrame(whole[4] as number, whole, frameHeaderBytes, frameBytes)) return undefined;
     }
     while (chunk.length - at >= frameHeaderBytes) {
       const problem = this.#problem(chunk, at);
@@ -58,7 +61,7 @@ export class FrameParser {
       const start = at + frameHeaderBytes;
       const end = start + chunk.readUInt32BE(at);
       if (end > chunk.length) break;
-      if (!this.#sink(chunk[at + 4] as number, chunk, start, end)) return undefined;
+      if (!this.#sink.takeFrame(chunk[at + 4] as number, chunk, start, end)) return undefined;
       at = end;
     }
     if (at < chunk.length) {

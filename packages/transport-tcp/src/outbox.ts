@@ -21,24 +21,31 @@ interface Gathered {
 export class Outbox {
   readonly #socket: Socket;
   readonly #lowWaterBytes: number;
-  readonly #onWritten: () => void;
   /**
    * Undefined between two turns. A list that is kept becomes old, and the garbage collector then keeps for long what it has held.
    */
   #gathered: Gathered[] | undefined;
   #bytes = 0;
   #isScheduled = false;
+  #drainWaiters: (() => void)[] | undefined;
 
-  /** `onWritten` is called whenever the buffer may have shrunk to `lowWaterBytes`. */
-  constructor(socket: Socket, lowWaterBytes: number, onWritten: () => void) {
+  constructor(socket: Socket, lowWaterBytes: number) {
     this.#socket = socket;
     this.#lowWaterBytes = lowWaterBytes;
-    this.#onWritten = onWritten;
   }
 
   /** Bytes that were sent and have not left this process. */
   get bufferedBytes(): number {
     return this.#bytes + this.#socket.writableLength;
+  }
+
+  /** Resolves when at most `lowWaterBytes` are buffered, or at {@link Outbox.abandon}. */
+  drained(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#drainWaiters ??= [];
+      this.#drainWaiters.push(resolve);
+      this.#onWritten();
+    });
   }
 
   add(frame: Frame, payloadBytes: number): void {
@@ -63,7 +70,7 @@ export class Outbox {
   flush(): void {
     const gathered = this.#gathered;
     if (gathered === undefined) return;
-    this.drop();
+    this.#forgetGathered();
     // Node writes such text without a buffer. Most frames are ASCII.
     if (gathered.every(isAscii)) this.#writeText(gathered.map(withHeader).join(''));
     else this.#writeBytes(gathered);
@@ -72,11 +79,12 @@ export class Outbox {
   /** A callback costs Node a tick of its own, so there is none for a write that nobody has to wait for. */
   #writeText(text: string): void {
     const isNegligible = this.#socket.writableLength === 0 && text.length <= this.#lowWaterBytes;
-    this.#socket.write(text, 'latin1', isNegligible ? undefined : this.#onWritten);
+    this.#socket.write(text, 'latin1', isNegligible ? undefined : () => this.#onWritten());
     if (isNegligible) this.#onWritten();
   }
 
   #writeBytes(gathered: readonly Gathered[]): void {
+    const onWritten = (): void => this.#onWritten();
     let from = 0;
     while (from < gathered.length) {
       let to = from;
@@ -90,14 +98,28 @@ export class Outbox {
       }
       const run = Buffer.allocUnsafe(runBytes);
       for (let at = 0, index = from; index < to; index++) at = put(run, at, gathered[index] as Gathered);
-      this.#socket.write(run, this.#onWritten);
-      if (large !== undefined) this.#socket.write(large, this.#onWritten);
+      this.#socket.write(run, onWritten);
+      if (large !== undefined) this.#socket.write(large, onWritten);
       from = to;
     }
   }
 
-  /** Drops the gathered frames, since the other side does not read them. */
-  drop(): void {
+  #onWritten(): void {
+    if (this.#drainWaiters !== undefined && this.bufferedBytes <= this.#lowWaterBytes) this.#wakeWaiters();
+  }
+
+  #wakeWaiters(): void {
+    for (const resolve of this.#drainWaiters ?? []) resolve();
+    this.#drainWaiters = undefined;
+  }
+
+  /** The connection has ended: drops the gathered frames, and ends all waits for them. */
+  abandon(): void {
+    this.#forgetGathered();
+    this.#wakeWaiters();
+  }
+
+  #forgetGathered(): void {
     this.#gathered = undefined;
     this.#bytes = 0;
   }

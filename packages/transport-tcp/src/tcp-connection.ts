@@ -21,15 +21,34 @@ import {
 } from '@lic/sockets';
 import type { ConnectedSocket } from '@lic/sockets/node';
 import { controlFrame, frameKind } from './frame-format.ts';
-import { FrameParser } from './frame-parser.ts';
+import { FrameParser, type FrameSink } from './frame-parser.ts';
 import { Outbox } from './outbox.ts';
 
 const endFrame = controlFrame(frameKind.end);
 const pingFrame = controlFrame(frameKind.ping);
 const pongFrame = controlFrame(frameKind.pong);
 
+const owner = Symbol('connection');
+type OwnedSocket = Socket & { [owner]: TcpConnection };
+
 /** Frames over one socket. */
-export class TcpConnection implements Connection, Watched, UnfinishedFrame {
+export class TcpConnection implements Connection, Watched, UnfinishedFrame, FrameSink {
+  /** Shared by all sockets, so that an idle one takes little memory. */
+  static readonly #listeners = {
+    data(this: OwnedSocket, chunk: Buffer): void {
+      this[owner].#read(chunk);
+    },
+    end(this: OwnedSocket): void {
+      this[owner].#streamEnded();
+    },
+    error(this: OwnedSocket, error: Error): void {
+      this[owner].#socketError ??= error;
+    },
+    close(this: OwnedSocket): void {
+      this[owner].#socketClosed();
+    },
+  };
+
   readonly remote: RemoteEnd;
   readonly certificateSha256: string | undefined;
   readonly #socket: Socket;
@@ -47,7 +66,6 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame {
   #isOpen = true;
   #owesPong = false;
   #isHeldBack = false;
-  #drainWaiters: (() => void)[] = [];
   #linger: Timer | undefined;
   #socketError: Error | undefined;
 
@@ -58,16 +76,11 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame {
     this.#isTls = isTls;
     this.#runtime = runtime;
     this.#limits = limits;
-    this.#outbox = new Outbox(socket, limits.lowWaterBytes, () => this.#wakeDrained());
-    this.#parser = new FrameParser(limits.frameBytesMax, (kind, bytes, start, end) =>
-      this.#take(kind, bytes, start, end),
-    );
-    socket.setNoDelay(true);
-    socket.on('end', () => this.#streamEnded());
-    socket.on('error', (error) => {
-      this.#socketError ??= error;
-    });
-    socket.on('close', () => this.#socketClosed());
+    this.#outbox = new Outbox(socket, limits.lowWaterBytes);
+    this.#parser = new FrameParser(limits.frameBytesMax, this);
+    (socket as OwnedSocket)[owner] = this;
+    const { end, error, close } = TcpConnection.#listeners;
+    socket.setNoDelay(true).on('end', end).on('error', error).on('close', close);
     this.#watch = silence.add(this);
     this.#unfinished = unfinished;
     this.#reads = reads;
@@ -110,17 +123,14 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame {
   }
 
   drained(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#drainWaiters.push(resolve);
-      this.#wakeDrained();
-    });
+    return this.#closeEvent.hasHappened ? Promise.resolve() : this.#outbox.drained();
   }
 
   onFrame(receiver: (frame: Frame) => void): void {
     const isFirst = this.#receiver === undefined;
     this.#receiver = receiver;
     if (!isFirst || !this.#isOpen) return;
-    this.#socket.on('data', (chunk: Buffer) => this.#read(chunk));
+    this.#socket.on('data', TcpConnection.#listeners.data);
     // An accepted socket is paused. Node resumes it in the next tick, not within this call.
     if (!this.#isHeldBack) this.#socket.resume();
   }
@@ -170,7 +180,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame {
     this.#owesPong = false;
   }
 
-  #take(kind: number, bytes: Buffer, start: number, end: number): boolean {
+  takeFrame(kind: number, bytes: Buffer, start: number, end: number): boolean {
     this.#reads?.delivered(this.#socket, end - start);
     if (kind === frameKind.binary) {
       this.#receiver?.(new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start));
@@ -235,17 +245,9 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame {
 
   #finish(reason: CloseReason): void {
     this.#isOpen = false;
-    this.#outbox.drop();
     this.#unfinished?.hold(this, 0);
     this.#watch.cancel();
     this.#closeEvent.happen(reason);
-    this.#wakeDrained();
-  }
-
-  #wakeDrained(): void {
-    if (this.#drainWaiters.length === 0) return;
-    if (!this.#closeEvent.hasHappened && this.#outbox.bufferedBytes > this.#limits.lowWaterBytes) return;
-    for (const resolve of this.#drainWaiters) resolve();
-    this.#drainWaiters = [];
+    this.#outbox.abandon();
   }
 }

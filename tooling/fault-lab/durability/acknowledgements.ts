@@ -6,7 +6,7 @@ import {
   frameType,
 } from '../../../packages/server-app/src/peers/peer-frames.ts';
 import { frameKind } from '../../../packages/transport-tcp/src/frame-format.ts';
-import { FrameParser } from '../../../packages/transport-tcp/src/frame-parser.ts';
+import { FrameParser, type FrameSink } from '../../../packages/transport-tcp/src/frame-parser.ts';
 import type { SystemCall } from './system-calls.ts';
 
 /** A message in which a server promised durability. */
@@ -35,17 +35,12 @@ export function acknowledgements(calls: readonly SystemCall[]): readonly Acknowl
 }
 
 /** Parses the data written to one socket. */
-class SocketReader {
+class SocketReader implements FrameSink {
   #atSeconds = 0;
   #found: Acknowledgement[] = [];
   /** The numbers of the server's consensus channel. */
   readonly #consensus = new Set<number>();
-  readonly #parser = new FrameParser(frameBytesMax, (kind, bytes, start, end) => {
-    const frame = bytes.subarray(start, end);
-    if (kind === frameKind.text) this.#toClient(frame);
-    if (kind === frameKind.binary) this.#toPeer(frame);
-    return true;
-  });
+  readonly #parser = new FrameParser(frameBytesMax, this);
 
   read(bytes: Buffer, atSeconds: number): readonly Acknowledgement[] {
     this.#atSeconds = atSeconds;
@@ -53,6 +48,13 @@ class SocketReader {
     const problem = this.#parser.push(bytes);
     if (problem !== undefined) throw new Error(`a server wrote ${problem}`);
     return this.#found;
+  }
+
+  takeFrame(kind: number, bytes: Buffer, start: number, end: number): boolean {
+    const frame = bytes.subarray(start, end);
+    if (kind === frameKind.text) this.#toClient(frame);
+    if (kind === frameKind.binary) this.#toPeer(frame);
+    return true;
   }
 
   #toClient(frame: Buffer): void {

@@ -15,11 +15,11 @@ function setUp() {
   const runtime = world.runtime('server');
   let workedMs = 0;
   const slow = new SlowReads({ ...runtime, monotonic: () => runtime.monotonic() + workedMs });
-  const open = async (lane = 'flood') => {
+  const open = async (remoteAddress = 'flood') => {
     // It never connects, and waits for that with each read.
     const socket = new Socket().setMaxListeners(0);
+    Object.defineProperty(socket, 'remoteAddress', { value: remoteAddress });
     const credit = new ReadCredit(socket, slow);
-    credit.lane = lane;
     const parsed: Buffer[] = [];
     socket.on('data', (slice: Buffer) => {
       parsed.push(slice);

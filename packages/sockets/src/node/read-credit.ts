@@ -37,8 +37,7 @@ export class SlowReads {
  * of those take up to 10 ms to parse. So bytes cost credit, and messages earn it. A socket without credit stops reading, and is parsed in slow turns.
  */
 export class ReadCredit {
-  /** Sockets with the same lane share its turns. */
-  lane: string;
+  servesSession = false;
   readonly #socket: Socket;
   readonly #slow: SlowReads;
   #credit: number = creditLimits.bytesMax;
@@ -46,9 +45,14 @@ export class ReadCredit {
   #held: (Buffer | null)[] | undefined;
 
   constructor(socket: Socket, slow: SlowReads) {
-    this.lane = socket.remoteAddress ?? '';
     this.#socket = socket;
     this.#slow = slow;
+  }
+
+  /** Sockets with the same lane share its turns. Each address has a lane, and a second one for its sockets with a session. */
+  get lane(): string {
+    const address = this.#socket.remoteAddress ?? '';
+    return this.servesSession ? `session ${address}` : address;
   }
 
   /** Whether the socket must not read, since bytes of it wait. */

@@ -20,6 +20,10 @@ export const readLimits = {
   cutOffPerSecond: 25,
 } as const;
 
+/** A socket keeps its credit after it is removed, since that may still hold bytes. */
+const ownCredit = Symbol('credit');
+type CreditedSocket = Socket & { [ownCredit]?: ReadCredit };
+
 /**
  * Keeps turns of the event loop short (docs/guarantees.md, B1 Servers come first). Node reads from all sockets that have data or have closed before it runs a
  * timer, which takes seconds if thousands send at once. So when a turn takes too long, all sockets pause, and unread bytes stay in the kernel.
@@ -28,17 +32,15 @@ export const readLimits = {
 export class ReadTurns {
   readonly #runtime: Runtime;
   readonly #expectsFloods: boolean;
-  /** The socket that was read longest ago is first. Each address has a lane, and a second one for its sockets with a session. */
+  /** The socket that was read longest ago is first. */
   readonly #sockets = new Map<Socket, ReadCredit>();
-  /** Also of removed sockets, which may still hold bytes. */
-  readonly #credits = new WeakMap<Socket, ReadCredit>();
   readonly #slow: SlowReads;
   /** Delays the new sockets of an address whose sockets keep being cut off: each costs work before it can be told from a client's. */
   readonly #cutOff: AddressPace;
-  readonly #paused = new FairLine<Socket>();
+  readonly #paused = new FairLine<CreditedSocket>();
   /** Shared by all sockets, so that an idle one takes little memory. */
   readonly #hooks: {
-    push(this: Socket, chunk: Buffer | null): boolean;
+    push(this: CreditedSocket, chunk: Buffer | null): boolean;
     onError(this: Socket): void;
     onClose(this: Socket): void;
   };
@@ -56,13 +58,12 @@ export class ReadTurns {
     this.#runtime = runtime;
     this.#slow = new SlowReads(runtime);
     this.#cutOff = new AddressPace(runtime);
-    const credits = this.#credits;
     const onRead = (socket: Socket, bytes = 0): void => this.#onRead(socket, bytes);
     const onClose = (socket: Socket): void => this.#onClose(socket);
     this.#hooks = {
       push(chunk) {
         onRead(this, chunk?.length);
-        return credits.get(this)?.push(chunk) ?? false;
+        return this[ownCredit]?.push(chunk) ?? false;
       },
       // A read that finds a reset pushes nothing.
       onError() {
@@ -75,11 +76,11 @@ export class ReadTurns {
   }
 
   /** The socket reads in turns until it closes or is removed. */
-  add(socket: Socket): void {
+  add(socket: CreditedSocket): void {
     if (this.#sockets.has(socket) || socket.destroyed) return;
     const credit = new ReadCredit(socket, this.#slow);
     this.#sockets.set(socket, credit);
-    this.#credits.set(socket, credit);
+    socket[ownCredit] = credit;
     if (!this.#expectsFloods) credit.exempt();
     // With TLS, the socket below has waited.
     else if (!(socket instanceof TLSSocket)) credit.delay(this.#cutOff.reserveTurn(socket.remoteAddress ?? ''));
@@ -104,7 +105,7 @@ export class ReadTurns {
       return;
     }
     if (this.#paused.delete(credit.lane, socket)) credit.resume();
-    credit.lane = `session ${socket.remoteAddress}`;
+    credit.servesSession = true;
   }
 
   /** A message of this length has come from the socket. */
@@ -117,11 +118,11 @@ export class ReadTurns {
     return this.#pausedSinceMs === undefined ? 0 : this.#runtime.monotonic() - this.#pausedSinceMs;
   }
 
-  #onClose(socket: Socket): void {
+  #onClose(socket: CreditedSocket): void {
     const credit = this.#sockets.get(socket);
     if (credit !== undefined && (credit.isHeld || wasCutOff(socket)))
       this.#cutOff.count(socket.remoteAddress ?? '', addressPaceLimits.perSecond / readLimits.cutOffPerSecond);
-    this.#credits.get(socket)?.drop();
+    socket[ownCredit]?.drop();
     this.remove(socket);
   }
 
@@ -163,7 +164,7 @@ export class ReadTurns {
         this.#pausedSinceMs = undefined;
         return;
       }
-      this.#credits.get(socket)?.resume();
+      socket[ownCredit]?.resume();
     }
     this.#resumedNext = Math.min(2 * this.#resumedNext, readLimits.resumedMax);
     this.#resumeSoon();
