@@ -278,7 +278,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     handlers: {
       welcome: (hello, connection) => {
         if (hello.receipt !== undefined) rollbacks.shown(hello.receipt);
-        return makeWelcome({ ...context, relays, returnOverMs: sessions()?.returnOverMs }, hello, connection);
+        return makeWelcome(context, { relays, returnOverMs: sessions()?.returnOverMs }, hello, connection);
       },
       greeted: (link, welcome) => announcer.tellNewcomer(link, welcome),
       mayBeLong: (sender) => administrators.mayBeLong(sender),

@@ -21,12 +21,12 @@ const encoder = new TextEncoder();
  * is left out where the client has verified it before. Throws `PROTOCOL_UNSUPPORTED`.
  */
 export async function makeWelcome(
-  context: ServerContext & { readonly relays: Pick<Relays, 'isOpen'>; readonly returnOverMs: number | undefined },
+  context: ServerContext,
+  { relays, returnOverMs }: { readonly relays: Pick<Relays, 'isOpen'>; readonly returnOverMs: number | undefined },
   hello: HelloMessage,
   { certificateSha256, remote: { origin } }: Pick<Connection, 'remote' | 'certificateSha256'>,
 ): Promise<WelcomeMessage> {
-  const { options, runtime, bootId, ledger, license, roster, status, peers, self, relays, returnOverMs, timing } =
-    context;
+  const { options, runtime, bootId, ledger, license, roster, status, peers, self, timing } = context;
   const summary = ledger.summary();
   const texts = ledger.licenseTexts();
   const { state, term } = status.view();
@@ -65,5 +65,6 @@ export async function makeWelcome(
       : { license: texts.length > 0 ? joinLicenses(texts) : license.initial.text }),
   };
   const signature = await options.scheme.sign(options.identity.privateKeyPem, encoder.encode(welcomeText(welcome)));
-  return { ...welcome, signature: Buffer.from(signature).toString('base64url') };
+  // A spread with a new field would make V8 allocate a hidden class for each welcome, in the old generation.
+  return Object.assign(welcome, { signature: Buffer.from(signature).toString('base64url') });
 }

@@ -66,6 +66,8 @@ export class PeerRoster {
 
   /** Finds a server that any license known here has named. */
   find(id: PeerId): PeerEndpoint | undefined {
+    const server = this.#reachableServers.find((each) => each.id === id);
+    if (server !== undefined) return server;
     const known = this.#known.get(id);
     return known && this.#reachable.forClients(known);
   }

@@ -223,17 +223,15 @@ export class SessionService {
     return this.#bindings.get(session)?.link.relayedBy;
   }
 
-  /** Sends an answer, with the extension of the leases and a new receipt where it extends any. */
+  /** Sends an answer, and adds to it the extension of the leases and a new receipt where it extends any. */
   #answer(link: ClientLink, message: ServerMessage): void {
     const { extensionMs: leaseExtensionMs } = this.#leases;
-    const isExtending = message.t === 'heartbeatAnswer' || message.t === 'granted' || message.t === 'resumed';
-    if (!isExtending) {
-      link.send(message);
-      return;
+    if (message.t === 'heartbeatAnswer' || message.t === 'granted' || message.t === 'resumed') {
+      const receipt = this.#receipts.takeFor(link);
+      if (leaseExtensionMs > 0) message.leaseExtensionMs = leaseExtensionMs;
+      if (receipt !== undefined) message.receipt = receipt;
     }
-    const extended = leaseExtensionMs > 0 ? { ...message, leaseExtensionMs } : message;
-    const receipt = this.#receipts.takeFor(link);
-    link.send(receipt === undefined ? extended : { ...extended, receipt });
+    link.send(message);
   }
 
   #isBound(link: ClientLink, { session, epoch, id }: SessionMessage): boolean {
