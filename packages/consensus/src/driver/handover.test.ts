@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { TestTriad } from '../testing/test-triad.ts';
+import { type TestServer, TestTriad } from '../testing/test-triad.ts';
 import { encodeMessage } from '../wire/codec.ts';
+import { applyAfterMs } from './apply-timer.ts';
 
 const code = (expected: string, fields: object = {}) => expect.objectContaining({ code: expected, ...fields });
 
@@ -20,6 +21,39 @@ describe('a transfer of control', () => {
     expect((await triad.decided()).id).toBe('c');
     expect(a.events).toEqual(['gained 1', 'transferring c', 'lost 1']);
     expect(triad.server('c').events).toEqual(['gained 2']);
+  });
+
+  it.each([
+    ['after its write in place', true, [false]],
+    ['during its write in a thread', false, [true]],
+  ])('is reported by a stand-by %s, and by the old leader before its write', async (_, syncsInPlace, expected) => {
+    const triad = await TestTriad.start('transfer reported', { syncsInPlace });
+    const a = await triad.decided();
+    await triad.run(50);
+    const c = triad.server('c');
+    const isVoteDue = ({ disk }: TestServer): boolean => disk.image.vote?.term !== 2;
+    const lost: boolean[] = [];
+    const campaigned: boolean[] = [];
+    a.consensus.on({ onControlLost: () => lost.push(isVoteDue(a)) });
+    c.consensus.on({ onChange: ({ leader }) => leader === null && campaigned.push(isVoteDue(c)) });
+    await triad.settled(a.consensus.transferControl('c'));
+    expect({ lost, campaigned }).toEqual({ lost: [true], campaigned: expected });
+  });
+
+  it('makes the target apply its backlog while it waits for votes, and the third server after the election', async () => {
+    const triad = await TestTriad.start('transfer backlog');
+    const a = await triad.decided();
+    await triad.run(50);
+    const { index } = await triad.settled(a.consensus.propose(Buffer.from('one')));
+    const statusOf = (id: string) => triad.server(id).consensus.status();
+    await triad.until(() => ['b', 'c'].every((id) => statusOf(id).commitIndex === index));
+    const committedMs = triad.world.nowMs;
+    const transfer = a.consensus.transferControl('c');
+    await triad.until(() => statusOf('c').appliedIndex >= index);
+    expect(statusOf('c')).toMatchObject({ term: 2, leader: null });
+    await triad.until(() => statusOf('b').appliedIndex >= index);
+    expect(triad.world.nowMs - committedMs).toBeCloseTo(2 * applyAfterMs, 0);
+    await transfer;
   });
 
   it('to a server that is down fails after one maximum election timeout, and held proposals continue', async () => {

@@ -17,6 +17,7 @@ import type { Message } from '../core/messages.ts';
 import { linkTo } from '../core/outbox.ts';
 import type { Configuration } from '../core/state.ts';
 import { encodeConfiguration } from '../wire/configuration.ts';
+import { ApplyTimer } from './apply-timer.ts';
 import { CommitNotifier } from './commit-notifier.ts';
 import { DiskWriter } from './disk-writer.ts';
 import { InputLog } from './input-log.ts';
@@ -30,9 +31,6 @@ import { Snapshotting } from './snapshotting.ts';
 import { Troubles } from './troubles.ts';
 import { WakeTimer } from './wake-timer.ts';
 
-/** A stand-by applies committed commands after so long, in batches. Under load it needs a fifth less processor time than with 1 ms. Milliseconds. */
-const applyAfterMs = 20;
-
 /** Runs a Raft core: passes it messages, time and results of the disk, and carries out what it returns, once per turn of the event loop. */
 export class RaftEngine<Result> implements Engine {
   readonly #core: RaftCore;
@@ -42,6 +40,7 @@ export class RaftEngine<Result> implements Engine {
   readonly #notifier: CommitNotifier;
   readonly #writer: DiskWriter;
   readonly #applier: Applier<Result>;
+  readonly #applyTimer: ApplyTimer;
   readonly #restorer: SnapshotRestorer<Result>;
   readonly #snapshotting: Snapshotting<Result>;
   readonly #transfers: SnapshotTransfers;
@@ -51,7 +50,9 @@ export class RaftEngine<Result> implements Engine {
   #isScheduled = false;
   #isFlushing = false;
   #isMoreToDo = false;
-  #isApplyingSoon = false;
+  #wasLeader = false;
+  /** Listeners are told of changes after the write that has just begun. */
+  #isReportDue = false;
   #isStopped = false;
   readonly #troubles = new Troubles();
   readonly #inputs = new InputLog();
@@ -115,6 +116,7 @@ export class RaftEngine<Result> implements Engine {
       onRefused: (why) => this.fence(why),
       onGap: (what) => this.#break(violation(what)),
     });
+    this.#applyTimer = new ApplyTimer(runtime, this.#core.state, () => this.#applier.run());
     this.#restorer = new SnapshotRestorer({
       machine,
       store,
@@ -361,6 +363,7 @@ export class RaftEngine<Result> implements Engine {
       this.#break(error);
     }
     this.#isFlushing = false;
+    if (this.#isReportDue) this.#schedule();
     if (!this.#isStopped) this.#timer.set(this.#core.wakeAt());
   }
 
@@ -373,22 +376,25 @@ export class RaftEngine<Result> implements Engine {
     for (const peer of ready.snapshotsFor) this.#transfers.send(peer);
     this.#followMembers();
     this.#transfers.endOld();
-    this.#events.onChange();
+    this.#report(ready.write !== null);
     if (ready.transferFailed) this.#events.onTransferFailed();
     this.#events.onReads(ready.readsThrough);
-    if (this.#core.state.role === 'leader' || ready.restore !== null) this.#applier.run();
-    else if (ready.committed.length > 0) this.#applySoon();
+    const { role } = this.#core.state;
+    // A candidate uses the time in which it waits for votes.
+    const isUrgent = role === 'leader' || (role === 'candidate' && ready.write === null);
+    if (isUrgent || ready.restore !== null) this.#applier.run();
+    else if (ready.committed.length > 0) this.#applyTimer.set();
   }
 
-  /** Nobody waits for what a stand-by applies, so its disk and its acknowledgements come first. */
-  #applySoon(): void {
-    if (this.#isApplyingSoon) return;
-    this.#isApplyingSoon = true;
-    const apply = (): void => {
-      this.#isApplyingSoon = false;
-      this.#applier.run();
-    };
-    this.#context.runtime.setTimer(applyAfterMs, apply, { keepAlive: false });
+  /**
+   * An election waits for the writes of stand-bys, and listeners take long with many clients. So a stand-by reports changes after a write in place. A leader
+   * reports at once, also that it has lost control.
+   */
+  #report(isWriting: boolean): void {
+    const isLeader = this.#core.state.role === 'leader';
+    this.#isReportDue = isWriting && !isLeader && !this.#wasLeader;
+    this.#wasLeader = isLeader;
+    if (!this.#isReportDue) this.#events.onChange();
   }
 
   /** Updates links and rank after a change of members. A new member may have no link yet. */

@@ -31,6 +31,8 @@ export interface TestTriadOptions extends RaftOptions {
   readonly count?: number;
   /** How long a server takes to notice that a peer is lost, in milliseconds. Default 0. */
   readonly noticesAfterMs?: (id: PeerId) => number;
+  /** Syncs end within the turn that begins them, as a quick disk's do in place. Default: they take 2 ms. */
+  readonly syncsInPlace?: boolean;
   /** Called for each error that a server logs. */
   readonly onError?: (text: string, fields: object | undefined) => void;
 }
@@ -111,7 +113,7 @@ export class TestTriad {
   async prepare(server: TestServer, more: Partial<DiskConsensusContext> = {}): Promise<void> {
     this.#boots += 1;
     const runtime = this.world.runtime(`${server.id}#${this.#boots}`);
-    const store = createMemoryLogStore(server.disk, { runtime, syncMs: 2 });
+    const store = createMemoryLogStore(server.disk, this.#options.syncsInPlace ? {} : { runtime, syncMs: 2 });
     const opening = store.open();
     await this.world.settle();
     const contents = await opening;
