@@ -17,6 +17,11 @@ export function decodeClientMessage(text: string, bytesMax: number = protocolLim
   return decode(text, checkClientMessage, bytesMax, assertSimple);
 }
 
+/** Compiles the schemas of these types of message. Otherwise the first message of each type waits some milliseconds for that. */
+export function prepareClientMessages(types: readonly ClientMessage['t'][]): void {
+  for (const t of types) checkClientMessage.prepare(t);
+}
+
 /** Decodes the fields of a verb, as the body of an HTTP request has them. Limits and errors are those of {@link decodeClientMessage}. */
 export function decodeAdminRequest(verb: AdminRequest['verb'], text: string, bytesMax: number): AdminRequest {
   const check: MessageCheck<AdminRequest> = (value) =>

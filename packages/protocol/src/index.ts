@@ -49,6 +49,7 @@ export {
   encodeServerMessage,
   isLongerThan,
   type LongSender,
+  prepareClientMessages,
   senderOfLong,
 } from './codec.ts';
 export { type ErrorCode, errorCodes } from './codes.ts';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import type * as z from 'zod';
 import { clientMessageSchema } from './client-messages.ts';
 import { messageCheck } from './message-check.ts';
@@ -47,4 +47,15 @@ describe('a message that is checked by its kind', () => {
     for (const none of [null, 17, 'hello', [], {}])
       expect(outcome(check(none))).toStrictEqual(outcome(schema.safeParse(none)));
   });
+});
+
+test('the first message of a prepared type waits for no compilation', () => {
+  const hello = lines.find(({ client }) => client !== undefined)?.client;
+  const [prepared, unprepared] = [messageCheck(clientMessageSchema), messageCheck(clientMessageSchema)];
+  prepared.prepare('hello');
+  using compile = vi.spyOn(globalThis, 'Function');
+  expect(prepared(hello).success).toBe(true);
+  expect(compile).not.toHaveBeenCalled();
+  unprepared(hello);
+  expect(compile).toHaveBeenCalled();
 });

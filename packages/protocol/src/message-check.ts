@@ -4,6 +4,12 @@ import { compile } from '#compile';
 /** Like zod's `safeParse`. */
 export type MessageCheck<Message> = (value: unknown) => z.ZodSafeParseResult<Message>;
 
+/** Checks messages of several types. */
+export interface MessagesCheck<Message extends { readonly t: string }> extends MessageCheck<Message> {
+  /** Compiles the schema of a type before its first use. */
+  prepare(t: Message['t']): void;
+}
+
 type Kind = z.ZodObject<{ t: z.ZodLiteral<string> }>;
 
 /**
@@ -12,7 +18,7 @@ type Kind = z.ZodObject<{ t: z.ZodLiteral<string> }>;
  */
 export function messageCheck<Messages extends z.ZodDiscriminatedUnion<readonly Kind[], 't'>>(
   messages: Messages,
-): MessageCheck<z.output<Messages>> {
+): MessagesCheck<z.output<Messages>> {
   const compiled = new Map<unknown, Kind>();
   const schemaOf = (t: unknown): Kind | Messages => {
     const known = compiled.get(t);
@@ -23,8 +29,9 @@ export function messageCheck<Messages extends z.ZodDiscriminatedUnion<readonly K
     compiled.set(t, schema);
     return schema;
   };
-  return (value) => {
+  const check: MessageCheck<z.output<Messages>> = (value) => {
     const t = (value as { readonly t?: unknown } | null)?.t;
     return schemaOf(t).safeParse(value) as z.ZodSafeParseResult<z.output<Messages>>;
   };
+  return Object.assign(check, { prepare: schemaOf });
 }

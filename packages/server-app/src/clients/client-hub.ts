@@ -7,7 +7,7 @@ import {
   type Runtime,
   type Timer,
 } from '@lic/interfaces';
-import { encodeServerMessage, type ServerMessage } from '@lic/protocol';
+import { encodeServerMessage, prepareClientMessages, type ServerMessage } from '@lic/protocol';
 import type { LimitedOptions } from '../client-limits.ts';
 import type { RelayedBy } from '../relay/relay-link.ts';
 import { ClientTurns } from './client-turns.ts';
@@ -46,6 +46,8 @@ export class ClientHub {
   #nextId = 1;
 
   constructor(parts: ClientHubParts) {
+    // A stand-by may get its first message of these types during a failover, when clients wait.
+    prepareClientMessages(['hello', 'resume', 'checkout', 'checkin', 'heartbeat']);
     this.#parts = parts;
     this.#turns = new ClientTurns(parts.runtime, () => parts.isCrowdExpected());
     this.#hellos = new AddressPace(parts.runtime);
