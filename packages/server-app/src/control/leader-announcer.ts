@@ -23,14 +23,15 @@ export class LeaderAnnouncer {
   }
 
   #announce(): void {
-    const { status, relays, broadcast } = this.#parts;
+    const { status, broadcast } = this.#parts;
     const { state, term, leader } = status.view();
     // A client that came before sessions are served would be turned away.
     if (state === 'in-control' && !status.isServing) return;
-    const told = `${state} ${term} ${leader} ${relays.isOpen} ${status.isAvoided}`;
+    const message = this.#message();
+    const told = `${state} ${term} ${leader} ${message.relays} ${message.avoid}`;
     if (told === this.#told) return;
     this.#told = told;
-    broadcast(this.#message());
+    broadcast(message);
   }
 
   /** Tells a client what has changed while its welcome was written and signed. */

@@ -63,7 +63,7 @@ export class SessionService {
       clock: activeClock,
       onReclaiming: (session) => bindings.unbind(session),
     });
-    this.#queue = new SeatAssigner({ ...parts, bindings });
+    this.#queue = new SeatAssigner({ bindings, ...parts });
     this.#deadlines = new DeadlineScheduler(parts);
     this.#endings = new EndingGrants(ledger.endingGrants());
     this.#idle = new IdleMonitor(parts);
@@ -71,10 +71,10 @@ export class SessionService {
     this.#unknownReturns = new UnknownReturns(runtime, () => ledger.longestHoldMs());
     this.#disconnects = new Disconnects(parts);
     this.#returning = new ReturningCrowd(runtime);
-    this.#leases = new LeaseExtender({ ...parts, returnMs: () => bindings.returnMs });
+    this.#leases = new LeaseExtender({ returnMs: () => bindings.returnMs, ...parts });
     this.#leases.start();
     this.#receipts = new ReceiptSigner(parts);
-    this.#proposer = new RequestProposer({ ...parts, queue: this.#queue, shares: this.#shares });
+    this.#proposer = new RequestProposer({ queue: this.#queue, shares: this.#shares, ...parts });
     this.#events = new SessionEvents({
       ledger,
       options,

@@ -38,6 +38,8 @@ export class ServerStatus {
   ending: { readonly why: string; readonly isRestarting: boolean } | undefined;
   readonly #parts: ServerStatusParts;
   readonly #listeners: (() => void)[] = [];
+  /** The view while listeners are called: each of them asks for it several times, and clients wait meanwhile. */
+  #announced: ControlView | undefined;
 
   constructor(parts: ServerStatusParts) {
     this.#parts = parts;
@@ -49,10 +51,20 @@ export class ServerStatus {
   }
 
   changed(): void {
-    if (this.ending === undefined) for (const listener of this.#listeners) listener();
+    if (this.ending !== undefined) return;
+    this.#announced = this.#currentView();
+    try {
+      for (const listener of this.#listeners) listener();
+    } finally {
+      this.#announced = undefined;
+    }
   }
 
   view(): ControlView {
+    return this.#announced ?? this.#currentView();
+  }
+
+  #currentView(): ControlView {
     const { peers, isShared } = this.#parts;
     const status = this.consensus?.status();
     if (this.ending !== undefined) {
