@@ -26,6 +26,7 @@ export type { Ledger } from './ledger/ledger-contract.ts';
 export {
   administratorsVersion,
   ignoreCaseVersion,
+  incidentsVersion,
   type LedgerVersionRange,
   leaseExtensionVersion,
   ledgerVersions,

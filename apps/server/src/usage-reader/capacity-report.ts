@@ -56,7 +56,8 @@ export class CapacityReport {
     const atMs = Date.parse(record.at);
     if (!(atMs < this.span.toMs)) return;
     if ('inUse' in record && isOf(record, this.#features)) this.#takeSeats(record, atMs);
-    if ('code' in record && forWantOfSeats.has(record.code) && atMs >= this.span.fromMs) {
+    const isDenial = record.kind === 'denied' || record.kind === 'unqueued';
+    if (isDenial && forWantOfSeats.has(record.code) && atMs >= this.span.fromMs) {
       const denied = this.#deniedOf(this.#takes.get(record.feature) ?? record.feature);
       const quarter = atMs - (atMs % quarterMs);
       denied.set(quarter, (denied.get(quarter) ?? 0) + (('times' in record && record.times) || 1));

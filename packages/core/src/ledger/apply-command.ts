@@ -103,6 +103,9 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
       return applyExtendLeases(state, command);
     case 'sign':
       return applySign(state, command);
+    case 'incident':
+      state.events.push({ kind: 'incident', code: command.code, text: command.text });
+      return ok;
     // These commands only advance license time, which was done above.
     case 'tick':
     case 'acceptTime':

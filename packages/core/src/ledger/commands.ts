@@ -405,6 +405,16 @@ export const commandFields = {
    */
   extendLeases: { byMs: check<number>((value) => ms(value) && value <= ledgerLimits.leaseExtensionMsMax) },
 
+  /**
+   * Records something that the servers noticed and that a vendor's audit must see. Each command adds a record, so the
+   * proposer limits repeats. From ledger version 9 on.
+   */
+  incident: {
+    /** The code of the notice about it. */
+    code: name,
+    text: text(ledgerLimits.incidentCharsMax),
+  },
+
   /** Moves license time on because a deadline is due; expired features, grants and queue places end. */
   tick: {},
 };
@@ -476,4 +486,5 @@ export type SignCommand = CommandOf<'sign'>;
 export type AdminCommand = CommandOf<'admin'>;
 export type ActCommand = CommandOf<'act'>;
 export type ExtendLeasesCommand = CommandOf<'extendLeases'>;
+export type IncidentCommand = CommandOf<'incident'>;
 export type TickCommand = CommandOf<'tick'>;

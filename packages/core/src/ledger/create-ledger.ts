@@ -13,7 +13,7 @@ import { forecast } from './forecast.ts';
 import { serialOf } from './ids.ts';
 import type { Ledger } from './ledger-contract.ts';
 import { LedgerState } from './ledger-state.ts';
-import { knowsVersion, type LedgerVersionRange, ledgerVersions } from './ledger-versions.ts';
+import { incidentsVersion, knowsVersion, type LedgerVersionRange, ledgerVersions } from './ledger-versions.ts';
 import { nextDeadlineMs } from './license-time.ts';
 import { areTooLargeFor } from './license-version.ts';
 import { ledgerLimits } from './limits.ts';
@@ -190,6 +190,7 @@ function decode(state: LedgerState, bytes: Uint8Array): LedgerCommand | LicError
     // Older servers reject it as `BAD_COMMAND`, so it must have no effect here either, not even on license time.
     if (command.kind === 'open' && areTooLargeFor(command.ledgerVersion, command)) return licenseTooLarge();
     if (command.kind === 'install' && areTooLargeFor(state.version, command)) return licenseTooLarge();
+    if (command.kind === 'incident' && state.version < incidentsVersion) return incidentTooEarly();
     return command;
   } catch (error) {
     if (error instanceof LicError) return error;
@@ -199,6 +200,10 @@ function decode(state: LedgerState, bytes: Uint8Array): LedgerCommand | LicError
 
 function licenseTooLarge(): LicError {
   return new LicError('BAD_COMMAND', 'The log has a license that is too long for the ledger version in force.');
+}
+
+function incidentTooEarly(): LicError {
+  return new LicError('BAD_COMMAND', `Incidents need ledger version ${incidentsVersion}.`);
 }
 
 /** The ledger version that must be known to apply the command; undefined: none. */

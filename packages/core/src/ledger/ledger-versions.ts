@@ -5,7 +5,7 @@ export interface LedgerVersionRange {
 }
 
 /** The ledger versions that this code knows. The one in force is in the log (docs/guarantees.md, M8 Ledger versions). */
-export const ledgerVersions = { min: 1, max: 8, current: 8 } as const satisfies LedgerVersionRange & {
+export const ledgerVersions = { min: 1, max: 9, current: 9 } as const satisfies LedgerVersionRange & {
   /** The version of a new triad, if all its servers know it. */
   readonly current: number;
 };
@@ -36,6 +36,9 @@ export const leaseExtensionVersion = 7;
 export const recordedProjectsVersion = 8;
 /** Policies may say who may borrow. */
 export const borrowersVersion = 8;
+
+/** Adds `incident`, and its record in the usage record. */
+export const incidentsVersion = 9;
 
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];

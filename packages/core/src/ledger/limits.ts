@@ -62,6 +62,8 @@ export const ledgerLimits = {
   nameCharsMax: 128,
   /** The operator's note on a revoke. */
   noteCharsMax: 256,
+  /** The text of an incident. */
+  incidentCharsMax: 1000,
   /** License files besides the first. */
   otherLicensesMax: 31,
   /** The first license text in one command, and all others together. */

@@ -320,6 +320,7 @@ export type LedgerEvent =
       readonly about: string;
       readonly doneMs?: number;
     }
+  | { readonly kind: 'incident'; readonly code: string; readonly text: string }
   | { readonly kind: 'drainChanged'; readonly server: string; readonly on: boolean }
   /** The usage record is signed up to a record of it, by a server's identity key. */
   | {

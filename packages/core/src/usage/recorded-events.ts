@@ -108,6 +108,7 @@ const recordOf: Recording = {
     ...(key && { key }),
     ...(untilMs === undefined ? {} : { until: instant(untilMs) }),
   }),
+  incident: ({ kind, code, text }) => ({ kind, code, text }),
   signed: ({ kind, signed, head, key, signature }) => ({ kind, signed, head, key, signature }),
 };
 

@@ -127,6 +127,8 @@ export type UsageRecord =
       readonly key?: string;
       readonly until?: string;
     }
+  /** The servers noticed something that a vendor's audit must see. `code`: that of the notice about it. */
+  | { readonly kind: 'incident'; readonly code: string; readonly text: string }
   /** A server was drained (`on`), or may take control again. `server`: its name in the license. `key`: its identity key. */
   | { readonly kind: 'drain'; readonly server: string; readonly key: string; readonly on: boolean }
   /**

@@ -49,6 +49,7 @@ const fields: { readonly [Of in Kind]: Readonly<Record<Field<Of>, 1>> } = {
   administrator: { name: 1, role: 1, key: 1, until: 1 },
   drain: { server: 1, key: 1, on: 1 },
   recovered: {},
+  incident: { code: 1, text: 1 },
   signed: { signed: 1, head: 1, key: 1, signature: 1 },
 };
 

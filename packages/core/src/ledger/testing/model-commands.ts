@@ -175,6 +175,8 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
     case 'extendLeases':
       // With these extensions, the longer silences still fall just after the end of some hold.
       return { kind: 'extendLeases', at, byMs: 10_000 * (step.pick % 3) };
+    case 'incident':
+      return { kind: 'incident', at, code: 'OTHER_INSTANCE', text: `incident ${step.pick}` };
     case 'recover':
     case 'opened':
       return { kind: step.kind, at };

@@ -26,6 +26,7 @@ const kindArbitrary = fc.oneof(
       'policy' as const,
       'snapshot' as const,
       'extendLeases' as const,
+      'incident' as const,
     ),
   },
   // `opened` is more frequent than `recover`, or checkouts would be closed most of the time.

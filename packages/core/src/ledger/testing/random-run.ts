@@ -43,7 +43,7 @@ export const eventArbitrary = fc.record({
     ...(['settle', 'acknowledge', 'reclaim', 'disconnect', 'goodbye', 'cancel', 'install', 'drain', 'tick'] as const),
     ...(['recover', 'opened', 'opened'] as const),
     ...(['borrow', 'borrow', 'return', 'name', 'consume'] as const),
-    ...(['policy', 'admin', 'act', 'extendLeases'] as const),
+    ...(['policy', 'admin', 'act', 'extendLeases', 'incident'] as const),
   ),
   who: fc.nat(4),
   pick: fc.nat(30),
@@ -111,6 +111,7 @@ export class RandomRun {
       },
       consume: () => client.consume('m', { count: 1 + (pick % 4) }),
       extendLeases: () => rig.run({ kind: 'extendLeases', byMs: 1000 * (pick % 3) }),
+      incident: () => rig.run({ kind: 'incident', code: 'OTHER_INSTANCE', text: `incident ${pick}` }),
       name: () => {
         const whom = pick % 2 === 0 ? { user: `user-${pick % 5}` } : {};
         return rig.run({ kind: 'name', feature: 'n', free: `user-${who}`, ...whom });
