@@ -3,7 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { createLedger } from './create-ledger.ts';
 import type { Ledger } from './ledger-contract.ts';
 import { LedgerAndModel } from './testing/ledger-and-model.ts';
+import { anyHash, licenseText, serverKeys } from './testing/ledger-rig.ts';
 import { commandOf } from './testing/model-commands.ts';
+import { features } from './testing/model-licenses.ts';
 import { withoutIds } from './testing/model-replies.ts';
 import {
   coveredStepArbitrary,
@@ -109,4 +111,26 @@ describe('the ledger against its reference model', () => {
       );
     },
   );
+
+  it('refuses an act by the admin.token of a server that a reload has just replaced', () => {
+    const both = new LedgerAndModel();
+    const [kept, , replaced] = serverKeys;
+    const successor = 'ed25519:gTl3Dqh9F19Wo1Rmw0x-zMuNipG07jeiXfYPW4_Js5Q';
+    const actBy = (by: string) => {
+      const { result, modelReply } = both.apply({
+        kind: 'act',
+        at: both.atMs,
+        by,
+        verb: 'drain',
+        role: 'admin',
+        about: '',
+      });
+      expect(withoutIds(result.reply, both.keys.keyOf)).toEqual(modelReply);
+      return modelReply.kind;
+    };
+    expect([kept, replaced, successor].map(actBy)).toEqual(['ok', 'ok', 'rejected']);
+    const license = licenseText(features).replace(replaced, successor);
+    both.apply({ kind: 'install', at: both.atMs, license, licenseHash: anyHash });
+    expect([kept, replaced, successor].map(actBy)).toEqual(['ok', 'rejected', 'ok']);
+  });
 });

@@ -143,4 +143,9 @@ export const regressions: readonly Regression[] = [
     seconds: 10,
     found: 'the plan allowed one entry for each sync of a slow disk, so commands waited for longer than a lease',
   },
+  {
+    seed: 1_101_889_539,
+    seconds: 10,
+    found: 'the reference model accepted an act by the admin.token of a server that a reload had just replaced',
+  },
 ];

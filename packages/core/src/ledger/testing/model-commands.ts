@@ -1,5 +1,6 @@
+import { adminRoles } from '../admin-roles.ts';
 import type { LedgerCommand, SessionOpening, SessionRequest } from '../commands.ts';
-import { anyHash, licenseText, secretHash, sessionId } from './ledger-rig.ts';
+import { anyHash, licenseText, secretHash, serverKeys, sessionId } from './ledger-rig.ts';
 import { licenses, more, policies } from './model-licenses.ts';
 import { keyOf } from './model-replies.ts';
 import { names, type Step } from './model-steps.ts';
@@ -175,6 +176,24 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
     case 'extendLeases':
       // With these extensions, the longer silences still fall just after the end of some hold.
       return { kind: 'extendLeases', at, byMs: 10_000 * (step.pick % 3) };
+    case 'admin': {
+      const until = step.pick % 2 === 0 ? {} : { untilMs: at + step.silentMs };
+      const right = { key: `key-${step.pick % 4}`, role: adminRoles[step.count - 1]!, ...until };
+      return { kind: 'admin', at, name: `admin-${step.who}`, ...(step.pick % 5 === 0 ? {} : { right }) };
+    }
+    case 'act': {
+      const server = serverKeys[step.who]!;
+      return {
+        kind: 'act',
+        at,
+        by: step.pick % 5 === 0 ? server : `key-${step.pick % 4}`,
+        verb: 'drain',
+        role: adminRoles[step.count - 1]!,
+        about: '',
+        ...(step.pick % 3 === 0 ? { own: { server, id: `act-${step.pick % 2}` } } : {}),
+        ...(step.isProper ? {} : { doneMs: at }),
+      };
+    }
     case 'incident':
       return { kind: 'incident', at, code: 'OTHER_INSTANCE', text: `incident ${step.pick}` };
     case 'recover':

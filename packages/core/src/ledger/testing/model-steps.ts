@@ -18,6 +18,7 @@ const kindArbitrary = fc.oneof(
   { weight: 1, arbitrary: fc.constant('acceptBorrow' as const) },
   { weight: 3, arbitrary: fc.constant('consume' as const) },
   { weight: 2, arbitrary: fc.constant('name' as const) },
+  { weight: 2, arbitrary: fc.constantFrom('admin' as const, 'act' as const) },
   {
     weight: 1,
     arbitrary: fc.constantFrom(

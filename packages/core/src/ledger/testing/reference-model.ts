@@ -1,4 +1,5 @@
 import type { AssignCommand, InitializeCommand, InstallCommand, LedgerCommand, RevokeCommand } from '../commands.ts';
+import { ModelAdministrators } from './model-administrators.ts';
 import { denial } from './model-reasons.ts';
 import type { Held } from './model-records.ts';
 import { type ModelReply, rejected } from './model-replies.ts';
@@ -8,6 +9,7 @@ import { ahead, coveredBy, inForce, type ModelFeature, poolsOf } from './model-t
 interface ModelLicense {
   readonly id: string;
   readonly supersedes?: readonly string[];
+  readonly servers: readonly { readonly key: string }[];
   readonly features: readonly ModelFeature[];
 }
 
@@ -19,9 +21,12 @@ export type ModelCommand = Exclude<LedgerCommand, AssignCommand> | (AssignComman
  * state. It has no limits, and ends everything due at once. Ids in commands are keys.
  */
 export class ReferenceModel extends ModelRequests {
+  readonly #administrators = new ModelAdministrators();
+
   constructor(command: InitializeCommand) {
     super(featuresOf(command), Math.floor(command.at), command.settings);
     this.isOpen = command.isNew;
+    this.#administrators.servers = serversOf(command);
   }
 
   apply(command: ModelCommand): ModelReply {
@@ -101,6 +106,7 @@ export class ReferenceModel extends ModelRequests {
         return this.giveBack(command.borrow);
       case 'install': {
         this.features = featuresOf(command);
+        this.#administrators.servers = serversOf(command);
         for (const grant of this.held) if (!this.#isLicensed(grant)) grant.ending ??= { reason: 'removed' };
         this.lingering = this.lingering.filter((one) => this.pool(one.pool) !== undefined);
         this.#passTime();
@@ -115,6 +121,10 @@ export class ReferenceModel extends ModelRequests {
         this.#passTime();
         return reply;
       }
+      case 'admin':
+        return this.#administrators.admin(command, this.timeMs);
+      case 'act':
+        return this.#administrators.act(command, this.timeMs);
       case 'recover':
         this.isOpen = false;
         this.recoveredAtMs = this.timeMs;
@@ -164,6 +174,10 @@ function featuresOf({ license, others = [] }: InitializeCommand | InstallCommand
   const licenses = [license, ...others].map((text) => JSON.parse(text) as ModelLicense);
   const superseded = licenses.flatMap(({ supersedes = [] }) => supersedes);
   return licenses.filter(({ id }) => !superseded.includes(id)).flatMap(({ features }) => features);
+}
+
+function serversOf({ license }: InitializeCommand | InstallCommand): readonly string[] {
+  return (JSON.parse(license) as ModelLicense).servers.map(({ key }) => key);
 }
 
 function endingOf({ as, reason: note }: RevokeCommand): NonNullable<Held['ending']> {
