@@ -37,6 +37,7 @@ export { ledgerLimits } from './ledger/limits.ts';
 export { policyVersionProblem } from './ledger/policy-command.ts';
 export type { PolicyDenial, PolicyExplanation, PolicyPreview } from './ledger/policy-report.ts';
 export type * from './ledger/results.ts';
+export { administratorThroughout } from './ledger/unapplied-administrators.ts';
 export { canonicalize } from './license/canonicalize.ts';
 export { licenseErrorCodes } from './license/error-codes.ts';
 export {

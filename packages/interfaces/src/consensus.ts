@@ -101,6 +101,12 @@ export interface Consensus<Result> {
   readBarrier(options?: ProposeOptions): Promise<void>;
   status(): ConsensusStatus;
   /**
+   * The commands in this server's log that the machine has not applied, in order. They may be uncommitted. Null if this server lacks entries that it had or should
+   * have: its log is damaged, a snapshot is being restored, or it has not read a shared log to its end yet. A server uses them to refuse administrators whose role
+   * they end; without this method it refuses all named ones while it has unapplied entries and no leader.
+   */
+  unappliedCommands?(): readonly Uint8Array[] | null;
+  /**
    * Hands control to `to` (thesis 3.10): holds proposals back, sends it the whole log, and tells it to campaign. Resolves when another leader is known, and at
    * once if `to` is this server. Throws `TRANSFER_FAILED` while another transfer is under way, or after one election timeout; this server is still in control
    * then, and the proposals continue. Throws `NOT_IN_CONTROL` or `NO_QUORUM` if it is not in control.

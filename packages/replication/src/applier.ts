@@ -48,6 +48,13 @@ export class Applier<Result> {
     return this.#queue.some((item) => typeof item === 'function');
   }
 
+  /** The queued entries that are not applied yet. */
+  get queued(): readonly LogEntry[] {
+    return this.#queue
+      .flatMap((item) => (typeof item === 'function' ? [] : item))
+      .filter(({ index }) => index > this.index);
+  }
+
   /** Queues entries, or the replacement of the machine. {@link Applier.run} applies them. */
   add(item: readonly LogEntry[] | Replacement): void {
     this.#queue.push(item);

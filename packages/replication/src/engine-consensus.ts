@@ -117,6 +117,11 @@ export class EngineConsensus<Result> implements Consensus<Result> {
     return { state, term, leader, members, isChangingMembers, trouble, ...engine.progress() };
   }
 
+  unappliedCommands(): readonly Uint8Array[] | null {
+    const entries = this.#engine?.unapplied() ?? null;
+    return entries?.filter(({ kind }) => kind === 'command').map(({ data }) => data) ?? null;
+  }
+
   async transferControl(to: PeerId): Promise<void> {
     const engine = this.#engineInControl();
     const { context } = this.#setup;

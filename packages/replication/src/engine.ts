@@ -23,6 +23,8 @@ export interface Engine {
   /** While `isolated`: what can't be reached, unless it is the other servers. */
   readonly isolatedBecause?: string | undefined;
   progress(): Pick<ConsensusStatus, 'commitIndex' | 'appliedIndex' | 'lastIndex' | 'peers'>;
+  /** The entries after the last applied one; null if some are missing. See `Consensus.unappliedCommands`. */
+  unapplied(): readonly LogEntry[] | null;
   /** Why this server lost control last. */
   lossOfControl(): { readonly why: string; readonly isQuorumLost: boolean };
   /** Appends a command while in control. Returns false if it can't; it is not in the log then. */

@@ -32,11 +32,13 @@ export function createApiBackend(current: () => ApiParts): ApiBackend {
     async access(address, secret) {
       const server = current();
       const bearer = secret === undefined ? undefined : await server.administrators.bearer(address, secret);
+      const isValid = (): boolean => server === current() && bearer?.isValid() !== false;
       return {
         caller: server.queries.callerOf(bearer?.by),
-        isValid: () => server === current() && bearer?.isValid() !== false,
+        isValid,
         status: () => server.reports.report(bearer !== undefined),
-        run: (request) => run(server, request, { address, by: bearer?.by }),
+        // The body of a request may arrive long after its token was checked.
+        run: (request) => run(server, request, { address, by: isValid() ? bearer?.by : undefined }),
       };
     },
     accept: (connection) => current().hub.accept(connection),

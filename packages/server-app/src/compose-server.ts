@@ -391,6 +391,7 @@ export function composeMember(
     ...context,
     control,
     borrows,
+    administrators: server.administrators,
     alerts: server.alerts,
     backups: new BackupService(context),
     recover: () => term.recover(),

@@ -230,12 +230,15 @@ it('with `public: names` everybody sees who holds a seat, and no more', async ()
   expect((await open.ask('usage')).status).toBe(401);
 });
 
-it('slows down an address that guesses tokens', async () => {
+it('slows down the failures of an address that guesses tokens, and serves its valid tokens', async () => {
   await using guessed = await start();
   for (let n = 0; n <= 10; n++) expect((await guessed.ask('me', { token: `guess ${n}` })).status).toBe(401);
   const more = Array.from({ length: 40 }, async (_, n) => {
     expect((await guessed.ask('me', { token: `more ${n}` })).status).toBe(429);
   });
   await Promise.any(more);
+  const body = { name: 'ann', role: 'viewer', key: (await adminKeyOf('ann')).publicKey };
+  expect(await guessed.ask('admin/adminAdd', { token: guessed.token, body })).toMatchObject({ status: 200 });
+  expect(await guessed.ask('me', { token: 'ann' })).toMatchObject({ status: 200, body: { role: 'viewer' } });
   expect((await guessed.ask('status')).body.notices.join()).toContain('from 127.0.0.1 had a wrong');
 });

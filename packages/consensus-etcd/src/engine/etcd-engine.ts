@@ -55,6 +55,8 @@ export class EtcdEngine<Result> implements Engine {
   /** Voters may take control. */
   members: readonly ConfiguredMember[];
   #isCurrent = false;
+  /** The log was read to its end at least once since the start, and since the last snapshot that had to be restored. */
+  #hasReadLog = false;
   #fenced: string | null = null;
   #suspended: string | null = null;
   /** The reason why etcd refuses requests now. */
@@ -113,6 +115,7 @@ export class EtcdEngine<Result> implements Engine {
       onSnapshot: (record, revision) => this.#restore(record, revision),
       onCurrent: (isCurrent) => {
         this.#isCurrent = isCurrent;
+        this.#hasReadLog ||= isCurrent;
         this.#updateFitness();
       },
       onRefused: (why) => this.#fence(why),
@@ -192,6 +195,12 @@ export class EtcdEngine<Result> implements Engine {
     const lastIndex = this.#lastIndex;
     const { index: appliedIndex } = this.#applier;
     return { commitIndex: lastIndex, appliedIndex, lastIndex, peers: others.map(({ id }) => this.#peerStatus(id)) };
+  }
+
+  unapplied(): ReturnType<Engine['unapplied']> {
+    const { queued, index } = this.#applier;
+    // The applier of a fenced server has dropped its queue.
+    return this.#hasReadLog && index + queued.length === this.#lastIndex ? queued : null;
   }
 
   lossOfControl(): ReturnType<Engine['lossOfControl']> {
@@ -413,6 +422,7 @@ export class EtcdEngine<Result> implements Engine {
 
   /** Replaces the machine by a snapshot, after what is queued. Rejects if it could not be read now. */
   #restore(record: SnapshotRecord, revision: number): Promise<void> {
+    this.#hasReadLog = false;
     const place = { gateway: this.#gateway, keys: this.#keys, signal: this.#stopping.signal };
     return new Promise((resolve, reject) => {
       this.#applier.add(async () => {

@@ -93,6 +93,32 @@ describeEtcd('an etcd that fails', () => {
     expect(triad.all[2]!.machine.texts).toEqual([...texts, 'last']);
   });
 
+  it('between the snapshot and the log after it: a starting server says that it lacks entries', async () => {
+    await using proxy = await startEtcdProxy(cluster.endpoints[0]!);
+    const options = { namespace: 'half-read', limits: { snapshotEntries: 5, keepEntries: 0 } };
+    await using triad = await new TestServers({ ...options, endpoints: cluster.endpoints }).start('a');
+    for (const text of numbers(12)) await triad.propose(text);
+    const range = { key: base64('half-read/log/'), range_end: base64('half-read/log0'), count_only: true };
+    await until(
+      'the log is cut',
+      async () => Number((await admin.call<{ count?: string }>('/v3/kv/range', range)).count) < 12,
+    );
+    await using late = new TestServers({ ...options, endpoints: [proxy.endpoint] });
+    proxy.decide = () => (late.all[0]?.machine.restores === 1 ? 'hang' : 'pass');
+    const { consensus, machine } = (await late.start('b')).all[0]!;
+    await until('the snapshot is restored', () => consensus.status().appliedIndex > 0);
+    expect(consensus.unappliedCommands?.()).toBeNull();
+
+    proxy.decide = () => 'pass';
+    proxy.cut();
+    await until('the log is read', () => consensus.unappliedCommands?.()?.length === 0);
+    expect(machine.texts).toEqual(numbers(12));
+    consensus.suspend('for the test');
+    await triad.propose('unapplied');
+    await until('it has the command', () => consensus.unappliedCommands?.()?.length === 1);
+    expect(consensus.unappliedCommands?.()?.map((bytes) => Buffer.from(bytes).toString())).toEqual(['unapplied']);
+  });
+
   it('by compacting the start of a watch: the server reads the current keys, and misses nothing', async () => {
     await using proxy = await startEtcdProxy(cluster.endpoints[0]!);
     const namespace = 'forgotten';

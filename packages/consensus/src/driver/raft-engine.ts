@@ -219,6 +219,13 @@ export class RaftEngine<Result> implements Engine {
     };
   }
 
+  unapplied(): ReturnType<Engine['unapplied']> {
+    const { log } = this.#core.state;
+    const { index } = this.#applier;
+    // A damaged log and an older copy both lack entries that this server has acknowledged.
+    return this.#troubles.has('stored') || index < log.baseIndex ? null : log.entries.slice(index - log.baseIndex);
+  }
+
   lossOfControl(): ReturnType<Engine['lossOfControl']> {
     const { stepDownReason } = this.#core.state;
     const why = `this server lost control (${this.trouble ?? stepDownReason ?? 'fenced'})`;

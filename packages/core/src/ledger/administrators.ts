@@ -6,8 +6,11 @@ import { ledgerLimits } from './limits.ts';
 import { ok, rejected } from './replies.ts';
 import type { Administrator, LedgerReply } from './results.ts';
 
+/** The part of the state that a change of administrators reads and writes. */
+type AdminState = Pick<LedgerState, 'administrators' | 'events' | 'timeMs' | 'version'>;
+
 /** Grants or revokes an administrator's right. A new right replaces an existing one. */
-export function applyAdmin(state: LedgerState, { name, right }: AdminCommand): LedgerReply {
+export function applyAdmin(state: AdminState, { name, right }: AdminCommand): LedgerReply {
   if (state.version < administratorsVersion) return rejectVersion(state);
   const { administrators } = state;
   if (right === undefined && !administrators.has(name))
@@ -70,7 +73,7 @@ export function administratorBy(state: LedgerState, key: string): Administrator 
   return undefined;
 }
 
-function isInForce({ timeMs }: LedgerState, { untilMs }: Administrator): boolean {
+function isInForce({ timeMs }: AdminState, { untilMs }: Administrator): boolean {
   return untilMs === undefined || timeMs < untilMs;
 }
 
@@ -79,7 +82,7 @@ function isLasting(one: Administrator | undefined): boolean {
   return one?.role === 'admin' && one.untilMs === undefined;
 }
 
-function rejectVersion({ version }: LedgerState): LedgerReply {
+function rejectVersion({ version }: AdminState): LedgerReply {
   return rejected(
     'LEDGER_VERSION',
     `Administrators need ledger version ${administratorsVersion}: ${version} is in force. Update all servers first.`,

@@ -30,7 +30,7 @@ export interface ApiBackend {
   addresses(): readonly string[];
   /** The rights of a web page of this origin. */
   rightOfPage(origin: string): 'none' | 'read' | 'administer';
-  /** Recognises a caller from this IP address. Rejects with `UNAUTHORIZED` for a wrong secret, and with `BUSY` after many of them. */
+  /** Recognises a caller from this IP address. Rejects with `UNAUTHORIZED` for a wrong secret, or with `BUSY` after many of them. */
   access(address: string, secret: string | undefined): Promise<ApiAccess>;
   /**
    * Takes a connection like that of any client, and sets its receiver at once. Its address has the scheme `http` or `https`, which tells that its session

@@ -20,7 +20,7 @@ export class AdminService {
   readonly #context: VerbContext;
 
   constructor(context: Omit<VerbContext, 'commit'>) {
-    const { calls, logger, propose, roster } = context;
+    const { administrators, calls, logger, propose, roster } = context;
     const commit: VerbContext['commit'] = async (command) => {
       const { reply } = await propose(command);
       if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
@@ -37,6 +37,8 @@ export class AdminService {
         );
       const { verb } = request.data;
       logger.info('an administrative verb came from a peer', { from: roster.nameOf(from), verb });
+      // The peer's log or clock may be behind. Its own admin.token only it can check.
+      if (by !== from) administrators.checkRole(by, verb);
       return this.#runHere(request.data, by);
     });
     calls.handle('admin.record', async (params, from) => {

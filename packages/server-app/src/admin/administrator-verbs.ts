@@ -1,9 +1,10 @@
+import { roleTimeMs } from './roles-in-force.ts';
 import type { Verb } from './verbs.ts';
 
 /** Lists the administrators, as a quorum confirms them. */
-export const admins: Verb<'admins'> = async ({ ledger, consensus, clock }) => {
+export const admins: Verb<'admins'> = async ({ ledger, consensus, clock, runtime }) => {
   await consensus.readBarrier();
-  const nowMs = clock.stampMs();
+  const nowMs = roleTimeMs({ clock, runtime });
   const administrators = ledger.administrators().map(({ untilMs, ...one }) => ({
     ...one,
     ...(untilMs === undefined ? {} : { until: new Date(untilMs).toISOString() }),

@@ -13,7 +13,9 @@ import type { ClientLink } from '../clients/client-link.ts';
 import { wrongToken } from '../clients/refusals.ts';
 import { isSameText } from '../clients/same-text.ts';
 import type { ServerContext } from '../server-context.ts';
+import { BearerKeys } from './bearer-keys.ts';
 import { type FailedAttempt, FailedAttempts } from './failed-attempts.ts';
+import { RolesInForce } from './roles-in-force.ts';
 import { ServerTokens } from './server-tokens.ts';
 
 type Claim = AdminMessage | StatusMessage;
@@ -31,6 +33,8 @@ export class Administrators {
   readonly #context: ServerContext;
   readonly #attempts: FailedAttempts;
   readonly #tokens: ServerTokens;
+  readonly #roles: RolesInForce;
+  readonly #bearerKeys: BearerKeys;
   /** The senders of the plain token, with address and monotonic time. */
   readonly #senders = new Map<string, number>();
   /** The newest id that was signed on each connection. */
@@ -40,28 +44,30 @@ export class Administrators {
     this.#context = context;
     this.#attempts = new FailedAttempts(context);
     this.#tokens = new ServerTokens(context);
+    this.#roles = new RolesInForce(context);
+    this.#bearerKeys = new BearerKeys(context.runtime, (key) => this.#roles.find(key) !== undefined);
   }
 
   /** Whether a long message may be read. It is checked as any other then. */
   mayBeLong(sender: LongSender): boolean {
     if ('token' in sender) return isSameText(sender.token, this.#context.options.adminToken);
-    return this.#tokens.mayBeOwn(sender.key) || this.#named(sender.key) !== undefined;
+    return this.#tokens.mayBeOwn(sender.key) || this.#roles.find(sender.key) !== undefined;
   }
 
   /**
-   * Recognises the sender. Throws `UNAUTHORIZED` unless it is an administrator who may send this, and `BUSY` after too many failures.
+   * Recognises the sender. Throws `UNAUTHORIZED` unless it is an administrator who may send this. Only failures are delayed, or refused with `BUSY` if there are
+   * too many.
    *
    * @returns Who it is for the ledger: the public key, or this server's identity key for its own token.
    */
   async check(link: ClientLink, message: Claim): Promise<string> {
-    await this.#attempts.turn(link.address);
     const { token, proof } = message;
     const key = proof?.key ?? (await adminKeyOf(token ?? '')).publicKey;
     const sender = await this.#senderWith(key);
     const what = message.t === 'admin' ? message.request.verb : 'status';
     if (sender === undefined) throw await this.#refusal(key, { address: link.address, what, unknownKey: proof?.key });
     if (proof !== undefined && !(await this.#isProved(link, message, proof))) {
-      this.#attempts.add({ address: link.address, what });
+      await this.#attempts.fail({ address: link.address, what });
       throw new LicError('UNAUTHORIZED', wrongProof);
     }
     if (proof === undefined) this.#noteSender(link.address, sender.name);
@@ -72,17 +78,18 @@ export class Administrators {
   /** Recognises the bearer token of an HTTP request, and throws like {@link Administrators.check}. `isValid`: whether the secret still gives a right. */
   async bearer(address: string, secret: string): Promise<{ readonly by: string; isValid(): boolean }> {
     const { options, self } = this.#context;
-    await this.#attempts.turn(address);
-    const { publicKey: key } = await adminKeyOf(secret);
-    const by = (await this.#senderWith(key))?.key;
-    if (by === undefined) throw await this.#refusal(key, { address, what: 'HTTP' });
-    return { by, isValid: () => (by === self ? secret === options.adminToken : this.find(by) !== undefined) };
+    const isOwnToken = (): boolean => isSameText(secret, options.adminToken);
+    if (isOwnToken()) return { by: self, isValid: isOwnToken };
+    const key = await this.#bearerKeys.keyOf(secret, address);
+    const isValid = (): boolean => this.#roles.find(key) !== undefined;
+    if (!isValid()) throw await this.#refusal(key, { address, what: 'HTTP' });
+    return { by: key, isValid };
   }
 
   /** `by`: as {@link Administrators.check} gives it. Undefined if the right has ended. */
   find(by: string): Administrator | undefined {
     const { self } = this.#context;
-    return by === self ? { name: 'admin.token', key: self, role: 'admin' } : this.#named(by);
+    return by === self ? { name: 'admin.token', key: self, role: 'admin' } : this.#roles.find(by);
   }
 
   /** Throws `UNAUTHORIZED` unless this administrator may use the verb. */
@@ -117,21 +124,17 @@ export class Administrators {
   }
 
   async #senderWith(key: string): Promise<Administrator | undefined> {
-    return key === (await this.#tokens.ownKey()) ? this.find(this.#context.self) : this.#named(key);
+    return key === (await this.#tokens.ownKey()) ? this.find(this.#context.self) : this.#roles.find(key);
   }
 
-  /** The ledger's time stands still while nothing is written, so the clock decides as well. */
-  #named(key: string): Administrator | undefined {
-    const { ledger, clock } = this.#context;
-    const one = ledger.administratorBy(key);
-    return one?.untilMs === undefined || clock.stampMs() < one.untilMs ? one : undefined;
-  }
-
-  /** The error for a key without a right here. It counts as a failed attempt, unless it is of another server's token. */
+  /** The error for a key without a role here. It counts as a failed attempt, unless the role is in doubt or the key is of another server's token. */
   async #refusal(key: string, attempt: FailedAttempt): Promise<LicError> {
-    const peer = await this.#tokens.peerWith(key);
+    if (this.#roles.isInDoubt(key)) return new LicError('UNAUTHORIZED', roleInDoubt);
+    // Requests of a flood must not pile up while a peer is silent.
+    if (!this.#attempts.isLimited(attempt.address)) await this.#tokens.askPeers();
+    const peer = this.#tokens.peerWith(key);
     if (peer === undefined) {
-      this.#attempts.add(attempt);
+      await this.#attempts.fail(attempt);
       return new LicError('UNAUTHORIZED', wrongToken);
     }
     return new LicError(
@@ -147,6 +150,9 @@ export class Administrators {
     if (this.#senders.size > sendersMax) this.#senders.delete(this.#senders.keys().next().value as string);
   }
 }
+
+const roleInDoubt =
+  "This server can't read all of its log, so it can't tell whether this secret is still valid. Ask another server, or use the admin.token in this server's data folder.";
 
 const wrongProof =
   'The signature is not valid for this request. It may be replayed or belong to another connection. Sign each request separately.';

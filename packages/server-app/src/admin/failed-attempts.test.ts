@@ -4,7 +4,7 @@ import { createVirtualWorld } from '@lic/testkit';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { attemptLimits, FailedAttempts } from './failed-attempts.ts';
 
-const { freeMax, pauseMs, waitMsMax, forgottenMs } = attemptLimits;
+const { freeMax, pauseMs, waitMsMax, forgottenMs, delayedMax } = attemptLimits;
 let world = createVirtualWorld({ seed: 1 });
 const warn = vi.fn();
 let attempts: FailedAttempts;
@@ -16,8 +16,9 @@ beforeEach(() => {
 });
 
 const fail = (count: number, more: { readonly what?: string; readonly unknownKey?: string } = {}) => {
-  for (let at = 0; at < count; at++) attempts.add({ address: '10.1.2.3', what: 'drain', ...more });
+  for (let at = 0; at < count; at++) attempts.fail({ address: '10.1.2.3', what: 'drain', ...more }).catch(() => {});
 };
+const failFrom = (address: string) => attempts.fail({ address, what: 'drain' });
 
 it('a burst of failures is one line in the log, and a notice says how many there were', () => {
   fail(100);
@@ -39,19 +40,31 @@ it("watching the status with another server's key is never slowed down, but tryi
   expect(attempts.notices().map(noticeLine)).toEqual([expect.stringContaining(`${2 * freeMax + 1} requests`)]);
 });
 
-it('after too many failures, attempts from that address are delayed and serialized; others are not', async () => {
+it('after too many failures, further ones of that address are answered one per pause; those of others are not delayed', async () => {
   fail(freeMax + 1);
   const done: number[] = [];
   const startMs = world.nowMs;
-  const turns = Array.from({ length: waitMsMax / pauseMs }, () =>
-    attempts.turn('10.1.2.3').then(() => void done.push(world.nowMs - startMs)),
+  const answers = Array.from({ length: waitMsMax / pauseMs }, () =>
+    failFrom('10.1.2.3').then(() => void done.push(world.nowMs - startMs)),
   );
-  await expect(attempts.turn('10.1.2.3')).rejects.toMatchObject({ code: 'BUSY' });
-  await attempts.turn('10.9.9.9');
+  await expect(failFrom('10.1.2.3')).rejects.toMatchObject({ code: 'BUSY' });
+  await failFrom('10.9.9.9');
   await world.run({ forMs: waitMsMax });
-  await Promise.all(turns);
-  expect(done).toEqual(turns.map((_, at) => (at + 1) * pauseMs));
+  await Promise.all(answers);
+  expect(done).toEqual(answers.map((_, at) => (at + 1) * pauseMs));
   await world.run({ forMs: forgottenMs });
-  await attempts.turn('10.1.2.3');
+  await failFrom('10.1.2.3');
   expect(attempts.notices()).toEqual([]);
+});
+
+it('a flood from many addresses has a bounded number of delayed answers', async () => {
+  const addresses = Array.from({ length: delayedMax + 1 }, (_, at) => `10.0.0.${at}`);
+  for (const address of addresses) for (let at = 0; at <= freeMax; at++) await failFrom(address);
+  const delayed = addresses.slice(1).map(failFrom);
+  await expect(failFrom('10.0.0.0')).rejects.toMatchObject({ code: 'BUSY' });
+  await world.run({ forMs: pauseMs });
+  await Promise.all(delayed);
+  const later = failFrom('10.0.0.0');
+  await world.run({ forMs: pauseMs });
+  await later;
 });

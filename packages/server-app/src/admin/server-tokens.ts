@@ -33,8 +33,8 @@ export class ServerTokens {
     return this.#own.token !== this.#context.options.adminToken || this.#own.key === key;
   }
 
-  /** The other server whose token has this key. One that does not answer is known by its last answer. */
-  async peerWith(key: string): Promise<PeerId | undefined> {
+  /** Asks the other servers for their keys, unless they were just asked. One that does not answer is known by its last answer. */
+  async askPeers(): Promise<void> {
     const { runtime, peers, calls } = this.#context;
     const atMs = runtime.monotonic();
     if (this.#asked === undefined || atMs - this.#asked.atMs >= keptMs) {
@@ -42,6 +42,10 @@ export class ServerTokens {
       this.#asked = { atMs, done: Promise.allSettled(peers.peers().map(ask)) };
     }
     await this.#asked.done;
+  }
+
+  /** The other server whose token has this key, by the answers so far. */
+  peerWith(key: string): PeerId | undefined {
     return [...this.#ofPeers].find(([, one]) => one === key)?.[0];
   }
 }

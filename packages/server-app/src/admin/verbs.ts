@@ -8,6 +8,7 @@ import type { Unstamped } from '../propose.ts';
 import type { MemberContext } from '../server-context.ts';
 import type { BorrowService } from '../sessions/borrow-service.ts';
 import type { RequestContext } from '../sessions/session-commands.ts';
+import type { Administrators } from './administrators.ts';
 
 /** The outcome of a verb, as servers forward it. */
 export const outcomeSchema = z.object({ message: z.string(), result: z.record(z.string(), z.unknown()) });
@@ -23,6 +24,7 @@ export interface OutcomeOf<Name extends AdminRequest['verb']> {
 
 /** The context of the verbs of the server in control. */
 export interface VerbContext extends MemberContext {
+  readonly administrators: Pick<Administrators, 'checkRole'>;
   readonly alerts: Pick<AlertService, 'test'>;
   readonly backups: BackupService;
   readonly borrows: BorrowService;

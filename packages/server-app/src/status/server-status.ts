@@ -25,7 +25,7 @@ export interface ServerStatusParts {
 /** The observable state of one server. A component that changes an input of {@link ServerStatus.view} calls `changed`. */
 export class ServerStatus {
   /** Undefined until the server has joined its triad. */
-  consensus: Pick<Consensus<unknown>, 'status' | 'readBarrier'> | undefined;
+  consensus: Pick<Consensus<unknown>, 'status' | 'readBarrier' | 'unappliedCommands'> | undefined;
   /** Sessions are served here. */
   isServing = false;
   /** The condition that it waits for before it can join its triad. */

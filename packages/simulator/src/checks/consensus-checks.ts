@@ -111,6 +111,7 @@ export class ConsensusChecks {
         },
         readBarrier: (options) => this.#confirming(watched, 'a round', () => inner.readBarrier(options)),
         status: () => inner.status(),
+        unappliedCommands: () => inner.unappliedCommands?.() ?? null,
         transferControl: (to) => inner.transferControl(to),
         on: (events) => inner.on(events),
         changeMembers: (members) => inner.changeMembers(members),

@@ -106,6 +106,9 @@ export function handoverCases({ cases: { describe, it }, inTriad }: CaseContext)
         for (const { consensus, machine } of [refuser, inControl]) {
           expect(machine.texts).toEqual(['before']);
           expect((consensus.status().trouble ?? '').includes('unheard of is refused')).toBe(true);
+          // The method is optional, and may say that it can't tell. It must not leave the command out.
+          const unapplied = consensus.unappliedCommands?.() ?? [command('unheard of')];
+          expect(unapplied.map((bytes) => new TextDecoder().decode(bytes))).toEqual(['unheard of']);
         }
       }),
     );

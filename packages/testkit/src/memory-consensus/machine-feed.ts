@@ -31,6 +31,12 @@ export class MachineFeed<Result> {
     void this.#run();
   }
 
+  /** The queued commands; null if a snapshot is queued. */
+  commands(): readonly Uint8Array[] | null {
+    if (this.#queue.some((item) => 'chunks' in item)) return null;
+    return this.#queue.flatMap((item) => ('chunks' in item || item.command === null ? [] : [item.command]));
+  }
+
   /** While held nothing is applied. */
   hold(on: boolean): void {
     this.#isHeld = on;

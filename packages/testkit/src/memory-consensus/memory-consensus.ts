@@ -114,6 +114,10 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
     return unlessAborted(this.#controlOrThrow().readBarrier(), signal);
   }
 
+  unappliedCommands(): readonly Uint8Array[] | null {
+    return this.#feed?.commands() ?? null;
+  }
+
   status(): ConsensusStatus {
     const control = this.#control;
     const others = this.#members.flatMap(({ id }) => (id === this.#context.self.id ? [] : [id]));

@@ -1,0 +1,33 @@
+import { mayActAs } from './admin-roles.ts';
+import { applyAdmin } from './administrators.ts';
+import type { LedgerCommand } from './commands.ts';
+import type { Ledger } from './ledger-contract.ts';
+import type { Administrator } from './results.ts';
+
+/**
+ * The administrator with this key, however many of the `unapplied` commands turn out to be committed: the lowest role and the earliest expiry at any point of
+ * them. So these commands can end a role, but give none. A command that the ledger would reject changes nothing.
+ *
+ * @param unapplied Commands that follow the ledger's state in the log, in order. Of other kinds than `admin`, only the time matters.
+ */
+export function administratorThroughout(
+  ledger: Pick<Ledger, 'administratorBy' | 'administrators' | 'summary'>,
+  key: string,
+  unapplied: readonly LedgerCommand[],
+): Administrator | undefined {
+  const applied = ledger.administratorBy(key);
+  if (applied === undefined || unapplied.length === 0) return applied;
+  const { ledgerVersion: version, licenseTimeMs: timeMs } = ledger.summary();
+  const administrators = new Map(ledger.administrators().map((one) => [one.name, one]));
+  const state = { version, timeMs, administrators, events: [] };
+  let { role, untilMs = Number.POSITIVE_INFINITY } = applied;
+  for (const command of unapplied) {
+    state.timeMs = Math.max(state.timeMs, command.at);
+    if (command.kind === 'admin') applyAdmin(state, command);
+    const next = administrators.get(applied.name);
+    if (next?.key !== key) return undefined;
+    if (!mayActAs(next.role, role)) role = next.role;
+    untilMs = Math.min(untilMs, next.untilMs ?? untilMs);
+  }
+  return state.timeMs < untilMs ? { ...applied, role, ...(Number.isFinite(untilMs) ? { untilMs } : {}) } : undefined;
+}
