@@ -7,6 +7,10 @@ export {
   signBorrowToken,
   verifyBorrowToken,
 } from './borrow/borrow-token.ts';
+export { type CoverageContext, checkCoverage, clockAheadMsMax } from './coverage/check-coverage.ts';
+export type { Claim, ClaimAnswer, ClaimRequest, Coverage, Covered, NotCovered } from './coverage/claim.ts';
+export { type Entitlements, type EntitlingLicense, entitlementsOf } from './coverage/entitlements.ts';
+export { type PoolUse, SeatTally } from './coverage/seat-tally.ts';
 export { adminKeyOf } from './crypto/admin-key.ts';
 export { decodeBase64url, encodeBase64url } from './crypto/base64.ts';
 export { publicKeyFromPem, publicKeyToPem, rsaBits, type SignatureAlg } from './crypto/public-key.ts';
@@ -64,7 +68,7 @@ export {
   termsSchema,
   versionSchema,
 } from './license/license.ts';
-export { combineLicenses, licenseSetHash } from './license/license-set.ts';
+export { combineLicenses, licenseSetHash, licensesInForce } from './license/license-set.ts';
 export { featureNames, type SuppliedFeature, unpackFeatures } from './license/packages.ts';
 export { type JsonLimits, type JsonProblem, parseJson } from './license/parse-json.ts';
 export { parseLicense, parseTerms } from './license/parse-license.ts';

@@ -1,7 +1,7 @@
+import type { SharingField } from '../license/sharing.ts';
 import { IndexedHeap } from './indexed-heap.ts';
 import type { LedgerState } from './ledger-state.ts';
 import type { Claim, Claimant, Holder, Pool, QueuedCheckout, Share } from './records.ts';
-import type { SharingField } from './sharing-fields.ts';
 
 /**
  * The key under which a claim shares seats of a pool. Shared seats: the fields that the license shares by. Seats that only linger: user and host.

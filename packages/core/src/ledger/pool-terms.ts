@@ -1,5 +1,6 @@
-import type { License, LicenseFeature } from '../license/license.ts';
+import type { License } from '../license/license.ts';
 import { type SuppliedFeature, unpackFeatures } from '../license/packages.ts';
+import { sharingOf } from '../license/sharing.ts';
 import { featureEndMs, featureGraceEndMs, featureStartMs, featureSupportEndMs } from '../license/validity.ts';
 import type { LedgerSettings } from './commands.ts';
 import { dropUnusedHolder } from './holders.ts';
@@ -12,7 +13,6 @@ import { dropUnusedFeature, dropUnusedPool, featureOf, newPool, nothingCovered }
 import { awaitSeats } from './queue.ts';
 import { formQueues } from './queues.ts';
 import type { Pool } from './records.ts';
-import { sharingFields } from './sharing-fields.ts';
 import { compareRead, readVersion } from './versions.ts';
 
 /** How long the server waits for a silent client before it reclaims (docs/guarantees.md, L3 Hold), whole ms. */
@@ -112,11 +112,6 @@ export function fitLeases(state: LedgerState, settings: LedgerSettings): void {
   };
 }
 
-/** The default `sharedBy` of a suite. */
-const suiteSharedBy = ['user', 'host'] as const satisfies LicenseFeature['sharedBy'];
-
-const namedSharedBy = ['user'] as const satisfies LicenseFeature['sharedBy'];
-
 /** The terms of a pool, from each license file that names it. */
 type PoolTerms = [SuppliedFeature, ...SuppliedFeature[]];
 
@@ -139,10 +134,9 @@ function applyTerms(state: LedgerState, pool: Pool, parts: PoolTerms, settings: 
   pool.expiresAtMs = Math.max(...pool.parts.map(({ expiresAtMs }) => expiresAtMs));
   pool.supportEndMs = featureSupportEndMs(feature);
   const { named, sharersMax } = feature;
-  // All uses by a named user are one share, whatever the limit of simultaneous uses.
-  const sharedBy = named ? namedSharedBy : (feature.sharedBy ?? (feature.suite === undefined ? [] : suiteSharedBy));
-  pool.sharedBy = sharingFields.filter((field) => sharedBy.includes(field));
-  pool.sharersMax = named ? 0 : (sharersMax ?? 0);
+  const sharing = sharingOf(feature);
+  pool.sharedBy = sharing.fields;
+  pool.sharersMax = sharing.sharersMax;
   pool.names.terms = named && { usesMax: sharersMax ?? Number.POSITIVE_INFINITY, per: named.per, changesMax: 0 };
   pool.vendorData = feature.vendorData;
   // The policy never widens the license. It can only lengthen lingering and lower the overdraft.

@@ -1,9 +1,9 @@
+import type { SharingField } from '../license/sharing.ts';
 import type { IndexedHeap } from './indexed-heap.ts';
 import type { CoveredFeature, NamedTerms, PoolPart, Units } from './licensed-pool.ts';
 import type { kinds, RecordBase } from './record-kinds.ts';
 import type { RecordTable } from './record-table.ts';
 import type { EndReason } from './results.ts';
-import type { SharingField } from './sharing-fields.ts';
 import type { Consumption, DeniedCheckout, EndedSession, Meter } from './standalone-records.ts';
 import type { Version } from './versions.ts';
 

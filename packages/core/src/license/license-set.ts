@@ -52,6 +52,12 @@ export const licenseSetHash = (hashes: readonly string[]): string =>
           .join(''),
       );
 
+/** The licenses of a set that no other one supersedes. */
+export function licensesInForce<File extends Pick<License, 'id' | 'supersedes'>>(licenses: readonly File[]): File[] {
+  const superseded = new Set(licenses.flatMap(({ supersedes = [] }) => supersedes));
+  return licenses.filter(({ id }) => !superseded.has(id));
+}
+
 /**
  * Combines several licenses into one. The result has the features of all licenses that no other supersedes. Everything else,
  * such as the servers, is from the first license. The result may list a feature and version more than once: the seats add up.
@@ -70,8 +76,7 @@ export const combineLicenses = (licenses: readonly License[]): License => {
     if (keysOf(other) !== keysOf(first))
       throw refusal(`${first.id} and ${other.id} differ in servers[].key`, keysOf(first), keysOf(other));
   }
-  const superseded = new Set(licenses.flatMap(({ supersedes = [] }) => supersedes));
-  const inForce = licenses.filter(({ id }) => !superseded.has(id));
+  const inForce = licensesInForce(licenses);
   if (inForce.length === 0) throw refusal('each is superseded by another', 'one that no other supersedes', 'none');
   const before = new Map<string, LicensedFeature>();
   for (const { id, features } of inForce)
