@@ -11,7 +11,12 @@ export interface Call {
   readonly exchange: HttpExchange;
   /** Waits for a result, and then for this client's next turn: many requests may have waited for the same result. */
   inTurn<Result>(result: Promise<Result>): Promise<Result>;
+  /** Runs a long wait. From then on the request counts as `waiting`, and not against its other limit. Rejects with `BUSY` if too many wait. */
+  wait<Result>(work: () => Promise<Result>): Promise<Result>;
 }
+
+/** The requests that keep or free seats, and those by which a load balancer judges this server. */
+const essentialTarget = /^\/(health|ready|api\/v1\/(renew|checkin|return))(\?|$)/;
 
 type Routes = (request: Request, call: Call) => Response | Promise<Response>;
 
@@ -21,18 +26,30 @@ type Routes = (request: Request, call: Call) => Response | Promise<Response>;
  */
 export function serveInTurns(context: ApiContext, routes: Routes): HttpHandler {
   const turns = new FairTurns(context.runtime, httpLimits.open);
+  // These two only count requests.
+  const essential = new FairTurns(context.runtime, httpLimits.essential);
+  const waiting = new FairTurns(context.runtime, httpLimits.waiting);
   return (exchange) => {
-    const turn = () => turns.run(exchange.address, () => {});
-    const answer = async (): Promise<void> => {
+    const { address, target } = exchange;
+    const isEssential = essentialTarget.test(target);
+    // Essential requests don't queue behind the other requests of their address.
+    const turn = () => turns.run(isEssential ? `${address} essential` : address, () => {});
+    const answer = async (release: () => void): Promise<void> => {
       await turn();
       if (exchange.signal.aborted) return;
-      const response = await routes(requestOf(exchange), { exchange, inTurn: (result) => result.finally(turn) });
+      const wait: Call['wait'] = (work) =>
+        waiting.admit(address, () => {
+          release();
+          return work();
+        });
+      const response = await routes(requestOf(exchange), { exchange, inTurn: (result) => result.finally(turn), wait });
       await send(response, { ...context, exchange, turn }).catch((error: unknown) => {
         context.logger.error('an HTTP answer could not be sent', { err: error });
         exchange.abort();
       });
     };
-    turns.admit(exchange.address, answer).catch((error: unknown) => {
+    const untilReleased = () => new Promise<void>((release, fail) => void answer(release).then(release, fail));
+    (isEssential ? essential : turns).admit(address, untilReleased).catch((error: unknown) => {
       const { status, headers, bytes } = refusalOf(failureOf(error, context.logger));
       // Connections are accepted one in each turn, which slows down a client that asks again at once.
       exchange.begin(status, { ...headers, 'content-length': String(bytes.length), connection: 'close' });

@@ -84,11 +84,12 @@ it('an address that opens streams and never reads has its share, costs one repor
   const { world, server, ask, answer } = setUp();
   const streams = Array.from({ length: httpLimits.open.perKeyMax }, () => ask('/api/v1/events'));
   for (const stream of streams) stream.isReading = false;
-  expect(await answer('/health')).toMatchObject({ status: 429, headers: { connection: 'close' } });
-  expect(await answer('/health', { address: '192.0.2.2' })).toMatchObject({ status: 200 });
+  expect(await answer('/metrics')).toMatchObject({ status: 429, headers: { connection: 'close' } });
+  expect(await answer('/health')).toMatchObject({ status: 200 });
+  expect(await answer('/metrics', { address: '192.0.2.2' })).toMatchObject({ status: 200 });
   expect(server.unread).toBe(streams.reduce((sum, { body }) => sum + body.length, 0));
   await world.run({ forMs: httpLimits.pieceMsMax });
   expect(streams.every(({ gone }) => gone.signal.aborted)).toBe(true);
   expect(server).toMatchObject({ reports: 1, unread: 0 });
-  expect(await answer('/health')).toMatchObject({ status: 200 });
+  expect(await answer('/metrics')).toMatchObject({ status: 200 });
 });

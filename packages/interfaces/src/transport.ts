@@ -39,6 +39,8 @@ export interface RemoteEnd {
    * for a program, and with a transport that can't tell.
    */
   readonly origin?: string;
+  /** The HTTP plug-in has verified that the caller is an administrator, so its denials are not masked. Transports never set it. */
+  readonly hasRole?: boolean | undefined;
 }
 
 /** An open, ordered, bidirectional connection for frames. No method throws, also after the end. */

@@ -3,12 +3,16 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
+import { adminKeyOf } from '@lic/core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import * as z from 'zod';
 import { outputOf } from '../../e2e/installed/shell.ts';
+import { until as eventually } from '../../e2e/waiting.ts';
 import { type Asking, askHttp } from '../testing/http-client.ts';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
+import { LiveSettings } from './live-settings.ts';
 
+const dayMs = 86_400_000;
 const pool = (name: string, count: number, terms: object = { leaseSeconds: 60 }) => ({
   ...{ name, version: '12.0', count },
   ...terms,
@@ -18,6 +22,11 @@ const features = [
   pool('merge', 1),
   pool('scarce', 1, { leaseSeconds: 10 }),
   pool('plenty', 100),
+  pool('plenty', 100, { version: '13.0' }),
+  pool('ending', 1, {
+    expiresAt: new Date(Date.now() + 2 * dayMs).toISOString().slice(0, 10),
+    borrow: { longestSeconds: 864_000, countMax: 1 },
+  }),
   // It has the default lease.
   pool('brief', 1, {}),
   pool('render', 100, { metered: 'once' }),
@@ -55,6 +64,19 @@ function wish(feature: string, fields: object = {}) {
   const key = randomUUID();
   onTestFinished(async () => expect(await post('checkin', { key })).toMatchObject({ status: 200 }));
   return { key, user: 'ann', host: 'desk', feature, ...fields };
+}
+
+/** Appoints a viewer, and returns the secret once the stand-by knows it. */
+async function viewerToken(): Promise<string> {
+  const token = randomUUID();
+  const { server } = (await askHttp(`${control}/health`)).body;
+  const { adminToken } = await LiveSettings.read(await triad.config(server));
+  const body = { name: 'vera', role: 'viewer', key: (await adminKeyOf(token)).publicKey };
+  expect(await askHttp(`${control}/api/v1/admin/adminAdd`, { token: adminToken, body })).toMatchObject({ status: 200 });
+  await eventually('the viewer at the stand-by', async () =>
+    (await askHttp(`${standBy}/api/v1/me`, { token })).status === 200 ? true : undefined,
+  );
+  return token;
 }
 
 const inUse = async (feature: string) => (await triad.status()).pools.find((one) => one.feature === feature)?.inUse;
@@ -102,6 +124,33 @@ it('denies with code and rule, by the license and by the policy, and masks other
       code: 'EXCLUDED',
       details: { rule: { source: 'policy' } },
     });
+});
+
+it('shows the names in a denial only to a caller with a token, also through a stand-by', async () => {
+  await post('checkout', wish('merge', { user: 'bob', host: 'bobs-laptop' }));
+  const policy = triad.folder.at('policy.yaml');
+  const rules = 'compare: { reserve: [{ group: design, count: 2 }] }, plenty: { include: [{ user: carol }] }';
+  await writeFile(policy, `{ policy: 1, groups: { design: [carol] }, features: { ${rules} } }`);
+  expect(await triad.lic('policy', 'apply', policy)).toMatchObject({ code: 0 });
+  onTestFinished(async () => {
+    await writeFile(policy, '{ policy: 1 }');
+    await triad.lic('policy', 'apply', policy);
+  });
+  const token = await viewerToken();
+  for (const url of [control, standBy])
+    for (const [feature, code, name] of [
+      ['merge', 'NO_SEATS', 'bobs-laptop'],
+      ['compare', 'RESERVED', 'design'],
+      ['plenty', 'NOT_INCLUDED', 'carol'],
+    ] as const) {
+      const ask = async (asking: Asking) => (await post('checkout', wish(feature, { user: 'bob' }), url, asking)).body;
+      const [plain, full] = [await ask({}), await ask({ token })];
+      expect([plain.code, full.code]).toEqual([code, code]);
+      expect(JSON.stringify(plain)).not.toContain(name);
+      expect(JSON.stringify(full)).toContain(name);
+    }
+  for (const path of ['denials', 'grants', 'queue', 'status'])
+    expect(JSON.stringify((await askHttp(`${standBy}/api/v1/${path}`)).body)).not.toMatch(/bob|design|carol/);
 });
 
 it('renews nothing once a part is revoked, and keeps its seat until the checkin', async () => {
@@ -213,4 +262,53 @@ it('runs the examples of docs/reference/http.md', async ({ skip }) => {
     { count: 5 },
   ]);
   expect(await inUse('compare')).toBe(0);
+});
+
+const keyReused = { status: 422, body: { code: 'REFUSED', retryable: false, details: { reason: 'KEY_REUSED' } } };
+
+// Last: it stops the server in control.
+it('refuses a key that was used for another request, and repeats the same one, also after a failover', async () => {
+  const others = [{ count: 1 }, { count: 3 }, { version: '13.0' }, { feature: 'merge' }];
+  const people = [{ user: 'bob' }, { host: 'laptop' }];
+  const cases = [
+    ['checkout', wish('plenty', { count: 2 }), [...others, ...people, { more: [{ feature: 'merge' }] }]],
+    [
+      'checkout',
+      wish('merge', { more: [{ feature: 'plenty' }] }),
+      [{ more: [{ feature: 'plenty', count: 2 }] }, ...people],
+    ],
+    [
+      'borrow',
+      wish('compare', { count: 2, ends: { inMs: dayMs } }),
+      [...others, ...people, { ends: { inMs: 2 * dayMs } }],
+    ],
+    // The license shortens this borrow.
+    ['borrow', wish('ending', { ends: { inMs: 9 * dayMs } }), [{ ends: { atMs: Date.now() + 600_000 } }]],
+    ['consume', wish('render', { count: 2 }), others],
+  ] as const;
+  const heldBy = async (verb: string, request: object) => {
+    const { status, body } = await post(verb, request);
+    expect(status).toBe(200);
+    return body.grants ?? body.borrow ?? body;
+  };
+  const held: unknown[] = [];
+  for (const [verb, request] of cases) held.push(await heldBy(verb, request));
+  const check = async (): Promise<void> => {
+    for (const [at, [verb, request, changes]] of cases.entries()) {
+      for (const change of changes)
+        expect(await post(verb, { ...request, ...change }), `${verb} ${JSON.stringify(change)}`).toMatchObject(
+          keyReused,
+        );
+      expect(await heldBy(verb, request)).toEqual(held[at]);
+    }
+  };
+  await check();
+  expect(await post('renew', { key: cases[0][1].key })).toMatchObject({ status: 200 });
+  const { inControl } = await triad.status();
+  await triad.stop(`lic${inControl}`);
+  await eventually('another server serves', async () => {
+    const { status } = await post('renew', { key: cases[0][1].key });
+    return status === 200 ? true : undefined;
+  });
+  await check();
 });

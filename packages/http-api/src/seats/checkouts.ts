@@ -1,43 +1,51 @@
 import { LicError } from '@lic/interfaces';
-import type { ServerMessage, WireGrant, WireQueuePlace } from '@lic/protocol';
+import type { ServerMessage, WireGrant } from '@lic/protocol';
 import type { SeatAnswer, SeatRequest } from '@lic/protocol/api';
 import { httpLimits } from '../limits.ts';
 import { type Conversation, errorOf } from './conversation.ts';
 import { credentialsOf } from './credentials.ts';
-import { assertSameFeatures, deniedError, firstRequest } from './first-request.ts';
+import { assertSatisfies, deniedError, firstRequest } from './first-request.ts';
 
 type Held = SeatAnswer<'checkout'>;
+type Queued = Pick<Extract<ServerMessage, { t: 'queued' }>, 'epoch' | 'place'>;
 type Resumed = Extract<ServerMessage, { t: 'resumed' }>;
 
 /** Takes seats in a session of their own. A repeat takes nothing more, and extends their lease (docs/guarantees.md, I5 Exactly once). */
 export async function checkout(server: Conversation, request: SeatRequest<'checkout'>): Promise<Held> {
   const asked = [request, ...(request.more ?? [])];
-  const held = await take(server, request, asked.length);
-  assertSameFeatures(asked, held.grants);
+  const found = await take(server, request, asked.length);
+  if ('place' in found) assertSatisfies([found.place], asked);
+  const held = 'place' in found ? await wait(server, request.key, found) : found;
+  assertSatisfies(held.grants, asked);
   return held;
 }
 
-async function take(server: Conversation, request: SeatRequest<'checkout'>, features: number): Promise<Held> {
-  const credentials = credentialsOf(request.key);
-  const message = { t: 'checkout', ...firstRequest(request, credentials) } as const;
+/** Extends the lease, if all seats of the checkout are still there. */
+export async function renew(server: Conversation, { key }: SeatRequest<'renew'>): Promise<Held> {
+  const found = await find(server, key);
+  return 'place' in found ? wait(server, key, found) : found;
+}
+
+async function take(server: Conversation, request: SeatRequest<'checkout'>, features: number): Promise<Held | Queued> {
+  const message = { t: 'checkout', ...firstRequest(request, credentialsOf(request.key)) } as const;
   const reply = await server.ask(message, 'granted', 'queued', 'denied', 'error');
   if (reply.t === 'denied') throw deniedError(reply);
-  if (reply.t === 'queued') return wait(server, { session: credentials.session, epoch: reply.epoch }, reply.place);
+  if (reply.t === 'queued') return reply;
   if (reply.t === 'granted') {
     const grants = [reply.grant, ...(reply.more ?? [])];
     if (grants.length === features) return heldOf(grants, reply);
   } else if (reply.code === 'ENDED') throw ended(reply);
   else if (reply.code !== 'SUPERSEDED') throw errorOf(reply);
   // The checkout was renewed before, or a part of it has ended. Only a resume tells what it has.
-  return renew(server, request);
+  return find(server, request.key);
 }
 
-/** Extends the lease, if all seats of the checkout are still there. */
-export async function renew(server: Conversation, { key }: SeatRequest<'renew'>): Promise<Held> {
+/** Resumes the session of a key, and returns its seats or its queue place. */
+async function find(server: Conversation, key: string): Promise<Held | Queued> {
   const reply = await resume(server, key);
   if (reply.t === 'error') throw ended(reply);
   const { grants, queue, epoch } = reply;
-  if (queue[0] !== undefined) return wait(server, { session: credentialsOf(key).session, epoch }, queue[0]);
+  if (queue[0] !== undefined) return { epoch, place: queue[0] };
   const end = grants.find(({ ending }) => ending !== undefined)?.ending ?? reply.ended[0];
   if (end !== undefined || grants.length === 0) throw ended(end ?? {});
   return heldOf(grants, reply);
@@ -64,12 +72,9 @@ async function resume(server: Conversation, key: string) {
 }
 
 /** Waits for a seat for a quarter of the lease at most, so that most of the lease is left, and only a caller who asks again keeps the place. */
-async function wait(
-  server: Conversation,
-  binding: { readonly session: string; readonly epoch: number },
-  { position, untilMs }: WireQueuePlace,
-): Promise<Held> {
-  const beat = await server.say({ t: 'heartbeat', ...binding, number: 1 }, 'heartbeatAnswer', 'heartbeatRefused');
+async function wait(server: Conversation, key: string, { epoch, place: { position, untilMs } }: Queued): Promise<Held> {
+  const { session } = credentialsOf(key);
+  const beat = await server.say({ t: 'heartbeat', session, epoch, number: 1 }, 'heartbeatAnswer', 'heartbeatRefused');
   const forMs = beat.t === 'heartbeatAnswer' ? Math.min(beat.leaseMs / 4, httpLimits.queuedMsMax) : 0;
   const result = await server.notice(forMs, 'granted', 'denied');
   if (result?.t === 'granted') return heldOf([result.grant], result);

@@ -2,7 +2,7 @@
 import type { SeatAnswer, SeatRequest } from '@lic/protocol/api';
 import type { Conversation } from './conversation.ts';
 import { credentialsOf } from './credentials.ts';
-import { assertSameFeatures, deniedError, firstRequest } from './first-request.ts';
+import { assertSatisfies, deniedError, firstRequest } from './first-request.ts';
 
 export async function borrow(server: Conversation, request: SeatRequest<'borrow'>): Promise<SeatAnswer<'borrow'>> {
   const first = firstRequest(request, credentialsOf(server.nonce));
@@ -10,7 +10,7 @@ export async function borrow(server: Conversation, request: SeatRequest<'borrow'
   const reply = await server.ask({ t: 'borrow', ...first, borrow: claim }, 'borrowed', 'denied');
   if (reply.t === 'denied') throw deniedError(reply);
   await sayGoodbye(server, first.session, reply.epoch);
-  assertSameFeatures([request], [reply.borrow]);
+  assertSatisfies([reply.borrow], [request]);
   return { borrow: reply.borrow, token: reply.token, markMs: reply.borrow.sinceMs };
 }
 
@@ -20,7 +20,7 @@ export async function consume(server: Conversation, request: SeatRequest<'consum
   const reply = await server.ask({ t: 'consume', ...first, consumption: claim }, 'consumed', 'denied');
   if (reply.t === 'denied') throw deniedError(reply);
   await sayGoodbye(server, first.session, reply.epoch);
-  assertSameFeatures([request], [reply.consumption]);
+  assertSatisfies([reply.consumption], [request]);
   return reply.consumption;
 }
 

@@ -1,5 +1,5 @@
 import { encodeBase64url } from '@lic/core';
-import { type Connection, type HttpExchange, LicError, type Runtime } from '@lic/interfaces';
+import { type Connection, LicError, type Runtime } from '@lic/interfaces';
 import {
   type ClientMessage,
   decodeServerMessage,
@@ -7,6 +7,7 @@ import {
   encodeClientMessage,
   type ServerMessage,
 } from '@lic/protocol';
+import type { Call } from '../exchanges.ts';
 import { httpLimits } from '../limits.ts';
 import { RequestConnection } from './request-connection.ts';
 
@@ -19,11 +20,18 @@ const unknownOutcome = (why: string): LicError =>
   });
 const controlMoved = 'Control has moved';
 
+/** A request for seats, and whether an administrator has sent it. */
+interface SeatCall {
+  readonly call: Call;
+  readonly hasRole: boolean;
+}
+
 /** The messages that one HTTP request exchanges with the server, as a client would. They go one at a time. */
 export class Conversation {
   /** Random, and known to this server alone. */
   readonly nonce: string;
   readonly #runtime: Runtime;
+  readonly #call: Call;
   readonly #connection: RequestConnection;
   readonly #inbox: ServerMessage[] = [];
   #failure: LicError | undefined;
@@ -31,10 +39,13 @@ export class Conversation {
   #lastId = 0;
   #staysMs = 0;
 
-  constructor(runtime: Runtime, exchange: HttpExchange, accept: (connection: Connection) => void) {
+  constructor(runtime: Runtime, { call, hasRole }: SeatCall, accept: (connection: Connection) => void) {
+    const { exchange } = call;
     this.nonce = encodeBase64url(runtime.random(32));
     this.#runtime = runtime;
-    this.#connection = new RequestConnection(exchange, {
+    this.#call = call;
+    const sender = { ...exchange, hasRole };
+    this.#connection = new RequestConnection(sender, {
       onText: (text) => this.#receive(decodeServerMessage(text)),
       onClosed: () => this.#fail(unknownOutcome('This server is stopping')),
     });
@@ -60,9 +71,12 @@ export class Conversation {
     return this.#exchange(message, (reply) => isOneOf(reply, expected)) as Promise<Reply<Type>>;
   }
 
-  /** Waits for a message that was not asked for. Undefined if none comes in time. */
+  /** Waits for a message that was not asked for. Undefined if none comes in time, or too many requests wait already. */
   notice<Type extends ServerMessage['t']>(forMs: number, ...expected: readonly Type[]) {
-    return this.#next(forMs, (message) => isOneOf(message, expected)) as Promise<Reply<Type> | undefined>;
+    const next = (ms: number) =>
+      this.#next(ms, (message) => isOneOf(message, expected)) as Promise<Reply<Type> | undefined>;
+    // If it is the conversation that has failed, the second call fails alike.
+    return this.#call.wait(() => next(forMs)).catch(() => next(0));
   }
 
   /** Keeps the session bound for so long after the end. */

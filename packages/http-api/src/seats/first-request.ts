@@ -1,3 +1,4 @@
+import { compareVersions, versionSchema } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import type { ServerMessage } from '@lic/protocol';
 import type { SeatRequest } from '@lic/protocol/api';
@@ -23,12 +24,23 @@ export function deniedError({
   return new LicError(code, message, { details: facts });
 }
 
-/** A key that is used again would get the earlier answer, which a script could take for what it has asked for. */
-export function assertSameFeatures(asked: readonly Named[], got: readonly Named[]): void {
-  const [wanted, had] = [asked, got].map((items) => JSON.stringify(items.map(({ feature }) => feature)));
-  if (wanted !== had) throw new LicError('REFUSED', `This key was used for ${had}. Draw a new one for each request.`);
+/** What a request asks for, or what a key holds or waits for. A queue place has no version yet. */
+type Item = Pick<SeatRequest<'checkout'>, 'feature' | 'version' | 'count' | 'countMin'>;
+
+/**
+ * Throws unless what the key has satisfies the request. The ledger answers a key that is used again as a repeat, and a script would take that answer for what it
+ * has asked for. The server in control compares the rest: user, host and the end of a borrow.
+ */
+export function assertSatisfies(had: readonly Item[], asked: readonly Item[]): void {
+  if (had.length === asked.length && asked.every((item, at) => satisfies(had[at]!, item))) return;
+  const what = had.map(({ feature, version, count }) => `${count} of "${feature}"${version ? ` ${version}` : ''}`);
+  throw new LicError('REFUSED', `This key was used for ${what.join(', ')}. Use a new key for each request.`, {
+    details: { reason: 'KEY_REUSED' },
+  });
 }
 
-interface Named {
-  readonly feature: string;
+function satisfies(had: Item, { feature, version, count, countMin = count }: Item): boolean {
+  if (had.feature !== feature || had.count < countMin || had.count > count) return false;
+  if (version === undefined || had.version === undefined) return true;
+  return versionSchema.safeParse(version).success && compareVersions(had.version, version) >= 0;
 }

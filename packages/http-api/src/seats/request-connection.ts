@@ -1,5 +1,8 @@
 import type { CloseReason, Connection, Frame, HttpExchange } from '@lic/interfaces';
 
+/** Who has sent a request. */
+type Sender = Pick<HttpExchange, 'address' | 'isEncrypted' | 'headers'> & { readonly hasRole: boolean };
+
 /** The side of the plug-in. */
 export interface ConnectionOwner {
   onText(text: string): void;
@@ -18,9 +21,13 @@ export class RequestConnection implements Connection {
   readonly #ended: Promise<CloseReason>;
   #end: ((reason: CloseReason) => void) | undefined;
 
-  constructor({ address, isEncrypted, headers: { origin } }: HttpExchange, owner: ConnectionOwner) {
+  constructor({ address, isEncrypted, headers: { origin }, hasRole }: Sender, owner: ConnectionOwner) {
     const host = address.includes(':') ? `[${address}]` : address;
-    this.remote = { address: `${isEncrypted ? 'https' : 'http'}://${host}`, ...(origin !== undefined && { origin }) };
+    this.remote = {
+      address: `${isEncrypted ? 'https' : 'http'}://${host}`,
+      ...(origin !== undefined && { origin }),
+      ...(hasRole && { hasRole }),
+    };
     this.#owner = owner;
     this.#ended = new Promise((resolve) => {
       this.#end = resolve;

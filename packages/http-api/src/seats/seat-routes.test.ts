@@ -1,42 +1,9 @@
-import type { CloseReason, Connection, HttpExchange } from '@lic/interfaces';
-import { type ClientMessage, decodeClientMessage, encodeServerMessage, type ServerMessage } from '@lic/protocol';
+import type { Connection } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import { httpLimits } from '../limits.ts';
-import { setUp } from '../plug-in.test.fixture.ts';
+import { holding, queueing, serverWith } from './scripted-server.test.fixture.ts';
 
 // Tests that need virtual time, or a server that falls silent. The tests of `lic serve` use real servers.
-
-const welcome: ServerMessage = {
-  ...{ t: 'welcome', protocol: 3, nonce: 'n'.repeat(43), server: { key: 'a', name: 'a', rank: 1 }, signature: '' },
-  ...{ instance: null, bootId: '', licenseHash: 'abc', state: 'in-control', term: 1, control: null, servers: [] },
-  settings: { repeatAfterMs: 250, leaseMs: 60_000 },
-};
-const place = { id: 'q1', feature: 'compare', count: 1, checkoutSeq: 1, position: 2, untilMs: 1 };
-const queueing = (leaseMs: number): Script => ({
-  checkout: { t: 'queued', id: 1, seq: 1, epoch: 1, place },
-  heartbeat: { t: 'heartbeatAnswer', number: 1, epoch: 1, leaseMs, ending: [] },
-});
-
-/** The server's answer to each type of message. */
-type Script = Partial<Record<ClientMessage['t'], ServerMessage>>;
-
-function serverWith(script: Script) {
-  const seen = { connections: [] as Connection[], messages: [] as ClientMessage[], ends: [] as CloseReason['kind'][] };
-  const { world, answer } = setUp((connection) => {
-    seen.connections.push(connection);
-    connection.onClose(({ kind }) => seen.ends.push(kind));
-    connection.onFrame((frame) => {
-      const message = decodeClientMessage(String(frame));
-      seen.messages.push(message);
-      const reply = { hello: welcome, ...script }[message.t];
-      if (reply !== undefined) connection.send(encodeServerMessage(reply));
-    });
-  });
-  const body = JSON.stringify({ key: 'k'.repeat(22), user: 'ann', host: 'desk', feature: 'compare', waitMs: 600_000 });
-  const checkout = (request: Partial<HttpExchange> = {}) =>
-    answer('/api/v1/checkout', { method: 'POST', readBody: async () => Buffer.from(body), ...request });
-  return { world, seen, checkout };
-}
 
 it.each([
   [20_000, 5_000],
@@ -54,6 +21,28 @@ it.each([
   await world.run({ forMs: 20 });
   expect(seen.ends).toEqual(['reset']);
 });
+
+it('serves renewals, checkins and probes of an address while 600 of its checkouts wait', async () => {
+  const { checkout, post, answer } = serverWith({ ...queueing(60_000), ...holding });
+  for (let n = 0; n < 600; n++) expect((await checkout()).status).toBe(0);
+  for (const other of [await post('renew'), await post('checkin'), await answer('/health'), await answer('/metrics')])
+    expect(other.status).toBe(200);
+});
+
+it.each([{ feature: 'merge' }, { count: 2 }])(
+  'refuses %j at once under a key that waits for something else',
+  async (other) => {
+    const { post } = serverWith(queueing(60_000));
+    const { status, body } = await post('checkout', {
+      user: 'ann',
+      host: 'desk',
+      feature: 'compare',
+      waitMs: 1,
+      ...other,
+    });
+    expect([status, JSON.parse(body.toString()).details]).toEqual([422, { reason: 'KEY_REUSED' }]);
+  },
+);
 
 it('ends the connection at once when a waiting caller has gone', async () => {
   const { world, seen, checkout } = serverWith(queueing(60_000));

@@ -37,12 +37,12 @@ export function seatRoutes({ runtime, backend }: ApiContext): Route[] {
     method: 'post',
     path: `/api/v1/${verb}`,
     async answer(call) {
-      await accessOf(backend, call.exchange);
+      const { caller } = await accessOf(backend, call.exchange);
       const request = await readFields(backend, call, {
         bytesMax: protocolLimits.messageBytesMax,
         decode: (text) => decodeFields<Request>(declared.input, text),
       });
-      const server = new Conversation(runtime, call.exchange, accept);
+      const server = new Conversation(runtime, { call, hasRole: caller.role !== null }, accept);
       const answer = greet(server).then(() => carryOut(server, request));
       return json(await call.inTurn(answer.finally(() => server.end())));
     },

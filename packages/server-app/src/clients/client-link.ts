@@ -16,6 +16,8 @@ export interface ClientLink {
   readonly relayedBy: PeerId | undefined;
   /** The client has asked to be relayed while this server is not in control. False for a client that is relayed already. */
   readonly mayBeRelayed: boolean;
+  /** The client is an HTTP caller with the token of an administrator. */
+  readonly hasRole?: boolean | undefined;
   /** The connection has TLS. */
   readonly isEncrypted: boolean;
   readonly isOpen: boolean;

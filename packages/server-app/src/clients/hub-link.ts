@@ -131,6 +131,10 @@ export class HubLink implements ClientLink, Speaker, Reader {
     return this.protocol > 0;
   }
 
+  get hasRole(): boolean | undefined {
+    return this.#connection.remote.hasRole;
+  }
+
   get isEncrypted(): boolean {
     return this.#connection.certificateSha256 !== undefined;
   }

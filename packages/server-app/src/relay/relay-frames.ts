@@ -21,8 +21,12 @@ export const relayFrame = {
 /** `protocol`: the highest version of the client protocol that is understood there; null: no sessions are served. */
 export const servesSchema = z.object({ protocol: z.int().min(1).nullable() });
 
-/** `remote`: the client's address as the relaying server saw it. `protocol`: the version that is spoken with it. */
-export const openSchema = z.object({ remote: z.string().max(256), protocol: z.int().min(1) });
+/** `remote`: the client's address as the relaying server saw it. `protocol`: the version that is spoken with it. `hasRole`: see `RemoteEnd`. */
+export const openSchema = z.object({
+  remote: z.string().max(256),
+  protocol: z.int().min(1),
+  hasRole: z.boolean().optional(),
+});
 
 export const endSchema = z.object({ message: z.string() });
 

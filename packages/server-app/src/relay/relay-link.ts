@@ -117,10 +117,12 @@ export class RelayLink {
     const passed = { relay: ++this.#lastRelay, client, answer: new MessageParts() };
     this.#passed.set(client, passed);
     this.#byRelay.set(passed.relay, passed);
-    const { remote, protocol } = client;
+    const { remote, protocol, hasRole } = client;
     const level = isOverHttp(client) ? 'debug' : 'info';
     this.#owner.logger[level]('a client is relayed through this server', { remote, to: this.#link.peer });
-    this.#outbox.add(asked(passed.relay), [encodeRelayJson(relayFrame.open, passed.relay, { remote, protocol })]);
+    this.#outbox.add(asked(passed.relay), [
+      encodeRelayJson(relayFrame.open, passed.relay, { remote, protocol, hasRole }),
+    ]);
     return passed;
   }
 
@@ -187,7 +189,7 @@ export class RelayLink {
       return;
     }
     const connection = new RelayedConnection(
-      { address: opened.remote },
+      { address: opened.remote, hasRole: opened.hasRole },
       {
         send: (text) => this.#outbox.add(answered(relay), encodeRelayText('answered', relay, text)),
         waitingBytes: () => this.#outbox.waitingBytes(answered(relay)),

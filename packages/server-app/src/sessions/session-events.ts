@@ -84,9 +84,9 @@ export class SessionEvents {
     holds.changed(session);
     const binding = bindings.get(session);
     if (denial === undefined || binding === undefined) return;
-    const user = ledger.session(session)?.user;
-    const { areNamesPublic } = options;
-    binding.link.send(deniedMessage({ seq: checkoutSeq, user, areNamesPublic }, { epoch: binding.epoch, denial }));
+    const claimed = ledger.session(session);
+    const seesNames = binding.link.hasRole === true || options.areNamesPublic;
+    binding.link.send(deniedMessage({ seq: checkoutSeq, claimed, seesNames }, { epoch: binding.epoch, denial }));
   }
 
   #tell(session: string, message: ServerMessage): void {

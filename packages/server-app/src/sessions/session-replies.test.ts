@@ -14,8 +14,8 @@ const denial: Denial = {
   ],
 };
 
-test('a denial names its own user among the holders, and masks everybody else', () => {
-  expect(deniedMessage({ seq: 1, user: 'bob' }, { epoch: 1, denial })).toEqual({
+test('a denial names the client itself among the holders, and masks everybody else', () => {
+  expect(deniedMessage({ seq: 1, claimed: { user: 'bob', host: 'ws-2' } }, { epoch: 1, denial })).toEqual({
     t: 'denied',
     seq: 1,
     epoch: 1,
@@ -28,10 +28,36 @@ test('a denial names its own user among the holders, and masks everybody else', 
       ],
     },
   });
-  expect(JSON.stringify(deniedMessage({ seq: 1, user: undefined }, { epoch: 1, denial }))).not.toMatch(/ann|bob|ws-/);
+});
+
+test.each([undefined, { user: 'bob', host: 'elsewhere' }, { user: 'eve', host: 'ws-2' }])(
+  'a denial names no other user and no host to a client that claims %j',
+  (claimed) => {
+    expect(JSON.stringify(deniedMessage({ seq: 1, claimed }, { epoch: 1, denial }))).not.toMatch(/ann|ws-/);
+  },
+);
+
+test.each([
+  ['compare: reserve group design 2', 'compare: reserve group *** 2'],
+  ['*: exclude address 10.0.0.0/8', '*: exclude address ***'],
+  ['compare: includeBorrow user agent 007', 'compare: includeBorrow user ***'],
+  ['compare: exclude user bob', 'compare: exclude user bob'],
+  ['compare: include group bob', 'compare: include group ***'],
+  ['compare: max host * 1', 'compare: max host * 1'],
+  ['compare: borrow {"keep":1}', 'compare: borrow {"keep":1}'],
+])('a denial shows the rule %j to bob as %j', (stored, shown) => {
+  const by = (text: string): Denial => ({
+    code: 'RESERVED',
+    feature: 'compare',
+    requested: 1,
+    message: `Line 3 of the policy (${text}) decides.`,
+    rule: { source: 'policy', where: 'line 3', text },
+  });
+  const told = deniedMessage({ seq: 1, claimed: { user: 'bob', host: 'ws-2' } }, { epoch: 1, denial: by(stored) });
+  expect(told).toMatchObject({ denial: by(shown) });
 });
 
 test('a denial names all holders where names are public, and advises to ask them', () => {
-  const told = deniedMessage({ seq: 1, user: undefined, areNamesPublic: true }, { epoch: 1, denial });
+  const told = deniedMessage({ seq: 1, seesNames: true }, { epoch: 1, denial });
   expect(told).toMatchObject({ denial });
 });

@@ -1,17 +1,17 @@
 import { type GrantView, type LedgerReply, type QueueView, wordedDenial } from '@lic/core';
 import type { ServerMessage, WireGrant, WireQueuePlace } from '@lic/protocol';
 import { errorReply } from '../clients/refusals.ts';
-import { masked } from '../status/masked.ts';
+import { type Claimed, maskedDenial } from './masked-denial.ts';
 
 /** The request that is answered. */
 export interface Answered {
   /** Its id on the connection. Absent in messages that the client did not ask for. */
   readonly id?: number;
   readonly seq: number;
-  /** The asking user, whose own seats are not masked in a denial. */
-  readonly user: string | undefined;
-  /** Everybody may see who holds seats. */
-  readonly areNamesPublic?: boolean | undefined;
+  /** The client's own names, which are not masked in a denial. */
+  readonly claimed?: Claimed | undefined;
+  /** The client has a role, or names are public. */
+  readonly seesNames?: boolean | undefined;
 }
 
 /** Makes the client's answer from the ledger's reply. */
@@ -53,29 +53,19 @@ export function replyMessage(asked: Answered & { readonly id: number }, reply: L
   }
 }
 
-/** The ledger's advice in a denial, and its replacement if the holders are masked. */
-const advice = {
-  shown: 'or ask one of the holders to check in.',
-  masked: 'or ask the administrator, who can see the holders.',
-} as const;
-
-/** Makes the message of a denial. Other users who hold seats are masked, as in a status without a token, unless names are public. */
+/** Makes the message of a denial. Every denial that a client gets passes here, where the names of others are masked. */
 export function deniedMessage(
-  { user, areNamesPublic = false, ...to }: Answered,
-  reply: Pick<Extract<LedgerReply, { kind: 'denied' }>, 'epoch' | 'denial'>,
+  { claimed, seesNames = false, ...to }: Answered,
+  { epoch, denial }: Pick<Extract<LedgerReply, { kind: 'denied' }>, 'epoch' | 'denial'>,
 ): ServerMessage {
-  const { holders, versions, ...facts } = wordedDenial(reply.denial);
-  const isMasked = (holder: { readonly user: string }) => !areNamesPublic && holder.user !== user;
+  const { holders, versions, ...facts } = wordedDenial(seesNames ? denial : maskedDenial(denial, claimed));
   return {
     t: 'denied',
     ...to,
-    epoch: reply.epoch,
+    epoch,
     denial: {
       ...facts,
-      ...(holders?.some(isMasked) === true ? { message: facts.message.replace(advice.shown, advice.masked) } : {}),
-      ...(holders === undefined
-        ? {}
-        : { holders: holders.map((holder) => (isMasked(holder) ? { ...holder, ...masked } : { ...holder })) }),
+      ...(holders === undefined ? {} : { holders: [...holders] }),
       ...(versions === undefined ? {} : { versions: [...versions] }),
     },
   };

@@ -15,8 +15,10 @@ import { EndingGrants } from './ending-grants.ts';
 import { HoldTimers } from './hold-timers.ts';
 import { IdleMonitor } from './idle-monitor.ts';
 import { LeaseExtender } from './lease-extender.ts';
+import { isOverHttp } from './over-http.ts';
 import { RequestProposer } from './request-proposer.ts';
 import { ReturningCrowd } from './returning-crowd.ts';
+import { keyReuseOf } from './reused-key.ts';
 import { SeatAssigner } from './seat-assigner.ts';
 import { type RequestContext, resumeCommand } from './session-commands.ts';
 import { SessionEvents } from './session-events.ts';
@@ -102,10 +104,13 @@ export class SessionService {
       link.send(errorReply('BUSY', what, { id: message.id }));
       return;
     }
+    if (this.#refusesReusedKey(link, message)) return;
     const { id, seq, session } = message;
     this.#holds.heard(session);
     const reply = (await this.#proposer.proposeRequest(link, message))?.reply;
     if (reply === undefined) return;
+    // Another checkout with this key may have been in flight.
+    if (message.t === 'checkout' && this.#refusesReusedKey(link, message)) return;
     // The new grant or queue place may have the session's shortest lease.
     if (reply.kind === 'granted' || reply.kind === 'queued') this.#holds.changed(session);
     if (reply.kind === 'granted') this.#disconnects.granted(session);
@@ -116,9 +121,9 @@ export class SessionService {
     }
     // A first request that is denied leaves no session that would say who asked.
     const opening = 'opening' in message ? message.opening : undefined;
-    const user = reply.kind === 'denied' ? (opening?.user ?? this.#userOf(session)) : undefined;
-    const { areNamesPublic } = this.#parts.options;
-    this.#answer(link, replyMessage({ id, seq, user, areNamesPublic }, reply));
+    const claimed = reply.kind === 'denied' ? (opening ?? this.#parts.ledger.session(session)) : undefined;
+    const seesNames = link.hasRole === true || this.#parts.options.areNamesPublic;
+    this.#answer(link, replyMessage({ id, seq, claimed, seesNames }, reply));
   }
 
   /** Takes borrowed seats back, or accepts those from before a recovery. This needs no session, and may be repeated. */
@@ -157,7 +162,7 @@ export class SessionService {
       if (!this.#shares.knows(session)) this.#returning.returned();
       this.#bind(session, link, result.reply.epoch);
     }
-    this.#answer(link, replyMessage({ id, seq: 0, user: this.#userOf(session) }, result.reply));
+    this.#answer(link, replyMessage({ id, seq: 0 }, result.reply));
   }
 
   /** Answers once a quorum has confirmed, by a round that began after the receipt, that this server is in control. */
@@ -245,6 +250,14 @@ export class SessionService {
     return false;
   }
 
+  #refusesReusedKey(link: ClientLink, message: SessionMessage): boolean {
+    const other = mayOpen(message) && isOverHttp(link) ? keyReuseOf(this.#parts.ledger, message) : undefined;
+    if (other === undefined) return false;
+    const what = `This key was used for ${other}. Use a new key for each request.`;
+    link.send(errorReply('REFUSED', what, { id: message.id, details: { reason: 'KEY_REUSED' } }));
+    return true;
+  }
+
   /** Whether the session is bound under an epoch that the asking connection does not know. */
   #isSuperseded(session: string, epoch: number): boolean {
     return (this.#bindings.get(session)?.epoch ?? epoch) > epoch;
@@ -280,10 +293,6 @@ export class SessionService {
     const { ledger } = this.#parts;
     const isKnown = ledger.borrow(borrow) ?? ledger.replyWithoutEffect({ kind: 'return', at: 0, borrow });
     return isKnown !== undefined || this.#unknownReturns.take(link.address);
-  }
-
-  #userOf(session: string): string | undefined {
-    return this.#parts.ledger.session(session)?.user;
   }
 }
 

@@ -44,7 +44,7 @@ describe('a client whose first checkout is denied', () => {
     expect(await other.link.ask({ ...other.checkoutMessage(), opening })).toMatchObject({
       t: 'denied',
       epoch: 0,
-      denial: { code: 'NO_SEATS', holders: [{ user: `user of ${session.link.host}` }] },
+      denial: { code: 'NO_SEATS', holders: [{ user: `user of ${session.link.host}`, host: '***' }] },
     });
   });
 });

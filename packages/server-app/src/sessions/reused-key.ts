@@ -1,0 +1,34 @@
+import type { GrantView, Ledger } from '@lic/core';
+import type { BorrowMessage, SessionMessage } from '@lic/protocol';
+
+/** By how much the end that a repeated borrow asks for may differ from the one that it has, ms. A duration counts from the proposal of its first copy. */
+const borrowEndToleranceMs = 60_000;
+
+/**
+ * Says how an HTTP request differs from the earlier one with the same key. Undefined if it is a repeat, or the first one. This compares only what
+ * answers don't show: the HTTP plug-in compares features, versions and counts.
+ */
+export function keyReuseOf(
+  ledger: Pick<Ledger, 'session' | 'borrow' | 'pools'>,
+  message: SessionMessage,
+): string | undefined {
+  const opening = 'opening' in message ? message.opening : undefined;
+  const borrow = message.t === 'borrow' ? ledger.borrow(message.borrow) : undefined;
+  const holder = borrow ?? ledger.session(message.session);
+  if (opening === undefined || holder === undefined) return undefined;
+  if (opening.user !== holder.user || opening.host !== holder.host) return 'another user or host';
+  if (message.t === 'borrow' && borrow !== undefined && !endsAsAsked(ledger, borrow, message))
+    return 'a borrow with another end';
+  return undefined;
+}
+
+function endsAsAsked(
+  ledger: Pick<Ledger, 'pools'>,
+  { sinceMs, untilMs = sinceMs }: GrantView,
+  { ends }: BorrowMessage,
+): boolean {
+  const missingMs = ('inMs' in ends ? sinceMs + ends.inMs : ends.atMs) - untilMs;
+  if (Math.abs(missingMs) <= borrowEndToleranceMs) return true;
+  // A borrow ends with the license at the latest.
+  return missingMs > 0 && ledger.pools().some((pool) => (pool.graceUntilMs ?? pool.expiresAtMs) === untilMs);
+}
