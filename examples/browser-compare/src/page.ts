@@ -1,6 +1,6 @@
 import './no-eval.ts';
 import { createClient, type Grant } from '@lic/client';
-import { ws } from '@lic/transport-ws';
+import { ws, wss } from '@lic/transport-ws';
 import { differingLines } from './differing-lines.ts';
 import { renewalReminder } from './renewal-reminder.ts';
 
@@ -12,7 +12,8 @@ const [left, right] = [element<HTMLTextAreaElement>('left'), element<HTMLTextAre
 const settings = (await (await fetch('settings.json')).json()) as { servers: string[]; vendorKey: string };
 const client = createClient({
   ...settings,
-  transports: [ws()],
+  // Browsers refuse the self-signed certificates of a trial triad, so the page on http: does without TLS.
+  transports: [location.protocol === 'https:' ? wss() : ws()],
   // A browser knows neither its user nor its machine, so a product passes the user who has logged in.
   identity: { user: 'visitor', host: 'browser' },
   agent: 'browser-compare',

@@ -2,8 +2,8 @@ import { hostname, userInfo } from 'node:os';
 import { serve } from '@hono/node-server';
 import { createClient } from '@lic/client';
 import { serversFrom } from '@lic/client/node';
-import { tcp } from '@lic/transport-tcp';
-import { ws } from '@lic/transport-ws';
+import { tls } from '@lic/transport-tcp';
+import { wss } from '@lic/transport-ws';
 import { createCompareService } from './service.ts';
 
 /**
@@ -22,7 +22,7 @@ if (vendorKey === undefined) {
 
 const client = createClient({
   servers,
-  transports: [tcp(), ws()],
+  transports: [tls(), wss()],
   vendorKey,
   identity: { user: userInfo().username, host: hostname() },
   agent: 'compare-service',

@@ -32,7 +32,7 @@ export type ClientLogger = Omit<Logger, 'child'> & Partial<Pick<Logger, 'child'>
 export type ClientOptions = TrustOptions & {
   /** Addresses of the servers (`tls://lic1.example.com:7411`), best first. The client learns further ones from them. */
   readonly servers: readonly string[];
-  /** At least one, e.g. `[tcp()]`. */
+  /** At least one, e.g. `[tls()]`. The client connects only to addresses with their schemes. */
   readonly transports: readonly TransportFactory[];
   /** Shown in reports and denials. At most 128 characters each. */
   readonly identity: Identity;

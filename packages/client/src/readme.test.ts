@@ -14,7 +14,7 @@ test('the example type-checks and runs', async () => {
   served.triad.giveControl(2);
   const { addresses, vendorKey } = served;
   const runtime = served.world.runtime('ws-17');
-  const tcp = () => served.network.transport('ws-17');
+  const tls = () => served.network.transport('ws-17');
   const compared: string[] = [];
   const [left, right] = ['left', 'right'];
   const compare = async (a: string, b: string, signal: AbortSignal): Promise<void> => {
@@ -24,7 +24,7 @@ test('the example type-checks and runs', async () => {
   const run = async (): Promise<void> => {
     const client = createClient({
       servers: addresses,
-      transports: [tcp()],
+      transports: [tls()],
       vendorKey,
       identity: { user: 'ann', host: 'ws-17' },
       runtime,

@@ -13,25 +13,29 @@ export function chooseTransports(
   factories: readonly TransportFactory[],
   context: { runtime: Runtime; logger: Logger },
 ): TransportChoice {
-  if (!isListOfFunctions(factories)) throw mustBe('transports', 'a list such as [tcp()]', factories);
+  if (!isListOfFunctions(factories)) throw mustBe('transports', 'a list such as [tls()]', factories);
   const byScheme = new Map<string, Transport>();
+  const withTls = new Map<string, string>();
   for (const factory of factories) {
     const transport = factory(context);
     if (transport?.schemes === undefined)
-      throw invalid('transports', '"transports" has a function that was not called: write [tcp()], not [tcp].');
+      throw invalid('transports', '"transports" has a function that was not called: write [tls()], not [tls].');
     for (const scheme of transport.schemes) if (!byScheme.has(scheme)) byScheme.set(scheme, transport);
+    for (const [plain, secure] of Object.entries(transport.withTls ?? {})) withTls.set(plain, secure);
   }
   const schemes = [...byScheme.keys()];
   return {
     schemes,
     transportFor(address) {
-      const transport = byScheme.get(address.slice(0, Math.max(0, address.indexOf('://'))));
+      const scheme = address.slice(0, Math.max(0, address.indexOf('://')));
+      const transport = byScheme.get(scheme);
       if (transport !== undefined) return transport;
-      throw new LicError(
-        'ADDRESS_INVALID',
-        `No transport serves the address "${address}": the given ones serve ${schemes.join(' and ')}. Use an address with one of these schemes, or pass the transport for this one.`,
-        { details: { address, schemes } },
-      );
+      const secure = withTls.get(scheme);
+      const message =
+        secure === undefined
+          ? `No transport serves the address "${address}": the given ones serve ${schemes.join(' and ')}. Use an address with one of these schemes, or pass the transport for this one.`
+          : `This product needs TLS, and does not connect to "${address}". Write ${secure}${address.slice(scheme.length)} instead. If that server listens without TLS, ask its administrator to switch it to TLS.`;
+      throw new LicError('ADDRESS_INVALID', message, { details: { address, schemes } });
     },
   };
 }

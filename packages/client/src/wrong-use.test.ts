@@ -12,15 +12,15 @@ const naming = (argument: string, words: string) => ({
 
 describe('misuse from JavaScript', async () => {
   const { options, client } = await servedProduct();
-  const tcp = () => options.transports[0];
+  const tls = () => options.transports[0];
 
   test.each<[string, unknown, string]>([
     ['servers', undefined, '"servers" must be a list of addresses'],
     ['servers', 'tcp://a:1', 'got "tcp://a:1"'],
     ['servers', [undefined], 'got [undefined]'],
-    ['transports', undefined, '"transports" must be a list such as [tcp()]'],
-    ['transports', tcp(), 'got a function'],
-    ['transports', [tcp], 'write [tcp()], not [tcp]'],
+    ['transports', undefined, '"transports" must be a list such as [tls()]'],
+    ['transports', tls(), 'got a function'],
+    ['transports', [tls], 'write [tls()], not [tls]'],
     ['identity', undefined, 'user and host'],
     ['logger', () => {}, 'such as console'],
     ['controlWaitMs', '10', 'got "10"'],

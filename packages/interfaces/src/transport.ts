@@ -158,7 +158,7 @@ export interface Listener {
 export interface Transport {
   /** The URL schemes it serves, without colon: `['tcp', 'tls']`. */
   readonly schemes: readonly string[];
-  /** For each scheme without TLS the one with it: `{ tcp: 'tls' }`. Absent: the transport has no such pairs. */
+  /** For each scheme without TLS the one with it: `{ tcp: 'tls' }`, also if it serves only the latter. Absent: it has no such pairs. */
   readonly withTls?: Readonly<Record<string, string>>;
   /** Opens a connection to `address`: `scheme://host:port`, or for a scheme without ports e.g. `unix:///run/lic.sock`. */
   dial(address: string, options?: DialOptions): Promise<Connection>;

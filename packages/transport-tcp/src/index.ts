@@ -5,4 +5,4 @@
  */
 export { type SocketLimits as TcpLimits, socketDefaults as tcpDefaults } from '@lic/sockets';
 export type { SocketOptions as TcpOptions } from '@lic/sockets/node';
-export { tcp } from './tcp.ts';
+export { tcp, tls } from './tcp.ts';

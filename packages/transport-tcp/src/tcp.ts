@@ -8,9 +8,9 @@ const protocol: SocketProtocol = {
   name: 'tcp',
   schemes: { plain: 'tcp', secure: 'tls' },
   dialled: (connected) => new TcpConnection(connected),
-  createServer: ({ tls, describe, onConnection }) => ({
+  createServer: ({ tls: secure, describe, onConnection }) => ({
     // Nothing is read before somebody receives frames.
-    server: tls === undefined ? createServer({ pauseOnConnect: true }) : createTlsServer(tls),
+    server: secure === undefined ? createServer({ pauseOnConnect: true }) : createTlsServer(secure),
     take: (socket) => onConnection(new TcpConnection(describe(socket))),
   }),
 };
@@ -18,7 +18,18 @@ const protocol: SocketProtocol = {
 /**
  * Frames over TCP (`tcp://host:port`) and TLS (`tls://host:port`); an IPv6 host stands in brackets. The package's README describes the
  * wire format. Throws `OPTION_INVALID` if options contradict each other.
+ *
+ * Products should use {@link tls}. With this transport, a user who can set a `tcp://` address can run a relay that needs no key: it forwards the
+ * welcome of a real server that listens without TLS, and grants seats itself.
  */
 export function tcp(options: SocketOptions = {}): TransportFactory {
   return socketTransport(protocol, options);
+}
+
+/**
+ * Frames over TLS only (`tls://host:port`): the transport for products under Node. Other addresses are refused with `ADDRESS_INVALID`. Throws
+ * `OPTION_INVALID` if options contradict each other.
+ */
+export function tls(options: SocketOptions = {}): TransportFactory {
+  return socketTransport({ ...protocol, name: 'tls', isTlsOnly: true }, options);
 }

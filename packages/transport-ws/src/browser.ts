@@ -5,4 +5,4 @@
  */
 export { type SocketLimits as WsLimits, socketDefaults as wsDefaults } from '@lic/sockets';
 export type { WsOptions } from './browser/options.ts';
-export { ws } from './browser/ws.ts';
+export { ws, wss } from './browser/ws.ts';

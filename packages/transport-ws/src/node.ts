@@ -5,4 +5,4 @@
  */
 export { type SocketLimits as WsLimits, socketDefaults as wsDefaults } from '@lic/sockets';
 export type { SocketOptions as WsOptions } from '@lic/sockets/node';
-export { ws } from './node/ws.ts';
+export { ws, wss } from './node/ws.ts';

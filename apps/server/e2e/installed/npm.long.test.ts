@@ -22,13 +22,13 @@ const product = `
 import { createClient } from '@lic/client';
 import { fileBorrowStore } from '@lic/client/node';
 import { startTestServer } from '@lic/server/testing';
-import { tcp } from '@lic/transport-tcp';
-import { ws } from '@lic/transport-ws';
+import { tcp, tls } from '@lic/transport-tcp';
+import { ws, wss } from '@lic/transport-ws';
 
 async function main([vendorKey, port]: string[]) {
-  for (const [scheme, offset] of [['tcp', 0], ['ws', 1]] as const) {
+  for (const [scheme, offset, transport] of [['tcp', 0, tcp], ['ws', 1, ws], ['tls', 0, tls], ['wss', 1, wss]] as const) {
     const servers = [0, 10, 20].map((step) => scheme + '://127.0.0.1:' + (Number(port) + step + offset));
-    const client = createClient({ servers, transports: [tcp(), ws()], vendorKey, identity: { user: 'ann', host: 'pc' } });
+    const client = createClient({ servers, transports: [transport()], vendorKey, identity: { user: 'ann', host: 'pc' } });
     console.log(scheme, await client.withLicense('compare', async (grant) => grant.version));
     await client.close();
   }
@@ -81,7 +81,9 @@ describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ way, source, a
     );
     await triad.line('The triad runs.');
     for (const program of ['product.mjs', 'product.cjs', '--no-experimental-require-module product.cjs'])
-      expect(await run(`node ${program} $(cat lic-triad/vendor/vendor.pub) ${port}`)).toBe('tcp 12.0\nws 12.0\n');
+      expect(await run(`node ${program} $(cat lic-triad/vendor/vendor.pub) ${port}`)).toBe(
+        'tcp 12.0\nws 12.0\ntls 12.0\nwss 12.0\n',
+      );
     const [, example = ''] = /```js\n(.*?)```/s.exec(readFileSync(join(repository, 'README.md'), 'utf8')) ?? [];
     writeFileSync(
       folder.at('readme.mjs'),
@@ -100,7 +102,7 @@ describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ way, source, a
   it('a page compiles and bundles without Node', async () => {
     writeFileSync(
       folder.at('page.ts'),
-      adapt("export { createClient } from '@lic/client';\nexport { ws } from '@lic/transport-ws';"),
+      adapt("export { createClient } from '@lic/client';\nexport { ws, wss } from '@lic/transport-ws';"),
     );
     await run(
       'tsc --strict --skipDefaultLibCheck --noEmit --target es2022 --module preserve --customConditions browser page.ts',

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
@@ -48,6 +49,15 @@ describe('a product gives its seat back, and keeps its exit code', () => {
     expect(await once(new Worker(folder.at('product.cjs'), { argv, execArgv: [] }), 'exit')).toEqual([7]);
     await expectFree(server);
   });
+});
+
+it('a product with tls() writes no session keys, with which a relay could forge answers', async () => {
+  await using server = await startTestServer({ features: [feature] });
+  const keys = folder.at('session.keys');
+  const args = [`--tls-keylog=${keys}`, folder.at('product.cjs'), server.vendorKey, ...server.tlsServers];
+  await using running = new RunningProcess(process.execPath, ...args);
+  await running.line('holding');
+  expect(existsSync(keys)).toBe(false);
 });
 
 it('lic checkout does not wait for a server that refuses connections', async () => {

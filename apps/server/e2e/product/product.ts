@@ -5,14 +5,19 @@
 import { readFileSync } from 'node:fs';
 import { createClient, openLicense, type Seats } from '@lic/client';
 import { fileLicenseStore } from '@lic/client/node';
-import { tcp } from '@lic/transport-tcp';
+import { tcp, tls } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 
 const [vendorKey = '', source = '', ending] = process.argv.slice(2);
 
 async function work(): Promise<void> {
   const seats: Seats = source.includes('://')
-    ? createClient({ servers: [source], transports: [tcp(), ws()], vendorKey, identity: { user: 'ann', host: 'here' } })
+    ? createClient({
+        servers: [source],
+        transports: [tls(), tcp(), ws()],
+        vendorKey,
+        identity: { user: 'ann', host: 'here' },
+      })
     : await openLicense({ text: readFileSync(source), vendorKey, store: fileLicenseStore(`${source}.store`) });
   const grant = await seats.checkout('compare');
   grant.on('ended', () => process.exit(99));

@@ -5,7 +5,7 @@ const next = (grant, event) => new Promise((resolve) => grant.on(event, resolve)
 /** What a vendor's test does with the installed packages, under any runner. Timers are faked, and `advance` moves the faked time, ms. */
 module.exports = async function story({ startTestServer, createClient, advance }) {
   const server = await startTestServer({ features: [{ name: 'compare', count: 2 }, { name: 'merge' }] });
-  const client = createClient(server.clientOptions);
+  const client = createClient({ ...server.clientOptions, servers: server.tlsServers });
   try {
     const [compare, merge] = await Promise.all([client.checkout('compare'), client.checkout('merge')]);
     advance(86_400_000);

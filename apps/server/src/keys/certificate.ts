@@ -33,13 +33,13 @@ export async function loadOrMakeCertificate(dataFolder: string, hosts: readonly 
   } catch (error) {
     if (errorCode(error) !== 'ENOENT') throw error;
   }
-  const { cert, key } = await makeCertificate(hosts);
+  const { cert, key } = await makeCertificate(hosts, runtime.now());
   await replaceFile(path, `${key}${cert}`, 0o600);
   return { cert, key };
 }
 
 /** Makes a key and a self-signed certificate for these names and IP addresses. */
-async function makeCertificate(hosts: readonly string[]): Promise<Certificate> {
+export async function makeCertificate(hosts: readonly string[], nowMs: number): Promise<Certificate> {
   const { privateKey: key } = await promisify(generateKeyPair)('ec', {
     namedCurve: 'P-256',
     publicKeyEncoding: { type: 'spki', format: 'pem' },
@@ -51,7 +51,7 @@ async function makeCertificate(hosts: readonly string[]): Promise<Certificate> {
     // The leading 01 makes the number positive and its encoding minimal (X.690, 8.3.2).
     serialNumber: `01${Buffer.from(runtime.random(serialBytes)).toString('hex')}`,
     // Other clocks may be behind.
-    validity: { notBefore: new Date(runtime.now() - dayMs), notAfter: neverEnds },
+    validity: { notBefore: new Date(nowMs - dayMs), notAfter: neverEnds },
     commonName: hosts[0] ?? 'lic',
     extensions: [
       { name: 'basicConstraints', cA: false },

@@ -5,6 +5,7 @@ import { createServer, type Server, type ServerOptions } from '@lic/server-app';
 import { createMemoryLogStore, MemoryDisk } from '@lic/testkit';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
+import type { Certificate } from '../keys/certificate.ts';
 import { unfakedRuntime as runtime } from './unfaked-runtime.ts';
 
 /** The server's name in its license. */
@@ -20,15 +21,22 @@ type Credentials = Pick<ServerOptions, 'identity' | 'vendorKey' | 'adminToken' |
 
 /** A single server whose disk and ports outlast it, so that it can be killed and started again. */
 export class MemoryServer {
-  /** TCP, then WebSocket. The first start fills in the ports. */
-  readonly addresses = ['tcp://127.0.0.1:0', 'ws://127.0.0.1:0'];
+  /** The first start fills in the ports. */
+  readonly #addresses = ['tcp', 'ws', 'tls', 'wss'].map((scheme) => `${scheme}://127.0.0.1:0`);
   readonly #credentials: Credentials;
+  readonly #certificate: Certificate;
   readonly #disk = new MemoryDisk();
   #server: Server | undefined;
   #isNew = true;
 
-  constructor(credentials: Credentials) {
+  constructor(credentials: Credentials, certificate: Certificate) {
     this.#credentials = credentials;
+    this.#certificate = certificate;
+  }
+
+  /** Its address with this scheme, as a list. */
+  addresses(scheme: 'tcp' | 'ws' | 'tls' | 'wss'): readonly string[] {
+    return this.#addresses.filter((address) => address.startsWith(`${scheme}:`));
   }
 
   /** Throws `NO_SERVER` unless the server runs. */
@@ -43,19 +51,19 @@ export class MemoryServer {
       ...this.#credentials,
       runtime,
       logger: silentLogger,
-      transports: [tcp(), ws()],
+      transports: [tcp, ws].map((make) => make({ tls: { listen: this.#certificate } })),
       consensus: raft(),
       store: createMemoryLogStore(this.#disk),
       scheme: ed25519Scheme,
-      listen: [...this.addresses],
-      servers: [{ name: serverName, addresses: this.addresses }],
+      listen: [...this.#addresses],
+      servers: [{ name: serverName, addresses: this.#addresses }],
       isNew: this.#isNew,
       timing,
       settings,
     });
     try {
       await server.start();
-      this.addresses.splice(0, Infinity, ...server.addresses);
+      this.#addresses.splice(0, Infinity, ...server.addresses);
       await server.joined;
       await untilOpen(server);
     } catch (error) {

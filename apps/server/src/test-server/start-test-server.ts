@@ -3,6 +3,7 @@ import { ed25519Scheme, encodeBase64url, featureNames, licenseLimits, signLicens
 import { LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { tcp } from '@lic/transport-tcp';
+import { makeCertificate } from '../keys/certificate.ts';
 import { MemoryServer, serverName } from './memory-server.ts';
 import type { TestClientOptions, TestFeature, TestServer, TestServerOptions } from './test-server.ts';
 import { unfakedRuntime as runtime } from './unfaked-runtime.ts';
@@ -16,10 +17,11 @@ export async function startTestServer(options: TestServerOptions): Promise<TestS
   let license = await sign(options?.features);
   const vendorKey = vendor.publicKey;
   const adminToken = encodeBase64url(runtime.random(32));
-  const server = new MemoryServer({ identity, vendorKey, adminToken, readLicense: () => Promise.resolve(license) });
+  const credentials = { identity, vendorKey, adminToken, readLicense: () => Promise.resolve(license) };
+  const server = new MemoryServer(credentials, await makeCertificate(['localhost', '127.0.0.1'], runtime.now()));
   await server.start();
 
-  const [address = '', ...webServers] = server.addresses;
+  const [address = ''] = server.addresses('tcp');
   const access = { transports: [tcp()], vendorKey, runtime };
   const clientOptions: ClientOptions = { ...access, servers: [address], identity: { user: 'tester', host: 'test' } };
   const clients: Client[] = [];
@@ -69,7 +71,9 @@ export async function startTestServer(options: TestServerOptions): Promise<TestS
 
   return {
     servers: clientOptions.servers,
-    webServers,
+    webServers: server.addresses('ws'),
+    tlsServers: server.addresses('tls'),
+    wssServers: server.addresses('wss'),
     vendorKey,
     adminToken,
     clientOptions,

@@ -1,5 +1,6 @@
 import type { Grant, GrantEvents } from '@lic/client';
-import { ws } from '@lic/transport-ws';
+import { tls } from '@lic/transport-tcp';
+import { ws, wss } from '@lic/transport-ws';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { startTestServer } from './index.ts';
 
@@ -21,6 +22,20 @@ describe('a test server, while the test fakes clocks and timers', () => {
       { feature: 'compare', count: 2, user: 'tester' },
       { feature: 'merge', count: 1, version: '1.0' },
     ]);
+  });
+
+  it('serves products that need TLS, also after a restart', async () => {
+    await using server = await startTestServer({ features });
+    expect([server.servers, server.webServers]).toEqual([
+      [expect.stringMatching(/^tcp:/)],
+      [expect.stringMatching(/^ws:/)],
+    ]);
+    const grants = await Promise.all([
+      server.client({ servers: server.tlsServers, transports: [tls()] }).checkout('compare'),
+      server.client({ servers: server.wssServers, transports: [wss()] }).checkout('compare'),
+    ]);
+    await Promise.all([...grants.map((grant) => next(grant, 'resumed')), server.restart()]);
+    expect(server.grants()).toHaveLength(2);
   });
 
   it('denies and allows each feature by itself', async () => {

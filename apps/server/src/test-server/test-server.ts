@@ -24,6 +24,10 @@ export interface TestServer extends AsyncDisposable {
   readonly servers: readonly string[];
   /** Its `ws://` address, for pages. */
   readonly webServers: readonly string[];
+  /** Its `tls://` address, for a product with `transports: [tls()]`. */
+  readonly tlsServers: readonly string[];
+  /** Its `wss://` address, for a product with `transports: [wss()]`. A browser has to be told to accept the self-signed certificate. */
+  readonly wssServers: readonly string[];
   /** The public key of a vendor that exists for this server alone. */
   readonly vendorKey: string;
   /** For `client.admin` and `client.status`. */

@@ -29,6 +29,8 @@ export interface SecureOptions {
   readonly takesAnyCertificate: boolean;
   /** The other side may queue this connection with those of servers (`DialOptions.isPeer`). */
   readonly isPeer: boolean;
+  /** Ignores Node's `--tls-keylog`: with the session keys, a user's relay could forge the server's messages. */
+  readonly hidesKeys?: boolean | undefined;
 }
 
 /**
@@ -48,7 +50,7 @@ export async function openSocket({
   const socket = await firstOf(addresses, (to) => dial({ host: to, port }), runtime, signal);
   onAccepted();
   if (tls === undefined) return socket;
-  const { options, takesAnyCertificate, isPeer } = tls;
+  const { options, takesAnyCertificate, isPeer, hidesKeys } = tls;
   const secured = connectTls({
     secureContext: contextOf(options ?? (takesAnyCertificate ? noAuthorities : noOptions)),
     ...(takesAnyCertificate && options?.ca === undefined ? { rejectUnauthorized: false } : {}),
@@ -60,6 +62,7 @@ export async function openSocket({
     host,
     socket,
   });
+  if (hidesKeys === true) secured.removeAllListeners('keylog');
   return opened(secured, 'secureConnect', signal);
 }
 

@@ -38,6 +38,8 @@ export interface SocketProtocol {
   /** Also the name of the factory, for error messages. */
   readonly name: string;
   readonly schemes: { readonly plain: string; readonly secure: string };
+  /** Refuses addresses with the plain scheme and servers without a certificate, and logs no session keys. */
+  readonly isTlsOnly?: boolean;
   /** Makes a connection. `signal` gives up: then no socket stays behind. */
   dialled(connected: ConnectedSocket, address: Address, signal: AbortSignal): Connection | Promise<Connection>;
   createServer(options: ServerOptions): ProtocolServer;
@@ -59,7 +61,7 @@ export interface ServerOptions {
 export function socketTransport(protocol: SocketProtocol, options: SocketOptions): TransportFactory {
   const { name, schemes } = protocol;
   const limits = limitsOf(name, options);
-  const known = [schemes.plain, schemes.secure];
+  const known = protocol.isTlsOnly === true ? [schemes.secure] : [schemes.plain, schemes.secure];
   return (context) => {
     const silence = new SilenceWatch({ ...limits, runtime: context.runtime });
     const parts = { protocol, options, limits, silence, context };
@@ -93,11 +95,17 @@ function dial(
 ): Promise<Connection> {
   const { dialMsMax, handshakesMsMax } = limits;
   const isTls = address.scheme === protocol.schemes.secure;
-  const tls = isTls ? { options: options.tls?.dial, takesAnyCertificate, isPeer } : undefined;
+  const { isTlsOnly = false } = protocol;
+  const tls = isTls ? { options: options.tls?.dial, takesAnyCertificate, isPeer, hidesKeys: isTlsOnly } : undefined;
   return dialWithin({ address, runtime, dialMsMax, handshakesMsMax, signal, onAccepted }, async (end, accepted) => {
     const { lookup } = options;
     const socket = await openSocket({ address, runtime, signal: end, lookup, tls, onAccepted: accepted });
     const ends = endsOf(address.scheme, socket);
+    // Below TLS 1.3 a user can enable anonymous ciphers in NODE_OPTIONS. The caller would then have no certificate to check.
+    if (isTlsOnly && ends.remote.certificateSha256 === undefined) {
+      socket.destroy();
+      throw new Error('it shows no certificate');
+    }
     const connected = { socket, ends, isTls, runtime, limits, silence: silence.within(silenceMsMax) };
     return protocol.dialled(connected, address, end);
   });

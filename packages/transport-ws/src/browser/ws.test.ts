@@ -5,7 +5,7 @@ import { realTransportWorld, testTransport } from '@lic/testkit';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket as WebSocketOfWs } from 'ws';
 import { ws as nodeWs } from '../node/ws.ts';
-import { ws } from './ws.ts';
+import { ws, wss } from './ws.ts';
 
 // The interface of browsers, as Node has it; before Node 22 as the package ws has it. apps/server/e2e tries Chromium's own.
 class PlatformWebSocket extends WebSocketOfWs {
@@ -72,4 +72,10 @@ describe('ws in a browser', () => {
   it.each([{ tls: { dial: {} } }, { lookup: () => {} }])('refuses Node-only options: %o', (options) => {
     expect(() => ws(options)).toThrow(/not available in a browser/);
   });
+});
+
+it('wss serves no address without TLS', async () => {
+  const transport = wss()({ runtime, logger: silentLogger });
+  expect(transport).toMatchObject({ schemes: ['wss'], withTls: { ws: 'wss' } });
+  await expect(transport.dial('ws://127.0.0.1:0')).rejects.toThrow('write wss://host:port, ');
 });

@@ -3,22 +3,37 @@ import { formatAddress, limitsOf, parseAddress } from '@lic/sockets';
 import { dialWebSocket } from './dial.ts';
 import type { WsOptions } from './options.ts';
 
-const schemes = ['ws', 'wss'];
-
 /**
  * Frames as messages of the browser's WebSockets, to `ws://host:port` and `wss://host:port`; an IPv6 host stands in brackets. Throws `OPTION_INVALID` if options
  * contradict each other, or need Node.
+ *
+ * Over `ws://` anybody on the way can read and change the messages, and a relay without a key can grant seats. Prefer {@link wss}.
  */
 export function ws(options: WsOptions = {}): TransportFactory {
-  const limits = limitsOf('ws', options);
+  return webSocketTransport('ws', ['ws', 'wss'], options);
+}
+
+/**
+ * Like {@link ws}, for `wss://host:port` only. Other addresses are refused with `ADDRESS_INVALID`.
+ *
+ * It protects the page from others on the network. It enforces nothing for a vendor: a page sees no certificate, so it can't detect a relay that the
+ * browser's user has chosen to trust.
+ */
+export function wss(options: WsOptions = {}): TransportFactory {
+  return webSocketTransport('wss', ['wss'], options);
+}
+
+function webSocketTransport(factoryName: string, schemes: readonly string[], options: WsOptions): TransportFactory {
+  const limits = limitsOf(factoryName, options);
   for (const name of ['tls', 'lookup'] as const)
     if (options[name] !== undefined)
       throw new LicError(
         'OPTION_INVALID',
-        `options of the ws transport: ${name} is not available in a browser: leave it out`,
+        `options of the ${factoryName} transport: ${name} is not available in a browser: leave it out`,
       );
   return (context) => ({
     schemes,
+    withTls: { ws: 'wss' },
     async dial(address, { signal } = {}) {
       const { scheme, host, port } = parseAddress(address, schemes, 1);
       signal?.throwIfAborted();
