@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { afterEach, expect, it, vi } from 'vitest';
 import { printedBy } from '../testing/printed.ts';
 import { TemporaryFolder } from '../testing/temporary-folder.ts';
@@ -26,6 +26,14 @@ async function triadFolder(folder: TemporaryFolder): Promise<string> {
 
 it('defaults to the standard ports on this machine', async () => {
   expect(await addresses({})).toEqual(['tcp://127.0.0.1:7411', 'tcp://127.0.0.1:7421', 'tcp://127.0.0.1:7431']);
+});
+
+it('finds the servers of a triad whose license file has several licenses', async () => {
+  await using folder = await TemporaryFolder.make();
+  const dir = await triadFolder(folder);
+  const file = folder.at('triad', 'license.json');
+  await appendFile(file, await readFile(file));
+  expect(await addresses({ dir })).toHaveLength(3);
 });
 
 it('prefers --servers to LIC_SERVERS', async () => {

@@ -99,7 +99,8 @@ async function triadConfigs(directory: string) {
       `${directory} is not the folder of a triad: its license.json can't be read (${errorCode(error)}). lic triad --dir makes one.`,
     );
   });
-  const { servers } = JSON.parse(text) as {
+  const { splitLicenses } = await import('@lic/core');
+  const { servers } = JSON.parse(splitLicenses(text)[0]) as {
     readonly servers: readonly { readonly name: string; readonly rank: number }[];
   };
   const { readServerConfig } = await import('../config/server-config.ts');
