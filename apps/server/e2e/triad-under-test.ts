@@ -11,6 +11,7 @@ import { isAlive, lic, licCommand, RunningProcess } from '../src/testing/lic-pro
 import { chooseLicense } from '../src/triad/folder-license.ts';
 import { freeBasePort } from './free-ports.ts';
 import type { NetworkLab } from './network-lab.ts';
+import { runLic } from './run-lic.ts';
 import { until } from './waiting.ts';
 
 /** The URL scheme of an address. */
@@ -52,6 +53,12 @@ export interface ReadyServer {
   readonly pid: number;
   readonly addresses: readonly string[];
   readonly config: string;
+}
+
+/** The first release has no TLS unless it is asked for, and does not know `--no-tls`. */
+async function optionsWithoutTls(command: string): Promise<readonly string[]> {
+  const isKnown = command === lic || (await runLic(['triad', '--help'], {}, '', command)).stdout.includes('--no-tls');
+  return isKnown ? ['--no-tls'] : [];
 }
 
 /** Three real servers on real disks, which can be killed, paused and restarted one by one. */
@@ -146,8 +153,7 @@ export class TriadUnderTest implements AsyncDisposable {
       String(this.basePort),
       '--json',
       '--exit-with-parent',
-      // Released commands have no TLS unless it is asked for, and don't know this option.
-      ...(this.lic === lic && !this.#settings.includes('--tls') ? ['--no-tls'] : []),
+      ...(this.#settings.includes('--tls') ? [] : await optionsWithoutTls(this.lic)),
       ...this.#settings,
     ];
     const env = { ...process.env, ...this.#env };

@@ -6,13 +6,13 @@ import { startWebhook } from '../../src/testing/alert-receivers.ts';
 import { LicProcess } from '../../src/testing/lic-process.ts';
 import { runLic } from '../run-lic.ts';
 import { TriadUnderTest } from '../triad-under-test.ts';
-import { describeEachRelease } from './each-release.ts';
+import { describeFirstRelease } from './each-release.ts';
 import { today } from './releases.ts';
 import { features } from './seats.ts';
 
 const timeout = 90_000;
 
-describeEachRelease((released) => {
+describeFirstRelease((released) => {
   it('has servers that end no grants without --yes, and whose loss the first upgraded one reports', async () => {
     using hook = await startWebhook();
     await using triad = await TriadUnderTest.start(features, [], 'tcp', {}, released().lic);

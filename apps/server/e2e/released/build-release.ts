@@ -1,12 +1,12 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { bundleCommand } from './bundle-command.ts';
+import { bundleRelease } from './bundle-release.ts';
 
 const run = promisify(execFile);
 const here = import.meta.dirname;
@@ -23,7 +23,7 @@ export function whyNotBuilt(commit: string): string | undefined {
  * `node_modules/.cache`.
  */
 export async function builtRelease(commit: string): Promise<{ readonly lic: string; readonly library: string }> {
-  const names = ['build-release.ts', 'library.ts', './bundle-command.ts'];
+  const names = ['build-release.ts', 'library.ts', 'bundle-release.ts'];
   const recipe = await Promise.all(names.map((name) => readFile(join(here, name))));
   const hash = createHash('sha256').update(Buffer.concat(recipe)).digest('hex').slice(0, 8);
   const folder = join(root, 'node_modules/.cache/lic-releases', `${commit.slice(0, 12)}-${hash}`);
@@ -38,7 +38,7 @@ async function buildInto(folder: string, commit: string): Promise<void> {
   try {
     await extract(commit, tree);
     await install(tree);
-    await bundle(tree, draft);
+    await bundleRelease(tree, draft);
     await rename(draft, folder).catch((error: unknown) => {
       if (!existsSync(folder)) throw error;
     });
@@ -61,13 +61,6 @@ async function install(tree: string): Promise<void> {
   // `global-setup.ts` has set these certificates aside.
   const env = { NODE_EXTRA_CA_CERTS: process.env.LIC_REGISTRY_CA_CERTS, ...process.env };
   await run('npx', ['-y', String(packageManager), ...args], { cwd: tree, env, shell: process.platform === 'win32' });
-}
-
-/** Bundles command and client with their dependencies, laid out as the package `@lic/server`. */
-async function bundle(tree: string, folder: string): Promise<void> {
-  const server = join(tree, 'apps/server');
-  await copyFile(join(here, 'library.ts'), join(server, 'src/library.ts'));
-  await bundleCommand(server, folder, ['src/library.ts']);
 }
 
 async function manifestIn(folder: string): Promise<Readonly<Record<string, unknown>>> {

@@ -5,9 +5,22 @@ import { nameOf, type Release, releases, type Version, versionOf } from './relea
 /** The first build of a release fetches packages. */
 const buildMsMax = 180_000;
 
-/** Defines tests for each release, which is built before the first of them; `version` gives it within a test. */
-export function describeEachRelease(define: (version: () => Version, release: Release) => void): void {
-  for (const release of releases) {
+/** Defines the tests of one release; `version` gives it within a test. */
+type DefineTests = (version: () => Version, release: Release) => void;
+
+/** Defines tests for each release in a long run, and for the newest one otherwise. */
+export function describeEachRelease(define: DefineTests): void {
+  describeReleases(process.env.LIC_LONG === '1' ? releases : releases.slice(-1), define);
+}
+
+/** Defines tests of what only the first release lacks, such as signed administrative requests. They belong in a long test file. */
+export function describeFirstRelease(define: DefineTests): void {
+  describeReleases(releases.slice(0, 1), define);
+}
+
+/** Each release is built before the first of its tests. */
+function describeReleases(chosen: readonly Release[], define: DefineTests): void {
+  for (const release of chosen) {
     const missing = whyNotBuilt(release.commit);
     const title = missing === undefined ? nameOf(release) : `${nameOf(release)} (${missing})`;
     describe.skipIf(missing !== undefined)(title, () => {

@@ -3,9 +3,9 @@ import { tcp } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';
 import { lic } from '../../src/testing/printed.ts';
 import { TriadUnderTest } from '../triad-under-test.ts';
-import { describeEachRelease } from './each-release.ts';
+import { describeFirstRelease } from './each-release.ts';
 
-describeEachRelease((released) => {
+describeFirstRelease((released) => {
   it('gives lic status --lmstat whole totals and a thousand holders, with a warning', async () => {
     const features = [{ name: 'build', version: '1', count: 2_000 }];
     await using triad = await TriadUnderTest.start(features, [], 'tcp', {}, released().lic);

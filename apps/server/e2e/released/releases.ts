@@ -10,7 +10,10 @@ export interface Release {
 }
 
 /** The oldest first. */
-export const releases: readonly Release[] = [{ commit: '2bdd233df199728e985bf163e0c27d901dd33f25', ledgerVersion: 5 }];
+export const releases: readonly Release[] = [
+  { commit: '2bdd233df199728e985bf163e0c27d901dd33f25', ledgerVersion: 5 },
+  { commit: 'af396807331ab5590aceebd0e1da9ab18df274a2', ledgerVersion: 8 },
+];
 
 /** The name of a release in tests and samples. */
 export const nameOf = ({ commit }: Release): string => commit.slice(0, 7);

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
-import { cp, readFile } from 'node:fs/promises';
+import { cp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openBorrow } from '@lic/client';
-import { fileBorrowStore } from '@lic/client/node';
+import { openBorrow, openLicense } from '@lic/client';
+import { fileBorrowStore, fileLicenseStore } from '@lic/client/node';
 import { fileLogStore } from '@lic/consensus';
-import { checkUsage, createLedger, type Ledger, type UsageLine, verifyLicense } from '@lic/core';
+import { checkUsage, createLedger, type Ledger, type UsageLine, verifyLicense, verifyLicenses } from '@lic/core';
 import type { LogEntry } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
@@ -12,13 +12,16 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { readServerConfig } from '../../src/config/server-config.ts';
 import { readIdentity } from '../../src/keys/key-files.ts';
 import { linesOfPaths } from '../../src/report/record-files.ts';
+import { lic } from '../../src/testing/printed.ts';
 import { TemporaryFolder } from '../../src/testing/temporary-folder.ts';
-import { TriadUnderTest } from '../triad-under-test.ts';
+import { prepareTriadFolder } from '../../src/triad/triad-folder.ts';
+import { freeBasePort } from '../free-ports.ts';
+import { serverNames, TriadUnderTest } from '../triad-under-test.ts';
 import { unpackLogs } from './packed-logs.ts';
 import { nameOf, releases, versionOf } from './releases.ts';
 import { writeSample } from './write-sample.ts';
 
-const servers = ['primary', 'secondary-1', 'secondary-2'];
+const dayMs = 86_400_000;
 /** Writing a sample waits for the signature of the usage record. */
 const writingMsMax = 1_200_000;
 
@@ -36,6 +39,11 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       vendorKey = (await readFile(join(sample, 'triad/vendor/vendor.pub'), 'utf8')).trim();
     }, writingMsMax);
 
+    const copyOfSample = async (): Promise<TemporaryFolder> => {
+      const folder = await TemporaryFolder.make();
+      await cp(sample, folder.path, { recursive: true });
+      return folder;
+    };
     const newLedger = (): Ledger =>
       createLedger({
         async verifyLicense(text) {
@@ -52,7 +60,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       }
     };
 
-    it.each(servers)('replays to the same state from the log and the snapshots of %s', async (server) => {
+    it.each(serverNames)('replays to the same state from the log and the snapshots of %s', async (server) => {
       await using folder = await TemporaryFolder.make();
       await cp(join(sample, 'triad', server), folder.path, { recursive: true });
       await unpackLogs(folder.path);
@@ -89,7 +97,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
         snapshotEntries: 20,
         usage: { keepDays: 36_500 },
       });
-      const license = await verifyLicense(await readFile(config.license[0]!, 'utf8'), vendorKey);
+      const { license } = await verifyLicenses(await readFile(config.license[0]!, 'utf8'), vendorKey);
       expect((await readIdentity(config.identity)).publicKey).toBe(license.servers[0]?.key);
     });
 
@@ -108,13 +116,86 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
     });
 
     it('starts three current servers', { timeout: 60_000 }, async () => {
-      const folder = await TemporaryFolder.make();
-      await cp(sample, folder.path, { recursive: true });
+      const folder = await copyOfSample();
       await unpackLogs(folder.path);
       await using triad = await TriadUnderTest.reopen(folder.path, 'tls');
       await triad.whole();
       const { grants, licenseHash } = await triad.status();
       expect({ grants, licenseHash }).toEqual({ grants: status.grants, licenseHash: status.licenseHash });
+    });
+
+    // The first release has none of the following.
+    if (release.ledgerVersion < 8) return;
+
+    it('is read as a configuration with limits and alerts', async () => {
+      expect(await readServerConfig(join(sample, 'triad/primary/config.yaml'))).toMatchObject({
+        origins: ['https://app.example.com'],
+        public: 'names',
+        limits: { sessionsPerAddress: 500, waitingPerAddress: 100, requestsPerConnection: 32, unreadMiB: 64 },
+        alerts: { after: 300_000, ignore: ['POOL_FULL'], denials: { count: 50, within: 300_000 }, diskFreeMiB: 10 },
+      });
+    });
+
+    it('is reported with its acts, administrators and projects', async () => {
+      const read = async (...args: readonly string[]): Promise<string> => {
+        const { code, stdout, stderr } = await lic('report', ...args, join(sample, 'triad/primary/data'));
+        expect(code, stderr).toBe(0);
+        return stdout;
+      };
+      const acts = await read('--acts', '--vendor-key', vendorKey);
+      expect(acts).toMatch(/admin\.token of primary +adminRemove +name: rolf\n/);
+      expect(acts).toMatch(/olga +drain +server: secondary-2\n/);
+      const lines = (await read('export', '--vendor-key', vendorKey)).trimEnd().split('\n');
+      expect(lines.map((line): unknown => JSON.parse(line))).toEqual(
+        expect.arrayContaining([
+          expect.objectContaining({ kind: 'administrator', name: 'vera', role: 'viewer', until: expect.any(String) }),
+          expect.objectContaining({ kind: 'granted', user: 'ben', project: 'bridge' }),
+          expect.objectContaining({ kind: 'borrowed', user: 'ann', project: 'bridge' }),
+        ]),
+      );
+    });
+
+    it('is restored from its backup, with licenses, policy, administrators and usage record', {
+      timeout: 60_000,
+    }, async () => {
+      const folder = await copyOfSample();
+      for (const server of serverNames) await rm(folder.at('triad', server, 'data'), { recursive: true });
+      // A restore asks the configured servers, so they get ports that no other test uses.
+      await prepareTriadFolder({ directory: folder.at('triad'), basePort: await freeBasePort(), overrides: {} });
+      const config = folder.at('triad/primary/config.yaml');
+      const restored = await lic('restore', folder.at('triad.backup'), '-c', config, '--yes', '--json');
+      expect(restored).toMatchObject({ code: 0, stderr: '' });
+
+      await using triad = await TriadUnderTest.reopen(folder.path, 'tls');
+      await triad.whole();
+      const { grants, licenseHash } = await triad.status();
+      expect({ grants, licenseHash }).toEqual({ grants: status.grants, licenseHash: status.licenseHash });
+      const access = ['--servers', triad.addresses('tls').join(), '--vendor-key', vendorKey, '--json'];
+      const as = async (name: string, ...args: readonly string[]): Promise<unknown> =>
+        JSON.parse((await lic(...args, ...access, '--token-file', folder.at(`${name}.secret`))).stdout);
+      expect(await as('olga', 'policy', 'show')).toMatchObject({ text: expect.stringContaining('includeBorrow') });
+      expect(await as('rolf', 'policy', 'show')).toMatchObject({ code: 'UNAUTHORIZED' });
+      const { last } = await checkUsage(linesOfPaths([join(sample, 'triad/primary/data')]), { vendorKey });
+      expect(await as('olga', 'report', 'verify', '--known', `${last?.record}:${last?.hash}`)).toMatchObject({
+        broken: null,
+        first: { record: 1 },
+      });
+    });
+
+    it('opens as the store of a trial, with its first use and used units', async () => {
+      await using folder = await copyOfSample();
+      const text = await readFile(folder.at('trial.lic'), 'utf8');
+      const issuedMs = Date.parse((await verifyLicense(text, vendorKey)).issuedAt);
+      const store = fileLicenseStore(folder.at('trial.store'));
+      const openAfter = (days: number) =>
+        openLicense({ text, vendorKey, store, runtime: { ...runtime, now: () => issuedMs + days * dayMs } });
+      {
+        await using trial = await openAfter(29);
+        expect(await trial.checkout('compare')).toMatchObject({ holds: true });
+        expect(await trial.consume('render')).toMatchObject({ left: 5 });
+      }
+      await using expired = await openAfter(31);
+      await expect(expired.checkout('compare')).rejects.toMatchObject({ code: 'EXPIRED' });
     });
   },
 );

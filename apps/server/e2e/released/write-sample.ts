@@ -1,5 +1,6 @@
-import { cp, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parseLicense } from '@lic/core';
 import { runLic } from '../run-lic.ts';
 import { TriadUnderTest } from '../triad-under-test.ts';
 import { until } from '../waiting.ts';
@@ -41,9 +42,15 @@ const settings = [
   'usage={keepDays: 36500}',
   'logLevel=info',
   'consensus={kind: raft}',
+  'plain=refuse',
+  'origins=["https://app.example.com"]',
+  'public=names',
+  'limits={sessionsPerAddress: 500, waitingPerAddress: 100, requestsPerConnection: 32, unreadMiB: 64}',
+  'alerts={after: 5m, ignore: [POOL_FULL], poolFullFor: 1h, denials: {count: 50, within: 5m}, diskFreeMiB: 10}',
 ];
 
 const policy = `policy: 1
+ignoreCase: true
 groups:
   design: [ann, ben]
 features:
@@ -53,6 +60,8 @@ features:
     max:
       - { user: '*', count: 3 }
     borrow: { longest: 365d, countMax: 1, keep: 0 }
+    includeBorrow:
+      - { group: design }
   merge:
     exclude:
       - { address: 10.9.0.0/16 }
@@ -60,24 +69,50 @@ features:
       - { user: ben, level: 5 }
 `;
 
-/**
- * Writes a version's stored data into `folder`: `triad` as left by `lic triad --tls` and a power cut, a client's
- * `compare.borrow`, and its last `lic status` in `status.json`. Takes ten minutes.
- */
+const trialFeatures = [
+  { name: 'compare', version: '12.0', count: 1, days: 30 },
+  { name: 'render', version: '1.0', count: 10, days: 30, metered: 'once' },
+];
+
+/** Writes the newest release's stored data into `folder`, as `samples/README.md` lists it. Takes ten minutes. */
 export async function writeSample({ lic, library }: Version, folder: string): Promise<void> {
   await using triad = await TriadUnderTest.start(features, settings, 'tls', {}, lic);
-  const ask = async (...args: readonly string[]): Promise<string> => {
-    const { code, stdout, stderr } = await runLic([...args, '--json', '--dir', triad.triadPath], {}, '', lic);
+  const run = async (...args: readonly string[]): Promise<string> => {
+    const { code, stdout, stderr } = await runLic([...args, '--json'], {}, '', lic);
     if (code !== 0) throw new Error(`lic ${args.join(' ')}: ${stdout}${stderr}`);
     return stdout;
   };
+  const ask = (...args: readonly string[]): Promise<string> => run(...args, '--dir', triad.triadPath);
+  const licensePath = join(triad.triadPath, 'license.json');
+  const { vendor, licensee, servers } = parseLicense(await readFile(licensePath, 'utf8'));
+  const sign = async (id: string, terms: object, path = join(triad.directory, `${id}.lic`)): Promise<string> => {
+    const termsPath = join(triad.directory, `${id}.json`);
+    await writeFile(termsPath, JSON.stringify({ vendor, licensee, servers, ...terms }));
+    await run('sign', termsPath, '-k', join(triad.triadPath, 'vendor/vendor.key'), '--id', id, '-o', path);
+    return path;
+  };
+  await mkdir(folder, { recursive: true });
+  await writeTrial(library, triad.vendorKey, {
+    license: await sign('trial', { servers: [], features: trialFeatures }, join(folder, 'trial.lic')),
+    scratch: join(triad.directory, 'trial.store'),
+    store: join(folder, 'trial.store'),
+  });
+
+  const extra = (count: number) => [{ name: 'extra', version: '1.0', count }];
+  await ask('reload', licensePath, await sign('extra-1', { features: extra(1) }));
+  await ask('reload', licensePath, await sign('extra-2', { features: extra(2), supersedes: ['extra-1'] }));
+  await ask('admin', 'add', 'olga', '--role', 'admin', '-o', join(folder, 'olga.secret'));
+  await ask('admin', 'add', 'vera', '--expires', '90d', '-o', join(triad.directory, 'vera.secret'));
+  await ask('admin', 'add', 'rolf', '--role', 'operator', '-o', join(folder, 'rolf.secret'));
+  await ask('admin', 'remove', 'rolf');
+
   const { createClient, tcp, fileBorrowStore } = library;
   const clientOf = (user: string) =>
     createClient({
       servers: triad.addresses('tls'),
       transports: [tcp()],
       vendorKey: triad.vendorKey,
-      identity: { user, host: 'desk' },
+      identity: { user, host: 'desk', project: 'bridge' },
     });
   await using ann = clientOf('ann');
   await using ben = clientOf('ben');
@@ -99,18 +134,36 @@ export async function writeSample({ lic, library }: Version, folder: string): Pr
   const giveUp = new AbortController();
   const waiting = ben.checkout('merge', { wait: dayMs, signal: giveUp.signal, onQueued }).catch(() => {});
   await until('a place in the queue', async () => place);
-  await ann.borrow('compare', { store: fileBorrowStore(join(folder, 'compare.borrow')), for: 365 * dayMs });
-  await ask('drain', 'secondary-2');
+  const store = fileBorrowStore(join(folder, 'compare.borrow'));
+  await ann.borrow('compare', { store, for: dayMs });
+  await ann.returnBorrow(store);
+  await ann.borrow('compare', { store, for: 365 * dayMs });
+  await ask('drain', 'secondary-2', '--token-file', join(folder, 'olga.secret'));
   const isSigned = async () => ((await ask('report', 'verify')).includes('"signed":{') ? true : undefined);
   await until('the signature of the usage record', isSigned, signedMsMax);
 
+  await ask('backup', join(folder, 'triad.backup'));
   await triad.agreed();
   await writeFile(join(folder, 'status.json'), await ask('status'));
   await triad.cutPower();
   giveUp.abort();
   await waiting;
-  // Servers never read their own logs, so the sample has none.
-  const filter = (path: string): boolean => !path.endsWith('.log');
+  // Servers never read their own logs, and the folder's .gitignore would keep the sample out of git.
+  const filter = (path: string): boolean => !/\.(?:log|gitignore)$/.test(path);
   await cp(triad.triadPath, join(folder, 'triad'), { recursive: true, filter });
   await packLogs(folder);
+}
+
+/** Leaves in `store` what a product leaves that dies while it holds the trial's seat, and has used 4 units. */
+async function writeTrial(
+  { openLicense, fileLicenseStore }: Version['library'],
+  vendorKey: string,
+  paths: { readonly license: string; readonly scratch: string; readonly store: string },
+): Promise<void> {
+  const text = await readFile(paths.license, 'utf8');
+  const identity = { user: 'ann', host: 'desk' };
+  await using trial = await openLicense({ text, vendorKey, identity, store: fileLicenseStore(paths.scratch) });
+  await trial.consume('render', { count: 4 });
+  await trial.checkout('compare');
+  await cp(paths.scratch, paths.store);
 }

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { adminTokenPath } from '../../src/serve/admin-token.ts';
 import { type Outcome, runLic } from '../run-lic.ts';
 import { TriadUnderTest } from '../triad-under-test.ts';
-import { describeEachRelease } from './each-release.ts';
+import { describeFirstRelease } from './each-release.ts';
 import { today, type Version } from './releases.ts';
 import { features } from './seats.ts';
 
@@ -19,7 +19,7 @@ function drain({ lic }: Version, triad: TriadUnderTest, ...more: readonly string
   return runLic(['drain', 'secondary-2', ...access], {}, '', lic);
 }
 
-describeEachRelease((released) => {
+describeFirstRelease((released) => {
   it('its command, which sends the plain admin token, is served and reported to the administrator', {
     timeout,
   }, async () => {
