@@ -3,6 +3,7 @@ import { runtime } from '@lic/runtime';
 import { print, visible } from '../output/print.ts';
 import { type Act, actOf, showActs } from '../report/acts.ts';
 import { csvHead, csvLine } from '../report/csv.ts';
+import { IncidentCount, showIncidents } from '../report/incidents.ts';
 import { type ChoiceOptions, isChosen, recordChoice } from '../report/record-choice.ts';
 import { linesFrom, type SourceOptions, trustOf } from '../report/record-source.ts';
 import { showSummary } from '../report/show-summary.ts';
@@ -32,10 +33,18 @@ export async function verifyReport(paths: readonly string[], options: VerifyOpti
       throw usageError(`--known takes NUMBER:HASH of a record, as lic report verify prints it, not ${text}.`);
     }),
   );
+  const incidents = new IncidentCount();
   const trust = await trustOf(options);
-  const verdict = await checkUsage(linesFrom(paths, options), { ...trust, known });
-  if (options.json === true) print(JSON.stringify(verdictJson(verdict)));
-  else showVerdict(verdict, trust.vendorKey !== undefined);
+  const verdict = await checkUsage(linesFrom(paths, options), {
+    ...trust,
+    known,
+    visit: (record) => incidents.take(record),
+  });
+  if (options.json === true) print(JSON.stringify({ ...verdictJson(verdict), incidents: incidents.all }));
+  else {
+    showIncidents(incidents.all);
+    showVerdict(verdict, trust.vendorKey !== undefined);
+  }
   return exitCodeOf(verdict);
 }
 

@@ -17,7 +17,7 @@ export const csvColumns = {
   until: 'when it ends or gives up, if known',
   reason: 'why it ended',
   note: "an administrator's words",
-  code: 'the code of a denial',
+  code: 'the code of a denial or an incident',
   times: 'the number of equal denials',
   inUse: 'seats of the pool in use after it',
   seats: 'licensed seats of the pool; empty if uncounted',

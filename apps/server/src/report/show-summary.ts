@@ -1,6 +1,7 @@
 import type { Period } from '@lic/core';
 import { plain, print, printTable, style } from '../output/print.ts';
 import { momentText, spanText } from '../output/readable.ts';
+import { showIncidents } from './incidents.ts';
 import type { UsageSummary } from './usage-summary.ts';
 
 /** Rows of a table, and of one by period: a month of days. `--json` has all. */
@@ -11,7 +12,9 @@ const namedMax = 3;
 const hourMs = 3_600_000;
 
 /** Prints a summary: the use of each pool, denials, waits and users. */
-export function showSummary({ from, to, pools, units, denials, waits, users }: UsageSummary, per: Period): void {
+export function showSummary(summary: UsageSummary, per: Period): void {
+  const { from, to, incidents, pools, units, denials, waits, users } = summary;
+  showIncidents(incidents);
   if (from === null || to === null) {
     print('There are no records in that period.');
     return;

@@ -204,6 +204,15 @@ describe('a report', () => {
 
   it('covers only the requested features, and is empty without records', () => {
     expect(summary(day, { features: new Set(['merge']) })).toMatchObject({ from: since(9), pools: [], users: [] });
-    expect(summary([])).toEqual({ from: null, to: null, pools: [], units: [], denials: [], waits: [], users: [] });
+    expect(summary([])).toEqual({
+      from: null,
+      to: null,
+      incidents: [],
+      pools: [],
+      units: [],
+      denials: [],
+      waits: [],
+      users: [],
+    });
   });
 });

@@ -1,6 +1,7 @@
 import type { Period } from '@lic/core';
 import { DenialCount, type Denied } from './denied.ts';
 import { Holders, type HolderUse } from './holders.ts';
+import { IncidentCount, type Incidents } from './incidents.ts';
 import type { UnchainedRecord } from './mask.ts';
 import { PoolUse, type SeatUse } from './pool-use.ts';
 import type { TimeSpan } from './time-span.ts';
@@ -12,6 +13,8 @@ export interface UsageSummary {
   /** The part of the selected period that has records, UTC; null without records. */
   readonly from: string | null;
   readonly to: string | null;
+  /** Of all features. Those before the selected period count too, since their cause may last. */
+  readonly incidents: readonly Incidents[];
   readonly pools: readonly (SeatUse & {
     readonly feature: string;
     readonly version: string;
@@ -53,6 +56,7 @@ export class UsageReport {
   readonly #waits: Waits;
   readonly #denials = new DenialCount();
   readonly #units: UnitCount;
+  readonly #incidents = new IncidentCount();
   #firstMs: number | undefined;
   #lastMs = 0;
 
@@ -72,6 +76,7 @@ export class UsageReport {
     // Seats stay in use until the next record, or until the end of the period.
     this.#lastMs = atMs;
     if (atMs >= toMs) return;
+    this.#incidents.take(record);
     const isWanted = atMs >= fromMs;
     if (!('feature' in record) || !isOf(record, this.#options.features)) return;
     if ('inUse' in record) this.#poolOf(record.takes ?? record).take(atMs, record);
@@ -128,6 +133,7 @@ export class UsageReport {
     return {
       from: from ?? null,
       to: to ?? null,
+      incidents: this.#incidents.all,
       pools,
       units: this.#units.all,
       denials: this.#denials.all,
