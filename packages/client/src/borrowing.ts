@@ -1,12 +1,13 @@
 import { type BorrowToken, type VendorKeys, verifyBorrowToken } from '@lic/core';
 import { isLicError, LicError, type Runtime } from '@lic/interfaces';
 import { encodeClientMessage, isLongerThan, protocolLimits } from '@lic/protocol';
+import { type EarlyReturn, earlyReturnOf } from './early-return.ts';
 import { ClientError, isDenialError } from './errors.ts';
 import { inTurn } from './in-turn.ts';
 import { type BorrowStore, type KeptBorrow, keepBorrow, loadBorrow } from './kept-borrow.ts';
 import { base64url } from './logic/entropy.ts';
 import type { Question, Wanted, WantedFeature } from './logic/inputs.ts';
-import { type Borrowed, describe, stopUsing } from './open-borrow.ts';
+import { type Borrowed, describe, stopUsing, tokenIn } from './open-borrow.ts';
 
 /** The client's dependencies that borrowing uses. */
 export interface BorrowingParts {
@@ -28,6 +29,12 @@ export interface BorrowRequest {
   readonly signal: AbortSignal | undefined;
 }
 
+/** A borrow that was just taken. */
+export interface NewBorrow extends Borrowed {
+  /** Absent: it can be returned at any time. */
+  readonly earlyReturn?: EarlyReturn;
+}
+
 /**
  * Borrows and returns seats so that a crash at any point costs no second seat: a request is saved in the store before it is sent, and a borrow is
  * disabled before the servers are told.
@@ -39,13 +46,19 @@ export class Borrowing {
     this.#parts = parts;
   }
 
-  borrow(wanted: BorrowRequest): Promise<Borrowed> {
+  borrow(wanted: BorrowRequest): Promise<NewBorrow> {
     // Two at once would both find the store empty, and borrow twice.
     return inTurn(wanted.store, () => this.#borrow(wanted));
   }
 
-  async #borrow({ store, wanted, ends, signal }: BorrowRequest): Promise<Borrowed> {
-    await this.#empty(store);
+  async #borrow(request: BorrowRequest): Promise<NewBorrow> {
+    const { store, signal } = request;
+    try {
+      await this.#empty(store);
+    } catch (error) {
+      if (!isLicError(error, 'BORROW_NOT_RETURNABLE')) throw error;
+      return this.#fetchUnanswered(request, error);
+    }
     signal?.throwIfAborted();
     const borrow = base64url(this.#parts.runtime.random(16));
     await keepBorrow(store, { pending: borrow });
@@ -54,26 +67,81 @@ export class Borrowing {
       await store.remove();
       signal.throwIfAborted();
     }
-    const text = await this.#ask({ ...wanted, waitMs: 0, borrow: { borrow, ends } }, store, signal);
-    const token = await this.#verified(text, store, borrow);
-    await keepBorrow(store, { token: text, markMs: token.sinceMs });
-    return describe(token);
+    return this.#take(request, borrow);
   }
 
-  /** Returns the borrow in the store and empties it. */
+  /**
+   * An earlier request was granted, its answer never came, and the license does not allow its return. Under its id the servers send the same borrow
+   * again, so it is not lost: it answers a request for the same seats, with its own end.
+   */
+  async #fetchUnanswered(request: BorrowRequest, refusal: LicError): Promise<NewBorrow> {
+    const { feature, count, untilMs, atMs } = refusal.details;
+    const kept = await loadBorrow(request.store);
+    if (kept !== undefined && 'token' in kept) throw existsError(await this.#verify(kept.token));
+    if (kept === undefined || !('pending' in kept)) throw refusal;
+    const isSame = feature === request.wanted.feature && count === request.wanted.count;
+    if (!isSame || typeof untilMs !== 'number' || typeof atMs !== 'number') throw refusal;
+    return this.#take({ ...request, ends: { atMs: untilMs } }, kept.pending, atMs);
+  }
+
+  /** `seenMs`: a license time that is known to have passed. */
+  async #take({ store, wanted, ends, signal }: BorrowRequest, borrow: string, seenMs = 0): Promise<NewBorrow> {
+    const text = await this.#ask({ ...wanted, waitMs: 0, borrow: { borrow, ends } }, store, signal);
+    const token = await this.#verified(text, store, borrow);
+    await keepBorrow(store, { token: text, markMs: Math.max(token.sinceMs, seenMs) });
+    const earlyReturn = earlyReturnOf(token);
+    return { ...describe(token), ...(earlyReturn && { earlyReturn }) };
+  }
+
+  /** Returns the borrow in the store and empties it. Throws `BORROW_NOT_RETURNABLE`, and the borrow stays usable then. */
   giveBack(store: BorrowStore): Promise<void> {
     return inTurn(store, () => this.#giveBack(store));
   }
 
   async #giveBack(store: BorrowStore): Promise<void> {
+    await this.#refuseIfForbidden(store);
     // A client stops holding before it sends a return (docs/guarantees.md, L5 Ending grants).
     await stopUsing(store);
     const kept = await loadBorrow(store);
     if (kept === undefined) return;
     const borrow = await this.#idOf(kept);
-    await keepBorrow(store, { returning: borrow });
-    await this.#parts.tell({ t: 'return', borrow });
+    const before =
+      'token' in kept ? kept : 'disabled' in kept ? { token: kept.disabled, markMs: kept.markMs } : undefined;
+    await keepBorrow(store, { returning: borrow, ...(before && { disabled: before.token, markMs: before.markMs }) });
+    try {
+      await this.#return(borrow, { hasToken: before !== undefined });
+    } catch (error) {
+      if (isLicError(error, 'BORROW_NOT_RETURNABLE')) await keepBorrow(store, before ?? { pending: borrow });
+      throw error;
+    }
     await store.remove();
+  }
+
+  /** An attempt that the license forbids must not disable the borrow, least of all where no server can be reached to refuse it. */
+  async #refuseIfForbidden(store: BorrowStore): Promise<void> {
+    // The return itself reports what is wrong with the store.
+    const kept = await tokenIn(store).catch(() => undefined);
+    const token = kept && (await this.#verify(kept.token).catch(() => undefined));
+    if (kept === undefined || token === undefined || earlyReturnOf(token) !== 'never') return;
+    const { feature, count, untilMs } = token;
+    if (Math.max(kept.markMs, this.#parts.runtime.now()) >= untilMs) return;
+    throw new LicError(
+      'BORROW_NOT_RETURNABLE',
+      `The license allows no early return of this borrow of "${feature}". It stays valid until ${new Date(untilMs).toISOString()}.`,
+      { details: { feature, count, untilMs } },
+    );
+  }
+
+  async #return(borrow: string, { hasToken }: { readonly hasToken: boolean }): Promise<void> {
+    try {
+      await this.#parts.tell({ t: 'return', borrow });
+    } catch (cause) {
+      if (!isLicError(cause, 'REFUSED')) throw cause;
+      const { reason, code: _code, ...details } = cause.details;
+      if (reason !== 'BORROW_NOT_RETURNABLE') throw cause;
+      const advice = hasToken ? '' : ' Its token never arrived: borrow the same feature and count again to get it.';
+      throw new LicError('BORROW_NOT_RETURNABLE', `${cause.message}${advice}`, { cause, details });
+    }
   }
 
   /** Shows the borrow token to the servers. */
@@ -110,9 +178,16 @@ export class Borrowing {
       if (Math.max(kept.markMs, runtime.now()) < token.untilMs) throw existsError(token);
       // Only that host can know whether the borrow is in use. Its seats become free at its end.
       if (token.host !== host) return;
-    }
-    // The servers keep the seats for some time after the borrow's end.
-    await this.#giveBack(store);
+      // The servers keep the seats for some time after the borrow's end.
+      await this.#giveBackIfAllowed(store);
+    } else await this.#giveBack(store);
+  }
+
+  /** For a borrow that is of no use here. If its return is refused, its seats become free at its end. */
+  async #giveBackIfAllowed(store: BorrowStore): Promise<void> {
+    await this.#giveBack(store).catch((error: unknown) => {
+      if (!isLicError(error, 'BORROW_NOT_RETURNABLE')) throw error;
+    });
   }
 
   async #ask(wanted: Wanted, store: BorrowStore, signal: AbortSignal | undefined): Promise<string> {
@@ -131,7 +206,7 @@ export class Borrowing {
       if (token.borrow === id) return token;
       throw new LicError('BORROW_INVALID', 'The server sent the token of another borrow. Try again.');
     } catch (error) {
-      await this.#giveBack(store);
+      await this.#giveBackIfAllowed(store);
       throw error;
     }
   }
@@ -148,10 +223,15 @@ export class Borrowing {
   }
 }
 
-function existsError({ feature, host, untilMs }: BorrowToken): LicError {
+function existsError(token: BorrowToken): LicError {
+  const { feature, host, untilMs } = token;
+  const advice =
+    earlyReturnOf(token) === 'never'
+      ? 'Use another store for a second borrow'
+      : 'Return it first, or use another store';
   return new LicError(
     'BORROW_EXISTS',
-    `"${feature}" is already borrowed here until ${new Date(untilMs).toISOString()}. Return it first, or use another store.`,
+    `"${feature}" is already borrowed here until ${new Date(untilMs).toISOString()}. ${advice}.`,
     { details: { feature, host, untilMs } },
   );
 }

@@ -13,7 +13,7 @@ import {
   invalid,
 } from './arguments.ts';
 import { BorrowedGrants } from './borrowed-grants.ts';
-import { Borrowing } from './borrowing.ts';
+import { Borrowing, type NewBorrow } from './borrowing.ts';
 import { checkedLogger } from './client-logger.ts';
 import { type Consumed, describeConsumed } from './consumed.ts';
 import { Driver, entropyBytes } from './driver.ts';
@@ -27,7 +27,6 @@ import type { Holding } from './logic/holding.ts';
 import type { CallId, Question, Wanted } from './logic/inputs.ts';
 import type { CallOutput, ClientEvent } from './logic/outputs.ts';
 import { defaultTiming } from './logic/timing.ts';
-import type { Borrowed } from './open-borrow.ts';
 import { namesOf } from './option-names.ts';
 import {
   acceptedTimeoutMsDefault,
@@ -81,7 +80,7 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
    * crash. Rejects like {@link Client.checkout}, with `BORROW_EXISTS` if the store has a borrow that has not ended, and with errors of the store.
    * After an error other than a denial the outcome is unknown, and the next call for the store first returns what may have been borrowed.
    */
-  borrow(feature: string, options: BorrowOptions): Promise<Borrowed>;
+  borrow(feature: string, options: BorrowOptions): Promise<NewBorrow>;
   /**
    * Ends the use of the borrow in `store` in this process, then returns it to the servers. Resolves also if there is none. If it fails, the borrow
    * can't be used, and the next call completes the return.
@@ -207,7 +206,7 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
     );
   }
 
-  async borrow(feature: string, options: BorrowOptions): Promise<Borrowed> {
+  async borrow(feature: string, options: BorrowOptions): Promise<NewBorrow> {
     checkCall('borrow', options);
     const { store, signal } = options;
     checkStore(store);

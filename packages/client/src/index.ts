@@ -6,9 +6,11 @@
  */
 import type { FeatureRequest } from './options.ts';
 
+export type { NewBorrow } from './borrowing.ts';
 export { type AdminResult, type Client, type ClientEvents, createClient } from './client.ts';
 export type { Consumed } from './consumed.ts';
 export { type ConnectOptions, connectTo, type ServerConnection } from './direct.ts';
+export type { EarlyReturn } from './early-return.ts';
 export type { Listenable } from './emitter.ts';
 export { type ClientErrorCode, clientErrorCodes } from './error-codes.ts';
 export { ClientError, DenialError, isDenialError } from './errors.ts';

@@ -19,7 +19,9 @@ export type KeptBorrow =
   /** Borrowed. `markMs`: the latest time that was observed, UTC ms (docs/guarantees.md, L7 Borrowed seats). */
   | { readonly token: string; readonly markMs: number }
   /** Disabled; the servers may not know yet. */
-  | { readonly returning: string };
+  | { readonly returning: string }
+  /** The same, with the token that is enabled again if the servers refuse the return. */
+  | { readonly returning: string; readonly disabled: string; readonly markMs: number };
 
 /** Reads a store; undefined if it is empty. Throws `BORROW_INVALID` if its content is damaged, and errors of the store. */
 export async function loadBorrow(store: BorrowStore): Promise<KeptBorrow | undefined> {
@@ -38,10 +40,12 @@ export async function keepBorrow(store: BorrowStore, kept: KeptBorrow): Promise<
 }
 
 function keptIn(text: string): KeptBorrow | undefined {
-  const { pending, token, markMs, returning } = parsed(text);
-  if (typeof token === 'string' && typeof markMs === 'number' && markMs >= 0) return { token, markMs };
+  const { pending, token, markMs, returning, disabled } = parsed(text);
+  const hasMark = typeof markMs === 'number' && markMs >= 0;
+  if (typeof token === 'string' && hasMark) return { token, markMs };
   if (typeof pending === 'string') return { pending };
-  return typeof returning === 'string' ? { returning } : undefined;
+  if (typeof returning !== 'string') return undefined;
+  return typeof disabled === 'string' && hasMark ? { returning, disabled, markMs } : { returning };
 }
 
 function parsed(text: string): Readonly<Record<string, unknown>> {

@@ -41,6 +41,7 @@ export { ledgerLimits } from './ledger/limits.ts';
 export { policyVersionProblem } from './ledger/policy-command.ts';
 export type { PolicyDenial, PolicyExplanation, PolicyPreview } from './ledger/policy-report.ts';
 export type * from './ledger/results.ts';
+export { supersededText } from './ledger/superseded-licenses.ts';
 export { administratorThroughout } from './ledger/unapplied-administrators.ts';
 export { canonicalize } from './license/canonicalize.ts';
 export { licenseErrorCodes } from './license/error-codes.ts';
@@ -69,6 +70,7 @@ export {
   versionSchema,
 } from './license/license.ts';
 export { combineLicenses, licenseSetHash, licensesInForce } from './license/license-set.ts';
+export { refusalByReleases } from './license/newer-terms.ts';
 export { featureNames, type SuppliedFeature, unpackFeatures } from './license/packages.ts';
 export { type JsonLimits, type JsonProblem, parseJson } from './license/parse-json.ts';
 export { parseLicense, parseTerms } from './license/parse-license.ts';

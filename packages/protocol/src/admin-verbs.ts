@@ -72,6 +72,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           licenseHash: z.string(),
           changed: z.boolean(),
           verifiedBy: facts.texts().optional().describe('absent if the license is in force already'),
+          superseded: facts.texts().optional().describe('ids of those that an earlier license has superseded'),
           dryRun: z.literal(true).optional().describe('the following fields come with it'),
           ...facts.reloadPreview().partial().shape,
         }),

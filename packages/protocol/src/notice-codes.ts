@@ -113,6 +113,11 @@ export const noticeCodes = {
       'Features have ended. It is only information if a newer version serves their checkouts, or after 30 days in which other features go on.',
     advice: renew,
   },
+  LICENSE_SUPERSEDED: {
+    severity: 'critical',
+    meaning: 'A license is in force that another one has superseded. The usage record has it as an incident.',
+    advice: 'Load its successor with `lic reload`, or ask the vendor for a license with a new id.',
+  },
   LICENSE_NOT_LOADED: {
     severity: 'warning',
     meaning: "A server's license file has another license than the one in force.",

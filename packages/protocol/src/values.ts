@@ -203,6 +203,8 @@ export const statusReportSchema = z.object({
       inGrace: z.boolean().optional(),
       /** With named users: seats that have a user, and how many may change their user until `until`. */
       named: z.object({ seats: z.int(), changesLeft: z.int(), until: z.string() }).optional(),
+      /** Where the license limits them: borrowed seats that may still be returned early until `until`. Without `until`: none, ever. */
+      earlyReturns: z.object({ left: z.int(), until: z.string().optional() }).optional(),
       /** Seats in `count` that come from packages. */
       packages: z.array(z.object({ name: z.string(), count: z.union([z.int(), z.literal('uncounted')]) })).optional(),
       /** Features that a seat of this suite includes. */

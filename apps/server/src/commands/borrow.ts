@@ -57,16 +57,20 @@ async function take(feature: string, options: BorrowCliOptions): Promise<void> {
   await makeFolder(dirname(file));
   await using client = createClient(await clientOptions(options));
   const borrowed = await client.borrow(feature, { ...seats, ...endOf(options), store: fileBorrowStore(file), signal });
-  const { count, version, untilMs } = borrowed;
+  const { count, version, untilMs, earlyReturn } = borrowed;
   say(
     options,
-    { borrowed: true, ...factsOf(borrowed), file },
+    { borrowed: true, ...factsOf(borrowed), earlyReturn, file },
     `${style('green', 'Borrowed')} ${count} seat${count === 1 ? '' : 's'} of ${plain(feature)} ${version} until ${instant(untilMs)}, on this machine.`,
   );
   if (options.json !== true) {
     print(`Kept in ${file}.`);
     const place = options.file === undefined ? '' : ` --file ${file}`;
-    print(`lic return ${plain(feature)}${place} gives ${count === 1 ? 'it' : 'them'} back.`);
+    const giving = `lic return ${plain(feature)}${place} gives ${count === 1 ? 'it' : 'them'} back`;
+    if (earlyReturn === undefined) print(`${giving}.`);
+    else if (earlyReturn === 'never')
+      print(style('yellow', "By the license, this borrow can't be returned before its end."));
+    else print(`${giving}, unless the license's limit on early returns is reached: see lic status.`);
   }
 }
 

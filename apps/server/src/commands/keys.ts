@@ -8,6 +8,7 @@ import {
   parseJson,
   parseLicense,
   parseTerms,
+  refusalByReleases,
   signLicenseWith,
   verifyLicense,
 } from '@lic/core';
@@ -137,8 +138,8 @@ export async function sign(terms: string, options: SignOptions): Promise<number>
   if (options.json === true) print(JSON.stringify({ id: license.id, hash: licenseHash(license), file: options.out }));
   else print(`Signed ${options.out}: license ${license.id}`);
   if (license.servers.length === 0) printError(plain(`Note: This is a ${standaloneText(license)}.`));
-  const limit = needsSharedLog(license);
-  if (limit !== null) printError(`Note: ${limit}`);
+  for (const note of [needsSharedLog(license), refusalByReleases(license)])
+    if (note !== null) printError(`Note: ${note}`);
   return 0;
 }
 

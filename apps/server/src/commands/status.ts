@@ -91,7 +91,7 @@ export function showStatus(report: StatusReport): void {
     );
   }
   for (const pool of report.pools)
-    for (const text of [...namedTexts(pool), ...coverageTexts({ ...pool, name: pool.feature })])
+    for (const text of [...namedTexts(pool), ...returnTexts(pool), ...coverageTexts({ ...pool, name: pool.feature })])
       print(style('dim', text));
   if (report.grants.length === 0) return;
   const nowMs = runtime.now();
@@ -180,6 +180,18 @@ function namedTexts({ feature, version, named }: StatusReport['pools'][number]):
   if (named === undefined) return [];
   const changes = `${named.changesLeft} can change their user before ${momentText(named.until)}`;
   return [`${feature} ${version}: ${named.seats} seats have a user, ${changes}`];
+}
+
+/** How many borrowed seats may be returned early, where the license limits that. */
+function returnTexts({ feature, version, earlyReturns }: StatusReport['pools'][number]): readonly string[] {
+  if (earlyReturns === undefined) return [];
+  const { left, until } = earlyReturns;
+  const seats = `${left} borrowed ${left === 1 ? 'seat' : 'seats'}`;
+  const text =
+    until === undefined
+      ? "borrowed seats can't be returned early"
+      : `${seats} can be returned early before ${momentText(until)}`;
+  return [`${feature} ${version}: ${text}`];
 }
 
 function headline(report: StatusReport): string {

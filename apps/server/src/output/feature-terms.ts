@@ -60,6 +60,8 @@ const span = (seconds: number): string =>
 function useTerms({ borrow, named, sharedBy, sharersMax, overdraft, vendorData }: LicenseFeature) {
   return [
     borrow && `up to ${borrow.countMax} may be borrowed, for at most ${span(borrow.longestSeconds)}`,
+    borrow?.returnsMax === 0 && "borrowed seats can't be returned early",
+    borrow?.returnsPer && `up to ${borrow.returnsMax} may be returned early each ${borrow.returnsPer}`,
     named && `each seat belongs to a named user; ${named.changesMax} may change their user each ${named.per}`,
     sharedBy && `checkouts with the same ${sharedBy.join(' and ')} share a seat`,
     sharersMax && `checkouts on one seat: at most ${sharersMax}`,

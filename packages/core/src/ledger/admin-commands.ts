@@ -1,5 +1,4 @@
 import { LicError } from '@lic/interfaces';
-import type { License } from '../license/license.ts';
 import { combineLicenses } from '../license/license-set.ts';
 import { isOneServerAtMost, type ServerChanges, serverChanges } from '../license/server-changes.ts';
 import type {
@@ -9,14 +8,21 @@ import type {
   InstallCommand,
   RaiseVersionCommand,
 } from './commands.ts';
-import type { LedgerState } from './ledger-state.ts';
-import { knowsVersion, leaseExtensionVersion, recoverVersion, termsVersion } from './ledger-versions.ts';
+import type { LedgerState, LicenseSet } from './ledger-state.ts';
+import {
+  knowsVersion,
+  leaseExtensionVersion,
+  recoverVersion,
+  supersededVersion,
+  termsVersion,
+} from './ledger-versions.ts';
 import { advanceTime, sweep } from './license-time.ts';
 import { versionNeededBy } from './license-version.ts';
 import { ledgerLimits } from './limits.ts';
 import { fitLeases, fitPools } from './pool-terms.ts';
 import { ok, rejected } from './replies.ts';
 import type { LedgerReply } from './results.ts';
+import { noteSuperseded } from './superseded-licenses.ts';
 
 /**
  * Applies the first entry: the license, license time (which may step by any amount here), settings, and the ledger
@@ -38,10 +44,11 @@ export function applyInitialize(state: LedgerState, command: InitializeCommand):
   state.version = command.ledgerVersion;
   advanceTime(state, command.at);
   state.formedAtMs = state.timeMs;
-  state.setLicense(license, command);
+  state.setLicense(read, command);
   fitPools(state, license, state.settings);
   sweep(state, ledgerLimits.endsPerCommandMax);
   state.events.push({ kind: 'licenseInstalled', licenseHash: command.licenseHash });
+  noteSuperseded(state);
   if (command.isNew) applyEnableCheckouts(state);
   return ok;
 }
@@ -68,9 +75,10 @@ export function applyRecover(state: LedgerState): LedgerReply {
 
 /** Replaces the license in force. No client loses a grant at once: grants of features that are no longer licensed become *ending*. */
 export function applyInstall(state: LedgerState, command: InstallCommand): LedgerReply {
-  const license = installable(state, command);
-  if ('kind' in license) return license;
-  state.setLicense(license, command);
+  const set = installable(state, command);
+  if ('kind' in set) return set;
+  const { license } = set;
+  state.setLicense(set, command);
   if (state.version >= recoverVersion) {
     for (const key of state.drained) {
       if (!license.servers.some((server) => server.key === key)) state.drained.delete(key);
@@ -79,14 +87,15 @@ export function applyInstall(state: LedgerState, command: InstallCommand): Ledge
   fitPools(state, license, state.settings!);
   sweep(state, ledgerLimits.endsPerCommandMax);
   state.events.push({ kind: 'licenseInstalled', licenseHash: command.licenseHash });
+  noteSuperseded(state);
   return ok;
 }
 
-/** The combined licenses that a reload would put into force, or the reason for its rejection. */
+/** The licenses that a reload would put into force, or the reason for its rejection. */
 export function installable(
   state: LedgerState,
   texts: Pick<InstallCommand, 'license' | 'others' | 'anyServers'>,
-): License | Extract<LedgerReply, { kind: 'rejected' }> {
+): LicenseSet | Extract<LedgerReply, { kind: 'rejected' }> {
   const read = readLicenses(state, texts);
   if (read instanceof LicError) return rejected(read.code, read.message);
   const { license, version } = read;
@@ -99,7 +108,7 @@ export function installable(
       'ONE_SERVER_AT_A_TIME',
       'The license changes more than one server key. Exchange one server at a time.',
     );
-  return license;
+  return read;
 }
 
 /** At most one server may be exchanged, and none before `recoverVersion`. */
@@ -137,7 +146,9 @@ export function applyRaiseVersion(state: LedgerState, { ledgerVersion }: RaiseVe
   if (ledgerVersion <= state.version)
     return rejected('VERSION_IN_FORCE', `Ledger version ${state.version} is in force, and a version can't be lowered.`);
   const isRecordBegun = state.version < termsVersion && ledgerVersion >= termsVersion;
+  const isMemoryBegun = state.version < supersededVersion;
   state.version = ledgerVersion;
+  if (isMemoryBegun) noteSuperseded(state);
   // The usage record begins with the license in force.
   if (isRecordBegun) state.events.push({ kind: 'licenseInstalled', licenseHash: state.licenseHash });
   return ok;
@@ -147,11 +158,11 @@ export function applyRaiseVersion(state: LedgerState, { ledgerVersion }: RaiseVe
 function readLicenses(
   state: LedgerState,
   texts: Pick<InstallCommand, 'license' | 'others'>,
-): { readonly license: License; readonly version: number } | LicError {
+): (LicenseSet & { readonly version: number }) | LicError {
   const { others = [] } = texts;
   try {
     const licenses = [texts.license, ...others].map((text) => state.readLicense(text));
-    return { license: combineLicenses(licenses), version: versionNeededBy(texts, licenses) };
+    return { license: combineLicenses(licenses), licenses, version: versionNeededBy(texts, licenses) };
   } catch (error) {
     if (error instanceof LicError) return error;
     throw error;

@@ -1,5 +1,5 @@
 import { adminRoles } from './admin-roles.ts';
-import type { FieldStream } from './field-stream.ts';
+import { type FieldStream, passPairs } from './field-stream.ts';
 import type { Administrator } from './results.ts';
 
 /** Administrators by name. */
@@ -28,8 +28,5 @@ export function passAdministrators(stream: FieldStream, administrators: Administ
 /** Streams the id of the last act that each server carried out itself. */
 export function passOwnActs(stream: FieldStream, ownActs: Map<string, string>): void {
   const known = [...ownActs].sort(([a], [b]) => (a < b ? -1 : 1));
-  for (let at = 0, count = stream.uint(known.length); at < count; at++) {
-    const [server = '', id = ''] = known[at] ?? [];
-    ownActs.set(stream.text(server), stream.text(id));
-  }
+  passPairs(stream, ownActs, known);
 }

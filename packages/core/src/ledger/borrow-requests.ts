@@ -5,6 +5,7 @@ import type { AcceptBorrowCommand, BorrowCommand, ReturnCommand } from './comman
 import { giveUnitsBack } from './consume-requests.ts';
 import { withRule } from './denial-rules.ts';
 import { deny, policyRule, seatFacts } from './denials.ts';
+import { countReturn } from './early-returns.ts';
 import type { LedgerState } from './ledger-state.ts';
 import { termsVersion } from './ledger-versions.ts';
 import { ledgerLimits } from './limits.ts';
@@ -72,12 +73,14 @@ export function answerBorrow(state: LedgerState, { epoch }: Session, id: string)
 }
 
 /**
- * Returns borrowed seats before their end. The id is remembered even if nothing is borrowed under it: a delayed copy of the borrow request must
- * not take seats that no client would use.
+ * Returns borrowed seats, if the license allows it. The id is remembered even if nothing is borrowed under it: a delayed copy of the borrow request
+ * must not take seats that no client would use.
  */
 export function applyReturn(state: LedgerState, command: ReturnCommand): LedgerReply {
   if (state.version < termsVersion) return rejectBorrowing(state);
   const borrow = borrowBy(state, command.borrow);
+  const refusal = borrow && countReturn(state, borrow);
+  if (refusal !== undefined) return refusal;
   if (borrow !== undefined) endBorrow(state, borrow, 'returned');
   else giveUnitsBack(state, command.borrow);
   const id = borrow?.id ?? command.borrow;
@@ -128,7 +131,7 @@ export function decideLost(state: LedgerState, command: AcceptBorrowCommand): So
 function takeBorrow(
   state: LedgerState,
   { pool, covered }: Source,
-  request: Omit<FieldsOf<'borrow'>, 'serial' | 'pool' | 'covered' | 'share' | 'freeMs'>,
+  request: Omit<FieldsOf<'borrow'>, 'serial' | 'pool' | 'covered' | 'share' | 'freeMs' | 'returnLimit'>,
 ): void {
   nameTaker(state, pool, request.user);
   const count = request.count * (covered?.price ?? 1);
@@ -140,7 +143,8 @@ function takeBorrow(
   const share = isNamed(pool)
     ? shareFor(state, pool, { session: request, ...request, shareKey: '' }, serial)
     : undefined;
-  const borrow = newBorrow({ ...request, pool, count, covered, share, serial, untilMs, freeMs });
+  const { returnLimit } = pool;
+  const borrow = newBorrow({ ...request, pool, count, covered, share, serial, untilMs, freeMs, returnLimit });
   state.add(borrow);
   linkBorrow(state, borrow);
   state.events.push({ kind: 'borrowed', grant: viewBorrow(borrow) });

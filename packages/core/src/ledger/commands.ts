@@ -307,7 +307,7 @@ export const commandFields = {
 
   /**
    * Returns borrowed seats early, or units whose client gave up before it received the reply. Answered `ok` even if the
-   * id is unknown. From ledger version 5 on.
+   * id is unknown, or `rejected`: `BORROW_NOT_RETURNABLE`. From ledger version 5 on.
    */
   return: {
     /** The client's id of the borrow or consumption, or an administrator's of a borrow: the one in reports (`b12`). */

@@ -9,6 +9,7 @@ import { applyCommand, notFormed } from './apply-command.ts';
 import { borrowBy } from './borrows.ts';
 import { decodeCommand } from './command-codec.ts';
 import type { InitializeCommand, InstallCommand, LedgerCommand } from './commands.ts';
+import { viewReturns } from './early-returns.ts';
 import { forecast } from './forecast.ts';
 import { serialOf } from './ids.ts';
 import type { Ledger } from './ledger-contract.ts';
@@ -29,6 +30,7 @@ import type { AssignableView, GrantView, PoolView } from './results.ts';
 import { grantsOf, queuedCheckoutsOf } from './sessions.ts';
 import { readSnapshot } from './snapshot-reader.ts';
 import { type PendingSnapshot, writeSnapshot } from './snapshot-writer.ts';
+import { supersededAmong } from './superseded-licenses.ts';
 import {
   viewBorrow,
   viewGrant,
@@ -120,6 +122,7 @@ export function createLedger(options: LedgerOptions): Ledger {
     license: () => state.license,
     licenseText: () => (state.license === null ? null : state.licenseText),
     licenseTexts: () => (state.license === null ? [] : [state.licenseText, ...state.otherTexts]),
+    superseded: (licenses = state.licenses) => supersededAmong(state, licenses),
     pools: () => [...viewPools(state)],
     walkPools: () => viewPools(state),
     session(id) {
@@ -238,7 +241,7 @@ function viewPools(state: LedgerState): IterableIterator<PoolView> {
   const removed: Pool[] = [];
   for (const pool of state.pools.walk()) if (pool.isRemoved && isTaken(pool)) removed.push(pool);
   return map([...state.licensed, ...removed], (pool) =>
-    Object.assign(viewPool(pool, state.timeMs), viewUnits(state, pool)),
+    Object.assign(viewPool(pool, state.timeMs), viewUnits(state, pool), viewReturns(state, pool)),
   );
 }
 

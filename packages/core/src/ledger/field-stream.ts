@@ -14,6 +14,14 @@ export interface FieldStream {
   readonly known?: KnownRecords;
 }
 
+/** Streams a map of texts, whose entries are `pairs`, in that order. */
+export function passPairs(stream: FieldStream, map: Map<string, string>, pairs: readonly [string, string][]): void {
+  for (let at = 0, count = stream.uint(pairs.length); at < count; at++) {
+    const [key = '', value = ''] = pairs[at] ?? [];
+    map.set(stream.text(key), stream.text(value));
+  }
+}
+
 /** Finds records by their serial. Throws if there is none. */
 export interface KnownRecords {
   session(serial: number): Session;

@@ -16,6 +16,7 @@ import type {
   PoolView,
   QueueView,
   SessionView,
+  SupersededLicense,
 } from './results.ts';
 
 /**
@@ -40,6 +41,8 @@ export interface Ledger extends StateMachine<LedgerResult> {
   licenseText(): string | null;
   /** The texts of all license files in force, in order; none before `open`. */
   licenseTexts(): readonly string[];
+  /** The licenses of a set, by default the one in force, that count in it although they were once superseded. */
+  superseded(licenses?: readonly License[]): readonly SupersededLicense[];
   /** In the license's order, then removed ones that still have grants (count 0). O(pools). */
   pools(): readonly PoolView[];
   /** The pools, iterated lazily. Commands may be applied meanwhile: each pool is shown as it is when it is reached. */

@@ -6,7 +6,7 @@ import { PolicyIndex } from '../policy/policy-index.ts';
 import { UsageChain } from '../usage/usage-chain.ts';
 import { passAdministrators, passOwnActs } from './administrator-fields.ts';
 import type { InstallCommand, LedgerSettings } from './commands.ts';
-import type { FieldStream } from './field-stream.ts';
+import { type FieldStream, passPairs } from './field-stream.ts';
 import { IdIndex } from './id-index.ts';
 import { IndexedHeap } from './indexed-heap.ts';
 import {
@@ -16,6 +16,7 @@ import {
   leaseExtensionVersion,
   ledgerVersions,
   recoverVersion,
+  supersededVersion,
   termsVersion,
 } from './ledger-versions.ts';
 import { flag, writeRecord } from './record-fields.ts';
@@ -56,6 +57,13 @@ export interface LeaseBounds {
   readonly extraHoldMs: number;
 }
 
+/** The license files of one command. */
+export interface LicenseSet {
+  readonly licenses: readonly License[];
+  /** Their combination. */
+  readonly license: License;
+}
+
 /** The number of changed records that triggers a hash update. That is a few milliseconds of work. */
 const dirtyMax = 4_096;
 
@@ -83,6 +91,8 @@ export class LedgerState {
   leaseExtensionMs = 0;
   settings: LedgerSettings | null = null;
   license: License | null = null;
+  /** Each license file, in the order of the texts. */
+  licenses: readonly License[] = [];
   licenseText = '';
   /** More license files, in the order in which they were loaded. */
   otherTexts: readonly string[] = [];
@@ -98,6 +108,8 @@ export class LedgerState {
   readonly administrators = new Map<string, Administrator>();
   /** The id of the last act that each server has carried out itself, by its identity key. From ledger version 7 on. */
   readonly ownActs = new Map<string, string>();
+  /** For the id of each license that was ever superseded, the id of its successor; the oldest first. From ledger version 9 on. */
+  readonly supersededBy = new Map<string, string>();
   /** The end of the usage record, from ledger version 5 on. */
   readonly usage = new UsageChain();
 
@@ -270,9 +282,12 @@ export class LedgerState {
     this.#observers = this.#observers.filter((one) => one !== observer);
   }
 
-  /** `license` is the combination of all the texts. */
-  setLicense(license: License, texts: Pick<InstallCommand, 'license' | 'others' | 'licenseHash'>): void {
+  setLicense(
+    { license, licenses }: LicenseSet,
+    texts: Pick<InstallCommand, 'license' | 'others' | 'licenseHash'>,
+  ): void {
     this.license = license;
+    this.licenses = licenses;
     this.licenseText = texts.license;
     this.otherTexts = texts.others ?? [];
     this.licenseHash = texts.licenseHash;
@@ -352,6 +367,7 @@ export function passGlobals(stream: FieldStream, state: LedgerState): void {
     passOwnActs(stream, state.ownActs);
   }
   if (state.version >= leaseExtensionVersion) state.leaseExtensionMs = stream.uint(state.leaseExtensionMs);
+  if (state.version >= supersededVersion) passPairs(stream, state.supersededBy, [...state.supersededBy]);
 }
 
 /** The error for a snapshot that a newer server has written. */

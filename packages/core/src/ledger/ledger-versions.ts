@@ -39,6 +39,10 @@ export const borrowersVersion = 8;
 
 /** Adds `incident`, and its record in the usage record. */
 export const incidentsVersion = 9;
+/** Licenses may forbid or limit early returns of borrowed seats. */
+export const earlyReturnsVersion = 9;
+/** The ledger remembers which licenses were superseded. */
+export const supersededVersion = 9;
 
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];

@@ -1,6 +1,7 @@
 import type { License, LicenseFeature } from '../license/license.ts';
+import { limitsReturns } from '../license/newer-terms.ts';
 import type { InstallCommand } from './commands.ts';
-import { ledgerVersions, termsVersion } from './ledger-versions.ts';
+import { earlyReturnsVersion, ledgerVersions, termsVersion } from './ledger-versions.ts';
 import { ledgerLimits } from './limits.ts';
 
 type Texts = Pick<InstallCommand, 'license' | 'others'>;
@@ -31,6 +32,8 @@ export function areTooLargeFor(version: number, { license, others = [] }: Texts)
 
 /** The lowest ledger version whose rules are enough for these licenses. */
 export function versionNeededBy(texts: Texts, licenses: readonly License[]): number {
+  // Nothing is borrowed from a license without servers, so its stored ledger keeps its version.
+  if (licenses.some((license) => license.servers.length > 0 && limitsReturns(license))) return earlyReturnsVersion;
   const isSmall =
     licenses.length === 1 && !areTooLargeFor(ledgerVersions.min, texts) && licenses.every(hasFirstTermsOnly);
   return isSmall ? ledgerVersions.min : termsVersion;

@@ -38,6 +38,13 @@ export interface Units {
   readonly overdraft: number;
 }
 
+/** The license's limit on early returns of borrowed seats. */
+export interface ReturnLimit {
+  /** Seats of the pool in each period. 0: none, and the period means nothing. */
+  readonly seatsMax: number;
+  readonly per: Period;
+}
+
 /** The license's terms for named users. */
 export interface NamedTerms {
   /** The limit for a user's simultaneous uses of the seat. */

@@ -66,6 +66,8 @@ export const ledgerLimits = {
   incidentCharsMax: 1000,
   /** License files besides the first. */
   otherLicensesMax: 31,
+  /** Remembered ids of superseded licenses: more than one set of licenses can name. The oldest is forgotten first. */
+  supersededMax: 4096,
   /** The first license text in one command, and all others together. */
   licenseCharsMax: licenseLimits.textBytesMax,
   /** The same limit before ledger version 5. */

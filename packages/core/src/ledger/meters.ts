@@ -24,16 +24,29 @@ export function newConsumption(fields: FieldsOf<'consumption'>): Consumption {
   return { kind: kinds.consumption, ...fields, isDirty: true, isLive: true };
 }
 
+/** The identity of a meter. */
+export type Counting = Omit<FieldsOf<'meter'>, 'serial' | 'used'>;
+
 /** The meter of the current period; undefined if nothing was used yet. The period follows from license time alone. */
 export function meterOf(state: LedgerState, pool: Pool): Meter | undefined {
-  return state.metersByKey.get(meterKey(countingOf(state, pool)));
+  return meterFor(state, countingOf(state, pool));
+}
+
+/** Undefined if it has counted nothing yet. */
+export function meterFor(state: LedgerState, counting: Counting): Meter | undefined {
+  return state.metersByKey.get(meterKey(counting));
 }
 
 /** Counts units of a metered pool. */
 export function useUnits(state: LedgerState, pool: Pool, count: number): Meter {
-  let meter = meterOf(state, pool);
+  return addToMeter(state, countingOf(state, pool), count);
+}
+
+/** Adds to a meter, which begins with its first count. */
+export function addToMeter(state: LedgerState, counting: Counting, count: number): Meter {
+  let meter = meterFor(state, counting);
   if (meter === undefined) {
-    meter = newMeter({ ...countingOf(state, pool), serial: state.nextSerial(), used: 0 });
+    meter = newMeter({ ...counting, serial: state.nextSerial(), used: 0 });
     state.add(meter);
     linkMeter(state, meter);
   }
@@ -98,7 +111,7 @@ export function viewUnits(state: LedgerState, pool: Pool): Partial<PoolView> {
  * The identity of a meter. Units that never reset count from the start of their license, so a later license gets a new
  * meter.
  */
-function countingOf(state: LedgerState, pool: Pool): Omit<FieldsOf<'meter'>, 'serial' | 'used'> {
+function countingOf(state: LedgerState, pool: Pool): Counting {
   const { featureName, version, units, parts } = pool;
   const per = units!.per;
   const startMs = per === 'once' ? Math.max(0, parts[0]!.startsAtMs) : periodStartMs(per, state.timeMs);
@@ -106,6 +119,6 @@ function countingOf(state: LedgerState, pool: Pool): Omit<FieldsOf<'meter'>, 'se
 }
 
 /** Features have no spaces in their names. */
-function meterKey({ featureName, version, per, startMs }: Omit<FieldsOf<'meter'>, 'serial' | 'used'>): string {
+function meterKey({ featureName, version, per, startMs }: Counting): string {
   return `${featureName} ${version.key} ${per} ${startMs}`;
 }

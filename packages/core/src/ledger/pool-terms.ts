@@ -149,6 +149,8 @@ function applyTerms(state: LedgerState, pool: Pool, parts: PoolTerms, settings: 
   const { borrow } = feature;
   pool.borrow =
     borrow === undefined ? undefined : { longestMs: borrow.longestSeconds * 1000, countMax: borrow.countMax };
+  pool.returnLimit =
+    borrow?.returnsMax === undefined ? undefined : { seatsMax: borrow.returnsMax, per: borrow.returnsPer ?? 'day' };
   pool.leaseMs = leaseOf(feature, settings);
   pool.holdMs = holdOf(pool.leaseMs, settings);
   pool.endsOnDisconnect = feature.reclaim === 'disconnect';
@@ -185,6 +187,7 @@ function removePool(state: LedgerState, pool: Pool): void {
   // Matches the state of a server that restores the pool from a snapshot.
   pool.vendorData = undefined;
   pool.borrow = undefined;
+  pool.returnLimit = undefined;
   pool.names.terms = undefined;
   pool.covered = nothingCovered;
   pool.waiting = 0;

@@ -33,6 +33,7 @@ export function newPool(fields: FieldsOf<'pool'>): Pool {
     holders: new Map(),
     vendorData: undefined,
     borrow: undefined,
+    returnLimit: undefined,
     borrows: 0,
     borrowed: 0,
     lingers: 0,

@@ -1,7 +1,7 @@
-import { counterPeriods } from '../license/period.ts';
+import { counterPeriods, periodSchema } from '../license/period.ts';
 import { endReasons } from './end-reasons.ts';
 import type { FieldStream } from './field-stream.ts';
-import type { CoveredFeature } from './licensed-pool.ts';
+import type { CoveredFeature, ReturnLimit } from './licensed-pool.ts';
 import { kinds } from './record-kinds.ts';
 import {
   type Borrow,
@@ -41,6 +41,8 @@ const resultTypes = [
 const moreFollows = 2 ** 20;
 /** Added to the count of a borrow: its share follows. */
 const shareFollows = 2 ** 21;
+/** Added to the count of a borrow: its limit on early returns follows. */
+const limitFollows = 2 ** 22;
 /** Appended to a session's secret hash: project and product follow. */
 const moreMark = '+';
 /**
@@ -201,16 +203,22 @@ export const recordFields = {
       display: stream.name(borrow.display),
       address: stream.name(borrow.address),
     };
-    const marks = (borrow.covered === undefined ? 0 : moreFollows) + (borrow.share === undefined ? 0 : shareFollows);
+    const marks =
+      (borrow.covered === undefined ? 0 : moreFollows) +
+      (borrow.share === undefined ? 0 : shareFollows) +
+      (borrow.returnLimit === undefined ? 0 : limitFollows);
     const marked = stream.uint(seatsAsked(borrow) + marks);
     const times = {
       sinceMs: stream.uint(borrow.sinceMs),
       untilMs: stream.uint(borrow.untilMs),
       freeMs: stream.uint(borrow.freeMs),
     };
-    const as = Math.floor(marked / moreFollows) % 2 === 1 ? covered(stream, borrow.covered) : undefined;
-    const share = marked >= shareFollows ? shareOf(stream, pool, borrow.share) : undefined;
-    return { serial, pool, ...fields, count: (marked % moreFollows) * (as?.price ?? 1), covered: as, share, ...times };
+    if (marked >= 2 * limitFollows) throw new RangeError('marks that do not exist');
+    const as = (marked & moreFollows) === 0 ? undefined : covered(stream, borrow.covered);
+    const share = (marked & shareFollows) === 0 ? undefined : shareOf(stream, pool, borrow.share);
+    const returnLimit = (marked & limitFollows) === 0 ? undefined : limitOf(stream, borrow.returnLimit);
+    const count = (marked % moreFollows) * (as?.price ?? 1);
+    return { serial, pool, ...fields, count, covered: as, share, returnLimit, ...times };
   },
 
   [kinds.meter]: (stream: FieldStream, meter: Meter) => ({
@@ -300,6 +308,13 @@ function covered(stream: FieldStream, value: CoveredFeature | undefined): Covere
     feature: stream.name(value?.feature ?? ''),
     version: parsed(stream.name(value?.version.text ?? ''), value?.version),
     price: stream.uint(value?.price ?? 0),
+  };
+}
+
+function limitOf(stream: FieldStream, limit: ReturnLimit | undefined): ReturnLimit {
+  return {
+    seatsMax: stream.uint(limit?.seatsMax ?? 0),
+    per: oneOf(stream, periodSchema.options, limit?.per ?? 'day', 'period'),
   };
 }
 

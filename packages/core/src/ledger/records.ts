@@ -1,6 +1,6 @@
 import type { SharingField } from '../license/sharing.ts';
 import type { IndexedHeap } from './indexed-heap.ts';
-import type { CoveredFeature, NamedTerms, PoolPart, Units } from './licensed-pool.ts';
+import type { CoveredFeature, NamedTerms, PoolPart, ReturnLimit, Units } from './licensed-pool.ts';
 import type { kinds, RecordBase } from './record-kinds.ts';
 import type { RecordTable } from './record-table.ts';
 import type { EndReason } from './results.ts';
@@ -83,6 +83,8 @@ export interface Pool extends RecordBase {
   vendorData: string | undefined;
   /** The limits for borrowing. Undefined if it is not allowed. */
   borrow: { readonly longestMs: number; readonly countMax: number } | undefined;
+  /** Undefined: borrowed seats can be returned at any time. */
+  returnLimit: ReturnLimit | undefined;
   /** Borrow records of the pool, and their seats. */
   borrows: number;
   borrowed: number;
@@ -238,6 +240,8 @@ export interface Borrow extends RecordBase {
   readonly untilMs: number;
   /** License time at which its seats are free. */
   readonly freeMs: number;
+  /** The pool's limit when it was borrowed. It applies while the pool has none, so that no reload lifts it. */
+  readonly returnLimit: ReturnLimit | undefined;
   // Derived; neighbours in the pool.
   heapIndex: number;
   readonly inPool: KnownEnd;

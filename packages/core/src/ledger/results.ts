@@ -121,6 +121,15 @@ export interface PoolView extends PoolOrigin {
   readonly inGrace?: true;
   /** For named users: the assigned seats, and the reassignments that remain until `untilMs`. */
   readonly named?: { readonly seats: number; readonly changesLeft: number; readonly untilMs: number };
+  /** Where the license limits them: the borrowed seats that may still be returned early until `untilMs`. Without `untilMs`: none, ever. */
+  readonly earlyReturns?: { readonly left: number; readonly untilMs?: number };
+}
+
+/** A license that counts although another one has superseded it. */
+export interface SupersededLicense {
+  readonly id: string;
+  /** The id of the license that named it in `supersedes`. */
+  readonly by: string;
 }
 
 /** The seat of a named user. */
@@ -256,7 +265,13 @@ export type LedgerReply =
   | { readonly kind: 'consumed'; readonly epoch: number; readonly consumption: ConsumptionView }
   /** For administrative and internal commands: success, or the reason for the rejection. */
   | { readonly kind: 'ok' }
-  | { readonly kind: 'rejected'; readonly code: string; readonly message: string };
+  | {
+      readonly kind: 'rejected';
+      readonly code: string;
+      readonly message: string;
+      /** The facts in the message, for programs. */
+      readonly details?: Readonly<Record<string, string | number>>;
+    };
 
 /** A denied request. `version` is the requested one. */
 export interface DeniedRequest {

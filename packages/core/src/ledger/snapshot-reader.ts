@@ -154,7 +154,8 @@ class SnapshotReader {
     for (let left = format === first ? 0 : source.uint(); left > 0; left--) others.push(source.text());
     if (state.settings !== null) {
       const licenses = [text, ...others].map((one) => state.readLicense(one));
-      state.setLicense(combineLicenses(licenses), { license: text, others, licenseHash: state.licenseHash });
+      const set = { license: combineLicenses(licenses), licenses };
+      state.setLicense(set, { license: text, others, licenseHash: state.licenseHash });
     }
     const policyText = format === first ? '' : source.text();
     const policyJson = format === first ? '' : source.text();

@@ -5,7 +5,10 @@ import type { Version } from './versions.ts';
 
 // Records that refer to no others.
 
-/** The units of a metered pool that were used in a period. It outlasts the pool, so that reloading a license does not reset it. */
+/**
+ * The units of a metered pool that were used in a period, or the seats of a pool that were returned early. It outlasts the pool, so that reloading a
+ * license does not reset it.
+ */
 export interface Meter extends RecordBase {
   readonly kind: typeof kinds.meter;
   readonly featureName: string;

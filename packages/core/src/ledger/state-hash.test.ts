@@ -51,7 +51,10 @@ describe('the state hash (I9)', () => {
         Object.assign(bare, globalsOf(state));
         Object.assign(bare.usage, state.usage);
         if (state.license !== null)
-          bare.setLicense(state.license, { license: state.licenseText, licenseHash: state.licenseHash });
+          bare.setLicense(
+            { license: state.license, licenses: [] },
+            { license: state.licenseText, licenseHash: state.licenseHash },
+          );
         if (state.policyJson !== '') bare.setPolicy(state.policyText, state.policyJson);
         for (const server of state.drained) bare.drained.add(server);
         for (const [name, one] of state.administrators) bare.administrators.set(name, one);
@@ -108,6 +111,7 @@ describe('the state hash (I9)', () => {
       (state) => void state.drained.add('ed25519:x'),
       (state) => void state.administrators.set('ann', { name: 'ann', key: 'ed25519:x', role: 'viewer' }),
       (state) => void state.ownActs.set('ed25519:x', 'a1'),
+      (state) => void state.supersededBy.set('old', 'new'),
       (state) => state.usage.records++,
       (state) => void Object.assign(state.usage, { hash: 'f'.repeat(64) }),
       (state) => state.usage.atMs++,
@@ -115,11 +119,19 @@ describe('the state hash (I9)', () => {
       (state) => state.usage.unsignedSinceMs++,
       (state) => state.setPolicy('policy: 1', emptyPolicy),
       (state) => state.setPolicy('policy: 1 ', emptyPolicy),
-      (state) => state.setLicense(state.license!, { license: `${state.licenseText} `, licenseHash: state.licenseHash }),
-      (state) => state.setLicense(state.license!, { license: state.licenseText, licenseHash: 'f'.repeat(64) }),
+      (state) =>
+        state.setLicense(
+          { license: state.license!, licenses: [] },
+          { license: `${state.licenseText} `, licenseHash: state.licenseHash },
+        ),
+      (state) =>
+        state.setLicense(
+          { license: state.license!, licenses: [] },
+          { license: state.licenseText, licenseHash: 'f'.repeat(64) },
+        ),
       (state) => {
         const { licenseText: license, licenseHash } = state;
-        state.setLicense(state.license!, { license, others: [license], licenseHash });
+        state.setLicense({ license: state.license!, licenses: [] }, { license, others: [license], licenseHash });
       },
     ];
     for (const change of changes) {

@@ -99,6 +99,17 @@ const dependencyIssues = (feature: LicenseFeature, i: number): LicenseIssue[] =>
   return issues;
 };
 
+/** A limit on early returns has a period, unless it allows none. */
+const returnIssues = ({ borrow }: LicenseFeature, i: number): LicenseIssue[] => {
+  const { returnsMax = 0, returnsPer } = borrow ?? {};
+  if (returnsMax > 0 === (returnsPer !== undefined)) return [];
+  const [problem, expected] =
+    returnsMax > 0
+      ? ['a limit on early returns without a period', '"day", "month" or "year"']
+      : ['a period without a number of early returns', 'returnsMax of at least 1 beside it, or no period'];
+  return [{ path: `features[${i}].borrow.returnsPer`, problem, expected, got: show(returnsPer) }];
+};
+
 const featureIssues = (features: readonly LicenseFeature[]): LicenseIssue[] => [
   ...duplicates(
     features,
@@ -124,6 +135,7 @@ const featureIssues = (features: readonly LicenseFeature[]): LicenseIssue[] => [
         ],
   ),
   ...features.flatMap(dependencyIssues),
+  ...features.flatMap(returnIssues),
   ...packageIssues(features),
   ...meterIssues(features),
 ];

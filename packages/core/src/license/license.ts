@@ -213,6 +213,14 @@ export const licenseFeatureSchema = z.strictObject({
         .min(1)
         .max(licenseLimits.countMax)
         .describe(`a whole number of seats, from 1 to ${licenseLimits.countMax}`),
+      /** Seats that may be returned before their borrow ends, in each `returnsPer`. 0: none. Absent: any number. */
+      returnsMax: z
+        .int()
+        .min(0)
+        .max(licenseLimits.countMax)
+        .describe(`a whole number of seats, from 0 to ${licenseLimits.countMax}`)
+        .optional(),
+      returnsPer: periodSchema.optional(),
     })
     .describe('an object with longestSeconds and countMax')
     .optional(),

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-/** A calendar period in UTC. A counter is reset at the end of each period. */
+/** A calendar period in UTC. A counter is reset at the end of each period. Snapshots store indexes into this list. */
 export const periodSchema = z.enum(['day', 'month', 'year']).describe('"day", "month" or "year", in UTC');
 export type Period = z.infer<typeof periodSchema>;
 

@@ -1,3 +1,4 @@
+import type { SupersededLicense } from '@lic/core';
 import { errorMessage, isLicError, LicError, type PeerId } from '@lic/interfaces';
 import * as z from 'zod';
 import { licensesOf } from '../license/licenses-of.ts';
@@ -27,8 +28,11 @@ export const reload: Verb<'reload'> = async (context, { license: text = '', dryR
   const current = ledger.license();
   if (current !== null && !isShared) checkServerExchange(current, verified.license, consensus.status().members);
   const licenseHash = verified.hash;
+  const superseded = ledger.superseded(verified.licenses);
+  const warning = supersededWarning(superseded);
+  const facts = { licenseHash, ...(superseded.length === 0 ? {} : { superseded: superseded.map(({ id }) => id) }) };
   if (ledger.summary().licenseHash === licenseHash)
-    return { message: 'This license is in force already.', result: { licenseHash, changed: false } };
+    return { message: `This license is in force already.${warning}`, result: { ...facts, changed: false } };
 
   const reachable = peers.peers().filter((peer) => peers.isUp(peer));
   await Promise.all(
@@ -40,18 +44,25 @@ export const reload: Verb<'reload'> = async (context, { license: text = '', dryR
   if (refusal !== null) throw new LicError(refusal.code, refusal.message);
   if (dryRun === true)
     return {
-      message: `A dry run: nothing has changed. ${checked.join(', ')} would accept the license.`,
-      result: { licenseHash, changed: false, dryRun, verifiedBy: checked, ...(await preview(context, verified)) },
+      message: `A dry run: nothing has changed. ${checked.join(', ')} would accept the license.${warning}`,
+      result: { ...facts, changed: false, dryRun, verifiedBy: checked, ...(await preview(context, verified)) },
     };
 
   await commit({ kind: 'install', ...install });
   const ids = verified.licenses.map(({ id }) => id);
   const loaded = ids.length === 1 ? `The license ${ids[0]} is` : `The ${ids.length} licenses ${ids.join(', ')} are`;
   return {
-    message: `${loaded} in force. Verified by ${checked.join(', ')}.`,
-    result: { licenseHash, changed: true, verifiedBy: checked },
+    message: `${loaded} in force. Verified by ${checked.join(', ')}.${warning}`,
+    result: { ...facts, changed: true, verifiedBy: checked },
   };
 };
+
+/** Sentences to append to the answer; empty if there is nothing to warn of. */
+function supersededWarning(superseded: readonly SupersededLicense[]): string {
+  if (superseded.length === 0) return '';
+  const which = superseded.map(({ id, by }) => `license ${by} has superseded license ${id}`).join(', and ');
+  return ` Warning: ${which}. A superseded license in force is a critical notice, and an incident in the usage record.`;
+}
 
 function preview(
   { runtime, ledger, license, clock }: VerbContext,

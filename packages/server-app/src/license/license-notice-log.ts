@@ -2,6 +2,7 @@ import { noticeLine } from '@lic/protocol';
 import { PeriodicTask } from '../periodic-task.ts';
 import type { MemberContext } from '../server-context.ts';
 import { featureEndings } from './feature-endings.ts';
+import { supersededNotices } from './superseded-notices.ts';
 
 type Parts = Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'clock' | 'license' | 'consensus'>;
 
@@ -11,7 +12,7 @@ const lookMs = 60_000;
 const readingRounds = 20;
 
 /**
- * Logs on each server, once each, which features end and what is wrong with its license file. It waits until the log has been read, since the ledger has
+ * Logs on each server, once each, which features end, which licenses were superseded, and what is wrong with its license file. It waits until the log has been read, since the ledger has
  * earlier licenses until then.
  */
 export class LicenseNoticeLog extends PeriodicTask {
@@ -39,7 +40,11 @@ export class LicenseNoticeLog extends PeriodicTask {
 
   async #log(): Promise<void> {
     const { logger, ledger, clock, license } = this.#parts;
-    const notices = [...(await license.notices()), ...featureEndings(ledger.license(), clock.stampMs())];
+    const notices = [
+      ...(await license.notices()),
+      ...featureEndings(ledger.license(), clock.stampMs()),
+      ...supersededNotices(ledger),
+    ];
     for (const one of notices) if (!this.#logged.includes(one.id)) logger.warn(noticeLine(one), { notice: one.code });
     this.#logged = notices.map(({ id }) => id);
   }

@@ -110,7 +110,7 @@ export class BorrowService {
   async #commit(command: Parameters<Propose>[0]): Promise<void> {
     const { reply } = await this.#parts.propose(command);
     if (reply.kind === 'rejected')
-      throw new LicError('BORROW_REFUSED', reply.message, { details: { reason: reply.code } });
+      throw new LicError('BORROW_REFUSED', reply.message, { details: { ...reply.details, reason: reply.code } });
   }
 }
 

@@ -8,7 +8,7 @@ export function poolInReport(
   license: LicensedFeatures | null,
   timeMs: number,
 ): StatusReport['pools'][number] {
-  const { expiresAtMs, graceUntilMs, resetsAtMs, packages, suite, tokens, named, ...pool } = view;
+  const { expiresAtMs, graceUntilMs, resetsAtMs, packages, suite, tokens, named, earlyReturns, ...pool } = view;
   const fromMs = usableFromMs(license, view, timeMs);
   return {
     ...pool,
@@ -23,11 +23,16 @@ export function poolInReport(
     ...(graceUntilMs === undefined ? {} : { graceUntil: instant(graceUntilMs) }),
     ...(resetsAtMs === undefined ? {} : { resetsAt: instant(resetsAtMs) }),
     ...(named === undefined ? {} : { named: namesInReport(named) }),
+    ...(earlyReturns === undefined ? {} : { earlyReturns: returnsInReport(earlyReturns) }),
   };
 }
 
 function namesInReport({ untilMs, ...named }: NonNullable<PoolView['named']>) {
   return { ...named, until: instant(untilMs) };
+}
+
+function returnsInReport({ left, untilMs }: NonNullable<PoolView['earlyReturns']>) {
+  return untilMs === undefined ? { left } : { left, until: instant(untilMs) };
 }
 
 /** A grant as a report shows it. `relayedBy`: the name of the stand-by that relays its client. */

@@ -10,6 +10,7 @@ import {
 } from '@lic/protocol';
 import { type HashNote, newestCommonIndex } from '../ledger-state-machine.ts';
 import { featureEndings } from '../license/feature-endings.ts';
+import { supersededNotices } from '../license/superseded-notices.ts';
 import type { PeerRoster } from '../members/peer-roster.ts';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 import type { ServerContext } from '../server-context.ts';
@@ -169,6 +170,7 @@ export class StatusService {
     const notices = [
       ...(common?.isSame === false ? [notice('STATE_DIFFERS', differenceText(common.index))] : []),
       ...featureEndings(license, timeMs),
+      ...supersededNotices(ledger),
       ...this.#parts.notices(),
       ...servers.flatMap(({ id, name }) => {
         const known = gathered.get(id);

@@ -53,6 +53,7 @@ export async function nameServers(count: number): Promise<readonly NamedServer[]
 /** Changes to the default license. */
 export interface LicenseChanges {
   readonly id?: string;
+  readonly supersedes?: readonly string[];
   readonly features?: readonly Feature[];
   /** By rank: host ids that the license binds servers to. */
   readonly hostIds?: Readonly<Record<number, string>>;
@@ -69,6 +70,7 @@ export function signFor(servers: readonly NamedServer[], changes: LicenseChanges
     terms: {
       vendor: 'acme',
       licensee: 'Example GmbH',
+      ...(changes.supersedes && { supersedes: [...changes.supersedes] }),
       servers: servers.map(({ rank, name, address, identity }) => {
         const server = { rank, name, address, key: keys[rank] ?? identity.publicKey };
         const hostId = hostIds[rank];

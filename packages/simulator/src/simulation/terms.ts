@@ -16,6 +16,7 @@ const shares = {
   time: 0.15,
   version: 0.15,
   borrow: 0.5,
+  returns: 0.25,
   named: 0.5,
 } as const;
 
@@ -43,13 +44,18 @@ export function drawTerms(random: SeededRandom, features: readonly Feature[]): F
       ...(own.chance(shares.vendorData) ? { vendorData: `modules=${feature.name}` } : {}),
       ...(own.chance(shares.disconnect) ? { reclaim: 'disconnect' as const } : {}),
       ...(lends.chance(shares.borrow)
-        ? { borrow: { longestSeconds: lends.between(2, 5), countMax: lends.between(1, 3) } }
+        ? { borrow: { longestSeconds: lends.between(2, 5), countMax: lends.between(1, 3), ...drawReturns(lends) } }
         : {}),
       ...(own.chance(shares.time) && at > 0 ? drawPeriod(own) : {}),
     };
     const isTwice = own.chance(shares.version);
     return isTwice ? [drawn, { ...feature, version: `${at + 1}.5`, count: own.between(1, 2) }] : [drawn];
   });
+}
+
+/** The limit is at least the seats of a traveller's borrow, so that it is the servers that refuse a return. */
+function drawReturns(random: SeededRandom): Pick<NonNullable<Feature['borrow']>, 'returnsMax' | 'returnsPer'> {
+  return random.chance(shares.returns) ? { returnsMax: random.between(2, 4), returnsPer: 'day' } : {};
 }
 
 function drawSharing(random: SeededRandom): Pick<Feature, 'sharedBy' | 'sharersMax'> {

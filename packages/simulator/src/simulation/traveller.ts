@@ -36,6 +36,7 @@ const expectedCodes = new Set([
   'BORROW_NOT_LICENSED',
   'BORROW_LIMIT',
   'BORROW_TOO_LONG',
+  'BORROW_NOT_RETURNABLE',
   'NO_QUORUM',
   'NO_SERVER',
   'BUSY',

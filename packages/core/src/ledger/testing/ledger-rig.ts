@@ -37,7 +37,12 @@ export interface TestFeature {
   readonly lingerSeconds?: number;
   readonly vendorData?: string;
   readonly minimumSeconds?: number;
-  readonly borrow?: { readonly longestSeconds: number; readonly countMax: number };
+  readonly borrow?: {
+    readonly longestSeconds: number;
+    readonly countMax: number;
+    readonly returnsMax?: number;
+    readonly returnsPer?: 'day' | 'month' | 'year';
+  };
   readonly named?: { readonly changesMax: number; readonly per: 'day' | 'month' | 'year' };
   readonly leaseSeconds?: number;
   readonly reclaim?: 'lease' | 'disconnect';

@@ -21,6 +21,9 @@ import {
 
 /** The model's borrows: seats that are taken until a fixed time, without heartbeats. */
 export class ModelBorrows extends ModelCheckouts {
+  /** All early returns that counted against a limit. `period`: the beginning of its instants in ISO 8601. */
+  readonly #returned: { readonly pool: string; readonly period: string; readonly count: number }[] = [];
+
   protected borrow(client: Client, command: BorrowCommand): ModelReply {
     const { borrow: id, count, feature, seq } = command;
     const { epoch, user, host } = client;
@@ -51,10 +54,24 @@ export class ModelBorrows extends ModelCheckouts {
   }
 
   protected giveBack(borrow: string): ModelReply {
+    const found = this.borrowed.find(({ id }) => id === borrow);
+    if (found !== undefined && !this.#countReturn(found)) return rejected('BORROW_NOT_RETURNABLE');
     this.borrowed = this.borrowed.filter(({ id }) => id !== borrow);
     if (!this.past.has(borrow))
       this.past.set(borrow, { reason: 'checkedIn', untilMs: this.timeMs + this.longestHoldMs() });
     return { kind: 'ok' };
+  }
+
+  /** Counts an early return, and says whether the limit allows it: that of the license in force, else that of the borrow. */
+  #countReturn({ pool, count, untilMs, terms }: Borrowed): boolean {
+    const { returnsMax, returnsPer = 'day' } =
+      [this.pool(pool)?.parts[0]?.borrow, terms].find((one) => one?.returnsMax !== undefined) ?? {};
+    if (returnsMax === undefined || untilMs <= this.timeMs) return true;
+    const period = new Date(this.timeMs).toISOString().slice(0, { day: 10, month: 7, year: 4 }[returnsPer]);
+    const before = this.#returned.filter((one) => one.pool === pool && one.period === period);
+    if (sum(before.map((one) => one.count)) + count > returnsMax) return false;
+    this.#returned.push({ pool, period, count });
+    return true;
   }
 
   protected acceptBorrow({ borrow: id, feature, version, ...borrow }: AcceptBorrowCommand): ModelReply {
@@ -74,11 +91,15 @@ export class ModelBorrows extends ModelCheckouts {
   }
 
   /** A named user borrows their own seat. Other borrows are not shared. */
-  #lend(pool: ModelSource, count: number, borrow: Omit<Borrowed, keyof ReturnType<typeof seatsIn> | 'share'>): void {
+  #lend(
+    pool: ModelSource,
+    count: number,
+    borrow: Omit<Borrowed, keyof ReturnType<typeof seatsIn> | 'share' | 'terms'>,
+  ): void {
     this.nameTaker(pool, borrow.user);
     const holder = isNamed(pool) ? { terms: sharingOf(['user'], [borrow.user]), isShared: true } : null;
     const share = this.shareFor(pool, holder, keyOf(borrow.id, 0));
-    this.borrowed.push({ ...borrow, ...seatsIn(pool, count), share });
+    this.borrowed.push({ ...borrow, ...seatsIn(pool, count), share, terms: pool.parts[0]!.borrow });
   }
 
   protected override became(client: Client, seq: number): ModelReply {

@@ -1,5 +1,6 @@
 import type { Asker } from '../../policy/document.ts';
 import type { EndReason } from '../results.ts';
+import type { TestFeature } from './ledger-rig.ts';
 import type { Key, ModelDenial } from './model-replies.ts';
 
 /** Seats that several grants have. */
@@ -72,6 +73,8 @@ export interface Borrowed {
   readonly price: number;
   readonly sinceMs: number;
   readonly untilMs: number;
+  /** The license's terms when it was borrowed. */
+  readonly terms: TestFeature['borrow'];
   /** The named user's share. Null if the seats are not shared. */
   readonly share: Share | null;
 }
