@@ -1,6 +1,10 @@
 #!/usr/bin/env node
 // Runs the bundled command from V8's code cache. This file is CommonJS, which Node starts sooner than an ES module. It is committed, since
 // package managers link a bin before anything is built.
+
+// Without a listener, SIGUSR1 opens Node's debugger.
+process.on('SIGUSR1', () => {});
+
 const fs = require('node:fs');
 const { join } = require('node:path');
 const { Script } = require('node:vm');

@@ -4,13 +4,18 @@
  * @packageDocumentation
  */
 import { errorCode, errorMessage } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
 import { CommanderError } from 'commander';
+import { closeUnaskedDebugger } from './no-debugger.ts';
 import { printError, style } from './output/print.ts';
 import { buildProgram } from './program.ts';
 import { closeLostStreams } from './run/lost-terminal.ts';
 import { usageErrorCodes } from './usage-error.ts';
 
 process.once('exit', closeLostStreams);
+
+/** Looking for an open debugger takes some milliseconds, so `lic run` does it after this time, when its job has started, ms. */
+const jobStartMs = 200;
 
 /** Runs `lic` with these arguments. Resolves to the exit code: 0 success, 1 denied or failed, 2 usage; for `lic run` the program's. */
 export async function run(args: readonly string[]): Promise<number> {
@@ -37,6 +42,8 @@ export async function start(): Promise<void> {
   const args = process.argv.slice(2);
   // A job checks a handful of messages, so compiling their schemas costs more than it saves. This tells zod so without loading it.
   if (args[0] === 'run') Object.assign(globalThis, { __zod_globalConfig: { jitless: true } });
+  if (args[0] === 'run') runtime.setTimer(jobStartMs, () => void closeUnaskedDebugger(), { keepAlive: false });
+  else await closeUnaskedDebugger();
   // As Node ends where a top-level await never settles: an unfinished verb must not look like a success.
   process.exitCode = 13;
   process.exitCode = await run(args);
