@@ -28,18 +28,26 @@ export async function administer(
   show: (result: Result) => void = () => {},
 ): Promise<number> {
   const run: AdminWork = async (ask) => {
-    const { message, result } = await ask(request);
-    if (options.json === true) print(JSON.stringify({ ok: true, message, ...result }));
-    else {
-      print(plain(message));
-      show(result);
-    }
+    printAnswer(await ask(request), options, show);
     return 0;
   };
   return administering(options, run, servers);
 }
 
-type AdminWork = (ask: (request: AdminRequest) => Promise<AdminResult>) => Promise<number>;
+/** Prints an answer as JSON, or its message and what `show` adds. */
+export function printAnswer(
+  { message, result }: AdminResult,
+  { json }: AdminOptions,
+  show: (result: Result) => void,
+): void {
+  if (json === true) print(JSON.stringify({ ok: true, message, ...result }));
+  else {
+    print(plain(message));
+    show(result);
+  }
+}
+
+type AdminWork = (ask: (request: AdminRequest, signal?: AbortSignal) => Promise<AdminResult>) => Promise<number>;
 
 /** Runs a command that sends requests, and returns its exit code. With `--json` a refusal is printed as JSON. */
 export async function administering(
@@ -50,7 +58,7 @@ export async function administering(
   const asked = servers ?? (await resolveServers(options));
   const access = await resolveAccess(options);
   try {
-    return await work((request) => askAdmin(asked, access, request));
+    return await work((request, signal) => askAdmin(asked, access, request, signal));
   } catch (error) {
     if (options.json !== true || !isLicError(error) || usageErrorCodes.has(error.code)) throw error;
     const { code, message, details } = error;

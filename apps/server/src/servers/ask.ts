@@ -1,6 +1,6 @@
 import { type AdminResult, connectTo, type ServerConnection } from '@lic/client';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
-import type { AdminRequest, StatusReport } from '@lic/protocol';
+import { type AdminRequest, roleFor, type StatusReport } from '@lic/protocol';
 import type { Access, KnownServer } from './server-list.ts';
 
 /** Limit of a dial and welcome, ms. */
@@ -71,7 +71,9 @@ async function reportOf(connection: ServerConnection, token: string | undefined)
   try {
     return { report: await connection.status({ token }), isFull: true };
   } catch (error) {
-    if (refusalCode(error) !== 'UNAUTHORIZED' && !isLicError(error, 'SERVER_NOT_TRUSTED')) throw error;
+    // After many failures of this address, a wrong token gets `BUSY`.
+    const isRefused = refusalCode(error) === 'UNAUTHORIZED' || refusalCode(error) === 'BUSY';
+    if (!isRefused && !isLicError(error, 'SERVER_NOT_TRUSTED')) throw error;
     return { report: await connection.status(), isFull: false };
   }
 }
@@ -92,24 +94,56 @@ export function bestReport(answers: readonly StatusAnswer[]): StatusReport | und
   return best?.report;
 }
 
-/** Sends an administrative request to the first server that accepts it. Throws `UNAUTHORIZED` if no token fits, else the last error. */
+/**
+ * Sends an administrative request to the first server that accepts it. Throws `UNAUTHORIZED` if no token fits, else the most helpful error. If a change may have
+ * been made although there is no answer, the error says so: see {@link isOutcomeUnknown}. `signal` ends the wait with its reason.
+ */
 export async function askAdmin(
   servers: readonly KnownServer[],
   access: Access,
   request: AdminRequest,
+  signal?: AbortSignal,
 ): Promise<AdminResult> {
-  const withToken = servers.filter(({ token }) => token !== undefined);
-  if (withToken.length === 0) throw tokenMissing();
-  let last: Attempt | undefined;
-  for (const server of withToken) {
-    const attempt = await tryAdmin(server, access, request);
+  const refusals: unknown[] = [];
+  const unreached: unknown[] = [];
+  for (const server of servers.filter(({ token }) => token !== undefined)) {
+    const attempt = await tryAdmin(server, access, request, signal);
     if ('result' in attempt) return attempt.result;
+    const { isSent, error } = attempt;
     // A request that a server may have started is never sent to another: it could hand control over twice.
-    if (attempt.isSent && !refusedUnrun.has(refusalCode(attempt.error) ?? '')) throw unwrapped(attempt.error);
-    // A refusal is more helpful than a failed connection.
-    if (attempt.isSent || last?.isSent !== true) last = attempt;
+    if (isSent && !refusedUnrun.has(refusalCode(error) ?? '')) throw afterSending(request, error);
+    (isSent ? refusals : unreached).unshift(error);
+    if (signal?.aborted === true) throw new LicError('INTERRUPTED', 'Interrupted. Nothing has changed.');
   }
-  throw unwrapped(last?.error);
+  // The admin token of one server is refused by the others, which says less than another refusal, but more than a failed connection.
+  const telling = refusals.filter((error) => refusalCode(error) !== 'UNAUTHORIZED');
+  throw unwrapped([...telling, ...refusals, ...unreached, tokenMissing()][0]);
+}
+
+/** Whether this error of {@link askAdmin} leaves open if the request was carried out. */
+export function isOutcomeUnknown(error: unknown): error is LicError {
+  return isLicError(error) && error.details['outcome'] === 'unknown';
+}
+
+/** Codes of a server, and reasons of its `ADMIN_FAILED`, that don't say whether the command is in the log. */
+const undecided: ReadonlySet<unknown> = new Set(['UNKNOWN', 'INTERNAL', 'PEER_TIMEOUT', 'PEER_UNREACHABLE']);
+
+/** The error of a request that a server has received, or may have. */
+function afterSending(request: AdminRequest, cause: unknown): unknown {
+  const error = unwrapped(cause);
+  const code = errorCode(error);
+  const details = isLicError(error) ? error.details : {};
+  const isRefused =
+    refusalCode(cause) === undefined
+      ? code === 'SERVER_NOT_TRUSTED'
+      : !undecided.has(code) && !undecided.has(details['reason']);
+  const onlyReads = roleFor(request.verb) === 'viewer' || ('dryRun' in request && request.dryRun === true);
+  if (isRefused || onlyReads) return error;
+  // A server's own advice for `UNKNOWN` is meant for clients with a session.
+  const why =
+    refusalCode(cause) === 'UNKNOWN' ? 'The server in control could not confirm the change.' : errorMessage(error);
+  const message = `${why.replace(/\.?$/, '.')} The command may have been carried out: check that before you repeat it.`;
+  return new LicError(code, message, { cause, details: { ...details, outcome: 'unknown' } });
 }
 
 /** The error where no token is known for any server. */
@@ -127,19 +161,24 @@ async function tryAdmin(
   server: KnownServer,
   access: Access,
   request: AdminRequest,
+  signal: AbortSignal | undefined,
 ): Promise<Attempt | { readonly result: AdminResult }> {
   let isSent = false;
   try {
     await using connection = await connect(server, access);
+    signal?.throwIfAborted();
     isSent = true;
-    return { result: await connection.admin(request, server.token ?? '') };
+    const aborted = new Promise<never>((_, reject) =>
+      signal?.addEventListener('abort', () => reject(signal.reason as Error)),
+    );
+    return { result: await Promise.race([connection.admin(request, server.token ?? ''), aborted]) };
   } catch (error) {
     return { isSent, error };
   }
 }
 
 /** Codes of refusals before anything was started, so that another server may be asked. */
-const refusedUnrun: ReadonlySet<string> = new Set(['UNAUTHORIZED', 'NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM']);
+const refusedUnrun: ReadonlySet<string> = new Set(['UNAUTHORIZED', 'NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
 
 /** The server's code if it refused; undefined if it was not reached. */
 function refusalCode(error: unknown): string | undefined {
