@@ -1,12 +1,9 @@
 import { adminKeyOf, ledgerLimits, sha256Hex } from '@lic/core';
 import { FairTurns, type Runtime } from '@lic/interfaces';
 
-/** The share of the time in which keys are derived. One takes about a millisecond. */
-const timeShare = 0.1;
-
 /**
- * Derives the public keys of HTTP bearer tokens. Unknown tokens take turns by address within a share of the CPU time, so a flood of guesses delays no checkout. A
- * token that was valid before does not wait.
+ * Derives the public keys of HTTP bearer tokens, which takes about a millisecond. Unknown tokens take turns by address, in a queue of their own with a share of the CPU
+ * time. So other HTTP requests, and tokens that were valid before, don't wait behind a flood of guesses.
  */
 export class BearerKeys {
   readonly #turns: FairTurns;
@@ -15,7 +12,7 @@ export class BearerKeys {
   readonly #known = new Map<string, string>();
 
   constructor(runtime: Runtime, hasRole: (key: string) => boolean) {
-    this.#turns = new FairTurns(runtime, { timeShare });
+    this.#turns = new FairTurns(runtime);
     this.#hasRole = hasRole;
   }
 
