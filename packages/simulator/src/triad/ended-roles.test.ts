@@ -1,69 +1,16 @@
-import { type AdminRole, adminKeyOf } from '@lic/core';
-import type { AdminRequest } from '@lic/protocol';
 import { describe, expect, it } from 'vitest';
-import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
-import type { ClusterServer } from '../cluster/cluster-server.ts';
-
-const unauthorized = { t: 'error', code: 'UNAUTHORIZED' };
-const answered = { t: 'adminAnswer' };
-const hourMs = 3_600_000;
-const snapshotEntries = 40;
-
-/** The request that adds an administrator. By default the secret is the name. */
-async function adding(
-  name: string,
-  role: AdminRole,
-  { secret = name, ...more }: { secret?: string; forMs?: number } = {},
-) {
-  return { verb: 'adminAdd', name, role, key: (await adminKeyOf(secret)).publicKey, ...more } as const;
-}
-
-/** A triad whose administrators are all `admin`, and in the snapshot of each server. The role of `temp` lasts two hours. */
-async function triadWith(names: readonly string[], options: ClusterOptions = {}) {
-  const cluster = await Cluster.start({ raft: { snapshotEntries }, ...options });
-  const leader = await cluster.control();
-  const link = await cluster.link(leader);
-  const run = (request: AdminRequest) => link.admin(leader.adminToken, request);
-  for (const name of names)
-    expect(await run(await adding(name, 'admin', name === 'temp' ? { forMs: 2 * hourMs } : {}))).toMatchObject(
-      answered,
-    );
-  // Each command is two entries.
-  for (let entries = 0; entries < snapshotEntries; entries += 2) await run({ verb: 'undrain', server: '3' });
-  await cluster.run(1_000);
-  return { cluster, leader, run };
-}
-
-/** Kills all servers, and starts only this one. */
-async function restartAlone(cluster: Cluster, server: ClusterServer): Promise<void> {
-  await cluster.run(1_000);
-  for (const one of cluster.servers) if (one.isUp) one.kill();
-  await cluster.during(server.start());
-  await cluster.run(3_000);
-}
-
-/** The role of a secret at a server. Signed requests, sent secrets and the status have to agree on it. */
-async function roleAt(cluster: Cluster, server: ClusterServer, secret: string): Promise<unknown> {
-  const link = await cluster.link(server);
-  const answers = [
-    await link.admin(secret, { verb: 'me' }),
-    await link.ask({ t: 'admin', id: link.nextId(), token: secret, request: { verb: 'me' } }),
-  ];
-  const [signed, sent] = answers.map((answer) => (answer.t === 'adminAnswer' ? answer.result['role'] : null));
-  expect(sent).toBe(signed);
-  const status = await link.ask({ t: 'status', id: link.nextId(), token: secret });
-  expect(status).toMatchObject(signed === null ? unauthorized : { t: 'statusAnswer' });
-  return signed;
-}
-
-async function rolesAt(cluster: Cluster, server: ClusterServer, secrets: readonly string[]) {
-  const roles: Record<string, unknown> = {};
-  for (const secret of secrets) roles[secret] = await roleAt(cluster, server, secret);
-  return roles;
-}
-
-const recover = async (cluster: Cluster, server: ClusterServer, secret: string) =>
-  (await cluster.link(server)).admin(secret, { verb: 'recover' });
+import { Cluster } from '../cluster/cluster.ts';
+import {
+  adding,
+  answered,
+  hourMs,
+  recover,
+  restartAlone,
+  roleAt,
+  rolesAt,
+  triadWith,
+  unauthorized,
+} from './ended-roles.test.fixture.ts';
 
 describe('a server that restarts without a quorum', () => {
   it('refuses roles that ended after its snapshot, gives none from later entries, and is recovered by a rightful admin', async () => {
@@ -100,24 +47,6 @@ describe('a server that restarts without a quorum', () => {
     expect(await rolesAt(cluster, leader, ['ann', 'temp'])).toEqual({ ann: 'admin', temp: null });
   });
 
-  it('refuses a role that expired by the time in its log, although its clock was set back', async () => {
-    const { cluster, leader, run } = await triadWith(['ann', 'temp']);
-    for (const { runtime } of cluster.servers) runtime.stepWall(2 * hourMs);
-    await cluster.run(3_000);
-    expect(await run({ verb: 'timeAccept' })).toMatchObject(answered);
-    await restartAlone(cluster, leader);
-    expect(await rolesAt(cluster, leader, ['ann', 'temp'])).toEqual({ ann: 'admin', temp: null });
-  });
-
-  it('keeps the role of the last admin, whose removal is in the log but was rejected', async () => {
-    const { cluster, leader, run } = await triadWith(['ann']);
-    expect(await run({ verb: 'adminRemove', name: 'ann' })).toMatchObject({
-      details: { reason: 'LAST_ADMINISTRATOR' },
-    });
-    await restartAlone(cluster, leader);
-    expect(await recover(cluster, leader, 'ann')).toMatchObject(answered);
-  });
-
   it('accepts only its admin.token if its log is damaged, since a removal may be unreadable', async () => {
     const { cluster, leader, run } = await triadWith(['ann', 'removed']);
     await run({ verb: 'adminRemove', name: 'removed' });
@@ -130,26 +59,6 @@ describe('a server that restarts without a quorum', () => {
   });
 });
 
-it('a role whose removal was never committed counts again once the entry is replaced', async () => {
-  const { cluster, leader } = await triadWith(['ann', 'ben'], { failback: 'sticky' });
-  const others = cluster.servers.filter((server) => server !== leader);
-  const { consensus: before } = leader.server.inspect();
-  const link = await cluster.link(leader);
-  link.send({ t: 'admin', id: link.nextId(), token: 'ann', request: { verb: 'adminRemove', name: 'ben' } });
-  // The first entry records the act, the second one removes.
-  await cluster.until('the removal', () => leader.server.inspect().consensus?.lastIndex === before!.lastIndex + 2);
-  for (const server of others) server.kill();
-  await restartAlone(cluster, leader);
-  expect(await roleAt(cluster, leader, 'ben')).toBe(null);
-
-  leader.kill();
-  await cluster.during(Promise.all(others.map((server) => server.start())));
-  await cluster.control();
-  await cluster.during(leader.start());
-  await cluster.run(3_000);
-  expect(await roleAt(cluster, leader, 'ben')).toBe('admin');
-});
-
 it('the leader checks the role of a forwarded request again', async () => {
   const cluster = await Cluster.start();
   const leader = await cluster.control();
@@ -160,16 +69,6 @@ it('the leader checks the role of a forwarded request again', async () => {
   leader.runtime.stepWall(40_000);
   expect(await standby.admin('ann', { verb: 'me' })).toMatchObject(answered);
   expect(await standby.admin('ann', { verb: 'admins' })).toMatchObject(unauthorized);
-});
-
-it('with an engine that does not show its unapplied commands, named roles count only with a leader', async () => {
-  const wrapConsensus: ClusterOptions['wrapConsensus'] = (factory) => (context) =>
-    Object.defineProperty(factory(context), 'unappliedCommands', { value: undefined });
-  const { cluster, leader, run } = await triadWith(['ann', 'removed'], { wrapConsensus });
-  await run({ verb: 'adminRemove', name: 'removed' });
-  expect(await roleAt(cluster, leader, 'ann')).toBe('admin');
-  await restartAlone(cluster, leader);
-  expect(await roleAt(cluster, leader, 'removed')).toBe(null);
 });
 
 it('with a shared log, a server that is cut off refuses a role that its own clock has ended', async () => {
