@@ -1,28 +1,48 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
-import type { Connection } from '@lic/interfaces';
+import { type Connection, silentLogger } from '@lic/interfaces';
+import type { Server } from '@lic/server-app';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { freeBasePort } from '../../e2e/free-ports.ts';
 import { until } from '../../e2e/waiting.ts';
-import { InProcessTriad } from '../testing/in-process-triad.ts';
+import { readServerConfig } from '../config/server-config.ts';
+import { LiveSettings } from '../serve/live-settings.ts';
+import { composeServer } from '../serve/serve.ts';
 import { LicProcess } from '../testing/lic-process.ts';
 import { lic } from '../testing/printed.ts';
 import { tamperingRelay } from '../testing/tampering-relay.ts';
+import { TemporaryFolder } from '../testing/temporary-folder.ts';
+import { prepareTriadFolder } from '../triad/triad-folder.ts';
 
-let triad: InProcessTriad;
-/** The address of the leader. */
+let folder: TemporaryFolder;
+let running: Server;
+/** The address of the only server. */
 let server: string;
 
 beforeAll(async () => {
-  triad = await InProcessTriad.start([{ name: 'compare', version: '12.0', count: 1 }]);
-  const { inControl } = await triad.status();
-  server = triad.prepared.servers[inControl! - 1]!.addresses[0]!;
-  expect(await triad.lic('admin', 'add', 'root', '--role', 'admin', '-o', secretOf('root'))).toMatchObject({ code: 0 });
+  folder = await TemporaryFolder.make();
+  const terms = folder.at('terms.json');
+  const [servers, features] = [[{ rank: 1, name: 'only' }], [{ name: 'compare', version: '12.0', count: 1 }]];
+  await writeFile(terms, JSON.stringify({ vendor: 'acme', licensee: 'Test', servers, features }));
+  const directory = folder.at('triad');
+  const prepared = await prepareTriadFolder({ directory, terms, basePort: await freeBasePort(), overrides: {} });
+  const config = await readServerConfig(prepared.servers[0]!.configPath);
+  running = await composeServer(config, { isNew: true, logger: silentLogger, live: await LiveSettings.read(config) });
+  await running.start();
+  server = prepared.servers[0]!.addresses[0]!;
+  await until('it serves', async () => (await running.status()).open || undefined);
+  const added = await lic('admin', 'add', 'root', '--role', 'admin', '-o', secretOf('root'), '--dir', directory);
+  expect(added).toMatchObject({ code: 0 });
 });
-afterAll(() => triad[Symbol.asyncDispose]());
 
-const secretOf = (name: string): string => triad.folder.at(`${name}.secret`);
+afterAll(async () => {
+  await running.stop({ handover: false });
+  await folder[Symbol.asyncDispose]();
+});
+
+const secretOf = (name: string): string => folder.at(`${name}.secret`);
 const at = (servers: readonly string[], name = 'root'): string[] => [
-  ...['--servers', servers.join(), '--dir', triad.prepared.directory],
+  ...['--servers', servers.join(), '--dir', folder.at('triad')],
   ...['--token-file', secretOf(name)],
 ];
 const isValid = async (name: string): Promise<boolean> =>
@@ -104,8 +124,8 @@ describe('an administrative command', () => {
   it('goes to the next server after BUSY, but not once it may have been carried out', async () => {
     await using busy = await tamperingRelay(server, { admin: refuse('BUSY') });
     await using lossy = await tamperingRelay(server, { adminAnswer: loseAnswer });
-    expect(await lic('undrain', '3', ...at([busy.address, server]))).toMatchObject({ code: 0 });
-    const lost = await lic('undrain', '3', ...at([busy.address, lossy.address, server]));
+    expect(await lic('undrain', 'only', ...at([busy.address, server]))).toMatchObject({ code: 0 });
+    const lost = await lic('undrain', 'only', ...at([busy.address, lossy.address, server]));
     expect([lost.code, lost.stderr]).toEqual([1, expect.stringContaining('may have been carried out')]);
     await until('both acts are recorded', async () => (await undrains()) >= 2 || undefined);
     expect(await undrains()).toBe(2);
