@@ -61,6 +61,7 @@ export const errorCodes = [
   'HELLO_EXPECTED',
   'HOST_ID_MISMATCH',
   'HOST_ID_UNKNOWN',
+  'IDENTITY_IN_USE',
   'IDENTITY_MISSING',
   'INTERNAL',
   'INTERRUPTED',

@@ -67,6 +67,11 @@ export const noticeCodes = {
     meaning: 'Two processes use the identity key of one server.',
     advice: 'Name the one that goes on with `lic recover --keep`, and stop the other.',
   },
+  OTHER_INSTANCE: {
+    severity: 'critical',
+    meaning: 'Servers of one license run as separate instances, as after a restore or `lic recover` on more than one.',
+    advice: 'Keep one instance: stop the servers of the others, empty their data folders, and start them.',
+  },
   DISK_LOW: {
     severity: 'warning',
     meaning: 'The disk of a data folder has less free space than `alerts.diskFreeMiB`.',

@@ -42,6 +42,9 @@ import { createTriadPeers } from './peers/triad-peers.ts';
 import { createPropose } from './propose.ts';
 import { QueryService } from './queries/query-service.ts';
 import { Relays } from './relay/relays.ts';
+import { ClientDetour } from './rivals/client-detour.ts';
+import { RivalMeetings } from './rivals/rival-meetings.ts';
+import { RivalWatch } from './rivals/rival-watch.ts';
 import { RollbackDetector } from './rollback/rollback-detector.ts';
 import type { MemberContext, ServerContext } from './server-context.ts';
 import type { ServerOptions } from './server-options.ts';
@@ -93,6 +96,7 @@ export interface Member extends MemberContext {
   readonly admin: AdminService;
   readonly states: StateHashMonitor;
   readonly duplicates: DuplicateIdentityDetector;
+  readonly rivals: RivalWatch;
   readonly signer: UsageSigner;
   /** Components that work by themselves. They are started before consensus, and stopped before it. */
   readonly tasks: readonly { start?(): void; stop(): void }[];
@@ -133,6 +137,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     scheme,
     bootId,
     roundMs: timing.roundMs,
+    rivals: (): RivalMeetings => meetings,
     // Both are known once the log is open.
     instance: null,
     endpoints: [],
@@ -167,6 +172,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     facts: () => {
       const watchers = [
         server.member?.duplicates,
+        server.member?.rivals,
         server.member?.states,
         usage,
         administrators,
@@ -191,6 +197,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
   });
   const usage = options.usage && new UsageRecorder({ ...context, usage: options.usage });
   const queries = new QueryService({ ...context, administrators, usage });
+  const meetings = new RivalMeetings({ ...context, watch: () => server.member?.rivals });
   const rollbacks = new RollbackDetector({ ...context, usage });
 
   const followLicense = (): void => {
@@ -208,7 +215,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
         const { kind } = event;
         if (kind === 'denied') demand.denied(event);
         if (kind === 'licenseInstalled') followLicense();
-        if (kind === 'drainChanged') status.changed();
+        if (kind === 'drainChanged' || kind === 'yieldChanged') status.changed();
         if (kind === 'recovered') rollbacks.recovered();
       }
       server.member?.term.sessions?.applied(events);
@@ -252,6 +259,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     relays,
     usage,
     sessions,
+    detour: new ClientDetour({ ...context, announce: (link) => announcer.tell(link) }),
     admin: () => server.member?.admin,
     recovery: new RecoveryService({
       ...context,
@@ -336,7 +344,7 @@ export function composeMember(
     propose: createPropose(meter ? meteredConsensus(consensus, meter, server) : consensus, ledger, () =>
       clock.stampMs(),
     ),
-    isHalted: () => states.isHalted,
+    isHalted: () => states.isHalted || rivals.isHalted,
   };
   const suspensions = new Suspensions(consensus);
   const noteIdentity = (): void => suspensions.set('identity', peers.identityInUse ? identityInUseText : null);
@@ -357,6 +365,7 @@ export function composeMember(
     versionMax: (options.ledgerVersions ?? ledgerVersions).max,
     absentMsMax: isShared ? absentMsMax : Number.POSITIVE_INFINITY,
   });
+  const rivals: RivalWatch = new RivalWatch({ ...context, raiseVersion: () => versions.raiseAmongMembers() });
   const duplicates = new DuplicateIdentityDetector({
     ...context,
     onConflict: (why) => {
@@ -381,6 +390,7 @@ export function composeMember(
     ...context,
     activeClock: server.activeClock,
     borrows,
+    rivals,
     isNew: joined.formed.isNew,
     recovery,
     // With a shared log this may be the only server, so it waits for no other.
@@ -393,7 +403,7 @@ export function composeMember(
     borrows,
     administrators: server.administrators,
     alerts: server.alerts,
-    backups: new BackupService(context),
+    backups: new BackupService({ ...context, isHalted: () => states.isHalted }),
     recover: () => term.recover(),
     contextOf: (features) => term.sessions?.contextOf(features) ?? { isPastQueue: false, isHalted: context.isHalted() },
   });
@@ -441,5 +451,5 @@ export function composeMember(
     server.rollbacks,
     ...(lostTriad ? [lostTriad] : []),
   ];
-  return { ...context, control, term, admin, states, duplicates, signer, followCopy, tasks };
+  return { ...context, control, term, admin, states, duplicates, rivals, signer, followCopy, tasks };
 }

@@ -18,6 +18,7 @@ export type { Server, ServerInspection } from './server.ts';
 export type {
   CommonServerOptions,
   DiskServerOptions,
+  HostLocks,
   ServerAddresses,
   ServerOptions,
   SharedServerOptions,

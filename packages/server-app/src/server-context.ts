@@ -40,6 +40,6 @@ export interface ServerContext {
 export interface MemberContext extends ServerContext {
   readonly consensus: Consensus<LedgerResult>;
   readonly propose: Propose;
-  /** Whether nothing may be granted: the states of servers differ (docs/guarantees.md, M7 States that differ). */
+  /** Whether nothing may be granted: the states of servers differ (docs/guarantees.md, M7 States that differ), or the log lacks a `yield` yet. */
   readonly isHalted: () => boolean;
 }

@@ -38,6 +38,14 @@ export interface UsageOptions {
   readonly signAfterMs?: number;
 }
 
+/** Locks that all processes of a machine share. They are released when the process ends, however it ends. */
+export interface HostLocks {
+  /** Takes the lock, unless this object has it already. Returns false if another one has it. */
+  acquire(name: string): Promise<boolean>;
+  /** Releases all locks, and takes no more. Never rejects. */
+  close(): Promise<void>;
+}
+
 /** Options of a server. All plug-ins are given as contracts. */
 export type ServerOptions = DiskServerOptions | SharedServerOptions;
 
@@ -65,6 +73,8 @@ export interface CommonServerOptions extends LimitedOptions {
   readonly scheme: SignatureScheme;
   /** This server's identity: the key that the license names, and its machine. */
   readonly identity: ServerIdentity & { readonly privateKeyPem: string };
+  /** Lets an identity that the license binds to this machine serve once on it. Closed when the server stops. Default: that is not checked. */
+  readonly hostLocks?: HostLocks;
   /** The vendor's public key as text, or several: each of them may have signed a license that is loaded. */
   readonly vendorKey: VendorKeys;
   /** Reads the license file, at the start and for a reload. */

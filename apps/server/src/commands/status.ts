@@ -11,7 +11,7 @@ import { resolveAccess, resolveServers, type ServerListOptions } from '../server
 /** A healthy stand-by may lag behind by this many log entries. */
 const caughtUpEntriesMax = 1_000;
 
-/** `lic status`: exit code 1 without a quorum, and while no feature is in its period; the report is printed all the same. */
+/** `lic status`: exit code 1 without a quorum, with a second instance, and while no feature is in its period; the report is printed all the same. */
 export async function status(
   options: ServerListOptions & { readonly json?: boolean; readonly lmstat?: boolean },
 ): Promise<number> {
@@ -19,7 +19,7 @@ export async function status(
   const report = await statusReport(options);
   if (options.json === true) print(JSON.stringify(report));
   else showStatus(report);
-  return report.quorum && lapseText(report) === undefined ? 0 : 1;
+  return report.quorum && lapseText(report) === undefined && !hasRival(report) ? 0 : 1;
 }
 
 /** The best report of all servers that can be reached. */
@@ -194,6 +194,10 @@ function returnTexts({ feature, version, earlyReturns }: StatusReport['pools'][n
   return [`${feature} ${version}: ${text}`];
 }
 
+function hasRival({ noticeDetails = [] }: StatusReport): boolean {
+  return noticeDetails.some(({ code }) => code === 'OTHER_INSTANCE');
+}
+
 function headline(report: StatusReport): string {
   const { quorum, degraded, inControl, servers, term, asOf, open } = report;
   const who = servers.find(({ rank }) => rank === inControl);
@@ -205,6 +209,8 @@ function headline(report: StatusReport): string {
   const lapse = lapseText(report);
   if (lapse !== undefined)
     return `${style('red', lapse)}: nothing new is granted. ${who?.name ?? 'A server'} is in control, term ${term}.`;
+  if (hasRival(report))
+    return `${style('red', 'More than one instance')}: ${who?.name ?? 'a server'} is in control of this one, term ${term}.`;
   const isBehind = servers.some((server) => isCatchingUp(server, report));
   const word = degraded
     ? style('yellow', 'Degraded')

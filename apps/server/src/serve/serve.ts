@@ -10,6 +10,7 @@ import { ServerMetrics } from '../metrics/server-metrics.ts';
 import { productVersion } from '../product-version.ts';
 import { usageFolder } from './data-paths.ts';
 import { DiskSpace } from './disk-space.ts';
+import { SystemHostLocks } from './host-lock.ts';
 import { licenseFiles } from './license-file.ts';
 import { ListeningNotices } from './listening-notices.ts';
 import { LiveSettings } from './live-settings.ts';
@@ -48,6 +49,7 @@ export async function composeServer(
     ...(await logOptions(config)),
     scheme: ed25519Scheme,
     identity: await usable('identity', identity, 'a key file made by lic identity', readIdentity(identity)),
+    hostLocks: new SystemHostLocks(options.logger),
     vendorKey: vendorKeys,
     ...licenseFiles(license),
     usage: {

@@ -7,6 +7,7 @@ import type {
   InitializeCommand,
   InstallCommand,
   RaiseVersionCommand,
+  YieldCommand,
 } from './commands.ts';
 import type { LedgerState, LicenseSet } from './ledger-state.ts';
 import {
@@ -68,8 +69,18 @@ export function applyRecover(state: LedgerState): LedgerReply {
   if (state.version < recoverVersion)
     return rejected('LEDGER_VERSION', `Recovery needs ledger version ${recoverVersion}: ${state.version} is in force.`);
   state.isOpen = false;
+  state.isYielding = false;
   state.recoveredAtMs = state.timeMs;
   state.events.push({ kind: 'recovered' });
+  return ok;
+}
+
+/** Closes checkouts while another instance of the license grants, or opens them again. Grants and queue places stay. */
+export function applyYield(state: LedgerState, { on }: YieldCommand): LedgerReply {
+  if (state.isYielding === on) return ok;
+  state.isYielding = on;
+  state.areOffersOpen = true;
+  state.events.push({ kind: 'yieldChanged' });
   return ok;
 }
 

@@ -8,6 +8,7 @@ import {
   applyInstall,
   applyRaiseVersion,
   applyRecover,
+  applyYield,
 } from './admin-commands.ts';
 import { applyAct, applyAdmin } from './administrators.ts';
 import { applyAcceptBorrow, applyReturn } from './borrow-requests.ts';
@@ -89,6 +90,8 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
       return applyEnableCheckouts(state);
     case 'recover':
       return applyRecover(state);
+    case 'yield':
+      return applyYield(state, command);
     case 'install':
       return applyInstall(state, command);
     case 'drain':

@@ -162,7 +162,7 @@ function decide(state: LedgerState, session: Session, command: BorrowCommand, ne
     return deny('UNKNOWN_FEATURE', command, `"${command.feature}" is not licensed.`);
   const unfit = denyUnfit(state, command, feature, need);
   if (unfit !== undefined) return unfit;
-  if (!state.isOpen) return denyUnopened(state, command);
+  if (!state.isOpen || state.isYielding) return denyUnopened(state, command);
   if (command.isHalted === true) return deny('STATE_DIFFERS', command, 'Two servers disagree about who holds what.');
   if (state.borrows.size >= ledgerLimits.borrowsMax)
     return deny('TOO_MANY_BORROWS', command, `There are ${state.borrows.size} borrows.`);

@@ -70,7 +70,7 @@ function decide(
     return denied(deny('UNKNOWN_FEATURE', command, `"${command.feature}" is not licensed.`));
   const unfit = denyUnfit(state, command, feature, need);
   if (unfit !== undefined) return denied(unfit);
-  if (!state.isOpen) return denied(denyUnopened(state, command));
+  if (!state.isOpen || state.isYielding) return denied(denyUnopened(state, command));
   if (command.isHalted === true && state.version >= recoverVersion)
     return denied(deny('STATE_DIFFERS', command, 'Two servers disagree about who holds what.'));
   if (session.grants + session.queued >= ledgerLimits.grantsPerSessionMax)
@@ -298,6 +298,7 @@ export function denyMoreSessions(state: LedgerState, request: SeatRequest): Deni
 }
 
 export function denyUnopened(state: LedgerState, command: SeatRequest): Denial {
+  if (state.isYielding) return deny('OTHER_INSTANCE', command, 'These servers grant nothing new.');
   const leftMs = Math.max(
     0,
     Math.max(state.formedAtMs, state.recoveredAtMs) + state.leases.longestHoldMs - state.timeMs,

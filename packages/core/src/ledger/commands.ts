@@ -415,6 +415,12 @@ export const commandFields = {
     text: text(ledgerLimits.incidentCharsMax),
   },
 
+  /**
+   * Begins or ends the time in which new seats and units are denied, because another instance of the license grants them
+   * (docs/guarantees.md, M9 One instance grants). From ledger version 9 on.
+   */
+  yield: { on: boolean },
+
   /** Moves license time on because a deadline is due; expired features, grants and queue places end. */
   tick: {},
 };
@@ -487,4 +493,5 @@ export type AdminCommand = CommandOf<'admin'>;
 export type ActCommand = CommandOf<'act'>;
 export type ExtendLeasesCommand = CommandOf<'extendLeases'>;
 export type IncidentCommand = CommandOf<'incident'>;
+export type YieldCommand = CommandOf<'yield'>;
 export type TickCommand = CommandOf<'tick'>;

@@ -132,7 +132,7 @@ function decide(
     return deny('NOT_METERED', command, `"${command.feature}" has seats, not units.`);
   const unfit = denyTerms(state, command, feature, need);
   if (unfit !== undefined) return unfit;
-  if (!state.isOpen) return denyUnopened(state, command);
+  if (!state.isOpen || state.isYielding) return denyUnopened(state, command);
   if (command.isHalted === true) return deny('STATE_DIFFERS', command, 'Two servers disagree about what was used.');
   if (state.consumptions.size >= ledgerLimits.consumptionsMax)
     return deny('TOO_MANY_CONSUMPTIONS', command, `${state.consumptions.size} were made lately.`, {

@@ -107,6 +107,7 @@ export function createLedger(options: LedgerOptions): Ledger {
       licenseHash: state.license === null ? null : state.licenseHash,
       settings: state.settings,
       isOpen: state.isOpen,
+      isYielding: state.isYielding,
       ledgerVersion: state.version,
       recoveredAtMs: state.recoveredAtMs === 0 ? null : state.recoveredAtMs,
       drained: state.drained.size === 0 ? nobody : [...state.drained].sort(),
@@ -149,7 +150,7 @@ export function createLedger(options: LedgerOptions): Ledger {
       return session === undefined ? [] : queuedCheckoutsOf(session).map(viewQueuedCheckout);
     },
     assignable: (isBound) =>
-      (state.isOpen ? [...state.queued] : [])
+      (state.isOpen && !state.isYielding ? [...state.queued] : [])
         .flatMap((queue) => assignableIn(state, queue, isBound) ?? [])
         .sort((a, b) => a.entry.serial - b.entry.serial)
         .map(viewAssignable),
@@ -194,6 +195,7 @@ function decode(state: LedgerState, bytes: Uint8Array): LedgerCommand | LicError
     if (command.kind === 'open' && areTooLargeFor(command.ledgerVersion, command)) return licenseTooLarge();
     if (command.kind === 'install' && areTooLargeFor(state.version, command)) return licenseTooLarge();
     if (command.kind === 'incident' && state.version < incidentsVersion) return incidentTooEarly();
+    if (command.kind === 'yield' && state.version < incidentsVersion) return incidentTooEarly();
     return command;
   } catch (error) {
     if (error instanceof LicError) return error;

@@ -113,6 +113,14 @@ export const denialCodes = {
     explanation:
       'Two servers have different states, and the third is needed to decide. The administrator has to start it.',
   },
+  OTHER_INSTANCE: {
+    source: 'server',
+    field: 'instance',
+    states: 'one instance of a license grants',
+    retryable: true,
+    explanation:
+      'Other servers grant the seats of this license, from other data. The administrator has to keep one of the two: see lic status.',
+  },
   QUEUE_FULL: {
     source: 'server',
     field: 'queuePerFeatureMax',

@@ -11,6 +11,7 @@ import { IdIndex } from './id-index.ts';
 import { IndexedHeap } from './indexed-heap.ts';
 import {
   administratorsVersion,
+  incidentsVersion,
   knowsVersion,
   type LedgerVersionRange,
   leaseExtensionVersion,
@@ -83,6 +84,8 @@ export class LedgerState {
   /** The ledger rules in force; 0 before `open`. */
   version = 0;
   isOpen = false;
+  /** Another instance of the license grants (docs/guarantees.md, M9 One instance grants). */
+  isYielding = false;
   /** License time of the first entry. */
   formedAtMs = 0;
   /** License time of the newest `recover`; 0: there was none. */
@@ -368,6 +371,7 @@ export function passGlobals(stream: FieldStream, state: LedgerState): void {
   }
   if (state.version >= leaseExtensionVersion) state.leaseExtensionMs = stream.uint(state.leaseExtensionMs);
   if (state.version >= supersededVersion) passPairs(stream, state.supersededBy, [...state.supersededBy]);
+  if (state.version >= incidentsVersion) state.isYielding = flag(stream, state.isYielding);
 }
 
 /** The error for a snapshot that a newer server has written. */

@@ -323,6 +323,7 @@ export type LedgerEvent =
   | { readonly kind: 'seatNamed'; readonly seat: NamedSeatView; readonly from?: string }
   | { readonly kind: 'seatFreed'; readonly seat: NamedSeatView }
   | { readonly kind: 'opened' }
+  | { readonly kind: 'yieldChanged' }
   /** Checkouts are closed, and sessions that are not known any more have ended. */
   | { readonly kind: 'recovered' }
   /** A role was granted, or revoked if `role` is absent. */
@@ -361,6 +362,8 @@ export interface LedgerSummary {
   readonly settings: LedgerSettings | null;
   /** False until checkouts are open (docs/guarantees.md, M1 Forming and M5 Recovery). */
   readonly isOpen: boolean;
+  /** Nothing new is granted, because another instance of the license grants (docs/guarantees.md, M9 One instance grants). */
+  readonly isYielding: boolean;
   readonly ledgerVersion: number;
   /** License time of the newest `recover`, or null. */
   readonly recoveredAtMs: number | null;

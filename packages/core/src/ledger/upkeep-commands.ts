@@ -21,7 +21,7 @@ export function applyAssign(state: LedgerState, command: AssignCommand): LedgerR
   const entry = state.queuedCheckouts.get(serialOf('q', command.entry));
   if (entry === undefined || entry.untilMs <= state.timeMs)
     return rejected('UNKNOWN_ENTRY', `The queue place ${command.entry} has ended meanwhile.`);
-  if (!state.isOpen) return rejected('NOT_OPEN_YET', 'Checkouts are not open: the place is kept.');
+  if (!state.isOpen || state.isYielding) return rejected('NOT_OPEN_YET', 'Checkouts are not open: the place is kept.');
   const { session } = entry;
   if (session.epoch !== command.epoch)
     return rejected('SUPERSEDED', 'The session is bound to another connection meanwhile: choose again.');
@@ -39,7 +39,7 @@ export function applyAssign(state: LedgerState, command: AssignCommand): LedgerR
  */
 export function serveOffers(state: LedgerState): void {
   if (!state.areOffersOpen && state.offers.size === 0) return;
-  if (!state.isOpen) {
+  if (!state.isOpen || state.isYielding) {
     // `opened` examines all queue places again.
     state.areOffersOpen = false;
     state.offers.clear();

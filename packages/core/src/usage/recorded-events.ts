@@ -90,6 +90,8 @@ const recordOf: Recording = {
   policyChanged: (_event, { policyText }) => ({ kind: 'policy', text: policyText }),
   opened: ({ kind }) => ({ kind }),
   recovered: ({ kind }) => ({ kind }),
+  // The rival is recorded as an incident.
+  yieldChanged: () => undefined,
   drainChanged: ({ server: key, on }, { license }) => {
     const server = license!.servers.find((one) => one.key === key)?.name ?? '';
     return { kind: 'drain', server, key, on };

@@ -17,6 +17,7 @@ import type { RecoveryService } from '../admin/recovery-service.ts';
 import { type AdminOutcome, isRecoveryRequest } from '../admin/verbs.ts';
 import type { QueryService } from '../queries/query-service.ts';
 import type { Relays } from '../relay/relays.ts';
+import type { ClientDetour } from '../rivals/client-detour.ts';
 import type { ServerContext } from '../server-context.ts';
 import type { SessionService } from '../sessions/session-service.ts';
 import type { StatusService } from '../status/status-service.ts';
@@ -39,6 +40,7 @@ export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logg
   /** Undefined where no usage record is kept. */
   readonly usage: Pick<UsageRecorder, 'read'> | undefined;
   readonly relays: Pick<Relays, 'pass'>;
+  readonly detour: Pick<ClientDetour, 'refuses'>;
 }
 
 /** The receiver of a verb's answer: a client, or a caller of the HTTP plug-in. */
@@ -90,6 +92,7 @@ export class ClientRouter {
     if (message.t === 'admin') return this.#runAdmin(link, message);
     const sessions = this.#parts.sessions();
     if (sessions !== undefined) {
+      if (this.#parts.detour.refuses(link, message)) return undefined;
       const handle = sessionHandlers[message.t] as Handlers<{ t: string }, SessionService>[string];
       return handle(sessions, link, message);
     }

@@ -39,6 +39,8 @@ export async function makeWelcome(
   const leastMs = repeatAfterRounds * timing.roundMs;
   const impatientMs = hello.patient === true ? 0 : summary.sessions * repeatPerSessionMs;
   const licenseHash = summary.licenseHash ?? license.initial.hash;
+  // A yielding instance leads no client to its rivals: only the addresses that a client was given do.
+  const servers = summary.isYielding ? roster.servers.filter(({ id }) => roster.voters.includes(id)) : roster.servers;
   const welcome: Omit<WelcomeMessage, 'signature'> = {
     t: 'welcome',
     protocol: negotiate(hello.protocol),
@@ -52,7 +54,7 @@ export async function makeWelcome(
     control: control && forPage(control),
     ...(relays.isOpen ? { relays: true } : {}),
     ...(status.isAvoided ? { avoid: true } : {}),
-    servers: roster.servers.flatMap((endpoint) => hintOf(endpoint) ?? []).map(forPage),
+    servers: servers.flatMap((endpoint) => hintOf(endpoint) ?? []).map(forPage),
     settings: {
       repeatAfterMs: Math.max(leastMs, Math.min(impatientMs, repeatAfterMsMax)),
       leaseMs: summary.settings?.leaseMs ?? options.settings.leaseMs,

@@ -34,6 +34,11 @@ export class LeaderAnnouncer {
     broadcast(message);
   }
 
+  /** Tells one client who is in control. */
+  tell(link: ClientLink): void {
+    link.send(this.#message());
+  }
+
   /** Tells a client what has changed while its welcome was written and signed. */
   tellNewcomer(link: ClientLink, { state, term, control, relays, avoid }: WelcomeMessage): void {
     const now = this.#message();

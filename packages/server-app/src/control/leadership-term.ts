@@ -1,6 +1,7 @@
 import { ledgerVersions, recoverVersion } from '@lic/core';
 import { errorCode, LicError, type Timer } from '@lic/interfaces';
 import { licensesOf } from '../license/licenses-of.ts';
+import type { RivalWatch } from '../rivals/rival-watch.ts';
 import { SessionService, type SessionServiceParts } from '../sessions/session-service.ts';
 
 /** An operator's `lic recover` that may not be in the log yet. */
@@ -15,6 +16,7 @@ export interface LeadershipTermParts extends SessionServiceParts {
   /** All servers were started `--new`. */
   readonly isNew: boolean;
   readonly recovery: Recovery;
+  readonly rivals: Pick<RivalWatch, 'lead' | 'stop' | 'recoveredMs'>;
   /** The highest ledger version that all servers know; null where one does not say. */
   readonly versionKnownByAll: () => Promise<number | null>;
 }
@@ -58,6 +60,7 @@ export class LeadershipTerm {
   stop(): void {
     this.#term = null;
     this.#timer?.cancel();
+    this.#parts.rivals.stop();
     this.#serve(undefined);
   }
 
@@ -76,7 +79,7 @@ export class LeadershipTerm {
   }
 
   async #begin(term: number): Promise<void> {
-    const { ledger, logger, runtime, recovery } = this.#parts;
+    const { ledger, logger, runtime, recovery, rivals } = this.#parts;
     try {
       if (ledger.summary().licenseHash === null) await this.#initialize();
       if (recovery.isDue()) await this.#recover();
@@ -86,6 +89,9 @@ export class LeadershipTerm {
       this.#timer = runtime.setTimer(retryMs, () => void this.#begin(term));
       return;
     }
+    if (this.#term !== term) return;
+    const meeting = rivals.lead();
+    if (meeting !== undefined) await meeting;
     if (this.#term !== term) return;
     this.#serve(new SessionService(this.#parts));
     if (!ledger.summary().isOpen) this.#enableCheckouts(term, ledger.longestHoldMs());
@@ -120,12 +126,13 @@ export class LeadershipTerm {
 
   /** Says in the log that what other servers knew is lost. Before that nothing is granted and no other server is a member. */
   async #recover(): Promise<void> {
-    const { propose, ledger, recovery, logger } = this.#parts;
+    const { propose, ledger, recovery, logger, rivals, runtime } = this.#parts;
     // A server that does not know these rules is fenced until it is updated.
     if (ledger.summary().ledgerVersion < recoverVersion)
       await propose({ kind: 'raiseVersion', ledgerVersion: recoverVersion });
     const { reply } = await propose({ kind: 'recover' });
     if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
+    rivals.recoveredMs = runtime.monotonic();
     await recovery.done();
     logger.warn(
       'an operator has recovered this triad: the log may have lost entries, and checkouts wait for one longest hold',

@@ -1,5 +1,5 @@
 import { createLedger, decodeCommand, joinLicenses } from '@lic/core';
-import type { LogEntry, LogStore, StoreContents } from '@lic/interfaces';
+import { isLicError, type LogEntry, type LogStore, type StoreContents } from '@lic/interfaces';
 import type { LicenseService, VerifiedLicense } from './license-service.ts';
 
 /** A shorter command can't have a license, bytes: keys and signature alone take more. */
@@ -18,7 +18,8 @@ export async function readInitialLicense(
   if (logged !== null) {
     try {
       return await service.verifyLogged(logged);
-    } catch {
+    } catch (error) {
+      if (isLicError(error, 'IDENTITY_IN_USE')) throw error;
       // It is verified again before it is applied. If that fails, the server is fenced.
     }
   }

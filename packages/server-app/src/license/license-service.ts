@@ -168,7 +168,7 @@ export class LicenseService {
   }
 
   /**
-   * Throws `LICENSE_INVALID`, `LICENSE_SIGNATURE`, `LICENSE_SET` or `HOST_ID_MISMATCH`. A license need not name this server: while it is being replaced it goes
+   * Throws `LICENSE_INVALID`, `LICENSE_SIGNATURE`, `LICENSE_SET`, `HOST_ID_MISMATCH` or `IDENTITY_IN_USE`. A license need not name this server: while it is being replaced it goes
    * on voting (docs/guarantees.md, M4 Members).
    */
   async verify(text: string): Promise<VerifiedLicense> {
@@ -197,10 +197,27 @@ export class LicenseService {
       } catch (error) {
         if (!isLicError(error, 'NOT_IN_LICENSE')) throw error;
       }
+    await this.#lockIdentity(found.licenses);
     const verified = { text, ...found };
     if (this.#verified.size >= verifiedMax) this.#verified.clear();
     this.#verified.set(text, verified);
     return verified;
+  }
+
+  /** Throws `IDENTITY_IN_USE` if a license binds this server to its machine, and another process there serves as it (docs/guarantees.md, M6 Duplicate identity). */
+  async #lockIdentity(licenses: readonly License[]): Promise<void> {
+    const { hostLocks, identity } = this.#options;
+    for (const { id, vendor, servers } of licenses) {
+      const bound = servers.find(({ key, hostId }) => key === identity.publicKey && hostId !== undefined);
+      // Another vendor may name the same key for a triad of its own.
+      if (bound === undefined || hostLocks === undefined || (await hostLocks.acquire(`${bound.key} ${vendor}`)))
+        continue;
+      throw new LicError(
+        'IDENTITY_IN_USE',
+        `License ${id} binds server ${bound.name} to this machine, and another process here already serves with its identity key. Stop that one first.`,
+        { details: { server: bound.name } },
+      );
+    }
   }
 
   /** Verifies one license of a set that the log has, unless it was verified lately. Throws as {@link LicenseService.verifyLogged}. */

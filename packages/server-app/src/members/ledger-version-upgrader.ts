@@ -1,5 +1,5 @@
 import type { Ledger, LedgerResult } from '@lic/core';
-import { type Consensus, errorMessage, type PeerId } from '@lic/interfaces';
+import { absentIncarnation, type Consensus, errorMessage, type PeerId } from '@lic/interfaces';
 import { PeriodicTask } from '../periodic-task.ts';
 import type { MemberContext } from '../server-context.ts';
 import { serverFactsSchema } from '../status/server-facts.ts';
@@ -36,9 +36,24 @@ export class LedgerVersionUpgrader extends PeriodicTask {
   }
 
   /** The highest version that all servers know; null where one does not say. Servers that were silent for `absentMsMax` are left out. */
-  async knownByAll(absentMsMax = this.#parts.absentMsMax): Promise<number | null> {
-    const { calls, roster, runtime, self, versionMax } = this.#parts;
-    const others = [...new Set([...roster.servers, ...roster.links].map(({ id }) => id))].filter((id) => id !== self);
+  knownByAll(absentMsMax = this.#parts.absentMsMax): Promise<number | null> {
+    const { servers, links } = this.#parts.roster;
+    return this.#knownBy([...servers, ...links], absentMsMax);
+  }
+
+  /** Raises the version to the highest that the servers with data of this instance know, without waiting for servers that belong to another one. */
+  async raiseAmongMembers(): Promise<void> {
+    const { consensus, absentMsMax } = this.#parts;
+    const members = consensus
+      .status()
+      .members.filter(({ voter, incarnation }) => voter || incarnation !== absentIncarnation);
+    const known = await this.#knownBy(members, absentMsMax);
+    if (known !== null && this.#mayRaiseTo(known)) await this.#raiseTo(known);
+  }
+
+  async #knownBy(servers: readonly { readonly id: PeerId }[], absentMsMax: number): Promise<number | null> {
+    const { calls, runtime, self, versionMax } = this.#parts;
+    const others = [...new Set(servers.map(({ id }) => id))].filter((id) => id !== self);
     const answers = await Promise.all(
       others.map(async (id) => {
         try {

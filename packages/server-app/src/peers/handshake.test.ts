@@ -21,6 +21,7 @@ import {
   type TestMembers,
   type TestServer,
 } from './peer-triad.test.fixture.ts';
+import type { RivalHandler } from './rival-exchange.ts';
 
 let members: TestMembers;
 let stranger: TestIdentity;
@@ -316,6 +317,38 @@ describe('an attacker', () => {
       expect(codes).toContain('PROOF_INVALID');
     },
   );
+
+  it.each([
+    ['nothing', (frame: Uint8Array) => frame, ['a got none', 'b got none']],
+    [
+      'an offer',
+      (frame: Uint8Array) => Buffer.from(Buffer.from(frame).toString('latin1').replace('none', 'unknown'), 'latin1'),
+      [],
+    ],
+  ])('in the middle of two instances changes %s, and only what was signed counts', async (_what, change, expected) => {
+    const fixture = new Fixture();
+    const got = new Set<string>();
+    const rivals = (name: string) => (): RivalHandler => ({
+      open: async () => 'none',
+      answer: async (_peer, theirs) => {
+        got.add(`${name} got ${theirs as string}`);
+        return 'none';
+      },
+      conclude: (_peer, _mine, theirs) => void got.add(`${name} got ${theirs as string}`),
+      unproved: () => {},
+    });
+    await fixture.intercept('m', 'mem://a:1', (frame) => (frame[0] === frameType.offer ? change(frame) : frame));
+    const a = await fixture.start(0, {
+      members: withAddress(1, 'mem://nowhere:1'),
+      instance: 'one',
+      rivals: rivals('a'),
+    });
+    const b = await fixture.start(1, { members: withAddress(0, 'mem://m:1'), instance: 'two', rivals: rivals('b') });
+    await fixture.world.run({ forMs: 100 });
+    expect([...got]).toEqual(expected);
+    expect([...a.events, ...b.events]).toEqual([]);
+    expect(a.peers.refusals()).toMatchObject([{ code: 'OTHER_INSTANCE' }]);
+  });
 
   it('can not stand in for a member with a key of its own', async () => {
     const { fixture, a, codes } = await alone();

@@ -22,6 +22,7 @@ import {
   shortKey,
   transcript,
 } from './peer-frames.ts';
+import { meetRival, type RivalConnection, type RivalHandler } from './rival-exchange.ts';
 
 /** This server's side of a handshake. */
 export interface HandshakeSelf {
@@ -32,6 +33,8 @@ export interface HandshakeSelf {
   instance(): string | null;
   /** Whether links are taken from that key now. */
   isMember(peer: PeerId): boolean;
+  /** Meets servers of other instances. Without it they are refused before any proof. */
+  readonly rivals?: RivalHandler | undefined;
 }
 
 /** Options of a handshake. */
@@ -111,9 +114,17 @@ async function exchange(
     ourFrame = say(ours);
   }
   const theirFrame = await inbox.next();
-  if (theirFrame[0] === frameType.refuse) throw refusedThere(theirFrame, dialled);
+  if (theirFrame[0] === frameType.refuse) {
+    const refusal = refusedThere(theirFrame, dialled);
+    // This is how released servers of another instance answer.
+    if (dialled !== null && refusal.code === 'PEER_SAYS_OTHER_INSTANCE') self.rivals?.unproved(dialled);
+    throw refusal;
+  }
   const theirs = decodeHello(theirFrame);
   checkHello(theirs, self, dialled);
+  // A meeting needs both instances in the hellos.
+  const rivals = ours?.instance === null ? undefined : self.rivals;
+  if (rivals === undefined && areRivals(self.instance(), theirs.instance)) throw otherInstance(theirs, self.instance());
   if (ours === undefined || ourFrame === undefined) {
     ours = mine(theirs.from);
     ourFrame = say(ours);
@@ -123,16 +134,19 @@ async function exchange(
   const hellos = isInitiator ? [ourFrame, theirFrame] : [theirFrame, ourFrame];
   const certificate = certificatePart((isInitiator ? connection.remote : connection).certificateSha256);
   const agreed = [...hellos, ...certificate];
+  const [ourRole, theirRole] = isInitiator
+    ? (['initiator', 'responder'] as const)
+    : (['responder', 'initiator'] as const);
   const prove = async (): Promise<void> => {
-    const signed = transcript(isInitiator ? 'initiator' : 'responder', ...agreed);
-    connection.send(encodeBytes(frameType.proof, await scheme.sign(self.privateKeyPem, signed)));
+    connection.send(
+      encodeBytes(frameType.proof, await scheme.sign(self.privateKeyPem, transcript(ourRole, ...agreed))),
+    );
   };
   const check = async (): Promise<void> => {
     const frame = await inbox.next();
     if (frame[0] === frameType.refuse) throw refusedThere(frame, theirs.from);
     if (frame[0] !== frameType.proof) throw garbage('Expected a proof after the hello.', theirs.from);
-    const signed = transcript(isInitiator ? 'responder' : 'initiator', ...agreed);
-    if (await scheme.verify(theirs.from, signed, frame.subarray(1))) return;
+    if (await scheme.verify(theirs.from, transcript(theirRole, ...agreed), frame.subarray(1))) return;
     const orOpened = certificate.length > 0 ? ', or a proxy intercepts the TLS connection' : '';
     throw new LicError(
       'PROOF_INVALID',
@@ -142,10 +156,26 @@ async function exchange(
       },
     );
   };
-  // The responder proves itself first, together with its hello.
-  if (isInitiator) await check();
-  await prove();
-  if (!isInitiator) await check();
+  const proveBoth = async (): Promise<void> => {
+    // The responder proves itself first, together with its hello.
+    if (isInitiator) await check();
+    await prove();
+    if (!isInitiator) await check();
+  };
+  if (rivals !== undefined && areRivals(ours.instance, theirs.instance)) {
+    const rival: RivalConnection = {
+      peer: theirs.from,
+      isInitiator,
+      send: (frame) => void connection.send(frame),
+      next: () => inbox.next(),
+      sign: (bytes) => scheme.sign(self.privateKeyPem, transcript(`${ourRole} offer`, ...agreed, bytes)),
+      verify: (bytes, signature) =>
+        scheme.verify(theirs.from, transcript(`${theirRole} offer`, ...agreed, bytes), signature),
+    };
+    await meetRival(rival, rivals, proveBoth);
+    throw otherInstance(theirs, ours.instance);
+  }
+  await proveBoth();
   inbox.assertSound();
   return {
     connection,
@@ -180,13 +210,15 @@ function checkHello(hello: Hello, self: HandshakeSelf, dialled: PeerId | null): 
       `The peer looks for ${shortKey(hello.to)} at this server's address. Correct it there.`,
     );
   }
-  const instance = self.instance();
-  if (instance !== null && hello.instance !== null && hello.instance !== instance) {
-    throw refuse(
-      'OTHER_INSTANCE',
-      `The peer belongs to triad instance ${hello.instance}, this server to ${instance}. One of the two data folders belongs to another triad.`,
-    );
-  }
+}
+
+function areRivals(instance: string | null, other: string | null): boolean {
+  return instance !== null && other !== null && instance !== other;
+}
+
+function otherInstance(hello: Hello, instance: string | null): LicError {
+  const message = `The peer belongs to triad instance ${hello.instance}, this server to ${instance}. One of the two data folders belongs to another triad.`;
+  return new LicError('OTHER_INSTANCE', message, { details: { peer: hello.from } });
 }
 
 /** Codes that are sent to the other side, so that its administrator sees the cause as well. */

@@ -45,6 +45,7 @@ export const frameType = {
   notice: 0x08,
   channel: 0x09,
   instance: 0x0a,
+  offer: 0x0b,
   data: 0x10,
 } as const;
 
@@ -101,7 +102,10 @@ export function decodeHello(frame: Uint8Array): Hello {
  * instance, so a signature is valid for this connection, pair and direction only. Over TLS {@link certificatePart} comes last, which excludes a man in the
  * middle.
  */
-export function transcript(role: HandshakeRole, ...agreed: readonly Uint8Array[]): Uint8Array {
+export function transcript(
+  role: HandshakeRole | `${HandshakeRole} offer`,
+  ...agreed: readonly Uint8Array[]
+): Uint8Array {
   const head = new TextEncoder().encode(`${peerContext}\0${role}\0`);
   const bytes = new Uint8Array(agreed.reduce((sum, part) => sum + 4 + part.length, head.length));
   const view = new DataView(bytes.buffer);

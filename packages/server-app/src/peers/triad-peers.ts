@@ -17,6 +17,7 @@ import type { PeerEndpoint } from './peer-endpoint.ts';
 import { peerLimits } from './peer-frames.ts';
 import { PeerSlot } from './peer-slot.ts';
 import { type Refusal, Refusals } from './refusals.ts';
+import type { RivalHandler } from './rival-exchange.ts';
 import type { LinkTimes, SlotContext } from './slot-context.ts';
 
 /**
@@ -72,6 +73,8 @@ export interface TriadPeersOptions {
   readonly roundMs?: number;
   /** The longest pause between two dials, ms; default ten rounds. */
   readonly redialMaxMs?: number;
+  /** Returns the handler of meetings with other instances. Default: their servers are refused before any proof. */
+  readonly rivals?: () => RivalHandler;
 }
 
 /** Makes the links of one server. Nothing is dialled before `start`. */
@@ -116,6 +119,9 @@ class AuthenticatedPeers implements TriadPeers {
       bootId,
       instance: () => this.#instance,
       isMember: (peer) => this.#slots.has(peer),
+      get rivals() {
+        return options.rivals?.();
+      },
     };
     this.#context = {
       runtime,

@@ -97,10 +97,11 @@ export class ServerStatus {
     return this.hasDuplicate || this.#parts.peers.identityInUse;
   }
 
-  /** Drained, or with a wrong clock: clients prefer another server for what any server can do. */
+  /** Drained, with a wrong clock, or yielding to a rival: clients prefer another server for what any server can do. */
   get isAvoided(): boolean {
     const { ledger, peers, clock } = this.#parts;
-    return ledger.summary().drained.includes(peers.self) || clock.alarm;
+    const { drained, isYielding } = ledger.summary();
+    return drained.includes(peers.self) || clock.alarm || isYielding;
   }
 
   /** Why this server has been replaced; null where it has not. */

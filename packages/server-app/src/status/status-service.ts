@@ -188,7 +188,7 @@ export class StatusService {
       term,
       licenseHash: summary.licenseHash,
       licenseTime: summary.licenseHash === null ? null : new Date(summary.licenseTimeMs).toISOString(),
-      open: summary.isOpen,
+      open: summary.isOpen && !summary.isYielding,
       stateHash: common?.hash ?? null,
       hashIndex: common?.index ?? null,
       servers: rows,

@@ -102,6 +102,7 @@ export class ServerSupervisor implements Server {
     await this.#restart;
     await this.#server.end({ handover });
     await this.#close();
+    await this.#options.hostLocks?.close();
   }
 
   #makeServer(request?: RestartRequest): LicenseServer {

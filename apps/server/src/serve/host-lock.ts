@@ -1,0 +1,78 @@
+import { constants } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { createServer } from 'node:net';
+import { sha256Hex } from '@lic/core';
+import { errorCode, errorMessage, isPassing, type Logger } from '@lic/interfaces';
+import type { HostLocks } from '@lic/server-app';
+
+type Release = () => Promise<void>;
+
+/** The size of `sun_path`. Versions of Node pad shorter abstract names differently, and would not see each other's. */
+const abstractNameBytes = 108;
+/** `O_EXLOCK` of macOS and the BSDs, which Node does not name. */
+const exclusiveLockFlag = 0x20;
+const heldCodes: ReadonlySet<string> = new Set(['EADDRINUSE', 'EAGAIN']);
+
+/**
+ * Locks that all users of this machine share, and that the operating system releases when the process ends: an abstract socket on Linux, a named pipe on
+ * Windows, a locked file elsewhere. Each network namespace of Linux has abstract sockets of its own.
+ */
+export class SystemHostLocks implements HostLocks {
+  readonly #logger: Logger;
+  readonly #locks = new Map<string, Promise<Release | undefined>>();
+  #isClosed = false;
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  async acquire(name: string): Promise<boolean> {
+    if (this.#isClosed) return true;
+    const lock = this.#locks.get(name) ?? this.#lock(`lic-${sha256Hex(name)}`);
+    this.#locks.set(name, lock);
+    let isHeld = false;
+    try {
+      isHeld = (await lock) !== undefined;
+      return isHeld;
+    } finally {
+      if (!isHeld) this.#locks.delete(name);
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.allSettled([...this.#locks.values()].map(async (lock) => (await lock)?.()));
+    this.#locks.clear();
+  }
+
+  /** Undefined if another process has the lock. */
+  async #lock(name: string): Promise<Release | undefined> {
+    try {
+      if (process.platform === 'linux') return await listen(`\0${name}`.padEnd(abstractNameBytes, '-'));
+      if (process.platform === 'win32') return await listen(`\\\\.\\pipe\\${name}`);
+      return await lockFile(`/tmp/${name}.lock`);
+    } catch (error) {
+      if (heldCodes.has(errorCode(error))) return undefined;
+      if (isPassing(error)) throw error;
+      // A sandbox that forbids the lock must not keep a rightful server from starting.
+      this.#logger.warn('a second server with this identity on this machine would not be noticed', {
+        reason: errorMessage(error),
+      });
+      return () => Promise.resolve();
+    }
+  }
+}
+
+function listen(path: string): Promise<Release> {
+  const server = createServer((socket) => socket.destroy()).unref();
+  return new Promise((resolve, reject) => {
+    server.on('error', reject);
+    server.listen({ path, exclusive: true }, () => resolve(() => new Promise((done) => server.close(() => done()))));
+  });
+}
+
+async function lockFile(path: string): Promise<Release> {
+  const { O_RDONLY, O_CREAT, O_NONBLOCK, O_NOFOLLOW } = constants;
+  const file = await open(path, O_RDONLY | O_CREAT | O_NONBLOCK | O_NOFOLLOW | exclusiveLockFlag, 0o444);
+  return () => file.close();
+}
