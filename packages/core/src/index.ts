@@ -115,13 +115,12 @@ export {
   type RuleView,
   ruleText,
 } from './policy/document.ts';
-export { type UsageBreak, type UsageBreakCode, usageBreakCodes } from './usage/breaks.ts';
+export { type UnsignedReason, type UsageBreak, type UsageBreakCode, usageBreakCodes } from './usage/breaks.ts';
 export { type AddedLine, type ChainedLine, chainRecord, chainStart, hashesOf } from './usage/chain.ts';
 export {
   checkUsage,
   type UsageCheckOptions,
   type UsageLines,
-  type UsageMoment,
   type UsageVerdict,
 } from './usage/check.ts';
 export { type CsvValue, csvRow } from './usage/csv-row.ts';
@@ -134,4 +133,5 @@ export {
   type UsageRecordHead,
   usageSignedBytes,
 } from './usage/records.ts';
+export type { UsageMoment } from './usage/signature-check.ts';
 export type { UsageHead } from './usage/usage-chain.ts';

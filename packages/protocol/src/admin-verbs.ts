@@ -284,6 +284,12 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           next: z.string().nullable().describe('null at the end'),
         }),
     }),
+    verb('usageSign', {
+      help: 'Signs the usage record up to its end, for an export',
+      role: 'viewer',
+      fields: {},
+      result: () => z.object({ records: z.int().describe('the number of the last record, which is the signature') }),
+    }),
     verb('rollbackAccept', {
       help: 'Records a recovery after all servers were restored to older copies',
       role: 'admin',

@@ -92,6 +92,17 @@ export const noticeCodes = {
     meaning: 'A server fetches a part of the usage record from the others.',
     advice: 'Keep the other servers running until it is complete.',
   },
+  USAGE_SET_ASIDE: {
+    severity: 'warning',
+    meaning: 'A server has kept usage records that were damaged, or did not match the log, in files named `aside-…`.',
+    advice: 'Run `lic report verify`, check the disk, and then move those files out of the folder `usage`.',
+  },
+  USAGE_LOST: {
+    severity: 'warning',
+    meaning: 'Usage records are missing or damaged on all servers.',
+    advice:
+      'Look for them in backups and in files named `aside-…`. Then remove the files `lost-…` from the folder `usage`.',
+  },
   CLOCK_OFF: {
     severity: 'warning',
     meaning: "A server's clock is more than 60 s off the agreed time. It takes control only if no other server can.",

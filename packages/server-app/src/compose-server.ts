@@ -39,6 +39,7 @@ import { timeTakeovers } from './metrics/takeover-timer.ts';
 import { DuplicateIdentityDetector } from './peers/duplicate-identity-detector.ts';
 import { createPeerCalls } from './peers/peer-calls.ts';
 import { createTriadPeers } from './peers/triad-peers.ts';
+import { ProposalGate } from './proposal-gate.ts';
 import { createPropose } from './propose.ts';
 import { QueryService } from './queries/query-service.ts';
 import { Relays } from './relay/relays.ts';
@@ -338,12 +339,12 @@ export function composeMember(
     timing,
     rankOf: (member) => roster.rankOf(member),
   });
+  const metered = meter ? meteredConsensus(consensus, meter, server) : consensus;
+  const gate = new ProposalGate(() => consensus.status().term);
   const context: MemberContext = {
     ...server,
     consensus,
-    propose: createPropose(meter ? meteredConsensus(consensus, meter, server) : consensus, ledger, () =>
-      clock.stampMs(),
-    ),
+    propose: createPropose(metered, ledger, () => clock.stampMs(), gate),
     isHalted: () => states.isHalted || rivals.isHalted,
   };
   const suspensions = new Suspensions(consensus);
@@ -396,14 +397,15 @@ export function composeMember(
     // With a shared log this may be the only server, so it waits for no other.
     versionKnownByAll: () => versions.knownByAll(isShared ? 0 : undefined),
   });
-  const signer = new UsageSigner(context);
+  const signer = new UsageSigner({ ...context, gate });
   const admin = new AdminService({
     ...context,
     control,
     borrows,
     administrators: server.administrators,
     alerts: server.alerts,
-    backups: new BackupService({ ...context, isHalted: () => states.isHalted }),
+    backups: new BackupService({ ...context, signer, isHalted: () => states.isHalted }),
+    signer,
     recover: () => term.recover(),
     contextOf: (features) => term.sessions?.contextOf(features) ?? { isPastQueue: false, isHalted: context.isHalted() },
   });

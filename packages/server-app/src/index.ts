@@ -7,7 +7,7 @@
 
 export { inSlices } from './admin/slices.ts';
 export type { Alert, AlertChannel, AlertOptions } from './alerts/alert-options.ts';
-export { type RestoreOptions, restoreDataFolder } from './backup/restore-data-folder.ts';
+export { type Restored, type RestoreOptions, restoreDataFolder } from './backup/restore-data-folder.ts';
 export type { ClientLimits } from './client-limits.ts';
 export { clockRules } from './clock/license-time.ts';
 export { createServer } from './create-server.ts';
@@ -24,4 +24,5 @@ export type {
   SharedServerOptions,
 } from './server-options.ts';
 export { SharedWork } from './status/shared-work.ts';
+export { type ChainEnd, endAt, followers, nextReadable } from './usage/sound-lines.ts';
 export { markOf, type UsageMark } from './usage/usage-mark.ts';

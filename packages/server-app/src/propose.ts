@@ -1,5 +1,6 @@
 import { encodeCommand, type Ledger, type LedgerCommand, type LedgerResult } from '@lic/core';
 import type { Consensus } from '@lic/interfaces';
+import type { ProposalGate } from './proposal-gate.ts';
 
 /** A command without its time, which is added when it is proposed. */
 export type Unstamped<Command extends LedgerCommand = LedgerCommand> = Command extends LedgerCommand
@@ -16,8 +17,11 @@ export function createPropose(
   consensus: Pick<Consensus<LedgerResult>, 'propose' | 'readBarrier'>,
   ledger: Pick<Ledger, 'replyWithoutEffect'>,
   stampMs: () => number,
+  gate?: Pick<ProposalGate, 'wait'>,
 ): Propose {
   return async (command) => {
+    const held = gate?.wait();
+    if (held !== undefined) await held;
     // Changes the caller's object, since a copy would take most of this function's time.
     const stamped = Object.assign(command, { at: stampMs() }) as LedgerCommand;
     if (ledger.replyWithoutEffect(stamped) !== undefined) {

@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { nodeFileSystem } from '@lic/consensus';
+import type { UsageLines } from '@lic/core';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { type BackupHead, backupHeadSchema } from '@lic/protocol/api';
 import * as z from 'zod';
@@ -74,20 +75,31 @@ export function backupHeadIn(path: string): Promise<BackupHead | undefined> {
   return readBackupHead(path).catch(() => undefined);
 }
 
-const isUsageLine = (line: string): boolean => line.startsWith('{"n":');
+const isLedgerLine = (line: string): boolean => line.startsWith('{"ledger":');
+/** Also a line that was damaged on the servers. */
+const isUsageLine = (line: string): boolean => !isLedgerLine(line) && !line.startsWith('{"licBackup":');
 
 /** The snapshot of the ledger. */
 export async function* ledgerChunksIn(path: string): AsyncGenerator<Uint8Array> {
   for await (const lines of linesIn(path))
     for (const line of lines) {
       if (isUsageLine(line)) return;
-      if (line.startsWith('{"ledger":')) yield Buffer.from(chunkSchema.parse(JSON.parse(line)).ledger, 'base64');
+      if (isLedgerLine(line)) yield Buffer.from(chunkSchema.parse(JSON.parse(line)).ledger, 'base64');
     }
 }
 
 /** The usage record. It reads the file to its end, so it throws `BACKUP_INVALID` for any damage. */
 export async function* usageLinesIn(path: string): AsyncGenerator<readonly string[]> {
   for await (const lines of linesIn(path)) yield lines.filter(isUsageLine);
+}
+
+/** The usage record with the numbers of its lines, for a check. */
+export async function* usageRecordIn(source: string): AsyncGenerator<UsageLines> {
+  let line = 1;
+  for await (const texts of usageLinesIn(source)) {
+    yield { source, line, texts };
+    line += texts.length;
+  }
 }
 
 async function* linesIn(path: string): AsyncGenerator<readonly string[]> {

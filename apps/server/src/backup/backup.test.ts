@@ -69,6 +69,18 @@ describe('lic backup', () => {
     expect((await as('ann', 'report', '--acts')).stdout.match(/backup/g)).toHaveLength(2);
   });
 
+  it('takes a record that is damaged on the first server from another one, and has all records signed', async () => {
+    const [name = ''] = (await readdir(site.at(1, 'data/usage'))).sort();
+    const path = site.at(1, 'data/usage', name);
+    const text = await readFile(path, 'utf8');
+    await writeFile(path, text.replace('"name":"bob"', '"name":"rob"'), { flag: 'r+' });
+    const { code, stderr } = await as('ann', 'backup', file);
+    await writeFile(path, text, { flag: 'r+' });
+    expect([code, stderr]).toEqual([0, expect.stringContaining(`damaged or missing on ${site.addresses[0]}`)]);
+    const verified = await lic('report', 'verify', file, '--vendor-key', site.vendorKey, '--require-signed');
+    expect(verified).toMatchObject({ code: 0 });
+  });
+
   it('leaves the last backup and other files as they are when it fails', async () => {
     const before = [await readdir(site.folder.path), await readFile(file)];
     expect((await as('bob', 'backup', file)).stderr).toContain('UNAUTHORIZED');
@@ -95,6 +107,17 @@ describe('lic restore', () => {
       code: 1,
       stderr: expect.stringContaining('BACKUP_INVALID'),
     });
+  });
+
+  it.each([
+    ['a damaged record', /"name":"bob"/, '"name":"rob"'],
+    ['a missing record', /\{"n":3,.*\n/, ''],
+    ['a missing first record', /\{"n":1,.*\n/, ''],
+  ])('does not call a backup with %s undamaged', async (_, from, to) => {
+    await writeFile(at('damaged.gz'), edited(from, to)(await readFile(file)));
+    const { code, stdout, stderr } = await lic('restore', at('damaged.gz'), '--check');
+    expect([code, stderr]).toEqual([1, expect.stringContaining('USAGE_RECORD_DAMAGED')]);
+    expect(stdout).not.toContain('undamaged');
   });
 
   it('refuses while servers run, and on a folder with a log', async () => {
@@ -130,7 +153,7 @@ describe('lic restore', () => {
     await site.sign({ count: 7 });
     expect((await restore('--yes')).stderr).toContain('NOT_IN_LICENSE');
     await initAll();
-    expect((await restore('--yes')).stdout).toContain('replaces that of the backup');
+    expect((await restore('--yes')).stdout).toMatch(/replaces that of the backup.*\n {2}aside-/s);
     const server = await startAll();
     const { ledger } = server.inspect();
     expect(ledger.pools()).toMatchObject([{ count: 7, inUse: 1 }]);

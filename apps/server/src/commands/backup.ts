@@ -1,44 +1,30 @@
-import { errorCode, isLicError } from '@lic/interfaces';
-import { writeBackup } from '../backup/backup-file.ts';
-import { fetchBackup } from '../backup/fetch-backup.ts';
-import { type Backup, backupFacts, printBackup, readBackup } from '../backup/read-backup.ts';
-import { print } from '../output/print.ts';
-import { connect, tokenMissing } from '../servers/ask.ts';
+import { backupFacts, outcomeOf, printBackup, warnOfDamage } from '../backup/read-backup.ts';
+import { takeBackup } from '../backup/take-backup.ts';
+import { plain, print, printError } from '../output/print.ts';
 import { resolveAccess, resolveServers } from '../servers/server-list.ts';
 import type { AdminOptions } from './admin.ts';
 
-/** `lic backup FILE`: copies ledger, license, policy and usage record from running servers. */
+/** `lic backup FILE`: copies ledger, license, policy and usage record from running servers. Exits with 1 if no server has an undamaged usage record. */
 export async function backup(file: string, options: AdminOptions): Promise<number> {
-  const facts = backupFacts(await fromAnyServer(file, options));
-  if (options.json === true) print(JSON.stringify({ ok: true, file, ...facts }));
+  const taken = await takeBackup(file, await resolveServers(options), await resolveAccess(options));
+  const { damagedCopies, keptAs } = taken;
+  const facts = backupFacts(taken.backup);
+  if (options.json === true) print(JSON.stringify({ ...outcomeOf(facts), file, ...facts, damagedCopies, keptAs }));
   else {
     print(`Wrote ${file}, and read it back:`);
     printBackup(facts);
     print('It has names of users. It has no identity keys and no configuration: keep those apart.');
   }
-  return 0;
-}
-
-/** Begins again at the next server if one fails, or if control moves. */
-async function fromAnyServer(file: string, options: AdminOptions): Promise<Backup> {
-  const [servers, access] = [await resolveServers(options), await resolveAccess(options)];
-  const failures: unknown[] = [];
-  const unreached: unknown[] = [];
-  for (const server of servers) {
-    if (server.token === undefined) continue;
-    const connection = await connect(server, access).catch((error: unknown) => void unreached.push(error));
-    if (connection === undefined) continue;
-    try {
-      return await writeBackup(file, fetchBackup(connection, server.token), readBackup);
-    } catch (error) {
-      // Another server does not help with this machine's disk.
-      if (/^(?:USAGE|E[A-Z]+)$/.test(errorCode(error))) throw error;
-      failures.push(error);
-    } finally {
-      connection.close();
-    }
-  }
-  // The admin token of one server is refused by the others, which says least.
-  const telling = failures.filter((error) => !isLicError(error, 'UNAUTHORIZED'));
-  throw [...telling, ...failures, ...unreached, tokenMissing()][0];
+  for (const { server, record } of damagedCopies)
+    printError(
+      `Usage record ${record} is damaged or missing on ${plain(server)}, and was taken from another server. ` +
+        'Stop that server, and replace the file by that of another one.',
+    );
+  warnOfDamage(facts);
+  if (facts.usageDamage === null) return 0;
+  printError(
+    "No server that answered has an undamaged copy. An administrator's secret reaches all, an admin.token only one.",
+  );
+  if (keptAs !== undefined) printError(`The previous backup is undamaged, and was kept as ${keptAs}.`);
+  return 1;
 }

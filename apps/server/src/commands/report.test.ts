@@ -1,5 +1,6 @@
 import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
+import { chainRecord, chainStart } from '@lic/core';
 import { expect, it } from 'vitest';
 import { lic } from '../testing/printed.ts';
 import { modeOf, TemporaryFolder } from '../testing/temporary-folder.ts';
@@ -14,7 +15,14 @@ it('verifies folders and ordered files, and reports what was verified', async ()
   expect(whole).toMatchObject({ code: 0, stderr: '' });
   const verdict = JSON.parse(whole.stdout);
   expect(verdict).toMatchObject({ holds: true, first: { record: 1 }, signed: { server: 'secondary-1' }, broken: null });
-  const one = await lic('report', 'verify', ...files.map((name) => `${example}/${name}`), '--json');
+  const one = await lic(
+    'report',
+    'verify',
+    ...files.map((name) => `${example}/${name}`),
+    '--vendor-key',
+    vendor,
+    '--json',
+  );
   expect(JSON.parse(one.stdout)).toEqual(verdict);
   const known = `${verdict.last.record}:${verdict.last.hash}`;
   expect(await lic('report', 'verify', example, '--known', known)).toMatchObject({ code: 0 });
@@ -39,10 +47,53 @@ it('names the first invalid record, with its file and line, and exits with 1', a
   expect(report.stdout).toContain('compare');
 });
 
+it('never calls a record valid whose signatures were removed, and warns of it in every format', async () => {
+  await using folder = await TemporaryFolder.make();
+  const [honest, forged] = [folder.at('honest.jsonl'), folder.at('forged.jsonl')];
+  const lines = (first + second).split('\n').slice(0, 15);
+  await writeFile(honest, `${lines.join('\n')}\n`);
+  let previous = chainStart;
+  const rehashed = lines
+    .filter((line) => !line.includes('"kind":"signed"'))
+    .map((text, at) => {
+      const { hash: _hash, after: _after, ...record } = JSON.parse(text.replace('"inUse":2', '"inUse":1'));
+      const { line, hash } = chainRecord(previous, { ...record, n: at + 1 });
+      previous = hash;
+      return `${line}\n`;
+    });
+  await writeFile(forged, rehashed.join(''));
+  const report = (...args: string[]) => lic('report', ...args, '--vendor-key', vendor);
+
+  expect(await report('verify', honest, '--require-signed')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('is valid'),
+  });
+  expect(await report(honest)).toMatchObject({ code: 0, stderr: '' });
+  expect(await lic('report', 'verify', honest, '--require-signed')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('(NO_VENDOR_KEY)'),
+  });
+
+  const verified = await report('verify', forged);
+  expect(verified).toMatchObject({ code: 0, stdout: expect.stringContaining('13 of 13 records have no verified') });
+  expect(verified.stdout).not.toContain('valid');
+  const required = await report('verify', forged, '--require-signed', '--json');
+  expect([required.code, JSON.parse(required.stdout)]).toMatchObject([1, { holds: false, valid: false }]);
+  for (const args of [[], ['--json'], ['--acts'], ['export'], ['export', '--format', 'csv']]) {
+    const { code, stdout, stderr } = await report(...args, forged);
+    expect([code, stderr]).toEqual([0, expect.stringContaining('Unsigned records')]);
+    expect(stdout).not.toContain('Unsigned');
+  }
+  expect(JSON.parse((await report(forged, '--json')).stdout).record).toMatchObject({
+    valid: false,
+    unsignedRecords: 13,
+  });
+});
+
 it('exports the whole record or whole days byte for byte, and the export verifies', async () => {
   await using folder = await TemporaryFolder.make();
   const out = folder.at('usage.jsonl');
-  expect(await lic('report', 'export', example, '-o', out)).toMatchObject({ code: 0, stderr: '' });
+  expect(await lic('report', 'export', example, '-o', out)).toMatchObject({ code: 0 });
   expect((await modeOf(out)) & 0o137).toBe(0);
   expect(await readFile(out, 'utf8')).toBe(first + second);
   expect(await lic('report', 'verify', out)).toMatchObject({ code: 0 });

@@ -5,14 +5,14 @@ import { type Act, actOf, showActs } from '../report/acts.ts';
 import { csvHead, csvLine } from '../report/csv.ts';
 import { IncidentCount, showIncidents } from '../report/incidents.ts';
 import { type ChoiceOptions, isChosen, recordChoice } from '../report/record-choice.ts';
-import { linesFrom, type SourceOptions, trustOf } from '../report/record-source.ts';
+import { openRecord, type SourceOptions } from '../report/record-source.ts';
 import { showSummary } from '../report/show-summary.ts';
-import { showVerdict, warnOfBreak } from '../report/show-verdict.ts';
+import { showVerdict, warnIfNotValid } from '../report/show-verdict.ts';
 import { UsageReport } from '../report/usage-summary.ts';
 import { writeWhole } from '../report/whole-file.ts';
 import { usageError } from '../usage-error.ts';
 
-// An invalid record does not stop the command, but its exit code is 1.
+// A broken chain does not stop the command, but its exit code is 1. `holds` is true where the exit code is 0.
 const exitCodeOf = ({ broken }: UsageVerdict): number => (broken === null ? 0 : 1);
 const verdictJson = (verdict: UsageVerdict) => ({ holds: verdict.broken === null, ...verdict });
 
@@ -20,6 +20,8 @@ const verdictJson = (verdict: UsageVerdict) => ({ holds: verdict.broken === null
 export interface VerifyOptions extends SourceOptions {
   /** `NUMBER:HASH`, as printed by an earlier check. */
   readonly known?: readonly string[];
+  /** Unsigned records fail the check. */
+  readonly requireSigned?: boolean;
 }
 
 const knownPattern = /^([1-9]\d{0,15}):([0-9a-f]{64})$/;
@@ -34,18 +36,15 @@ export async function verifyReport(paths: readonly string[], options: VerifyOpti
     }),
   );
   const incidents = new IncidentCount();
-  const trust = await trustOf(options);
-  const verdict = await checkUsage(linesFrom(paths, options), {
-    ...trust,
-    known,
-    visit: (record) => incidents.take(record),
-  });
-  if (options.json === true) print(JSON.stringify({ ...verdictJson(verdict), incidents: incidents.all }));
+  const { lines, trust } = await openRecord(paths, options);
+  const verdict = await checkUsage(lines, { ...trust, known, visit: (record) => incidents.take(record) });
+  const holds = options.requireSigned === true ? verdict.valid : verdict.broken === null;
+  if (options.json === true) print(JSON.stringify({ holds, ...verdict, incidents: incidents.all }));
   else {
     showIncidents(incidents.all);
     showVerdict(verdict, trust.vendorKey !== undefined);
   }
-  return exitCodeOf(verdict);
+  return holds ? 0 : 1;
 }
 
 /** Options of `lic report`. */
@@ -61,8 +60,9 @@ export async function report(paths: readonly string[], options: ReportOptions): 
   const { per, json } = options;
   const { span, features, mask } = recordChoice(options);
   const summed = new UsageReport({ span, features, per });
-  const verdict = await checkUsage(linesFrom(paths, options), {
-    ...(await trustOf(options)),
+  const { lines, trust } = await openRecord(paths, options);
+  const verdict = await checkUsage(lines, {
+    ...trust,
     visit: (record) => {
       if (record !== undefined) summed.take(mask?.(record) ?? record);
     },
@@ -71,7 +71,7 @@ export async function report(paths: readonly string[], options: ReportOptions): 
   const summary = summed.end(paths.length === 0 ? runtime.now() : undefined);
   if (json === true) print(JSON.stringify({ ...summary, record: verdictJson(verdict) }));
   else showSummary(summary, per);
-  warnOfBreak(verdict);
+  warnIfNotValid(verdict);
   return exitCodeOf(verdict);
 }
 
@@ -80,8 +80,9 @@ async function reportActs(paths: readonly string[], options: ReportOptions): Pro
   if (options.feature !== undefined) throw usageError('--acts cannot be combined with --feature.');
   const choice = recordChoice(options);
   const acts: Act[] = [];
-  const verdict = await checkUsage(linesFrom(paths, options), {
-    ...(await trustOf(options)),
+  const { lines, trust } = await openRecord(paths, options);
+  const verdict = await checkUsage(lines, {
+    ...trust,
     visit: (record) => {
       const act = record !== undefined && isChosen(record, choice) && actOf(choice.mask?.(record) ?? record);
       if (act) acts.push(act);
@@ -89,7 +90,7 @@ async function reportActs(paths: readonly string[], options: ReportOptions): Pro
   });
   if (options.json === true) print(JSON.stringify({ acts, record: verdictJson(verdict) }));
   else showActs(acts);
-  warnOfBreak(verdict);
+  warnIfNotValid(verdict);
   return exitCodeOf(verdict);
 }
 
@@ -115,7 +116,7 @@ export async function exportReport(paths: readonly string[], options: ExportOpti
     const text = mask === undefined ? line : JSON.stringify(mask(record));
     return `${isOnTerminal ? visible(text) : text}\n`;
   };
-  const trust = await trustOf(options);
+  const { lines, trust } = await openRecord(paths, options);
   let records = 0;
   const verdict = await writeWhole(out, async (write) => {
     let ready = format === 'csv' ? `${bom === true ? '\uFEFF' : ''}${csvHead}` : '';
@@ -129,13 +130,13 @@ export async function exportReport(paths: readonly string[], options: ExportOpti
       ready += textOf(record, line);
       records++;
     };
-    const checked = await checkUsage(eachThen(linesFrom(paths, options), flush), { ...trust, visit });
+    const checked = await checkUsage(eachThen(lines, flush), { ...trust, visit });
     await flush();
     return checked;
   });
   if (json === true) print(JSON.stringify({ file: out, records, record: verdictJson(verdict) }));
   else if (out !== undefined) print(`${records} ${records === 1 ? 'record' : 'records'} written to ${out}`);
-  warnOfBreak(verdict);
+  warnIfNotValid(verdict);
   return exitCodeOf(verdict);
 }
 

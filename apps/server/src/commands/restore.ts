@@ -1,11 +1,11 @@
 import { encodeConfiguration, fileLogStore, nodeFileSystem } from '@lic/consensus';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { restoreDataFolder } from '@lic/server-app';
+import { type Restored, restoreDataFolder } from '@lic/server-app';
 import { usageLinesIn } from '../backup/backup-file.ts';
 import { consequencesOf } from '../backup/consequences.ts';
 import { planRestore, type RestorePlan } from '../backup/plan-restore.ts';
-import { type Backup, backupFacts, printBackup, readBackup } from '../backup/read-backup.ts';
+import { type Backup, backupFacts, outcomeOf, printBackup, readBackup, warnOfDamage } from '../backup/read-backup.ts';
 import { readServerConfig } from '../config/server-config.ts';
 import { makeFolder } from '../files/make-folder.ts';
 import { plain, print, printError } from '../output/print.ts';
@@ -32,42 +32,49 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
   const plan = await planRestore(backup, config);
   const facts = backupFacts(backup);
   const consequences = consequencesOf(backup, plan.license, runtime.now());
-  if (yes) await fill(config.data, { file, backup, plan });
+  const { setAside } = yes ? await fill(config.data, { file, backup, plan }) : { setAside: [] };
 
   const next = startCommand(options.config);
   if (json) {
-    const outcome = yes ? { ok: true, next } : { ok: false, code: 'NOT_CONFIRMED' };
+    const outcome = yes ? { ok: true, next, setAside } : { ok: false, code: 'NOT_CONFIRMED' };
     print(JSON.stringify({ ...outcome, server: plan.name, ...facts, consequences }));
   } else {
     print(`${plan.name} ${yes ? 'begins' : 'would begin'} a new triad instance from ${file}:`);
     printBackup(facts);
     print('\nWhat has happened since then is not known:');
     for (const consequence of consequences) print(`  - ${plain(consequence)}`);
+    if (setAside.length > 0)
+      print(`\nUsage records that are damaged, or were in ${usageFolder(config.data)}, are kept there as:`);
+    for (const name of setAside) print(`  ${plain(name)}`);
     if (yes)
       print(
         `\nRestore no other server: two would grant the same seats. Start this one, and then the others with empty data folders:\n\n  ${next}`,
       );
     else printError('\nNothing has changed. To do this, repeat the command with --yes.');
   }
+  warnOfDamage(facts);
   return yes ? 0 : 2;
 }
 
 async function checkBackup(file: string, json: boolean): Promise<number> {
   const facts = backupFacts(await readBackup(file));
-  if (json) print(JSON.stringify({ ok: true, file, ...facts }));
+  if (json) print(JSON.stringify({ ...outcomeOf(facts), file, ...facts }));
   else {
-    print(`${file} is complete and undamaged:`);
+    const whole =
+      facts.usageRecordsGone > 0 ? 'is undamaged, but lacks older usage records' : 'is complete and undamaged';
+    print(`${file} ${facts.usageDamage === null ? whole : 'has a damaged usage record'}:`);
     printBackup(facts);
   }
-  return 0;
+  warnOfDamage(facts);
+  return facts.usageDamage === null ? 0 : 1;
 }
 
 async function fill(
   data: string,
   { file, backup, plan }: { readonly file: string; readonly backup: Backup; readonly plan: RestorePlan },
-): Promise<void> {
+): Promise<Restored> {
   await makeFolder(data);
-  await restoreDataFolder({
+  return restoreDataFolder({
     runtime,
     store: fileLogStore({ directory: logFolder(data), runtime }),
     encodeConfiguration,

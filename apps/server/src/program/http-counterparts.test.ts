@@ -34,9 +34,9 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
   return: { paths: ['return', 'admin/return'], local: ['file'] },
   consume: { paths: ['consume'] },
   report: { paths: ['admin/usageSummary', 'admin/acts'], as: { acts: 'admin/acts' }, local: ['license', 'mask'] },
-  'report verify': { paths: ['admin/usage'], local: ['license', 'known'] },
+  'report verify': { paths: ['admin/usageSign', 'admin/usage'], local: ['license', 'known', 'requireSigned'] },
   'report export': {
-    paths: ['admin/usage'],
+    paths: ['admin/usageSign', 'admin/usage'],
     local: ['license', 'from', 'to', 'feature', 'mask', 'format', 'bom', 'out'],
   },
   console: { paths: ['admin/me'], local: ['port', 'open'] },

@@ -34,6 +34,7 @@ export function addReportVerbs({ verb, runs }: CommandLine): void {
       'a record that an earlier check printed as the newest, and that must still be there (repeatable)',
       collect,
     )
+    .option('--require-signed', 'exit with 1 unless a server of a vendor-signed license has signed all records')
     .action(runs(load, 'verifyReport'));
   choosesRecords(report.command('export [path...]'))
     .description('write the records as JSON Lines, byte for byte, or as CSV')

@@ -1,7 +1,8 @@
-import { splitLicenses, type UsageLines } from '@lic/core';
+import { splitLicenses, type UsageCheckOptions, type UsageLines } from '@lic/core';
+import { backupHeadIn, usageRecordIn } from '../backup/backup-file.ts';
 import type { AdminOptions } from '../commands/admin.ts';
 import { resolveAccess, resolveServers, resolveVendorKey } from '../servers/server-list.ts';
-import { usagePages } from '../servers/usage-pages.ts';
+import { signUsage, usagePages } from '../servers/usage-pages.ts';
 import { readLicenses } from '../triad/folder-license.ts';
 import { linesOfPaths } from './record-files.ts';
 
@@ -11,19 +12,29 @@ export interface SourceOptions extends AdminOptions {
   readonly license?: readonly string[];
 }
 
-/** Reads the record from files and folders, else from the servers. */
-export async function* linesFrom(paths: readonly string[], options: SourceOptions): AsyncGenerator<UsageLines> {
-  yield* paths.length > 0
-    ? linesOfPaths(paths)
-    : usagePages(await resolveServers(options), await resolveAccess(options));
+/** A usage record, with the keys and licenses that verify its signatures. */
+export interface RecordSource {
+  readonly lines: AsyncIterable<UsageLines>;
+  readonly trust: Pick<UsageCheckOptions, 'vendorKey' | 'licenses' | 'licensesAtEnd'>;
 }
 
-/** The vendor's key, and the license in force before the first record. */
-export async function trustOf(options: SourceOptions) {
+/** The record in files and folders or in a backup, else that of the servers, which sign it first. */
+export async function openRecord(paths: readonly string[], options: SourceOptions): Promise<RecordSource> {
   const vendorKey = await resolveVendorKey(options);
   const { license } = options;
-  return {
+  const trust = {
     ...(vendorKey === undefined ? {} : { vendorKey }),
     ...(license === undefined ? {} : { licenses: splitLicenses(await readLicenses(license)) }),
+  };
+  const [path = ''] = paths;
+  const backup = paths.length === 1 ? await backupHeadIn(path) : undefined;
+  if (backup !== undefined)
+    return { lines: usageRecordIn(path), trust: { ...trust, licensesAtEnd: splitLicenses(backup.license) } };
+  if (paths.length > 0) return { lines: linesOfPaths(paths), trust };
+  const [servers, access] = [await resolveServers(options), await resolveAccess(options)];
+  const { last, licenses } = await signUsage(servers, access);
+  return {
+    lines: usagePages(servers, access, last),
+    trust: { ...trust, ...(licenses && { licensesAtEnd: licenses }) },
   };
 }

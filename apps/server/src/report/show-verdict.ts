@@ -1,4 +1,4 @@
-import type { UsageVerdict } from '@lic/core';
+import type { UnsignedReason, UsageVerdict } from '@lic/core';
 import { plain, print, printError, style } from '../output/print.ts';
 import { momentText } from '../output/readable.ts';
 
@@ -6,7 +6,7 @@ const recordsText = (count: number): string => `${count} ${count === 1 ? 'record
 
 /** Prints the result of a check. `isVendorKnown`: the licenses in the record were verified, too. */
 export function showVerdict(verdict: UsageVerdict, isVendorKnown: boolean): void {
-  const { records, first, last, signed, licenses, broken } = verdict;
+  const { valid, records, first, last, licenses, broken } = verdict;
   if (broken !== null) {
     const { code, message, source, line, expected, found } = broken;
     print(`${style('red', 'Broken')}: ${plain(message)} (${code})`);
@@ -16,8 +16,9 @@ export function showVerdict(verdict: UsageVerdict, isVendorKnown: boolean): void
       ['found', plain(found)],
     ]);
     if (records === 0) return;
-    print(`Before that ${recordsText(records)} ${records === 1 ? 'is' : 'are'} valid:`);
-  } else print(`${style('green', 'The usage record is valid')}: ${recordsText(records)}.`);
+    print(`Before that the chain has ${recordsText(records)}:`);
+  } else if (valid) print(`${style('green', 'The usage record is valid')}: ${recordsText(records)}.`);
+  else print(unsignedText(verdict, process.stdout));
   if (first === null || last === null) return;
   const begin = first.record === 1 ? 'the first of all' : 'older ones are missing';
   showFacts([
@@ -26,29 +27,38 @@ export function showVerdict(verdict: UsageVerdict, isVendorKnown: boolean): void
     ['signed', signedText(verdict)],
     ...lateText(verdict),
     ['licenses', licensesText(licenses, isVendorKnown)],
-    ...(signed !== null && signed.server === null
-      ? [['', 'The signing keys are unknown. Use --license FILE.'] as const]
-      : []),
     ['newest', `${last.record}:${last.hash}`],
   ]);
 }
 
-/** Warns on standard error that the output is made from an invalid record. */
-export function warnOfBreak({ broken }: UsageVerdict): void {
-  if (broken === null) return;
-  const { message, code, source, line } = broken;
-  const what = style('red', 'The usage record is not valid', process.stderr);
-  printError(`${what} at ${plain(`${source}, line ${line}: ${message}`)} (${code})`);
+/** Warns on standard error that the output is made from a broken or unsigned record. */
+export function warnIfNotValid(verdict: UsageVerdict): void {
+  const { valid, broken } = verdict;
+  if (broken !== null) {
+    const { message, code, source, line } = broken;
+    const what = style('red', 'The usage record is not valid', process.stderr);
+    printError(`${what} at ${plain(`${source}, line ${line}: ${message}`)} (${code})`);
+  } else if (!valid) printError(unsignedText(verdict, process.stderr));
 }
 
-function signedText({ signed, last }: UsageVerdict): string {
-  if (signed === null)
-    return style('yellow', 'not signed: anyone with write access to the files could have changed them');
+const unsignedAdvice: Readonly<Record<UnsignedReason, string>> = {
+  NO_SIGNATURE: 'Servers with a quorum sign all records for lic report export.',
+  NO_LICENSE: 'No known license names the key that signed. Use --license FILE.',
+  NO_VENDOR_KEY: "Signatures can't be verified without the vendor's key. Use --vendor-key KEY.",
+};
+
+function unsignedText({ records, unsignedRecords, unsignedReason }: UsageVerdict, stream: NodeJS.WriteStream): string {
+  const reason = unsignedReason ?? 'NO_SIGNATURE';
+  const count = `${unsignedRecords} of ${recordsText(records)} ${unsignedRecords === 1 ? 'has' : 'have'}`;
+  const what = `${count} no verified signature, and may have been changed or invented.`;
+  return `${style('yellow', 'Unsigned records', stream)}: ${what} ${unsignedAdvice[reason]} (${reason})`;
+}
+
+function signedText({ signed, unsigned }: UsageVerdict): string {
+  if (signed === null) return style('yellow', 'not signed');
   const { record, server, key, at } = signed;
-  // The signature itself is a record, too, and needs none.
-  const newer = (last?.record ?? record) - record - 1;
-  const rest = newer <= 0 ? '' : `; ${recordsText(newer)} after it not yet`;
-  return `up to record ${record}, by ${plain(server ?? key)}, ${plain(momentText(at))}${rest}`;
+  const rest = unsigned === null ? '' : `; not from record ${unsigned.record} on`;
+  return `up to record ${record}, by ${plain(server ?? `the unknown key ${key}`)}, ${plain(momentText(at))}${rest}`;
 }
 
 /** Servers sign within minutes, so a longer time without a signature is suspicious, ms. */

@@ -1,40 +1,111 @@
-import type { UsageLines } from '@lic/core';
-import { verbResults } from '@lic/protocol/api';
+import type { ServerConnection } from '@lic/client';
+import { splitLicenses, type UsageLines } from '@lic/core';
+import { isLicError, LicError } from '@lic/interfaces';
+import { type VerbResult, verbResults } from '@lic/protocol/api';
+import { runtime } from '@lic/runtime';
+import { markOf } from '@lic/server-app';
+import { printError } from '../output/print.ts';
 import { connect, tokenMissing, unwrapped } from './ask.ts';
 import type { Access, KnownServer } from './server-list.ts';
 
+/** A server writes its usage record a moment after the ledger has it. It is asked so often, with this pause, ms. */
+const asksMax = 100;
+const pauseMs = 100;
+
+/** What the servers say about the end of their usage record. */
+export interface UsageEnd {
+  /** The number of a signature that covers all before it. Absent without a quorum, and with released servers. */
+  readonly last?: number;
+  /** The files of the license in force. Absent if no server was reached. */
+  readonly licenses?: readonly string[];
+}
+
+/** Asks the server in control to sign the usage record, through any server. Never throws: an unsigned record can be read, too. */
+export async function signUsage(servers: readonly KnownServer[], access: Access): Promise<UsageEnd> {
+  let end: UsageEnd = {};
+  for (const server of servers) {
+    if (server.token === undefined) continue;
+    const connection = await connect(server, access).catch(() => undefined);
+    if (connection === undefined) continue;
+    const { license } = connection.welcome;
+    if (license !== undefined) end = { licenses: splitLicenses(license) };
+    const answer = await connection.admin({ verb: 'usageSign' }, server.token).catch(() => undefined);
+    connection.close();
+    const signed = verbResults.usageSign.safeParse(answer?.result);
+    if (signed.success) return { ...end, last: signed.data.records };
+  }
+  return end;
+}
+
 /**
- * All lines of the usage record. All servers have the same, so if one fails the next continues.
+ * The lines of the usage record up to record `last`, or all that there are. All servers have the same, so if one fails the next continues.
  *
  * @throws `UNAUTHORIZED` if no token fits, else the last error.
  */
-export async function* usagePages(servers: readonly KnownServer[], access: Access): AsyncGenerator<UsageLines> {
-  let next = 1;
+export async function* usagePages(
+  servers: readonly KnownServer[],
+  access: Access,
+  last?: number,
+): AsyncGenerator<UsageLines> {
+  const position = { next: 1, last };
   let failure: unknown = tokenMissing();
+  let isBehind = false;
   for (const server of servers) {
     if (server.token === undefined) continue;
     try {
-      for await (const page of pagesOf(server, access, next)) {
-        yield page;
-        next = page.line + page.texts.length;
-      }
-      return;
+      return yield* pagesOf(server, access, position);
     } catch (error) {
       failure = error;
+      isBehind ||= isLicError(error, 'USAGE_RECORD_BEHIND');
     }
   }
-  throw unwrapped(failure);
+  // A server with a full disk still has the older records.
+  if (!isBehind) throw unwrapped(failure);
+  printError(
+    `Records ${position.next} to ${last} are left out: the servers have not written them. lic status says why.`,
+  );
 }
 
-async function* pagesOf(server: KnownServer, access: Access, begin: number): AsyncGenerator<UsageLines, void> {
+/** Advances `position.next`. */
+async function* pagesOf(
+  server: KnownServer,
+  access: Access,
+  position: { next: number; readonly last: number | undefined },
+): AsyncGenerator<UsageLines, void> {
+  const { last = Number.POSITIVE_INFINITY } = position;
+  const read = position.last === undefined ? readPage : readCommittedPage;
   await using connection = await connect(server, access);
-  for (let from = begin; ; ) {
-    const { result } = await connection.admin({ verb: 'usage', from }, server.token ?? '');
-    const { first, lines } = verbResults.usage.parse(result);
+  while (position.next <= last) {
+    const from = position.next;
+    const { first, records, lines } = await read(connection, server.token ?? '', from);
     if (lines.length > 0) {
-      yield { source: server.address, line: from, texts: lines };
-      from += lines.length;
-    } else if (first > from) from = first;
+      const numbers = lines.map((line) => markOf(line)?.records ?? 0);
+      const end = numbers.lastIndexOf(last);
+      yield { source: server.address, line: from, texts: end < 0 ? lines : lines.slice(0, end + 1) };
+      // A record with a gap or with damage has more or fewer lines than numbers.
+      const newest = numbers.at(-1) ?? 0;
+      position.next = newest >= from && newest <= records ? newest + 1 : from + lines.length;
+    } else if (first > from) position.next = first;
     else return;
+  }
+}
+
+type UsagePage = VerbResult<'usage'>;
+
+async function readPage(connection: ServerConnection, token: string, from: number): Promise<UsagePage> {
+  return verbResults.usage.parse((await connection.admin({ verb: 'usage', from }, token)).result);
+}
+
+/** The page that begins with a committed record. Waits until the server has written it, or throws `USAGE_RECORD_BEHIND`. */
+export async function readCommittedPage(connection: ServerConnection, token: string, from: number): Promise<UsagePage> {
+  for (let asks = 1; ; asks++) {
+    const page = await readPage(connection, token, from);
+    if (page.records >= from) return page;
+    if (asks >= asksMax)
+      throw new LicError(
+        'USAGE_RECORD_BEHIND',
+        `The server has only ${page.records} usage records, and the log has more. lic status says why.`,
+      );
+    await new Promise<void>((resolve) => runtime.setTimer(pauseMs, resolve));
   }
 }

@@ -41,3 +41,12 @@ export interface UsageBreak extends UsagePlace {
 /** Formats record numbers for a sentence: `record 7`, `records 7 to 9`. */
 export const recordsText = (first: number, last: number): string =>
   first === last ? `record ${first}` : `records ${first} to ${last}`;
+
+/** Why records of an unbroken chain count as unsigned. The codes are stable. */
+export type UnsignedReason =
+  /** No signature covers them. */
+  | 'NO_SIGNATURE'
+  /** No license names the key of the signature, so anybody may have made it. */
+  | 'NO_LICENSE'
+  /** The license that names the key was not verified, so anybody may have made both. */
+  | 'NO_VENDOR_KEY';

@@ -5,7 +5,7 @@ import { createLedger } from '../ledger/create-ledger.ts';
 import { eventArbitrary, RandomRun } from '../ledger/testing/random-run.ts';
 import { sampleIdentities, sampleLicense, sampleTerms, sampleVendor } from '../license/sample-license.test.data.ts';
 import { signLicense } from '../license/sign-license.ts';
-import type { UsageBreakCode } from './breaks.ts';
+import type { UnsignedReason, UsageBreakCode } from './breaks.ts';
 import { checkUsage, type UsageCheckOptions } from './check.ts';
 import type { UsageLine } from './records.ts';
 import { signedRecordsBehindMax } from './signature-check.ts';
@@ -31,7 +31,7 @@ const check = (texts: readonly string[], options: UsageCheckOptions & { isOpen?:
 const spliced = (at: number, remove: number, ...added: readonly string[]) => lines.toSpliced(at, remove, ...added);
 const line = (record: number): string => lines[record - 1] ?? '';
 
-describe('a valid usage record', () => {
+describe('an unbroken usage record', () => {
   it('is accepted for anything that a ledger writes', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(eventArbitrary, { maxLength: 100, size: 'max' }), async (events) => {
@@ -50,6 +50,7 @@ describe('a valid usage record', () => {
 
   it('is reported with its start, its head and how far it is signed', async () => {
     expect(await check(lines)).toEqual({
+      valid: false,
       records: 15,
       first: { record: 1, at: '2026-12-17T09:00:01.000Z' },
       last: { record: 15, at: '2026-12-17T09:00:15.000Z', hash: JSON.parse(line(15)).hash },
@@ -61,6 +62,8 @@ describe('a valid usage record', () => {
         server: 'secondary-1',
       },
       unsigned: { record: 14, at: '2026-12-17T09:00:14.000Z' },
+      unsignedRecords: 2,
+      unsignedReason: 'NO_SIGNATURE',
       broken: null,
     });
   });
@@ -215,6 +218,53 @@ describe('a usage record that was tampered with', () => {
         if (index > 0) expect(broken).toMatchObject({ record: index + 1 });
       }),
     );
+  });
+});
+
+describe('a usage record is valid', () => {
+  const signed = lines.slice(0, 13);
+  const unsigned = (unsignedRecords: number, unsignedReason: UnsignedReason) => ({
+    valid: false,
+    broken: null,
+    unsignedRecords,
+    unsignedReason,
+  });
+
+  it('if a server of a vendor-signed license has signed all of it', async () => {
+    expect(await check(signed)).toMatchObject({
+      valid: true,
+      unsigned: null,
+      unsignedRecords: 0,
+      unsignedReason: null,
+    });
+    expect(await checkUsage([{ source: 'a', line: 1, texts: signed }])).toMatchObject(unsigned(11, 'NO_VENDOR_KEY'));
+  });
+
+  it('not once its signatures are removed', async () => {
+    const forged = signed.filter((text) => !text.includes('"kind":"signed"'));
+    expect(await check(rechained(forged, 0))).toMatchObject(unsigned(11, 'NO_SIGNATURE'));
+  });
+
+  it('not if it begins after its license, and a stranger has signed it', async () => {
+    const forged = (await new SampleRecord(2).use('ana').sign(stranger)).lines;
+    const honest = (await new SampleRecord(2).use('ana').sign()).lines;
+    const licensesAtEnd = [await sampleLicense()];
+    expect(await check(forged)).toMatchObject(unsigned(2, 'NO_LICENSE'));
+    expect(await check(forged, { licensesAtEnd })).toMatchObject(unsigned(2, 'NO_LICENSE'));
+    expect(await check(honest, { licensesAtEnd })).toMatchObject({ valid: true, signed: { server: 'primary' } });
+  });
+
+  it('not if records stand between its last signature and the record that it covers', async () => {
+    const forged = rechained(signed.toSpliced(12, 0, line(9)), 12);
+    expect(await check(forged)).toMatchObject({ ...unsigned(1, 'NO_SIGNATURE'), unsigned: { record: 13 } });
+  });
+
+  it.each([
+    ['turns the time back', '"at":"2026', '"at":"2025'],
+    ['names seats', '"kind"', '"feature":"compare","inUse":0,"kind"'],
+  ])('not if the record of its last signature %s', async (_, from, to) => {
+    const forged = rechained(signed.with(12, line(13).replace(from, to)), 12);
+    expect(await check(forged)).toMatchObject(unsigned(1, 'NO_SIGNATURE'));
   });
 });
 

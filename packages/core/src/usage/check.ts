@@ -1,9 +1,9 @@
 import type { VendorKeys } from '../crypto/vendor-keys.ts';
-import { recordsText, type UsageBreak, type UsagePlace } from './breaks.ts';
+import { recordsText, type UnsignedReason, type UsageBreak, type UsagePlace } from './breaks.ts';
 import { ChainCheck } from './chain-check.ts';
 import { parseUsageLine } from './line.ts';
 import type { UsageLine } from './records.ts';
-import { SignatureCheck, type UsageSignature } from './signature-check.ts';
+import { SignatureCheck, type UsageMoment, type UsageSignature } from './signature-check.ts';
 
 /** Consecutive lines of one file. */
 export interface UsageLines {
@@ -26,6 +26,8 @@ export interface UsageCheckOptions {
   readonly vendorKey?: VendorKeys;
   /** License files that were in force before the first record, where the record that had them was deleted. */
   readonly licenses?: readonly string[];
+  /** License files that are in force after the last record. They name the newest signer if no earlier license is known. */
+  readonly licensesAtEnd?: readonly string[];
   /** Record number → hash, as an earlier check printed it. */
   readonly known?: ReadonlyMap<number, string>;
   /**
@@ -35,25 +37,25 @@ export interface UsageCheckOptions {
   readonly visit?: (record: UsageLine | undefined, text: string) => void;
 }
 
-/** A record by number and license time. */
-export interface UsageMoment {
-  readonly record: number;
-  readonly at: string;
-}
-
 /** The result of a check. */
 export interface UsageVerdict {
-  /** The number of valid records before the first error. */
+  /** The chain is unbroken, and a server of a vendor-signed license has signed all of it. */
+  readonly valid: boolean;
+  /** The number of records before the first error. */
   readonly records: number;
-  /** The first valid record. Its number is above 1 if older files were deleted. */
+  /** The first of them. Its number is above 1 if older files were deleted. */
   readonly first: UsageMoment | null;
   readonly last: (UsageMoment & { readonly hash: string }) | null;
-  /** The number of license changes in the valid records. */
+  /** The number of license changes in them. */
   readonly licenses: number;
   /** The newest signature, and how far it covers the record. */
   readonly signed: UsageSignature | null;
-  /** The first record after the newest signature. Servers sign within minutes, so signatures are missing if it is much older than the last record. */
+  /** The first record that the newest signature does not cover. Servers sign within minutes, so signatures are missing if it is much older than the last record. */
   readonly unsigned: UsageMoment | null;
+  /** The number of records, without signatures, that no server of a vendor-signed license has signed. */
+  readonly unsignedRecords: number;
+  /** Null if all records are signed. */
+  readonly unsignedReason: UnsignedReason | null;
   readonly broken: UsageBreak | null;
 }
 
@@ -61,7 +63,7 @@ export interface UsageVerdict {
  * Checks a usage record: that no number is missing, the chain of hashes, the licenses, and each server's signature by the license in force at that
  * record. It reads the record once, in constant memory.
  *
- * @throws The errors of `verifyLicense`, for `licenses`.
+ * @throws The errors of `verifyLicense`, for `licenses` and `licensesAtEnd`.
  */
 export async function checkUsage(
   lines: AsyncIterable<UsageLines> | Iterable<UsageLines>,
@@ -85,6 +87,7 @@ export async function checkUsage(
     }
     if (check.broken !== undefined && visit === undefined) break;
   }
+  if (options.licensesAtEnd !== undefined) await check.signatures.nameSigner(options.licensesAtEnd);
   return check.end(end);
 }
 
@@ -94,7 +97,6 @@ class UsageCheck {
   readonly #known: ReadonlyMap<number, string>;
   #first: UsageMoment | undefined;
   #last: (UsageMoment & { readonly hash: string }) | undefined;
-  #unsigned: UsageMoment | undefined;
   #records = 0;
   #licenses = 0;
   broken: UsageBreak | undefined;
@@ -121,21 +123,19 @@ class UsageCheck {
 
   async #verify(record: Extract<UsageLine, { kind: 'license' | 'signed' }>, place: UsagePlace): Promise<void> {
     const { kind } = record;
-    const before = this.signatures.newest;
     this.broken = await (kind === 'license'
       ? this.signatures.takeLicense(record, place)
       : this.signatures.takeSigned(record, place));
     if (this.broken !== undefined) return;
     if (kind === 'license') this.#licenses++;
     this.#accept(record);
-    if (this.signatures.newest !== before) this.#unsigned = undefined;
   }
 
-  #accept({ n, at, hash }: UsageLine): void {
-    this.signatures.note(n, hash);
+  #accept(record: UsageLine): void {
+    const { n, at, hash } = record;
+    this.signatures.note(record);
     this.#first ??= { record: n, at };
     this.#last = { record: n, at, hash };
-    this.#unsigned ??= { record: n, at };
     this.#records++;
   }
 
@@ -146,13 +146,17 @@ class UsageCheck {
 
   end(place: UsagePlace): UsageVerdict {
     this.broken ??= this.#chain.end() ?? this.#missing(place);
+    const { records: unsignedRecords, reason: unsignedReason } = this.signatures.unsigned();
     return {
+      valid: this.broken === undefined && unsignedReason === null,
       records: this.#records,
       first: this.#first ?? null,
       last: this.#last ?? null,
       licenses: this.#licenses,
       signed: this.signatures.newest ?? null,
-      unsigned: this.#unsigned ?? null,
+      unsigned: this.signatures.firstUncovered ?? null,
+      unsignedRecords,
+      unsignedReason,
       broken: this.broken ?? null,
     };
   }

@@ -6,8 +6,8 @@ import type { License } from '../license/license.ts';
 import { combineLicenses } from '../license/license-set.ts';
 import { parseLicense } from '../license/parse-license.ts';
 import { verifyLicense } from '../license/sign-license.ts';
-import { recordsText, type UsageBreak, type UsagePlace } from './breaks.ts';
-import { type UsageRecord, type UsageRecordHead, usageSignedBytes } from './records.ts';
+import { recordsText, type UnsignedReason, type UsageBreak, type UsagePlace } from './breaks.ts';
+import { type UsageLine, type UsageRecord, type UsageRecordHead, usageSignedBytes } from './records.ts';
 
 /** The most records between a signature and the newest record that it covers. Hashes of older records are not kept, so the signature could not be checked. */
 export const signedRecordsBehindMax = 16_384;
@@ -29,27 +29,70 @@ export interface UsageSignature {
   readonly server: string | null;
 }
 
+/** A record by number and license time. */
+export interface UsageMoment {
+  readonly record: number;
+  readonly at: string;
+}
+
+interface NotedRecord extends UsageMoment {
+  readonly hash: string;
+  readonly needsSignature: boolean;
+}
+
 /** Checks the licenses in the record, and the servers' signatures with the keys that the licenses name. */
 export class SignatureCheck {
   readonly #vendorKey: VendorKeys | undefined;
   /** Names of the servers in force by their keys. */
   #servers: ReadonlyMap<string, string> | undefined;
-  /** Hashes of the newest records, each at its number modulo {@link signedRecordsBehindMax}. */
-  readonly #hashes: string[] = [];
+  /** The newest records, each at its number modulo {@link signedRecordsBehindMax}. */
+  readonly #noted: NotedRecord[] = [];
   #first = 0;
   #last = 0;
+  /** The number of records that need a signature, and of those after the record that {@link newest} covers. */
+  #needing = 0;
+  #uncovered = 0;
   newest: UsageSignature | undefined;
+  /** The first record that needs a signature, and that {@link newest} does not cover. */
+  firstUncovered: UsageMoment | undefined;
 
   /** @param vendorKey Who must have signed the licenses; undefined: that is not checked. */
   constructor(vendorKey: VendorKeys | undefined) {
     this.#vendorKey = vendorKey;
   }
 
-  /** Keeps the hash of the next valid record, to compare it with signatures. */
-  note(record: number, hash: string): void {
+  /** Keeps the hash of the next record of the chain, to compare it with signatures. */
+  note(line: UsageLine): void {
+    const { n: record, at, hash } = line;
+    const noted = { record, at, hash, needsSignature: !isOnlySignature(line, this.#find(this.#last)) };
     if (this.#first === 0) this.#first = record;
     this.#last = record;
-    this.#hashes[record % signedRecordsBehindMax] = hash;
+    this.#noted[record % signedRecordsBehindMax] = noted;
+    if (noted.needsSignature) this.#needing++;
+    this.#countUncovered(noted);
+  }
+
+  /** The records that no signature by a server of a vendor-signed license covers. */
+  unsigned(): { readonly records: number; readonly reason: UnsignedReason | null } {
+    if (this.newest?.server === null) return { records: this.#needing, reason: 'NO_LICENSE' };
+    if (this.newest !== undefined && this.#vendorKey === undefined)
+      return { records: this.#needing, reason: 'NO_VENDOR_KEY' };
+    return {
+      records: this.#uncovered,
+      reason: this.#uncovered > 0 || this.newest === undefined ? 'NO_SIGNATURE' : null,
+    };
+  }
+
+  /**
+   * Looks up the newest signer in the license that is in force after the last record, if no earlier license was known.
+   *
+   * @throws If one of the files is not valid.
+   */
+  async nameSigner(files: readonly string[]): Promise<void> {
+    const { newest } = this;
+    if (newest?.server !== null) return;
+    await this.license(files);
+    this.newest = { ...newest, server: this.#servers?.get(newest.key) ?? null };
   }
 
   /**
@@ -110,7 +153,7 @@ export class SignatureCheck {
         expected: `a signature by ${server ?? 'the server'} (${key}) for record ${signed}, ${head}`,
         found: String(signature),
       };
-    const hash = this.#hashOf(signed);
+    const hash = this.#find(signed)?.hash;
     if (signed >= record || (hash !== undefined && hash !== head))
       return {
         ...facts,
@@ -121,15 +164,34 @@ export class SignatureCheck {
         found: hash ?? 'no such record before the signature',
       };
     if (hash === head && signed > (this.newest?.record ?? 0))
-      this.newest = { record: signed, at, key, server: server ?? null };
+      this.#cover({ record: signed, at, key, server: server ?? null });
     return undefined;
   }
 
-  /** Undefined if the record is too old, before the first one or after the last. */
-  #hashOf(record: number): string | undefined {
-    const isKept = record >= this.#first && record <= this.#last && record > this.#last - signedRecordsBehindMax;
-    return isKept ? this.#hashes[record % signedRecordsBehindMax] : undefined;
+  /** Under load, further records lie between a signature and the record that it covers. */
+  #cover(signature: UsageSignature): void {
+    this.newest = signature;
+    this.#uncovered = 0;
+    this.firstUncovered = undefined;
+    for (let record = signature.record + 1; record <= this.#last; record++) this.#countUncovered(this.#find(record)!);
   }
+
+  #countUncovered({ record, at, needsSignature }: NotedRecord): void {
+    if (!needsSignature) return;
+    this.#uncovered++;
+    this.firstUncovered ??= { record, at };
+  }
+
+  /** Undefined if the record is too old, before the first one or after the last. */
+  #find(record: number): NotedRecord | undefined {
+    const isKept = record >= this.#first && record <= this.#last && record > this.#last - signedRecordsBehindMax;
+    return isKept ? this.#noted[record % signedRecordsBehindMax] : undefined;
+  }
+}
+
+/** No signature covers its own record. So that record must not change a report, neither by naming a feature nor by turning the time back. */
+function isOnlySignature(line: UsageLine, previous: UsageMoment | undefined): boolean {
+  return line.kind === 'signed' && !('feature' in line) && Date.parse(line.at) >= Date.parse(previous?.at ?? line.at);
 }
 
 async function isSignature({ signed, head, key, signature }: SignedRecord): Promise<boolean> {

@@ -6,6 +6,11 @@ export const backup: Verb<'backup'> = async ({ backups }, { next }) =>
     ? { message: 'The first part of a backup.', result: await backups.begin() }
     : { message: 'A further part of a backup.', result: await backups.continue(next) };
 
+export const usageSign: Verb<'usageSign'> = async ({ signer, ledger }) => {
+  const { records, unsigned } = await signer.signAll(() => ledger.usage());
+  return { message: `The usage record has ${records} records, ${unsigned} of them unsigned.`, result: { records } };
+};
+
 /** Records a recovery while all servers stay members (docs/guarantees.md, M5 Recovery). */
 export const rollbackAccept: Verb<'rollbackAccept'> = async ({ clock, ledger, recover }) => {
   // Only their time tells lost borrows from later ones, so the recovery must be later than all that was lost.

@@ -8,6 +8,7 @@ import type { Unstamped } from '../propose.ts';
 import type { MemberContext } from '../server-context.ts';
 import type { BorrowService } from '../sessions/borrow-service.ts';
 import type { RequestContext } from '../sessions/session-commands.ts';
+import type { UsageSigner } from '../usage/usage-signer.ts';
 import type { Administrators } from './administrators.ts';
 
 /** The outcome of a verb, as servers forward it. */
@@ -28,6 +29,7 @@ export interface VerbContext extends MemberContext {
   readonly alerts: Pick<AlertService, 'test'>;
   readonly backups: BackupService;
   readonly borrows: BorrowService;
+  readonly signer: Pick<UsageSigner, 'signAll'>;
   /** Says in the log that it has lost entries. */
   readonly recover: () => Promise<void>;
   readonly control: FailbackController;

@@ -3,6 +3,7 @@ import { LicError, type Timer } from '@lic/interfaces';
 import type { BackupHead, VerbResult } from '@lic/protocol/api';
 import { drawId } from '../forming/folder-record.ts';
 import type { MemberContext } from '../server-context.ts';
+import type { UsageSigner } from '../usage/usage-signer.ts';
 
 type BackupPart = VerbResult<'backup'>;
 
@@ -16,7 +17,9 @@ const backupLimits = {
 } as const;
 
 type Chunks = AsyncIterator<Uint8Array>;
-type BackupServiceParts = Pick<MemberContext, 'runtime' | 'ledger' | 'consensus' | 'roster' | 'self' | 'isHalted'>;
+interface BackupServiceParts extends Pick<MemberContext, 'runtime' | 'ledger' | 'roster' | 'self' | 'isHalted'> {
+  readonly signer: Pick<UsageSigner, 'signAll'>;
+}
 
 /** Hands out a snapshot of the ledger part by part. Commands are applied meanwhile, and don't change it. */
 export class BackupService {
@@ -29,10 +32,17 @@ export class BackupService {
     this.#parts = parts;
   }
 
-  /** The first part of a ledger that has all that was committed before. Throws `BUSY`, `NOT_READY`, and what a read barrier throws. */
+  /**
+   * The first part of a ledger that has all that was committed before, and whose usage record ends with a signature. Throws `BUSY`, `NOT_READY`, and
+   * the errors of consensus.
+   */
   async begin(): Promise<BackupPart> {
-    const { consensus, ledger, runtime, roster, self, isHalted } = this.#parts;
-    await consensus.readBarrier();
+    const { head, chunks } = await this.#parts.signer.signAll(() => this.#snapshot());
+    return { head, ...(await this.#partOf(chunks)) };
+  }
+
+  #snapshot(): { readonly head: BackupHead; readonly chunks: Chunks } {
+    const { ledger, runtime, roster, self, isHalted } = this.#parts;
     if (ledger.license() === null || isHalted())
       throw new LicError('NOT_READY', 'The servers have no agreed state to back up. See `lic status`.', retryable);
     if (this.#open.size >= backupLimits.openMax)
@@ -46,7 +56,7 @@ export class BackupService {
     };
     const chunks = ledger.snapshot()[Symbol.asyncIterator]();
     this.#open.add(chunks);
-    return { head, ...(await this.#partOf(chunks)) };
+    return { head, chunks };
   }
 
   /** Throws `SNAPSHOT_BROKEN_OFF` for a cursor that is not known. */

@@ -1,11 +1,11 @@
-import { type AddedLine, encodeCommand, type Ledger, usageFileName, type VerifiedLicenses } from '@lic/core';
+import { type AddedLine, encodeCommand, type Ledger, type VerifiedLicenses } from '@lic/core';
 import { type ConsensusStatus, LicError, type LogStore, type PeerId, type Runtime } from '@lic/interfaces';
 import { drawId, encodeFolder } from '../forming/folder-record.ts';
 import { licensesOf } from '../license/licenses-of.ts';
 import type { UsageOptions } from '../server-options.ts';
-import { beforeFirst } from '../usage/record-file.ts';
+import { numberOf } from '../usage/record-file.ts';
+import { type ChainEnd, endAt, follows, placed, resumes } from '../usage/sound-lines.ts';
 import { UsageFolder } from '../usage/usage-folder.ts';
-import { markOf } from '../usage/usage-mark.ts';
 
 /** A backup, and the stopped server that it is restored to. */
 export interface RestoreOptions {
@@ -23,6 +23,12 @@ export interface RestoreOptions {
   readonly usageLines: AsyncIterable<readonly string[]>;
 }
 
+/** The outcome of a restore. */
+export interface Restored {
+  /** The names of the files in the usage folder with records that were found there, or are damaged in the backup. */
+  readonly setAside: readonly string[];
+}
+
 /** The backup is the snapshot of this entry. A snapshot that a server takes is of a later one. */
 const firstEntry = { index: 1, term: 1 } as const;
 
@@ -32,7 +38,7 @@ const firstEntry = { index: 1, term: 1 } as const;
  *
  * @throws `FOLDER_NOT_EMPTY`, the ledger's refusal of the license, and the errors of the store.
  */
-export async function restoreDataFolder(options: RestoreOptions): Promise<void> {
+export async function restoreDataFolder(options: RestoreOptions): Promise<Restored> {
   const { runtime, store, ledger, license, self } = options;
   const added = install(ledger, license);
   const { entries, snapshot, damage } = await store.open();
@@ -45,13 +51,14 @@ export async function restoreDataFolder(options: RestoreOptions): Promise<void> 
     const meta = { ...firstEntry, config: options.encodeConfiguration([{ ...member, voter: true }]) };
     await store.saveSnapshot(meta, ledger.snapshot());
     await store.resetTo(meta);
-    await writeUsage(options, added);
+    const setAside = await writeUsage(options, added);
     const formed = {
       formation: { instance: drawId(runtime), members: [member] },
       licenseHash: license.hash,
       isNew: false,
     };
     await store.saveOwner(encodeFolder({ incarnation: member.incarnation, formed, recovering: true }));
+    return { setAside };
   } finally {
     await store.close();
   }
@@ -67,29 +74,46 @@ function install(ledger: Ledger, license: VerifiedLicenses): readonly AddedLine[
   return lines;
 }
 
-async function writeUsage({ usage, usageLines }: RestoreOptions, added: readonly AddedLine[]): Promise<void> {
+/** Returns the names of the files that were set aside. */
+async function writeUsage(
+  { usage, usageLines }: RestoreOptions,
+  added: readonly AddedLine[],
+): Promise<readonly string[]> {
   const folder = new UsageFolder(usage.fileSystem, usage.folder);
   await folder.open();
   try {
     // Records that have survived may be newer than the backup, so they are set aside.
     if (folder.records > 0) await folder.cut(folder.first);
-    for await (const lines of usageLines) await append(folder, lines);
-    await folder.append(added);
+    let rest: readonly string[] = [];
+    for await (const page of usageLines) {
+      const lines = [...rest, ...page];
+      rest = lines.splice(-1);
+      await append(folder, lines, numberOf(rest[0] ?? ''));
+    }
+    const last = [...rest, ...added.map(({ line }) => line)];
+    await append(folder, last, numberOf(last.at(-1) ?? '') + 1);
     await folder.sync();
+    return folder.aside.names;
   } finally {
     await folder.close();
   }
 }
 
-/** Writes the files that the servers had: a line says whether it begins one, and so does a gap. */
-async function append(folder: UsageFolder, lines: readonly string[]): Promise<void> {
-  const run: AddedLine[] = [];
-  for (const line of lines) {
-    const mark = markOf(line);
-    if (mark === undefined) continue;
-    const { records: n, atMs } = mark;
-    const isFirst = beforeFirst(line) !== '' || n !== (run.at(-1)?.n ?? folder.records) + 1;
-    run.push(isFirst ? { n, line, file: usageFileName(n, atMs) } : { n, line });
+/**
+ * Writes the files that the servers had. Damaged lines are set aside, and a new file begins after them: a server cuts its newest file off at the first
+ * line that does not follow. `nextNumber`: that of the line after these.
+ */
+async function append(folder: UsageFolder, lines: readonly string[], nextNumber: number): Promise<void> {
+  const sound: AddedLine[] = [];
+  const damaged: string[] = [];
+  let end: ChainEnd = folder;
+  for (const [at, line] of lines.entries()) {
+    const isNext = follows(line, end);
+    if (isNext || resumes(line, at + 1 < lines.length ? numberOf(lines[at + 1]!) : nextNumber, end.records + 1)) {
+      sound.push(placed(line, !isNext));
+      end = endAt(line);
+    } else damaged.push(line);
   }
-  await folder.append(run);
+  if (damaged.length > 0) await folder.aside.keepDamaged(damaged);
+  await folder.append(sound);
 }

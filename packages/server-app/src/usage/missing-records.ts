@@ -1,6 +1,6 @@
-import { type AddedLine, hashesOf, usageFileName } from '@lic/core';
 import type { PeerId } from '@lic/interfaces';
-import { numberOf, timeOf } from './record-file.ts';
+import { numberOf } from './record-file.ts';
+import { type ChainEnd, endAt, followers, follows, nextReadable, placed } from './sound-lines.ts';
 import type { UsageFolder, UsagePage } from './usage-folder.ts';
 import type { UsagePeers } from './usage-peers.ts';
 
@@ -10,7 +10,7 @@ export type Fetched =
   | 'changed'
   /** No reachable server has them. */
   | 'later'
-  /** All servers have answered, and have only records from this one on. */
+  /** All servers have answered, and none has an undamaged record before this one. */
   | { readonly next: number }
   /** All servers have answered, and none has more. */
   | 'nowhere';
@@ -23,25 +23,26 @@ export async function fetchMissing(folder: UsageFolder, peers: UsagePeers): Prom
   const { records, hash } = folder;
   const hasLast = records > 0 && hash !== '';
   let areAllAsked = true;
-  let next = 0;
+  let next = Number.POSITIVE_INFINITY;
   for (const peer of peers.others()) {
     const page = await readTwoOrMore(peers, peer, hasLast ? records : records + 1).catch(() => undefined);
     if (page === undefined) {
       areAllAsked = false;
-    } else if (page.lines.length === 0) {
-      if (page.first > records && (next === 0 || page.first < next)) next = page.first;
-    } else if (hasLast && hashesOf('', page.lines[0]!)?.found !== hash) {
+      continue;
+    }
+    if (hasLast && contradicts(page.lines, { records, hash })) {
       await folder.cut(folder.startOf(records));
       return 'changed';
-    } else {
-      const lines = followers(hasLast ? page.lines.slice(1) : page.lines, { records, hash });
-      if (lines.length === 0) continue;
-      await folder.append(lines);
+    }
+    const lines = followers(page.lines, { records, hash });
+    if (lines.length > 0) {
+      await folder.append(lines.map((line) => placed(line)));
       return 'changed';
     }
+    if (page.records > records + 1) next = Math.min(next, nextReadable(page, records + 1));
   }
   if (!areAllAsked) return 'later';
-  return next > 0 ? { next } : 'nowhere';
+  return Number.isFinite(next) ? { next } : 'nowhere';
 }
 
 /** A long record, such as a large license, fills a page alone. The next page is added then, or the caller would never get past it. */
@@ -51,17 +52,9 @@ async function readTwoOrMore(peers: UsagePeers, peer: PeerId, from: number): Pro
   return { ...page, lines: [...page.lines, ...(await peers.read(peer, from + 1)).lines] };
 }
 
-/** The lines that follow from the record `end`, up to the first that does not. Where the hash of `end` is not known ('') any line may be the first. */
-function followers(texts: readonly string[], end: { readonly records: number; readonly hash: string }): AddedLine[] {
-  const lines: AddedLine[] = [];
-  let before = end.hash;
-  for (const line of texts) {
-    const n = end.records + 1 + lines.length;
-    const hashes = hashesOf(before, line);
-    if (hashes === undefined || (before !== '' && hashes.found !== hashes.expected) || numberOf(line) !== n) break;
-    before = hashes.found;
-    const isFirst = line.startsWith(`{"n":${n},"after":`);
-    lines.push(isFirst ? { n, line, file: usageFileName(n, timeOf(line)) } : { n, line });
-  }
-  return lines;
+/** Whether lines that were read from the record `end` on belong to another chain. A line that is missing or has a damaged hash shows nothing. */
+export function contradicts([line = '', next]: readonly string[], end: ChainEnd): boolean {
+  if (numberOf(line) !== end.records) return false;
+  const found = endAt(line);
+  return found.hash !== '' && found.hash !== end.hash && (next === undefined || follows(next, found));
 }

@@ -1,4 +1,4 @@
-import { chainStart, hashesOf, type UsageLine } from '@lic/core';
+import { chainStart, hashesOf, sha256Hex, type UsageLine } from '@lic/core';
 import { type FileSystem, LicError, type OpenFile } from '@lic/interfaces';
 
 /** How much is read at once, bytes. */
@@ -62,6 +62,44 @@ export async function soundPartOf(file: OpenFile, first: number): Promise<SoundP
     bytes = toByte;
   }
   return { last, bytes, sizeBytes };
+}
+
+/** Whether the end of a file, from this place on, is no more than the beginning of one line, as an interrupted write leaves it. */
+export async function isTornLine(file: OpenFile, fromByte: number): Promise<boolean> {
+  const bytes = new Uint8Array(Math.min(readBytes, (await file.sizeBytes()) - fromByte));
+  const count = await file.read(bytes, bytes.length, fromByte);
+  const isAll = count === bytes.length && count < readBytes;
+  return isAll && !/\n|"hash":"[0-9a-f]{64}"\}/.test(new TextDecoder().decode(bytes));
+}
+
+/** Where record `n` begins in a file. If it is missing or damaged: where the record before it ends. Damage may have split or joined lines. */
+export async function placeOf(file: OpenFile, n: number, endByte: number): Promise<number> {
+  let before = { n: 0, toByte: 0 };
+  for await (const { text, fromByte, toByte } of linesOf(file, 0, endByte)) {
+    const found = numberOf(text);
+    if (found === n) return fromByte;
+    if (found < n && found > before.n) before = { n: found, toByte };
+  }
+  return before.toByte;
+}
+
+/** A hash of a file's content, and its size. */
+export async function digestOf(
+  fileSystem: FileSystem,
+  path: string,
+): Promise<{ readonly digest: string; readonly bytes: number }> {
+  const file = await fileSystem.open(path, 'read');
+  try {
+    const buffer = Buffer.alloc(readBytes);
+    for (let digest = chainStart, bytes = 0; ; ) {
+      const count = await file.read(buffer, buffer.length, bytes);
+      if (count === 0) return { digest, bytes };
+      digest = sha256Hex(digest + buffer.toString('base64', 0, count));
+      bytes += count;
+    }
+  } finally {
+    await file.close();
+  }
 }
 
 /** The number in a line; 0 where it has none. */

@@ -1,6 +1,16 @@
 import { type AddedLine, chainStart, hashesOf, readUsageFileName, usageFileName } from '@lic/core';
 import type { FileSystem, OpenFile } from '@lic/interfaces';
-import { copyPart, linesOf, type PlacedLine, soundPartOf, timeOf, writeAll } from './record-file.ts';
+import { AsideFiles } from './aside-files.ts';
+import {
+  copyPart,
+  isTornLine,
+  linesOf,
+  numberOf,
+  type PlacedLine,
+  placeOf,
+  soundPartOf,
+  writeAll,
+} from './record-file.ts';
 import { markOf, type UsageMark } from './usage-mark.ts';
 
 /** Consecutive lines of the record. */
@@ -26,10 +36,11 @@ interface RecordFile {
 }
 
 /**
- * The files of the usage record. The name of each has the number of its first record. Records that turn out to belong to another log are set aside under
- * another name, never deleted.
+ * The files of the usage record. The name of each has the number of its first record. Records that are damaged, or turn out to belong to another log, are
+ * set aside under another name, never deleted.
  */
 export class UsageFolder {
+  readonly aside: AsideFiles;
   readonly #fileSystem: FileSystem;
   readonly #path: string;
   #files: readonly RecordFile[] = [];
@@ -47,6 +58,7 @@ export class UsageFolder {
   constructor(fileSystem: FileSystem, path: string) {
     this.#fileSystem = fileSystem;
     this.#path = path;
+    this.aside = new AsideFiles(fileSystem, path);
   }
 
   /** The number of the last record; 0: none. */
@@ -76,7 +88,7 @@ export class UsageFolder {
     this.#isSkipping = true;
   }
 
-  /** Finds the end of the record, and cuts off an incomplete last write. May be repeated, as after a failed {@link UsageFolder.cut}. */
+  /** Finds the end of the record, and cuts the newest file off at its first damaged line. May be repeated, as after a failed {@link UsageFolder.cut}. */
   async open(): Promise<void> {
     await this.#close();
     this.#places.clear();
@@ -89,6 +101,7 @@ export class UsageFolder {
         return first === undefined ? [] : [{ name, first }];
       })
       .sort((a, b) => a.first - b.first);
+    await this.aside.refresh();
     await this.#findEnd();
   }
 
@@ -141,13 +154,11 @@ export class UsageFolder {
     const last = kept.at(-1);
     await this.#close();
     this.#places.clear();
-    for (const { name } of gone) await this.#fileSystem.rename(this.#pathOf(name), this.#aside(name));
+    for (const { name } of gone) await this.aside.move(name);
     if (last !== undefined && at > 0) {
-      const bytes = await this.#sizeOf(last);
-      await copyPart(this.#fileSystem, { from: this.#pathOf(last.name), to: this.#aside(last.name), bytes });
+      await this.aside.copy(last.name);
       await this.#keepPart(last, at);
     }
-    await this.#fileSystem.syncFolder(this.#path);
     this.#files = kept;
     await this.#findEnd();
   }
@@ -170,7 +181,7 @@ export class UsageFolder {
     const [first, last] = [lines[0]!, lines.at(-1)!];
     // After missing records a file may begin in the middle of a day.
     if (first.file !== undefined || this.#files.length === 0 || this.#isSkipping)
-      await this.#begin(first.file ?? usageFileName(first.n, timeOf(first.line)), first.n);
+      await this.#begin(first.file ?? usageFileName(first.n, markOf(first.line)?.atMs ?? 0), first.n);
     const file = await this.#open(this.#files.at(-1)!);
     const bytes = new TextEncoder().encode(lines.map(({ line }) => `${line}\n`).join(''));
     await writeAll(file, bytes, this.#bytes);
@@ -196,9 +207,9 @@ export class UsageFolder {
     this.#hash = chainStart;
     this.#bytes = 0;
     for (let file = this.#files.at(-1); file !== undefined; file = this.#files.at(-1)) {
-      const reading = await this.#fileSystem.open(this.#pathOf(file.name), 'read');
-      const { last, bytes, sizeBytes } = await soundPartOf(reading, file.first).finally(() => reading.close());
+      const { last, bytes, sizeBytes, isDamaged } = await this.#examine(file);
       if (last !== undefined) {
+        if (isDamaged) await this.aside.copy(file.name);
         if (bytes < sizeBytes) await this.#keepPart(file, bytes);
         this.#records = last.n;
         this.#hash = last.hash;
@@ -206,9 +217,20 @@ export class UsageFolder {
         this.#bytes = bytes;
         return;
       }
-      if (sizeBytes === 0) await this.#fileSystem.remove(this.#pathOf(file.name));
-      else await this.#fileSystem.rename(this.#pathOf(file.name), this.#aside(file.name));
+      if (isDamaged) await this.aside.move(file.name);
+      else await this.#fileSystem.remove(this.#pathOf(file.name));
       this.#files = this.#files.slice(0, -1);
+    }
+  }
+
+  /** `isDamaged`: more than an interrupted write follows the sound part. */
+  async #examine({ name, first }: RecordFile) {
+    const reading = await this.#fileSystem.open(this.#pathOf(name), 'read');
+    try {
+      const part = await soundPartOf(reading, first);
+      return { ...part, isDamaged: !(await isTornLine(reading, part.bytes)) };
+    } finally {
+      await reading.close();
     }
   }
 
@@ -230,16 +252,14 @@ export class UsageFolder {
   async *#linesIn(file: RecordFile, n: number): AsyncGenerator<PlacedLine> {
     const endByte = file === this.#files.at(-1) ? this.#bytes : await this.#sizeOf(file);
     const known = this.#places.get(n);
-    const isKnown = known?.name === file.name;
-    let at = isKnown ? n : file.first;
     const reading = await this.#fileSystem.open(this.#pathOf(file.name), 'read');
     try {
-      for await (const line of linesOf(reading, isKnown ? known.at : 0, endByte)) {
-        if (at >= n) {
-          this.#remember(at + 1, file.name, line.toByte);
-          yield line;
-        }
-        at++;
+      let fromByte = 0;
+      if (known?.name === file.name) fromByte = known.at;
+      else if (n > file.first) fromByte = await placeOf(reading, n, endByte);
+      for await (const line of linesOf(reading, fromByte, endByte)) {
+        this.#remember(numberOf(line.text) + 1, file.name, line.toByte);
+        yield line;
       }
     } finally {
       await reading.close();
@@ -270,11 +290,6 @@ export class UsageFolder {
     } finally {
       await file.close();
     }
-  }
-
-  /** `aside-` and the hash of the record, so that repeating it makes no second file. */
-  #aside(name: string): string {
-    return this.#pathOf(`aside-${this.#hash.slice(0, 8)}-${name}`);
   }
 
   #pathOf(name: string): string {

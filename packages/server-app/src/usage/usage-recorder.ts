@@ -3,7 +3,7 @@ import { errorCode, errorMessage, LicError, type Timer } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import type { ServerContext } from '../server-context.ts';
 import type { UsageOptions } from '../server-options.ts';
-import { fetchMissing } from './missing-records.ts';
+import { contradicts, fetchMissing } from './missing-records.ts';
 import { timeOf } from './record-file.ts';
 import { UsageFolder, type UsagePage } from './usage-folder.ts';
 import { markOf, type UsageMark } from './usage-mark.ts';
@@ -25,6 +25,8 @@ const batchLines = 4_096;
 const retryMs = 500;
 /** Records count as lost when all servers were asked so often and none had them. */
 const askedMax = 20;
+/** While files are reported as set aside, the folder is listed so often, ms. */
+const asideCheckMs = 10_000;
 
 /**
  * Writes the usage record to disk. Lines that `apply` adds are written without a sync, since the log replays them after a crash. They are synced before a
@@ -49,6 +51,9 @@ export class UsageRecorder {
   #isMoreToDo = false;
   #retry: Timer | undefined;
   #gathering: Timer | undefined;
+  #asideCheck: Timer | undefined;
+  /** The files that were logged as set aside. */
+  #logged: readonly string[] = [];
   /** The last record that has to be durable, and the last that is. */
   #toSync = 0;
   #synced = 0;
@@ -115,6 +120,10 @@ export class UsageRecorder {
   }
 
   notices(): readonly Notice[] {
+    return [...this.#writingNotices(), ...this.#folder.aside.notices()];
+  }
+
+  #writingNotices(): readonly Notice[] {
     if (this.#trouble !== null) return [notice('USAGE_NOT_WRITTEN', this.#trouble)];
     if (!this.#isMissing) return [];
     return [
@@ -130,6 +139,7 @@ export class UsageRecorder {
     if (this.#gathering !== undefined) this.#begin();
     this.#isClosed = true;
     this.#retry?.cancel();
+    this.#asideCheck?.cancel();
     await this.#work;
     await this.#folder.close().catch(() => {});
   }
@@ -142,6 +152,7 @@ export class UsageRecorder {
     this.#isMoreToDo = false;
     this.#work = this.#run().then(() => {
       this.#work = undefined;
+      this.#watchAside();
       if (this.#isMoreToDo) this.#begin();
     });
   }
@@ -158,6 +169,22 @@ export class UsageRecorder {
       this.#trouble = why;
       this.#later();
     }
+  }
+
+  /** Logs new files, and ends the notice once an administrator has moved them away. */
+  #watchAside(): void {
+    const { aside } = this.#folder;
+    if (aside.names.length === 0 || this.#isClosed) return;
+    const files = aside.names.filter((name) => !this.#logged.includes(name));
+    if (files.length > 0) this.#parts.logger.warn('usage records were set aside or lost', { files });
+    this.#logged = aside.names;
+    const check = async (): Promise<void> => {
+      // The notice stays while the folder can't be listed.
+      await aside.refresh().catch(() => {});
+      this.#asideCheck = undefined;
+      this.#watchAside();
+    };
+    this.#asideCheck ??= this.#parts.runtime.setTimer(asideCheckMs, () => void check(), { keepAlive: false });
   }
 
   async #open(): Promise<void> {
@@ -202,8 +229,7 @@ export class UsageRecorder {
   async #isAt({ records, hash }: Pick<UsageHead, 'records' | 'hash'>): Promise<boolean> {
     if (records === this.#folder.records) return hash === this.#folder.hash;
     if (records < this.#folder.first) return true;
-    const { lines } = await this.#folder.read(records);
-    return hashesOf('', lines[0] ?? '')?.found === hash;
+    return !contradicts((await this.#folder.read(records)).lines, { records, hash });
   }
 
   /** Drops lines that the log has replayed and the folder has. Where the log has lost entries, its new lines replace those of the folder. */
@@ -270,10 +296,13 @@ export class UsageRecorder {
       from: this.#folder.records + 1,
       through: next - 1,
     });
+    // A record that merely begins later is what `keepDays` leaves.
+    if (fetched === 'nowhere' || this.#folder.records > 0)
+      await this.#folder.aside.noteLost(this.#folder.records + 1, next - 1);
     this.#asked = 0;
     this.#folder.skipTo(next);
     this.#isJoined = true;
-    if (next === wanted) this.#anchor = undefined;
+    if (next > (this.#anchor?.records ?? 0)) this.#anchor = undefined;
     return true;
   }
 

@@ -1,13 +1,32 @@
 import { usageSignedBytes } from '@lic/core';
 import { errorCode, type Timer } from '@lic/interfaces';
+import type { ProposalGate } from '../proposal-gate.ts';
+import { createPropose, type Propose } from '../propose.ts';
 import type { MemberContext } from '../server-context.ts';
 
-type UsageSignerParts = Pick<MemberContext, 'runtime' | 'logger' | 'options' | 'ledger' | 'propose' | 'status'>;
+interface UsageSignerParts
+  extends Pick<
+    MemberContext,
+    'runtime' | 'logger' | 'options' | 'ledger' | 'propose' | 'status' | 'clock' | 'consensus'
+  > {
+  readonly gate: Pick<ProposalGate, 'closedDuring'>;
+}
+
+/** A caller of {@link UsageSigner.signAll}. */
+interface Waiter {
+  /** Called while the record ends with its signature. */
+  readonly take: () => void;
+  readonly reject: (error: unknown) => void;
+}
 
 /** The usage record is signed at the latest so long after its first unsigned line, ms. */
 const signAfterMsDefault = 10 * 60_000;
 /** Or once it has so many unsigned lines. */
 const signRecords = 10_000;
+/** Signatures for one request. The first one lands behind pending commands, and a command may add records of expiries before its own. */
+const attemptsMax = 8;
+/** The pause after signing on request, ms. It limits how much readers of the record can delay checkouts. */
+const signPauseMs = 250;
 
 /** Signs the usage record while this server is in control, whenever it has unsigned lines. */
 export class UsageSigner {
@@ -15,6 +34,8 @@ export class UsageSigner {
   #timer: Timer | undefined;
   #isSigning = false;
   #isStopped = false;
+  readonly #waiters: Waiter[] = [];
+  #isServingWaiters = false;
 
   constructor(parts: UsageSignerParts) {
     this.#parts = parts;
@@ -34,27 +55,73 @@ export class UsageSigner {
       });
   }
 
+  /**
+   * Signs all that was committed before, and calls `take` before any other record is added. Other commands wait meanwhile, usually for two commits.
+   * Throws the errors of consensus and of `take`.
+   */
+  async signAll<Taken>(take: () => Taken): Promise<Taken> {
+    const { consensus, ledger } = this.#parts;
+    await consensus.readBarrier();
+    if (ledger.usage().unsigned === 0) return take();
+    return new Promise((resolve, reject) => {
+      this.#waiters.push({ take: () => resolve(take()), reject });
+      if (!this.#isServingWaiters) void this.#serveWaiters();
+    });
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
   }
 
   async #sign(): Promise<void> {
-    const { ledger, options, propose, logger } = this.#parts;
-    const { scheme, identity } = options;
     this.#isSigning = true;
     this.#timer?.cancel();
     this.#timer = undefined;
     try {
-      const { records: signed, hash: head } = ledger.usage();
-      const bytes = await scheme.sign(identity.privateKeyPem, usageSignedBytes({ signed, head }));
-      const signature = Buffer.from(bytes).toString('base64url');
-      await propose({ kind: 'sign', signed, head, key: identity.publicKey, signature });
+      await this.#signHead(this.#parts.propose);
     } catch (error) {
       // The next server in control signs it, or this one after the next line.
-      logger.debug('the usage record was not signed', { code: errorCode(error) });
+      this.#parts.logger.debug('the usage record was not signed', { code: errorCode(error) });
     } finally {
       this.#isSigning = false;
     }
+  }
+
+  async #serveWaiters(): Promise<void> {
+    const { runtime } = this.#parts;
+    this.#isServingWaiters = true;
+    while (this.#waiters.length > 0) {
+      const waiters = this.#waiters.splice(0);
+      await this.#signFor(waiters).catch((error: unknown) => {
+        for (const { reject } of waiters) reject(error);
+      });
+      await new Promise<void>((resolve) => runtime.setTimer(signPauseMs, resolve, { keepAlive: false }));
+    }
+    this.#isServingWaiters = false;
+  }
+
+  #signFor(waiters: readonly Waiter[]): Promise<void> {
+    const { gate, consensus, ledger, clock } = this.#parts;
+    return gate.closedDuring(async () => {
+      // All attempts have the same time, so that nothing expires between them.
+      const atMs = clock.stampMs();
+      const propose = createPropose(consensus, ledger, () => atMs);
+      for (let left = attemptsMax; left > 0 && ledger.usage().unsigned > 0; left--) await this.#signHead(propose);
+      for (const { take, reject } of waiters)
+        try {
+          take();
+        } catch (error) {
+          reject(error);
+        }
+    });
+  }
+
+  async #signHead(propose: Propose): Promise<void> {
+    const { scheme, identity } = this.#parts.options;
+    const { records: signed, hash: head } = this.#parts.ledger.usage();
+    const bytes = await scheme.sign(identity.privateKeyPem, usageSignedBytes({ signed, head }));
+    const signature = Buffer.from(bytes).toString('base64url');
+    await propose({ kind: 'sign', signed, head, key: identity.publicKey, signature });
   }
 }

@@ -4,11 +4,14 @@ import { type ClusterServer, usageFolder } from '../cluster/cluster-server.ts';
 import type { Fail } from './violation.ts';
 
 /** The files of a server's usage record, as its processes see them, by name. */
-export async function usageFilesOf(server: ClusterServer): Promise<ReadonlyMap<string, string>> {
+export async function usageFilesOf(
+  server: ClusterServer,
+  isWanted = (name: string): boolean => readUsageFileName(name) !== undefined,
+): Promise<ReadonlyMap<string, string>> {
   const fileSystem = server.disk.fileSystem();
   const files = new Map<string, string>();
   for (const name of (await fileSystem.list(usageFolder)).sort()) {
-    if (readUsageFileName(name) === undefined) continue;
+    if (!isWanted(name)) continue;
     const file = await fileSystem.open(`${usageFolder}/${name}`, 'read');
     const bytes = new Uint8Array(await file.sizeBytes());
     await file.read(bytes, bytes.length, 0);

@@ -1,4 +1,7 @@
 import { checkUsage, type UsageLine } from '@lic/core';
+import { noticesOf } from '@lic/protocol';
+import { verbResults } from '@lic/protocol/api';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';
 import { Cluster } from '../cluster/cluster.ts';
@@ -151,6 +154,34 @@ describe('the usage record of a triad', () => {
     expect(await verdictOn(await whole(cluster))).toMatchObject({ broken: null });
   });
 
+  it.each(['own', 'shared'] as const)(
+    'is signed up to its end for an export and for a backup, through a stand-by and under load (%s log)',
+    async (log) => {
+      const cluster = await Cluster.start({ log, features: [{ name: 'compare', version: '1.0', count: 10 }] });
+      const control = await cluster.control();
+      const standBy = cluster.servers.find((server) => server !== control)!;
+      let isBusy = true;
+      const load = Array.from({ length: 6 }, async () => {
+        const client = cluster.client();
+        while (isBusy) await (await client.checkout('compare')).checkin();
+      });
+      const before = records(control);
+      await cluster.until('load', () => records(control) > before + 20);
+      const link = await cluster.link(standBy);
+      const ends: number[] = [];
+      for (const verb of ['usageSign', 'backup'] as const) {
+        const answer = await link.admin(standBy.adminToken, { verb });
+        const result = answer.t === 'adminAnswer' ? answer.result : {};
+        ends.push(verbResults.usageSign.parse(result['head'] ?? result).records);
+      }
+      isBusy = false;
+      await cluster.during(Promise.all(load));
+      const lines = (await whole(cluster)).split(/(?<=\n)/);
+      expect(lines.length).toBeGreaterThan(Math.max(...ends));
+      for (const end of ends) expect(await verdictOn(lines.slice(0, end).join(''))).toMatchObject({ valid: true });
+    },
+  );
+
   it('can be read page by page from any server with its token', async () => {
     const cluster = await Cluster.start();
     await cluster.control();
@@ -165,5 +196,77 @@ describe('the usage record of a triad', () => {
       });
       link.close();
     }
+  });
+});
+
+/** Changes the byte that `choose` picks in the only file of a server's record. Returns the file's new text. */
+async function damage(server: ClusterServer, choose: (text: string) => number, mask = 1): Promise<string> {
+  const [[name, text] = ['', '']] = await usageFilesOf(server);
+  const at = choose(text);
+  const file = await server.disk.fileSystem().open(`${usageFolder}/${name}`, 'update');
+  await file.write(Uint8Array.of(text.charCodeAt(at) ^ mask), 0, 1, at);
+  await file.sync();
+  await file.close();
+  return recordOf(server);
+}
+
+const asideOf = (server: ClusterServer) => usageFilesOf(server, (name) => name.startsWith('aside-'));
+const noticesAt = async (cluster: Cluster, server: ClusterServer) =>
+  noticesOf(await cluster.status(server)).map(({ code }) => code);
+
+describe('a damaged usage file', () => {
+  it('is copied and reported at the start, and refilled, whichever byte it is', async () => {
+    const cluster = await Cluster.start({ raft });
+    await work(cluster, 12);
+    await cluster.run(2_000);
+    const text = await whole(cluster);
+    const server = cluster.server(3);
+    const damaged = new Set<string>();
+    await fc.assert(
+      fc.asyncProperty(fc.nat(text.length - 1), fc.integer({ min: 1, max: 255 }), async (at, mask) => {
+        await cluster.during(server.stop());
+        damaged.add(await damage(server, () => at, mask));
+        await cluster.during(server.start());
+        expect(await whole(cluster)).toBe(text);
+        expect(new Set((await asideOf(server)).values())).toEqual(damaged);
+      }),
+      { seed: 1, numRuns: 10, examples: [[text.length - 1, 1]], endOnFailure: true },
+    );
+    expect(await noticesAt(cluster, cluster.server(1))).toContain('USAGE_SET_ASIDE');
+    for (const name of (await asideOf(server)).keys()) await server.disk.fileSystem().remove(`${usageFolder}/${name}`);
+    await cluster.run(15_000);
+    expect(await noticesAt(cluster, cluster.server(1))).toEqual([]);
+  });
+
+  it('of a single server is kept whole, and the gap is reported after later starts, too', async () => {
+    const cluster = await Cluster.start({ servers: 1, raft });
+    const server = await cluster.control();
+    await work(cluster, 30);
+    await whole(cluster);
+    await cluster.during(server.stop());
+    const damaged = await damage(server, (text) => text.indexOf('{"n":19,') + 30);
+    for (let starts = 0; starts < 2; starts++) {
+      await cluster.startAll();
+      await cluster.run(1_000);
+      expect(await noticesAt(cluster, server)).toEqual(['USAGE_SET_ASIDE', 'USAGE_LOST']);
+      expect([...(await asideOf(server)).values()]).toEqual([damaged]);
+      expect(await recordOf(server)).toContain('{"n":18,');
+      await cluster.during(server.stop());
+    }
+  });
+
+  it('on both other servers costs a refilled server the damaged record alone', async () => {
+    const cluster = await Cluster.start({ raft });
+    await work(cluster, 30);
+    await cluster.run(2_000);
+    const text = await whole(cluster);
+    for (const rank of [1, 2]) await damage(cluster.server(rank), () => text.indexOf('{"n":19,') + 30);
+    const emptied = cluster.server(3);
+    emptied.kill();
+    emptied.disk.wipe();
+    await cluster.during(emptied.start());
+    await cluster.run(20_000);
+    expect(linesOf(await recordOf(emptied))).toEqual(linesOf(text).filter(({ n }) => n !== 19));
+    expect(await noticesAt(cluster, emptied)).toEqual(['USAGE_LOST']);
   });
 });

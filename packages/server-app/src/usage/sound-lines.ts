@@ -1,0 +1,63 @@
+import { type AddedLine, hashesOf, usageFileName } from '@lic/core';
+import { beforeFirst, numberOf } from './record-file.ts';
+import { markOf } from './usage-mark.ts';
+
+/** The last record of a chain. `hash` is '' where that record is missing or damaged. */
+export interface ChainEnd {
+  readonly records: number;
+  readonly hash: string;
+}
+
+/** Whether a line is the record after `end`. After an unknown hash only the first line of a file can be verified, so any other is taken unchecked. */
+export function follows(line: string, end: ChainEnd): boolean {
+  if (numberOf(line) !== end.records + 1) return false;
+  const before = end.hash || beforeFirst(line);
+  if (before === '') return markOf(line) !== undefined;
+  const hashes = hashesOf(before, line);
+  return hashes !== undefined && hashes.found === hashes.expected;
+}
+
+/** The end of the chain whose last record is this line. */
+export function endAt(line: string): ChainEnd {
+  return { records: numberOf(line), hash: hashesOf('', line)?.found ?? '' };
+}
+
+/** The consecutive lines that continue the chain. Lines before the first of them are skipped. */
+export function followers(texts: readonly string[], end: ChainEnd): readonly string[] {
+  const first = texts.findIndex((text) => follows(text, end));
+  if (first < 0) return [];
+  let to = first + 1;
+  while (to < texts.length && follows(texts[to]!, endAt(texts[to - 1]!))) to++;
+  return texts.slice(first, to);
+}
+
+/**
+ * Whether the chain can begin again with this line, after record `lost` was found missing or damaged. The line's own number may be damaged, so
+ * `nextNumber`, that of the line after it, has to confirm it.
+ */
+export function resumes(line: string, nextNumber: number, lost: number): boolean {
+  const n = numberOf(line);
+  return n > lost && nextNumber === n + 1 && follows(line, { records: n - 1, hash: '' });
+}
+
+/** The number of the first record after `lost` that a server may have, by its page that was read for `lost`. */
+export function nextReadable(
+  { first, records, lines }: { readonly first: number; readonly records: number; readonly lines: readonly string[] },
+  lost: number,
+): number {
+  if (first > lost) return first;
+  // The server has skipped the rest of its records itself.
+  if (lines.every((line) => numberOf(line) === lost - 1)) return Math.max(records, lost) + 1;
+  const found = lines.find((line, at) => {
+    const next = lines[at + 1];
+    return resumes(line, next === undefined ? records + 1 : numberOf(next), lost);
+  });
+  return found === undefined ? lost + 1 : numberOf(found);
+}
+
+/** A sound line as it is written to a folder. It begins a file if it says so, or if it comes after a gap. */
+export function placed(line: string, isAfterGap = false): AddedLine {
+  const n = numberOf(line);
+  const beginsFile = isAfterGap || beforeFirst(line) !== '';
+  return beginsFile ? { n, line, file: usageFileName(n, markOf(line)?.atMs ?? 0) } : { n, line };
+}
