@@ -7,10 +7,6 @@ export {
   signBorrowToken,
   verifyBorrowToken,
 } from './borrow/borrow-token.ts';
-export { type CoverageContext, checkCoverage, clockAheadMsMax } from './coverage/check-coverage.ts';
-export type { Claim, ClaimAnswer, ClaimRequest, Coverage, Covered, NotCovered } from './coverage/claim.ts';
-export { type Entitlements, type EntitlingLicense, entitlementsOf } from './coverage/entitlements.ts';
-export { type PoolUse, SeatTally } from './coverage/seat-tally.ts';
 export { adminKeyOf } from './crypto/admin-key.ts';
 export { decodeBase64url, encodeBase64url } from './crypto/base64.ts';
 export { publicKeyFromPem, publicKeyToPem, rsaBits, type SignatureAlg } from './crypto/public-key.ts';
@@ -18,6 +14,10 @@ export { keyIdOf, schemeFor, schemeForPrivateKey, verifySignature } from './cryp
 export { readVendorKeys, type VendorKeys } from './crypto/vendor-keys.ts';
 // oxlint-disable-next-line typescript/no-deprecated -- For programs of the first release.
 export { exchangeVersion, modelsVersion } from './deprecated.ts';
+export { type CoverageContext, checkCoverage, clockAheadMsMax } from './entitlement/check-coverage.ts';
+export type { Claim, ClaimAnswer, ClaimRequest, Coverage, Covered, NotCovered } from './entitlement/claim.ts';
+export { type Entitlements, type EntitlingLicense, entitlementsOf } from './entitlement/entitlements.ts';
+export { type PoolUse, SeatTally } from './entitlement/seat-tally.ts';
 export { type AdminRole, adminNamePattern, adminRoles, mayActAs } from './ledger/admin-roles.ts';
 export { decodeCommand, encodeCommand } from './ledger/command-codec.ts';
 export type * from './ledger/commands.ts';

@@ -1,0 +1,205 @@
+import { compareRead, readVersion } from '../ledger/versions.ts';
+import type { SuppliedFeature } from '../license/packages.ts';
+import { sharingOf } from '../license/sharing.ts';
+import { endText, featureSupportEndMs, releaseMs } from '../license/validity.ts';
+import {
+  type Claim,
+  type ClaimAnswer,
+  type ClaimRequest,
+  type Coverage,
+  coverageChecks,
+  type NotCovered,
+} from './claim.ts';
+import type { EntitledPart, EntitledPool, EntitledSource, Entitlements } from './entitlements.ts';
+import type { PoolUse, SeatTally } from './seat-tally.ts';
+
+/** A client's clock may be ahead of license time by this much, ms. Two days allow for a wrong time zone and a wrong day. */
+export const clockAheadMsMax = 2 * 86_400_000;
+
+/** The state of the client that checks a claim. */
+export interface CoverageContext {
+  /** The client's wall clock, UTC ms. Only the expiry is compared with it. */
+  readonly nowMs: number;
+  /** The seats and units that the client has already. */
+  readonly held: Pick<SeatTally, 'with'>;
+}
+
+type NewClaim = Exclude<Claim, { kind: 'renewal' }>;
+
+/**
+ * Decides whether a verified license covers what a server has granted (docs/guarantees.md, C1 Covered grants). The cases in `vectors/coverage.json`
+ * define it for clients in other languages. Never throws.
+ */
+export function checkCoverage(entitlements: Entitlements, claim: Claim, context: CoverageContext): Coverage {
+  const mismatch = claim.kind === 'renewal' ? undefined : checkRequest(claim.request, claim.answer);
+  if (mismatch !== undefined) return mismatch;
+  const { feature, version } = claim.answer;
+  const sources = entitlements.get(feature);
+  if (sources === undefined) return refuse('FEATURE', `"${feature}" is not licensed.`);
+  let refusal: NotCovered | undefined;
+  for (const source of sourcesFor(sources, claim.answer)) {
+    const coverage = checkSource(source, claim, context);
+    if (coverage.isCovered) return coverage;
+    // The source that has passed the most checks gives the best reason.
+    if (refusal === undefined || rankOf(coverage) > rankOf(refusal)) refusal = coverage;
+  }
+  return refusal ?? refuse('VERSION', `Version ${version} of "${feature}" is not licensed.`);
+}
+
+function checkRequest(request: ClaimRequest, answer: ClaimAnswer): NotCovered | undefined {
+  const { feature, version, count, countMin = count } = request;
+  if (answer.feature !== feature) return refuse('REQUEST', `"${feature}" was asked for, not "${answer.feature}".`);
+  if (version !== undefined && !(compare(answer.version, version) >= 0))
+    return refuse('REQUEST', `Version ${version} of "${feature}" was asked for, not ${answer.version}.`);
+  if (answer.count >= countMin && answer.count <= count) return undefined;
+  const range = countMin < count ? `${countMin} to ${count}` : `${count}`;
+  return refuse('REQUEST', `A count of ${range} was asked for, not ${answer.count}.`);
+}
+
+/** The sources of exactly the granted version. The one that the server names comes first. */
+function sourcesFor(sources: readonly EntitledSource[], { version, takes }: ClaimAnswer): readonly EntitledSource[] {
+  const fitting = sources.filter((source) => compare(source.version, version) === 0);
+  if (takes === undefined) return fitting;
+  const isNamed = ({ pool: { terms } }: EntitledSource): boolean =>
+    terms.name === takes.feature && compare(terms.version, takes.version) === 0;
+  return fitting.sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)));
+}
+
+function checkSource(source: EntitledSource, claim: Claim, { nowMs, held }: CoverageContext): Coverage {
+  const { pool, price } = source;
+  const { terms } = pool;
+  const use = useOf(source, claim);
+  const refusal =
+    claim.kind === 'renewal'
+      ? checkExpiry(pool, nowMs)
+      : (checkKind(terms, claim) ??
+        checkRelease(terms, claim) ??
+        checkExpiry(pool, nowMs) ??
+        checkBorrow(pool, claim, use) ??
+        checkCount(pool, claim, use, { nowMs, held }));
+  if (refusal !== undefined) return refusal;
+  const { license, endsAtMs } = lastPart(pool);
+  const expiresAtMs = pool.parts.reduce((latestMs, part) => Math.max(latestMs, part.expiresAtMs), 0);
+  return {
+    isCovered: true,
+    licenseId: license.id,
+    licensee: license.licensee,
+    vendorData: terms.vendorData,
+    expiresAtMs: expiresAtMs === Infinity ? undefined : expiresAtMs,
+    validUntilMs: endsAtMs + clockAheadMsMax,
+    takes: price === undefined ? undefined : { feature: terms.name, version: terms.version, count: use.count },
+    use,
+  };
+}
+
+function useOf({ pool, price = 1 }: EntitledSource, claim: Claim): PoolUse {
+  const count = claim.answer.count * price;
+  if (claim.kind !== 'consumption')
+    return { pool: pool.key, count, share: claim.kind === 'grant' ? shareOf(pool, claim.request) : undefined };
+  // Units that never reset count from the start of their license. Other periods follow license time, which only the server knows.
+  const { metered, startsAt } = pool.terms;
+  const period = metered === 'once' ? startsAt : claim.answer.resetsAtMs;
+  return { pool: `${pool.key} ${metered} ${period}`, count, share: undefined };
+}
+
+/**
+ * User and host are the same for all grants of a client, so their values are not part of the key. The terms are, as in the ledger: seats are not shared
+ * with grants from a license with other terms.
+ */
+function shareOf({ key, terms }: EntitledPool, { display, shareKey }: ClaimRequest): PoolUse['share'] {
+  const { fields, sharersMax } = sharingOf(terms);
+  const values = [fields.includes('display') ? display : '', fields.includes('key') ? shareKey : ''];
+  // A request that leaves out one of the fields shares with nobody.
+  if (fields.length === 0 || values.includes(undefined)) return undefined;
+  return { key: JSON.stringify([key, fields, sharersMax, ...values]), sharersMax: sharersMax || Infinity };
+}
+
+function checkKind({ metered }: SuppliedFeature, { kind, answer }: NewClaim): NotCovered | undefined {
+  if ((metered !== undefined) === (kind === 'consumption')) return undefined;
+  const has = metered === undefined ? 'seats, not units' : 'units, not seats';
+  return refuse('FEATURE', `"${answer.feature}" is licensed as ${has}.`);
+}
+
+function checkRelease(terms: SuppliedFeature, { kind, request }: NewClaim): NotCovered | undefined {
+  const { feature, releasedAt } = request;
+  // A borrow may be opened by a program that does not state its release.
+  if (terms.supportedUntil === undefined || (kind === 'borrow' && releasedAt === undefined)) return undefined;
+  const endMs = featureSupportEndMs(terms);
+  if (releasedAt !== undefined && (releaseMs(releasedAt) ?? endMs) < endMs) return undefined;
+  const release = releasedAt === undefined ? 'a release without a date' : `the release of ${releasedAt}`;
+  return refuse('RELEASE', `"${feature}" is licensed for releases until ${endText(endMs)}, not for ${release}.`);
+}
+
+function checkExpiry(pool: EntitledPool, nowMs: number): NotCovered | undefined {
+  const { endsAtMs } = lastPart(pool);
+  if (nowMs < endsAtMs + clockAheadMsMax) return undefined;
+  const today = new Date(nowMs).toISOString().slice(0, 10);
+  return refuse(
+    'EXPIRED',
+    `The license for "${pool.terms.name}" expired on ${endText(endsAtMs)}, and this machine's date is ${today} UTC. If that date is wrong, correct the clock.`,
+  );
+}
+
+function checkBorrow(pool: EntitledPool, claim: NewClaim, { count }: PoolUse): NotCovered | undefined {
+  if (claim.kind !== 'borrow') return undefined;
+  const { feature, sinceMs, untilMs } = claim.answer;
+  const { borrow } = pool.terms;
+  if (borrow === undefined) return refuse('BORROW', `"${feature}" may not be borrowed.`);
+  const { endsAtMs } = lastPart(pool);
+  if (untilMs > endsAtMs) return refuse('BORROW', `A borrow of "${feature}" ends by ${endText(endsAtMs)}.`);
+  if (untilMs - sinceMs > borrow.longestSeconds * 1000)
+    return refuse('BORROW', `A borrow of "${feature}" lasts at most ${borrow.longestSeconds} s.`);
+  if (count <= borrow.countMax) return undefined;
+  return refuse('BORROW', `At most ${borrow.countMax} of "${pool.terms.name}" may be borrowed, not ${count}.`);
+}
+
+function checkCount(
+  { terms, parts }: EntitledPool,
+  { kind }: NewClaim,
+  use: PoolUse,
+  { nowMs, held }: CoverageContext,
+): NotCovered | undefined {
+  const { seats, added, sharers } = held.with(use);
+  if (terms.named !== undefined && use.count > 1)
+    return refuse('COUNT', `A named user has one seat of "${terms.name}", not ${use.count}.`);
+  if (terms.named !== undefined && sharers > (terms.sharersMax ?? Infinity))
+    return refuse('COUNT', `A named user may have ${terms.sharersMax} uses of "${terms.name}" at once.`);
+  // Overdraft seats are never borrowed.
+  const licensed = mostAtOnce(parts, nowMs - clockAheadMsMax, kind !== 'borrow');
+  // A grant that only shares held seats adds none, even if a smaller license has fewer than are held.
+  const count = added === 0 ? use.count : seats;
+  if (count <= licensed) return undefined;
+  return refuse('COUNT', `The license allows ${licensed} of "${terms.name}", and this client would have ${count}.`);
+}
+
+/** The highest count that is in force at any one time from `fromMs` on. The client's clock may be behind, so a later start counts too. */
+function mostAtOnce(parts: readonly EntitledPart[], fromMs: number, withOverdraft: boolean): number {
+  let most = 0;
+  for (const { startsAtMs } of parts) {
+    const atMs = Math.max(fromMs, startsAtMs);
+    let count = 0;
+    for (const part of parts)
+      if (part.startsAtMs <= atMs && atMs < part.endsAtMs) count += part.count + (withOverdraft ? part.overdraft : 0);
+    most = Math.max(most, count);
+  }
+  return most;
+}
+
+function lastPart({ parts }: EntitledPool): EntitledPart {
+  return parts.reduce((last, part) => (part.endsAtMs > last.endsAtMs ? part : last));
+}
+
+/** As `compareVersions`, but NaN if two different texts are not both versions. */
+function compare(a: string, b: string): number {
+  if (a === b) return 0;
+  const [first, second] = [readVersion(a), readVersion(b)];
+  return first === undefined || second === undefined ? Number.NaN : compareRead(first, second);
+}
+
+function rankOf({ reason }: NotCovered): number {
+  return coverageChecks.indexOf(reason);
+}
+
+function refuse(reason: NotCovered['reason'], message: string): NotCovered {
+  return { isCovered: false, reason, message };
+}
