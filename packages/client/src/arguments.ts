@@ -128,7 +128,7 @@ export function checkName(value: string, argument: string): void {
   throw mustBe(argument, `a text of 1 to ${protocolLimits.nameCharsMax} characters`, value);
 }
 
-function checkRelease(releasedAt: string): void {
+export function checkRelease(releasedAt: string): void {
   if (releaseMs(releasedAt) !== undefined) return;
   throw invalid(
     'releasedAt',

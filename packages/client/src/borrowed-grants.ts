@@ -1,29 +1,19 @@
-import {
-  type BorrowToken,
-  combineLicenses,
-  compareVersions,
-  type EndReason,
-  featureEndMs,
-  featureSupportEndMs,
-  parseLicense,
-  releaseMs,
-  type SuppliedFeature,
-  unpackFeatures,
-  type VendorKeys,
-  verifyBorrowToken,
-} from '@lic/core';
+import type { BorrowToken, EndReason, VendorKeys } from '@lic/core';
 import { errorMessage, isLicError, type Logger, type Runtime } from '@lic/interfaces';
 import { type Grant, HeldGrant } from './grant.ts';
 import type { BorrowStore } from './kept-borrow.ts';
 import { type Holding, newHolding } from './logic/holding.ts';
 import type { WantedFeature } from './logic/inputs.ts';
 import { type OpenBorrow, openBorrow, tokenIn } from './open-borrow.ts';
+import type { Revoked } from './options.ts';
+import { type VerifiedBorrow, verifiedBorrow } from './verified-borrow.ts';
 
 /** The client's dependencies that borrowed grants use. */
 export interface BorrowedGrantsParts {
   readonly runtime: Runtime;
   readonly logger: Logger;
   readonly vendorKey: VendorKeys;
+  readonly revoked: Revoked;
   readonly host: string;
 }
 
@@ -48,12 +38,12 @@ export class BorrowedGrants {
     const unusable = (error: unknown): undefined => {
       this.#parts.logger.debug('the borrow can not be used', { reason: errorMessage(error) });
     };
-    const token = await this.#tokenFor(store, wanted).catch(unusable);
+    const borrow = await this.#borrowFor(store, wanted).catch(unusable);
     try {
-      return await askServers(token !== undefined);
+      return await askServers(borrow !== undefined);
     } catch (error) {
-      if (token === undefined || !(isLicError(error, 'NO_SERVER') || isLicError(error, 'NO_QUORUM'))) throw error;
-      const grant = await this.#take(store, token, wanted).catch(unusable);
+      if (borrow === undefined || !(isLicError(error, 'NO_SERVER') || isLicError(error, 'NO_QUORUM'))) throw error;
+      const grant = await this.#take(store, borrow, wanted).catch(unusable);
       if (grant === undefined) throw error;
       return grant;
     }
@@ -65,13 +55,14 @@ export class BorrowedGrants {
     await Promise.all([...this.#grants.keys()].map((grant) => grant[Symbol.asyncDispose]()));
   }
 
-  /** The token in the store, if it covers the request. */
-  async #tokenFor(store: BorrowStore, wanted: WantedFeature): Promise<BorrowToken | undefined> {
-    const { vendorKey, host, runtime } = this.#parts;
+  /** The borrow in the store, if it covers the request. */
+  async #borrowFor(store: BorrowStore, wanted: WantedFeature): Promise<VerifiedBorrow | undefined> {
+    const { feature, version, releasedAt } = wanted;
     const kept = await tokenIn(store);
-    const token = await verifyBorrowToken(kept.token, { vendorPublicKey: vendorKey, host });
-    const isOver = Math.max(kept.markMs, runtime.now()) >= token.untilMs;
-    return !isOver && covers(token, wanted) && this.#seatsFor(token, wanted) > 0 ? token : undefined;
+    const borrow = await verifiedBorrow(kept.token, { ...this.#parts, request: { feature, version, releasedAt } });
+    const { token } = borrow;
+    const isOver = Math.max(kept.markMs, this.#parts.runtime.now()) >= token.untilMs;
+    return !isOver && this.#seatsFor(token, wanted) > 0 ? borrow : undefined;
   }
 
   /** How many seats the request would get; 0 if too few are left. */
@@ -81,23 +72,25 @@ export class BorrowedGrants {
     return free < countMin ? 0 : Math.min(count, free);
   }
 
-  async #take(store: BorrowStore, token: BorrowToken, wanted: WantedFeature): Promise<Grant | undefined> {
+  async #take(store: BorrowStore, borrow: VerifiedBorrow, wanted: WantedFeature): Promise<Grant | undefined> {
+    const { token } = borrow;
     const open = await openBorrow({ ...this.#parts, store });
     const count = this.#seatsFor(token, wanted);
     // The store may have got another borrow while the servers were asked.
     if (count > 0 && open.holds && open.borrow.sinceMs === token.sinceMs && !this.#isClosed)
-      return this.#grant(open, token, count);
+      return this.#grant(open, borrow, count);
     await open.close();
     return undefined;
   }
 
-  #grant(open: OpenBorrow, token: BorrowToken, count: number): Grant {
+  #grant(open: OpenBorrow, { token, coverage }: VerifiedBorrow, count: number): Grant {
     const { runtime, logger } = this.#parts;
     const sinceMs = Math.max(token.sinceMs, runtime.now());
-    const expiresAtMs = Math.max(...termsOf(token).map(featureEndMs));
-    const period = { sinceMs, expiresAtMs, inGrace: sinceMs >= expiresAtMs, leaseMs: token.untilMs - sinceMs };
+    const period = { sinceMs, leaseMs: token.untilMs - sinceMs };
     const holding: Holding = {
-      ...newHolding({ ...open.borrow, ...period, id: `borrowed-${this.#nextId++}`, count, reclaim: 'lease' }),
+      ...newHolding({ ...open.borrow, ...period, id: `borrowed-${this.#nextId++}`, count, reclaim: 'lease' }, coverage),
+      // The token does not say which pool has lent the seats.
+      takes: undefined,
       borrowedUntilMs: token.untilMs,
     };
     const end = async (code: EndReason): Promise<void> => {
@@ -124,19 +117,4 @@ export class BorrowedGrants {
     this.#grants.set(grant, token.borrow);
     return grant;
   }
-}
-
-function covers(token: BorrowToken, { feature, version, releasedAt }: WantedFeature): boolean {
-  if (token.feature !== feature || (version !== undefined && compareVersions(token.version, version) < 0)) return false;
-  const releasedMs = releasedAt === undefined ? undefined : releaseMs(releasedAt);
-  return releasedMs === undefined || termsOf(token).some((terms) => releasedMs < featureSupportEndMs(terms));
-}
-
-/** The entries of the token's licenses that have seats for what was borrowed. */
-function termsOf({ licenses, feature, version }: BorrowToken): readonly SuppliedFeature[] {
-  return unpackFeatures(combineLicenses(licenses.map(parseLicense)).features).filter((terms) =>
-    [terms, ...(terms.suite ?? terms.tokens ?? [])].some(
-      (one) => one.name === feature && compareVersions(one.version, version) === 0,
-    ),
-  );
 }

@@ -8,12 +8,15 @@ import { type BorrowStore, type KeptBorrow, keepBorrow, loadBorrow } from './kep
 import { base64url } from './logic/entropy.ts';
 import type { Question, Wanted, WantedFeature } from './logic/inputs.ts';
 import { type Borrowed, describe, stopUsing, tokenIn } from './open-borrow.ts';
+import type { Revoked } from './options.ts';
+import { type VerifiedBorrow, verifiedBorrow } from './verified-borrow.ts';
 
 /** The client's dependencies that borrowing uses. */
 export interface BorrowingParts {
   readonly runtime: Runtime;
   /** Undefined: tokens can't be verified, so nothing is borrowed. */
   readonly vendorKey: VendorKeys | undefined;
+  readonly revoked: Revoked;
   readonly host: string;
   /** Requests the seats. Resolves to the borrow token. */
   readonly ask: (wanted: Wanted, signal: AbortSignal | undefined) => Promise<string>;
@@ -87,10 +90,11 @@ export class Borrowing {
   /** `seenMs`: a license time that is known to have passed. */
   async #take({ store, wanted, ends, signal }: BorrowRequest, borrow: string, seenMs = 0): Promise<NewBorrow> {
     const text = await this.#ask({ ...wanted, waitMs: 0, borrow: { borrow, ends } }, store, signal);
-    const token = await this.#verified(text, store, borrow);
+    const verified = await this.#verified(text, store, { id: borrow, request: wanted });
+    const { token } = verified;
     await keepBorrow(store, { token: text, markMs: Math.max(token.sinceMs, seenMs) });
     const earlyReturn = earlyReturnOf(token);
-    return { ...describe(token), ...(earlyReturn && { earlyReturn }) };
+    return { ...describe(verified), ...(earlyReturn && { earlyReturn }) };
   }
 
   /** Returns the borrow in the store and empties it. Throws `BORROW_NOT_RETURNABLE`, and the borrow stays usable then. */
@@ -200,10 +204,15 @@ export class Borrowing {
     }
   }
 
-  async #verified(text: string, store: BorrowStore, id: string): Promise<BorrowToken> {
+  async #verified(
+    text: string,
+    store: BorrowStore,
+    { id, request }: { readonly id: string; readonly request: WantedFeature },
+  ): Promise<VerifiedBorrow> {
+    const { vendorKey = '', revoked, host, runtime } = this.#parts;
     try {
-      const token = await this.#verify(text);
-      if (token.borrow === id) return token;
+      const verified = await verifiedBorrow(text, { vendorKey, revoked, host, request, nowMs: runtime.now() });
+      if (verified.token.borrow === id) return verified;
       throw new LicError('BORROW_INVALID', 'The server sent the token of another borrow. Try again.');
     } catch (error) {
       await this.#giveBackIfAllowed(store);

@@ -39,6 +39,7 @@ import {
   type FeatureRequest,
 } from './options.ts';
 import { type Call, type CallOptions, PendingCalls } from './pending-calls.ts';
+import { checkedRevoked } from './revoked.ts';
 import { chooseTransports } from './transport-choice.ts';
 import { trustIn } from './trust.ts';
 import { checkedTrust } from './vendor-keys.ts';
@@ -58,7 +59,7 @@ export interface AdminResult {
 export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
   /**
    * Takes seats of a feature. Rejects with a `DenialError` if the servers deny it, with `NO_QUORUM` or `NO_SERVER` if no server was in control within
-   * `controlWaitMs`, with the signal's reason, or with another code of `clientErrorCodes`.
+   * `controlWaitMs`, with `NOT_COVERED` if the license does not cover the grant, with the signal's reason, or with another code of `clientErrorCodes`.
    */
   checkout(feature: string, options?: CheckoutOptions): Promise<Grant>;
   /**
@@ -134,6 +135,7 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
     this.#runtime = runtime;
     this.#calls = new PendingCalls(runtime, (call) => this.#driver.input({ kind: 'abandon', call }));
     const vendorKey = checkedTrust(options);
+    const revoked = checkedRevoked(options.revoked);
     const { schemes, transportFor } = chooseTransports(options.transports, { runtime, logger });
     for (const address of servers) transportFor(address);
     const timing = {
@@ -144,19 +146,26 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
     this.#borrowing = new Borrowing({
       runtime,
       vendorKey,
+      revoked,
       host: identity.host,
       ask: (wanted, signal) =>
         this.#call<string>((call) => this.#driver.input({ kind: 'checkout', call, wanted }), { signal }),
       tell: (question) => this.#ask(question),
     });
-    this.#borrowedGrants = new BorrowedGrants({ runtime, logger, vendorKey: vendorKey ?? [], host: identity.host });
+    this.#borrowedGrants = new BorrowedGrants({
+      runtime,
+      logger,
+      vendorKey: vendorKey ?? [],
+      revoked,
+      host: identity.host,
+    });
     this.#logic = new ClientLogic({ addresses: servers, schemes, identity, timing }, runtime.random(entropyBytes));
     this.#driver = new Driver({
       runtime,
       logger,
       transportFor,
       logic: this.#logic,
-      trust: trustIn(vendorKey),
+      trust: trustIn(vendorKey, revoked),
       agent: options.agent ?? agentDefault,
       connectTimeoutMs: options.connectTimeoutMs ?? connectTimeoutMsDefault,
       acceptedTimeoutMs: options.connectTimeoutMs ?? acceptedTimeoutMsDefault,

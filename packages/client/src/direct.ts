@@ -13,6 +13,7 @@ import { checkedLogger } from './client-logger.ts';
 import { ClientError } from './errors.ts';
 import { openConnection } from './handshake.ts';
 import { agentDefault, type ClientLogger, connectTimeoutMsDefault, type TrustOptions } from './options.ts';
+import { checkedRevoked } from './revoked.ts';
 import { chooseTransports } from './transport-choice.ts';
 import { trustIn } from './trust.ts';
 import { checkedTrust } from './vendor-keys.ts';
@@ -61,7 +62,7 @@ export async function connectTo(address: string, options: ConnectOptions): Promi
   const opened = await openConnection(address, {
     runtime,
     transport: transportFor(address),
-    trust: trustIn(checkedTrust(options)),
+    trust: trustIn(checkedTrust(options), checkedRevoked(options.revoked)),
     agent: options.agent ?? agentDefault,
     timeoutMs: options.connectTimeoutMs ?? connectTimeoutMsDefault,
     keepAlive: true,

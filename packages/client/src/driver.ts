@@ -1,6 +1,6 @@
 import { errorMessage, type Logger, type Runtime, SmallMap, type Timer, type Transport } from '@lic/interfaces';
 import type { ClientMessage } from '@lic/protocol';
-import { linkFailure, type OpenedConnection, openConnection } from './handshake.ts';
+import { type HandshakeParts, linkFailure, type OpenedConnection, openConnection } from './handshake.ts';
 import type { ClientLogic } from './logic/client-logic.ts';
 import { entropyBytesMin } from './logic/entropy.ts';
 import type { Clocks, Input, LinkId } from './logic/inputs.ts';
@@ -35,6 +35,8 @@ export interface DriverParts {
 export class Driver {
   readonly #parts: DriverParts;
   readonly #links = new SmallMap<LinkId, OpenedConnection | AbortController>();
+  /** The links whose license is being fetched. */
+  readonly #fetches = new SmallMap<LinkId, AbortController>();
   readonly #inputs: Input[] = [];
   #isBusy = false;
   #keepAlive = true;
@@ -76,6 +78,9 @@ export class Driver {
       case 'dial':
         void this.#dial(output);
         break;
+      case 'fetchLicense':
+        void this.#fetchLicense(output);
+        break;
       case 'send':
         this.#send(output.link, output.message);
         break;
@@ -93,23 +98,15 @@ export class Driver {
   }
 
   async #dial({ link, address, patience }: Extract<Output, { kind: 'dial' }>): Promise<void> {
-    const { runtime, trust, agent, connectTimeoutMs, acceptedTimeoutMs, logger } = this.#parts;
+    const { logger } = this.#parts;
     const abort = new AbortController();
     this.#links.set(link, abort);
     try {
       const opened = await openConnection(address, {
-        runtime,
-        trust,
-        agent,
-        transport: this.#parts.transportFor(address),
-        timeoutMs: connectTimeoutMs * patience,
-        acceptedTimeoutMs: Math.max(acceptedTimeoutMs, connectTimeoutMs * patience),
-        keepAlive: this.#keepAlive,
-        signal: abort.signal,
-        receipt: this.#receipt,
+        ...this.#handshake(address, abort.signal, patience),
         onAccepted: () => this.input({ kind: 'linkAccepted', link }),
       });
-      const { connection, welcome, receive } = opened;
+      const { connection, welcome, licenses, receive } = opened;
       if (this.#links.get(link) !== abort) {
         connection.abort();
         return;
@@ -118,10 +115,11 @@ export class Driver {
       this.#links.set(link, opened);
       connection.onClose((reason) => {
         if (!this.#links.delete(link)) return;
+        this.#fetches.get(link)?.abort();
         logger.debug('a connection to a license server ended', { address, ...reason });
         this.input({ kind: 'linkDown', link, reason });
       });
-      this.input({ kind: 'linkUp', link, welcome });
+      this.input({ kind: 'linkUp', link, welcome, licenses });
       receive((message) => {
         if ('receipt' in message) this.#receipt = message.receipt ?? this.#receipt;
         this.input({ kind: 'message', link, message });
@@ -132,6 +130,40 @@ export class Driver {
       logger.debug('a license server was not reached', { address, ...failure });
       this.input({ kind: 'linkFailed', link, failure });
     }
+  }
+
+  async #fetchLicense({ link, address }: Extract<Output, { kind: 'fetchLicense' }>): Promise<void> {
+    const opened = this.#links.get(link);
+    if (opened === undefined || !('welcome' in opened)) return;
+    const abort = new AbortController();
+    this.#fetches.set(link, abort);
+    const result = await openConnection(address, this.#handshake(address, abort.signal)).then(
+      ({ connection }): Input => {
+        connection.close();
+        // The address may lead to another server this time.
+        const licenses = this.#parts.trust.licensesOf(opened.welcome.server.key);
+        return { kind: 'licenseFetched', link, licenses: licenses.length > 0 ? licenses : opened.licenses };
+      },
+      (error: unknown): Input => ({ kind: 'fetchFailed', link, failure: linkFailure(error) }),
+    );
+    this.#fetches.delete(link);
+    if (!abort.signal.aborted) this.input(result);
+  }
+
+  /** `patience` multiplies the time limits. */
+  #handshake(address: string, signal: AbortSignal, patience = 1): HandshakeParts {
+    const { runtime, trust, agent, connectTimeoutMs, acceptedTimeoutMs } = this.#parts;
+    return {
+      runtime,
+      trust,
+      agent,
+      transport: this.#parts.transportFor(address),
+      timeoutMs: connectTimeoutMs * patience,
+      acceptedTimeoutMs: Math.max(acceptedTimeoutMs, connectTimeoutMs * patience),
+      keepAlive: this.#keepAlive,
+      signal,
+      receipt: this.#receipt,
+    };
   }
 
   #send(link: LinkId, message: ClientMessage): void {
@@ -149,6 +181,7 @@ export class Driver {
   #hangUp(link: LinkId, isOrderly: boolean): void {
     const opened = this.#links.get(link);
     this.#links.delete(link);
+    this.#fetches.get(link)?.abort();
     if (opened === undefined) return;
     if (!('connection' in opened)) opened.abort();
     else if (isOrderly) opened.connection.close();

@@ -9,6 +9,10 @@ export const clientErrorCodes = {
   NO_SERVER: { retryable: true },
   /** No server that answered could prove that a license of this vendor names it. */
   SERVER_NOT_TRUSTED: { retryable: false },
+  /** The license does not cover what a server has granted; `details.reason` names the check that failed. */
+  NOT_COVERED: { retryable: false },
+  /** The product lists the license of a borrow, trial or single seat as revoked, or the key that signed the borrow. */
+  LICENSE_REVOKED: { retryable: false },
   /** A server has no protocol version in common with this client. */
   PROTOCOL_UNSUPPORTED: { retryable: false },
   /** This platform can't verify signatures: an old browser, or a page loaded over plain http. */

@@ -30,7 +30,10 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
   readonly count: number;
   /** In license time. */
   readonly since: Date;
-  /** The end of the licensed period, without days of grace, as of the checkout. Undefined if it has none, and with servers that are too old to say it. */
+  /** Whom the license is for, and its id: for an "About" box. Undefined with `insecure`, which verifies no license. */
+  readonly licensee: string | undefined;
+  readonly licenseId: string | undefined;
+  /** The end of the licensed period, without days of grace, as of the checkout. Undefined if it has none. */
   readonly expiresAt: Date | undefined;
   /** The end of the borrow, if `orBorrowed` took the seats from one. */
   readonly borrowedUntil: Date | undefined;
@@ -45,7 +48,7 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
    * `share` have the values that each would have alone.
    */
   readonly takes: SeatsTaken | undefined;
-  /** Text of the vendor for the product, from the license. Verified servers send it. */
+  /** Text of the vendor for the product, from the license. */
   readonly vendorData: string | undefined;
   /** How long the grant is held without an answer of the servers, ms. */
   readonly leaseMs: number;
@@ -121,6 +124,14 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
 
   get since(): Date {
     return new Date(this.#holding.sinceMs);
+  }
+
+  get licensee(): string | undefined {
+    return this.#holding.licensee;
+  }
+
+  get licenseId(): string | undefined {
+    return this.#holding.licenseId;
   }
 
   get expiresAt(): Date | undefined {

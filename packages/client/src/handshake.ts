@@ -18,6 +18,7 @@ import {
 } from '@lic/protocol';
 import { ClientError } from './errors.ts';
 import { base64url } from './logic/entropy.ts';
+import type { KnownLicenses } from './logic/known-license.ts';
 import { type Send, sendSigned } from './send-signed.ts';
 import { checkCertificate, type Trust } from './trust.ts';
 
@@ -45,6 +46,8 @@ export interface HandshakeParts {
 export interface OpenedConnection {
   readonly connection: Connection;
   readonly welcome: WelcomeMessage;
+  /** The licenses that name the server; none where any server is trusted. */
+  readonly licenses: KnownLicenses;
   readonly send: Send;
   /** Sets the receiver. A message that can't be read ends the connection. */
   receive(receiver: (message: ServerMessage) => void): void;
@@ -102,11 +105,11 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
     );
     const text = await inbox.first(address, limit.signal);
     const welcome = readWelcome(text, address);
-    await trust.check(welcome, JSON.parse(text) as object, nonce);
-    checkCertificate({ welcome, remote: connection.remote });
+    const licenses = await trust.check(welcome, JSON.parse(text) as object, nonce);
+    checkCertificate({ welcome, remote: connection.remote, dialled: address });
     limit.signal.throwIfAborted();
     const send = sendSigned({ connection, welcome, isLicensed: trust.isByLicense });
-    return { connection, welcome, send, receive: (receiver) => inbox.receive(receiver) };
+    return { connection, welcome, licenses, send, receive: (receiver) => inbox.receive(receiver) };
   } catch (error) {
     connection?.abort();
     throw error;

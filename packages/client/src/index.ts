@@ -26,6 +26,7 @@ export type {
   ConsumeOptions,
   FeatureRequest,
   Identity,
+  Revoked,
   SeatOptions,
   TrustOptions,
 } from './options.ts';

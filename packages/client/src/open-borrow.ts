@@ -1,18 +1,25 @@
-import { type BorrowToken, borrowTimeMs, type VendorKeys, verifyBorrowToken } from '@lic/core';
+import { type BorrowToken, borrowTimeMs, type VendorKeys } from '@lic/core';
 import { LicError, type Runtime, type Timer } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
-import { checkStore } from './arguments.ts';
+import { checkRelease, checkStore } from './arguments.ts';
 import { clockedAbort } from './clocked-abort.ts';
 import { type BorrowStore, type KeptBorrow, keepBorrow, loadBorrow } from './kept-borrow.ts';
+import type { Revoked } from './options.ts';
+import { checkedRevoked } from './revoked.ts';
 import { checkedKeys } from './vendor-keys.ts';
+import { type VerifiedBorrow, verifiedBorrow } from './verified-borrow.ts';
 
 /** Options of {@link openBorrow}. */
 export interface OpenBorrowOptions {
   readonly store: BorrowStore;
   /** The vendor's public key, compiled into the product, or a list, as for {@link TrustOptions}. */
   readonly vendorKey: VendorKeys;
+  /** Licenses and server keys whose borrows are refused, as for {@link TrustOptions}. */
+  readonly revoked?: Revoked;
   /** The host that the borrow names. */
   readonly host: string;
+  /** The release date of the product, as in a checkout. Default: the license's `supportedUntil` is not checked. */
+  readonly releasedAt?: string;
   /** Default: the platform's, of `@lic/runtime`. */
   readonly runtime?: Runtime;
 }
@@ -23,8 +30,9 @@ export type Borrowed = Pick<
   'feature' | 'version' | 'count' | 'user' | 'host' | 'sinceMs' | 'untilMs' | 'vendorData'
 >;
 
-/** The part of a token that concerns products. */
-export function describe({ feature, version, count, user, host, sinceMs, untilMs, vendorData }: BorrowToken): Borrowed {
+/** The part of a token that concerns products. `vendorData` is that of the license. */
+export function describe({ token, coverage: { vendorData } }: VerifiedBorrow): Borrowed {
+  const { feature, version, count, user, host, sinceMs, untilMs } = token;
   const borrow = { feature, version, count, user, host, sinceMs, untilMs };
   return vendorData === undefined ? borrow : { ...borrow, vendorData };
 }
@@ -32,6 +40,9 @@ export function describe({ feature, version, count, user, host, sinceMs, untilMs
 /** Borrowed seats in use, without a server. */
 export interface OpenBorrow extends AsyncDisposable {
   readonly borrow: Borrowed;
+  /** Whom the license is for, and its id. */
+  readonly licensee: string;
+  readonly licenseId: string;
   /** Whether the borrow has not ended, by the current time. */
   readonly holds: boolean;
   /** Aborted at the end of the borrow. */
@@ -52,16 +63,19 @@ export async function stopUsing(store: BorrowStore): Promise<void> {
 }
 
 /**
- * Opens a borrow without a server. It must be verified by the vendor's key, name this host, and not have ended, neither by the wall clock nor by the
- * elapsed time (docs/guarantees.md, L7 Borrowed seats). Throws `INVALID_ARGUMENT`, `BORROW_UNKNOWN` if the store is empty, `BORROW_OVER`, and the errors
- * of `verifyBorrowToken`.
+ * Opens a borrow without a server. It must be verified by the vendor's key, be covered by its license, name this host, and not have ended, neither by
+ * the wall clock nor by the elapsed time (docs/guarantees.md, L7 Borrowed seats). Throws `INVALID_ARGUMENT`, `BORROW_UNKNOWN` if the store is empty,
+ * `BORROW_OVER`, `NOT_COVERED`, `LICENSE_REVOKED`, and the errors of `verifyBorrowToken`.
  */
 export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow> {
-  const { store, host, runtime = platformRuntime } = options;
+  const { store, host, releasedAt, runtime = platformRuntime } = options;
   checkStore(store);
   const vendorKey = checkedKeys(options.vendorKey);
+  const revoked = checkedRevoked(options.revoked);
+  if (releasedAt !== undefined) checkRelease(releasedAt);
   const { token: text, markMs } = await tokenIn(store);
-  const token = await verifyBorrowToken(text, { vendorPublicKey: vendorKey, host });
+  const verified = await verifiedBorrow(text, { vendorKey, revoked, host, request: { releasedAt } });
+  const { token, coverage } = verified;
   const startMs = Math.max(markMs, token.sinceMs);
   const openedMs = runtime.monotonic();
   const nowMs = () =>
@@ -128,7 +142,9 @@ export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow
     await note();
   };
   return {
-    borrow: describe(token),
+    borrow: describe(verified),
+    licensee: coverage.licensee,
+    licenseId: coverage.licenseId,
     get holds() {
       return !look();
     },

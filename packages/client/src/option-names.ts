@@ -22,6 +22,7 @@ export const optionNames = {
     servers: true,
     transports: true,
     vendorKey: true,
+    revoked: true,
     insecure: true,
     identity: true,
     logger: true,

@@ -2,18 +2,26 @@ import type { VendorKeys } from '@lic/core';
 import type { Logger, Runtime, TransportFactory } from '@lic/interfaces';
 import type { BorrowStore } from './kept-borrow.ts';
 
+/** Licenses and servers that the vendor no longer trusts, such as a leaked pair. Compile the lists into the product. */
+export interface Revoked {
+  /** The `id` of each license. */
+  readonly licenses?: readonly string[];
+  /** Identity keys, as `servers[].key` of a license has them. */
+  readonly serverKeys?: readonly string[];
+}
+
 /** How servers are verified: one of the two is required. */
 export type TrustOptions =
   /**
    * The vendor's public key, compiled into the product: the text in `vendor.pub` (`ed25519:…`). Only servers named by a license that this key signed are used.
    * A list, while the vendor changes the key: each of them may have signed.
    */
-  | { readonly vendorKey: VendorKeys; readonly insecure?: false }
+  | { readonly vendorKey: VendorKeys; readonly revoked?: Revoked; readonly insecure?: false }
   /**
    * Accepts any server. For administrators' tools without a vendor key; never for a product. TLS still protects the connection to the answering
    * server, whoever runs it.
    */
-  | { readonly insecure: true; readonly vendorKey?: undefined };
+  | { readonly insecure: true; readonly vendorKey?: undefined; readonly revoked?: undefined };
 
 /** The user of the seats. The servers don't verify it: policy rules on these fields trust the client. */
 export interface Identity {

@@ -83,6 +83,9 @@ const leaseExtensionMs = z.number().optional();
 /** Opaque. A client repeats the last one in each hello, so that servers notice if all of them have lost data. */
 const receipt = z.string().max(protocolLimits.receiptCharsMax).optional();
 
+/** The license in force. A client accepts the answer only if it has verified that license. Older servers name none. */
+const licenseHash = z.string().optional();
+
 /** The answer to a heartbeat, confirmed by a quorum. It repeats `number` and `epoch`; `ending` lists grants that are no longer extended. */
 export const heartbeatAnswerSchema = z.object({
   t: z.literal('heartbeatAnswer'),
@@ -119,6 +122,7 @@ export const grantedSchema = z.object({
   grant: grantSchema,
   /** The other grants of a checkout of several features. The answer to a repeat has only those that still exist. */
   more: z.array(grantSchema).optional(),
+  licenseHash,
   leaseExtensionMs,
   receipt,
 });
@@ -139,6 +143,7 @@ export const borrowedMessageSchema = z.object({
   epoch,
   borrow: borrowedSchema,
   token: z.string(),
+  licenseHash,
 });
 
 export const consumedSchema = z.object({
@@ -147,6 +152,7 @@ export const consumedSchema = z.object({
   seq: z.int(),
   epoch,
   consumption: consumptionSchema,
+  licenseHash,
 });
 /** No borrow with this id exists now. */
 export const returnedSchema = z.object({ t: z.literal('returned'), id });
@@ -159,6 +165,7 @@ export const resumedSchema = z.object({
   grants: z.array(grantSchema),
   queue: z.array(queuePlaceSchema),
   ended: z.array(z.object({ grant: z.string(), reason: endReasonSchema })),
+  licenseHash,
   leaseExtensionMs,
   receipt,
 });

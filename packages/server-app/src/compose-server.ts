@@ -25,6 +25,7 @@ import { drawId } from './forming/folder-record.ts';
 import { createLedgerStateMachine, type LedgerStateMachine } from './ledger-state-machine.ts';
 import { LicenseNoticeLog } from './license/license-notice-log.ts';
 import { LicenseService } from './license/license-service.ts';
+import { SignerGuard } from './license/signer-guard.ts';
 import type { JoinedLog, LogBackend } from './log-backend/log-backend.ts';
 import { LostTriadDetector } from './log-backend/lost-triad-detector.ts';
 import { isRolledBack } from './log-backend/rolled-back.ts';
@@ -155,6 +156,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
   });
   const counts = new ConnectionCounts((address) => addresses.isPlain(address));
   const status = new ServerStatus({ isShared, ledger, roster, peers, clock });
+  const signerGuard = new SignerGuard({ runtime, logger, self: peers.self, ledger, license });
   const context: ServerContext = {
     options,
     runtime,
@@ -165,6 +167,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     isShared,
     ledger,
     license,
+    signerGuard,
     roster,
     peers,
     calls,
@@ -205,6 +208,7 @@ export function composeServer({ options, transports, backend, supervisor, recove
     const inForce = ledger.license();
     const { licenseHash } = ledger.summary();
     if (inForce === null || licenseHash === null) return;
+    signerGuard.follow();
     roster.licensed(license.endpoints(inForce));
     void license.follow(joinLicenses(ledger.licenseTexts()), licenseHash);
   };
@@ -289,7 +293,10 @@ export function composeServer({ options, transports, backend, supervisor, recove
         if (hello.receipt !== undefined) rollbacks.shown(hello.receipt);
         return makeWelcome(context, { relays, returnOverMs: sessions()?.returnOverMs }, hello, connection);
       },
-      greeted: (link, welcome) => announcer.tellNewcomer(link, welcome),
+      greeted: (link, welcome) => {
+        link.shownLicense = signerGuard.shown(welcome.licenseHash);
+        announcer.tellNewcomer(link, welcome);
+      },
       mayBeLong: (sender) => administrators.mayBeLong(sender),
       message: (link, message): Promise<void> | undefined => {
         if (link.relayedBy !== undefined && !isOverHttp(link)) relayWatch.heard(link.relayedBy);

@@ -2,6 +2,7 @@ import type { Ledger, LedgerResult } from '@lic/core';
 import type { Consensus, ConsensusTiming, Logger, PeerId, Runtime } from '@lic/interfaces';
 import type { TriadClock } from './clock/triad-clock.ts';
 import type { LicenseService } from './license/license-service.ts';
+import type { SignerGuard } from './license/signer-guard.ts';
 import type { PeerRoster } from './members/peer-roster.ts';
 import type { PeerCalls } from './peers/peer-calls.ts';
 import type { TriadPeers } from './peers/triad-peers.ts';
@@ -24,6 +25,7 @@ export interface ServerContext {
   readonly isShared: boolean;
   readonly ledger: Ledger;
   readonly license: LicenseService;
+  readonly signerGuard: SignerGuard;
   readonly roster: PeerRoster;
   readonly peers: TriadPeers;
   readonly calls: PeerCalls;

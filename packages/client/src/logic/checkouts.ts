@@ -1,6 +1,8 @@
+import { type PoolUse, SeatTally } from '@lic/core';
 import { SmallMap } from '@lic/interfaces';
 import type { WireConsumption, WireDenial, WireGrant, WireQueuePlace } from '@lic/protocol';
-import type { CallId, Wanted } from './inputs.ts';
+import { type AnswerCheck, checkClaim, checkOffers, notCoveredFailure } from './grant-checks.ts';
+import type { CallId, Wanted, WantedFeature } from './inputs.ts';
 import type { Emit, Failure } from './outputs.ts';
 import type { Request } from './request-queue.ts';
 import type { Session } from './session.ts';
@@ -12,6 +14,12 @@ export interface CheckoutCall {
   readonly wanted: Wanted;
   /** When the product called, monotonic ms. */
   readonly startedMs: number;
+}
+
+/** The number of a checkout that is answered, and its request unless it waits in the queue. */
+export interface Answered {
+  readonly seq: number;
+  readonly request: Request | undefined;
 }
 
 /** A checkout that the product waits for. */
@@ -27,6 +35,8 @@ interface Checkout extends CheckoutCall {
 
 /** The checkouts without a result, of all sessions of a client. */
 export class Checkouts {
+  /** The units that the client has consumed. */
+  readonly units = new SeatTally();
   readonly #emit: Emit;
   readonly #byCall = new SmallMap<CallId, Checkout>();
   readonly #queued = new SmallMap<number, Checkout>();
@@ -35,6 +45,8 @@ export class Checkouts {
   /** No deadline is earlier; monotonic ms. */
   #nextDeadlineMs = Infinity;
   #wantedCount = 0;
+  /** The product may abort a call in the step that answers it. Its units are given back then. */
+  #lastConsumed: { readonly call: CallId; readonly use: PoolUse } | undefined;
 
   constructor(emit: Emit) {
     this.#emit = emit;
@@ -86,6 +98,7 @@ export class Checkouts {
    */
   abandon(call: CallId, session: Session): void {
     this.#postponed.delete(call);
+    if (this.#lastConsumed?.call === call) this.units.remove(this.#lastConsumed.use);
     const checkout = this.#byCall.get(call);
     if (checkout === undefined || checkout.isAbandoned) return;
     checkout.isAbandoned = true;
@@ -96,20 +109,34 @@ export class Checkouts {
     } else if (checkout.isQueued) this.#cancel(checkout, session);
   }
 
-  /** A seat was granted for this number. Returns whether a checkout took it. */
-  granted(seq: number, request: Request | undefined, grant: WireGrant, session: Session): boolean {
-    const checkout = this.#take(seq, request);
-    if (checkout === undefined || checkout.isAbandoned) return false;
-    this.#emit({ kind: 'granted', call: checkout.call, holding: session.holdings.add(grant) });
-    return true;
+  /** What was asked for under this number; undefined if no call waits for it. */
+  wantedOf(seq: number, request: Request | undefined): WantedFeature | undefined {
+    const checkout = this.#find(seq, request);
+    if (checkout === undefined || checkout.isAbandoned) return undefined;
+    const at = seq - checkout.request.seq;
+    return at === 0 ? checkout.wanted : checkout.wanted.more?.[at - 1];
   }
 
-  /** All seats of a checkout of several features were granted. Returns whether a checkout took them. */
-  grantedAll(request: Request, grants: readonly WireGrant[], session: Session): boolean {
-    const checkout = this.#take(request.seq, request);
+  /** One grant for each feature of the checkout has arrived. Returns whether a call took them. It fails if the license does not cover all. */
+  granted(
+    { seq, request }: Answered,
+    grants: readonly WireGrant[],
+    { holdings }: Session,
+    check: AnswerCheck,
+  ): boolean {
+    const checkout = this.#take(seq, request);
     if (checkout === undefined || checkout.isAbandoned) return false;
-    const holdings = grants.map((grant) => session.holdings.add(grant));
-    this.#emit({ kind: 'grantedAll', call: checkout.call, holdings });
+    const { call, wanted } = checkout;
+    const offers = grants.map((grant, at) => ({ grant, request: (at > 0 && wanted.more?.[at - 1]) || wanted }));
+    const covered = checkOffers(offers, holdings, check);
+    if ('reason' in covered) {
+      this.#fail(checkout, notCoveredFailure(covered, wanted.feature));
+      return false;
+    }
+    const held = offers.map((offer, at) => holdings.add(offer, covered[at]));
+    const [holding] = held;
+    const isSingle = holding !== undefined && wanted.more === undefined;
+    this.#emit(isSingle ? { kind: 'granted', call, holding } : { kind: 'grantedAll', call, holdings: held });
     return true;
   }
 
@@ -121,11 +148,21 @@ export class Checkouts {
     return true;
   }
 
-  /** The units are used. Returns whether a call took the result. */
-  consumed(request: Request, id: string, consumption: WireConsumption): boolean {
+  /** The units are used. Returns whether a call took the result. It fails if the license does not cover them. */
+  consumed(request: Request, id: string, consumption: WireConsumption, check: AnswerCheck): boolean {
     const checkout = this.#take(request.seq, request);
     if (checkout === undefined || checkout.isAbandoned) return false;
-    this.#emit({ kind: 'consumed', call: checkout.call, id, consumption });
+    const { call, wanted } = checkout;
+    const verdict = checkClaim({ kind: 'consumption', request: wanted, answer: consumption }, this.units, check);
+    if (verdict !== undefined && 'reason' in verdict) {
+      this.#fail(checkout, notCoveredFailure(verdict, wanted.feature));
+      return false;
+    }
+    if (verdict !== undefined) {
+      this.units.add(verdict.coverage.use);
+      this.#lastConsumed = { call, use: verdict.coverage.use };
+    }
+    this.#emit({ kind: 'consumed', call, id, consumption });
     return true;
   }
 

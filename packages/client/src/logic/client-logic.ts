@@ -4,10 +4,12 @@ import type { Identity } from '../options.ts';
 import { CallDeadlines } from './call-deadlines.ts';
 import { Checkins } from './checkins.ts';
 import { type CheckoutCall, Checkouts } from './checkouts.ts';
-import { type Conversation, takeMessage } from './conversation.ts';
+import type { Conversation } from './conversation.ts';
 import { Entropy } from './entropy.ts';
 import type { GrantState, Holding } from './holding.ts';
 import type { CallId, Clocks, Input, LinkId } from './inputs.ts';
+import type { KnownLicenses } from './known-license.ts';
+import { LicenseFetches } from './license-fetches.ts';
 import type { Output } from './outputs.ts';
 import { Questions } from './questions.ts';
 import { ReturnTime } from './return-time.ts';
@@ -49,6 +51,7 @@ export class ClientLogic {
   #outputs: Output[] = [];
   readonly #checkins: Checkins;
   readonly #deadlines: CallDeadlines;
+  readonly #fetches: LicenseFetches;
   #session: Session;
   #clocks: Clocks = { monotonicMs: 0, wallMs: 0 };
   #settings = { repeatAfterMs: repeatAfterMsDefault, leaseMs: leaseMsDefault };
@@ -78,6 +81,7 @@ export class ClientLogic {
     });
     this.#session = this.#newSession();
     this.#conversation = this.#newConversation();
+    this.#fetches = new LicenseFetches(this.#conversation, emit);
   }
 
   /** Random bytes left. Below `entropyBytesMin` it needs an `entropy` input before the next step. */
@@ -110,6 +114,7 @@ export class ClientLogic {
       nextSteerMs(this.#view(), nowMs),
       session.holdings.nextLookMs(nowMs),
       this.#deadlines.nextMs,
+      this.#fetches.nextMs,
       session.bound === null && session.binding?.isOpening !== true ? Infinity : session.requests.nextRepeatMs(),
       this.#beatDueMs(),
       this.#moving?.untilMs ?? Infinity,
@@ -137,7 +142,16 @@ export class ClientLogic {
       case 'wake':
         break;
       case 'linkUp':
-        this.#linkUp(input.link, input.welcome);
+        this.#linkUp(input.link, input.welcome, input.licenses ?? []);
+        break;
+      case 'licenseFetched': {
+        const link = this.#links.get(input.link);
+        if (link !== undefined && !this.#fetches.fetched(link, input.licenses))
+          this.#drop(link.id, 'The server has granted under a license that it does not show.');
+        break;
+      }
+      case 'fetchFailed':
+        this.#drop(input.link, `The server's license could not be verified: ${input.failure.message}`);
         break;
       case 'linkAccepted':
         this.#links.accepted(input.link, nowMs);
@@ -151,7 +165,7 @@ export class ClientLogic {
         break;
       case 'message': {
         const link = this.#links.get(input.link);
-        if (link !== undefined) takeMessage(this.#conversation, link, input.message);
+        if (link !== undefined) this.#fetches.receive(link, input.message);
         break;
       }
       case 'checkout':
@@ -174,12 +188,12 @@ export class ClientLogic {
     }
   }
 
-  #linkUp(id: LinkId, welcome: WelcomeMessage): void {
+  #linkUp(id: LinkId, welcome: WelcomeMessage, licenses: KnownLicenses): void {
     this.#settings = welcome.settings;
     this.#conversation.repeatAfterMs = welcome.settings.repeatAfterMs;
     const { returnOverMs } = welcome.settings;
     if (returnOverMs !== undefined) this.#returnTime.overMs = returnOverMs;
-    const link = this.#links.up(id, welcome, this.#clocks.monotonicMs);
+    const link = this.#links.up(id, welcome, licenses, this.#clocks);
     if (link === undefined) return;
     const { server, term } = link;
     this.#outputs.push({
@@ -204,6 +218,12 @@ export class ClientLogic {
     for (const holding of session.holdings.all()) {
       if (holding.reclaim === 'disconnect') session.holdings.end(holding, 'disconnected');
     }
+  }
+
+  /** Resets a connection. Its unanswered requests are repeated on the next one, which has a license of its own. */
+  #drop(id: LinkId, message: string): void {
+    this.#outputs.push({ kind: 'hangUp', link: id, isOrderly: false });
+    this.#linkDown(id, false, message);
   }
 
   #checkout(checkout: CheckoutCall, nowMs: number): void {
@@ -254,6 +274,7 @@ export class ClientLogic {
   /** After every input: expires what is due, binds the session, and sends what may be sent. */
   #settle(): void {
     const nowMs = this.#clocks.monotonicMs;
+    this.#fetches.watchExpiry();
     if (this.#session.holdings.look(this.#clocks)) this.#session.heartbeats.force();
     if (this.#moving !== null && (nowMs >= this.#moving.untilMs || this.#session.bound?.link !== this.#moving.from))
       this.#moving = null;

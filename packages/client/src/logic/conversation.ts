@@ -2,8 +2,9 @@ import type { EndReason } from '@lic/core';
 import type { ErrorMessage, ServerMessage, WireGrant } from '@lic/protocol';
 import { busyPauseMs } from './busy-pause.ts';
 import type { Checkins } from './checkins.ts';
-import type { Checkouts } from './checkouts.ts';
+import type { Answered, Checkouts } from './checkouts.ts';
 import type { Entropy } from './entropy.ts';
+import { type AnswerCheck, recheckHoldings } from './grant-checks.ts';
 import type { Clocks, LinkId } from './inputs.ts';
 import type { Questions } from './questions.ts';
 import { numbersOf, type Request } from './request-queue.ts';
@@ -85,6 +86,18 @@ export function takeMessage(conversation: Conversation, link: ServerLink, messag
 
 const isBoundTo = ({ session }: Conversation, link: LinkId): boolean => session.bound?.link === link;
 
+const checkOf = ({ clocks }: Conversation, { licenses }: ServerLink): AnswerCheck => ({
+  licenses,
+  wallMs: clocks.wallMs,
+});
+
+/** Gives back the held grants that the license of the session's server does not let continue. */
+export function recheckSession(session: Session, link: ServerLink): void {
+  for (const { id } of recheckHoldings(session.holdings, link)) release(session, id);
+  // A grant that a renewal has saved is held again with the next answer.
+  if (session.holdings.all().some(({ isLost }) => isLost)) session.heartbeats.force();
+}
+
 /** The answer to a request, or a notice for a queued checkout, which has no open request. */
 function takeAnswer(
   conversation: Conversation,
@@ -97,6 +110,9 @@ function takeAnswer(
     // Sent before the newest binding, which did not list its result: that may have ended. The request is repeated.
     return;
   }
+  // Only the bound server was checked against all held grants, so no other may add one or extend their leases.
+  const isFromBound = request?.seq === 1 || isBoundTo(conversation, link.id);
+  if (!isFromBound && (request === undefined || message.t === 'granted')) return;
   if (request !== undefined) {
     const sentMs = request.copies.find(({ id }) => id === message.id)?.sentMs ?? -Infinity;
     if (request.seq === 1) {
@@ -105,14 +121,14 @@ function takeAnswer(
     }
     session.requests.answered(request);
     // A denial may be cached by the servers; any other answer was committed for this request.
-    if (message.t !== 'denied' && message.epoch === session.epoch)
+    if (isFromBound && message.t !== 'denied' && message.epoch === session.epoch)
       session.confirm(sentMs, clocks, message.t === 'granted' ? message.leaseExtensionMs : undefined);
-  } else if (!isBoundTo(conversation, link.id)) return;
+  }
   switch (message.t) {
     case 'granted':
       if (request !== undefined && numbersOf(request.body) > 1)
-        takeGrantedAll(conversation, request, [message.grant, ...(message.more ?? [])]);
-      else takeGranted(conversation, message.seq, request, message.grant);
+        takeGrantedAll(conversation, link, request, [message.grant, ...(message.more ?? [])]);
+      else takeGranted(conversation, link, { seq: message.seq, request }, message.grant);
       break;
     case 'queued':
       checkouts.queued(message.seq, request, message.place, session, clocks.monotonicMs);
@@ -127,8 +143,11 @@ function takeAnswer(
         conversation.questions.tell({ t: 'return', borrow: request.body.borrow }, clocks.monotonicMs);
       break;
     case 'consumed':
-      // The call was aborted, so the units are given back.
-      if (request?.body.t === 'consume' && !checkouts.consumed(request, request.body.consumption, message.consumption))
+      // The units are given back if the call was aborted, or the license does not cover them.
+      if (
+        request?.body.t === 'consume' &&
+        !checkouts.consumed(request, request.body.consumption, message.consumption, checkOf(conversation, link))
+      )
         conversation.questions.tell({ t: 'return', borrow: request.body.consumption }, clocks.monotonicMs);
       break;
     case 'done':
@@ -143,8 +162,9 @@ function asksForSeats({ body }: Request): boolean {
 }
 
 /** A seat for a waiting checkout, else it is given back. The cancel of an aborted checkout may also be answered with a grant. */
-function takeGranted(conversation: Conversation, seq: number, request: Request | undefined, grant: WireGrant): void {
+function takeGranted(conversation: Conversation, link: ServerLink, answered: Answered, grant: WireGrant): void {
   const { session, checkouts, clocks } = conversation;
+  const { seq, request } = answered;
   const isCheckout = request === undefined || request.body.t === 'checkout';
   if (grant.state === 'ending') {
     stopEnding(conversation, grant.id, grant.ending?.reason ?? 'revoked', grant.ending?.note);
@@ -152,16 +172,22 @@ function takeGranted(conversation: Conversation, seq: number, request: Request |
     return;
   }
   if (session.holdings.get(grant.id) !== undefined || session.releasing.has(grant.id)) return;
-  if (!isCheckout || !checkouts.granted(seq, request, grant, session)) release(session, grant.id);
+  if (!isCheckout || !checkouts.granted(answered, [grant], session, checkOf(conversation, link)))
+    release(session, grant.id);
 }
 
 /** Seats of several features. If one has ended before the answer arrived, the others are given back and all are requested again. */
-function takeGrantedAll(conversation: Conversation, request: Request, grants: readonly WireGrant[]): void {
+function takeGrantedAll(
+  conversation: Conversation,
+  link: ServerLink,
+  request: Request,
+  grants: readonly WireGrant[],
+): void {
   const { session, checkouts, clocks } = conversation;
   const isWhole =
     grants.length === numbersOf(request.body) &&
     grants.every(({ id, state }) => state === 'active' && !session.releasing.has(id));
-  if (isWhole && checkouts.grantedAll(request, grants, session)) return;
+  if (isWhole && checkouts.granted({ seq: request.seq, request }, grants, session, checkOf(conversation, link))) return;
   for (const { id, state, ending } of grants) {
     if (state === 'ending') stopEnding(conversation, id, ending?.reason ?? 'revoked', ending?.note);
     else if (session.holdings.get(id) === undefined && !session.releasing.has(id)) release(session, id);
@@ -239,6 +265,8 @@ function takeResumed(conversation: Conversation, link: ServerLink, message: Mess
   for (const holding of session.holdings.all()) {
     if (!standing.has(holding.id)) session.holdings.end(holding, reasons.get(holding.id) ?? 'reclaimed');
   }
+  recheckSession(session, link);
+  session.holdings.forgetExtension();
   session.confirm(sentMs, clocks, message.leaseExtensionMs);
   const together = new Map<Request, WireGrant[]>();
   for (const grant of message.grants) {
@@ -250,11 +278,11 @@ function takeResumed(conversation: Conversation, link: ServerLink, message: Mess
       continue;
     }
     if (request !== undefined) session.requests.answered(request);
-    takeGranted(conversation, grant.checkoutSeq, request, grant);
+    takeGranted(conversation, link, { seq: grant.checkoutSeq, request }, grant);
   }
   for (const [request, grants] of together) {
     session.requests.answered(request);
-    takeGrantedAll(conversation, request, grants);
+    takeGrantedAll(conversation, link, request, grants);
   }
   for (const place of message.queue) {
     const request = session.requests.unanswered(place.checkoutSeq);

@@ -1,16 +1,19 @@
-import type { EndReason } from '@lic/core';
+import { type EndReason, ledgerLimits, SeatTally } from '@lic/core';
 import { SmallMap } from '@lic/interfaces';
-import type { WireGrant } from '@lic/protocol';
+import type { Offer } from './grant-checks.ts';
 import { type GrantState, type Holding, newHolding } from './holding.ts';
 import type { Clocks } from './inputs.ts';
+import type { Licensed } from './known-license.ts';
 import type { Emit, GrantEvent } from './outputs.ts';
 import { clockPartingGraceMs, clockPartingMsMax } from './timing.ts';
 
 /**
  * The grants of a session, and whether their leases have ended (docs/guarantees.md, L1 Lease). A grant is held until its lease after the sending of
- * the newest answered request. This upholds I3 on the client's side.
+ * the newest answered request, and at most until its license has expired. This upholds I3 on the client's side.
  */
 export class Holdings {
+  /** The seats that the grants take, by their licenses. */
+  readonly seats = new SeatTally();
   readonly #standing = new SmallMap<string, Holding>();
   readonly #emit: Emit;
   /** When the newest answered heartbeat or command was sent, monotonic ms. */
@@ -23,6 +26,7 @@ export class Holdings {
   #disturbedMs: number | null = null;
   #isReconnecting = false;
   #shortestLeaseMs: number | undefined;
+  #validUntilMs: number | undefined;
   #hasActivity = false;
 
   constructor(emit: Emit) {
@@ -62,6 +66,16 @@ export class Holdings {
     return this.#shortestLeaseMs;
   }
 
+  /** The earliest `validUntilMs` of all grants; Infinity without any. */
+  get validUntilMs(): number {
+    if (this.#validUntilMs === undefined) {
+      this.#validUntilMs = Infinity;
+      for (const { validUntilMs } of this.#standing.values())
+        this.#validUntilMs = Math.min(this.#validUntilMs, validUntilMs);
+    }
+    return this.#validUntilMs;
+  }
+
   get(id: string): Holding | undefined {
     return this.#standing.get(id);
   }
@@ -70,12 +84,26 @@ export class Holdings {
     return [...this.#standing.values()];
   }
 
-  add(grant: WireGrant): Holding {
+  /** `licensed`: undefined where the client trusts any server. */
+  add({ grant, request }: Offer, licensed: Licensed | undefined): Holding {
     const { id, leaseMs } = grant;
-    const holding = newHolding(grant);
+    const holding = newHolding(grant, licensed?.coverage);
+    holding.request = request;
     this.#standing.set(id, holding);
+    this.relicense(holding, licensed);
     if (this.#shortestLeaseMs !== undefined) this.#shortestLeaseMs = Math.min(this.#shortestLeaseMs, leaseMs);
     return holding;
+  }
+
+  /** Counts the grant under this license from now on, or under none. */
+  relicense(holding: Holding, licensed: Licensed | undefined): void {
+    if (holding.licensed !== undefined) this.seats.remove(holding.licensed.coverage.use);
+    if (holding.validUntilMs === this.#validUntilMs && holding.validUntilMs < Infinity) this.#validUntilMs = undefined;
+    holding.licensed = licensed;
+    if (licensed === undefined) return;
+    this.seats.add(licensed.coverage.use);
+    holding.validUntilMs = licensed.coverage.validUntilMs;
+    if (this.#validUntilMs !== undefined) this.#validUntilMs = Math.min(this.#validUntilMs, holding.validUntilMs);
   }
 
   /** Whether heartbeats must report idle times. */
@@ -102,6 +130,7 @@ export class Holdings {
     if (holding.end !== null) return;
     holding.end = note === undefined ? { code } : { code, note };
     this.#standing.delete(holding.id);
+    this.relicense(holding, undefined);
     if (holding.leaseMs === this.#shortestLeaseMs) this.#shortestLeaseMs = undefined;
     this.#tell(holding, { type: 'ended', ...holding.end });
   }
@@ -114,7 +143,8 @@ export class Holdings {
     if (this.#disturbedMs !== null && sentMs < this.#disturbedMs) return;
     this.#disturbedMs = null;
     this.#partedByMs = clocks.wallMs - clocks.monotonicMs;
-    if (extensionMs > 0) this.#extendedMs = Math.max(this.#extendedMs, sentMs + extensionMs);
+    if (extensionMs > 0)
+      this.#extendedMs = Math.max(this.#extendedMs, sentMs + Math.min(extensionMs, ledgerLimits.leaseExtensionMsMax));
     if (sentMs <= this.#confirmedMs) return;
     this.#confirmedMs = sentMs;
     if (this.#isReconnecting) return;
@@ -123,6 +153,11 @@ export class Holdings {
       holding.isLost = false;
       this.#tell(holding, { type: 'resumed' });
     }
+  }
+
+  /** The session has moved to another connection. An extension by the previous server must not lengthen the leases of this one. */
+  forgetExtension(): void {
+    this.#extendedMs = -Infinity;
   }
 
   /** The session is not bound to a server. */
@@ -177,7 +212,7 @@ export class Holdings {
   /** Whether the grant is held now, by the clocks. */
   holds(holding: Holding, clocks: Clocks): boolean {
     if (holding.end !== null || this.#disturbedMs !== null || this.#partsTooFar(clocks)) return false;
-    return clocks.monotonicMs < this.#leasesFromMs + holding.leaseMs;
+    return clocks.monotonicMs < this.#leasesFromMs + holding.leaseMs && clocks.wallMs < holding.validUntilMs;
   }
 
   stateOf(holding: Holding, clocks: Clocks): GrantState {
@@ -198,14 +233,13 @@ export class Holdings {
     return this.#partedByMs !== null && Math.abs(wallMs - monotonicMs - this.#partedByMs) > clockPartingMsMax;
   }
 
-  #lossMs(holding: Holding): number {
-    return this.#disturbedMs === null ? this.#leasesFromMs + holding.leaseMs : this.#disturbedMs + clockPartingGraceMs;
+  #lossMs({ leaseMs, validUntilMs }: Pick<Holding, 'leaseMs' | 'validUntilMs'>): number {
+    if (this.#disturbedMs !== null) return this.#disturbedMs + clockPartingGraceMs;
+    return Math.min(this.#leasesFromMs + leaseMs, validUntilMs - (this.#partedByMs ?? 0));
   }
 
   #nextLossMs(): number {
-    return this.#disturbedMs === null
-      ? this.#leasesFromMs + this.shortestLeaseMs
-      : this.#disturbedMs + clockPartingGraceMs;
+    return this.#lossMs({ leaseMs: this.shortestLeaseMs, validUntilMs: this.validUntilMs });
   }
 
   #tell(holding: Holding, event: GrantEvent): void {

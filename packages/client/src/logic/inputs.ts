@@ -1,7 +1,8 @@
 import type { CloseReason } from '@lic/interfaces';
 import type { AdminRequest, BorrowMessage, ServerMessage, WelcomeMessage } from '@lic/protocol';
+import type { KnownLicenses } from './known-license.ts';
 
-/** Both clocks at one moment, ms. Leases count by the monotonic one; the wall clock only reveals a suspension or a clock change. */
+/** Both clocks at one moment, ms. Leases count by the monotonic one; the wall clock decides about the expiry, and reveals a suspension. */
 export interface Clocks {
   readonly monotonicMs: number;
   readonly wallMs: number;
@@ -58,8 +59,16 @@ export type Input =
   | { readonly kind: 'wake' }
   /** The server's machine has accepted a dial, so there is progress, however busy the server is. */
   | { readonly kind: 'linkAccepted'; readonly link: LinkId }
-  /** A dialled server is verified. */
-  | { readonly kind: 'linkUp'; readonly link: LinkId; readonly welcome: WelcomeMessage }
+  /** A dialled server is verified. Without `licenses` its grants are not checked. */
+  | {
+      readonly kind: 'linkUp';
+      readonly link: LinkId;
+      readonly welcome: WelcomeMessage;
+      readonly licenses?: KnownLicenses;
+    }
+  /** The results of `fetchLicense`. */
+  | { readonly kind: 'licenseFetched'; readonly link: LinkId; readonly licenses: KnownLicenses }
+  | { readonly kind: 'fetchFailed'; readonly link: LinkId; readonly failure: LinkFailure }
   | { readonly kind: 'linkFailed'; readonly link: LinkId; readonly failure: LinkFailure }
   | { readonly kind: 'message'; readonly link: LinkId; readonly message: ServerMessage }
   | { readonly kind: 'linkDown'; readonly link: LinkId; readonly reason: CloseReason }

@@ -77,7 +77,7 @@ describe('a lease', () => {
   test('is not shortened by an out-of-order answer', () => {
     const holdings = new Holdings(() => undefined);
     const at = (monotonicMs: number) => ({ monotonicMs, wallMs: monotonicMs });
-    const holding = holdings.add(held);
+    const holding = holdings.add({ grant: held, request: held }, undefined);
     holdings.confirm(50, at(60));
     holdings.confirm(20, at(70));
     expect([holdings.holds(holding, at(149)), holdings.holds(holding, at(150))]).toEqual([true, false]);
@@ -86,7 +86,7 @@ describe('a lease', () => {
   test('grows by the extension in an answer, and later answers without one do not change that', () => {
     const holdings = new Holdings(() => undefined);
     const at = (monotonicMs: number) => ({ monotonicMs, wallMs: monotonicMs });
-    const holding = holdings.add(held);
+    const holding = holdings.add({ grant: held, request: held }, undefined);
     const endsAt = (endMs: number) =>
       expect([holdings.holds(holding, at(endMs - 1)), holdings.holds(holding, at(endMs))]).toEqual([true, false]);
     holdings.confirm(50, at(60), 200);
@@ -101,7 +101,7 @@ describe('a lease', () => {
 
   test('loses its extension when the machine has slept', () => {
     const holdings = new Holdings(() => undefined);
-    const holding = holdings.add(held);
+    const holding = holdings.add({ grant: held, request: held }, undefined);
     holdings.confirm(50, { monotonicMs: 60, wallMs: 60 }, 10_000);
     expect(holdings.look({ monotonicMs: 70, wallMs: 3_600_000 })).toBe(true);
     holdings.confirm(80, { monotonicMs: 90, wallMs: 3_600_020 });

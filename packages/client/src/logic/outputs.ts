@@ -40,6 +40,8 @@ export interface QueueNews {
 export type LinkOutput =
   /** `patience` multiplies the time limits. */
   | { readonly kind: 'dial'; readonly link: LinkId; readonly address: string; readonly patience: number }
+  /** Verifies the welcome of a second connection to the link's address, and closes that. */
+  | { readonly kind: 'fetchLicense'; readonly link: LinkId; readonly address: string }
   | { readonly kind: 'send'; readonly link: LinkId; readonly message: ClientMessage }
   /**
    * Closes a connection or cancels a dial; `linkDown` or `linkFailed` need not follow. Without `isOrderly` the connection is reset, since the server

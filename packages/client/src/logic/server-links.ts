@@ -1,5 +1,5 @@
 import { SmallMap } from '@lic/interfaces';
-import type { ControlHint, ServerState, WelcomeMessage } from '@lic/protocol';
+import type { ControlHint, ServerMessage, ServerState, WelcomeMessage } from '@lic/protocol';
 import {
   AddressBook,
   type AddressBookParts,
@@ -8,7 +8,8 @@ import {
   isOfNetwork,
   type OthersTime,
 } from './address-book.ts';
-import type { LinkFailure, LinkId } from './inputs.ts';
+import type { Clocks, LinkFailure, LinkId } from './inputs.ts';
+import type { KnownLicenses } from './known-license.ts';
 import type { Emit } from './outputs.ts';
 
 /** A connection to a verified server. */
@@ -35,6 +36,11 @@ export interface ServerLink {
   readonly roundTripMs: number;
   /** When it was opened, monotonic ms. */
   readonly upMs: number;
+  licenses: KnownLicenses;
+  /** When the server last showed its license, by the wall clock, ms. */
+  fetchedWallMs: number;
+  /** While its license is fetched: the message that needs it, and those that came later. */
+  fetch: { readonly cause: ServerMessage | undefined; readonly later: ServerMessage[] } | null;
 }
 
 /** How long a search waits for a slow server before it dials another. */
@@ -202,7 +208,8 @@ export class ServerLinks {
   }
 
   /** A dialled server is verified. Returns undefined if the connection is no longer needed. */
-  up(id: LinkId, welcome: WelcomeMessage, nowMs: number): ServerLink | undefined {
+  up(id: LinkId, welcome: WelcomeMessage, licenses: KnownLicenses, clocks: Clocks): ServerLink | undefined {
+    const nowMs = clocks.monotonicMs;
     const endpoint = this.#dialling.get(id);
     if (endpoint === undefined) return undefined;
     this.#dialling.delete(id);
@@ -228,6 +235,9 @@ export class ServerLinks {
       isAvoided: welcome.avoid === true,
       roundTripMs: endpoint.roundTripMs,
       upMs: nowMs,
+      licenses,
+      fetchedWallMs: clocks.wallMs,
+      fetch: null,
     };
     const twin = [...this.#open.values()].find((other) => other.server.key === server.key && !other.isStale);
     this.#open.set(id, link);

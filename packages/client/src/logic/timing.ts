@@ -56,6 +56,8 @@ export const openingPauseMsMin = 1_000;
  * (`ledgerLimits.consumptionRememberedMs`), and a later repeat would use the units twice.
  */
 export const consumptionWaitMsMax = 120_000;
+/** The license is fetched this long before a held grant expires by it, so that a renewal takes effect without a gap. */
+export const expiryFetchLeadMs = 60_000;
 /** Limit of `close()` and disposal. */
 export const closeWaitMs = 2_000;
 /** An announced handover that has not happened after this time is ignored. */

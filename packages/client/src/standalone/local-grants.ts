@@ -98,7 +98,8 @@ export class LocalGrants {
   #add(view: GrantView, { ledger }: LedgerTurn): Grant {
     const { feature, version } = view.takes ?? view;
     const pool = ledger.pools().find((one) => one.feature === feature && one.version === version);
-    const holding = newHolding(view);
+    const license = ledger.license();
+    const holding = { ...newHolding(view), licensee: license?.licensee, licenseId: license?.id };
     const grant = new HeldGrant(holding, this.#parts);
     this.#held.set(view.id, { holding, grant, endMs: pool?.graceUntilMs ?? view.expiresAtMs ?? Infinity });
     return grant;

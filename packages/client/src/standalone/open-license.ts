@@ -13,9 +13,11 @@ import { LicError, type Runtime } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { checkIdentity, checkMethods, checkOptions, mustBe } from '../arguments.ts';
 import { checkedLogger } from '../client-logger.ts';
+import { ClientError } from '../errors.ts';
 import { dateOf } from '../grant.ts';
 import { namesOf } from '../option-names.ts';
-import type { ClientLogger, Identity } from '../options.ts';
+import type { ClientLogger, Identity, Revoked } from '../options.ts';
+import { checkedRevoked, findRevoked } from '../revoked.ts';
 import { checkedKeys } from '../vendor-keys.ts';
 import type { LicenseStore, Machine } from './license-store.ts';
 import { localCalls, type Seats } from './local-calls.ts';
@@ -28,6 +30,8 @@ export interface OpenLicenseOptions {
   readonly text: string | Uint8Array;
   /** The vendor's public key, compiled into the product, or a list of keys. */
   readonly vendorKey: VendorKeys;
+  /** Licenses that are refused, as for `createClient`. */
+  readonly revoked?: Revoked;
   /** `count` holds for all who share it. Several licenses may have the same store. */
   readonly store: LicenseStore;
   /** For denials, `sharedBy` and `named`. Default: that of the store's machine. */
@@ -41,6 +45,7 @@ export interface OpenLicenseOptions {
 const optionNames = namesOf<OpenLicenseOptions>({
   text: true,
   vendorKey: true,
+  revoked: true,
   store: true,
   identity: true,
   logger: true,
@@ -64,7 +69,7 @@ export const clockBehindMsMax = 86_400_000;
 
 /**
  * Opens a trial or single-seat license: one with `"servers": []`. An expired license opens, and denies checkouts. Throws `INVALID_ARGUMENT`,
- * `LICENSE_INVALID`, `LICENSE_SIGNATURE`, `LICENSE_NEEDS_SERVERS`, `HOST_ID_MISMATCH`, `HOST_ID_UNKNOWN`, `CLOCK_SET_BACK`, `LICENSE_STORE_INVALID`, and
+ * `LICENSE_INVALID`, `LICENSE_SIGNATURE`, `LICENSE_REVOKED`, `LICENSE_NEEDS_SERVERS`, `HOST_ID_MISMATCH`, `HOST_ID_UNKNOWN`, `CLOCK_SET_BACK`, `LICENSE_STORE_INVALID`, and
  * errors of the store.
  */
 export async function openLicense(options: OpenLicenseOptions): Promise<OpenLicense> {
@@ -79,6 +84,9 @@ export async function openLicense(options: OpenLicenseOptions): Promise<OpenLice
   const logger = checkedLogger(options.logger);
 
   const license = await verifyLicense(text, checkedKeys(options.vendorKey));
+  const revoked = findRevoked(checkedRevoked(options.revoked), [license]);
+  if (revoked !== undefined)
+    throw new ClientError('LICENSE_REVOKED', `The license cannot be used: ${revoked}. Ask the vendor for a new one.`);
   await checkUsableHere(license, machine);
   const stored = new StoredLedger(license, store, {
     id: encodeBase64url(runtime.random(16)),

@@ -48,7 +48,7 @@ export const reload: Verb<'reload'> = async (context, { license: text = '', dryR
       result: { ...facts, changed: false, dryRun, verifiedBy: checked, ...(await preview(context, verified)) },
     };
 
-  await commit({ kind: 'install', ...install });
+  await context.signerGuard.installing(licenseHash, verified.licenses, () => commit({ kind: 'install', ...install }));
   const ids = verified.licenses.map(({ id }) => id);
   const loaded = ids.length === 1 ? `The license ${ids[0]} is` : `The ${ids.length} licenses ${ids.join(', ')} are`;
   return {

@@ -1,6 +1,13 @@
 import type { CloseReason, PeerId } from '@lic/interfaces';
 import type { ServerMessage } from '@lic/protocol';
 
+/** The license of a welcome. */
+export interface ShownLicense {
+  readonly hash: string;
+  /** The ids of the keys that have signed its files. */
+  readonly signers: readonly string[];
+}
+
 /** A client's connection after its hello, as the services see it. */
 export interface ClientLink {
   /** For the log. */
@@ -12,6 +19,8 @@ export interface ClientLink {
   readonly protocol: number;
   /** The challenge that administrators sign with their requests on this connection; undefined before the welcome, and for a relayed client. */
   readonly challenge: string | undefined;
+  /** The license that the client was greeted with; undefined before that, and if an older stand-by relays it. */
+  shownLicense?: ShownLicense | undefined;
   /** The stand-by that relays this client; undefined if it is connected to this server. */
   readonly relayedBy: PeerId | undefined;
   /** The client has asked to be relayed while this server is not in control. False for a client that is relayed already. */

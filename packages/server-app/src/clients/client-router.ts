@@ -27,7 +27,7 @@ import { consensusErrorReply, errorReply, wrongToken } from './refusals.ts';
 import { ReportSender } from './report-sender.ts';
 
 /** The dependencies of {@link ClientRouter}. */
-export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logger' | 'status'> {
+export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logger' | 'status' | 'signerGuard'> {
   readonly administrators: Pick<Administrators, 'check'>;
   readonly ownActs: Pick<OwnActs, 'add'>;
   readonly queries: Pick<QueryService, 'run'>;
@@ -71,6 +71,9 @@ const sessionHandlers: Handlers<SessionRequest, SessionService> = {
   present: (sessions, link, message) => sessions.borrowed(link, message),
 };
 
+/** The messages whose answer may give seats or units to the client. */
+const mayGrant: ReadonlySet<Request['t']> = new Set(['checkout', 'borrow', 'consume', 'resume']);
+
 /** Gives each message of a greeted client to the service that answers it, or tells the client why none does. */
 export class ClientRouter {
   readonly #parts: ClientRouterParts;
@@ -90,6 +93,7 @@ export class ClientRouter {
   #answer(link: ClientLink, message: Request): Promise<void> | undefined {
     if (message.t === 'status') return this.#sendStatus(link, message);
     if (message.t === 'admin') return this.#runAdmin(link, message);
+    if (mayGrant.has(message.t) && !this.#parts.signerGuard.admits(link)) return undefined;
     const sessions = this.#parts.sessions();
     if (sessions !== undefined) {
       if (this.#parts.detour.refuses(link, message)) return undefined;

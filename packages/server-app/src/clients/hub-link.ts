@@ -27,7 +27,7 @@ import { clientLimit, type LimitedOptions } from '../client-limits.ts';
 import type { RelayedBy } from '../relay/relay-link.ts';
 import { hostOf } from '../sessions/session-commands.ts';
 import { Allowance, allowanceLimits } from './allowance.ts';
-import type { ClientLink } from './client-link.ts';
+import type { ClientLink, ShownLicense } from './client-link.ts';
 import type { ClientTurns, Speaker } from './client-turns.ts';
 import { errorReply, originRefused, wrongToken } from './refusals.ts';
 import type { Reader, UnreadAnswers } from './unread-answers.ts';
@@ -94,6 +94,7 @@ export class HubLink implements ClientLink, Speaker, Reader {
   readonly relayedBy: PeerId | undefined;
   protocol: number;
   challenge: string | undefined;
+  shownLicense: ShownLicense | undefined;
   mayBeRelayed = false;
   servesSession = false;
   end: CloseReason | undefined;
@@ -120,6 +121,7 @@ export class HubLink implements ClientLink, Speaker, Reader {
     this.id = id;
     this.relayedBy = relayedBy?.peer;
     this.protocol = relayedBy?.protocol ?? 0;
+    this.shownLicense = relayedBy?.shownLicense;
     this.remote = connection.remote.address;
     this.origin = connection.remote.origin;
     this.address = hostOf(this.remote) ?? this.remote;

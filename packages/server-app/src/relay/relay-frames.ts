@@ -26,6 +26,8 @@ export const openSchema = z.object({
   remote: z.string().max(256),
   protocol: z.int().min(1),
   hasRole: z.boolean().optional(),
+  /** The license of the client's welcome. */
+  shownLicense: z.object({ hash: z.string(), signers: z.array(z.string()) }).optional(),
 });
 
 export const endSchema = z.object({ message: z.string() });

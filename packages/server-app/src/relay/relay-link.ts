@@ -1,6 +1,6 @@
 import type { CloseReason, Connection, Logger, PeerId, PeerLink } from '@lic/interfaces';
 import { type ClientMessage, encodeClientMessage, protocolVersions } from '@lic/protocol';
-import type { ClientLink } from '../clients/client-link.ts';
+import type { ClientLink, ShownLicense } from '../clients/client-link.ts';
 import { isOverHttp } from '../sessions/over-http.ts';
 import { FairOutbox } from './fair-outbox.ts';
 import {
@@ -18,10 +18,11 @@ import {
 import { relayLimits } from './relay-limits.ts';
 import { RelayedConnection } from './relayed-connection.ts';
 
-/** The server that relays a client, and the protocol version of that client. */
+/** The server that relays a client, and what it has agreed on with that client. */
 export interface RelayedBy {
   readonly peer: PeerId;
   readonly protocol: number;
+  readonly shownLicense?: ShownLicense | undefined;
 }
 
 /** The callbacks of a link's owner. */
@@ -118,10 +119,14 @@ export class RelayLink {
     this.#passed.set(client, passed);
     this.#byRelay.set(passed.relay, passed);
     const { remote, protocol, hasRole } = client;
+    const shownLicense = client.shownLicense && {
+      hash: client.shownLicense.hash,
+      signers: client.shownLicense.signers,
+    };
     const level = isOverHttp(client) ? 'debug' : 'info';
     this.#owner.logger[level]('a client is relayed through this server', { remote, to: this.#link.peer });
     this.#outbox.add(asked(passed.relay), [
-      encodeRelayJson(relayFrame.open, passed.relay, { remote, protocol, hasRole }),
+      encodeRelayJson(relayFrame.open, passed.relay, { remote, protocol, hasRole, shownLicense }),
     ]);
     return passed;
   }
@@ -201,7 +206,11 @@ export class RelayLink {
       },
     );
     this.#taken.set(relay, { connection, message: new MessageParts() });
-    this.#owner.accept(connection, { peer: this.#link.peer, protocol: opened.protocol });
+    this.#owner.accept(connection, {
+      peer: this.#link.peer,
+      protocol: opened.protocol,
+      shownLicense: opened.shownLicense,
+    });
   }
 }
 

@@ -31,6 +31,7 @@ async function servedPastHead(crowdedMs: number): Promise<number> {
     logger: silentLogger,
     ledger,
     bindings,
+    signerGuard: { admits: () => true },
     isHalted: () => false,
     isCrowded: () => sinceMs() < crowdedMs,
     propose: async () => {

@@ -1,5 +1,6 @@
 import type { AssignableView, Ledger } from '@lic/core';
 import { errorCode, type Timer } from '@lic/interfaces';
+import type { SignerGuard } from '../license/signer-guard.ts';
 import type { MemberContext } from '../server-context.ts';
 import type { Bindings } from './bindings.ts';
 
@@ -7,6 +8,7 @@ import type { Bindings } from './bindings.ts';
 export interface SeatAssignerParts
   extends Pick<MemberContext, 'runtime' | 'logger' | 'propose' | 'isHalted' | 'isCrowded'> {
   readonly ledger: Pick<Ledger, 'assignable' | 'queue' | 'queueHeads' | 'queueNameOf' | 'summary'>;
+  readonly signerGuard: Pick<SignerGuard, 'admits'>;
   readonly bindings: Bindings;
 }
 
@@ -72,7 +74,7 @@ export class SeatAssigner {
 
   /** Assigns free seats. Called when one may have become free, when a session was bound, and when a checkout was queued. */
   serve(): void {
-    const { ledger, bindings } = this.#parts;
+    const { ledger } = this.#parts;
     if (this.#isStopped || ledger.summary().queued === 0) return;
     if (this.#parts.isHalted()) {
       this.#haltedTimer ??= this.#parts.runtime.setTimer(
@@ -86,11 +88,16 @@ export class SeatAssigner {
       return;
     }
     const awaited = this.#isHeadAwaited ? this.#queuesWithAbsentHead() : undefined;
-    for (const entry of ledger.assignable((session) => bindings.has(session))) {
+    for (const entry of ledger.assignable((session) => this.#mayServe(session))) {
       if (this.#assigning.has(entry.id) || awaited?.has(ledger.queueNameOf(entry.feature))) continue;
       this.#assigning.add(entry.id);
       void this.#assign(entry);
     }
+  }
+
+  #mayServe(session: string): boolean {
+    const binding = this.#parts.bindings.get(session);
+    return binding !== undefined && this.#parts.signerGuard.admits(binding.link);
   }
 
   #queuesWithAbsentHead(): Set<string> {

@@ -1,4 +1,5 @@
 import type { GrantView, LedgerEvent } from '@lic/core';
+import { errorCode } from '@lic/interfaces';
 import type { ServerMessage } from '@lic/protocol';
 import type { MemberContext } from '../server-context.ts';
 import type { AddressShares } from './address-shares.ts';
@@ -9,7 +10,8 @@ import type { HoldTimers } from './hold-timers.ts';
 import { deniedMessage, wireGrant } from './session-replies.ts';
 
 /** The dependencies of {@link SessionEvents}. */
-export interface SessionEventsParts extends Pick<MemberContext, 'ledger' | 'options'> {
+export interface SessionEventsParts
+  extends Pick<MemberContext, 'ledger' | 'options' | 'signerGuard' | 'propose' | 'logger'> {
   readonly bindings: Bindings;
   readonly holds: HoldTimers;
   readonly endings: EndingGrants;
@@ -55,12 +57,36 @@ export class SessionEvents {
   }
 
   #grantedFromQueue(grant: GrantView): void {
-    const { holds, disconnects, bindings } = this.#parts;
+    const { holds, disconnects, bindings, signerGuard } = this.#parts;
     holds.changed(grant.session);
     disconnects.granted(grant.session);
     const binding = bindings.get(grant.session);
-    if (binding === undefined) return;
-    binding.link.send({ t: 'granted', seq: grant.checkoutSeq, epoch: binding.epoch, grant: wireGrant(grant) });
+    if (binding === undefined ? signerGuard.isSignerNew : !signerGuard.trustsInForce(binding.link)) {
+      this.#takeBack(grant);
+      // The client reconnects and resumes.
+      binding?.link.close();
+      return;
+    }
+    const { licenseHash } = signerGuard;
+    binding?.link.send({
+      t: 'granted',
+      seq: grant.checkoutSeq,
+      epoch: binding.epoch,
+      grant: wireGrant(grant),
+      licenseHash,
+    });
+  }
+
+  /**
+   * The ledger serves a place that shares seats whether its client is connected or not. That client may never have verified the license in force, and
+   * could get the grant by a resume under another one. A client that finds its grant ending asks again.
+   */
+  #takeBack({ id }: GrantView): void {
+    const { propose, logger } = this.#parts;
+    // Not from within `apply`.
+    Promise.resolve()
+      .then(() => propose({ kind: 'revoke', grants: [id], reason: 'The license has another signer.', as: 'removed' }))
+      .catch((error: unknown) => logger.debug('a grant was not taken back', { grant: id, code: errorCode(error) }));
   }
 
   #ending(grant: GrantView): void {

@@ -78,8 +78,7 @@ export class SessionService {
     this.#receipts = new ReceiptSigner(parts);
     this.#proposer = new RequestProposer({ queue: this.#queue, shares: this.#shares, ...parts });
     this.#events = new SessionEvents({
-      ledger,
-      options,
+      ...parts,
       bindings,
       holds: this.#holds,
       endings: this.#endings,
@@ -116,7 +115,7 @@ export class SessionService {
     if (reply.kind === 'granted') this.#disconnects.granted(session);
     if (isOpening && 'epoch' in reply && reply.kind !== 'refused') this.#bind(session, link, reply.epoch ?? 0);
     if (message.t === 'borrow' && reply.kind === 'borrowed') {
-      link.send(await this.#parts.borrows.borrowed(message, reply.epoch, reply.borrow));
+      this.#answer(link, await this.#parts.borrows.borrowed(message, reply.epoch, reply.borrow));
       return;
     }
     // A first request that is denied leaves no session that would say who asked.
@@ -228,9 +227,11 @@ export class SessionService {
     return this.#bindings.get(session)?.link.relayedBy;
   }
 
-  /** Sends an answer, and adds to it the extension of the leases and a new receipt where it extends any. */
+  /** Sends an answer. One that grants names the license; one that extends leases gets their extension, and a new receipt. */
   #answer(link: ClientLink, message: ServerMessage): void {
     const { extensionMs: leaseExtensionMs } = this.#leases;
+    if (message.t === 'granted' || message.t === 'resumed' || message.t === 'consumed' || message.t === 'borrowed')
+      message.licenseHash = this.#parts.signerGuard.licenseHash;
     if (message.t === 'heartbeatAnswer' || message.t === 'granted' || message.t === 'resumed') {
       const receipt = this.#receipts.takeFor(link);
       if (leaseExtensionMs > 0) message.leaseExtensionMs = leaseExtensionMs;

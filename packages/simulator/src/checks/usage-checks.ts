@@ -1,5 +1,5 @@
 import { checkUsage, type LedgerResult, readUsageFileName, type UsageLine } from '@lic/core';
-import { vendor } from '../cluster/cluster-license.ts';
+import { vendorKeys } from '../cluster/cluster-license.ts';
 import { type ClusterServer, usageFolder } from '../cluster/cluster-server.ts';
 import type { Fail } from './violation.ts';
 
@@ -64,7 +64,7 @@ export class UsageChecks {
     const visit = (line: UsageLine | undefined): void => {
       if (line?.kind === 'granted' || line?.kind === 'ended') told.push(`${line.kind} ${line.grant}`);
     };
-    const { broken } = await checkUsage([{ source: 'log', line: 1, texts }], { vendorKey: vendor.publicKey, visit });
+    const { broken } = await checkUsage([{ source: 'log', line: 1, texts }], { vendorKey: vendorKeys, visit });
     if (broken !== null) this.#fail('usage', `record ${broken.record} does not hold: ${broken.message}`);
     if (told.join() !== this.#events.join()) this.#fail('usage', 'the usage record and the log have different grants');
   }

@@ -41,6 +41,12 @@ export function keyPair(fill: number): Promise<KeyPair> {
 /** The key pair that signs the licenses of all clusters. */
 export const vendor: KeyPair = await keyPair(1);
 
+/** The vendor's other key pair. Simulated runs change between the two. */
+export const nextVendor: KeyPair = await keyPair(97);
+
+/** The keys that the servers and clients of simulated runs trust. */
+export const vendorKeys: readonly string[] = [vendor.publicKey, nextVendor.publicKey];
+
 /** Servers with their identities, in order of rank. */
 export async function nameServers(count: number): Promise<readonly NamedServer[]> {
   const identities = await Promise.all(Array.from({ length: count }, (_, at) => keyPair(at + 2)));

@@ -3,7 +3,7 @@ import { errorCode, errorMessage } from '@lic/interfaces';
 import type { MemoryNetwork, SeededRandom, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import type { MeterChecks } from '../checks/meter-checks.ts';
 import type { Fail } from '../checks/violation.ts';
-import { vendor } from '../cluster/cluster-license.ts';
+import { vendorKeys } from '../cluster/cluster-license.ts';
 import { sleep } from './sleep.ts';
 
 /** Dependencies of a {@link Consumer}. */
@@ -67,7 +67,7 @@ export class Consumer {
       const client = createClient({
         servers,
         transports: [network.transport(process)],
-        vendorKey: vendor.publicKey,
+        vendorKey: vendorKeys,
         identity: { user: `user of ${name}`, host: process },
         runtime,
       });

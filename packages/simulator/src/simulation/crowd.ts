@@ -1,7 +1,7 @@
 import { type Client, createClient, type Grant } from '@lic/client';
 import { errorCode } from '@lic/interfaces';
 import type { MemoryNetwork, VirtualRuntime, VirtualWorld } from '@lic/testkit';
-import { countedSeats, type Feature, vendor } from '../cluster/cluster-license.ts';
+import { countedSeats, type Feature, vendorKeys } from '../cluster/cluster-license.ts';
 import { sleep } from './sleep.ts';
 
 /** Dependencies of a {@link Crowd}. */
@@ -46,7 +46,7 @@ export class Crowd {
         const client = createClient({
           servers,
           transports: [network.transport(name)],
-          vendorKey: vendor.publicKey,
+          vendorKey: vendorKeys,
           identity: { user: name, host: name },
           runtime,
         });

@@ -3,7 +3,7 @@ import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import type { MemoryNetwork, SeededRandom, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import type { Fail } from '../checks/violation.ts';
-import { vendor } from '../cluster/cluster-license.ts';
+import { vendorKeys } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import { draw, type Plan } from './plan.ts';
 import { sleep } from './sleep.ts';
@@ -50,7 +50,7 @@ export class NamedUsers {
       createClient({
         servers: servers.map(({ address }) => address),
         transports: [network.transport(identity.host)],
-        vendorKey: vendor.publicKey,
+        vendorKey: vendorKeys,
         identity,
         runtime: world.runtime(identity.host),
       }),
@@ -104,7 +104,7 @@ export class NamedUsers {
     const asked = random.pick(servers);
     const what = `${JSON.stringify(request)} at ${asked.name}`;
     try {
-      const options = { transports: [network.transport('namer')], vendorKey: vendor.publicKey, runtime: this.#runtime };
+      const options = { transports: [network.transport('namer')], vendorKey: vendorKeys, runtime: this.#runtime };
       const connection = await connectTo(asked.address, options);
       try {
         note('namer', `${what}: ${(await connection.admin(request, asked.adminToken)).message}`);

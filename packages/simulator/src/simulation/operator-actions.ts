@@ -1,7 +1,7 @@
 import { joinLicenses } from '@lic/core';
 import type { AdminRequest } from '@lic/protocol';
 import type { SeededRandom } from '@lic/testkit';
-import { type Feature, keyPair, type LicenseChanges } from '../cluster/cluster-license.ts';
+import { type Feature, keyPair, type LicenseChanges, nextVendor } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import type { ActionKind } from '../faults/fault-kinds.ts';
 import { displays, drawUse, identityOf, type Said } from './identities.ts';
@@ -37,6 +37,8 @@ const exchangeShare = 0.15;
 /** The shares of reloads that have two license files, and that are dry runs. */
 const setShare = 0.4;
 const dryRunShare = 0.15;
+/** The share of reloads that the vendor's other key signs. */
+const keyChangeShare = 0.3;
 /** The share of revokes that remove all grants of the holder. */
 const removeShare = 0.4;
 /** The key numbers of two servers that do not exist. */
@@ -138,7 +140,10 @@ export class OperatorActions {
     const features = drawFeatures(random);
     // Sometimes one that exchanges two servers at once, which is refused.
     if (servers.length < 3 || !random.fork('exchange').chance(exchangeShare)) {
-      const first = await sign(id, { features });
+      const first = await sign(id, {
+        features,
+        ...(random.fork('key').chance(keyChangeShare) && { signedBy: nextVendor }),
+      });
       const set = random.fork('set');
       // Additional seats of a feature, in a separate license file.
       const more = set.chance(setShare) ? [moreOf(set.pick(features), set.between(1, 2))] : [];

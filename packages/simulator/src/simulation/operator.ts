@@ -3,7 +3,7 @@ import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { type MemoryNetwork, seededRandom, type VirtualRuntime, type VirtualWorld } from '@lic/testkit';
 import type { Fail } from '../checks/violation.ts';
-import { vendor } from '../cluster/cluster-license.ts';
+import { vendorKeys } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import { inControl } from '../faults/fault.ts';
 import type { ActionKind } from '../faults/fault-kinds.ts';
@@ -131,7 +131,7 @@ export class Operator {
     try {
       const connection = await connectTo(asked.address, {
         transports: [network.transport(host)],
-        vendorKey: vendor.publicKey,
+        vendorKey: vendorKeys,
         runtime: this.#runtime,
       });
       try {

@@ -1,8 +1,9 @@
 import { type Client, createClient, type FeatureRequest, type Grant, isDenialError } from '@lic/client';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import type { MemoryNetwork, SeededRandom, SeenAs, VirtualRuntime, VirtualWorld } from '@lic/testkit';
+import type { CoverageChecks } from '../checks/coverage-checks.ts';
 import type { Fail } from '../checks/violation.ts';
-import { countedSeats, type Feature, vendor } from '../cluster/cluster-license.ts';
+import { countedSeats, type Feature, vendorKeys } from '../cluster/cluster-license.ts';
 import type { CallObserver, ClientCall, ClientOutcome } from './client-calls.ts';
 import { drawUse, identityOf } from './identities.ts';
 import { draw, type Plan } from './plan.ts';
@@ -25,6 +26,7 @@ export interface ProductParts {
   readonly fail: Fail;
   readonly onGranted: (client: string, grant: Grant) => void;
   readonly calls: CallObserver;
+  readonly rightful: CoverageChecks;
   /** The number of the run's next call. */
   readonly nextCall: () => number;
 }
@@ -64,6 +66,9 @@ const versionShare = 0.3;
 /** The share of grants whose product reports activity. */
 const reportingShare = 0.4;
 
+/** Some machines have a wrong date. With the faults of clocks, none is more than two days ahead of license time. */
+const wallOffsetsMs = [0, 0, 40 * 3_600_000, -400 * 86_400_000];
+
 /** A program with a real client that takes seats, works for a while and gives them back. */
 export class Product {
   readonly name: string;
@@ -82,11 +87,12 @@ export class Product {
     this.#parts = parts;
     this.#use = random.fork('use');
     this.name = name;
-    this.runtime = world.runtime(name, { drift: (random.float() - 0.5) * 0.008 });
+    const wallOffsetMs = random.fork('date').pick(wallOffsetsMs);
+    this.runtime = world.runtime(name, { drift: (random.float() - 0.5) * 0.008, wallOffsetMs });
     this.client = createClient({
       servers,
-      transports: [network.transport(name)],
-      vendorKey: vendor.publicKey,
+      transports: [parts.rightful.watch(name, network.transport(name))],
+      vendorKey: vendorKeys,
       identity: identityOf(name, parts.plan.says),
       runtime: this.runtime,
     });
@@ -124,7 +130,7 @@ export class Product {
 
   /** One operation under one or more seats, of one feature or of several at once. */
   async #operation(): Promise<void> {
-    const { note, fail, onGranted } = this.#parts;
+    const { note, fail, onGranted, rightful } = this.#parts;
     const { wanted, wait } = this.#wanted();
     const what = `${wanted.map(wantedText).join(' and ')}${wait > 0 ? `, waiting ${wait} ms` : ''}`;
     const patience = this.#patience();
@@ -133,6 +139,7 @@ export class Product {
       this.#call({ kind: 'checkout', feature, count, countMin, waitMs: wait, grant: undefined, together }),
     );
     const signal = patience === undefined ? {} : { signal: patience.signal };
+    const refused = rightful.asked(this.name);
     let grants: readonly Grant[];
     try {
       const [first] = wanted;
@@ -152,7 +159,8 @@ export class Product {
             : { kind: 'unknown', code },
         );
       note(this.name, `${what}: ${code}`);
-      this.#unexpected(error, what);
+      if (code === 'NOT_COVERED') refused(errorMessage(error));
+      else this.#unexpected(error, what);
       if (isDenialError(error) && error.code === 'NO_SEATS' && error.denial.inUse === 0 && error.denial.queued === 0)
         fail('bug', `${this.name} was denied ${what} although all seats are free`);
       return;

@@ -4,7 +4,7 @@ import { errorMessage } from '@lic/interfaces';
 import type { MemoryNetwork, VirtualWorld } from '@lic/testkit';
 import type { UsageChecks } from '../checks/usage-checks.ts';
 import { Violation } from '../checks/violation.ts';
-import { countedSeats, type Feature, vendor } from '../cluster/cluster-license.ts';
+import { countedSeats, type Feature, vendorKeys } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import type { Consumer } from './consumer.ts';
 import { earlyRelease } from './identities.ts';
@@ -92,7 +92,7 @@ async function takeEverything(parts: RecoveryParts): Promise<void> {
   const client: Client = createClient({
     servers: servers.map(({ address }) => address),
     transports: [network.transport('auditor')],
-    vendorKey: vendor.publicKey,
+    vendorKey: vendorKeys,
     identity: { user: 'auditor', host: 'auditor' },
     runtime: world.runtime('auditor'),
   });

@@ -4,6 +4,7 @@ import type { StateMachine } from '@lic/interfaces';
 import { checkAddress } from '../checks/address-checks.ts';
 import { Beliefs } from '../checks/beliefs.ts';
 import { ConsensusChecks } from '../checks/consensus-checks.ts';
+import { CoverageChecks } from '../checks/coverage-checks.ts';
 import { KeptChecks } from '../checks/kept-checks.ts';
 import { LogChecks } from '../checks/log-checks.ts';
 import { MeterChecks } from '../checks/meter-checks.ts';
@@ -43,6 +44,7 @@ export class RunChecks {
   readonly history: History;
   readonly meters: MeterChecks;
   readonly usage: UsageChecks;
+  readonly rightful: CoverageChecks;
   readonly #kept: KeptChecks;
   readonly #coverage: Coverage;
   readonly #trace: Trace;
@@ -59,6 +61,7 @@ export class RunChecks {
     this.history = new History({ nowMs, isHeld });
     this.usage = new UsageChecks(fail);
     this.meters = new MeterChecks(fail);
+    this.rightful = new CoverageChecks(fail);
     const rules = new RuleChecks(fail);
     const rulePaths = new RulePaths(coverage);
     this.log = new LogChecks({
@@ -75,6 +78,7 @@ export class RunChecks {
         this.history.applied(entry);
         this.usage.applied(result);
         this.meters.applied(result);
+        this.rightful.applied(entry);
         checkAddress(entry, fail);
         rules.applied(entry);
         rulePaths.applied(entry, rules.model);
@@ -124,6 +128,7 @@ export class RunChecks {
   granted(client: string, grant: Grant): void {
     this.log.answered(grant.id, client);
     this.beliefs.add(client, grant);
+    this.rightful.granted(client, grant);
     let wasLost = false;
     grant.on('lost', () => {
       wasLost = true;

@@ -160,6 +160,7 @@ export class Simulation {
       features: () => askable(this.#features),
       calls: checks.history,
       meters: checks.meters,
+      rightful: checks.rightful,
       onGranted: (client, grant) => checks.granted(client, grant),
       believed: (client, seats) => checks.beliefs.add(client, seats),
       standing: () => log.borrowed(),

@@ -3,8 +3,9 @@ import type { GrantView } from '@lic/core';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import type { MemoryNetwork, SeededRandom, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import type { Believed } from '../checks/beliefs.ts';
+import type { CoverageChecks } from '../checks/coverage-checks.ts';
 import type { Fail } from '../checks/violation.ts';
-import { type Feature, vendor } from '../cluster/cluster-license.ts';
+import { type Feature, vendorKeys } from '../cluster/cluster-license.ts';
 import type { RarePath } from '../rare-paths/rare-paths.ts';
 import { earlyRelease } from './identities.ts';
 import { sleep } from './sleep.ts';
@@ -27,6 +28,7 @@ export interface TravellerParts {
   /** License time at the newest entry. */
   readonly licenseTimeMs: () => number;
   readonly believed: (client: string, seats: Believed) => void;
+  readonly rightful: CoverageChecks;
   readonly reached: (path: RarePath) => void;
 }
 
@@ -118,6 +120,7 @@ export class Traveller {
     const giveUp = random.chance(shares.giveUp) ? random.float() * 300 : undefined;
     const what = `to borrow ${feature} × ${count} for ${forMs} ms`;
     return this.#process(what, async (client, runtime) => {
+      const refused = this.#parts.rightful.asked(this.name);
       const controller = new AbortController();
       const timer = giveUp === undefined ? undefined : runtime.setTimer(giveUp, () => controller.abort());
       try {
@@ -127,7 +130,9 @@ export class Traveller {
         const code = errorCode(error);
         if (error instanceof Crash || controller.signal.aborted || code === 'BORROW_EXISTS') throw error;
         if (code === 'BORROW_LIMIT') reached('borrowLimited');
-        if (!expectedCodes.has(code)) fail('bug', `${this.name} got ${code}, asked ${what}: ${errorMessage(error)}`);
+        if (code === 'NOT_COVERED') refused(errorMessage(error));
+        else if (!expectedCodes.has(code))
+          fail('bug', `${this.name} got ${code}, asked ${what}: ${errorMessage(error)}`);
         if (isDenialError(error) && this.#disk.text !== undefined)
           fail('bug', `${this.name} was denied ${what}, and keeps ${this.#disk.text}`);
         throw error;
@@ -145,7 +150,7 @@ export class Traveller {
     const sinceTrueMs = world.nowMs;
     const open = await openBorrow({
       store: this.#store,
-      vendorKey: vendor.publicKey,
+      vendorKey: vendorKeys,
       host: this.name,
       runtime: this.#laptop,
     }).catch((error: unknown) => {
@@ -219,7 +224,7 @@ export class Traveller {
     const client = createClient({
       servers,
       transports: [network.transport(process)],
-      vendorKey: vendor.publicKey,
+      vendorKey: vendorKeys,
       identity: { user: `user of ${this.name}`, host: this.name },
       // All processes on the laptop share its wall clock, so they agree on what has expired.
       runtime: { ...runtime, now: () => this.#laptop.now() },

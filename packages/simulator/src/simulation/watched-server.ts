@@ -4,6 +4,7 @@ import type { ConsensusChecks } from '../checks/consensus-checks.ts';
 import { watchForDamage } from '../checks/store-checks.ts';
 import type { Fail } from '../checks/violation.ts';
 import type { NamedServer } from '../cluster/cluster-license.ts';
+import { vendorKeys } from '../cluster/cluster-license.ts';
 import { ClusterServer } from '../cluster/cluster-server.ts';
 import type { FaultTracker } from '../faults/fault-tracker.ts';
 import type { ServerPaths } from '../rare-paths/server-paths.ts';
@@ -57,6 +58,7 @@ export function watchedServer(named: NamedServer, license: string, parts: Watche
       });
     },
   });
+  server.vendorKey = vendorKeys;
   server.clock = {
     wallOffsetMs: (random.float() - 0.5) * 2 * clockOffsetMsMax,
     drift: (random.float() - 0.5) * 0.008,

@@ -140,7 +140,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${sessions}/seat-assigner.ts`,
-        find: 'ledger.assignable((session) => bindings.has(session))',
+        find: 'ledger.assignable((session) => this.#mayServe(session))',
         replace: 'ledger.assignable(() => true)',
       },
       {

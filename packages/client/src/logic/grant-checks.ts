@@ -1,0 +1,104 @@
+import { type Claim, checkCoverage, type NotCovered, type SeatTally } from '@lic/core';
+import type { WireGrant } from '@lic/protocol';
+import type { Holding } from './holding.ts';
+import type { Holdings } from './holdings.ts';
+import type { WantedFeature } from './inputs.ts';
+import { findCover, type KnownLicense, type KnownLicenses, type Licensed } from './known-license.ts';
+import type { Failure } from './outputs.ts';
+import type { ServerLink } from './server-links.ts';
+
+/** What an answer is checked against (docs/guarantees.md, C1 Covered grants). */
+export interface AnswerCheck {
+  readonly licenses: KnownLicenses;
+  readonly wallMs: number;
+}
+
+/** A grant, with the request that it answers. */
+export interface Offer {
+  readonly request: WantedFeature;
+  readonly grant: WireGrant;
+}
+
+/** Checks one claim. Undefined where the client trusts any server. */
+export function checkClaim(
+  claim: Claim,
+  held: SeatTally,
+  { licenses, wallMs }: AnswerCheck,
+): Licensed | NotCovered | undefined {
+  return isNonEmpty(licenses) ? findCover(licenses, claim, { nowMs: wallMs, held }) : undefined;
+}
+
+/** Checks grants that arrive together, each beside the held ones and those before it. Empty where the client trusts any server. */
+export function checkOffers(offers: readonly Offer[], holdings: Holdings, check: AnswerCheck): Licensed[] | NotCovered {
+  const { seats } = holdings;
+  const covered: Licensed[] = [];
+  let refusal: NotCovered | undefined;
+  for (const [at, { request, grant }] of offers.entries()) {
+    // Two holdings with one id would count once.
+    const isRepeated =
+      holdings.get(grant.id) !== undefined || offers.findIndex((offer) => offer.grant.id === grant.id) < at;
+    const verdict = isRepeated
+      ? repeatedId(grant)
+      : checkClaim({ kind: 'grant', request, answer: grant }, seats, check);
+    if (verdict === undefined) continue;
+    if ('reason' in verdict) {
+      refusal = verdict;
+      break;
+    }
+    covered.push(verdict);
+    seats.add(verdict.coverage.use);
+  }
+  for (const { coverage } of covered) seats.remove(coverage.use);
+  return refusal ?? covered;
+}
+
+/** The failure of a call whose answer is not covered. */
+export function notCoveredFailure({ reason, message }: NotCovered, feature: string): Failure {
+  const advice = reason === 'EXPIRED' ? '' : ' Check that the address is that of your license server.';
+  return {
+    code: 'NOT_COVERED',
+    message: `The server has granted what its license does not cover. ${message}${advice}`,
+    details: { reason, feature },
+  };
+}
+
+/**
+ * Checks the held grants against the license that the session's server has in force. A renewal lets them last longer. Ends and returns those that
+ * are over: their license has expired, or the server belongs to another triad and its license does not cover them.
+ */
+export function recheckHoldings(holdings: Holdings, link: ServerLink): Holding[] {
+  const [inForce] = link.licenses;
+  if (inForce === undefined) return [];
+  const nowMs = link.fetchedWallMs;
+  const due = holdings.all().filter((held) => held.licensed?.license !== inForce || held.validUntilMs <= nowMs);
+  const isOfTriad = ({ licensed }: Holding): boolean =>
+    licensed !== undefined && (licensed.license.names(link.server.key) || inForce.succeeds(licensed.license));
+  const foreign = new Set(due.filter((holding) => !isOfTriad(holding)));
+  // They count again one by one, so that as many continue as the license allows.
+  for (const holding of foreign) holdings.relicense(holding, undefined);
+  for (const holding of due) {
+    const { licensed, request } = holding;
+    const claim: Claim =
+      foreign.has(holding) && request !== undefined
+        ? { kind: 'grant', request, answer: holding }
+        : { kind: 'renewal', answer: holding };
+    const coverage = checkCoverage(inForce.entitlements, claim, { nowMs, held: holdings.seats });
+    // The ledger keeps counting a grant by the terms of its checkout.
+    if (coverage.isCovered)
+      holdings.relicense(holding, {
+        license: inForce,
+        coverage: { ...coverage, use: (licensed?.coverage ?? coverage).use },
+      });
+    else if (licensed?.license.names(link.server.key) !== true || holding.validUntilMs <= nowMs)
+      holdings.end(holding, coverage.reason === 'EXPIRED' ? 'expired' : 'removed', coverage.message);
+  }
+  return due.filter(({ end }) => end !== null);
+}
+
+function repeatedId({ id }: WireGrant): NotCovered {
+  return { isCovered: false, reason: 'REQUEST', message: `The grant ${id} was given twice.` };
+}
+
+function isNonEmpty(licenses: KnownLicenses): licenses is readonly [KnownLicense, ...KnownLicense[]] {
+  return licenses.length > 0;
+}

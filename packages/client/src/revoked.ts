@@ -1,0 +1,28 @@
+import { type License, licenseServerSchema, licensesInForce } from '@lic/core';
+import { checkOptions, mustBe } from './arguments.ts';
+import { namesOf } from './option-names.ts';
+import type { Revoked } from './options.ts';
+
+const listNames = namesOf<Revoked>({ licenses: true, serverKeys: true });
+
+/** Throws `INVALID_ARGUMENT` for a list that could revoke nothing, such as one with a misspelled name or a truncated key. */
+export function checkedRevoked(revoked: Revoked = {}): Revoked {
+  checkOptions(revoked, '"revoked"', listNames);
+  const { licenses = [], serverKeys = [] } = revoked;
+  if (!Array.isArray(licenses) || !licenses.every((id) => typeof id === 'string' && id !== '' && id === id.trim()))
+    throw mustBe('revoked.licenses', 'a list of license ids', licenses);
+  if (!Array.isArray(serverKeys) || !serverKeys.every((key) => licenseServerSchema.shape.key.safeParse(key).success))
+    throw mustBe('revoked.serverKeys', 'a list of identity keys, as a license names them (ed25519:…)', serverKeys);
+  return { licenses: [...licenses], serverKeys: [...serverKeys] };
+}
+
+/**
+ * What the vendor has revoked of these licenses and this server key, as the end of a sentence. Undefined if nothing is. A superseded license has no
+ * effect, so it may stay in the file.
+ */
+export function findRevoked(revoked: Revoked, licenses: readonly License[], serverKey?: string): string | undefined {
+  if (serverKey !== undefined && revoked.serverKeys?.includes(serverKey) === true)
+    return `the vendor has revoked the server key ${serverKey}`;
+  const license = licensesInForce(licenses).find(({ id }) => revoked.licenses?.includes(id) === true);
+  return license && `the vendor has revoked license ${license.id}`;
+}
