@@ -36,7 +36,7 @@ print(json.dumps([${expression} for one in json.load(sys.stdin.buffer)]))`;
 }
 
 describe.skipIf(!hasPython)(`a client in Python${hasPython ? '' : ' (needs python3, 3.9 or later)'}`, () => {
-  it('sends the same messages as the recorded clients', { timeout: 60_000 }, () => {
+  it('passes its own tests: recorded conversations, coverage vectors and fake servers', { timeout: 60_000 }, () => {
     const { status, stderr } = spawnSync('python3', ['-m', 'unittest'], {
       cwd: folder,
       encoding: 'utf8',
@@ -77,8 +77,8 @@ describe.skipIf(!hasPython)(`a client in Python${hasPython ? '' : ' (needs pytho
   });
 
   it('keeps its seat through the loss of the server in control', { timeout: 120_000 }, async () => {
-    await using triad = await TriadUnderTest.start([{ name: 'compare', version: '12.0', count: 1 }], []);
-    const env = { LIC_SERVERS: triad.addresses('tcp').join(','), LIC_VENDOR_KEY: triad.vendorKey };
+    await using triad = await TriadUnderTest.start([{ name: 'compare', version: '12.0', count: 1 }], [], 'tls');
+    const env = { LIC_SERVERS: triad.addresses('tls').join(','), LIC_VENDOR_KEY: triad.vendorKey };
     const held = async () => (await triad.status()).grants.map(({ id }) => id);
     const program = hold('compare', env);
     await until('the seat', async () => program.lines.find((line) => line.startsWith('granted')));

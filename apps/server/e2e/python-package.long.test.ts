@@ -1,5 +1,5 @@
 import { execFile, spawnSync } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
+import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -82,8 +82,9 @@ describe.skipIf(!hasVenv)(
         vendorKey: triad.vendorKey,
         otherKey: (await ed25519Scheme.generate()).publicKey,
       };
-      const env = { LIC_TRIAD: JSON.stringify(described), PYTHONPATH: join(sources, 'tests') };
-      const { stderr } = await python(['-m', 'unittest', 'on_a_triad'], env);
+      // Only the tests are copied, so that they import the installed package.
+      await cp(join(sources, 'tests'), folder.at('tests'), { recursive: true });
+      const { stderr } = await python(['-m', 'unittest', 'tests.on_a_triad'], { LIC_TRIAD: JSON.stringify(described) });
       expect(stderr).toMatch(/^\.+\n-+\nRan \d+ tests in \S+\n\nOK\n$/);
     });
   },

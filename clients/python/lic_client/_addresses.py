@@ -32,7 +32,7 @@ def parse_address(text: str) -> Address:
     raise invalid("servers", f"has {text!r:.80}: write host, host:port, port@host, tls://host:port or tcp://host:port")
 
 
-def parse_addresses(servers: str | Sequence[str]) -> list[Address]:
+def parse_addresses(servers: str | Sequence[str], tls_only: bool = False) -> list[Address]:
     """WebSocket addresses are skipped, so that one list serves all products of a site."""
     try:
         texts = _split(servers if isinstance(servers, str) else ",".join(servers))
@@ -40,7 +40,10 @@ def parse_addresses(servers: str | Sequence[str]) -> list[Address]:
         raise invalid("servers", "must be a list of addresses, or one string with commas") from None
     addresses = [parse_address(text) for text in texts if not text.startswith(("ws://", "wss://"))]
     if not addresses:
-        raise invalid("servers", "must have at least one tls:// or tcp:// address")
+        raise invalid("servers", f"must have at least one tls:// {'' if tls_only else 'or tcp:// '}address")
+    for address in addresses:
+        if tls_only and address.scheme != "tls":
+            raise invalid("servers", f"has {address}, but this product connects only with TLS: use a tls:// address")
     return addresses
 
 

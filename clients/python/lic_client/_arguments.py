@@ -37,6 +37,12 @@ def seconds(argument: str, value: object, least: float = 0) -> float:
     return value
 
 
+def flag(argument: str, value: object) -> bool:
+    if not isinstance(value, bool):
+        raise invalid(argument, f"must be True or False, not {value!r:.40}")
+    return value
+
+
 def callbacks(**values: object) -> None:
     for argument, value in values.items():
         if value is not None and not callable(value):

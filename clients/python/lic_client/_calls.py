@@ -8,15 +8,22 @@ from dataclasses import dataclass, field
 from queue import SimpleQueue
 from typing import Callable
 
-from ._encoding import Message
-from ._lease import Clock, Lease
+from ._checks import Cover, Unverified, check_new
+from ._coverage import Claim, NotCovered, Use
+from ._encoding import Message, random_id
+from ._holdings import Holdings
+from ._issuer import Issuer, Origin
+from ._lease import Clock
 from ._seat import Holding
+from ._trust import distrust
 from .errors import Denied, LicenseError
 
 # The client ends a wait later than the servers, since their denial says more.
 WAIT_GRACE_S = 1
 # The least pause before a waiting checkout asks again whether checkouts are open.
 OPENING_PAUSE_S_MIN = 1
+# How often a call is repeated because its answer could not be checked, as after two reloads in quick succession.
+REPEATS_MAX = 3
 
 
 @dataclass(eq=False)
@@ -30,6 +37,10 @@ class Call:
     # For the caller's thread: positions in the queue, then the result.
     news: SimpleQueue[int | Message | LicenseError] = field(default_factory=SimpleQueue)
     holding: Holding | None = None
+    # A `consumed` that awaits its check, and the units once it has passed.
+    consumed: tuple[Origin, Message] | None = None
+    units: Use | None = None
+    repeats: int = 0
     was_sent: bool = False
     is_abandoned: bool = False
 
@@ -40,17 +51,18 @@ class Call:
 
 
 class Calls:
-    """The calls without a result, and the grants. Whatever is granted to an abandoned call is given back."""
+    """The calls without a result, and the grants. What is not covered, or no longer wanted, is given back."""
 
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
-        self.lease = Lease(clock)
+        self.holdings = Holdings(clock)
+        # The server that messages come from.
+        self.issuer: Issuer | None = None
         self.unsent: deque[Call] = deque()
         # Places in the servers' queues, by the sequence number of the checkout.
         self.queued: dict[int, Call] = {}
         # Checkouts that wait for the servers to open. Each is repeated at its deadline.
         self.postponed: set[Call] = set()
-        self.holdings: dict[str, Holding] = {}
         self.awaited: set[Call] = set()
 
     def add(self, call: Call) -> None:
@@ -68,10 +80,10 @@ class Calls:
         """Makes `call` the request that gives a grant back. The program has stopped using it."""
         holding.end("checkedIn")
         grant = holding.grant["id"]
-        if self.holdings.get(grant) is not holding:
+        if self.holdings.by_id.get(grant) is not holding:
             self.finish(call, {})
             return
-        del self.holdings[grant]
+        del self.holdings.by_id[grant]
         call.body = {"t": "acknowledge", "grants": [grant]} if holding.is_ending else {"t": "checkin", "grant": grant}
         self.add(call)
 
@@ -84,10 +96,7 @@ class Calls:
         self.postponed.discard(call)
         if call in self.unsent:
             self.unsent.remove(call)
-        if call.holding is not None:
-            self.release(call.holding, Call({}))
-        if call.was_sent and call.body["t"] == "consume":
-            self.add(Call({"t": "return", "borrow": call.body["consumption"]}))
+        self._give_back(call)
         for seq in [seq for seq, queued in self.queued.items() if queued is call]:
             self.add(Call({"t": "cancel", "checkoutSeq": seq}))
 
@@ -96,10 +105,17 @@ class Calls:
             self._fail(call, error())
 
     def look(self, unavailable: Callable[[], LicenseError], is_bound: bool) -> None:
-        """Hands out the grants whose lease is confirmed, and fails the calls that are overdue."""
+        """Hands out what is covered and has a confirmed lease, and fails the calls that are overdue."""
+        for holding in self.holdings.review():
+            self.release(holding, Call({}))
+        for call in list(self.awaited):
+            if call.consumed is not None:
+                self._check_units(call, *call.consumed)
+            elif call.holding is not None and call.holding.cover is None:
+                self._check_grant(call, call.holding)
         now = self._clock().monotonic
         for call in list(self.awaited):
-            if call.holding is not None and call.holding.state != "lost":
+            if call.holding is not None and call.holding.cover is not None and call.holding.state != "lost":
                 self.finish(call, {})
             elif now >= call.deadline and call in self.postponed:
                 self.postponed.remove(call)
@@ -112,10 +128,12 @@ class Calls:
         if call.body["t"] == "cancel":
             checkout = self.queued.pop(call.body["checkoutSeq"], None)
             if checkout is not None and answer["t"] == "granted":
-                self._granted(checkout, answer["grant"])
+                self._granted(checkout, answer)
             self.finish(call, answer)
         elif answer["t"] == "granted":
-            self._granted(call, answer["grant"])
+            self._granted(call, answer)
+        elif answer["t"] == "consumed":
+            call.consumed = (self._origin_of(answer), answer)
         elif answer["t"] == "denied":
             self._denied(call, answer["denial"])
         elif answer["t"] == "queued":
@@ -136,26 +154,29 @@ class Calls:
                 self.end(end["grant"], end, is_over=message["t"] == "ended")
 
     def end(self, grant: str, why: Message, is_over: bool) -> None:
-        holding = self.holdings.pop(grant, None) if is_over else self.holdings.get(grant)
+        holding = self.holdings.by_id.pop(grant, None) if is_over else self.holdings.by_id.get(grant)
         if holding is not None:
             holding.is_ending = True
             holding.end(why["reason"], why.get("note"))
 
     def resumed(self, answer: Message) -> None:
         """The answer lists everything that still exists."""
-        for grant in answer["grants"]:
-            self.notice({"t": "granted", "seq": grant["checkoutSeq"], "grant": grant})
-            if grant["state"] == "ending":
-                self.end(grant["id"], grant["ending"], is_over=False)
+        self.holdings.new_lease()
+        origin = self._origin_of(answer)
+        kept = {grant["id"] for grant in answer["grants"] if self.holdings.listed(grant, origin)}
         ends = {end["grant"]: end for end in answer["ended"]}
-        for gone in self.holdings.keys() - {grant["id"] for grant in answer["grants"]}:
+        for gone in self.holdings.by_id.keys() - kept:
             self.end(gone, ends.get(gone, {"reason": "reclaimed"}), is_over=True)
+        for grant in answer["grants"]:
+            self.notice({**answer, "t": "granted", "seq": grant["checkoutSeq"], "grant": grant})
+            if grant["state"] == "ending":
+                self.end(grant["id"], grant.get("ending", {"reason": "revoked"}), is_over=False)
         self._queue_again(self.queued.keys() - {place["checkoutSeq"] for place in answer["queue"]})
 
     def session_ended(self, reason: str) -> None:
-        for grant in list(self.holdings):
+        for grant in list(self.holdings.by_id):
             self.end(grant, {"reason": reason}, is_over=True)
-        self.lease = Lease(self._clock)
+        self.holdings.new_lease()
         self._queue_again(set(self.queued))
         # The next session must not give back what this one had.
         for call in [call for call in self.unsent if call.body["t"] in ("checkin", "acknowledge", "cancel")]:
@@ -166,11 +187,66 @@ class Calls:
         for seq in sorted(lost_places):
             self.add(self.queued.pop(seq))
 
-    def _granted(self, call: Call, grant: Message) -> None:
-        call.holding = self.holdings[grant["id"]] = Holding(grant, self.lease)
+    def _origin_of(self, answer: Message) -> Origin:
+        assert self.issuer is not None
+        return Origin(self.issuer, answer.get("licenseHash"))
+
+    def _granted(self, call: Call, answer: Message) -> None:
+        grant, holdings = answer["grant"], self.holdings
+        if grant["id"] in holdings.by_id:
+            self._refuse(call, NotCovered("REQUEST", f"This client holds the grant {grant['id']} already."))
+            return
+        call.holding = holdings.by_id[grant["id"]] = Holding(call.body, grant, self._origin_of(answer), holdings.lease)
         call.deadline = self._clock().monotonic + call.timeout_s
         if call.is_abandoned:
+            self._give_back(call)
+
+    def _check_grant(self, call: Call, holding: Holding) -> None:
+        verdict = check_new(holding.origin, holding.claim, self._clock().wall_ms, self.holdings.uses())
+        if isinstance(verdict, Cover):
+            holding.cover, holding.lease = verdict, self.holdings.lease
+        elif verdict is not None:
+            self._refuse(call, verdict)
+        elif holding.ended is not None:
+            # The server of an ended grant may be gone, so the fetch is not awaited.
+            self._refuse(call, Unverified(None))
+
+    def _check_units(self, call: Call, origin: Origin, answer: Message) -> None:
+        claim = Claim("consumption", call.body, answer["consumption"])
+        verdict = check_new(origin, claim, self._clock().wall_ms, self.holdings.uses())
+        if isinstance(verdict, Cover):
+            call.units = verdict.terms.use
+            self.holdings.count_units(call.units)
+            self.finish(call, answer)
+        elif verdict is not None:
+            self._refuse(call, verdict)
+        elif origin.issuer is not self.issuer:
+            # The license of one server does not cover the answer of another. The repeat uses no further units.
+            call.consumed = None
+            self.add(call)
+
+    def _refuse(self, call: Call, verdict: NotCovered | Unverified) -> None:
+        if isinstance(verdict, NotCovered):
+            details = {"reason": verdict.reason, "feature": call.body["feature"]}
+            message = f"The license does not cover what the server has granted. {verdict.message}"
+            self._fail(call, Denied("NOT_COVERED", message, details))
+        elif verdict.error is not None or call.repeats == REPEATS_MAX:
+            why = verdict.error or distrust("it grants under a license that it does not show")
+            self._fail(call, type(why)(why.code, why.message))
+        else:
+            self._give_back(call)
+            call.repeats, call.holding, call.consumed, call.was_sent = call.repeats + 1, None, None, False
+            if call.body["t"] == "consume":
+                call.body = {**call.body, "consumption": random_id(16)}
+            self.add(call)
+
+    def _give_back(self, call: Call) -> None:
+        if call.holding is not None:
             self.release(call.holding, Call({}))
+        if call.units is not None:
+            self.holdings.count_units(call.units, -1)
+        if call.was_sent and call.body["t"] == "consume":
+            self.add(Call({"t": "return", "borrow": call.body["consumption"]}))
 
     def _denied(self, call: Call, denial: Message) -> None:
         """The servers have no queue before checkouts open, so a checkout that may wait so long is repeated."""

@@ -19,7 +19,8 @@ from ._arguments import ShortTraceback
 from ._calls import Call
 from ._driver import Driver, closed
 from ._encoding import Message, given, random_id
-from ._seat import Holding, Seat, utc_time
+from ._seat import Holding, Seat
+from ._terms import utc_time
 from ._trust import Trust
 from .errors import LicenseError
 
@@ -50,6 +51,8 @@ class Client:
         user, host: Who holds the seats. By default the login name and the name of the machine.
         project, product: For rules of the administrator's policy.
         timeout: For how many seconds a call looks for a server in control.
+        tls_only: Refuses `tcp://` addresses. Without it, a user can grant themselves seats through a relay.
+        revoked_licenses, revoked_server_keys: License ids and identity keys of servers that are no longer trusted.
     """
 
     def __init__(
@@ -62,6 +65,9 @@ class Client:
         project: str | None = None,
         product: str | None = None,
         timeout: float = 10,
+        tls_only: bool = False,
+        revoked_licenses: str | Sequence[str] = (),
+        revoked_server_keys: str | Sequence[str] = (),
     ) -> None:
         with ShortTraceback():
             identity = given(
@@ -71,7 +77,8 @@ class Client:
                 product=checked.optional_name("product", product),
             )
             self._timeout_s = checked.seconds("timeout", timeout, least=0.1)
-            self._driver = Driver(parse_addresses(servers), Trust(vendor_key), identity)
+            addresses = parse_addresses(servers, checked.flag("tls_only", tls_only))
+            self._driver = Driver(addresses, Trust(vendor_key, revoked_licenses, revoked_server_keys), identity)
         self._pid = os.getpid()
         self._is_closed = False
         atexit.register(self.close)

@@ -68,7 +68,7 @@ class Driver:
     def say_goodbye(self, goodbye: Call) -> None:
         """Ends all calls and grants. No server is dialled for a session that holds nothing."""
         self.calls.fail_all(closed)
-        for holding in self.calls.holdings.values():
+        for holding in self.calls.holdings.by_id.values():
             holding.end("checkedIn")
         if self._session.is_bound or self._session.needs_server:
             self.calls.add(goodbye)
@@ -112,6 +112,7 @@ class Driver:
         if self._link is not None:
             for message in self._session.outgoing():
                 self._link.send(message)
+        self._servers.fetch_licenses()
         self._search(now)
         self.watchers.look()
         self._set_timer()
@@ -133,7 +134,7 @@ class Driver:
             log.info("using the license server %s", link.welcome["server"]["name"])
             link.has_carried_session = True
             self._return_over_s = link.welcome["settings"].get("returnOverMs", 0) / 1000
-            self._session.connected(link.welcome)
+            self._session.connected(link.welcome, link.issuer)
 
     def _search(self, now: float) -> None:
         """Dials other servers for as long as the one in control is unknown or late."""
@@ -163,7 +164,7 @@ class Driver:
         if not self._session.needs_server:
             return
         is_calm = self._session.is_bound and self._session.waiting_since == math.inf
-        delay_s = min(IDLE_TICK_S, self._session.heartbeat_s - self.calls.lease.age_s()) if is_calm else 0
+        delay_s = min(IDLE_TICK_S, self._session.heartbeat_s - self.calls.holdings.lease.age_s()) if is_calm else 0
         self._timer = self._loop.call_later(max(BUSY_TICK_S, delay_s), self._step)
 
 

@@ -8,6 +8,8 @@ from typing import Callable, NamedTuple
 
 # If the two clocks part by more, the machine slept or a clock was set.
 CLOCK_PARTING_S_MAX = 1
+# Servers extend a lease by at most so much.
+EXTENSION_S_MAX = 600
 
 
 class Instant(NamedTuple):
@@ -15,6 +17,10 @@ class Instant(NamedTuple):
 
     monotonic: float
     wall: float
+
+    @property
+    def wall_ms(self) -> float:
+        return self.wall * 1000
 
     def parts_from(self, other: Instant) -> bool:
         return abs((self.wall - self.monotonic) - (other.wall - other.monotonic)) > CLOCK_PARTING_S_MAX
@@ -36,6 +42,7 @@ class Lease:
 
     def confirm(self, sent: Instant, extension_s: float) -> None:
         """A quorum has answered a message that was sent at `sent`."""
+        extension_s = min(extension_s, EXTENSION_S_MAX)
         start = Instant(sent.monotonic + extension_s, sent.wall + extension_s)
         if self._start is None or start > self._start or start.parts_from(self._start):
             self._start = start

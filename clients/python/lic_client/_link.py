@@ -14,6 +14,8 @@ from contextlib import suppress
 
 from ._addresses import Address
 from ._encoding import Message, given, random_id
+from ._issuer import Issuer
+from ._messages import parse_message
 from ._trust import Trust
 from ._version import __version__
 from .errors import LicenseError
@@ -27,6 +29,9 @@ RESET_ON_CLOSE = struct.pack("HH" if sys.platform == "win32" else "ii", 1, 0)
 
 class Link:
     """Its methods raise OSError or EOFError when the connection fails, and ValueError for what is not the protocol."""
+
+    # Set by `greet`.
+    issuer: Issuer
 
     def __init__(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self._reader, self._writer = reader, writer
@@ -68,7 +73,9 @@ class Link:
         answer = await self.receive()
         if answer["t"] == "error":
             raise LicenseError(answer["code"], answer["message"])
-        trust.check(answer, nonce, certificate)
+        if answer["t"] != "welcome":
+            raise ValueError("not a welcome")
+        self.issuer = trust.check(answer, nonce, certificate)
         self.welcome = self.view = answer
 
     def send(self, message: Message) -> None:
@@ -85,10 +92,9 @@ class Link:
             if kind == PING:
                 self._write(PONG)
             elif kind == TEXT:
-                message: Message = json.loads(payload)
+                message = parse_message(payload)
                 if message["t"] == "control":
-                    self.view = {name: message.get(name) for name in ("state", "control", "relays", "avoid")}
-                    self.view["term"] = int(message["term"])
+                    self.view = {name: message.get(name) for name in ("state", "term", "control", "relays", "avoid")}
                 return message
 
     def close(self) -> None:

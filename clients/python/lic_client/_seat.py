@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
-from datetime import datetime, timedelta, timezone
 from typing import Callable, Literal
 
+from ._checks import Cover
+from ._coverage import Claim
 from ._encoding import Message
+from ._issuer import Origin
 from ._lease import Lease
+from ._terms import utc_time
 from .errors import SeatLost
 
 State = Literal["holding", "lost", "ended"]
@@ -17,13 +21,26 @@ State = Literal["holding", "lost", "ended"]
 class Holding:
     """What a session knows of a grant."""
 
+    request: Message
     grant: Message
+    # Of the newest answer that has the grant.
+    origin: Origin
     lease: Lease
+    # None until the grant has passed its check.
+    cover: Cover | None = None
     ended: str | None = None
     note: str | None = None
     # The servers have ended it, and keep its seats until that is acknowledged.
     is_ending: bool = False
     active_at: float | None = None
+
+    @property
+    def claim(self) -> Claim:
+        return Claim("grant", self.request, self.grant)
+
+    @property
+    def valid_until_ms(self) -> float:
+        return -math.inf if self.cover is None else self.cover.terms.valid_until_ms
 
     @property
     def lease_s(self) -> float:
@@ -33,7 +50,8 @@ class Holding:
     def state(self) -> State:
         if self.ended is not None:
             return "ended"
-        return "holding" if self.lease.age_s() < self.lease_s else "lost"
+        is_held = self.lease.age_s() < self.lease_s and self.lease.clock().wall_ms < self.valid_until_ms
+        return "holding" if is_held else "lost"
 
     def end(self, reason: str, note: str | None = None) -> None:
         if self.ended is None:
@@ -41,20 +59,26 @@ class Holding:
 
 
 class Seat:
-    """One or more seats of a feature, from `Client.seat`. At the end of a `with` statement they are checked in."""
+    """One or more seats of a feature, from `Client.seat`. At the end of a `with` statement they are checked in.
+
+    `vendor_data`, `expires_at`, `licensee` and `license_id` are those of the verified license at the checkout.
+    """
 
     def __init__(self, holding: Holding, release: Callable[[Holding], None]) -> None:
         self._holding = holding
         self._release = release
-        grant = holding.grant
+        assert holding.cover is not None
+        grant, terms = holding.grant, holding.cover.terms
         self.id: str = grant["id"]
         self.feature: str = grant["feature"]
         self.version: str = grant["version"]
         self.count: int = grant["count"]
-        self.expires_at = utc_time(grant.get("expiresAtMs"))
         self.in_grace: bool = grant.get("inGrace", False)
         self.overdraft: bool = grant.get("overdraft", False)
-        self.vendor_data: str | None = grant.get("vendorData")
+        self.vendor_data: str | None = terms.vendor_data
+        self.expires_at = utc_time(terms.expires_at_ms)
+        self.licensee: str = terms.licensee
+        self.license_id: str = terms.license_id
 
     @property
     def state(self) -> State:
@@ -98,11 +122,3 @@ class Seat:
 
     def __repr__(self) -> str:
         return f"<Seat {self.id}: {self.count} of {self.feature} {self.version}, {self.state}>"
-
-
-def utc_time(ms: float | None) -> datetime | None:
-    """None also for a time after the year 9999, which `datetime` can't hold."""
-    try:
-        return None if ms is None else datetime(1970, 1, 1, tzinfo=timezone.utc) + timedelta(milliseconds=ms)
-    except OverflowError:
-        return None

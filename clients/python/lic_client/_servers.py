@@ -13,9 +13,10 @@ from typing import Callable
 
 from ._addresses import Address, parse_address
 from ._encoding import Message
+from ._issuer import License
 from ._link import Link, connect
-from ._trust import Trust
-from .errors import InvalidArgument, LicenseError, Unavailable
+from ._trust import Trust, distrust
+from .errors import InvalidArgument, LicenseError, NotTrusted, Unavailable
 
 log = logging.getLogger("lic_client")
 
@@ -24,6 +25,8 @@ STAGGER_S, PATIENCE_S = 0.05, 3
 HANDSHAKE_S_MAX = 60
 # The pause before an address is dialled again doubles. It stays short while a call waits.
 REDIAL_S_MIN, REDIAL_S_URGENT, REDIAL_S_MAX = 0.1, 1, 5
+# A stand-by may apply a reload later than it relays the first grant under the new license.
+RELAY_LAG_S = 0.5
 LASTING_FAILURES = ("SERVER_NOT_TRUSTED", "PROTOCOL_UNSUPPORTED")
 
 
@@ -35,6 +38,7 @@ class _Server:
     task: asyncio.Task[None] | None = None
     # Set once the server is trusted.
     link: Link | None = None
+    fetch: asyncio.Task[None] | None = None
     delays_others_until: float = -math.inf
     failure: LicenseError | None = None
     failed_at: float = -math.inf
@@ -83,6 +87,14 @@ class Servers:
             server.task = asyncio.create_task(self._run(server))
             server.task.add_done_callback(lambda _: self._ended(server))
 
+    def fetch_licenses(self) -> None:
+        """Begins the fetches that checks are waiting for. Each has its own connection, and so affects no session."""
+        for server in self._servers.values():
+            link = server.link
+            if link is not None and link.issuer.fetch_wanted > link.issuer.fetch_done:
+                if server.fetch is None or server.fetch.done():
+                    server.fetch = asyncio.create_task(self._fetch(server, link))
+
     def drop(self, is_dropped: Callable[[Link | None], bool]) -> None:
         """Ends links, and for None the dials under way."""
         for server in self._servers.values():
@@ -127,6 +139,32 @@ class Servers:
             server.pause_s = min(max(2 * server.pause_s, REDIAL_S_MIN), REDIAL_S_MAX) * random.uniform(0.75, 1)
             log.debug("%s: %r", server.address, error)
 
+    async def _fetch(self, server: _Server, link: Link) -> None:
+        issuer, pause_s = link.issuer, REDIAL_S_MIN
+        while server.link is link and issuer.fetch_wanted > issuer.fetch_done:
+            issuer.fetch_begun += 1
+            if not is_in_control(link):
+                await asyncio.sleep(RELAY_LAG_S)
+            try:
+                issuer.fetched(await asyncio.wait_for(self._license_at(server.address, issuer.key), HANDSHAKE_S_MAX))
+            except Exception as error:
+                log.debug("%s: the license could not be fetched: %r", server.address, error)
+                await asyncio.sleep(pause_s * random.uniform(0.75, 1))
+                pause_s = min(2 * pause_s, REDIAL_S_URGENT)
+            self._on_change()
+
+    async def _license_at(self, address: Address, key: str) -> License | NotTrusted:
+        with closing(await Link.open(await connect(address), address)) as link:
+            try:
+                await link.greet(self._trust)
+            except NotTrusted as error:
+                return error
+        # One name may lead to several servers of the triad.
+        license = link.issuer.license
+        if isinstance(license, License) and key not in license.server_keys:
+            return distrust("its license does not name its identity key")
+        return license
+
     async def _listen(self, link: Link) -> None:
         for hint in link.welcome["servers"]:
             self._learn(hint)
@@ -149,7 +187,9 @@ class Servers:
         return addresses
 
     def _ended(self, server: _Server) -> None:
-        server.task = server.link = None
+        if server.fetch is not None:
+            server.fetch.cancel()
+        server.task = server.link = server.fetch = None
         self._on_change()
 
 

@@ -11,12 +11,21 @@ from typing import Callable, NamedTuple
 
 from ._calls import Call, Calls
 from ._encoding import Message, given
+from ._issuer import Issuer
 from ._lease import Clock, Instant
 from .errors import LicenseError
 
 # The shortest lease that a license can have. It is assumed for a place in a queue until a server names the real one.
 LEASE_S_MIN = 10
 PAUSE_S_MIN, PAUSE_S_MAX = 0.02, 1.0
+# The answers to each request, beside `error`. All other requests are answered by `done`.
+ANSWERS = {
+    "checkout": ("granted", "queued", "denied"),
+    "cancel": ("done", "granted"),
+    "consume": ("consumed", "denied"),
+    "return": ("returned",),
+    "resume": ("resumed",),
+}
 
 
 class _Sent(NamedTuple):
@@ -24,6 +33,7 @@ class _Sent(NamedTuple):
 
     number: int
     at: Instant
+    kind: str
 
 
 @dataclass
@@ -62,21 +72,22 @@ class Session:
         self._heartbeat: _Sent | None = None
         self._early_notices: list[Message] = []
 
-    def connected(self, welcome: Message) -> None:
+    def connected(self, welcome: Message, issuer: Issuer) -> None:
         """Messages go to this server from here on."""
         self.unbind()
+        self.calls.issuer = issuer
         self._protocol, self._default_lease_s = welcome["protocol"], welcome["settings"]["leaseMs"] / 1000
         self.waiting_since, self._paused_until = math.inf, -math.inf
 
     @property
     def needs_server(self) -> bool:
         calls = self.calls
-        return bool(self._request or calls.unsent or calls.queued or calls.postponed or calls.holdings)
+        return bool(self._request or calls.awaited or calls.unsent or calls.queued or calls.holdings.by_id)
 
     @property
     def heartbeat_s(self) -> float:
         """A quarter of the shortest lease; infinite without grants and places."""
-        leases = [holding.lease_s for holding in self.calls.holdings.values()]
+        leases = [holding.lease_s for holding in self.calls.holdings.by_id.values()]
         if self.calls.queued:
             leases.append(min(self._queue_lease_s, self._default_lease_s))
         return min(leases, default=math.inf) / 4
@@ -94,23 +105,27 @@ class Session:
         messages = []
         if self._sent is None and (request := self._next_request(now.monotonic)):
             self._last_id += 1
-            self._sent = _Sent(self._last_id, now)
+            self._sent = _Sent(self._last_id, now, request["t"])
             messages.append({**request, "id": self._last_id})
-        if self.is_bound and self._heartbeat is None and self.calls.lease.age_s() > self.heartbeat_s:
+        if self.is_bound and self._heartbeat is None and self.calls.holdings.lease.age_s() > self.heartbeat_s:
             messages.append(self._next_heartbeat(now))
         if messages:
             self.waiting_since = min(self.waiting_since, now.monotonic)
         return messages
 
     def receive(self, message: Message) -> None:
+        """Raises ValueError for an answer that does not fit its request."""
         if message["t"] in ("heartbeatAnswer", "heartbeatRefused"):
             if self._heartbeat is not None and self._heartbeat.number == message["number"]:
                 self._heartbeat_answered(message, self._heartbeat.at)
         elif "id" in message:
             if self._sent is not None and self._sent.number == message["id"]:
+                if message["t"] not in ("error", *ANSWERS.get(self._sent.kind, ("done",))):
+                    raise ValueError("the answer does not fit the request")
                 self._answered(message, self._sent.at)
         elif message.get("epoch", self._epoch) >= self._epoch:
-            self.calls.notice(message)
+            if self.is_bound or message["t"] != "granted":
+                self.calls.notice(message)
             if self._sent is not None:
                 # It may have overtaken the answer that names its place or grant.
                 self._early_notices.append(message)
@@ -149,10 +164,10 @@ class Session:
 
     def _next_heartbeat(self, now: Instant) -> Message:
         self._last_heartbeat += 1
-        self._heartbeat = _Sent(self._last_heartbeat, now)
+        self._heartbeat = _Sent(self._last_heartbeat, now, "heartbeat")
         idle = [
             {"grant": grant, "ms": max(0, round((now.monotonic - holding.active_at) * 1000))}
-            for grant, holding in self.calls.holdings.items()
+            for grant, holding in self.calls.holdings.by_id.items()
             if holding.active_at is not None and self._protocol >= 2
         ]
         return given(t="heartbeat", session=self._id, epoch=self._epoch, number=self._last_heartbeat, idle=idle or None)
@@ -185,14 +200,14 @@ class Session:
         self._epoch = answer.get("epoch", self._epoch)
         self.is_bound = True
         if self._epoch == 0:
-            # A first request that is denied leaves no session.
-            self._begin()
+            # A first request that is denied leaves no session. No grant may pass to the next one without a resume.
+            self._restart("reclaimed")
 
     def _confirm(self, answer: Message, sent: Instant) -> None:
         self._pause_s = PAUSE_S_MIN
         self.waiting_since = min((due.at.monotonic for due in (self._sent, self._heartbeat) if due), default=math.inf)
         if answer["t"] not in ("denied", "returned"):
-            self.calls.lease.confirm(sent, answer.get("leaseExtensionMs", 0) / 1000)
+            self.calls.holdings.lease.confirm(sent, answer.get("leaseExtensionMs", 0) / 1000)
 
     def _refused(self, error: Message) -> None:
         code = error["code"]

@@ -25,7 +25,10 @@ class LicenseError(Exception):
 
 
 class Denied(LicenseError):
-    """The license or the policy does not allow it: `NO_SEATS`, `WAIT_OVER`, `EXPIRED` and others."""
+    """The license or the policy does not allow it: `NO_SEATS`, `WAIT_OVER`, `EXPIRED` and others.
+
+    `NOT_COVERED`: a server has granted what the license does not cover. `details["reason"]` names the check.
+    """
 
 
 class Unavailable(LicenseError):

@@ -12,7 +12,7 @@ import subprocess
 import sys
 import unittest
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from queue import SimpleQueue
 from typing import Iterator
 from unittest import mock
@@ -20,6 +20,8 @@ from unittest import mock
 from lic_client import Client, Denied, LicenseError, NotTrusted, Seat, SeatLost, _link
 from lic_client._addresses import Address, parse_address
 from lic_client._encoding import Message
+
+from .fake_server import FakeServer
 
 TRIAD = json.loads(os.environ["LIC_TRIAD"])
 BOUND_S = 40
@@ -47,7 +49,7 @@ def frozen(*pids: int) -> Iterator[None]:
 
 class TriadCase(unittest.TestCase):
     def client(self, servers: list[str] = TRIAD["servers"], vendor_key: str = TRIAD["vendorKey"]) -> Client:
-        client = Client(servers, vendor_key, timeout=BOUND_S)
+        client = Client(servers, vendor_key, timeout=BOUND_S, tls_only=True)
         self.addCleanup(client.close)
         return client
 
@@ -112,6 +114,19 @@ class Healthy(TriadCase):
 
     def test_a_proxy_that_ends_tls_is_not_trusted(self) -> None:
         self.assertRaisesRegex(NotTrusted, "certificate", self.client([TRIAD["proxy"]]).seat, "many")
+
+    def test_a_relay_without_a_key_is_not_trusted_over_tcp(self) -> None:
+        address = parse_address(in_control()["addresses"][0])
+
+        async def fetch_welcome(hello: Message) -> Message:
+            with closing(await _link.Link.open(await _link.connect(address), address)) as link:
+                link.send(hello)
+                return await link.receive()
+
+        with closing(FakeServer()) as relay:
+            relay.handlers["hello"] = lambda hello: asyncio.run(fetch_welcome(hello))
+            with Client(relay.address, TRIAD["vendorKey"], timeout=BOUND_S) as client:
+                self.assertRaisesRegex(NotTrusted, "this connection is plain", client.seat, "one", count=500)
 
     def test_a_dial_that_is_cancelled_at_any_step_leaves_no_socket_open(self) -> None:
         address = parse_address(TRIAD["servers"][2])

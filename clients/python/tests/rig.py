@@ -8,11 +8,22 @@ from pathlib import Path
 from lic_client import LicenseError, Unavailable
 from lic_client._calls import Call
 from lic_client._encoding import Message, random_id
+from lic_client._entitlements import entitlements_of
+from lic_client._issuer import Issuer, License
 from lic_client._lease import Instant
 from lic_client._seat import Holding
 from lic_client._session import Session
 
 CONVERSATIONS = Path(__file__).parents[3] / "packages/protocol/conversations"
+SEAT: Message = {"feature": "compare", "version": "12.0", "count": 1}
+GRANT: Message = {**SEAT, "id": "g1", "leaseMs": 60_000, "state": "active", "checkoutSeq": 1}
+
+
+def license_of(key: str = "key", **terms: object) -> License:
+    """Two seats of "compare" 12.0 for the server with this key, or what `terms` say."""
+    feature = {"name": "compare", "version": "12.0", "count": 2, **terms}
+    entitlements = entitlements_of([{"id": key, "licensee": "Contoso", "features": [feature]}])
+    return License(key, frozenset([key]), frozenset([key]), frozenset(), entitlements)
 
 
 class SessionCase(unittest.TestCase):
@@ -22,6 +33,12 @@ class SessionCase(unittest.TestCase):
         self.now = Instant(0, 1_800_000_000)
         self.session = Session({"user": "user of ws-17", "host": "ws-17"}, lambda: self.now, self.draw)
         self.calls = self.session.calls
+        self.connect()
+
+    def connect(self, key: str = "key", **terms: object) -> None:
+        license = license_of(key, **terms)
+        self.issuer = Issuer(key, license, {license.hash: license})
+        self.session.connected({"protocol": 3, "settings": {"leaseMs": 60_000}}, self.issuer)
 
     def draw(self, byte_count: int) -> str:
         return random_id(byte_count)
@@ -40,9 +57,12 @@ class SessionCase(unittest.TestCase):
     def release(self, holding: Holding) -> None:
         self.calls.release(holding, Call({}))
 
+    def look(self) -> None:
+        self.calls.look(lambda: Unavailable("NO_SERVER", ""), self.session.is_bound)
+
     def news(self, call: Call) -> list[int | str | Message]:
         """What the caller has been told since the last look. Errors are given by their codes."""
-        self.calls.look(lambda: Unavailable("NO_SERVER", ""), self.session.is_bound)
+        self.look()
         told = [call.news.get() for _ in range(call.news.qsize())]
         return [one.code if isinstance(one, LicenseError) else one for one in told]
 
@@ -50,3 +70,43 @@ class SessionCase(unittest.TestCase):
         self.assertEqual(self.news(call)[-1:], [{}])
         assert call.holding is not None
         return call.holding
+
+
+class ScriptedCase(SessionCase):
+    """The test plays the server."""
+
+    def sent(self, kind: str) -> Message:
+        [self.last] = self.session.outgoing()
+        self.assertEqual(self.last["t"], kind)
+        return self.last
+
+    def answer(self, kind: str, **fields: object) -> None:
+        marks = {name: self.last[name] for name in ("id", "seq", "number") if name in self.last}
+        self.session.receive({"t": kind, "epoch": 1, **marks, **fields})
+
+    def refuse(self, code: str, retryable: bool = False) -> None:
+        self.answer("error", code=code, message="", retryable=retryable)
+
+    def beat(self, **fields: object) -> None:
+        self.sent("heartbeat")
+        self.answer("heartbeatAnswer", **{"leaseMs": 60_000, "ending": [], **fields})
+
+    def resume(self, **fields: object) -> None:
+        self.session.unbind()
+        self.sent("resume")
+        self.answer("resumed", **{"epoch": 2, "grants": [], "queue": [], "ended": [], **fields})
+        self.look()
+
+    def take(self, answer_after: float = 0) -> Holding:
+        call = self.checkout()
+        self.sent("checkout")
+        self.advance(answer_after)
+        self.answer("granted", grant=GRANT)
+        return self.held(call)
+
+    def queue(self) -> Call:
+        call = self.checkout(wait=100)
+        self.sent("checkout")
+        self.answer("queued", place={"position": 3})
+        self.assertEqual(self.news(call), [3])
+        return call

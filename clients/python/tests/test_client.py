@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import pickle
+import re
 import socket
 import tempfile
 import traceback
@@ -11,9 +12,12 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
+import lic_client
 from lic_client import Client, Denied, InvalidArgument, LicenseError, Unavailable, servers_from
 from lic_client._addresses import parse_addresses
 from lic_client._encoding import Message
+from lic_client._servers import Servers
+from lic_client._trust import Trust
 
 from .test_trust import VALID
 
@@ -34,6 +38,9 @@ class WithoutServers(unittest.TestCase):
             "vendor_key": ["vendor.pub", [], None, "rsa:AAAA", "ed25519:" + "A" * 43],
             "user": ["", "x" * 129],
             "timeout": [0, "10"],
+            "tls_only": ["yes", None],
+            "revoked_licenses": [None, [""], [1], ["L  1"], b"L1"],
+            "revoked_server_keys": [None, ["vendor.pub"], [VALID["vendorKey"][:-1]], [VALID["vendorKey"][:-1] + "x"]],
         }
         of_seat: dict[str, list[object]] = {
             "feature": [None],
@@ -52,6 +59,22 @@ class WithoutServers(unittest.TestCase):
                     else:
                         wrong.setdefault("feature", "compare")
                         self.client.seat(**wrong)
+
+    def test_a_product_for_tls_refuses_a_plain_address_at_once(self) -> None:
+        with mock.patch.dict(os.environ, ACME_LICENSE_SERVERS="127.0.0.1:1,tcp://127.0.0.1:2"):
+            with self.assertRaisesRegex(InvalidArgument, "tcp://127.0.0.1:2, but this product connects only with TLS"):
+                Client(servers_from("acme"), VALID["vendorKey"], tls_only=True)
+
+    def test_a_product_for_tls_learns_no_plain_address(self) -> None:
+        servers = Servers(parse_addresses("a", tls_only=True), Trust(VALID["vendorKey"]), mock.Mock(), mock.Mock())
+        servers._learn({"addresses": ["tcp://a:1", "ws://b:2", "tcp://3@b", "tls://b:4"]})
+        self.assertEqual(list(servers.failure().details["servers"]), ["tls://a:7411", "tls://b:4"])
+
+    def test_only_the_addresses_come_from_the_environment_or_from_files(self) -> None:
+        # A default TLS context would read SSLKEYLOGFILE.
+        settings = re.compile(r"environ\b|getenv|(?<![.\w])open\((?!cls)|read_text|read_bytes|default_context")
+        modules = Path(lic_client.__file__).parent.glob("*.py")
+        self.assertEqual([one.name for one in modules if settings.search(one.read_text("utf-8"))], ["_addresses.py"])
 
     def test_an_error_names_the_addresses_and_has_no_inner_frames(self) -> None:
         try:

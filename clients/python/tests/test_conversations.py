@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 
 from lic_client._encoding import Message
+from lic_client._messages import parse_message
 from lic_client._trust import Trust
 
 from .rig import CONVERSATIONS, SessionCase
@@ -15,6 +16,8 @@ class Conversations(SessionCase):
         title, *lines = map(json.loads, (CONVERSATIONS / f"{name}.jsonl").read_text("utf-8").splitlines())
         self.trust = Trust(title["vendorKey"])
         self.lines: list[Message] = [line for line in lines if "client" in line or "server" in line]
+        for answer in (line["server"] for line in lines if "server" in line):
+            parse_message(json.dumps(answer).encode())
 
     def draw(self, byte_count: int) -> str:
         recorded = self.lines[0]["client"]
@@ -28,8 +31,7 @@ class Conversations(SessionCase):
                 self.session.receive({**answer, "id": self.last_id} if "id" in answer else answer)
             elif said["t"] == "hello":
                 welcome = self.lines.pop(1)["server"]
-                self.trust.check(welcome, said["nonce"], None)
-                self.session.connected(welcome)
+                self.session.connected(welcome, self.trust.check(welcome, said["nonce"], None))
             elif sent := self.session.outgoing():
                 # Recorded clients count ids for each connection, and this one for all of them.
                 self.last_id: int | None = sent[0].get("id")
@@ -37,6 +39,7 @@ class Conversations(SessionCase):
             else:
                 return
             del self.lines[0]
+            self.look()
 
     def play_to_the_end(self) -> None:
         self.call("goodbye")
@@ -53,7 +56,7 @@ class Conversations(SessionCase):
         holding = self.held(call)
         self.advance(15.1)
         self.play()
-        self.assertEqual((holding.state, self.calls.lease.age_s()), ("holding", 0))
+        self.assertEqual((holding.state, holding.lease.age_s()), ("holding", 0))
         self.release(holding)
         self.assertEqual(holding.state, "ended")
         self.play_to_the_end()
@@ -104,5 +107,5 @@ class Conversations(SessionCase):
         call = self.checkout()
         self.play(link=1)
         self.assertEqual(self.news(call), [])
-        self.session.connected(self.lines[1]["server"])
+        self.connect()
         self.assertEqual([(one["seq"], one["attempt"]) for one in self.session.outgoing()], [(1, 2)])

@@ -2,51 +2,10 @@
 
 from __future__ import annotations
 
-from lic_client._calls import Call
-from lic_client._encoding import Message
-from lic_client._seat import Holding
-
-from .rig import SessionCase
-
-GRANT = {"id": "g1", "leaseMs": 60_000, "state": "active", "checkoutSeq": 1}
+from .rig import GRANT, ScriptedCase
 
 
-class Sessions(SessionCase):
-    def sent(self, kind: str) -> Message:
-        [self.last] = self.session.outgoing()
-        self.assertEqual(self.last["t"], kind)
-        return self.last
-
-    def answer(self, kind: str, **fields: object) -> None:
-        marks = {name: self.last[name] for name in ("id", "seq", "number") if name in self.last}
-        self.session.receive({"t": kind, "epoch": 1, **marks, **fields})
-
-    def refuse(self, code: str, retryable: bool = False) -> None:
-        self.answer("error", code=code, message="", retryable=retryable)
-
-    def beat(self, **fields: object) -> None:
-        self.sent("heartbeat")
-        self.answer("heartbeatAnswer", **{"leaseMs": 60_000, "ending": [], **fields})
-
-    def resume(self, **fields: object) -> None:
-        self.session.connected({"protocol": 3, "settings": {"leaseMs": 60_000}})
-        self.sent("resume")
-        self.answer("resumed", **{"epoch": 2, "grants": [], "queue": [], "ended": [], **fields})
-
-    def take(self, answer_after: float = 0) -> Holding:
-        call = self.checkout()
-        self.sent("checkout")
-        self.advance(answer_after)
-        self.answer("granted", grant=GRANT)
-        return self.held(call)
-
-    def queue(self) -> Call:
-        call = self.checkout(wait=100)
-        self.sent("checkout")
-        self.answer("queued", place={"position": 3})
-        self.assertEqual(self.news(call), [3])
-        return call
-
+class Sessions(ScriptedCase):
     def test_a_lease_counts_from_the_sending(self) -> None:
         holding = self.take(answer_after=5)
         self.advance(54)

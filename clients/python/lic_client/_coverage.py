@@ -1,0 +1,236 @@
+"""Decides whether a license covers what a server has granted. Defined by packages/core/vectors/coverage.json."""
+
+from __future__ import annotations
+
+import math
+from typing import Iterable, Literal, NamedTuple, Sequence
+
+from ._encoding import Message
+from ._entitlements import Entitlements, Pool, Source
+from ._terms import DAY_MS, end_ms, end_text, parse_version, start_ms, time_text
+
+# The client's clock may be ahead of license time by so much.
+CLOCK_AHEAD_MS_MAX = 2 * DAY_MS
+# The checks in their order.
+REASONS = ("REQUEST", "FEATURE", "VERSION", "RELEASE", "EXPIRED", "BORROW", "COUNT")
+
+
+class Claim(NamedTuple):
+    """An answer of a server with its request. A `renewal` is of a held grant, and may exceed the licensed count."""
+
+    kind: Literal["grant", "consumption", "borrow", "renewal"]
+    request: Message
+    answer: Message
+
+
+class Share(NamedTuple):
+    """Uses of a pool with an equal `Share` share their seats, up to `sharers_max` at a time, or any number for 0."""
+
+    key: tuple[object, ...]
+    sharers_max: int
+
+
+class Use(NamedTuple):
+    """The seats, tokens or units that a claim takes. For units, `pool` also identifies the period."""
+
+    pool: tuple[object, ...]
+    amount: int
+    share: Share | None = None
+
+
+class Covered(NamedTuple):
+    """All values are those of the license. From `valid_until_ms` on, by the client's clock, nothing is held."""
+
+    license_id: str
+    licensee: str
+    vendor_data: str | None
+    expires_at_ms: float | None
+    valid_until_ms: float
+    takes: Message | None
+    use: Use
+
+
+class NotCovered(NamedTuple):
+    reason: str
+    message: str
+
+
+def check_coverage(licensed: Entitlements, claim: Claim, now_ms: float, held: Sequence[Use]) -> Covered | NotCovered:
+    """`held` is what the client has already. Only the expiry is compared with `now_ms`."""
+    if claim.kind != "renewal" and (mismatch := check_request(claim)):
+        return mismatch
+    feature, version = claim.answer["feature"], claim.answer["version"]
+    if feature not in licensed:
+        return NotCovered("FEATURE", f'"{feature}" is not licensed.')
+    refusals = []
+    for source in _sources_for(licensed[feature], claim.answer):
+        coverage = _check_source(source, claim, now_ms, held)
+        if isinstance(coverage, Covered):
+            return coverage
+        refusals.append(coverage)
+    if not refusals:
+        return NotCovered("VERSION", f'Version {version} of "{feature}" is not licensed.')
+    # The source that has passed the most checks gives the best reason.
+    return max(refusals, key=lambda refusal: REASONS.index(refusal.reason))
+
+
+def check_request(claim: Claim) -> NotCovered | None:
+    """The first check, which needs no license."""
+    request, answer = claim.request, claim.answer
+    feature, version, count = request["feature"], request.get("version"), request["count"]
+    if answer["feature"] != feature:
+        return NotCovered("REQUEST", f'"{feature}" was asked for, not "{answer["feature"]}".')
+    if version not in (None, answer["version"]):
+        lowest, granted = parse_version(request["version"]), parse_version(answer["version"])
+        if lowest is None or granted is None or granted < lowest:
+            return NotCovered("REQUEST", f'Version {version} of "{feature}" was asked for, not {answer["version"]}.')
+    count_min = request.get("countMin", count)
+    if count_min <= answer["count"] <= count:
+        return None
+    wanted = f"{count_min} to {count}" if count_min < count else count
+    return NotCovered("REQUEST", f"A count of {wanted} was asked for, not {answer['count']}.")
+
+
+def _sources_for(sources: list[Source], answer: Message) -> list[Source]:
+    """The sources of exactly the granted version. The one that the server names comes first."""
+    version, takes = parse_version(answer["version"]), answer.get("takes")
+    named = takes and (takes["feature"], parse_version(takes["version"]))
+    fitting = [source for source in sources if parse_version(source.version) == version]
+    return sorted(fitting, key=lambda source: source.pool.key != named)
+
+
+def _check_source(source: Source, claim: Claim, now_ms: float, held: Sequence[Use]) -> Covered | NotCovered:
+    pool, terms, use = source.pool, source.pool.terms, _use_of(source, claim)
+    if claim.kind == "renewal":
+        refusal = _check_expiry(pool, now_ms)
+    else:
+        refusal = (
+            _check_kind(terms, claim)
+            or _check_release(terms, claim)
+            or _check_expiry(pool, now_ms)
+            or _check_borrow(pool, claim, use)
+            or _check_count(pool, use, held, _most_at_once(pool, claim, now_ms - CLOCK_AHEAD_MS_MAX))
+        )
+    if refusal is not None:
+        return refusal
+    last, expires_at_ms = pool.last_part, max(part.expires_at_ms for part in pool.parts)
+    takes = {"feature": terms["name"], "version": terms["version"], "count": use.amount}
+    return Covered(
+        license_id=last.file["id"],
+        licensee=last.file["licensee"],
+        vendor_data=terms.get("vendorData"),
+        expires_at_ms=None if expires_at_ms == math.inf else expires_at_ms,
+        valid_until_ms=last.ends_at_ms + CLOCK_AHEAD_MS_MAX,
+        takes=None if source.price is None else takes,
+        use=use,
+    )
+
+
+def _use_of(source: Source, claim: Claim) -> Use:
+    pool, amount = source.pool, claim.answer["count"] * (source.price or 1)
+    if claim.kind != "consumption":
+        return Use(pool.key, amount, _share_of(pool.terms, claim.request) if claim.kind == "grant" else None)
+    # Units that never reset count from the start of their license. Other periods follow the servers' license time.
+    metered = pool.terms.get("metered")
+    period = pool.terms.get("startsAt") if metered == "once" else claim.answer.get("resetsAtMs")
+    return Use((*pool.key, metered, period), amount)
+
+
+def _share_of(terms: Message, request: Message) -> Share | None:
+    """User and host are the same for all grants of a client, so their values are not part of the key."""
+    if "named" in terms:
+        fields, sharers_max = ["user"], 0
+    else:
+        fields = terms.get("sharedBy", ["user", "host"] if "suite" in terms else [])
+        sharers_max = int(terms.get("sharersMax", 0))
+    values = [request.get(name) for field, name in (("display", "display"), ("key", "shareKey")) if field in fields]
+    # A request that leaves out one of the fields shares with nobody.
+    return Share((frozenset(fields), *values), sharers_max) if fields and None not in values else None
+
+
+def _check_kind(terms: Message, claim: Claim) -> NotCovered | None:
+    if ("metered" in terms) == (claim.kind == "consumption"):
+        return None
+    has = "units, not seats" if "metered" in terms else "seats, not units"
+    return NotCovered("FEATURE", f'"{claim.answer["feature"]}" is licensed as {has}.')
+
+
+def _check_release(terms: Message, claim: Claim) -> NotCovered | None:
+    feature, released_at = claim.request["feature"], claim.request.get("releasedAt")
+    # A borrow may be opened by a program that does not state its release.
+    if "supportedUntil" not in terms or (claim.kind == "borrow" and released_at is None):
+        return None
+    until_ms = end_ms(terms["supportedUntil"])
+    try:
+        if start_ms(released_at or "") < until_ms:
+            return None
+        release = f"the release of {released_at}"
+    except ValueError:
+        release = "a release without a date"
+    return NotCovered("RELEASE", f'"{feature}" is licensed for releases until {end_text(until_ms)}, not for {release}.')
+
+
+def _check_expiry(pool: Pool, now_ms: float) -> NotCovered | None:
+    ends_at_ms = pool.last_part.ends_at_ms
+    if now_ms < ends_at_ms + CLOCK_AHEAD_MS_MAX:
+        return None
+    return NotCovered(
+        "EXPIRED",
+        f'The license for "{pool.terms["name"]}" expired on {end_text(ends_at_ms)}, and this machine\'s date is '
+        f"{time_text(now_ms)[:10]} UTC. If that date is wrong, correct the clock.",
+    )
+
+
+def _check_borrow(pool: Pool, claim: Claim, use: Use) -> NotCovered | None:
+    if claim.kind != "borrow":
+        return None
+    answer, feature, borrow = claim.answer, claim.answer["feature"], pool.terms.get("borrow")
+    if borrow is None:
+        return NotCovered("BORROW", f'"{feature}" may not be borrowed.')
+    if answer["untilMs"] > pool.last_part.ends_at_ms:
+        return NotCovered("BORROW", f'A borrow of "{feature}" ends by {end_text(pool.last_part.ends_at_ms)}.')
+    if answer["untilMs"] - answer["sinceMs"] > borrow["longestSeconds"] * 1000:
+        return NotCovered("BORROW", f'A borrow of "{feature}" lasts at most {borrow["longestSeconds"]} s.')
+    if use.amount > borrow["countMax"]:
+        return NotCovered("BORROW", f'At most {borrow["countMax"]} of "{pool.terms["name"]}" may be borrowed.')
+    return None
+
+
+def _check_count(pool: Pool, use: Use, held: Sequence[Use], licensed: float) -> NotCovered | None:
+    terms, name = pool.terms, pool.terms["name"]
+    others = [other for other in held if other.pool == use.pool]
+    if "named" in terms and use.amount > 1:
+        return NotCovered("COUNT", f'A named user has one seat of "{name}", not {use.amount}.')
+    if "named" in terms and sum(other.share == use.share for other in others) >= terms.get("sharersMax", math.inf):
+        return NotCovered("COUNT", f'A named user may have {terms["sharersMax"]} uses of "{name}" at once.')
+    seats = _seats_of([*others, use])
+    # A grant that only shares held seats adds none, even if a smaller license has fewer than are held.
+    count = use.amount if seats == _seats_of(others) else seats
+    if count <= licensed:
+        return None
+    return NotCovered("COUNT", f'The license allows {licensed} of "{name}", and this client would have {count}.')
+
+
+def _seats_of(uses: Iterable[Use]) -> int:
+    """Shared seats count as their best packing, so the sum never exceeds that of the servers."""
+    amounts: dict[Share | None, list[int]] = {}
+    for use in uses:
+        amounts.setdefault(use.share, []).append(use.amount)
+    # Each group of sharers takes the seats of its largest use.
+    return sum(
+        sum(sorted(ones, reverse=True)[:: 1 if share is None else share.sharers_max or len(ones)])
+        for share, ones in amounts.items()
+    )
+
+
+def _most_at_once(pool: Pool, claim: Claim, from_ms: float) -> float:
+    """The highest count at any one time from `from_ms` on. The clock may be behind, so a later start counts too."""
+    return max(
+        sum(
+            # Overdraft seats are never borrowed.
+            part.seats + (0 if claim.kind == "borrow" else part.overdraft)
+            for part in pool.parts
+            if part.starts_at_ms <= at_ms < part.ends_at_ms
+        )
+        for at_ms in {max(from_ms, part.starts_at_ms) for part in pool.parts}
+    )

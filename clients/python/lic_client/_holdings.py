@@ -1,0 +1,113 @@
+"""The seats and units that a client has, and whether licenses still cover them (docs/protocol.md, Checking a grant)."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from ._checks import Cover, check_held
+from ._coverage import NotCovered, Use
+from ._encoding import Message
+from ._issuer import Origin
+from ._lease import Clock, Lease
+from ._seat import Holding
+from ._terms import parse_version
+
+# The license is fetched so long before a grant runs out, and again at that time.
+RENEWAL_LEAD_MS = 60_000
+# A grant that has run out is `lost` for at most so long while its license can't be fetched.
+RENEWAL_WAIT_S = 10
+
+
+class _Renewal(NamedTuple):
+    """The fetch that was due at `due_ms`. It was asked for at `since`, monotonic."""
+
+    due_ms: float
+    origin: Origin
+    since: float
+
+
+class Holdings:
+    def __init__(self, clock: Clock) -> None:
+        self._clock = clock
+        # Extended by the server that the session is bound to. A grant follows it once that server is accepted for it.
+        self.lease = Lease(clock)
+        self.by_id: dict[str, Holding] = {}
+        self._renewals: dict[Holding, _Renewal] = {}
+        self._units: dict[tuple[object, ...], int] = {}
+
+    @property
+    def _held(self) -> dict[Holding, Cover]:
+        return {one: one.cover for one in self.by_id.values() if one.ended is None and one.cover is not None}
+
+    def uses(self) -> list[Use]:
+        """What counts against the license."""
+        units = [Use(pool, amount) for pool, amount in self._units.items()]
+        return [cover.terms.use for cover in self._held.values()] + units
+
+    def count_units(self, use: Use, sign: int = 1) -> None:
+        self._units[use.pool] = self._units.get(use.pool, 0) + sign * use.amount
+
+    def new_lease(self) -> None:
+        """From here on, answers extend no grant until it has been checked for their server."""
+        self.lease = Lease(self._clock)
+
+    def listed(self, grant: Message, origin: Origin) -> bool:
+        """Takes a grant of `resumed`. Returns whether it is one that the client holds."""
+        holding = self.by_id.get(grant["id"])
+        if holding is None or _seats_in(holding.grant) != _seats_in(grant):
+            return False
+        # An answer that still awaits its check keeps the license that it has named.
+        named = holding.origin.license_hash or origin.license_hash
+        holding.origin = Origin(origin.issuer, named if holding.cover is None else None)
+        holding.grant = {**holding.grant, "leaseMs": min(holding.grant["leaseMs"], grant["leaseMs"])}
+        return True
+
+    def review(self) -> list[Holding]:
+        """Ends the grants that no license covers any more, and returns them."""
+        held = self._held
+        self._renewals = {one: self._renewals[one] for one in held if one in self._renewals}
+        return [holding for holding in held if not (self._follow_server(holding) and self._renew(holding))]
+
+    def _follow_server(self, holding: Holding) -> bool:
+        """After a resume. Returns False if the grant has ended."""
+        verdict = None if holding.lease is self.lease else self._check(holding, holding.origin)
+        if isinstance(verdict, NotCovered):
+            holding.end("expired" if verdict.reason == "EXPIRED" else "removed", verdict.message)
+            return False
+        if verdict is not None:
+            holding.cover, holding.lease = verdict, self.lease
+        return True
+
+    def _renew(self, holding: Holding) -> bool:
+        """Near the end of the license. Returns False if the grant has ended."""
+        now, until_ms, issuer = self._clock(), holding.valid_until_ms, holding.origin.issuer
+        due_ms = until_ms if now.wall_ms >= until_ms else until_ms - RENEWAL_LEAD_MS
+        if now.wall_ms < due_ms:
+            return True
+        renewal = self._renewals.get(holding)
+        if renewal is None or renewal.due_ms != due_ms or renewal.origin.issuer is not issuer:
+            renewal = self._renewals[holding] = _Renewal(due_ms, Origin(issuer), now.monotonic)
+        is_fetched = renewal.origin.fetch()
+        if is_fetched and isinstance(verdict := self._check(holding, renewal.origin), Cover):
+            holding.cover = verdict
+        may_wait = not is_fetched and now.monotonic < renewal.since + RENEWAL_WAIT_S
+        if now.wall_ms < holding.valid_until_ms or may_wait:
+            return True
+        holding.end("expired")
+        return False
+
+    def _check(self, holding: Holding, origin: Origin) -> Cover | NotCovered | None:
+        assert holding.cover is not None
+        key = origin.issuer.key
+        # For a server of another triad the grants count again one by one, so that as many continue as it may grant.
+        counted = {} if key in holding.cover.license.server_keys else self._held
+        others = [
+            cover.terms.use
+            for other, cover in counted.items()
+            if other is not holding and (other.lease is self.lease or key in cover.license.server_keys)
+        ]
+        return check_held(origin, holding.claim, holding.cover, self._clock().wall_ms, others)
+
+
+def _seats_in(grant: Message) -> object:
+    return grant["feature"], parse_version(grant["version"]), grant["count"]

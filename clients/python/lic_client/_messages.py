@@ -1,0 +1,97 @@
+"""Parses the messages of servers. Every field that the client reads is checked here, since a server may be fake."""
+
+from __future__ import annotations
+
+import json
+from typing import Callable, Mapping
+
+from ._arguments import COUNT_MAX
+from ._encoding import Message
+
+Check = Callable[[object], bool]
+
+# The largest whole number that JSON carries exactly.
+NUMBER_MAX = 2**53
+
+
+def parse_message(payload: bytes) -> Message:
+    """Raises ValueError for a malformed message. Unknown types and fields pass, since newer servers may add some."""
+    message: Message = json.loads(payload)
+    if not _ANY(message) or not _BY_TYPE.get(message["t"], _ANY)(message):
+        raise ValueError("a message is malformed")
+    return message
+
+
+def _whole(least: int = 0, most: int = NUMBER_MAX) -> Check:
+    return lambda value: type(value) is int and least <= value <= most
+
+
+def _number(value: object) -> bool:
+    """False also for NaN."""
+    return isinstance(value, (int, float)) and not isinstance(value, bool) and abs(value) <= NUMBER_MAX
+
+
+def _duration(value: object) -> bool:
+    return isinstance(value, (int, float)) and _number(value) and value >= 0
+
+
+def _text(value: object) -> bool:
+    return isinstance(value, str)
+
+
+def _flag(value: object) -> bool:
+    return isinstance(value, bool)
+
+
+def _list(check: Check) -> Check:
+    return lambda value: isinstance(value, list) and all(map(check, value))
+
+
+def _object(optional: Mapping[str, Check] | None = None, /, **required: Check) -> Check:
+    checks = {**(optional or {}), **required}
+    return lambda value: (
+        isinstance(value, dict)
+        and required.keys() <= value.keys()
+        and all(check(value[name]) for name, check in checks.items() if name in value)
+    )
+
+
+_ANY = _object({"id": _whole(), "epoch": _whole(), "leaseExtensionMs": _duration}, t=_text)
+_GIVEN = {"feature": _text, "version": _text, "count": _whole(1, COUNT_MAX)}
+_TAKES = _object(feature=_text, version=_text)
+_GRANT = _object(
+    {"inGrace": _flag, "overdraft": _flag, "takes": _TAKES, "ending": _object({"note": _text}, reason=_text)},
+    id=_text,
+    leaseMs=_duration,
+    state=_text,
+    checkoutSeq=_whole(),
+    **_GIVEN,
+)
+_CONSUMPTION = _object({"resetsAtMs": _number, "takes": _TAKES}, left=_number, **_GIVEN)
+_ENDS = _list(_object({"note": _text}, grant=_text, reason=_text))
+_NAMED = {"licenseHash": _text}
+# Only a denial leaves no session, and so has epoch 0.
+_OF_SESSION = {"seq": _whole(), "epoch": _whole(1)}
+
+_BY_TYPE: dict[str, Check] = {
+    "welcome": _object(
+        protocol=_whole(),
+        server=_object(key=_text, name=_text),
+        state=_text,
+        term=_whole(),
+        settings=_object({"returnOverMs": _duration}, repeatAfterMs=_duration, leaseMs=_duration),
+    ),
+    "control": _object(state=_text, term=_whole()),
+    "granted": _object(_NAMED, grant=_GRANT, **_OF_SESSION),
+    "queued": _object(place=_object(position=_whole()), **_OF_SESSION),
+    "denied": _object(denial=_object({"leftMs": _number}, code=_text, message=_text), seq=_whole(), epoch=_whole()),
+    "consumed": _object(_NAMED, consumption=_CONSUMPTION, **_OF_SESSION),
+    "resumed": _object(
+        _NAMED, epoch=_whole(1), grants=_list(_GRANT), queue=_list(_object(checkoutSeq=_whole())), ended=_ENDS
+    ),
+    "heartbeatAnswer": _object({"returnOverMs": _duration}, number=_whole(), leaseMs=_duration, ending=_ENDS),
+    "heartbeatRefused": _object(number=_whole(), code=_text),
+    "ending": _object(grants=_ENDS),
+    "ended": _object(grants=_ENDS),
+    "error": _object({"reason": _text, "details": _object()}, code=_text, message=_text, retryable=_flag),
+}

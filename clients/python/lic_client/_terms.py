@@ -1,0 +1,53 @@
+"""Dates and versions, as licenses write them (docs/reference/license-file.md)."""
+
+from __future__ import annotations
+
+import math
+import re
+from datetime import datetime, timedelta, timezone
+
+DAY_MS = 86_400_000
+_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_DATE = re.compile(r"(\d{4}-\d\d-\d\d)(?:T(\d\d:\d\d(?::\d\d)?)(?:\.(\d+))?Z)?", re.ASCII)
+_VERSION = re.compile(r"\d{1,9}(\.\d{1,9}){0,7}", re.ASCII)
+
+
+def parse_version(text: str) -> tuple[int, ...] | None:
+    """The numbers without trailing zeros, so that all spellings are equal. None for text that is no version."""
+    if not _VERSION.fullmatch(text):
+        return None
+    numbers = [int(number) for number in text.split(".")]
+    while len(numbers) > 1 and numbers[-1] == 0:
+        numbers.pop()
+    return tuple(numbers)
+
+
+def start_ms(text: str) -> int:
+    """The first millisecond (UTC) of a date or an instant. Raises ValueError for other text."""
+    match = _DATE.fullmatch(text)
+    if match is None:
+        raise ValueError("neither a date nor an instant")
+    time = datetime.fromisoformat(f"{match[1]}T{match[2] or '00:00'}+00:00")
+    return (time - _EPOCH) // timedelta(milliseconds=1) + int((match[3] or "").ljust(3, "0")[:3])
+
+
+def end_ms(text: str | None) -> float:
+    """The first millisecond after a date, or an instant itself. Infinite for None."""
+    return math.inf if text is None else start_ms(text) + (0 if "T" in text else DAY_MS)
+
+
+def end_text(ms: float) -> str:
+    """An end as people read it: the last day, or the time if it is not the end of a day."""
+    return f"{time_text(ms - DAY_MS)[:10] if ms % DAY_MS == 0 else time_text(ms)} UTC"
+
+
+def time_text(ms: float) -> str:
+    return f"{utc_time(ms) or datetime.max:%Y-%m-%d %H:%M}"
+
+
+def utc_time(ms: float | None) -> datetime | None:
+    """None also for a time after the year 9999, which `datetime` can't hold."""
+    try:
+        return None if ms is None else _EPOCH + timedelta(milliseconds=ms)
+    except OverflowError:
+        return None
