@@ -1,4 +1,5 @@
 import type { License } from '../license/license.ts';
+import { licensesInForce } from '../license/license-set.ts';
 import type { LedgerState } from './ledger-state.ts';
 import { supersededVersion } from './ledger-versions.ts';
 import { ledgerLimits } from './limits.ts';
@@ -30,9 +31,9 @@ export function supersededAmong(
   { supersededBy }: LedgerState,
   licenses: readonly License[],
 ): readonly SupersededLicense[] {
-  return licenses.flatMap(({ id }) => {
+  return licensesInForce(licenses).flatMap(({ id }) => {
     const by = supersededBy.get(id);
-    return by === undefined || licenses.some(({ supersedes }) => supersedes?.includes(id)) ? [] : [{ id, by }];
+    return by === undefined ? [] : [{ id, by }];
   });
 }
 

@@ -82,6 +82,9 @@ async function returnAll(parts: RecoveryParts): Promise<void> {
   let back = 0;
   for (const traveller of parts.travellers) void traveller.stop().then(() => back++);
   await need(parts, 'all travellers back', () => back === parts.travellers.length);
+  const hosts = parts.travellers.filter(({ mayHaveDropped }) => mayHaveDropped).map(({ name }) => name);
+  const isOver = () => !parts.borrowed().some(({ host }) => hosts.includes(host));
+  if (!isOver()) await need(parts, 'the end of dropped borrows', isOver);
   const [left] = parts.borrowed();
   if (left !== undefined)
     throw new Violation('I5', `${left.id} of ${left.feature} is borrowed by ${left.host}, which knows nothing of it`);

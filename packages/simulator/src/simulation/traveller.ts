@@ -69,6 +69,8 @@ class Crash extends Error {}
 /** A user with a laptop, who borrows seats, works without a server, and returns the borrow or lets it run out. Processes die now and then. */
 export class Traveller {
   readonly name: string;
+  /** A borrow that is over by the laptop's clock is dropped if the license does not allow its return. */
+  mayHaveDropped = false;
   /** The laptop's clocks, which keep running between processes. */
   readonly #laptop: VirtualRuntime;
   readonly #parts: TravellerParts;
@@ -118,6 +120,10 @@ export class Traveller {
     const forMs = Math.round(durationMs.min + random.float() * (durationMs.max - durationMs.min));
     const count = random.between(1, Math.min(2, terms.borrow?.countMax ?? 2));
     const giveUp = random.chance(shares.giveUp) ? random.float() * 300 : undefined;
+    // The token contains the licenses, whose limit stays with the borrow.
+    const isLimited =
+      lent.some((one) => one.borrow?.returnsMax !== undefined) || this.#disk.text?.includes('returnsMax');
+    if (isLimited === true && this.#disk.text !== undefined) this.mayHaveDropped = true;
     const what = `to borrow ${feature} × ${count} for ${forMs} ms`;
     return this.#process(what, async (client, runtime) => {
       const refused = this.#parts.rightful.asked(this.name);
