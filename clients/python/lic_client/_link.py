@@ -61,7 +61,10 @@ class Link:
         context.minimum_version = ssl.TLSVersion.TLSv1_2
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE
-        return cls(*await asyncio.open_connection(sock=connected, ssl=context, server_hostname=address.host))
+        link = cls(*await asyncio.open_connection(sock=connected, ssl=context, server_hostname=address.host))
+        # Says that `close` resets the connection, so that the server can tell when this process has ended.
+        link._write(PONG)
+        return link
 
     async def greet(self, trust: Trust) -> None:
         """Raises LicenseError if the server refuses the client, or is not trusted."""

@@ -12,6 +12,8 @@ export { nextTick } from './node/next-tick.ts';
 export { type OpenSocketOptions, openSocket, type SecureOptions } from './node/open-socket.ts';
 export type { SocketOptions, TlsSettings } from './node/options.ts';
 export { RenewableTls } from './node/renewable-tls.ts';
+export { resetSocket } from './node/reset-socket.ts';
+export { wasReset } from './node/socket-handle.ts';
 export {
   type ConnectedSocket,
   type ServerOptions,

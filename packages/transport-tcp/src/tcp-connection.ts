@@ -19,7 +19,7 @@ import {
   type UnfinishedFrames,
   type Watched,
 } from '@lic/sockets';
-import type { ConnectedSocket } from '@lic/sockets/node';
+import { type ConnectedSocket, nextTick, resetSocket, wasReset } from '@lic/sockets/node';
 import { controlFrame, frameKind } from './frame-format.ts';
 import { FrameParser, type FrameSink } from './frame-parser.ts';
 import { Outbox } from './outbox.ts';
@@ -52,7 +52,6 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
   readonly remote: RemoteEnd;
   readonly certificateSha256: string | undefined;
   readonly #socket: Socket;
-  readonly #isTls: boolean;
   readonly #runtime: Runtime;
   readonly #limits: SocketLimits;
   readonly #outbox: Outbox;
@@ -64,6 +63,11 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
   #receiver: ((frame: Frame) => void) | undefined;
   /** Frames may be sent and are delivered. */
   #isOpen = true;
+  /**
+   * Whether the other side aborts with a reset, so that a FIN means that its process has ended. Over TLS it says so by a pong as its first frame: released
+   * clients abort with a FIN there. Undefined until that is known.
+   */
+  #isFinOrderly: boolean | undefined;
   #owesPong = false;
   #isHeldBack = false;
   #linger: Timer | undefined;
@@ -73,7 +77,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
     this.remote = ends.remote;
     this.certificateSha256 = ends.certificateSha256;
     this.#socket = socket;
-    this.#isTls = isTls;
+    this.#isFinOrderly = isTls ? undefined : true;
     this.#runtime = runtime;
     this.#limits = limits;
     this.#outbox = new Outbox(socket, limits.lowWaterBytes);
@@ -84,6 +88,14 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
     this.#watch = silence.add(this);
     this.#unfinished = unfinished;
     this.#reads = reads;
+    if (isTls && unfinished === undefined) this.#announceResets();
+  }
+
+  /** Only the side that has dialled can reset a TLS connection. The pong leaves in one write with the first message. */
+  #announceResets(): void {
+    this.#socket.cork();
+    this.#outbox.control(pongFrame);
+    nextTick(() => this.#socket.uncork());
   }
 
   get heardBytes(): number {
@@ -95,6 +107,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
   }
 
   ping(): void {
+    this.#isFinOrderly ??= false;
     this.#outbox.control(pingFrame);
   }
 
@@ -160,7 +173,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
   abort(): void {
     if (this.#closeEvent.hasHappened) return;
     this.#finish(closedHere);
-    this.#destroy();
+    resetSocket(this.#socket);
   }
 
   setKeepAlive(on: boolean): void {
@@ -182,6 +195,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
 
   takeFrame(kind: number, bytes: Buffer, start: number, end: number): boolean {
     this.#reads?.delivered(this.#socket, end - start);
+    this.#isFinOrderly ??= kind === frameKind.pong;
     if (kind === frameKind.binary) {
       this.#receiver?.(new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start));
     } else if (kind === frameKind.text) {
@@ -200,7 +214,8 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
     if (!this.#isOpen) return;
     if (this.#parser.isMidFrame)
       this.#otherSideEnded('reset', `${this.remote.address} was cut off in the middle of a frame`);
-    else if (this.#isTls) this.#otherSideEnded('reset', `${this.remote.address} was cut off without closing`);
+    else if (this.#isFinOrderly !== true || wasReset(this.#socket))
+      this.#otherSideEnded('reset', `${this.remote.address} was cut off without closing`);
     else this.#otherSideEnded('orderly', `${this.remote.address} closed the connection`);
   }
 
@@ -234,13 +249,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
   /** Ends it at once; the other side sees a reset. */
   #fail(kind: CloseKind, message: string): void {
     this.#finish({ kind, message });
-    this.#destroy();
-  }
-
-  #destroy(): void {
-    // Node can't reset a TLS connection. The other side counts an end without the `end` frame as a reset.
-    if (this.#isTls || this.#socket.destroyed) this.#socket.destroy();
-    else this.#socket.resetAndDestroy();
+    resetSocket(this.#socket);
   }
 
   #finish(reason: CloseReason): void {

@@ -106,6 +106,19 @@ describe('tls', () => {
     await listener.close();
   });
 
+  it.each([
+    ['begins with a pong', '000000000a000000010161', 'orderly'],
+    ['sends a pong later', '000000010161000000000a', 'reset'],
+  ])('takes the end of the stream of a peer that %s by its first frame', async (_what, hex, kind) => {
+    const { listener, port, next } = await accept();
+    const stranger = connectTls({ port, host: '127.0.0.1', ca: cert }).on('error', () => {});
+    const connection = await next;
+    connection.onFrame(() => {});
+    stranger.resume().end(Buffer.from(hex, 'hex'));
+    expect(await new Promise((resolve) => connection.onClose(resolve))).toMatchObject({ kind });
+    await listener.close();
+  });
+
   it('refuses a certificate that it has no reason to trust', async () => {
     const { listener } = await accept();
     const dial = tcp()(context).dial(listener.address);
@@ -233,6 +246,26 @@ it.each(['tcp', 'tls'])(
     expect(inTurn.most).toBeLessThan(crowd.length / 2);
     expect(heard.indexOf('peer')).toBeLessThan(crowd.length / 2);
     for (const connection of [peer, ...crowd]) connection.abort();
+    await listener.close();
+  },
+);
+
+it.each(['tcp', 'tls'])(
+  'over %s an abort is a reset, also if it is read together with the last frame',
+  async (scheme) => {
+    const transport = tcp({ tls })({ runtime, logger: silentLogger });
+    let take: (connection: Connection) => void = () => {};
+    const next = new Promise<Connection>((resolve) => {
+      take = resolve;
+    });
+    const listener = await transport.listen(`${scheme}://127.0.0.1:0`, { onConnection: take });
+    const [dialled, accepted] = await Promise.all([transport.dial(listener.address), next]);
+    dialled.onFrame(() => {});
+    dialled.send('hello');
+    await new Promise((resolve) => accepted.onFrame(resolve));
+    dialled.send('heartbeat');
+    dialled.abort();
+    expect(await new Promise((resolve) => accepted.onClose(resolve))).toMatchObject({ kind: 'reset' });
     await listener.close();
   },
 );

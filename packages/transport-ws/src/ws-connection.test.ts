@@ -98,6 +98,17 @@ describe('ws connection with a foreign peer', () => {
     }));
 
   it.each([
+    ['begins with a pong', ['pong', 'send'], 'orderly'],
+    ['sends a pong later', ['send', 'pong'], 'reset'],
+  ] as const)('takes the bare FIN of a peer that %s by its first frame', (_what, steps, kind) =>
+    withStranger({}, async ({ stranger, ended }) => {
+      for (const step of steps) stranger[step]('a');
+      socketOf(stranger).end();
+      expect((await ended).kind).toBe(kind);
+    }),
+  );
+
+  it.each([
     ['1000, done', (one: WebSocket) => one.close(1000), 'orderly'],
     ['1001, going away', (one: WebSocket) => one.close(1001), 'orderly'],
     ['no code', (one: WebSocket) => one.close(), 'orderly'],

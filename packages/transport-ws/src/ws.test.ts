@@ -159,6 +159,26 @@ it('reports the origin of a connection', async () => {
   await listener.close();
 });
 
+it.each(['ws', 'wss'])(
+  'over %s an abort is a reset, also if it is read together with the last frame',
+  async (scheme) => {
+    const transport = ws({ tls })({ runtime, logger: silentLogger });
+    let take: (connection: Connection) => void = () => {};
+    const next = new Promise<Connection>((resolve) => {
+      take = resolve;
+    });
+    const listener = await transport.listen(`${scheme}://127.0.0.1:0`, { onConnection: take });
+    const [dialled, accepted] = await Promise.all([transport.dial(listener.address), next]);
+    dialled.onFrame(() => {});
+    dialled.send('hello');
+    await new Promise((resolve) => accepted.onFrame(resolve));
+    dialled.send('heartbeat');
+    dialled.abort();
+    expect(await new Promise((resolve) => accepted.onClose(resolve))).toMatchObject({ kind: 'reset' });
+    await listener.close();
+  },
+);
+
 function selfSigned(): { key: string; cert: string } {
   const pem = generateKeyPairSync('rsa', {
     modulusLength: 2048,

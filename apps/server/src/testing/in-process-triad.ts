@@ -31,12 +31,16 @@ export class InProcessTriad implements AsyncDisposable {
     this.prepared = prepared;
   }
 
-  static async start(features: readonly object[], overrides: Partial<ServerConfigFile> = {}): Promise<InProcessTriad> {
+  static async start(
+    features: readonly object[],
+    overrides: Partial<ServerConfigFile> = {},
+    { tls = false } = {},
+  ): Promise<InProcessTriad> {
     const folder = await TemporaryFolder.make();
     const servers = InProcessTriad.names.map((name, at) => ({ rank: at + 1, name }));
     const terms = folder.at('terms.json');
     await writeFile(terms, JSON.stringify({ ...parties, servers, features }));
-    const options = { directory: folder.at('triad'), terms, basePort: await freeBasePort() };
+    const options = { directory: folder.at('triad'), terms, tls, basePort: await freeBasePort() };
     const triad = new InProcessTriad(
       folder,
       await prepareTriadFolder({ ...options, overrides: { failback: 'sticky', ...overrides } }),

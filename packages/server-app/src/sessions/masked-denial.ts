@@ -24,9 +24,9 @@ export function maskedDenial(denial: Denial, claimed: Claimed | undefined): Deni
 function maskRule(denial: Denial, claimed: Claimed | undefined): Denial {
   const { rule, message } = denial;
   if (rule?.source !== 'policy') return denial;
-  const shown = (name: string, by: string): string =>
+  const shown = (name: string, by: string | undefined): string =>
     name === '*' || ((by === 'user' || by === 'host') && name === claimed?.[by]) ? name : masked.user;
-  const text = rule.text.replace(subjectOfRule, (name, counted?: string, listed = '') =>
+  const text = rule.text.replace(subjectOfRule, (name, counted?: string, listed?: string) =>
     shown(name, counted ?? listed),
   );
   return {

@@ -5,6 +5,7 @@ import { type ConnectionOptions, connect as connectTls, createSecureContext, typ
 import { errorCode, type Runtime, type Timer } from '@lic/interfaces';
 import type { Address } from '../address.ts';
 import { peerProtocol } from './handshake-line.ts';
+import { rememberTcpSocket } from './reset-socket.ts';
 
 /** The next address is tried after so long without an answer, in milliseconds (RFC 8305, 5 recommends at least 100). */
 const nextAddressMs = 100;
@@ -63,6 +64,7 @@ export async function openSocket({
     socket,
   });
   if (hidesKeys === true) secured.removeAllListeners('keylog');
+  rememberTcpSocket(secured, socket);
   return opened(secured, 'secureConnect', signal);
 }
 

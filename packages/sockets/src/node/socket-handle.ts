@@ -8,6 +8,8 @@ interface Handle {
   readonly reading?: boolean;
   readStart(): void;
   readStop(): void;
+  /** Returns 0, or the code of an error. Node's `remoteAddress` is cached. */
+  getpeername?(address: object): number;
 }
 
 const handleOf = (socket: Socket): Handle | null => (socket as unknown as { _handle: Handle | null })._handle;
@@ -24,4 +26,12 @@ export function stopReading(socket: Socket): boolean {
 export function startReading(socket: Socket): void {
   const handle = handleOf(socket);
   if (handle?.reading === true) handle.readStart();
+}
+
+/**
+ * Whether a socket whose stream has just ended was reset. Node reports a reset that arrives together with data as the end of the stream, like a FIN. But
+ * after a reset the socket has no peer.
+ */
+export function wasReset(socket: Socket): boolean {
+  return handleOf(socket)?.getpeername?.({}) !== 0;
 }

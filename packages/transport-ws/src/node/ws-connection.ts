@@ -20,7 +20,7 @@ import {
   type Watched,
 } from '@lic/sockets';
 import type { ConnectedSocket } from '@lic/sockets/node';
-import { nextTick } from '@lic/sockets/node';
+import { nextTick, resetSocket, wasReset } from '@lic/sockets/node';
 import { WebSocket } from 'ws';
 import { endByCode } from '../close-codes.ts';
 
@@ -30,6 +30,8 @@ export const pieceBytes = 512;
 const plainCharsMax = 65_535;
 /** Of a frame with a long length and a mask (RFC 6455, 5.2). */
 const headerBytesMax = 14;
+/** The code of an end without a closing handshake (RFC 6455, 7.4.1). */
+const abnormalCode = 1006;
 const asText = { binary: false };
 
 /** Frames over one WebSocket. */
@@ -54,6 +56,10 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   #isHoldingBack = false;
   #isCorked = false;
   #isHeldBack = false;
+  /** No message has come and no ping has left, so a pong is the other side's first frame, and no answer. */
+  #isFresh = true;
+  /** The other side aborts with a reset, and has sent a FIN: its process has ended. */
+  #hasExited = false;
   #drainWaiters: (() => void)[] = [];
 
   /** `webSocket` has just opened, on a socket that nobody else reads. */
@@ -74,6 +80,23 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     this.#reads = reads;
     // The listener of ws runs first.
     if (unfinished !== undefined) socket.on('data', (chunk: Buffer) => this.#holdUnfinished(chunk.length));
+    if (this.#isAccepted) webSocket.once('pong', () => this.#takeFirstPong());
+    else this.#announceResets();
+  }
+
+  /** A pong as the first frame says that this side aborts with a reset. Released clients abort with a FIN. It leaves in one write with the first message. */
+  #announceResets(): void {
+    this.#holdBack();
+    this.#cork();
+    this.#webSocket.pong();
+  }
+
+  #takeFirstPong(): void {
+    if (!this.#isFresh) return;
+    // Before the listener of ws, whose own FIN a dead process would answer with a reset.
+    this.#socket.prependListener('end', () => {
+      this.#hasExited = !wasReset(this.#socket);
+    });
   }
 
   get heardBytes(): number {
@@ -90,6 +113,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   }
 
   ping(): void {
+    this.#isFresh = false;
     this.#webSocket.ping();
   }
 
@@ -223,6 +247,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
 
   #take(data: Buffer, isBinary: boolean): void {
     this.#partBytes = undefined;
+    this.#isFresh = false;
     if (!this.#isOpen) return;
     this.#reads?.delivered(this.#socket, data.length);
     // ws has checked that a text is UTF-8.
@@ -238,12 +263,17 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   }
 
   #closed(code: number): void {
-    this.#finish(this.#isOpen ? endByCode(code, this.remote.address) : closedHere);
+    const { address } = this.remote;
+    if (!this.#isOpen) this.#finish(closedHere);
+    else if (code === abnormalCode && this.#hasExited)
+      this.#finish({ kind: 'orderly', message: `${address} closed the connection` });
+    else this.#finish(endByCode(code, address));
   }
 
   /** Ends it at once, without a closing handshake. */
   #fail(kind: CloseKind, message: string): void {
     this.#finish({ kind, message });
+    if (!this.#isAccepted) resetSocket(this.#socket);
     this.#webSocket.terminate();
   }
 
