@@ -106,8 +106,10 @@ describe.each([
       secure,
       createTlsServer(anonymous, (socket) => socket.resume().end()),
     );
-    const transport = tlsOnly({ tls: { dial: anonymous } })(context);
-    await expect(transport.dial(relay.address, { takesAnyCertificate: true })).rejects.toThrow('shows no certificate');
+    for (const make of [tlsOnly, both]) {
+      const dialled = make({ tls: { dial: anonymous } })(context).dial(relay.address, { takesAnyCertificate: true });
+      await expect(dialled).rejects.toThrow('shows no certificate');
+    }
   });
 });
 

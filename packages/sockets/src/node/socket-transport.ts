@@ -38,7 +38,7 @@ export interface SocketProtocol {
   /** Also the name of the factory, for error messages. */
   readonly name: string;
   readonly schemes: { readonly plain: string; readonly secure: string };
-  /** Refuses addresses with the plain scheme and servers without a certificate, and logs no session keys. */
+  /** Refuses addresses with the plain scheme. */
   readonly isTlsOnly?: boolean;
   /** Makes a connection. `signal` gives up: then no socket stays behind. */
   dialled(connected: ConnectedSocket, address: Address, signal: AbortSignal): Connection | Promise<Connection>;
@@ -95,14 +95,15 @@ function dial(
 ): Promise<Connection> {
   const { dialMsMax, handshakesMsMax } = limits;
   const isTls = address.scheme === protocol.schemes.secure;
-  const { isTlsOnly = false } = protocol;
-  const tls = isTls ? { options: options.tls?.dial, takesAnyCertificate, isPeer, hidesKeys: isTlsOnly } : undefined;
+  // A caller that checks the certificate itself relies on the connection being that certificate's alone.
+  const isPinned = protocol.isTlsOnly === true || (isTls && takesAnyCertificate);
+  const tls = isTls ? { options: options.tls?.dial, takesAnyCertificate, isPeer, hidesKeys: isPinned } : undefined;
   return dialWithin({ address, runtime, dialMsMax, handshakesMsMax, signal, onAccepted }, async (end, accepted) => {
     const { lookup } = options;
     const socket = await openSocket({ address, runtime, signal: end, lookup, tls, onAccepted: accepted });
     const ends = endsOf(address.scheme, socket);
     // Below TLS 1.3 a user can enable anonymous ciphers in NODE_OPTIONS. The caller would then have no certificate to check.
-    if (isTlsOnly && ends.remote.certificateSha256 === undefined) {
+    if (isPinned && ends.remote.certificateSha256 === undefined) {
       socket.destroy();
       throw new Error('it shows no certificate');
     }

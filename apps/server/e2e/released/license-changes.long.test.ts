@@ -1,0 +1,67 @@
+import { appendFile, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ed25519Scheme, type LicenseFeature, parseLicense, signLicense } from '@lic/core';
+import { expect, it } from 'vitest';
+import { runLic } from '../run-lic.ts';
+import { TriadUnderTest } from '../triad-under-test.ts';
+import { Witness } from '../witness.ts';
+import { describeEachRelease } from './each-release.ts';
+import { today } from './releases.ts';
+import { clientOf } from './seats.ts';
+
+const compare = { name: 'compare', version: '12.0', count: 1 };
+
+/** Signs a license for the triad's servers, by default with the vendor's key, and loads it. */
+async function load(triad: TriadUnderTest, id: string, features: LicenseFeature[], key?: string): Promise<void> {
+  const { vendor, licensee, servers } = parseLicense(await readFile(join(triad.triadPath, 'license.json'), 'utf8'));
+  const privateKeyPem = key ?? (await readFile(join(triad.triadPath, 'vendor', 'vendor.key'), 'utf8'));
+  const terms = { vendor, licensee, servers, features };
+  const path = join(triad.directory, `${id}.lic`);
+  await writeFile(path, await signLicense({ terms, privateKeyPem, id, issuedAt: '2026-01-01T00:00:00Z' }));
+  expect(await runLic(['reload', path, '--dir', triad.triadPath, '--yes'])).toMatchObject({ code: 0 });
+}
+
+describeEachRelease((released) => {
+  it("as servers, which name no license: today's client follows their reloads", { timeout: 120_000 }, async () => {
+    await using triad = await TriadUnderTest.start([compare], ['failback=sticky'], 'tls', {}, released().lic);
+    await using client = clientOf(today, triad, 'tls', 'ann');
+    const witness = new Witness();
+    witness.add(await client.checkout('compare'));
+
+    const scan = { name: 'scan', version: '1.0', count: 5, metered: 'day' } as const;
+    await load(triad, 'larger', [{ ...compare, count: 5 }]);
+    witness.add(await client.checkout('compare', { count: 3 }));
+    await load(triad, 'metered', [{ ...compare, count: 5 }, scan]);
+    expect(await client.consume('scan', { count: 5 })).toMatchObject({ count: 5 });
+    await load(triad, 'gold', [{ ...compare, count: 5, vendorData: 'gold' }]);
+    const gold = await client.checkout('compare');
+    expect(gold).toMatchObject({ vendorData: 'gold', licenseId: 'gold' });
+    witness.add(gold);
+
+    await load(triad, 'smaller', [compare]);
+    triad.killServer(await triad.whole());
+    await witness.allResumed();
+    expect(witness.losses).toEqual([]);
+    expect(witness.grants.map(({ holds }) => holds)).toEqual([true, true, true]);
+  });
+
+  it("as clients of today's servers, which load a self-signed license for a moment", { timeout: 120_000 }, async () => {
+    await using triad = await TriadUnderTest.start([compare], ['failback=sticky'], 'tls');
+    const own = await ed25519Scheme.generate();
+    const clients = ['ann', 'ben', 'cem'].map((user) => clientOf(released(), triad, 'tls', user));
+    await appendFile(join(triad.triadPath, 'vendor', 'vendor.pub'), `${own.publicKey}\n`);
+    for (const { rank } of triad.servers) {
+      await triad.stopServer(rank);
+      triad.startServer(rank);
+      await triad.whole();
+    }
+    for (const client of clients) await client.withLicense('compare', () => {});
+
+    const features = ['compare', 'enterprise'].map((name) => ({ ...compare, name, count: 500 }));
+    await load(triad, 'own', features, own.privateKeyPem);
+    const results = await Promise.allSettled(clients.map((client, at) => client.checkout(features[at % 2]!.name)));
+    expect(results).toMatchObject(clients.map(() => ({ reason: { code: 'SERVER_NOT_TRUSTED' } })));
+    expect((await triad.status()).grants).toEqual([]);
+    await Promise.all(clients.map((client) => client.close()));
+  });
+});
