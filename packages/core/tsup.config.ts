@@ -8,12 +8,14 @@ export default preset({
     'src/policy/policy-text.ts',
     // Modules that the client imports have files of their own: a page that bundles the client has nothing of the ledger.
     'src/borrow/borrow-token.ts',
+    'src/entitlement/check-coverage.ts',
     'src/license/verify-license-set.ts',
     'src/ledger/admin-roles.ts',
     'src/ledger/create-ledger.ts',
     'src/ledger/denial-codes.ts',
     'src/ledger/denial-wording.ts',
     'src/ledger/end-reasons.ts',
+    'src/ledger/limits.ts',
   ],
   platform: 'neutral',
 });

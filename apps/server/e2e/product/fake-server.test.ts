@@ -194,6 +194,16 @@ describe('a fake server with a license that has not ended', () => {
     await resumed;
     expect(held.map(({ holds, ended }) => ended?.code ?? holds)).toEqual([true, 'removed', 'removed']);
   });
+
+  it('does not have its grant kept alive by a server that counts other seats under that id', async () => {
+    const grants: WireGrant[] = [];
+    const [own, company] = [await fake({ features, grants }), await fake({ features, grants })];
+    const held = await clientOf([own, company]).checkout('merge', { count: 5 });
+    Object.assign(grants[0]!, { count: 1 });
+    const ended = new Promise((resolve) => held.on('ended', resolve));
+    await own.stop();
+    expect(await ended).toMatchObject({ code: 'reclaimed' });
+  });
 });
 
 describe('a product that lists what is revoked', () => {

@@ -4,7 +4,7 @@ import { busyPauseMs } from './busy-pause.ts';
 import type { Checkins } from './checkins.ts';
 import type { Answered, Checkouts } from './checkouts.ts';
 import type { Entropy } from './entropy.ts';
-import { type AnswerCheck, recheckHoldings } from './grant-checks.ts';
+import { type AnswerCheck, isSameGrant, recheckHoldings } from './grant-checks.ts';
 import type { Clocks, LinkId } from './inputs.ts';
 import type { Questions } from './questions.ts';
 import { numbersOf, type Request } from './request-queue.ts';
@@ -263,7 +263,9 @@ function takeResumed(conversation: Conversation, link: ServerLink, message: Mess
   const reasons = new Map(message.ended.map(({ grant, reason }) => [grant, reason]));
   const standing = new Map(message.grants.map((grant) => [grant.id, grant]));
   for (const holding of session.holdings.all()) {
-    if (!standing.has(holding.id)) session.holdings.end(holding, reasons.get(holding.id) ?? 'reclaimed');
+    const listed = standing.get(holding.id);
+    if (listed === undefined) session.holdings.end(holding, reasons.get(holding.id) ?? 'reclaimed');
+    else if (!isSameGrant(listed, holding)) session.holdings.end(holding, 'reclaimed');
   }
   recheckSession(session, link);
   session.holdings.forgetExtension();

@@ -1,4 +1,4 @@
-import { type Claim, checkCoverage, type NotCovered, type SeatTally } from '@lic/core';
+import { type Claim, checkCoverage, compareVersions, type NotCovered, type SeatTally, versionSchema } from '@lic/core';
 import type { WireGrant } from '@lic/protocol';
 import type { Holding } from './holding.ts';
 import type { Holdings } from './holdings.ts';
@@ -50,6 +50,14 @@ export function checkOffers(offers: readonly Offer[], holdings: Holdings, check:
   }
   for (const { coverage } of covered) seats.remove(coverage.use);
   return refusal ?? covered;
+}
+
+/** Whether a resume lists the held seats under their id. Another server may have given that id to others. A reload may change how the version is spelled. */
+export function isSameGrant(listed: WireGrant, { feature, version, count }: Holding): boolean {
+  if (listed.feature !== feature || listed.count !== count) return false;
+  if (listed.version === version) return true;
+  const areVersions = [listed.version, version].every((text) => versionSchema.safeParse(text).success);
+  return areVersions && compareVersions(listed.version, version) === 0;
 }
 
 /** The failure of a call whose answer is not covered. */
