@@ -87,3 +87,21 @@ it.each(seeds)('rivals never all stop, and one grants once they reach each other
   await rivalry.run(1_000);
   expect(await answers(cluster)).toEqual(before);
 });
+
+it.each([1, 2, 3])('three rivals of which each beats the next do not all stop (seed %d)', async (seed) => {
+  const cluster = await Cluster.start({ ...twoSeats, seed });
+  const rivalry = new Rivalry(cluster);
+  await restoreOnAll(cluster);
+  isolateAll(cluster);
+  // The rank decides between neighbours, and the time of service between the first and the last.
+  for (const rank of [3, 2, 1]) {
+    await start(cluster, cluster.server(rank));
+    await rivalry.run(750);
+  }
+  await rivalry.run(openingMs);
+  // All meetings overlap.
+  cluster.network.setLatency({ minMs: 150, maxMs: 150 });
+  cluster.network.heal();
+  await rivalry.run(meetingMs);
+  expect(Object.values(await answers(cluster)).sort()).toEqual(['OTHER_INSTANCE', 'OTHER_INSTANCE', 'granted']);
+});
