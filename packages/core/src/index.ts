@@ -29,6 +29,7 @@ export type { Forecast, ForeseenSeats, SupposedCheckout } from './ledger/forecas
 export type { Ledger } from './ledger/ledger-contract.ts';
 export {
   administratorsVersion,
+  firstBackupVersion,
   ignoreCaseVersion,
   incidentsVersion,
   type LedgerVersionRange,

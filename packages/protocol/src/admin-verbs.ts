@@ -276,6 +276,11 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       role: 'operator',
       fields: {
         next: id128Schema.optional().describe('of the previous answer, within 30 s; without it a backup begins'),
+        ledgerVersionMax: z
+          .int()
+          .min(1)
+          .optional()
+          .describe('the newest ledger version that the reader knows; default 8'),
       },
       result: () =>
         z.object({

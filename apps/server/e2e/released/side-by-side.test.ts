@@ -1,24 +1,31 @@
-import { it } from 'vitest';
+import { join } from 'node:path';
+import { firstBackupVersion } from '@lic/core';
+import { expect, it } from 'vitest';
+import { runLic } from '../run-lic.ts';
 import { type Scheme, TriadUnderTest } from '../triad-under-test.ts';
 import { administer } from './administration.ts';
 import { describeEachRelease } from './each-release.ts';
-import { today, type Version } from './releases.ts';
+import { type Release, today, type Version } from './releases.ts';
 import { features, useSeats } from './seats.ts';
 
-const play = async (client: Version, servers: Version, scheme: Scheme): Promise<void> => {
+const play = async (client: Version, servers: Version, scheme: Scheme, release: Release): Promise<void> => {
   await using triad = await TriadUnderTest.start(features, ['failback=sticky'], scheme, {}, servers.lic);
   await useSeats(client, triad, scheme);
   await administer(client, triad);
+  if (release.ledgerVersion < firstBackupVersion) return;
+  const file = join(triad.directory, 'triad.backup');
+  expect(await runLic(['backup', file, '--dir', triad.triadPath], {}, '', client.lic)).toMatchObject({ code: 0 });
+  expect(await runLic(['restore', file, '--check'])).toMatchObject({ code: 0 });
 };
 
 /** A long run uses both schemes. */
 const over = (scheme: Scheme): readonly Scheme[] => (process.env.LIC_LONG === '1' ? ['tcp', 'tls'] : [scheme]);
 
-describeEachRelease((released) => {
+describeEachRelease((released, release) => {
   it.each(over('tls'))("as client and command, with today's servers over %s", { timeout: 120_000 }, (scheme) =>
-    play(released(), today, scheme),
+    play(released(), today, scheme, release),
   );
   it.each(over('tcp'))("as servers, with today's client and command over %s", { timeout: 120_000 }, (scheme) =>
-    play(today, released(), scheme),
+    play(today, released(), scheme, release),
   );
 });

@@ -1,4 +1,5 @@
 import type { ServerConnection } from '@lic/client';
+import { ledgerVersions } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { backupHeadSchema, verbResults } from '@lic/protocol/api';
@@ -21,7 +22,11 @@ export async function* fetchBackup(
       throw new LicError('PROTOCOL_UNSUPPORTED', 'The server is of a release without backups. Upgrade it first.');
     }
   };
-  const first = await ask({ verb: 'backup' });
+  const first = await ask({ verb: 'backup', ledgerVersionMax: ledgerVersions.max }).catch((error: unknown) => {
+    // The first servers with backups refuse the field.
+    if (!isLicError(error, 'PROTOCOL_UNSUPPORTED')) throw error;
+    return ask({ verb: 'backup' });
+  });
   const head = backupHeadSchema.parse(first['head']);
   let part = verbResults.backup.parse(first);
   yield [headLine(head), ...part.chunks.map(ledgerLine)];

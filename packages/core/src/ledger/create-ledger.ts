@@ -1,6 +1,7 @@
 import { LicError } from '@lic/interfaces';
 import type { License } from '../license/license.ts';
 import { licenseSetHash } from '../license/license-set.ts';
+import { limitsReturns } from '../license/newer-terms.ts';
 import type { PolicyDocument } from '../policy/document.ts';
 import { installable } from './admin-commands.ts';
 import { sortedAdministrators } from './administrator-fields.ts';
@@ -14,7 +15,13 @@ import { forecast } from './forecast.ts';
 import { serialOf } from './ids.ts';
 import type { Ledger } from './ledger-contract.ts';
 import { LedgerState } from './ledger-state.ts';
-import { incidentsVersion, knowsVersion, type LedgerVersionRange, ledgerVersions } from './ledger-versions.ts';
+import {
+  firstBackupVersion,
+  incidentsVersion,
+  knowsVersion,
+  type LedgerVersionRange,
+  ledgerVersions,
+} from './ledger-versions.ts';
 import { nextDeadlineMs } from './license-time.ts';
 import { areTooLargeFor } from './license-version.ts';
 import { ledgerLimits } from './limits.ts';
@@ -65,6 +72,14 @@ export function createLedger(options: LedgerOptions): Ledger {
   // Decoded in `prepare` and applied next: no command is parsed twice.
   let prepared: { readonly bytes: Uint8Array; readonly command: LedgerCommand | LicError } | undefined;
   let snapshots: readonly PendingSnapshot[] = [];
+  const snapshot = (): PendingSnapshot => {
+    if (snapshots.length >= ledgerLimits.snapshotsMax) snapshots[0]!.breakOff();
+    const begun = writeSnapshot(state, (ended) => {
+      snapshots = snapshots.filter((one) => one !== ended);
+    });
+    snapshots = [...snapshots, begun];
+    return begun;
+  };
 
   const commandOf = (bytes: Uint8Array): LedgerCommand | LicError => {
     const command = prepared?.bytes === bytes ? prepared.command : decode(state, bytes);
@@ -89,13 +104,15 @@ export function createLedger(options: LedgerOptions): Ledger {
         ? { reply: rejected(command.code, command.message), events: [], lines: [] }
         : applyCommand(state, command);
     },
-    snapshot() {
-      if (snapshots.length >= ledgerLimits.snapshotsMax) snapshots[0]!.breakOff();
-      const begun = writeSnapshot(state, (ended) => {
-        snapshots = snapshots.filter((one) => one !== ended);
-      });
-      snapshots = [...snapshots, begun];
-      return begun;
+    snapshot,
+    snapshotFor(versionMax) {
+      const { version, license } = state;
+      const fits = versionMax >= firstBackupVersion && license !== null && !limitsReturns(license);
+      // The versions differ only in the head, which is written at once.
+      if (fits) state.version = Math.min(version, versionMax);
+      const taken = { hash: state.hash(), chunks: snapshot() };
+      state.version = version;
+      return taken;
     },
     async restore(chunks) {
       state = await readSnapshot(chunks, versions, readLicense);

@@ -26,6 +26,11 @@ import type {
 export interface Ledger extends StateMachine<LedgerResult> {
   summary(): LedgerSummary;
   /**
+   * A snapshot, with its state hash, for a reader that knows ledger versions up to `versionMax`. One for version 8 lacks the ids of superseded licenses
+   * and whether the ledger yields. If the license needs a later version, the snapshot has the version in force.
+   */
+  snapshotFor(versionMax: number): { readonly hash: string; readonly chunks: AsyncIterable<Uint8Array> };
+  /**
    * The reply to a command that would change nothing, because it names a session or borrow that does not exist. Undefined: the command may have an
    * effect and must go through the log.
    */

@@ -36,6 +36,8 @@ export const leaseExtensionVersion = 7;
 export const recordedProjectsVersion = 8;
 /** Policies may say who may borrow. */
 export const borrowersVersion = 8;
+/** The newest version that the first `lic backup` can read. It does not say so in its request. */
+export const firstBackupVersion = 8;
 
 /** Adds `incident`, and its record in the usage record. */
 export const incidentsVersion = 9;

@@ -3,7 +3,7 @@ import { type AdminRequest, roleFor } from '@lic/protocol';
 import type { VerbContext } from './verbs.ts';
 
 /** Fields that have records of their own, or say nothing to people. */
-const leftOut = ['verb', 'license', 'text', 'key', 'forMs'];
+const leftOut = ['verb', 'license', 'text', 'key', 'forMs', 'ledgerVersionMax'];
 
 /** Whether a request changes anything, so that the usage record has to say who sent it. */
 export function isAct(request: AdminRequest): boolean {

@@ -1,3 +1,4 @@
+import { firstBackupVersion } from '@lic/core';
 import { LicError, type PeerId } from '@lic/interfaces';
 import { type ControlRequest, controlRequestSchema } from '@lic/protocol';
 import * as z from 'zod';
@@ -50,12 +51,8 @@ export class AdminService {
 
   /** `by`: as `Administrators.check` gives it. Throws `LicError`s: `NOT_IN_CONTROL`, `NO_QUORUM`, `ADMIN_FAILED` and the verb's own. */
   async run(request: ControlRequest, by: string): Promise<AdminOutcome> {
-    const { license, roster, self, status, calls, ledger } = this.#context;
-    // The file is that of the server which is asked.
-    const complete: ControlRequest =
-      request.verb === 'reload' && request.license === undefined
-        ? { ...request, license: (await verifiedBy(roster, self, license.read())).text }
-        : request;
+    const { self, status, calls, ledger } = this.#context;
+    const complete = await this.#forLeader(request);
     const { state, leader } = status.view();
     if (state === 'in-control') return this.#runHere(complete, by);
     if (leader === null || leader === self) {
@@ -80,6 +77,18 @@ export class AdminService {
     if (state === 'in-control') await this.#recordHere(act, self);
     else if (leader === null || leader === self) throw new LicError('NO_QUORUM', 'No server is in control.');
     else await calls.call(leader, 'admin.record', act, recordMs);
+  }
+
+  /** The request as the server in control needs it. */
+  async #forLeader(request: ControlRequest): Promise<ControlRequest> {
+    const { license, roster, self, ledger } = this.#context;
+    // The file is that of the server which is asked.
+    if (request.verb === 'reload' && request.license === undefined)
+      return { ...request, license: (await verifiedBy(roster, self, license.read())).text };
+    // Until a later version is in force, the leader may refuse `ledgerVersionMax` as unknown.
+    if (request.verb === 'backup' && request.next === undefined && ledger.summary().ledgerVersion <= firstBackupVersion)
+      return { verb: 'backup' };
+    return request;
   }
 
   async #recordHere({ id, ...act }: OwnAct, server: PeerId): Promise<void> {

@@ -1,9 +1,9 @@
 import { LicError } from '@lic/interfaces';
 import type { Verb } from './verbs.ts';
 
-export const backup: Verb<'backup'> = async ({ backups }, { next }) =>
+export const backup: Verb<'backup'> = async ({ backups }, { next, ledgerVersionMax }) =>
   next === undefined
-    ? { message: 'The first part of a backup.', result: await backups.begin() }
+    ? { message: 'The first part of a backup.', result: await backups.begin(ledgerVersionMax) }
     : { message: 'A further part of a backup.', result: await backups.continue(next) };
 
 export const usageSign: Verb<'usageSign'> = async ({ signer, ledger }) => {

@@ -1,4 +1,4 @@
-import { joinLicenses } from '@lic/core';
+import { firstBackupVersion, joinLicenses } from '@lic/core';
 import { LicError, type Timer } from '@lic/interfaces';
 import type { BackupHead, VerbResult } from '@lic/protocol/api';
 import { drawId } from '../forming/folder-record.ts';
@@ -34,27 +34,28 @@ export class BackupService {
 
   /**
    * The first part of a ledger that has all that was committed before, and whose usage record ends with a signature. Throws `BUSY`, `NOT_READY`, and
-   * the errors of consensus.
+   * the errors of consensus. `lic backup` reads its file back, so an older one gets a ledger version that it knows.
    */
-  async begin(): Promise<BackupPart> {
-    const { head, chunks } = await this.#parts.signer.signAll(() => this.#snapshot());
+  async begin(ledgerVersionMax = firstBackupVersion): Promise<BackupPart> {
+    const { head, chunks } = await this.#parts.signer.signAll(() => this.#snapshot(ledgerVersionMax));
     return { head, ...(await this.#partOf(chunks)) };
   }
 
-  #snapshot(): { readonly head: BackupHead; readonly chunks: Chunks } {
+  #snapshot(ledgerVersionMax: number): { readonly head: BackupHead; readonly chunks: Chunks } {
     const { ledger, runtime, roster, self, isHalted } = this.#parts;
     if (ledger.license() === null || isHalted())
       throw new LicError('NOT_READY', 'The servers have no agreed state to back up. See `lic status`.', retryable);
     if (this.#open.size >= backupLimits.openMax)
       throw new LicError('BUSY', `${backupLimits.openMax} backups are under way. Try again in a minute.`, retryable);
+    const snapshot = ledger.snapshotFor(ledgerVersionMax);
     const head: BackupHead = {
       takenAt: new Date(runtime.now()).toISOString(),
       server: roster.nameOf(self),
-      stateHash: ledger.hash(),
+      stateHash: snapshot.hash,
       records: ledger.usage().records,
       license: joinLicenses(ledger.licenseTexts()),
     };
-    const chunks = ledger.snapshot()[Symbol.asyncIterator]();
+    const chunks = snapshot.chunks[Symbol.asyncIterator]();
     this.#open.add(chunks);
     return { head, chunks };
   }

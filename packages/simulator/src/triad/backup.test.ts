@@ -1,4 +1,5 @@
-import { createLedger } from '@lic/core';
+import { Readable } from 'node:stream';
+import { createLedger, ledgerVersions } from '@lic/core';
 import { verbResults } from '@lic/protocol/api';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
@@ -37,6 +38,22 @@ it('a backup has the ledger as of its start, whatever is granted and returned me
   await ledger.restore(chunks());
   expect(ledger.hash()).toBe(first.head?.stateHash);
   expect([...ledger.grants()].map(({ id }) => id)).toEqual([before.id]);
+});
+
+it('a backup has the ledger version in force only for a reader that says it knows it', async () => {
+  const cluster = await Cluster.start();
+  const link = await cluster.link(cluster.server(3));
+  const versionFor = async (fields: object): Promise<number> => {
+    const answer = await link.admin(cluster.server(3).adminToken, { verb: 'backup', ...fields });
+    const { head, chunks } = verbResults.backup.parse('result' in answer && answer.result);
+    const ledger = createLedger({ verifyLicense: () => {} });
+    await ledger.restore(Readable.from(chunks.map((chunk) => Buffer.from(chunk, 'base64'))));
+    expect(ledger.hash()).toBe(head?.stateHash);
+    return ledger.summary().ledgerVersion;
+  };
+  await cluster.run(1_000);
+  expect(await versionFor({})).toBe(8);
+  expect(await versionFor({ ledgerVersionMax: ledgerVersions.max })).toBe(ledgerVersions.max);
 });
 
 it('at most two backups are read at a time, and a stalled one is dropped', async () => {
