@@ -9,9 +9,9 @@ const listNames = namesOf<Revoked>({ licenses: true, serverKeys: true });
 export function checkedRevoked(revoked: Revoked = {}): Revoked {
   checkOptions(revoked, '"revoked"', listNames);
   const { licenses = [], serverKeys = [] } = revoked;
-  if (!Array.isArray(licenses) || !licenses.every((id) => typeof id === 'string' && id !== '' && id === id.trim()))
+  if (!isListOf(licenses, (id) => id !== '' && id === id.trim()))
     throw mustBe('revoked.licenses', 'a list of license ids', licenses);
-  if (!Array.isArray(serverKeys) || !serverKeys.every((key) => licenseServerSchema.shape.key.safeParse(key).success))
+  if (!isListOf(serverKeys, (key) => licenseServerSchema.shape.key.safeParse(key).success))
     throw mustBe('revoked.serverKeys', 'a list of identity keys, as a license names them (ed25519:…)', serverKeys);
   return { licenses: [...licenses], serverKeys: [...serverKeys] };
 }
@@ -25,4 +25,8 @@ export function findRevoked(revoked: Revoked, licenses: readonly License[], serv
     return `the vendor has revoked the server key ${serverKey}`;
   const license = licensesInForce(licenses).find(({ id }) => revoked.licenses?.includes(id) === true);
   return license && `the vendor has revoked license ${license.id}`;
+}
+
+function isListOf(list: unknown, isValid: (text: string) => boolean): boolean {
+  return Array.isArray(list) && list.every((item) => typeof item === 'string' && isValid(item));
 }

@@ -1,6 +1,6 @@
 import { type BorrowStore, type Client, createClient, openBorrow, openLicense, type Revoked } from '@lic/client';
 import { type LicenseFeature, signLicense } from '@lic/core';
-import { silentLogger } from '@lic/interfaces';
+import { type Connection, type Frame, silentLogger } from '@lic/interfaces';
 import type { WireGrant } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
@@ -246,13 +246,13 @@ it.each([
   'a relay without a key can not pass on over %s what a server has said over TLS',
   async (plain, both, secure, only) => {
     const server = await fake({ features }, only, secure);
+    const forward = async (front: Connection, frame: Frame): Promise<void> => {
+      const back = await only()(context).dial(server.address, { takesAnyCertificate: true });
+      back.onFrame((answer) => void front.send(answer));
+      back.send(frame);
+    };
     const relay = await both()(context).listen(`${plain}://127.0.0.1:0`, {
-      onConnection: (front) =>
-        front.onFrame(async (frame) => {
-          const back = await only()(context).dial(server.address, { takesAnyCertificate: true });
-          back.onFrame((answer) => void front.send(answer));
-          back.send(frame);
-        }),
+      onConnection: (front) => front.onFrame((frame) => void forward(front, frame)),
     });
     onTestFinished(() => relay.close());
     await expect(clientOf([relay]).checkout('compare')).rejects.toMatchObject({

@@ -82,12 +82,12 @@ export class FakeServer {
 
   #serve(connection: Connection): void {
     this.#connections.add(connection);
-    connection.onFrame(async (frame) => {
-      const message = decodeClientMessage(String(frame));
-      this.heard.push(message);
-      const answers = await this.#answer(message, connection);
-      for (const answer of answers) connection.send(JSON.stringify(answer));
-    });
+    connection.onFrame((frame) => void this.#receive(decodeClientMessage(String(frame)), connection));
+  }
+
+  async #receive(message: ClientMessage, connection: Connection): Promise<void> {
+    this.heard.push(message);
+    for (const answer of await this.#answer(message, connection)) connection.send(JSON.stringify(answer));
   }
 
   async #answer(message: ClientMessage, connection: Connection): Promise<readonly object[]> {

@@ -1,7 +1,7 @@
 import { type PoolUse, SeatTally } from '@lic/core';
 import { SmallMap } from '@lic/interfaces';
 import type { WireConsumption, WireDenial, WireGrant, WireQueuePlace } from '@lic/protocol';
-import { type AnswerCheck, checkClaim, checkOffers, notCoveredFailure } from './grant-checks.ts';
+import { type AnswerCheck, checkConsumption, checkOffers, notCoveredFailure } from './grant-checks.ts';
 import type { CallId, Wanted, WantedFeature } from './inputs.ts';
 import type { Emit, Failure } from './outputs.ts';
 import type { Request } from './request-queue.ts';
@@ -153,7 +153,7 @@ export class Checkouts {
     const checkout = this.#take(request.seq, request);
     if (checkout === undefined || checkout.isAbandoned) return false;
     const { call, wanted } = checkout;
-    const verdict = checkClaim({ kind: 'consumption', request: wanted, answer: consumption }, this.units, check);
+    const verdict = checkConsumption(wanted, consumption, this.units, check);
     if (verdict !== undefined && 'reason' in verdict) {
       this.#fail(checkout, notCoveredFailure(verdict, wanted.feature));
       return false;

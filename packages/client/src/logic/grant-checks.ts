@@ -1,9 +1,17 @@
-import { type Claim, checkCoverage, compareVersions, type NotCovered, type SeatTally, versionSchema } from '@lic/core';
-import type { WireGrant } from '@lic/protocol';
+import {
+  type Claim,
+  type Covered,
+  checkCoverage,
+  compareVersions,
+  type NotCovered,
+  type SeatTally,
+  versionSchema,
+} from '@lic/core';
+import type { WireConsumption, WireGrant } from '@lic/protocol';
 import type { Holding } from './holding.ts';
-import type { Holdings } from './holdings.ts';
+import type { Holdings, Offer } from './holdings.ts';
 import type { WantedFeature } from './inputs.ts';
-import { findCover, type KnownLicense, type KnownLicenses, type Licensed } from './known-license.ts';
+import { findCover, type KnownLicenses, type Licensed } from './known-license.ts';
 import type { Failure } from './outputs.ts';
 import type { ServerLink } from './server-links.ts';
 
@@ -13,24 +21,29 @@ export interface AnswerCheck {
   readonly wallMs: number;
 }
 
-/** A grant, with the request that it answers. */
-export interface Offer {
-  readonly request: WantedFeature;
-  readonly grant: WireGrant;
-}
-
-/** Checks one claim. Undefined where the client trusts any server. */
-export function checkClaim(
-  claim: Claim,
+/** Checks a consumption. Undefined where the client trusts any server. */
+export function checkConsumption(
+  request: WantedFeature,
+  answer: WireConsumption,
   held: SeatTally,
   { licenses, wallMs }: AnswerCheck,
 ): Licensed | NotCovered | undefined {
-  return isNonEmpty(licenses) ? findCover(licenses, claim, { nowMs: wallMs, held }) : undefined;
+  return findCover(licenses, { kind: 'consumption', request, answer }, { nowMs: wallMs, held });
+}
+
+/** Whether the server counts the grant as the license does: in the same pool, at the same price, and shared or not. */
+export function isCountedAs({ takes, share }: WireGrant, coverage: Covered): boolean {
+  return (
+    takes?.feature === coverage.takes?.feature &&
+    takes?.count === coverage.takes?.count &&
+    (share === undefined) === (coverage.use.share === undefined)
+  );
 }
 
 /** Checks grants that arrive together, each beside the held ones and those before it. Empty where the client trusts any server. */
 export function checkOffers(offers: readonly Offer[], holdings: Holdings, check: AnswerCheck): Licensed[] | NotCovered {
   const { seats } = holdings;
+  const context = { nowMs: check.wallMs, held: seats };
   const covered: Licensed[] = [];
   let refusal: NotCovered | undefined;
   for (const [at, { request, grant }] of offers.entries()) {
@@ -39,7 +52,7 @@ export function checkOffers(offers: readonly Offer[], holdings: Holdings, check:
       holdings.get(grant.id) !== undefined || offers.findIndex((offer) => offer.grant.id === grant.id) < at;
     const verdict = isRepeated
       ? repeatedId(grant)
-      : checkClaim({ kind: 'grant', request, answer: grant }, seats, check);
+      : findCover(check.licenses, { kind: 'grant', request, answer: grant }, context, (one) => isCountedAs(grant, one));
     if (verdict === undefined) continue;
     if ('reason' in verdict) {
       refusal = verdict;
@@ -105,8 +118,4 @@ export function recheckHoldings(holdings: Holdings, link: ServerLink): Holding[]
 
 function repeatedId({ id }: WireGrant): NotCovered {
   return { isCovered: false, reason: 'REQUEST', message: `The grant ${id} was given twice.` };
-}
-
-function isNonEmpty(licenses: KnownLicenses): licenses is readonly [KnownLicense, ...KnownLicense[]] {
-  return licenses.length > 0;
 }

@@ -1,11 +1,17 @@
 import { type EndReason, ledgerLimits, SeatTally } from '@lic/core';
 import { SmallMap } from '@lic/interfaces';
-import type { Offer } from './grant-checks.ts';
+import type { WireGrant } from '@lic/protocol';
 import { type GrantState, type Holding, newHolding } from './holding.ts';
-import type { Clocks } from './inputs.ts';
+import type { Clocks, WantedFeature } from './inputs.ts';
 import type { Licensed } from './known-license.ts';
 import type { Emit, GrantEvent } from './outputs.ts';
 import { clockPartingGraceMs, clockPartingMsMax } from './timing.ts';
+
+/** A grant, with the request that it answers. */
+export interface Offer {
+  readonly request: WantedFeature;
+  readonly grant: WireGrant;
+}
 
 /**
  * The grants of a session, and whether their leases have ended (docs/guarantees.md, L1 Lease). A grant is held until its lease after the sending of

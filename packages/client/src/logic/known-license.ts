@@ -50,19 +50,22 @@ export interface Licensed {
 }
 
 /**
- * The first license that covers the claim, or else why the one in force does not. An earlier license counts because a grant may be older than a
- * reload. The server could show that license anyway, since it names the server.
+ * A license that covers the claim, or else why the one in force does not. An earlier license counts because a grant may be older than a reload; the
+ * server could show that license anyway, since it names the server. The first one with the terms that `fits` expects is preferred. Undefined
+ * without licenses.
  */
 export function findCover(
-  [inForce, ...earlier]: readonly [KnownLicense, ...KnownLicense[]],
+  licenses: KnownLicenses,
   claim: Claim,
   context: CoverageContext,
-): Licensed | NotCovered {
-  const verdict = checkCoverage(inForce.entitlements, claim, context);
-  if (verdict.isCovered) return { license: inForce, coverage: verdict };
-  for (const license of earlier) {
+  fits: (coverage: Covered) => boolean = () => true,
+): Licensed | NotCovered | undefined {
+  let found: Licensed | NotCovered | undefined;
+  for (const license of licenses) {
     const coverage = checkCoverage(license.entitlements, claim, context);
-    if (coverage.isCovered) return { license, coverage };
+    if (!coverage.isCovered) found ??= coverage;
+    else if (fits(coverage)) return { license, coverage };
+    else if (found === undefined || 'reason' in found) found = { license, coverage };
   }
-  return verdict;
+  return found;
 }

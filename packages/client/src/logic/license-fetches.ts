@@ -1,7 +1,8 @@
 import type { Covered } from '@lic/core';
 import type { ServerMessage, WireGrant } from '@lic/protocol';
 import { type Conversation, recheckSession, takeMessage } from './conversation.ts';
-import { checkClaim, checkOffers, type Offer } from './grant-checks.ts';
+import { checkConsumption, checkOffers, isCountedAs } from './grant-checks.ts';
+import type { Offer } from './holdings.ts';
 import type { KnownLicenses } from './known-license.ts';
 import type { Emit } from './outputs.ts';
 import type { ServerLink } from './server-links.ts';
@@ -77,8 +78,8 @@ export class LicenseFetches {
     const check = { licenses: link.licenses.slice(0, 1), wallMs: clocks.wallMs };
     if (message.t === 'consumed') {
       const request = checkouts.wantedOf(message.seq, session.requests.byId(message.id));
-      const claim = request && ({ kind: 'consumption', request, answer: message.consumption } as const);
-      return claim !== undefined && 'reason' in (checkClaim(claim, checkouts.units, check) ?? {});
+      const verdict = request && checkConsumption(request, message.consumption, checkouts.units, check);
+      return verdict !== undefined && 'reason' in verdict;
     }
     const offers = grantsIn(message).flatMap((grant): Offer[] => {
       const request = checkouts.wantedOf(grant.checkoutSeq, session.requests.carrying(grant.checkoutSeq));
@@ -108,13 +109,8 @@ function grantsIn(message: ServerMessage): readonly WireGrant[] {
   return message.t === 'resumed' ? message.grants : [];
 }
 
-/** The oldest servers send no `expiresAtMs`. */
-function differs({ expiresAtMs, vendorData, takes, share }: WireGrant, licensed: Covered | undefined): boolean {
-  return (
-    (expiresAtMs !== undefined && expiresAtMs !== licensed?.expiresAtMs) ||
-    vendorData !== licensed?.vendorData ||
-    takes?.feature !== licensed?.takes?.feature ||
-    takes?.count !== licensed?.takes?.count ||
-    (share === undefined) !== (licensed?.use.share === undefined)
-  );
+function differs(grant: WireGrant, licensed: Covered | undefined): boolean {
+  if (licensed === undefined || !isCountedAs(grant, licensed) || grant.vendorData !== licensed.vendorData) return true;
+  // The oldest servers send no `expiresAtMs`.
+  return grant.expiresAtMs !== undefined && grant.expiresAtMs !== licensed.expiresAtMs;
 }

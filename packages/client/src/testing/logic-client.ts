@@ -181,6 +181,8 @@ export class LogicClient {
 
   #carryOut(output: Output): void {
     switch (output.kind) {
+      case 'fetchLicense':
+        throw new Error('This client checks no grants, so it needs no license.');
       case 'dial':
         this.patience.push(output.patience);
         this.#dial(output.link, output.address);

@@ -15,6 +15,24 @@ export interface Believed {
   readonly ended: unknown;
 }
 
+/** A client takes price and sharing from a license that it knows. After a reload they may differ from those that the ledger has `counted`. */
+export function asCounted(grant: Believed, counted: Pick<Believed, 'takes' | 'share'> = grant): Believed {
+  const { id, feature, count } = grant;
+  return {
+    id,
+    feature,
+    count,
+    takes: counted.takes,
+    share: counted.share,
+    get holds() {
+      return grant.holds;
+    },
+    get ended() {
+      return grant.ended;
+    },
+  };
+}
+
 /** The grants that clients believe they hold, by their own clocks, after every event (I3). */
 export class Beliefs {
   readonly #fail: Fail;

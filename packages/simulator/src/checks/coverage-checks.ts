@@ -1,6 +1,7 @@
 import type { Grant } from '@lic/client';
 import type { GrantView, Ledger } from '@lic/core';
 import type { Frame, TransportFactory } from '@lic/interfaces';
+import { decodeServerMessage } from '@lic/protocol';
 import type { FirstApplied } from './log-checks.ts';
 import type { Fail } from './violation.ts';
 
@@ -48,7 +49,8 @@ export class CoverageChecks {
     const shown = new Set<string | null>();
     this.#shown.set(client, shown);
     const note = (frame: Frame): void => {
-      if (typeof frame === 'string' && frame.startsWith('{"t":"welcome"')) shown.add(JSON.parse(frame).licenseHash);
+      const message = typeof frame === 'string' && frame.includes('"welcome"') ? decodeServerMessage(frame) : undefined;
+      if (message?.t === 'welcome') shown.add(message.licenseHash);
     };
     return (context) => {
       const transport = factory(context);

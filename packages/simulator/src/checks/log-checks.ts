@@ -107,6 +107,11 @@ export class LogChecks {
     return [...this.#grants.values()].filter(({ state }) => state !== 'lingering' && state !== 'borrowed');
   }
 
+  /** Undefined if it does not exist at the newest entry. */
+  grant(id: string): GrantView | undefined {
+    return this.#grants.get(id);
+  }
+
   /** Records that a client was told of this grant. */
   answered(grant: string, client: string): void {
     if (!this.#everGranted.has(grant))

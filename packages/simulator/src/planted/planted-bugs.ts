@@ -1,4 +1,5 @@
 import { borrowBugs } from './bugs/borrow-bugs.ts';
+import { coverageBugs } from './bugs/coverage-bugs.ts';
 import { electionBugs } from './bugs/election-bugs.ts';
 import { ledgerBugs } from './bugs/ledger-bugs.ts';
 import { meterBugs } from './bugs/meter-bugs.ts';
@@ -18,4 +19,5 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...borrowBugs,
   ...meterBugs,
   ...policyBugs,
+  ...coverageBugs,
 ];

@@ -2,7 +2,7 @@ import type { Grant } from '@lic/client';
 import type { LedgerResult } from '@lic/core';
 import type { StateMachine } from '@lic/interfaces';
 import { checkAddress } from '../checks/address-checks.ts';
-import { Beliefs } from '../checks/beliefs.ts';
+import { asCounted, Beliefs } from '../checks/beliefs.ts';
 import { ConsensusChecks } from '../checks/consensus-checks.ts';
 import { CoverageChecks } from '../checks/coverage-checks.ts';
 import { KeptChecks } from '../checks/kept-checks.ts';
@@ -127,7 +127,7 @@ export class RunChecks {
   /** Follows a grant that a client was told of. */
   granted(client: string, grant: Grant): void {
     this.log.answered(grant.id, client);
-    this.beliefs.add(client, grant);
+    this.beliefs.add(client, asCounted(grant, this.log.grant(grant.id)));
     this.rightful.granted(client, grant);
     let wasLost = false;
     grant.on('lost', () => {
