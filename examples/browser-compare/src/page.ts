@@ -1,5 +1,5 @@
 import './no-eval.ts';
-import { createClient, type Grant } from '@lic/client';
+import { type Client, createClient, type Grant } from '@lic/client';
 import { ws, wss } from '@lic/transport-ws';
 import { differingLines } from './differing-lines.ts';
 import { renewalReminder } from './renewal-reminder.ts';
@@ -10,15 +10,30 @@ const texts = element<HTMLFieldSetElement>('texts');
 const [left, right] = [element<HTMLTextAreaElement>('left'), element<HTMLTextAreaElement>('right')];
 
 const settings = (await (await fetch('settings.json')).json()) as { servers: string[]; vendorKey: string };
-const client = createClient({
-  ...settings,
-  // Browsers refuse the self-signed certificates of a trial triad, so the page on http: does without TLS.
-  transports: [location.protocol === 'https:' ? wss() : ws()],
-  // A browser knows neither its user nor its machine, so a product passes the user who has logged in.
-  identity: { user: 'visitor', host: 'browser' },
-  agent: 'browser-compare',
-});
 let grant: Grant | undefined;
+const client = clientOfPage();
+
+/** Shows why the settings can't be used, such as a ws: address on an https: page. */
+function clientOfPage(): Client {
+  try {
+    return createClient({
+      ...settings,
+      // Browsers refuse the self-signed certificates of a trial triad, so the page on http: does without TLS.
+      transports: [location.protocol === 'https:' ? wss() : ws()],
+      // A browser knows neither its user nor its machine, so a product passes the user who has logged in.
+      identity: { user: 'visitor', host: 'browser' },
+      agent: 'browser-compare',
+    });
+  } catch (error) {
+    tellFailure(error);
+    toggle.disabled = true;
+    throw error;
+  }
+}
+
+function tellFailure(error: unknown): void {
+  tell('failed', error instanceof Error ? error.message : String(error));
+}
 
 /** Adds a line to the page's log of license events. */
 function tell(event: string, words: string): void {
@@ -61,7 +76,7 @@ async function takeOrGiveBack(): Promise<void> {
     if (grant === undefined || grant.state === 'ended') await takeSeat();
     else await grant.checkin();
   } catch (error) {
-    tell('failed', error instanceof Error ? error.message : String(error));
+    tellFailure(error);
   }
   toggle.disabled = false;
 }

@@ -99,7 +99,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
       await route.fulfill({ headers: Object.fromEntries(response.headers), body });
     });
     await page.goto('https://product.test/');
-    expect(await failureIn(page)).toContain('A page that was loaded over https needs a wss: address');
+    expect(await page.locator('[data-event=failed]').textContent()).toMatch(/needs TLS.* Write wss:\/\/lic\.test/);
     await page.close();
   });
 
