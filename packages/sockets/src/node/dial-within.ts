@@ -7,11 +7,11 @@ export interface DialBounds {
   readonly runtime: Runtime;
   /** Until the other machine accepts the connection. */
   readonly dialMsMax: number;
-  /** In all, with handshakes. */
-  readonly handshakesMsMax: number;
+  /** In all, with handshakes. Default: `dialMsMax`. */
+  readonly handshakesMsMax?: number | undefined;
   /** Aborted, it makes the dial reject with its reason. */
   readonly signal: AbortSignal | undefined;
-  readonly onAccepted: (() => void) | undefined;
+  readonly onAccepted?: (() => void) | undefined;
 }
 
 /**
@@ -21,7 +21,7 @@ export interface DialBounds {
  * @throws `DIAL_REFUSED`, `DIAL_TIMEOUT` or `DIAL_FAILED`, naming the address (contract of `Transport`).
  */
 export async function dialWithin<Opened>(
-  { address, runtime, dialMsMax, handshakesMsMax, signal, onAccepted }: DialBounds,
+  { address, runtime, dialMsMax, handshakesMsMax = dialMsMax, signal, onAccepted }: DialBounds,
   dial: (signal: AbortSignal, accepted: () => void) => Promise<Opened>,
 ): Promise<Opened> {
   const named = formatAddress(address.scheme, address.host, address.port);

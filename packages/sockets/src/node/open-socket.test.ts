@@ -48,3 +48,14 @@ it('reports that nothing listens if every address refuses', async () => {
 it('reports a name that has no address', async () => {
   await expect(dial('127.0.0.1')).rejects.toMatchObject({ code: 'DIAL_FAILED' });
 });
+
+it('dials for a transport that knows nothing of accepted connections', async () => {
+  const server = createServer((socket) => socket.end());
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const address = { scheme: 'tcp', host: '127.0.0.1', port: (server.address() as { readonly port: number }).port };
+  const bounds = { address, runtime, dialMsMax: 10_000, signal: undefined };
+  const socket = await dialWithin(bounds, (signal) => openSocket({ address, runtime, signal }));
+  expect(socket.remotePort).toBe(address.port);
+  socket.destroy();
+  await new Promise((resolve) => server.close(resolve));
+});

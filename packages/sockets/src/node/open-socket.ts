@@ -19,7 +19,7 @@ export interface OpenSocketOptions {
   /** Absent: no TLS. */
   readonly tls?: SecureOptions | undefined;
   /** Called when the other machine has accepted the connection, before TLS. */
-  readonly onAccepted: () => void;
+  readonly onAccepted?: (() => void) | undefined;
 }
 
 /** TLS of a dial. */
@@ -29,7 +29,7 @@ export interface SecureOptions {
   /** The caller checks the certificate itself (`DialOptions.takesAnyCertificate`). With a `ca` it is checked here as well. */
   readonly takesAnyCertificate: boolean;
   /** The other side may queue this connection with those of servers (`DialOptions.isPeer`). */
-  readonly isPeer: boolean;
+  readonly isPeer?: boolean | undefined;
   /** Ignores Node's `--tls-keylog`: with the session keys, a user's relay could forge the server's messages. */
   readonly hidesKeys?: boolean | undefined;
 }
@@ -49,9 +49,9 @@ export async function openSocket({
   const addresses = isIP(host) === 0 ? inTurn(await addressesOf(host, lookup, signal)) : [host];
   const dial = tls === undefined ? connectWithSharedBuffer : connect;
   const socket = await firstOf(addresses, (to) => dial({ host: to, port }), runtime, signal);
-  onAccepted();
+  onAccepted?.();
   if (tls === undefined) return socket;
-  const { options, takesAnyCertificate, isPeer, hidesKeys } = tls;
+  const { options, takesAnyCertificate, isPeer = false, hidesKeys } = tls;
   const secured = connectTls({
     secureContext: contextOf(options ?? (takesAnyCertificate ? noAuthorities : noOptions)),
     ...(takesAnyCertificate && options?.ca === undefined ? { rejectUnauthorized: false } : {}),
