@@ -26,6 +26,12 @@ it('shows holders, denials and peaks', { timeout }, async () => {
   expect(await sh(named('lic explain CODE', { CODE: 'NO_SEATS' }))).toContain('Wait in the queue');
   expect(await sh(named('lic report'))).toMatch(/compare +NO_SEATS +1/);
   expect(await sh(named('lic report --per day'))).toMatch(/\d{4}-\d\d-\d\d +1 /);
+  const plainLic = { lic: `'${licCommand.join("' '")}'` };
+  const verified = await sh(`${named('lic report verify', plainLic)} --dir '${triad.triadPath}'`);
+  expect(verified).toContain('The usage record is valid');
+  const backup = join(triad.directory, 'triad.backup');
+  await sh(`lic backup '${backup}'`);
+  expect(await sh(`${named('lic restore --check', plainLic)} '${backup}'`)).toContain('undamaged');
 
   const limits = await readFile(`/proc/${triad.pidOf(1)}/limits`, 'utf8');
   expect(/^Max open files +(\d+)/m.exec(limits)?.[1]).toBe((await sh(named('ulimit -Hn'))).trim());

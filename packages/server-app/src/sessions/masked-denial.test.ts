@@ -119,6 +119,7 @@ function denialsOf(random: SeededRandom): { readonly denial: Denial; readonly cl
   for (let step = 0; step < 40; step++) {
     if (step % 10 === 0) apply({ kind: 'policy', text: `# ${step}`, document: randomPolicy(random) });
     if (random.chance(0.1)) apply({ kind: 'name', feature: 'named', free: random.pick(names.user) });
+    if (step >= 38) apply({ kind: 'yield', on: step === 38 });
     const request = randomRequest(random, `s-${step}`.padEnd(22, '_'), startMs + index * 500);
     claims.set(request.session, { user: request.opening.user, host: request.opening.host });
     requests.push(request);

@@ -217,10 +217,12 @@ export class LogChecks {
       this.#everGranted.add(id);
       this.#grants.set(id, event.grant);
     } else if (event.kind === 'ended') {
-      const { id, feature } = event.grant;
+      const { id, feature, state, expiresAtMs = Infinity } = event.grant;
       if (!this.#grants.delete(id))
         this.#parts.fail('I4', `grant ${id} ended with entry ${index}, although it did not exist`);
-      if (unheldEnds.has(event.reason)) this.#parts.released(id);
+      // A grant that is ending keeps its reason when its period is over.
+      const hasExpired = state === 'ending' && expiresAtMs <= this.licenseTimeMs;
+      if (unheldEnds.has(event.reason) || hasExpired) this.#parts.released(id);
       if (this.#parts.isHeld(id))
         this.#parts.fail(
           'I3',

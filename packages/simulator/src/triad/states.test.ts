@@ -37,7 +37,9 @@ describe('a server whose state differs from the other two', () => {
       );
       await cluster.run(1_000);
       const report = await cluster.status(cluster.server(1));
-      expect(report).toMatchObject({ degraded: false, noticeDetails: [{ code: 'STATE_REFILLED', server: bad.name }] });
+      // The usage records that it wrote from its wrong state are kept aside.
+      const noticeDetails = ['USAGE_SET_ASIDE', 'STATE_REFILLED'].map((code) => ({ code, server: bad.name }));
+      expect(report).toMatchObject({ degraded: false, noticeDetails });
       expect(report.servers.every(({ member }) => member === 'voter')).toBe(true);
       expect(bad.server.inspect().ledger.grant(grant.id)?.state).toBe('active');
     },
@@ -93,6 +95,8 @@ describe('two servers whose states differ, the third away', () => {
     const again = await cluster.session(control);
     expect(await again.checkout()).toMatchObject({ t: 'granted' });
     await cluster.until('its return', () => second.state === 'standby' && hashAt(second) === hashAt(control), 40_000);
-    expect((await cluster.status(control)).notices).toEqual([expect.stringContaining('Its state differed')]);
+    expect((await cluster.status(control)).notices).toEqual(
+      ['were set aside', 'Its state differed'].map((text) => expect.stringContaining(text)),
+    );
   });
 });
