@@ -19,9 +19,17 @@ await client.checkout(process.argv[1]);
 console.log('granted');
 process.stdin.resume();`;
 
+// The example would refuse tcp://.
+const pythonProduct = `
+import os, sys
+from lic_client import Client
+seat = Client([os.environ["LIC_SERVERS"]], os.environ["LIC_VENDOR_KEY"]).seat(sys.argv[1])
+print("granted", flush=True)
+sys.stdin.read()`;
+
 const programs = {
   node: { command: process.execPath, args: ['--input-type=module', '-e', product], cwd: folderOf('..') },
-  python: { command: 'python3', args: ['-m', 'examples.hold'], cwd: folderOf('../../../clients/python') },
+  python: { command: 'python3', args: ['-c', pythonProduct], cwd: folderOf('../../../clients/python') },
 };
 const cases = [
   ...['tcp', 'tls', 'ws', 'wss'].map((scheme) => ['node', scheme] as const),
