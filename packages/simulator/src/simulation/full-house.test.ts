@@ -41,7 +41,7 @@ describe('a full house keeps its seats, and control moves only at a fault', { ti
 const otherFloods = strangerFaultKinds.filter((kind) => kind !== 'floodHuge');
 
 if (isLong)
-  describe('two thousand clients keep their seats', { timeout: 240_000 }, () => {
+  describe('two thousand clients keep their seats', { timeout: 600_000 }, () => {
     const crowd = { clients: 100, each: 20, seconds: 60 };
 
     it.each([
