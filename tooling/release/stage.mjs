@@ -1,5 +1,5 @@
 // Lays a built package out as it is published.
-import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import ts from 'typescript';
 import { commandScript, serverFolder } from '../bundle-command.mjs';
@@ -49,10 +49,7 @@ const publishedManifest = (folder) => {
 /** The folders of the packages that an installed package needs. The command has its own inside, so only the test server's count there. @param {string} folder */
 export const shippedDependenciesOf = (folder) => {
   if (folder !== serverFolder) return dependenciesOf(folder);
-  const sources = join(folder, 'src/test-server');
-  const imported = readdirSync(sources)
-    .filter((name) => !unpublished.test(name))
-    .flatMap((name) => importsOf(join(sources, name)));
+  const imported = reachedFrom([join(folder, 'src/test-server/index.ts')]).flatMap(importsOf);
   return dependenciesOf(folder).filter((other) => imported.includes(manifestOf(other).name));
 };
 
@@ -67,13 +64,18 @@ const importsOf = (path) => ts.preProcessFile(readFileSync(path, 'utf8')).import
  */
 const builtFiles = (folder, { exports, imports }) => {
   const entries = JSON.stringify([exports, imports]).match(/\.\/dist\/[^"]+/g) ?? [];
-  const found = new Set(entries.map((entry) => join(folder, entry)));
+  return reachedFrom(entries.map((entry) => join(folder, entry))).map((path) => relative(folder, path));
+};
+
+/** These files, and all that they reach by relative imports. @param {readonly string[]} entries */
+const reachedFrom = (entries) => {
+  const found = new Set(entries);
   for (const path of found)
     for (const fileName of importsOf(path)) {
       const name = path.endsWith('.d.ts') ? fileName.replace(/\.[jt]s$/, '.d.ts') : fileName;
       if (name.startsWith('.')) found.add(join(dirname(path), name));
     }
-  return [...found].map((path) => relative(folder, path));
+  return [...found];
 };
 
 /** The packages of others whose code is in this one. The command has all of its dependencies in it. @param {string} folder @param {Manifest} manifest */
