@@ -45,11 +45,13 @@ export function checkOffers(offers: readonly Offer[], holdings: Holdings, check:
   const { seats } = holdings;
   const context = { nowMs: check.wallMs, held: seats };
   const covered: Licensed[] = [];
+  const isSingle = offers.length === 1;
   let refusal: NotCovered | undefined;
-  for (const [at, { request, grant }] of offers.entries()) {
+  for (const offer of offers) {
+    const { request, grant } = offer;
     // Two holdings with one id would count once.
     const isRepeated =
-      holdings.get(grant.id) !== undefined || offers.findIndex((offer) => offer.grant.id === grant.id) < at;
+      holdings.get(grant.id) !== undefined || (!isSingle && offers.find((one) => one.grant.id === grant.id) !== offer);
     const verdict = isRepeated
       ? repeatedId(grant)
       : findCover(check.licenses, { kind: 'grant', request, answer: grant }, context, (one) => isCountedAs(grant, one));
@@ -59,9 +61,9 @@ export function checkOffers(offers: readonly Offer[], holdings: Holdings, check:
       break;
     }
     covered.push(verdict);
-    seats.add(verdict.coverage.use);
+    if (!isSingle) seats.add(verdict.coverage.use);
   }
-  for (const { coverage } of covered) seats.remove(coverage.use);
+  if (!isSingle) for (const { coverage } of covered) seats.remove(coverage.use);
   return refusal ?? covered;
 }
 

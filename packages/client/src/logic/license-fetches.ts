@@ -8,6 +8,8 @@ import type { Emit } from './outputs.ts';
 import type { ServerLink } from './server-links.ts';
 import { expiryFetchLeadMs } from './timing.ts';
 
+type GrantingType = 'granted' | 'resumed' | 'consumed' | 'borrowed';
+
 /**
  * Keeps the license of each connection up to date (docs/guarantees.md, C2 Verified licenses). A license is fetched by the welcome of a second
  * connection, which all versions of the servers send. Meanwhile the messages of the first one wait, in their order.
@@ -24,6 +26,7 @@ export class LicenseFetches {
   /** Processes a message, unless it has to wait for a license. */
   receive(link: ServerLink, message: ServerMessage): void {
     if (link.fetch !== null) link.fetch.later.push(message);
+    else if (!isGranting(message)) takeMessage(this.#conversation, link, message);
     else if (!putNamedFirst(link, message) || this.#mayBeOutdated(link, message)) this.#fetch(link, message);
     else takeMessage(this.#conversation, link, message);
   }
@@ -90,8 +93,14 @@ export class LicenseFetches {
   }
 }
 
+/** Only these answers depend on a license. */
+function isGranting(message: ServerMessage): message is Extract<ServerMessage, { t: GrantingType }> {
+  const { t } = message;
+  return t === 'granted' || t === 'resumed' || t === 'consumed' || t === 'borrowed';
+}
+
 function namedIn(message: ServerMessage): string | undefined {
-  return message.t !== 'welcome' && 'licenseHash' in message ? message.licenseHash : undefined;
+  return isGranting(message) ? message.licenseHash : undefined;
 }
 
 /** Makes the license that the message names the one in force. Returns false if it is not verified for this server. */

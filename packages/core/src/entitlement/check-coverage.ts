@@ -1,6 +1,5 @@
 import { compareRead, readVersion } from '../ledger/versions.ts';
 import type { SuppliedFeature } from '../license/packages.ts';
-import { sharingOf } from '../license/sharing.ts';
 import { endText, featureSupportEndMs, releaseMs } from '../license/validity.ts';
 import {
   type Claim,
@@ -106,11 +105,12 @@ function useOf({ pool, price = 1 }: EntitledSource, claim: Claim): PoolUse {
  * User and host are the same for all grants of a client, so their values are not part of the key. The terms are, as in the ledger: seats are not shared
  * with grants from a license with other terms.
  */
-function shareOf({ key, terms }: EntitledPool, { display, shareKey }: ClaimRequest): PoolUse['share'] {
-  const { fields, sharersMax } = sharingOf(terms);
+function shareOf({ key, sharing }: EntitledPool, { display, shareKey }: ClaimRequest): PoolUse['share'] {
+  const { fields, sharersMax } = sharing;
+  if (fields.length === 0) return undefined;
   const values = [fields.includes('display') ? display : '', fields.includes('key') ? shareKey : ''];
   // A request that leaves out one of the fields shares with nobody.
-  if (fields.length === 0 || values.includes(undefined)) return undefined;
+  if (values.includes(undefined)) return undefined;
   return { key: JSON.stringify([key, fields, sharersMax, ...values]), sharersMax: sharersMax || Infinity };
 }
 

@@ -1,6 +1,7 @@
 import type { License } from '../license/license.ts';
 import { licensesInForce } from '../license/license-set.ts';
 import { type SuppliedFeature, unpackFeatures } from '../license/packages.ts';
+import { type Sharing, sharingOf } from '../license/sharing.ts';
 import { featureEndMs, featureGraceEndMs, featureStartMs } from '../license/validity.ts';
 import { parseVersion } from '../license/versions.ts';
 
@@ -26,6 +27,7 @@ export interface EntitledPool {
   readonly key: string;
   /** The entry of the first part. The parts differ only in counts and dates. */
   readonly terms: SuppliedFeature;
+  readonly sharing: Sharing;
   readonly parts: EntitledPart[];
 }
 
@@ -64,7 +66,7 @@ function poolsOf(licenses: readonly EntitlingLicense[]): readonly EntitledPool[]
   for (const license of licensesInForce(licenses))
     for (const terms of unpackFeatures(license.features)) {
       const key = `${terms.name} ${parseVersion(terms.version).join('.')}`;
-      const pool = pools.get(key) ?? { key, terms, parts: [] };
+      const pool = pools.get(key) ?? { key, terms, sharing: sharingOf(terms), parts: [] };
       pools.set(key, pool);
       pool.parts.push({
         license,

@@ -34,6 +34,8 @@ export class SeatTally {
   readonly #sharers = new SmallMap<string, Sharers>();
 
   with(use: PoolUse): TalliedSeats {
+    if (use.share === undefined)
+      return { seats: (this.#seats.get(use.pool) ?? 0) + use.count, added: use.count, sharers: 1 };
     const { added, sharers } = this.#change(use, 1);
     let uses = 0;
     for (const ofCount of sharers.values()) uses += ofCount;
