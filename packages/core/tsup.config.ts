@@ -9,6 +9,7 @@ export default preset({
     // Modules that the client imports have files of their own: a page that bundles the client has nothing of the ledger.
     'src/borrow/borrow-token.ts',
     'src/entitlement/check-coverage.ts',
+    'src/entitlement/entitlements.ts',
     'src/license/verify-license-set.ts',
     'src/ledger/admin-roles.ts',
     'src/ledger/create-ledger.ts',
