@@ -8,7 +8,7 @@ export interface LedgerVersionRange {
  * The ledger versions that this code knows. The version in force is in the log (guarantee M8 Ledger
  * versions).
  */
-export const ledgerVersions = { min: 1, max: 10, current: 10 } as const satisfies LedgerVersionRange & {
+export const ledgerVersions = { min: 1, max: 11, current: 11 } as const satisfies LedgerVersionRange & {
   /** The version of a new triad, if all its servers know it. */
   readonly current: number;
 };
