@@ -1,0 +1,26 @@
+import { needs } from './built-once.ts';
+import { inRepository } from './repository.ts';
+
+/**
+ * The example product of a language: `hold FEATURE`, for the vendor `acme` with the key in `LIC_VENDOR_KEY`. It prints
+ * `granted`, then the seat's state for each line of input. When its input ends it checks in, and exits with 0, or with
+ * 3 if it ever lost the seat.
+ */
+export interface Product {
+  readonly language: string;
+  /** The reason for skipping its tests. Empty if the language's tools are installed. */
+  readonly missing: () => string;
+  /** Builds the product if necessary. Resolves to its command line, without the feature. */
+  readonly command: () => Promise<readonly string[]>;
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/** One product in each language that can take a seat. */
+export const products: readonly Product[] = [
+  {
+    language: 'Python',
+    missing: () => needs('python3'),
+    command: async () => ['python3', inRepository('clients/python/examples/hold.py')],
+    env: { PYTHONPATH: inRepository('clients/python') },
+  },
+];
