@@ -82,6 +82,17 @@ it("passes a program's input, output and exit code through, and uses its own exi
   await held(0);
 });
 
+it('takes a count for each feature, from the servers and from an agent', { timeout }, async () => {
+  const asked = ['--feature', 'single', '--count', '1', '--feature', 'build', '--count', '9', '--count-min', '2'];
+  const takesBoth = async (): Promise<void> => {
+    const outcome = await runLic(['run', ...asked, '--', 'sh', '-c', 'echo $LIC_FEATURE_SEATS']);
+    expect(outcome).toEqual({ code: 0, stdout: `single:1,build:${buildSeats}\n`, stderr: '' });
+    await held(0);
+  };
+  await takesBoth();
+  await withAgent(takesBoth);
+});
+
 it('passes signals on, and the seat outlives the leader', { timeout }, async () => {
   await using run = new LicProcess('run', '--feature', 'build', '--verbose', '--', 'sh', '-c', talkative);
   await pidOf(run);

@@ -3,6 +3,7 @@ import { type DenialCode, type DenialCodeEntry, denialCodes } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
 import { denialSchema } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
+import { type CountOptions, featureCounts } from '../../jobs/seats/feature-counts.ts';
 import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
 import { denialLines } from '../../output/denial.ts';
 import { plain, print, style } from '../../output/print.ts';
@@ -13,7 +14,7 @@ import { usageErrorCodes } from '../../system/usage-error.ts';
 import type { AdminOptions } from './admin.ts';
 
 /** Options of `lic explain`. */
-export interface ExplainOptions extends AdminOptions, SeatOptions {
+export interface ExplainOptions extends AdminOptions, SeatOptions, CountOptions {
   /** Default: this user on this machine. */
   readonly user?: string;
   readonly host?: string;
@@ -51,7 +52,8 @@ async function explainCheckout(
   options: ExplainOptions,
 ): Promise<number> {
   const { user = userName(), host = hostname(), project, product, address, json } = options;
-  const seats = seatsAskedFor(options);
+  const [count] = featureCounts([feature, ...others], options);
+  const seats = seatsAskedFor({ ...options, ...count });
   const request = {
     verb: 'explain' as const,
     feature,

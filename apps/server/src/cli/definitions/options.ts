@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { type Command, InvalidArgumentError } from 'commander';
+import type { CountArgument, CountOptions } from '../../jobs/seats/feature-counts.ts';
 
 /** Parses a whole number from 1. */
 export const wholeNumber = (text: string): number => {
@@ -66,9 +67,17 @@ export const withOwnSeatOptions = (command: Command): Command =>
     .option('--released-at <date>', 'the release date of the product, for licenses with supportedUntil')
     .option('--display <display>', "the display of the user's session, for licenses and policies that use it");
 
+/** Records the order of `--feature`, `--count` and `--count-min` in the option `countArguments`, for `featureCounts`. */
+function withCountOrder(command: Command): Command {
+  const given: CountArgument[] = [];
+  for (const option of ['feature', 'count', 'count-min'] as const)
+    command.on(`option:${option}`, (value: string) => given.push({ option, value }));
+  return command.setOptionValue('countArguments' satisfies keyof CountOptions, given);
+}
+
 /** Options of a request for seats that may be partial or shared. */
 export const withSeatOptions = (command: Command): Command =>
-  withOwnSeatOptions(command)
+  withCountOrder(withOwnSeatOptions(command))
     .option(
       '--count-min <n>',
       'the fewest seats to accept if fewer than --count are free (default: --count)',

@@ -66,7 +66,11 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
 
   const run = addCommand('run <command...>', "run any program under a seat; the exit code is the program's")
     .usage('--feature <feature> [options] -- <command> [args...]')
-    .requiredOption('--feature <feature>', 'the feature (repeatable: all are granted, or none)', collect);
+    .requiredOption(
+      '--feature <feature>',
+      'the feature (repeatable: all are granted, or none); a single --count applies to all, or each is followed by its own',
+      collect,
+    );
   withPurposeOptions(withSeatOptions(withServerOptions(run)))
     .addOption(
       new Option(

@@ -47,7 +47,7 @@ async function runUnderSeat(
   let program: Program;
   try {
     signals.ended.throwIfAborted();
-    program = await Program.start(command, { ...process.env, LIC_SEATS: String(seats.grants[0]?.count) });
+    program = await Program.start(command, { ...process.env, ...seatVariables(seats) });
   } catch (error) {
     await seats.giveBack();
     throw error;
@@ -95,6 +95,12 @@ async function supervise(
   await supervisor.giveBack();
   return isStopped ? ended(runCodes.noSeat) : end;
 }
+
+/** The environment variables that tell the program what was granted. */
+const seatVariables = ({ grants }: HeldSeats): NodeJS.ProcessEnv => ({
+  LIC_SEATS: String(grants[0]?.count),
+  LIC_FEATURE_SEATS: grants.map(({ feature, count }) => `${feature}:${count}`).join(','),
+});
 
 const ended = (code: number): ProgramEnd => ({ code, signal: null });
 

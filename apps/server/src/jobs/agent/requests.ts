@@ -19,6 +19,7 @@ const checkoutSchema = z.strictObject({
     .max(1 + protocolLimits.moreFeaturesMax),
   count: seats.default(1),
   countMin: seats.optional(),
+  counts: z.array(z.strictObject({ count: seats, countMin: seats.optional() })).optional(),
   version: name.optional(),
   releasedAt: releaseSchema.optional(),
   display: name.optional(),
@@ -43,6 +44,8 @@ export function readRequest(line: string): AgentRequest {
   }
   if (data.t === 'status') return { t: data.t };
   const { v: _, t, project, product, ...wanted } = data;
+  if (wanted.counts !== undefined && wanted.counts.length !== wanted.features.length)
+    throw invalidRequest('counts: expected one for each feature');
   return { t, wanted, purpose: { project, product } };
 }
 

@@ -17,6 +17,9 @@ const retryMsMax = 5_000;
 /** Refusals by the agent itself. The servers may still have free seats. */
 const agentRefusals: ReadonlySet<string> = new Set(['AGENT_STOPPING', 'AGENT_BUSY']);
 
+/** Whether the agent is a version before `counts`, which names the key as unknown. */
+const isTooOld = ({ code, message }: Refusal): boolean => code === 'INVALID_REQUEST' && message.includes('"counts"');
+
 /** A line that the agent sends (docs/guides/product/run-and-agent.md, The agent's socket). */
 type AgentLine =
   | { readonly granted: true; readonly grant: GrantFacts; readonly grants?: readonly GrantFacts[] }
@@ -51,6 +54,7 @@ export async function takeFromAgent(
         held = new AgentSeats(socket, line.grants ?? [line.grant]);
         resolve(held);
       } else if (agentRefusals.has(line.code)) reject(noAgent(path, line.message));
+      else if (isTooOld(line)) reject(noAgent(path, 'it is too old for a count for each feature'));
       else resolve(line);
     };
     readObjects<AgentLine>(socket, take);

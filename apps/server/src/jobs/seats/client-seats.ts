@@ -46,17 +46,18 @@ export async function takeSeats(
 
 async function take(
   client: SeatClient,
-  { features, waitMs, ...seats }: SeatRequest,
+  { features, waitMs, counts, count, countMin, ...seats }: SeatRequest,
   { signal, onQueued, failFast }: ClientTakeOptions,
 ): Promise<readonly SeatGrant[]> {
   const [feature = '', ...others] = features;
+  const seatsOf = (index: number) => ({ ...seats, ...(counts?.[index] ?? { count, countMin }) });
   if (others.length > 0)
     return client.checkoutAll(
-      features.map((name) => ({ feature: name, ...seats })),
+      features.map((name, index) => ({ feature: name, ...seatsOf(index) })),
       { signal, failFast },
     );
   const wait = waitMs === undefined ? {} : { wait: waitMs };
-  return [await client.checkout(feature, { ...seats, ...wait, signal, failFast, onQueued })];
+  return [await client.checkout(feature, { ...seatsOf(0), ...wait, signal, failFast, onQueued })];
 }
 
 class ClientSeats implements HeldSeats {

@@ -1,10 +1,8 @@
 import { usageError } from '../../system/usage-error.ts';
+import { type CountOptions, checkedCount, featureCounts, type SeatCount } from './feature-counts.ts';
 
 /** Options of a request for seats. With several features they apply to each. */
-export interface SeatOptions {
-  readonly count: number;
-  /** The smallest acceptable number of seats. */
-  readonly countMin?: number;
+export interface SeatOptions extends SeatCount {
   /** The lowest acceptable version. */
   readonly version?: string;
   /** The release date of the product: a date or an instant. */
@@ -15,13 +13,10 @@ export interface SeatOptions {
 }
 
 /** The request for one feature, without undefined options. Throws a usage error if the counts contradict each other. */
-export function seatsAskedFor({ count, countMin, ...options }: SeatOptions): SeatOptions {
-  if (countMin !== undefined && countMin > count)
-    throw usageError(`--count-min ${countMin} is above --count ${count}: it is the smallest acceptable number.`);
+export function seatsAskedFor(options: SeatOptions): SeatOptions {
   const { version, releasedAt, display, shareKey } = options;
   return {
-    count,
-    ...(countMin === undefined ? {} : { countMin }),
+    ...checkedCount(options),
     ...(version === undefined ? {} : { version }),
     ...(releasedAt === undefined ? {} : { releasedAt }),
     ...(display === undefined ? {} : { display }),
@@ -33,12 +28,14 @@ export function seatsAskedFor({ count, countMin, ...options }: SeatOptions): Sea
 export interface SeatRequest extends SeatOptions {
   /** Several features are granted together or not at all, and can't wait in the queue. */
   readonly features: readonly string[];
+  /** The count of each feature, in place of `count` and `countMin`. Present only if they differ. */
+  readonly counts?: readonly SeatCount[];
   /** How long to wait in the queue, ms. Default: 0. */
   readonly waitMs?: number;
 }
 
 /** Options of a command that may wait in the queue. */
-export interface QueueOptions extends SeatOptions {
+export interface QueueOptions extends SeatOptions, CountOptions {
   /** Seconds. */
   readonly wait?: number;
 }
@@ -50,5 +47,13 @@ export function seatRequestOf(features: readonly string[], options: QueueOptions
     throw usageError(
       "Several features can't wait in the queue together: leave --wait out, or check them out one by one.",
     );
-  return { features, ...seatsAskedFor(options), ...(wait === undefined ? {} : { waitMs: wait * 1_000 }) };
+  const counts = featureCounts(features, options);
+  const { count = options.count, countMin } = counts[0] ?? {};
+  const areEqual = counts.every((other) => other.count === count && other.countMin === countMin);
+  return {
+    features,
+    ...seatsAskedFor({ ...options, count, countMin }),
+    ...(areEqual ? {} : { counts }),
+    ...(wait === undefined ? {} : { waitMs: wait * 1_000 }),
+  };
 }
