@@ -1,0 +1,297 @@
+/**
+ * @file
+ * The lic client for C: takes floating seats from license servers, and keeps them while a server fails.
+ *
+ * - **Threads.** Any thread may call any function. A handle must not be used after, or during, the call that frees it.
+ * - **Text** is UTF-8 and ends with a zero byte, on Windows too. The library copies the text that it keeps.
+ * - **Structs** begin with their `size`, so that later versions can add members. Set `size` to the `sizeof` of the
+ *   struct, and every byte that you don't use to zero, which selects the default.
+ * - **Times** are milliseconds. Points in time count from 1970-01-01 UTC.
+ * - **Forks.** In a forked child, the parent's seats are not held, checking them in or closing their client does
+ *   nothing, and other calls fail with `FORKED`. The child opens a client of its own.
+ */
+#ifndef LIC_H
+#define LIC_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+/** The version of this header. lic_version() returns that of the library. */
+#define LIC_VERSION "0.2.0"
+
+#if defined(_WIN32) && defined(LIC_BUILDING_DLL)
+#define LIC_API __declspec(dllexport)
+#elif defined(__GNUC__) && !defined(_WIN32)
+#define LIC_API __attribute__((visibility("default")))
+#else
+#define LIC_API
+#endif
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/** A session at the license servers, with one background thread. One client is enough for a process. */
+typedef struct lic_client lic_client;
+/** One or more seats of a feature, granted by the servers or taken from a borrow. */
+typedef struct lic_seat lic_seat;
+/** Lets another thread or a signal handler cancel the calls that name it. */
+typedef struct lic_canceller lic_canceller;
+
+/** The kind of a failure. lic_error::code has the exact cause. Later versions may add kinds. */
+typedef enum lic_status {
+  LIC_OK = 0,
+  /** The license or the policy does not allow it: `NO_SEATS`, `WAIT_OVER`, `EXPIRED`, `NOT_COVERED` and others. */
+  LIC_DENIED = 1,
+  /** No server in control answered in time, and a retry can help: `NO_SERVER`, `NO_QUORUM`, `BUSY`, `TIMEOUT`. */
+  LIC_UNAVAILABLE = 2,
+  /** No license of the vendor vouches for the server or the borrow: `SERVER_NOT_TRUSTED`, `LICENSE_REVOKED`. */
+  LIC_NOT_TRUSTED = 3,
+  /** A mistake in the program or its settings: `INVALID_ARGUMENT`, `ADDRESS_INVALID`, `SERVERS_NOT_CONFIGURED`. */
+  LIC_INVALID = 4,
+  /** lic_cancel() or lic_close() ended the call: `CANCELLED`, `CLOSED`. */
+  LIC_CANCELLED = 5,
+  /** Any other failure: `BORROW_OVER` and the other codes of borrows, `REFUSED`, `FORKED`, `SYSTEM`. */
+  LIC_FAILED = 6
+} lic_status;
+
+/** Why a call failed. It needs no initialization and no cleanup, and its layout never changes. */
+typedef struct lic_error {
+  /** The result of the call. After LIC_OK the texts are empty. */
+  lic_status status;
+  /** A stable name, such as `NO_SEATS`. */
+  char code[64];
+  /** The failed check of `NOT_COVERED`, the server's code of `REFUSED`, or the argument of `INVALID_ARGUMENT`. */
+  char reason[64];
+  /** For people: one line, without control characters. */
+  char message[1024];
+  /** The facts of a denial or a refusal as a JSON object, without `holders` if they don't fit. Otherwise empty. */
+  char details[4096];
+} lic_error;
+
+/** The state of a seat. */
+typedef enum lic_state {
+  /** The seat is certainly yours. */
+  LIC_HOLDING = 0,
+  /** The lease ran out, or the clock jumped. The client keeps trying, and LIC_HOLDING or LIC_ENDED follows. */
+  LIC_LOST = 1,
+  /** Final. lic_seat_end_reason() says why. Stop using the seat, then check it in. */
+  LIC_ENDED = 2
+} lic_state;
+
+/** The options of lic_open(). */
+typedef struct lic_options {
+  size_t size;
+  /** The vendor's name as in its licenses, such as `acme`. Required unless `servers` or `offline` is set. */
+  const char *vendor;
+  /** Required: the text of `vendor.pub`, compiled into the product. Separate several keys by commas or white space. */
+  const char *vendor_keys;
+  /**
+   * Addresses such as `lic1.example.com`, `host:7411` or `7411@host`, separated by commas. Default: the variable
+   * `ACME_LICENSE_SERVERS` for the vendor `acme`, then `LIC_SERVERS`, then the files `license-servers.conf`.
+   */
+  const char *servers;
+  /** Who holds the seats. Default: the login name. */
+  const char *user;
+  /** Default: the name of this machine. */
+  const char *host;
+  /** For rules of the administrator's policy. */
+  const char *project;
+  /** For rules of the administrator's policy. */
+  const char *product;
+  /** The key of a scheduler's booking that checkouts draw from. Default: the variable `LIC_BOOKING`. Empty: none. */
+  const char *booking;
+  /** The ids of licenses that the product refuses, one on each line. */
+  const char *revoked_licenses;
+  /** The identity keys of servers that the product refuses, one on each line. */
+  const char *revoked_server_keys;
+  /** How long a call looks for a server in control. Default: 10 000. */
+  int32_t timeout_ms;
+  /** Nonzero: the client needs no servers and never connects, so it serves only borrowed seats. */
+  int32_t offline;
+} lic_options;
+
+/** What a checkout, a consumption or a borrow asks for. Each function ignores the members that it does not name. */
+typedef struct lic_request {
+  size_t size;
+  /** Required, except by lic_open_borrow(). */
+  const char *feature;
+  /** The lowest acceptable version, such as `12.0`. Default: any. */
+  const char *version;
+  /** The release date of the product, such as `2026-11-24`, for licenses that cover releases until a date. */
+  const char *released_at;
+  /** How many seats or units, at most 1 000 000. Default: 1. */
+  int32_t count;
+  /** If set, as many as are free between this number and `count`. */
+  int32_t count_min;
+  /** How long a checkout waits in the queue, at most a day. Default: it is denied at once. */
+  int32_t wait_ms;
+  /** Nonzero: fail with `NO_SERVER` as soon as every address has failed, instead of trying until the timeout. */
+  int32_t fail_fast;
+  /** A value by which the license may share seats. */
+  const char *display;
+  /** A value by which the license may share seats. */
+  const char *share_key;
+  /** Ends the call with LIC_CANCELLED. Whatever the servers have granted meanwhile is given back. */
+  lic_canceller *canceller;
+  /** Called in the calling thread when the checkout enters the queue. Positions count from 1. */
+  void (*on_queued)(void *context, int32_t position);
+  /**
+   * Called when the seat is lost, is held again, or ends other than by lic_checkin() or lic_close(). It runs in the
+   * client's thread, which sends no heartbeat meanwhile, so return soon. It may read seats, check them in and cancel
+   * calls, but must not close the client. Calls that need a server fail there with `INVALID_ARGUMENT`.
+   */
+  void (*on_change)(void *context, lic_seat *seat, lic_state state);
+  /** The first argument of both callbacks. */
+  void *context;
+  /** The path of the file that keeps a borrow. The other clients and `lic borrow` use the same format. */
+  const char *borrow_file;
+  /** How long lic_borrow() borrows for. */
+  int64_t borrow_ms;
+  /** Until when lic_borrow() borrows, in place of `borrow_ms`. */
+  int64_t borrow_until_ms;
+} lic_request;
+
+/** The result of lic_consume(). The caller sets `size`. */
+typedef struct lic_consumption {
+  size_t size;
+  /** The units that were used. */
+  int64_t count;
+  /** The units that are left. */
+  int64_t left;
+  /** When the counter is reset; 0 if never. */
+  int64_t resets_at_ms;
+} lic_consumption;
+
+/** The version of the library, such as `1.2.3`. */
+LIC_API const char *lic_version(void);
+
+/**
+ * Makes a client, which connects at its first call. Free it with lic_close().
+ *
+ * As in all functions, `error` may be NULL, and the handles are set to NULL after a failure.
+ */
+LIC_API lic_status lic_open(const lic_options *options, lic_client **client, lic_error *error);
+
+/**
+ * Gives all seats back, ends the pending calls of other threads with `CLOSED`, and frees the client. It waits at most
+ * 2 s for the servers. Seats end, but their handles stay valid until lic_checkin(). NULL is ignored.
+ */
+LIC_API void lic_close(lic_client *client);
+
+/**
+ * Takes seats, and blocks until they are granted or denied. Free the seat with lic_checkin().
+ *
+ * It reads all of the request but `borrow_ms` and `borrow_until_ms`. If `borrow_file` has a borrow that covers the
+ * request, `fail_fast` applies, and the seats come from the borrow instead of `NO_SERVER` or `NO_QUORUM`.
+ */
+LIC_API lic_status lic_checkout(lic_client *client, const lic_request *request, lic_seat **seat, lic_error *error);
+
+/**
+ * Takes seats of up to 32 different features, all or none. `requests` and `seats` are arrays of `count` elements.
+ *
+ * `canceller` and `fail_fast` are those of the first request. Several features allow no `wait_ms` or `borrow_file`.
+ */
+LIC_API lic_status lic_checkout_all(lic_client *client, const lic_request *requests, size_t count, lic_seat **seats,
+                                    lic_error *error);
+
+/**
+ * Gives the seats back and frees the handle, whatever its state is. It waits at most 2 s for the servers, and then
+ * continues in the background. Afterwards `on_change` is not running for the seat, unless it is the caller. A borrow
+ * is not returned. NULL is ignored.
+ */
+LIC_API void lic_checkin(lic_seat *seat);
+
+/** Nonzero if the seats are certainly yours now. It reads two clocks and takes no lock, so ask as often as you like. */
+LIC_API int lic_holds(const lic_seat *seat);
+
+/** The state at this moment. It is as cheap as lic_holds(). NULL counts as LIC_ENDED. */
+LIC_API lic_state lic_seat_state(const lic_seat *seat);
+
+/** Reports activity of the user. From the first call on, the administrator's policy may end the seat as idle. */
+LIC_API void lic_seat_active(lic_seat *seat);
+
+/**
+ * @name What was granted
+ * The values are those at the checkout. Texts stay valid until lic_checkin().
+ * @{
+ */
+/** How many seats were granted. */
+LIC_API int32_t lic_seat_count(const lic_seat *seat);
+/** The id of the grant, as `lic status` shows it. Empty for a borrowed seat. */
+LIC_API const char *lic_seat_id(const lic_seat *seat);
+LIC_API const char *lic_seat_feature(const lic_seat *seat);
+/** The licensed version, which may be higher than the requested one. */
+LIC_API const char *lic_seat_version(const lic_seat *seat);
+/** The customer, from the verified license. */
+LIC_API const char *lic_seat_licensee(const lic_seat *seat);
+LIC_API const char *lic_seat_license_id(const lic_seat *seat);
+/** What the vendor wrote into the license for the product; NULL if nothing. */
+LIC_API const char *lic_seat_vendor_data(const lic_seat *seat);
+/** When the license expires; 0 if never. */
+LIC_API int64_t lic_seat_expires_at_ms(const lic_seat *seat);
+/** Nonzero if the license has expired and is in its grace period: tell the user to renew it. */
+LIC_API int lic_seat_in_grace(const lic_seat *seat);
+/** Nonzero if the seats are above the licensed count. */
+LIC_API int lic_seat_overdraft(const lic_seat *seat);
+/** When the borrow expires; 0 if the seat is not borrowed. */
+LIC_API int64_t lic_seat_borrowed_until_ms(const lic_seat *seat);
+/** @} */
+
+/**
+ * Why the seat has ended, or NULL if it has not: `checkedIn`, `reclaimed`, `disconnected`, `revoked`, `removed`,
+ * `idle`, `expired`, `sessionEnded`, `superseded`, `recovered`, or a reason of newer servers.
+ */
+LIC_API const char *lic_seat_end_reason(const lic_seat *seat);
+
+/** What the administrator wrote about the end of the seat, or why no license covers it; NULL if nothing. */
+LIC_API const char *lic_seat_end_note(const lic_seat *seat);
+
+/**
+ * Uses up units of a metered feature, exactly once. `consumption` may be NULL.
+ *
+ * It reads `feature`, `version`, `released_at`, `count`, `count_min`, `fail_fast` and `canceller`.
+ */
+LIC_API lic_status lic_consume(lic_client *client, const lic_request *request, lic_consumption *consumption,
+                               lic_error *error);
+
+/**
+ * Borrows seats for use without a server, and saves the borrow in `borrow_file`. A crash costs no second seat: the
+ * next lic_borrow() or lic_return_borrow() with that file first returns whatever may have been lent.
+ *
+ * It reads `feature`, `version`, `released_at`, `display`, `count`, `fail_fast`, `canceller`, `borrow_file`, and one
+ * of `borrow_ms` and `borrow_until_ms`. Unless `seat` is NULL, it then opens the borrow as lic_open_borrow() does.
+ */
+LIC_API lic_status lic_borrow(lic_client *client, const lic_request *request, lic_seat **seat, lic_error *error);
+
+/**
+ * Verifies the borrow in `borrow_file` without a server, and holds all its seats until it expires (`expired`) or is
+ * returned (`checkedIn`). Free the seat with lic_checkin().
+ *
+ * It also reads `on_change` and `context`, and checks `feature`, `version` and `released_at` if they are set.
+ */
+LIC_API lic_status lic_open_borrow(lic_client *client, const lic_request *request, lic_seat **seat, lic_error *error);
+
+/**
+ * Returns a borrow before it expires, and removes its file. The borrow is disabled first, and stays so if no server
+ * is reached: call the function again. After `BORROW_NOT_RETURNABLE` it can be opened again.
+ */
+LIC_API lic_status lic_return_borrow(lic_client *client, const char *borrow_file, lic_error *error);
+
+/** Shows a borrow to servers that may have forgotten it in a recovery, so that they count its seats again. */
+LIC_API lic_status lic_present_borrow(lic_client *client, const char *borrow_file, lic_error *error);
+
+/** Makes a canceller for calls of this client; NULL if there is no memory. Free it with lic_canceller_free(). */
+LIC_API lic_canceller *lic_canceller_new(lic_client *client);
+
+/** Cancels the pending and all later calls that name the canceller. A signal handler may call it. NULL is ignored. */
+LIC_API void lic_cancel(lic_canceller *canceller);
+
+/** Frees a canceller that no pending call names, before or after lic_close(). NULL is ignored. */
+LIC_API void lic_canceller_free(lic_canceller *canceller);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif
