@@ -19,7 +19,7 @@ const licenseChange = {
 const yes = z.boolean().optional().describe('confirms any loss of seats or grants');
 
 interface Declaration<Fields, Result> {
-  /** The verb's row in docs/reference/protocol.md and in the OpenAPI document. */
+  /** The verb's row in docs/reference/administration-requests.md and in the OpenAPI document. */
   readonly help: string;
   /** The role that its sender needs. */
   readonly role: AdminRole;

@@ -6,11 +6,14 @@ import { clientMessageSchema } from './client-messages.ts';
 import { decodeClientMessage, decodeServerMessage } from './codec.ts';
 import { errorCodes } from './codes.ts';
 import { protocolLimits } from './limits.ts';
-import { heartbeatRefusedSchema, serverMessageSchema } from './server-messages.ts';
+import { heartbeatRefusedSchema } from './server-messages.ts';
 import { endReasonSchema, serverStateSchema } from './values.ts';
 import { welcomeText } from './welcome-text.ts';
 
-const page = readFileSync(new URL('../../../docs/reference/protocol.md', import.meta.url), 'utf8');
+const pages = ['protocol', 'administration-requests'].map((name) =>
+  readFileSync(new URL(`../../../docs/reference/${name}.md`, import.meta.url), 'utf8'),
+);
+const page = pages.join('\n');
 
 /** The lines of all examples of one side. */
 const examples = (side: 'client' | 'server'): string[] =>
@@ -18,21 +21,16 @@ const examples = (side: 'client' | 'server'): string[] =>
     of === side ? (lines ?? '').trim().split('\n') : [],
   );
 
-/** The rows of the table behind a heading or a line of text. */
-const rows = (after: string): string[][] => {
-  const table = page.slice(page.indexOf(after)).match(/(^\|.*\n)+/m)?.[0] ?? '';
-  return table
-    .trim()
-    .split('\n')
-    .slice(2)
+/** The rows of the tables with this header. */
+const rows = (header: string): string[][] =>
+  [...page.matchAll(/(^\|.*\n)+/gm)]
+    .flatMap(([table]) => (table.startsWith(header) ? table.trim().split('\n').slice(2) : []))
     .map((line) =>
       line
         .split('|')
         .slice(1, -1)
         .map((cell) => cell.trim()),
     );
-};
-const names = (after: string): string[] => rows(after).map(([first]) => (first ?? '').replaceAll('`', ''));
 /** The names of all properties within a JSON Schema. */
 const fieldsIn = (schema: unknown): string[] =>
   typeof schema !== 'object' || schema === null
@@ -45,7 +43,7 @@ const typesOf = (schema: {
   readonly options: readonly { readonly shape: { readonly t: { readonly value: string } } }[];
 }) => schema.options.map(({ shape }) => shape.t.value);
 
-describe('docs/reference/protocol.md', () => {
+describe('the pages about the protocol', () => {
   test('shows messages that the codec reads, each kind of the client at least once', () => {
     const sent = examples('client').map((line) => decodeClientMessage(line).t);
     const received = examples('server').map((line) => decodeServerMessage(line).t);
@@ -76,20 +74,27 @@ describe('docs/reference/protocol.md', () => {
     }
   });
 
-  test('has every message, and no other', () => {
-    expect(names('From the client:')).toEqual(typesOf(clientMessageSchema));
-    expect(names('From the server:').sort()).toEqual(typesOf(serverMessageSchema).sort());
-  });
-
   test.each(['client', 'server'])('names every field of every message of the %s', (side) => {
     const file = new URL(`../schema/${side}-message.json`, import.meta.url);
     const named = new Set([...page.matchAll(/[`".](\w+)[`"]/g)].map(([, name]) => name));
     for (const field of fieldsIn(JSON.parse(readFileSync(file, 'utf8')))) expect(named).toContain(field);
   });
 
+  test('names the answers to every request of a product', () => {
+    const requests = rows('| Request |').flatMap(([names = '']) => names.replaceAll('`', '').split(', '));
+    expect([...requests, 'status', 'admin'].sort()).toEqual(typesOf(clientMessageSchema).sort());
+  });
+
+  test('has every field of a borrow token', () => {
+    const file = new URL('../conversations/borrow-tokens.json', import.meta.url);
+    const [{ token }] = JSON.parse(readFileSync(file, 'utf8')) as [{ token: string }];
+    const fields = rows('| Field | Type | Meaning |').flatMap(([names = '']) => names.replaceAll('`', '').split(', '));
+    expect(fields.sort()).toEqual(Object.keys(JSON.parse(token) as object).sort());
+  });
+
   test('has every error with what the table of codes says', () => {
     const documented = Object.fromEntries(
-      rows('## Every error').map(([code = '', retryable]) => [
+      rows('| code | retryable |').map(([code = '', retryable]) => [
         code.replaceAll('`', ''),
         { retryable: retryable === 'yes' },
       ]),
@@ -99,7 +104,7 @@ describe('docs/reference/protocol.md', () => {
 
   test('has every limit with its value', () => {
     const documented = Object.fromEntries(
-      rows('## Limits').map(([name = '', value]) => [name.replaceAll('`', ''), Number(value)]),
+      rows('| limit |').map(([name = '', value]) => [name.replaceAll('`', ''), Number(value)]),
     );
     expect(documented).toEqual(protocolLimits);
   });

@@ -87,8 +87,8 @@ export const summaryTables = [
 ] as const;
 export type SummaryTable = (typeof summaryTables)[number];
 
-// Each description is the verb's row in docs/reference/protocol.md, and `role` is what its sender needs. With
-// `isPublic`, callers without a role are answered too, with names masked.
+// Each description is the verb's row in docs/reference/administration-requests.md, and `role` is what its sender
+// needs. With `isPublic`, callers without a role are answered too, with names masked.
 
 /**
  * Verbs that only read. The asked server answers from what it has applied, with or without a quorum.

@@ -147,7 +147,7 @@ export const controlChangeSchema = z.object({
   from: z.string().optional(),
 });
 
-/** The output of `lic status --json` (docs/reference/protocol.md, Every field of a report). */
+/** The output of `lic status --json` (docs/reference/administration-requests.md, Every field of a report). */
 export const statusReportSchema = z.object({
   quorum: z.boolean(),
   stale: z.boolean(),

@@ -8,6 +8,7 @@ import { usageErrorCodes } from '../system/usage-error.ts';
 import { commonOptions, verbReferences } from '../testing/command-reference.ts';
 import { expectGenerated } from '../testing/generated-part.ts';
 import { keyTable } from '../testing/key-table.ts';
+import { messageTables } from '../testing/message-tables.ts';
 import { verbTable } from '../testing/verb-table.ts';
 
 const page = (name: string): string => readFileSync(new URL(`../../../../docs/${name}`, import.meta.url), 'utf8');
@@ -33,8 +34,12 @@ it('docs/reference/configuration.md has all keys as they are declared', () => {
   expectGenerated('reference/configuration.md', 'keys', keyTable(configSchema()));
 });
 
-it('docs/reference/protocol.md has all administrative verbs as they are declared', () => {
-  expectGenerated('reference/protocol.md', 'verbs', verbTable());
+it('docs/reference/administration-requests.md has all administrative verbs as they are declared', () => {
+  expectGenerated('reference/administration-requests.md', 'verbs', verbTable());
+});
+
+it('docs/reference/protocol.md has the fields of all messages as they are declared', () => {
+  expectGenerated('reference/protocol.md', 'messages', messageTables());
 });
 
 it('docs/reference/denials.md has all codes as they are declared', () => {

@@ -17,8 +17,8 @@ export type Send = (message: ClientMessage) => Promise<void> | undefined;
 
 /**
  * Sends messages on one connection. Admin requests are signed with the secret in `token`, which is not sent
- * (docs/reference/protocol.md, Administrators). A server of version 0.0.0 needs the secret itself, and gets it only if
- * a license names that server. Otherwise the send rejects with `SERVER_NOT_TRUSTED`.
+ * (docs/reference/administration-requests.md, Administrators). A server of version 0.0.0 needs the secret itself, and
+ * gets it only if a license names that server. Otherwise the send rejects with `SERVER_NOT_TRUSTED`.
  */
 export function sendSigned({ connection, welcome, isLicensed }: VerifiedConnection): Send {
   const { challenge, server } = welcome;

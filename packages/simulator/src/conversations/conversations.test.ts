@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { decodeClientMessage, decodeServerMessage } from '@lic/protocol';
 import { expect, it } from 'vitest';
+import { borrowTokenVectors } from './borrow-tokens.ts';
 import { conversationNames, recordConversation } from './conversations.ts';
 import type { ConversationLine } from './recorder.ts';
 import { welcomeVectors } from './welcomes.ts';
@@ -53,4 +54,11 @@ it('the published welcomes cover the cases that a client must distinguish', asyn
   if (isGenerating) writeFileSync(file, `${JSON.stringify(vectors, null, 2)}\n`);
   const published = JSON.parse(readFileSync(file, 'utf8')) as unknown;
   expect(masked(published)).toEqual(masked(JSON.parse(JSON.stringify(vectors))));
+});
+
+it('the published borrow tokens are those of the current format', async () => {
+  const file = new URL('../../../protocol/conversations/borrow-tokens.json', import.meta.url);
+  const vectors = await borrowTokenVectors();
+  if (isGenerating) writeFileSync(file, `${JSON.stringify(vectors, null, 2)}\n`);
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(vectors);
 });

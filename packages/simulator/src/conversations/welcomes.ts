@@ -1,6 +1,7 @@
-import { ed25519Scheme, parseLicense, signLicense } from '@lic/core';
+import { ed25519Scheme, licenseHash, licenseSetHash, parseLicense, signLicense } from '@lic/core';
 import { type ServerMessage, welcomeText } from '@lic/protocol';
 import { type KeyPair, keyPair, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
+import { licenseSets } from './license-sets.ts';
 import type { ConversationLine } from './recorder.ts';
 
 type Welcome = Extract<ServerMessage, { t: 'welcome' }>;
@@ -14,7 +15,7 @@ export interface WelcomeVector {
   readonly welcome: object;
 }
 
-/** One valid welcome from a recorded conversation, and invalid variants of it. */
+/** One valid welcome from a recorded conversation, and valid and invalid variants of it. */
 export async function welcomeVectors(lines: readonly ConversationLine[]): Promise<readonly WelcomeVector[]> {
   const welcome = lines
     .flatMap((line) => ('server' in line ? [line.server as ServerMessage] : []))
@@ -42,6 +43,11 @@ export async function welcomeVectors(lines: readonly ConversationLine[]): Promis
   const more = { ...license, features: license.features.map((feature) => ({ ...feature, count: 1_000 })) };
   const { lic: _, id, issuedAt, signature: __, ...terms } = parseLicense(welcome.license);
   const forged = await signLicense({ terms, id, issuedAt, privateKeyPem: otherVendor.privateKeyPem });
+  const ofSets = (await licenseSets(servers)).map(async ({ name, isValid, files }) => {
+    const hash = licenseSetHash(files.map((text) => licenseHash(parseLicense(text))));
+    return vector(name, isValid, await signed({ license: files.join(''), licenseHash: hash }, primary.identity));
+  });
+  const countTwice = welcome.license.replace('"count":', '"count": 1000, "count":');
   return [
     vector('as it was said', true, welcome),
     vector('with a field that is not known yet', true, await signed({ mood: 'good' } as object, primary.identity)),
@@ -56,5 +62,7 @@ export async function welcomeVectors(lines: readonly ConversationLine[]): Promis
       ...welcome,
       license: await signFor(servers, { id: 'other' }),
     }),
+    vector('with a license that has a key twice', false, { ...welcome, license: countTwice }),
+    ...(await Promise.all(ofSets)),
   ];
 }

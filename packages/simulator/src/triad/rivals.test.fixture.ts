@@ -128,7 +128,7 @@ export async function incidents(server: ClusterServer): Promise<readonly UsageLi
 
 /**
  * Claims to be the server `as` of another instance, which has served for years. It sends all frames of a handshake
- * (docs/reference/server-protocol.md, Handshake), signed with a key that the license does not name.
+ * (docs/internals/server-protocol.md, Handshake), signed with a key that the license does not name.
  */
 export async function impersonate(cluster: Cluster, as: ClusterServer, to: ClusterServer): Promise<void> {
   const link = await cluster.link(to, { host: 'stranger', hello: false });

@@ -27,7 +27,7 @@ const sendersMax = 100;
 
 /**
  * Authenticates administrative requests. A signature is valid once, on one connection to one server. `lic` 0.0.0 sends
- * the token itself (docs/reference/protocol.md, Administrators).
+ * the token itself (docs/reference/administration-requests.md, Administrators).
  */
 export class Administrators {
   readonly #context: ServerContext;

@@ -67,7 +67,7 @@ export interface ProvenConnection {
 
 /**
  * Authenticates both ends: each sends a hello with a fresh nonce, then its signature over both hellos
- * (docs/reference/server-protocol.md, Handshake). Rejects with a `LicError` whose `details.peer` is the claimed
+ * (docs/internals/server-protocol.md, Handshake). Rejects with a `LicError` whose `details.peer` is the claimed
  * identity. The connection is closed then, and the other side is sent only the error code.
  */
 export async function runHandshake(options: HandshakeOptions): Promise<ProvenConnection> {

@@ -31,7 +31,7 @@ export interface RivalConnection {
 const signedOfferSchema = z.strictObject({ text: z.string(), signature: z.base64url() });
 
 /**
- * Lets both sides prove their keys, and then exchanges their offers (docs/reference/server-protocol.md, Handshake).
+ * Lets both sides prove their keys, and then exchanges their offers (docs/internals/server-protocol.md, Handshake).
  * Throws `OTHER_INSTANCE` if the other side does not get that far, and `HANDSHAKE_ABORTED`.
  */
 export async function meetRival(

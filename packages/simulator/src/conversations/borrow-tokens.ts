@@ -1,0 +1,59 @@
+import { type BorrowTokenFields, signBorrowToken } from '@lic/core';
+import { keyPair, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
+import { lendable, licenseSets } from './license-sets.ts';
+
+/** A stored token, and the error of a product that opens it on `host` at `nowMs`; null if it may be used. */
+export interface BorrowTokenVector {
+  readonly name: string;
+  readonly error: string | null;
+  readonly vendorKey: string;
+  readonly host: string;
+  readonly nowMs: number;
+  readonly token: string;
+}
+
+const dayMs = 86_400_000;
+const sinceMs = Date.UTC(2026, 10, 24);
+
+/** Valid and invalid borrow tokens. They are the same in every run. */
+export async function borrowTokenVectors(): Promise<readonly BorrowTokenVector[]> {
+  const servers = await nameServers(3);
+  const [withAddOn] = await licenseSets(servers);
+  const signer = servers[0]?.identity;
+  if (signer === undefined || withAddOn === undefined) throw new Error('there is no server or no license');
+  const [impostor, license] = [await keyPair(91), await signFor(servers, { features: [lendable] })];
+  const fields: BorrowTokenFields = {
+    borrow: 'kX9b3Jm5T0uY2cPq7sVwZg',
+    feature: 'compare',
+    version: '12.0',
+    count: 1,
+    user: 'ann',
+    host: 'ws-17',
+    sinceMs,
+    untilMs: sinceMs + 5 * dayMs,
+    vendorData: lendable.vendorData,
+    instance: 'Yx3qZ0m1TtW5k2nB8vR7cA',
+    licenses: [license],
+    server: signer.publicKey,
+  };
+  const sign = (changes: Partial<BorrowTokenFields>, by = signer) =>
+    signBorrowToken({ ...fields, ...changes }, by.privateKeyPem);
+  const token = await sign({});
+  const forged = await signFor(servers, { features: [lendable], signedBy: impostor });
+  const cases: readonly (readonly [string, string | null, Partial<BorrowTokenVector>])[] = [
+    ['as it was signed', null, {}],
+    ['on its host, in another case and domain', null, { host: 'WS-17.example.com' }],
+    ['for seats of a license and an add-on', null, { token: await sign({ count: 4, licenses: [...withAddOn.files] }) }],
+    ['on another host', 'BORROW_OTHER_HOST', { host: 'ws-18' }],
+    ['at its expiry', 'BORROW_OVER', { nowMs: fields.untilMs }],
+    ['changed after it was signed', 'BORROW_SIGNATURE', { token: token.replace('"count":1', '"count":2') }],
+    ['of an unlicensed server', 'BORROW_SIGNATURE', { token: await sign({ server: impostor.publicKey }, impostor) }],
+    ['with a license of another vendor', 'LICENSE_SIGNATURE', { token: await sign({ licenses: [forged] }) }],
+    ['with one license twice', 'LICENSE_SET', { token: await sign({ count: 4, licenses: [license, license] }) }],
+    ['for more seats than are licensed', 'NOT_COVERED', { token: await sign({ count: 4 }) }],
+    ['for longer than the license allows', 'NOT_COVERED', { token: await sign({ untilMs: sinceMs + 8 * dayMs }) }],
+    ['that is cut off', 'BORROW_INVALID', { token: token.slice(0, 100) }],
+  ];
+  const usual = { vendorKey: vendor.publicKey, host: fields.host, nowMs: sinceMs + dayMs, token };
+  return cases.map(([name, error, changes]) => ({ name, error, ...usual, ...changes }));
+}
