@@ -416,6 +416,9 @@ importers:
       '@lic/transport-ws':
         specifier: workspace:*
         version: link:../../packages/transport-ws
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.27.7
       yaml:
         specifier: 'catalog:'
         version: 2.9.1

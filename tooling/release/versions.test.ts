@@ -34,7 +34,7 @@ test('the table has the current version, and a commit for every version but the 
 });
 
 test('the tests of released programs use the commits of the table', () => {
-  const source = readFileSync(join(root, 'apps/server/e2e/released/releases.ts'), 'utf8');
+  const source = readFileSync(join(root, 'labs/support/src/releases.ts'), 'utf8');
   const listed = [...source.matchAll(/version: '(.+?)',\s+commit: '(\w{7})/g)];
   expect(versions.slice(0, -1)).toMatchObject(listed.map(([, version, commit]) => ({ version, commit })));
 });

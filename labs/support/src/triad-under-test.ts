@@ -44,6 +44,8 @@ export interface ServersOptions extends Placement {
   readonly settings?: object;
   /** Default: `tcp`. */
   readonly scheme?: Scheme;
+  /** Each server also listens with this scheme, at an address that it tells no client. */
+  readonly hiddenScheme?: Scheme;
 }
 
 /** Generous, because servers may run under a tracer on a busy machine. */
@@ -124,12 +126,13 @@ export class TriadUnderTest implements AsyncDisposable {
     features,
     settings,
     scheme = 'tcp',
+    hiddenScheme,
     ...placement
   }: ServersOptions): Promise<TriadUnderTest> {
     const triad = await TriadUnderTest.#withTerms(features);
     triad.#placement = placement;
     try {
-      await triad.#configure(scheme, features, settings);
+      await triad.#configure({ features, settings, scheme, hiddenScheme });
       for (const name of serverNames) triad.startServer(name, [], ['--new']);
       await triad.until('the triad has formed', ({ open, degraded }) => open && !degraded, formedMsMax);
       return triad;
@@ -344,12 +347,13 @@ export class TriadUnderTest implements AsyncDisposable {
   }
 
   /** Writes the directory that `lic triad` would, with the addresses and data directories of the placement. */
-  async #configure(scheme: Scheme, features: readonly object[], settings: object = {}): Promise<void> {
+  async #configure({ features, settings, scheme, hiddenScheme }: ServersOptions & { scheme: Scheme }): Promise<void> {
     const servers = serverNames.map((name, at) => ({ rank: at + 1, name, address: this.#addressOf(scheme, at + 1) }));
     this.vendorKey = await writeTriadLicense(this.triadPath, servers, features);
     const files = { license: 'license.json', vendorKey: '../vendor/vendor.pub', identity: 'identity.key' };
     for (const { rank, name, address } of servers) {
-      const [config, listen] = [join(this.triadPath, name, 'config.yaml'), [address]];
+      const config = join(this.triadPath, name, 'config.yaml');
+      const listen = hiddenScheme === undefined ? [address] : [address, this.#addressOf(hiddenScheme, rank)];
       const keys = { ...files, data: this.dataOf(name), listen, allowShortLeases: true, logLevel: 'warn', ...settings };
       await writeFile(config, JSON.stringify(keys));
       this.servers = [...this.servers, { rank, name, pid: Number.NaN, addresses: listen, config }];

@@ -1,14 +1,14 @@
 import { type BorrowStore, type Client, createClient, openBorrow, openLicense, type Revoked } from '@lic/client';
 import { type LicenseFeature, signLicense } from '@lic/core';
-import { type Connection, type Frame, silentLogger } from '@lic/interfaces';
+import { type Connection, type Frame, silentLogger, type Transport } from '@lic/interfaces';
 import type { WireGrant } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
+import { FakeServer, type FakeServerOptions, vendor } from '@lic/support/fake-server';
 import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
 import { tcp, tls } from '@lic/transport-tcp';
 import { ws, wss } from '@lic/transport-ws';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { makeCertificate } from '../../src/keys/certificate.ts';
-import { FakeServer, type FakeServerOptions, vendor } from './fake-server.ts';
 
 const dayMs = 86_400_000;
 const context = { runtime, logger: silentLogger };
@@ -21,9 +21,19 @@ const evaluation = [{ ...compare, expiresAt: '2020-12-31' }];
 const features = [compare, { name: 'merge', version: '12.0', count: 5 }];
 const metered = [{ name: 'scan', version: '12.0', count: 10, metered: 'once' } as const];
 
-async function fake(options: FakeServerOptions, make = tls, scheme = 'tls'): Promise<FakeServer> {
+async function listen(transport: Transport, address: string, options: FakeServerOptions) {
+  const server = await FakeServer.create(options);
+  const listener = await transport.listen(address, { onConnection: (connection) => server.serve(connection) });
+  const stop = async (): Promise<void> => {
+    server.cut();
+    await listener.close();
+  };
+  return Object.assign(server, { address: listener.address, stop });
+}
+
+async function fake(options: FakeServerOptions, make = tls, scheme = 'tls') {
   const transport = make({ tls: { listen: certificate } })(context);
-  const server = await FakeServer.listen(transport, `${scheme}://127.0.0.1:0`, options);
+  const server = await listen(transport, `${scheme}://127.0.0.1:0`, options);
   onTestFinished(() => server.stop());
   return server;
 }
@@ -268,7 +278,7 @@ describe('on virtual time', () => {
     const network = createMemoryNetwork({ world });
     const desk = world.runtime('desk');
     const transport = network.transport('fake')({ runtime: world.runtime('fake'), logger: silentLogger });
-    const server = await FakeServer.listen(transport, 'mem://fake:1', { features: [feature(desk.now())], ...options });
+    const server = await listen(transport, 'mem://fake:1', { features: [feature(desk.now())], ...options });
     const transports = [network.transport('desk')];
     const client = createClient({ servers: [server.address], transports, vendorKey, identity, runtime: desk });
     let isHeld = false;

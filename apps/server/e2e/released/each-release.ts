@@ -1,5 +1,5 @@
+import { whyNotBuilt } from '@lic/support/build-release';
 import { beforeAll, describe } from 'vitest';
-import { whyNotBuilt } from './build-release.ts';
 import { nameOf, type Release, releases, type Version, versionOf } from './releases.ts';
 
 /** The first build of a release fetches packages. */

@@ -4,8 +4,11 @@ import { copyFile, mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { inRepository } from '@lic/support/repository';
 import { build } from 'esbuild';
+import { inRepository } from './repository.ts';
+
+/** What tests import from a release. */
+export const libraryPath = inRepository('apps/server/e2e/released/library.ts');
 
 /**
  * Bundles a release's `lic` and `library.ts` with their dependencies, laid out as the package `@lic/server`: a process
@@ -16,7 +19,7 @@ import { build } from 'esbuild';
  */
 export async function bundleRelease(tree: string, directory: string): Promise<void> {
   const server = join(tree, 'apps/server');
-  await copyFile(join(import.meta.dirname, 'library.ts'), join(server, 'src/library.ts'));
+  await copyFile(libraryPath, join(server, 'src/library.ts'));
   const { version, type } = JSON.parse(await readFile(join(server, 'package.json'), 'utf8'));
   await writeFile(join(directory, 'package.json'), JSON.stringify({ version, type }));
   if (existsSync(join(tree, 'tooling/bundle-command.mjs'))) {

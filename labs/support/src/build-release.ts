@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { bundleRelease } from './bundle-release.ts';
+import { bundleRelease, libraryPath } from './bundle-release.ts';
+import { inRepository } from './repository.ts';
 
 const run = promisify(execFile);
-const here = import.meta.dirname;
-const root = join(here, '../../../..');
+const root = inRepository('.');
 
 /** Why a commit can't be built here, as the reason of a skipped test. Undefined if it can be built. */
 export function whyNotBuilt(commit: string): string | undefined {
@@ -23,8 +23,8 @@ export function whyNotBuilt(commit: string): string | undefined {
  * seconds, and kept in `node_modules/.cache`.
  */
 export async function builtRelease(commit: string): Promise<{ readonly lic: string; readonly library: string }> {
-  const names = ['build-release.ts', 'library.ts', 'bundle-release.ts'];
-  const recipe = await Promise.all(names.map((name) => readFile(join(here, name))));
+  const scripts = ['build', 'bundle'].map((step) => inRepository(`labs/support/src/${step}-release.ts`));
+  const recipe = await Promise.all([...scripts, libraryPath].map((path) => readFile(path)));
   const hash = createHash('sha256').update(Buffer.concat(recipe)).digest('hex').slice(0, 8);
   const directory = join(root, 'node_modules/.cache/lic-releases', `${commit.slice(0, 12)}-${hash}`);
   if (!existsSync(directory)) await buildInto(directory, commit);

@@ -1,0 +1,14 @@
+/** A commit that counts as released: programs written against it and the data that it stored must keep working. */
+export interface Release {
+  /** As in docs/reference/versions.md. */
+  readonly version: string;
+  readonly commit: string;
+  /** The highest version of the ledger's rules that its servers know. */
+  readonly ledgerVersion: number;
+}
+
+/** The oldest first. */
+export const releases: readonly Release[] = [
+  { version: '0.0.0', commit: '2bdd233df199728e985bf163e0c27d901dd33f25', ledgerVersion: 5 },
+  { version: '0.1.0', commit: 'af396807331ab5590aceebd0e1da9ab18df274a2', ledgerVersion: 8 },
+];
