@@ -197,9 +197,6 @@ importers:
       '@lic/transport-ws':
         specifier: workspace:*
         version: link:../../packages/transport-ws
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
     devDependencies:
       '@lic/server':
         specifier: workspace:*
@@ -894,6 +891,9 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       knip:
         specifier: 6.44.2
         version: 6.44.2
@@ -927,6 +927,9 @@ importers:
       vitest:
         specifier: 4.1.12
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.27.7)(jiti@2.7.0)(yaml@2.9.1))
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
 packages:
 

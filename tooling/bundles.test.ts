@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { type BuildOptions, build } from 'esbuild';
@@ -5,10 +6,10 @@ import { describe, expect, it } from 'vitest';
 import { root } from './process.mjs';
 
 /**
- * The size limit of the client in a browser, minified and gzipped. Half of it is zod. Before raising it, run `npx
+ * The size limit of the client in a browser, minified and gzipped. Before raising it, run `npx
  * esbuild --analyze` on a file with the two lines below.
  */
-const browserBytesMax = 86_000;
+const browserBytesMax = 70_000;
 
 /** Bundles the client and its transport as a product would: from the built packages. */
 async function bundle(options: Pick<BuildOptions, 'platform' | 'conditions'>) {
@@ -33,14 +34,12 @@ async function bundle(options: Pick<BuildOptions, 'platform' | 'conditions'>) {
 }
 
 const forNode = [
-  'packages/core/dist/crypto/node.js',
-  'packages/protocol/dist/compile/node.js',
+  'packages/client/dist/crypto/node.js',
   'packages/runtime/dist/node.js',
   'packages/transport-ws/dist/node.js',
 ];
 const forBrowsers = [
-  'packages/core/dist/crypto/web.js',
-  'packages/protocol/dist/compile/web.js',
+  'packages/client/dist/crypto/web.js',
   'packages/runtime/dist/browser.js',
   'packages/transport-ws/dist/browser.js',
 ];
@@ -67,5 +66,39 @@ describe('a product that bundles the client and its WebSocket transport', () => 
   ])('gets the right files for %s', async (_where, options, expected) => {
     const { files } = await bundle(options);
     expect(files.filter((path) => [...forNode, ...forBrowsers].includes(path)).sort()).toEqual(expected);
+  });
+});
+
+describe('a product that imports the client and both transports under Node', () => {
+  const filesMax = 20;
+
+  /** The URLs of the files that Node has compiled when these statements have run. */
+  const loadedBy = (statements: string): readonly string[] => {
+    const program = `
+      import { Session } from 'node:inspector';
+      const { createClient, openLicense } = await import('@lic/client');
+      await import('@lic/transport-tcp');
+      const { ws } = await import('@lic/transport-ws');
+      ${statements}
+      const session = new Session();
+      session.connect();
+      session.on('Debugger.scriptParsed', ({ params }) => params.url.endsWith('.js') && console.log(params.url));
+      session.post('Debugger.enable');`;
+    const options = { cwd: join(root, 'examples/compare-service'), encoding: 'utf8' } as const;
+    return execFileSync(process.execPath, ['--input-type=module', '-e', program], options).trim().split('\n');
+  };
+
+  it(`loads at most ${filesMax} files, and neither ws nor the ledger`, () => {
+    const files = loadedBy('ws();');
+    expect(files.length).toBeLessThanOrEqual(filesMax);
+    expect(files.join()).not.toMatch(/node_modules|open-license/);
+  });
+
+  it('loads ws and the ledger at their first use', () => {
+    const files = loadedBy(`
+      const context = { runtime: (await import('../../packages/runtime/dist/node.js')).runtime };
+      await ws()(context).dial('ws://127.0.0.1:1', { signal: AbortSignal.abort() }).catch(() => {});
+      await openLicense({}).catch(() => {});`);
+    expect(files.join()).toMatch(/node_modules\/ws\/.*open-license/);
   });
 });

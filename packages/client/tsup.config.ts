@@ -1,3 +1,21 @@
+import { resolve } from 'node:path';
+import { narrowIndex, smallSchemas } from '../../tooling/client-bundle/plugins.ts';
 import { preset } from '../../tooling/tsup.ts';
 
-export default preset({ entry: ['src/index.ts', 'src/node.ts'], platform: 'neutral' });
+const root = resolve('../..');
+
+// Node's loader takes longer for many files than for their code, so the bundle contains what the client uses of core,
+// protocol and zod. `@lic/interfaces` stays outside, so that a product has one class `LicError`.
+export default {
+  ...preset({
+    entry: {
+      index: 'src/index.ts',
+      node: 'src/node.ts',
+      'crypto/node': '../core/src/crypto/node.ts',
+      'crypto/web': '../core/src/crypto/web.ts',
+    },
+    platform: 'neutral',
+    noExternal: [/^@lic\/(core|protocol)$/, /^zod/, /^#compile$/],
+  }),
+  esbuildPlugins: [smallSchemas(root), narrowIndex(root)],
+};

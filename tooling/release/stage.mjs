@@ -95,10 +95,13 @@ const reachedFrom = (entries) => {
 };
 
 /**
- * The third-party packages whose code is bundled into this package. The command bundles all its dependencies.
+ * The third-party packages whose code is bundled into this package. The command bundles all its dependencies, and
+ * the client those of core but for the policy's YAML.
  *
  * @param {string} directory
  * @param {Manifest} manifest
  */
-const containedIn = (directory, { bin, dependencies = {} }) =>
-  componentsOf([directory]).filter(({ name }) => bin !== undefined || (inlined.includes(name) && name in dependencies));
+const containedIn = (directory, { name: own, bin, dependencies = {} }) =>
+  componentsOf([directory]).filter(({ name }) =>
+    own === '@lic/client' ? name !== 'yaml' : bin !== undefined || (inlined.includes(name) && name in dependencies),
+  );

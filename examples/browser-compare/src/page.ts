@@ -1,4 +1,3 @@
-import './no-eval.ts';
 import { type Client, createClient, type Grant } from '@lic/client';
 import { ws, wss } from '@lic/transport-ws';
 import { differingLines } from './differing-lines.ts';

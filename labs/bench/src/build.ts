@@ -5,7 +5,7 @@ import { connectTo, createClient } from '@lic/client';
 import { fileLogStore } from '@lic/consensus';
 import { createLedger, encodeCommand } from '@lic/core';
 import { lic } from '@lic/support/lic-process';
-import { labProgram } from '@lic/support/repository';
+import { inRepository, labProgram } from '@lic/support/repository';
 import { type Scheme, TriadUnderTest } from '@lic/support/triad-under-test';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
@@ -16,6 +16,8 @@ export const ownBuild = {
   command: lic,
   /** The program that measures the ledger's costs at one size. */
   ledgerScript: labProgram('bench', 'ledger'),
+  /** The checkout. */
+  directory: inRepository('.'),
   createClient,
   connectTo,
   tcp,
@@ -47,6 +49,7 @@ export async function loadBuild(directory: string): Promise<Build> {
   return {
     command: join(server, 'bin/lic.js'),
     ledgerScript,
+    directory,
     createClient,
     connectTo,
     tcp: (await load('transport-tcp')).tcp,

@@ -30,9 +30,10 @@ export type {
   SeatOptions,
   TrustOptions,
 } from './options/options.ts';
+export { openLicense } from './standalone/lazy-open-license.ts';
 export type { LicenseStore, Machine } from './standalone/license-store.ts';
 export type { Seats } from './standalone/local-calls.ts';
-export { type OpenLicense, type OpenLicenseOptions, openLicense } from './standalone/open-license.ts';
+export type { OpenLicense, OpenLicenseOptions } from './standalone/open-license.ts';
 
 /** @deprecated Use {@link FeatureRequest}. */
 export type FeatureWish = FeatureRequest;

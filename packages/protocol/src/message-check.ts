@@ -23,7 +23,7 @@ export function messageCheck<Messages extends z.ZodDiscriminatedUnion<readonly K
   const schemaOf = (t: unknown): Kind | Messages => {
     const known = compiled.get(t);
     if (known !== undefined) return known;
-    const kind = messages.options.find(({ shape }) => shape.t.value === t);
+    const kind = messages.def.options.find(({ shape }) => shape.t.value === t);
     if (kind === undefined) return messages;
     const schema = compile(kind);
     compiled.set(t, schema);

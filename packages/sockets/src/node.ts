@@ -30,7 +30,9 @@ export type { ForwardedSender, ProxiedClients } from './node/proxies/proxied-cli
 export { RenewableTls } from './node/renewable-tls.ts';
 export {
   type ConnectedSocket,
+  type LazySocketProtocol,
   type ServerOptions,
+  type SocketHandlers,
   type SocketProtocol,
   socketTransport,
 } from './node/socket-transport.ts';

@@ -1,9 +1,10 @@
-import { type Build, startTriad } from '../build.ts';
+import { type Build, builtModule, startTriad } from '../build.ts';
 import type { Transport } from '../contenders/contender.ts';
 import { triadContender } from '../contenders/triad.ts';
 import { cutSilently, handOver } from '../failover/handovers.ts';
 import { killLeader } from '../failover/kills.ts';
 import { firstCheckoutMs, withoutPrimary, withUnreachablePrimary } from '../jobs/first-checkouts.ts';
+import { importCpuMs } from '../jobs/import-cost.ts';
 import { costOfJob } from '../jobs/short-jobs.ts';
 import { measureLedger, rulesOfPolicy } from '../ledger/report.ts';
 import { idleKilobytes } from '../scale/idle-clients.ts';
@@ -97,6 +98,15 @@ export const measurements: Readonly<Record<string, Measure>> = {
           unit: 'ms',
           value: await firstCheckoutMs(triad, build.tcp(), build),
         },
+      ];
+  },
+  async *import({ directory }, length) {
+    const client = [builtModule(directory, 'client'), builtModule(directory, 'transport-tcp')];
+    const all = [...client, builtModule(directory, 'transport-ws', 'node')];
+    for (let round = 0; round < 10 * length; round++)
+      yield [
+        { what: 'import of client and TLS, CPU time', unit: 'ms', value: await importCpuMs(client) },
+        { what: 'import of "lic", CPU time', unit: 'ms', value: await importCpuMs(all) },
       ];
   },
   async *ledger(build, length) {

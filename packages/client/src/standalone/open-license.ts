@@ -67,11 +67,7 @@ export interface OpenLicense extends Seats {
 /** A wrong time zone puts a clock off by less than this, ms. */
 export const clockBehindMsMax = 86_400_000;
 
-/**
- * Opens a trial or single-seat license: one with `"servers": []`. An expired license opens, and denies checkouts.
- * Throws `INVALID_ARGUMENT`, `LICENSE_INVALID`, `LICENSE_SIGNATURE`, `LICENSE_REVOKED`, `LICENSE_NEEDS_SERVERS`,
- * `HOST_ID_MISMATCH`, `HOST_ID_UNKNOWN`, `CLOCK_SET_BACK`, `LICENSE_STORE_INVALID`, and errors of the store.
- */
+/** The package's `openLicense`, which loads this module at its first call. */
 export async function openLicense(options: OpenLicenseOptions): Promise<OpenLicense> {
   checkOptions(options, 'openLicense', optionNames);
   const { text, store, runtime = platformRuntime } = options;

@@ -51,6 +51,14 @@ export interface SocketProtocol {
   createServer(options: ServerOptions): ProtocolServer;
 }
 
+/** The code of a {@link SocketProtocol}. */
+export type SocketHandlers = Pick<SocketProtocol, 'dialled' | 'createServer'>;
+
+/** A protocol whose code is loaded when it first dials or listens. */
+export interface LazySocketProtocol extends Omit<SocketProtocol, keyof SocketHandlers> {
+  load(): Promise<SocketHandlers>;
+}
+
 /** Options of {@link SocketProtocol.createServer}. */
 export interface ServerOptions {
   /** Absent: no TLS. */
@@ -66,23 +74,33 @@ export interface ServerOptions {
 }
 
 /** Turns a protocol into a transport, by adding addresses, limits, dialling and listening. Throws `OPTION_INVALID`. */
-export function socketTransport(protocol: SocketProtocol, options: SocketOptions): TransportFactory {
+export function socketTransport(
+  protocol: SocketProtocol | LazySocketProtocol,
+  options: SocketOptions,
+): TransportFactory {
   const { name, schemes } = protocol;
   const limits = limitsOf(name, options);
   const known = protocol.isTlsOnly === true ? [schemes.secure] : [schemes.plain, schemes.secure];
   return (context) => {
     const silence = new SilenceWatch({ ...limits, runtime: context.runtime });
-    const parts = { protocol, options, limits, silence, context };
+    const parts = { options, limits, silence, context };
+    let loaded = 'dialled' in protocol ? { ...parts, protocol } : undefined;
+    const load = async (): Promise<Parts> => {
+      loaded = { ...parts, protocol: 'dialled' in protocol ? protocol : { ...protocol, ...(await protocol.load()) } };
+      return loaded;
+    };
     return {
       schemes: known,
       withTls: { [schemes.plain]: schemes.secure },
       async dial(address, dialOptions = {}) {
         const parsed = parseAddress(address, known, 1);
+        const ready = loaded ?? (await load());
         dialOptions.signal?.throwIfAborted();
-        return dial(parts, parsed, dialOptions);
+        return dial(ready, parsed, dialOptions);
       },
       async listen(address, listenOptions) {
-        return listen(parts, parseAddress(address, known, 0), listenOptions);
+        const parsed = parseAddress(address, known, 0);
+        return listen(loaded ?? (await load()), parsed, listenOptions);
       },
     };
   };

@@ -1,28 +1,11 @@
 import type { TransportFactory } from '@lic/interfaces';
-import { formatAddress } from '@lic/sockets';
-import { type SocketOptions, type SocketProtocol, socketTransport } from '@lic/sockets/node';
-import { WebSocket } from 'ws';
-import { upgrade } from './upgrade.ts';
-import { createWebSocketServer } from './web-socket-server.ts';
-import { WsConnection } from './ws-connection.ts';
+import { type LazySocketProtocol, type SocketOptions, socketTransport } from '@lic/sockets/node';
 
-const protocol: SocketProtocol = {
+const protocol: LazySocketProtocol = {
   name: 'ws',
   schemes: { plain: 'ws', secure: 'wss' },
-  async dialled(connected, { scheme, host, port }, signal) {
-    const { socket, limits } = connected;
-    // A separate constant, since the types of ws don't know all of these.
-    const options = {
-      createConnection: () => socket,
-      perMessageDeflate: false,
-      maxPayload: limits.frameBytesMax,
-      closeTimeout: limits.lingerMsMax,
-    };
-    const webSocket = new WebSocket(formatAddress(scheme, host, port), options);
-    await upgrade(webSocket, socket, signal);
-    return new WsConnection(webSocket, connected);
-  },
-  createServer: createWebSocketServer,
+  // Most products that import this transport never use it, and the package ws takes as long to load as the client.
+  load: async () => (await import('./web-sockets.ts')).webSockets,
 };
 
 /**

@@ -1,0 +1,39 @@
+// esbuild plug-ins with which the client's bundle contains what it uses of core, protocol and zod, and little else.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Plugin } from 'esbuild';
+
+/** Bundles core and protocol from their sources, with a smaller zod and without its compiler. */
+export const smallSchemas = (root: string): Plugin => ({
+  name: 'small schemas',
+  setup(build) {
+    build.initialOptions.conditions = ['@lic/source'];
+    build.onResolve({ filter: /^zod$/ }, () => ({ path: join(root, 'tooling/client-bundle/small-zod.mjs') }));
+    build.onResolve({ filter: /^#compile$/ }, () => ({ path: join(root, 'packages/protocol/src/compile/web.ts') }));
+  },
+});
+
+const wordsOf = (text: string): readonly string[] => text.replaceAll(/\b(type \w+|as)\b/g, '').match(/\w+/g) ?? [];
+
+/**
+ * Gives each importer of `@lic/core` an index with only the statements that it needs. Through the whole index every
+ * module reaches the ledger, and esbuild would put the ledger into the chunk that every product loads.
+ */
+export const narrowIndex = (root: string): Plugin => ({
+  name: 'narrow index',
+  setup(build) {
+    const index = join(root, 'packages/core/src/index.ts');
+    const statements = [...readFileSync(index, 'utf8').matchAll(/^export \{([^}]*)\} from .*/gm)];
+    build.onResolve({ filter: /^@lic\/core$/ }, ({ importer }) => {
+      const imports = [...readFileSync(importer, 'utf8').matchAll(/\{([^{}]*)\} from '@lic\/core'/g)];
+      const needed = imports.flatMap(([, names = '']) => wordsOf(names));
+      return { path: index, suffix: `?${needed.join()}`, sideEffects: false };
+    });
+    build.onLoad({ filter: /index\.ts$/ }, ({ path, suffix }) => {
+      if (path !== index) return undefined;
+      const needed = new Set(wordsOf(suffix));
+      const kept = statements.filter(([, names = '']) => wordsOf(names).some((name) => needed.has(name)));
+      return { contents: kept.map(([statement]) => statement).join('\n'), loader: 'ts' };
+    });
+  },
+});
