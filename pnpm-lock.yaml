@@ -310,6 +310,40 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
+  labs/conformance:
+    dependencies:
+      '@lic/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../packages/interfaces
+      '@lic/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@lic/server':
+        specifier: workspace:*
+        version: link:../../apps/server
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../support
+      '@lic/transport-tcp':
+        specifier: workspace:*
+        version: link:../../packages/transport-tcp
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.27.7
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
   labs/fault-lab:
     dependencies:
       '@lic/client':

@@ -52,6 +52,14 @@ const start = async (...args) => {
   return (await building(bundleCommand)) || attach(process.execPath, [...triad, ...args]);
 };
 
+/** Bundles the `lic` command and the conformance suite, and runs the suite. @param {readonly string[]} args */
+const conformance = async (...args) => {
+  const { bundleCommand } = await import('./bundle-command.mjs');
+  const { bundleConformance, conformanceScript } = await import('./bundle-conformance.mjs');
+  const failed = await building(() => bundleCommand().then(bundleConformance));
+  return failed || attach(process.execPath, [conformanceScript, ...args]);
+};
+
 /** @typedef {import('./vitest/outcome-reporter.ts').Outcome} Outcome */
 
 /** @type {Outcome} */
@@ -151,6 +159,7 @@ const commands = {
   release: artifact('release', { needsBuild: true }),
   bump: artifact('bump', { needsBuild: false }),
   check,
+  conformance,
   sim: (...args) => runBuilt('packages/simulator/dist/main.js', ...args),
   bench: (...args) => runBuilt('labs/bench/dist/main.js', ...args),
   matrix: (...args) => runBuilt('labs/fault-lab/dist/matrix.js', ...args),

@@ -53,6 +53,15 @@ export const mayImport = {
     'packages/transport-tcp',
     'packages/transport-ws',
   ],
+  'labs/conformance': [
+    'apps/server',
+    'labs/support',
+    'packages/client',
+    'packages/core',
+    'packages/interfaces',
+    'packages/protocol',
+    'packages/transport-tcp',
+  ],
   'labs/fault-lab': [
     'apps/server',
     'labs/support',

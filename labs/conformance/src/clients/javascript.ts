@@ -1,0 +1,28 @@
+import { join } from 'node:path';
+import { inRepository } from '@lic/support/repository';
+import { build, type Plugin } from 'esbuild';
+import type { ClientUnderTest } from './client-under-test.ts';
+
+/** `@lic/client`, bundled with its driver into `directory`. The plugins may change its sources. */
+export function javascriptClient(directory: string, plugins: Plugin[] = []): ClientUnderTest {
+  return {
+    id: 'javascript',
+    name: 'JavaScript',
+    missing: '',
+    async build() {
+      const outfile = join(directory, 'driver.mjs');
+      await build({
+        entryPoints: [inRepository('labs/conformance/src/clients/javascript-driver.ts')],
+        outfile,
+        bundle: true,
+        platform: 'node',
+        format: 'esm',
+        target: 'node20',
+        conditions: ['@lic/source', 'module'],
+        plugins,
+        logLevel: 'silent',
+      });
+      return { argv: [process.execPath, outfile], directory };
+    },
+  };
+}

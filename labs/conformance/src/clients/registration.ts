@@ -1,0 +1,54 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, isAbsolute } from 'node:path';
+import { sha256Hex } from '@lic/core';
+import { errorMessage, LicError } from '@lic/interfaces';
+import { needs } from '@lic/support/built-once';
+import { inRepository } from '@lic/support/repository';
+import { outputOf } from '@lic/support/shell';
+import * as z from 'zod';
+import type { ClientUnderTest } from './client-under-test.ts';
+
+const argv = z.array(z.string()).min(1);
+const registrationSchema = z.strictObject({
+  name: z.string().min(1),
+  needs: z.array(z.string()).default([]),
+  build: z.array(argv).default([]),
+  driver: argv,
+});
+
+/** The clients in `clients/` that have a `conformance.json`. */
+export function registeredClients(): readonly ClientUnderTest[] {
+  return readdirSync(inRepository('clients'))
+    .map((name) => inRepository(`clients/${name}/conformance.json`))
+    .filter((path) => existsSync(path))
+    .map(readRegistration);
+}
+
+/** The client that the file at this absolute path describes. Throws `INVALID_ARGUMENT`. */
+export function readRegistration(path: string): ClientUnderTest {
+  const registration = parse(path);
+  const directory = dirname(path);
+  const id = basename(directory);
+  const out = inRepository(`node_modules/.cache/lic-conformance/${id}-${sha256Hex(path).slice(0, 8)}`);
+  const expand = (words: readonly string[]) => words.map((word) => word.replaceAll('{out}', out));
+  const absent = registration.needs.filter((one) => (isAbsolute(one) ? !existsSync(one) : needs(one) !== ''));
+  return {
+    id,
+    name: registration.name,
+    missing: absent.length === 0 ? '' : `needs ${absent.join(', ')}`,
+    async build() {
+      mkdirSync(out, { recursive: true });
+      for (const step of registration.build) await outputOf(expand(step), directory);
+      return { argv: expand(registration.driver), directory };
+    },
+  };
+}
+
+function parse(path: string): z.infer<typeof registrationSchema> {
+  try {
+    return registrationSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+  } catch (error) {
+    const why = error instanceof z.ZodError ? z.prettifyError(error) : errorMessage(error);
+    throw new LicError('INVALID_ARGUMENT', `${path} does not register a client:\n${why}`);
+  }
+}

@@ -1,0 +1,164 @@
+import { errorMessage } from '@lic/interfaces';
+import { whyNotBuilt } from '@lic/support/build-release';
+import type { ClientUnderTest } from '../clients/client-under-test.ts';
+import { Triad } from '../servers/triad.ts';
+import { Entrant } from './entrant.ts';
+import type { Player } from './player.ts';
+import { Rendezvous } from './rendezvous.ts';
+import type { Scenario, TriadScenario } from './scenario.ts';
+import { Trace } from './trace.ts';
+
+/** How one client did in one scenario. */
+export interface Result {
+  readonly client: ClientUnderTest;
+  readonly scenario: Scenario;
+  readonly outcome: 'passed' | 'failed' | 'skipped';
+  /** Why it failed or was skipped. */
+  readonly reason: string;
+  /** Of a failure: the last lines that were exchanged, and the driver's standard error. */
+  readonly evidence: readonly string[];
+}
+
+/** Options of {@link runSuite}. */
+export interface SuiteOptions {
+  readonly clients: readonly ClientUnderTest[];
+  readonly scenarios: readonly Scenario[];
+  /** The limit of each wait. */
+  readonly timeoutMs?: number;
+  /** Gets the results of all clients whenever a scenario has ended. */
+  readonly onResults?: (results: readonly Result[]) => void;
+  readonly onLine?: (line: string, client: ClientUnderTest) => void;
+}
+
+/** Enough for a busy machine. */
+export const timeoutMsDefault = 60_000;
+/** How many scenarios against fake servers, or against the shared triad, run at once. */
+const concurrency = 5;
+const evidenceLines = 14;
+
+/** Builds the clients' drivers, and lets all of them play each scenario at the same time. */
+export async function runSuite(options: SuiteOptions): Promise<readonly Result[]> {
+  const run = new Run(options);
+  try {
+    await run.build();
+    await run.play();
+    return run.results;
+  } finally {
+    await run.stop();
+  }
+}
+
+class Run {
+  readonly results: Result[] = [];
+  readonly #options: SuiteOptions;
+  readonly #entrants: Entrant[] = [];
+
+  constructor(options: SuiteOptions) {
+    this.#options = options;
+  }
+
+  async build(): Promise<void> {
+    const { clients, scenarios } = this.#options;
+    const built = await Promise.allSettled(clients.map(async (one) => (one.missing === '' ? one.build() : undefined)));
+    for (const [at, client] of clients.entries()) {
+      const build = built[at];
+      if (build?.status === 'fulfilled' && build.value !== undefined)
+        this.#entrants.push(new Entrant(client, build.value));
+      else if (build?.status === 'rejected')
+        this.#conclude([client], scenarios, 'failed', `The driver was not built: ${errorMessage(build.reason)}`);
+      else this.#conclude([client], scenarios, 'skipped', client.missing);
+    }
+  }
+
+  /** Fake servers, the shared triad and the other triads run side by side, since scenarios mostly wait. */
+  async play(): Promise<void> {
+    if (this.#entrants.length === 0) return;
+    const { scenarios } = this.#options;
+    const onFakes = scenarios.filter((one) => one.triad === undefined);
+    const onTriads = scenarios.filter((one) => one.triad !== undefined);
+    const playOn = (kind: TriadScenario['triad']) => this.#playOnTriad(kind, onTriads);
+    const releases = [...new Set(onTriads.map(({ triad }) => triad))].filter((kind) => typeof kind === 'object');
+    await Promise.all([
+      inParallel(onFakes, concurrency, (scenario) => this.#playAll(scenario, (player) => scenario.play(player))),
+      playOn('shared').then(() => inParallel(releases, 1, playOn)),
+      playOn('exclusive'),
+    ]);
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.#entrants.map((entrant) => entrant.stop()));
+  }
+
+  async #playOnTriad(kind: TriadScenario['triad'], all: readonly TriadScenario[]): Promise<void> {
+    const scenarios = all.filter(({ triad }) => triad === kind);
+    if (scenarios.length === 0) return;
+    const clients = this.#entrants.map(({ client }) => client);
+    const missing = typeof kind === 'object' ? whyNotBuilt(kind.commit) : undefined;
+    if (missing !== undefined) return this.#conclude(clients, scenarios, 'skipped', missing);
+    const namesOf = (scenario: TriadScenario, name: string): readonly string[] =>
+      clients.map((_, player) => `${name}-${scenarios.indexOf(scenario)}-${player}`);
+    const features = scenarios.flatMap((scenario) =>
+      Object.entries(scenario.features).flatMap(([key, terms]) =>
+        namesOf(scenario, key).map((name) => ({ ...terms, name })),
+      ),
+    );
+    try {
+      await using triad = await Triad.start(kind, features);
+      await inParallel(scenarios, kind === 'shared' ? concurrency : 1, async (scenario) => {
+        if (kind !== 'shared') await triad.restore();
+        await this.#playAll(scenario, (player, at, rendezvous) =>
+          scenario.play(player, {
+            triad,
+            feature: (name) => namesOf(scenario, name)[at] ?? name,
+            features: (name) => namesOf(scenario, name),
+            together: (step) => rendezvous.together(step),
+          }),
+        );
+      });
+    } catch (error) {
+      const unplayed = scenarios.filter(
+        (one) => !this.results.some((r) => r.scenario === one && r.client === clients[0]),
+      );
+      this.#conclude(clients, unplayed, 'failed', `The suite's own servers failed: ${errorMessage(error)}`);
+    }
+  }
+
+  async #playAll(scenario: Scenario, play: (player: Player, at: number, rendezvous: Rendezvous) => Promise<void>) {
+    const { timeoutMs = timeoutMsDefault, onLine, onResults } = this.#options;
+    const rendezvous = new Rendezvous(this.#entrants.length);
+    const results = await Promise.all(
+      this.#entrants.map(async (entrant, at): Promise<Result> => {
+        const { client } = entrant;
+        const player = entrant.newPlayer(new Trace(timeoutMs, (line) => onLine?.(line, client)));
+        const playing = play(player, at, rendezvous).finally(() => rendezvous.leave());
+        return { client, scenario, ...(await judge(player, playing)) };
+      }),
+    );
+    this.results.push(...results);
+    onResults?.(results);
+  }
+
+  #conclude(clients: readonly ClientUnderTest[], all: readonly Scenario[], outcome: Result['outcome'], reason: string) {
+    for (const client of clients)
+      for (const scenario of all) this.results.push({ client, scenario, outcome, reason, evidence: [] });
+  }
+}
+
+async function judge(player: Player, playing: Promise<void>): Promise<Omit<Result, 'client' | 'scenario'>> {
+  const failed = (error: unknown) => {
+    const written = player.errorOutput === '' ? [] : ['standard error:', ...player.errorOutput.split('\n')];
+    const evidence = [...player.trace.lines.slice(-evidenceLines), ...written];
+    return { outcome: 'failed', reason: errorMessage(error), evidence } as const;
+  };
+  const inPlay = await playing.then(() => undefined, failed);
+  const atEnd = await player.finish().then(() => player.trace.failure && failed(player.trace.failure), failed);
+  return inPlay ?? atEnd ?? { outcome: 'passed', reason: '', evidence: [] };
+}
+
+async function inParallel<Item>(items: readonly Item[], atOnce: number, work: (item: Item) => Promise<void>) {
+  const queue = items.values();
+  const worker = async (): Promise<void> => {
+    for (const item of queue) await work(item);
+  };
+  await Promise.all(Array.from({ length: atOnce }, worker));
+}

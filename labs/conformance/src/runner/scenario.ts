@@ -1,0 +1,66 @@
+import type { LicenseFeature } from '@lic/core';
+import type { Release } from '@lic/support/releases';
+import type { Triad } from '../servers/triad.ts';
+import type { Player } from './player.ts';
+
+/** What scenarios prove, as the rows of the table of clients. */
+export const abilities = {
+  checkout: 'Checkout of a count range, and of several features',
+  queue: 'Queue and cancel',
+  holds: '`holds` and change events',
+  idle: 'Idle reporting',
+  consume: 'Metered units',
+  borrow: 'Borrowing, offline use and return',
+  finding: "Finding the site's servers",
+  booking: "A scheduler's booking key",
+  failover: 'Failover, handover and relay',
+  licenses: 'Add-ons, RSA and key changes',
+  checks: 'Checks of servers, licenses and grants',
+  frames: 'Malformed and oversized frames',
+  releases: 'Servers of earlier releases',
+} as const;
+
+interface Described {
+  readonly name: string;
+  readonly ability: keyof typeof abilities;
+  /** The attempts of docs/guides/vendor/security.md that it makes, in that page's words. */
+  readonly attempts?: readonly string[];
+}
+
+/** A scenario against fake servers, which each player starts for itself. */
+export interface FakeScenario extends Described {
+  readonly triad?: undefined;
+  /** It waits for real time to pass, or starts drivers, so `npm test` leaves it out. */
+  readonly isSlow?: true;
+  play(player: Player): Promise<void>;
+}
+
+/** The terms of a feature, version 12.0 unless they differ, and its rules in the policy. */
+export type FeatureTerms = Partial<LicenseFeature> & Pick<LicenseFeature, 'count'> & { readonly policy?: object };
+
+/** A player's view of the triad that all players share. */
+export interface Site {
+  readonly triad: Triad;
+  /** The player's own name for a feature, so that players don't compete for seats. */
+  feature(name: string): string;
+  /** The names that all players have for a feature. */
+  features(name: string): readonly string[];
+  /** Waits for all players, and then runs `step` once for all of them. */
+  together(step: () => Promise<unknown>): Promise<void>;
+}
+
+/** A scenario against real servers. */
+export interface TriadScenario extends Described {
+  /**
+   * `shared`: scenarios run at once and leave the servers alone. Clients learn no address from these servers, so a
+   * gate can't be bypassed. `exclusive`: one scenario at a time, which may kill servers and load licenses. A release:
+   * the same with its servers.
+   */
+  readonly triad: 'shared' | 'exclusive' | Release;
+  /** What the triad's license has for each player. */
+  readonly features: Readonly<Record<string, FeatureTerms>>;
+  play(player: Player, site: Site): Promise<void>;
+}
+
+/** What every client has to do. */
+export type Scenario = FakeScenario | TriadScenario;

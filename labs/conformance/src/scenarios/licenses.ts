@@ -1,0 +1,91 @@
+import { releases } from '@lic/support/releases';
+import { expectError, expectFields } from '../runner/expectations.ts';
+import type { Player } from '../runner/player.ts';
+import type { Site, TriadScenario } from '../runner/scenario.ts';
+import { nextKey, rsaKey, strangersKey } from '../servers/vendor-keys.ts';
+import { borrowAndReturn, lentTerms } from './borrows.ts';
+import { outlast, outlastingTerms } from './failover.ts';
+
+/** A connected client and a new one both get the seats of an add-on. The site has one seat of `base`. */
+async function addOn(player: Player, { triad, feature, features, together }: Site): Promise<void> {
+  const product = await player.open(triad);
+  const seat = await product.checkout(feature('base'));
+  const added = [...features('base'), ...features('added')].map((name) => ({ name, version: '12.0', count: 2 }));
+  await together(async () => triad.load(triad.license, await triad.sign('ADD-ON', { features: added })));
+  await product.checkout(feature('base'), { count: 2 });
+  const fresh = await player.checkout(triad, feature('added'), { user: 'bob' });
+  expectFields('the seat of the add-on', fresh.facts, { licenseId: 'ADD-ON' });
+  await seat.expectKept();
+}
+
+const onReleases = releases.map(
+  (release): TriadScenario => ({
+    name: `released servers of ${release.version}: checkout, consume, borrow, add-on and kill`,
+    ability: 'releases',
+    triad: release,
+    features: { ...outlastingTerms, base: { count: 1 }, lent: lentTerms, render: { count: 5, metered: 'once' } },
+    async play(player, site) {
+      const { triad, feature } = site;
+      const product = await player.open(triad);
+      await product.checkoutAll([{ feature: feature('base'), count: 4, countMin: 1 }, { feature: feature('lent') }]);
+      expectFields('the units', await product.consume(feature('render'), { count: 2 }), { count: 2, left: 3 });
+      await product.close();
+      await borrowAndReturn(player, site);
+      await addOn(player, site);
+      await outlast(player, site, () => triad.killLeader());
+    },
+  }),
+);
+
+/** Licenses that change while products run, and servers of earlier releases. */
+export const licenseScenarios: readonly TriadScenario[] = [
+  {
+    name: 'an add-on is loaded while a product runs',
+    ability: 'licenses',
+    triad: 'exclusive',
+    features: { base: { count: 1 } },
+    play: addOn,
+  },
+  {
+    name: 'a license with an RSA signature is accepted',
+    ability: 'licenses',
+    triad: 'exclusive',
+    features: { solve: { count: 1 } },
+    async play(player, { triad, feature, together }) {
+      const key = await rsaKey();
+      await together(async () => triad.load(await triad.sign('RSA-1', { key })));
+      const vendorKeys = [key.publicKey, ...triad.vendorKeys];
+      const seat = await player.checkout(triad, feature('solve'), { vendorKeys });
+      expectFields('the seat', seat.facts, { licenseId: 'RSA-1' });
+    },
+  },
+  {
+    name: 'a key change keeps the products that list both keys working',
+    ability: 'licenses',
+    triad: 'exclusive',
+    features: { solve: { count: 3 } },
+    async play(player, { triad, feature, together }) {
+      const product = await player.open(triad, { vendorKeys: [...triad.vendorKeys, nextKey.publicKey] });
+      const seat = await product.checkout(feature('solve'));
+      await together(async () => triad.load(await triad.sign('NEXT-1', { key: nextKey })));
+      expectFields('the new seat', (await product.checkout(feature('solve'))).facts, { licenseId: 'NEXT-1' });
+      await seat.expectKept();
+      await player.checkout(triad, feature('solve'), { vendorKeys: [nextKey.publicKey] });
+      await expectError(player.checkout(triad, feature('solve')), 'SERVER_NOT_TRUSTED', 'a product with the old key');
+    },
+  },
+  {
+    name: 'a self-signed license gives a connected product nothing',
+    ability: 'checks',
+    attempts: ['load a self-signed license while products are connected'],
+    triad: 'exclusive',
+    features: { solve: { count: 2 } },
+    async play(player, { triad, feature, together }) {
+      const product = await player.open(triad);
+      await product.checkout(feature('solve'));
+      await together(async () => triad.load(await triad.sign('OWN-1', { key: strangersKey })));
+      await expectError(product.checkout(feature('solve')), 'SERVER_NOT_TRUSTED');
+    },
+  },
+  ...onReleases,
+];

@@ -1,0 +1,23 @@
+import type { Scenario } from '../runner/scenario.ts';
+import { borrowScenarios } from './borrows.ts';
+import { environmentScenarios } from './environment.ts';
+import { failoverScenarios } from './failover.ts';
+import { grantScenarios } from './grants.ts';
+import { leaseScenarios } from './leases.ts';
+import { licenseScenarios } from './licenses.ts';
+import { seatScenarios } from './seats.ts';
+import { welcomeScenarios } from './welcomes.ts';
+import { wireScenarios } from './wire.ts';
+
+/** The whole suite, in the order in which scenarios begin. */
+export const scenarios: readonly Scenario[] = [
+  ...seatScenarios,
+  ...welcomeScenarios,
+  ...grantScenarios,
+  ...leaseScenarios,
+  ...borrowScenarios,
+  ...licenseScenarios,
+  ...failoverScenarios,
+  ...wireScenarios,
+  ...environmentScenarios,
+];
