@@ -24,6 +24,10 @@ const floods = [
   'apps/server/e2e/operations/sizing.long.test.ts',
 ];
 
+/** The global setup hides them from all other tests. */
+const { NODE_EXTRA_CA_CERTS } = process.env;
+const registryCertificates = NODE_EXTRA_CA_CERTS === undefined ? {} : { NODE_EXTRA_CA_CERTS };
+
 const isLong = process.env.LIC_LONG === '1';
 
 /** Only `npm run test:long` runs the `*.long.test.ts` files. */
@@ -43,7 +47,14 @@ const scoped = (globs: readonly string[]): string[] =>
   });
 
 /** One group of test files. Groups run one after the other. */
-const group = (name: string, groupOrder: number, maxWorkers: number, include: string[], others: string[]) => ({
+const group = (
+  name: string,
+  groupOrder: number,
+  maxWorkers: number,
+  include: string[],
+  others: string[],
+  env = {},
+) => ({
   extends: true as const,
   test: {
     name,
@@ -52,6 +63,7 @@ const group = (name: string, groupOrder: number, maxWorkers: number, include: st
     exclude: scoped([...exclude, ...others]),
     sequence: { groupOrder },
     maxWorkers,
+    env,
   },
 });
 
@@ -81,7 +93,7 @@ export default defineConfig({
       ]),
       // Some of these wait for sockets or processes, so one more worker keeps all CPUs busy.
       group('unit', 1, availableParallelism() + 1, ['**/*.test.ts'], [...endToEnd, ...floods]),
-      group('installations', 2, 3, installations, floods),
+      group('installations', 2, 3, installations, floods, registryCertificates),
       group('floods', 3, 1, floods, []),
     ],
     coverage: { provider: 'v8', include: ['packages/*/src/**', 'apps/*/src/**'], exclude: testFileGlobs },

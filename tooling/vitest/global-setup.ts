@@ -7,15 +7,15 @@ let directory: string | undefined;
 
 /** Bundles the `lic` command from the sources, once for all tests that start it. */
 export async function setup(): Promise<void> {
-  if (process.env.LIC_LONG !== '1') hideExtraCaCertificates();
+  hideExtraCaCertificates();
   directory = await mkdtemp(join(tmpdir(), 'lic-command-'));
   await bundleCommand(directory);
   process.env.LIC_COMMAND = join(directory, 'bin/lic.js');
 }
 
 /**
- * Node parses `NODE_EXTRA_CA_CERTS` at every start, which can double the cost of a start. Tests start hundreds of
- * processes, and only the build of a release needs the certificates, for npm's registry.
+ * Node parses `NODE_EXTRA_CA_CERTS` at every start, which can double the cost of a start. Tests start thousands of
+ * processes, and only installations and the build of a release need the certificates, for npm's registry.
  */
 function hideExtraCaCertificates(): void {
   const { NODE_EXTRA_CA_CERTS: path } = process.env;

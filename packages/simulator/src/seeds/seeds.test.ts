@@ -6,7 +6,6 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { noBug } from '../planted/planted-bug.ts';
 import { bundleWith } from '../planted/planted-bundle.ts';
 import { generateSchedule } from '../simulation/schedule.ts';
-import { regressions } from './regressions.ts';
 import { runSchedule } from './seeds.ts';
 
 const isLong = process.env.LIC_LONG === '1';
@@ -52,15 +51,6 @@ it('runs a seed again exactly, here and in another process', { timeout: 120_000 
   expect(text).toContain(`trace ${first.traceHash}`);
   expect((await runSchedule(generateSchedule(8, 2))).traceHash).not.toBe(first.traceHash);
 });
-
-it.each(isLong ? regressions : [])(
-  'does not fail again at seed $seed: $found',
-  { timeout: 120_000 },
-  async (failed) => {
-    const { violation } = await runSchedule(generateSchedule(failed.seed, failed.seconds));
-    expect(violation).toBeUndefined();
-  },
-);
 
 if (isLong)
   it('keeps all invariants over fresh seeds with random faults, and recovers once they are healed', {

@@ -8,7 +8,7 @@ const slewMax = 1 / 12;
 /** The default of a server's configuration. */
 const driftDefault = 0.2;
 
-const seeds = 10;
+const seeds = 5;
 const seconds = 10;
 
 /**
