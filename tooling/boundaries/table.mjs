@@ -132,7 +132,7 @@ export const importOrder = {
   ],
   'apps/server/src/daemon': [['alerts', 'logging', 'metrics']],
   'apps/server/src/jobs': ['seats', ['agent', 'run']],
-  'apps/server/src/site': ['backup', 'setup', 'triad', 'demo'],
+  'apps/server/src/site': ['backup', 'setup', ['triad', 'vendors'], 'demo'],
   'packages/flexnet/src': ['conversion', 'license', 'options', 'status'],
   'packages/vendor/src': ['journal', 'input', 'issuing', 'customers', 'statements'],
   'packages/usage/src': [

@@ -110,6 +110,14 @@ export class TriadUnderTest implements AsyncDisposable {
     return triad;
   }
 
+  /** Starts the servers with `lic triad --tls`, so that each listens on `tls` and `wss`. */
+  static async startWithTls(features: readonly object[], settings: readonly string[]): Promise<TriadUnderTest> {
+    const triad = await TriadUnderTest.#withTerms(features);
+    triad.#settings = ['--tls', ...settings.flatMap((setting) => ['--set', setting])];
+    await triad.startAll();
+    return triad;
+  }
+
   /** Starts `lic triad --demo`, and waits until its clients hold their seats. */
   static async startDemo(size: DemoSize, settings: readonly string[] = []): Promise<TriadUnderTest> {
     const triad = new TriadUnderTest(await mkdtemp(join(tmpdir(), 'lic-e2e-')), await freeBasePort());

@@ -26,6 +26,7 @@ interface Verb {
 
 /** The admin requests that also have a GET route, which returns only their result. */
 const queryPaths: { readonly [Name in Verb['verb']]?: string } = {
+  site: '/api/v1/site',
   licenses: '/api/v1/licenses',
   licenseFiles: '/api/v1/licenses/files',
   grants: '/api/v1/grants',

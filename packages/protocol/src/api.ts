@@ -45,6 +45,18 @@ export {
 } from './api/rows.ts';
 export { type SeatAnswer, type SeatRequest, type SeatVerb, seatVerbs } from './api/seats.ts';
 export {
+  endingText,
+  fullText,
+  type Site,
+  type SiteMember,
+  type SiteTriad,
+  siteSchema,
+  summarizeFailure,
+  summarizeTriad,
+  type TriadSummary,
+  triadHealths,
+} from './api/site.ts';
+export {
   type FeatureKind,
   type FeatureUse,
   type Usage,

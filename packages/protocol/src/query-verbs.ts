@@ -100,6 +100,10 @@ export const querySchema = z.discriminatedUnion('verb', [
     .describe('Identifies the caller, and the server that answers')
     .meta({ role: 'viewer', isPublic: true }),
   z
+    .strictObject({ verb: z.literal('site') })
+    .describe('The triads of all vendors of the site, each with its health, full features and next end')
+    .meta({ role: 'viewer', isPublic: true }),
+  z
     .strictObject({ verb: z.literal('licenses') })
     .describe('The licenses in force')
     .meta({ role: 'viewer', isPublic: true }),

@@ -16,12 +16,13 @@ import type {
 } from '@lic/http-api';
 import { LicError } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
-import type { Estimate, UsageCurve } from '@lic/protocol/api';
+import type { Estimate, Site, UsageCurve } from '@lic/protocol/api';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 
 /** The response type of each path of the API. */
 export interface Answers {
   readonly me: Me;
+  readonly site: Site;
   readonly licenses: Licenses;
   readonly 'licenses/files': LicenseFiles;
   readonly grants: GrantPage;

@@ -84,10 +84,24 @@ describe.skipIf(whyNoDebian !== undefined)(
     it('serves a second vendor beside the first', async () => {
       const second = await site.onEach((server) => server.run('second-identity'));
       await site.sign('globex', second, { license: 'globex.lic', key: 'globex.pub' });
-      await site.onEach((server) => server.run('second-start'));
-      await eventually('the second triad', async () =>
-        expect(await site.admin.run('second-status')).toMatch(/^In sync.*lic3\.example\.com:7511/s),
+      // Only the last machine has a program at the first free port, and the others must avoid that port too.
+      const [enter = '', ...args] = site.lab.host('lic3').enter;
+      await using occupant = new RunningProcess(
+        enter,
+        ...args,
+        process.execPath,
+        '-e',
+        webhook.replace('8080', '7512'),
       );
+      await occupant.line('listening');
+      for (const server of site.servers)
+        expect(await server.run('second-start')).toMatch(/alerts\.\nStarted.*7611, 7612/s);
+      const both = /^acme +In sync .*\nglobex +(In sync|Not open yet) .*example\.com:7612/m;
+      await eventually('the second triad', async () => expect(await site.admin.run('second-status')).toMatch(both));
+      await eventually('the same on a server', async () =>
+        expect(await site.servers[2].run('second-local')).toMatch(both),
+      );
+      expect(await site.servers[0].sh('sudo find /etc/lic/globex ! -user lic')).toBe('');
       await site.serves();
       await site.onEach((server) => server.sh('sudo systemctl stop lic@globex'));
     });

@@ -7,6 +7,7 @@ import { alertsSchema } from './alerts-config.ts';
 import { consensusSchema } from './consensus-config.ts';
 import { durationSchema } from './duration.ts';
 import { originExpected, originFrom } from './origin.ts';
+import { siteConfigSchema } from './site-config.ts';
 
 /**
  * A lease lasts at most a day (guarantee L1 Lease). Other durations are bounded by the longest
@@ -249,6 +250,11 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .prefault({})
         .describe(
           'Where [alerts](../operations/monitoring.md#alerts) are sent, and when. Use the same settings on all servers.',
+        ),
+      site: siteConfigSchema(file, key)
+        .optional()
+        .describe(
+          'The triads of [other vendors](../operations/vendors.md) that `lic status --all` and the console list.',
         ),
       public: z
         .enum(['nothing', 'names'])

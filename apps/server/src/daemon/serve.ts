@@ -2,6 +2,8 @@ import { nodeFileSystem } from '@lic/consensus';
 import { ed25519Scheme } from '@lic/core';
 import { type HttpApiOptions, httpApi } from '@lic/http-api';
 import { type ConsensusTiming, errorMessage, type Logger } from '@lic/interfaces';
+import type { StatusReport } from '@lic/protocol';
+import type { Site } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
 import { type ClientLimits, createServer, type Server, type UsageReader } from '@lic/server-app';
 import { asConfigError } from '../config/as-config-error.ts';
@@ -32,9 +34,12 @@ export async function composeServer(
     readonly usageReader?: (directory: string) => UsageReader;
     /** The files of the console, which only `lic` itself contains. */
     readonly assets?: HttpApiOptions['assets'];
+    /** Lists the triads of the site, given this server's report. */
+    readonly site?: (ownReport: () => Promise<StatusReport>) => Promise<Site>;
   },
 ): Promise<Server> {
   const { license, vendorKey, identity, data } = config;
+  const { site } = options;
   const live = options.live ?? (await LiveSettings.read(config));
   const vendorKeys = await Promise.all(
     vendorKey.map((one) => asConfigError('vendorKey', one, "the vendor's public key, or its file", readVendorKey(one))),
@@ -44,7 +49,7 @@ export async function composeServer(
   await disk.watch(runtime, data);
   const metrics: ServerMetrics = new ServerMetrics(runtime, data, () => server.readings());
   // The license file may be missing: only a first start needs it.
-  const server = createServer({
+  const server: Server = createServer({
     runtime,
     logger: options.logger,
     transports: live.transports,
@@ -70,6 +75,7 @@ export async function composeServer(
     notices: () => [...notices.list(), ...disk.notices(live.diskFreeMiB)],
     diskFreeBytes: () => disk.freeBytes,
     alerts: () => live.alerts,
+    site: site && (() => site(() => server.status())),
     // A port that the operating system chooses can't be listed in a license or configuration.
     checksAddresses: !config.listen.some((address) => address.endsWith(':0')),
     ...(config.servers === undefined ? {} : { servers: config.servers }),

@@ -16,6 +16,7 @@ import {
   queuePageSchema,
   userPageSchema,
 } from './rows.ts';
+import { siteSchema } from './site.ts';
 import { usageCurveSchema, usageSchema, userHistorySchema } from './usage.ts';
 
 /** The changes that a reload would make, at the present license time. */
@@ -36,6 +37,7 @@ type DeclaredResults = {
 export const verbResults = {
   ...(Object.fromEntries(declaredVerbs.map(({ shape, result }) => [shape.verb.value, result()])) as DeclaredResults),
   me: callerSchema,
+  site: siteSchema,
   licenses: licensesSchema,
   licenseFiles: licenseFilesSchema,
   grants: grantPageSchema,

@@ -11,7 +11,7 @@ import type {
   TransportFactory,
 } from '@lic/interfaces';
 import type { Notice } from '@lic/protocol';
-import type { HttpApiFactory } from '@lic/protocol/api';
+import type { HttpApiFactory, Site } from '@lic/protocol/api';
 import type { UsageReader } from '@lic/usage';
 import type { LimitedOptions } from '../edge/client-limits.ts';
 import type { AlertOptions } from './alert-options.ts';
@@ -105,6 +105,8 @@ export interface CommonServerOptions extends LimitedOptions {
   /** Further notices of this server, and the free space of its disk. Called for each report. */
   notices?(): readonly Notice[];
   diskFreeBytes?(): number | undefined;
+  /** Answers the query `site`. Default: it lists no triad. */
+  site?(): Promise<Site>;
   /** Whether status reports connect to the servers' addresses, to show where nothing listens. Default: false. */
   readonly checksAddresses?: boolean;
   /** Where notices are sent. Called each time, so the result may change. Default: nowhere. */

@@ -10,6 +10,7 @@ import { PoolTable } from '../seats/pool-table.tsx';
 import { RoleDescription, ServerCard } from '../servers/server-card.tsx';
 import { ControlChanges } from './control-changes.tsx';
 import { Notices } from './notices.tsx';
+import { SiteTriads } from './site-triads.tsx';
 import { licenseVerdictOn, verdictOn } from './verdict.ts';
 
 const busiestShown = 5;
@@ -24,6 +25,7 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
   const waiting = sumOf(pools, ({ queued }) => queued);
   return (
     <>
+      {isCurrent && <SiteTriads />}
       <Banner {...verdictOn(status, isCurrent)}>
         {isCurrent && <Notices label="Notices" notices={noticeDetails.filter((one) => !isLicenseNotice(one))} />}
       </Banner>

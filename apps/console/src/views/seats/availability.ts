@@ -5,7 +5,7 @@ import { countText, numberText } from '../../text/numbers.ts';
 import { dayMs, elapsedText } from '../../text/times.ts';
 
 /** The servers begin to warn this long before a feature expires. */
-const endingSoonMs = 30 * dayMs;
+export const endingSoonMs = 30 * dayMs;
 
 export interface Rating {
   readonly tone: 'good' | 'neutral' | 'warning' | 'critical';

@@ -38,7 +38,7 @@ export class TriadLink implements Disposable {
    */
   async run(request: AdminRequest): Promise<AdminResult> {
     if (isQuery(request)) {
-      const isQuick = isPublicVerb(request.verb) && request.verb !== 'history';
+      const isQuick = isPublicVerb(request.verb) && request.verb !== 'history' && request.verb !== 'site';
       return this.#read(isQuick ? quickMs : readerLimits.ms, (connection, token) => connection.admin(request, token));
     }
     return askAdmin(this.#servers, this.#access, request).catch((error: unknown) => {

@@ -26,7 +26,11 @@ const seats = { paths: ['checkout', 'renew', 'checkin'], as: { wait: 'waitMs' } 
 /** Commands that don't map to the admin request of the same name. */
 const counterparts: Readonly<Record<string, Counterpart>> = {
   // The report itself is `GET /api/v1/status`. These have all holders, which `--lmstat` lists.
-  status: { paths: ['admin/grants', 'admin/queue'], local: ['lmstat'] },
+  status: {
+    paths: ['admin/grants', 'admin/queue', 'admin/site'],
+    as: { all: 'admin/site' },
+    local: ['lmstat', 'config'],
+  },
   lmstat: {
     paths: ['admin/grants', 'admin/queue'],
     local: ['all', 'active', 'license', 'info', 'server', 'vendor', 'timeout', 'userInfo', 'version'],

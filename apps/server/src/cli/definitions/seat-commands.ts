@@ -38,6 +38,20 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
   )
     .option('--token-file <file>', 'the admin token, to show users and hosts (LIC_ADMIN_TOKEN)')
     .addOption(new Option('--lmstat', "print in the format of FlexNet's lmstat -a, with all holders").conflicts('json'))
+    .addOption(
+      new Option(
+        '--all',
+        'list the triads of all vendors of the site (exit code 1: one of them grants nothing)',
+      ).conflicts('lmstat'),
+    )
+    .addOption(
+      new Option(
+        '-c, --config <file>',
+        "list the site of this server's configuration, without asking a server for it; implies --all",
+      )
+        .implies({ all: true })
+        .conflicts(['servers', 'dir', 'lmstat']),
+    )
     .action(runs(() => import('../status/status.ts'), 'status'));
 
   withServerOptions(

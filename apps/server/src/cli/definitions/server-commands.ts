@@ -1,4 +1,5 @@
 import { Option } from 'commander';
+import { debianFirstConfig } from '../../config/debian-service.ts';
 import type { CommandLine } from './command-line.ts';
 import { collect, ipAddress, port } from './options.ts';
 
@@ -16,6 +17,24 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('--force', 'replace an existing configuration, and write it even if a check fails')
     .option('--json', 'one line of JSON')
     .action(runs(() => import('../servers/init.ts'), 'init'));
+  addCommand('site', 'serve several vendors on the same machines')
+    .command('add <license>')
+    .description("configure and start another vendor's server on this machine, with free ports and the site's settings")
+    .requiredOption('--vendor-key <key>', "that vendor's public key, or its file")
+    .option('-c, --config <file>', "the configuration of this machine's first vendor", debianFirstConfig)
+    .option('--name <name>', "the name of the new directory and service (default: the vendor's)")
+    .option(
+      '--servers <list>',
+      'host:port of each server by rank, comma-separated (default: free ports on the same hosts)',
+    )
+    .option(
+      '--data <dir>',
+      'the data directory (default: data beside the new configuration; /var/lib/lic/NAME for /etc/lic)',
+    )
+    .option('--no-start', "don't enable and start the service of the Debian package")
+    .option('--force', 'replace an existing configuration, and write it even if a check fails')
+    .option('--json', 'one line of JSON')
+    .action(runs(() => import('../servers/site-add.ts'), 'siteAdd'));
   addCommand('serve', 'run one server')
     .option('-c, --config <file>', 'the configuration, in YAML or JSON', 'lic.yaml')
     .option(

@@ -1,9 +1,11 @@
+import { resolve as resolvePath } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { consoleFiles } from '@lic/console';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { asConfigError } from '../../config/as-config-error.ts';
 import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
+import { firstConfigPath } from '../../config/site-members.ts';
 import { keepTicksFast } from '../../daemon/fast-ticks.ts';
 import { LiveSettings } from '../../daemon/live-settings.ts';
 import { createPinoLogger, type LevelledLogger } from '../../daemon/logging/pino-logger.ts';
@@ -13,6 +15,7 @@ import { composeServer, runServer, type StopReason } from '../../daemon/serve.ts
 import { processReader } from '../../daemon/usage-process.ts';
 import { fileRefusals } from '../../files/read-file.ts';
 import { print } from '../../output/print.ts';
+import { siteView } from '../../site/vendors/site-view.ts';
 import { whenParentIsGone } from '../../system/parent-process.ts';
 import { hasTerminal } from '../../system/terminal.ts';
 
@@ -52,6 +55,7 @@ export async function serve(options: ServeOptions): Promise<number> {
       live,
       usageReader: processReader,
       assets: consoleFiles,
+      site: siteView({ first: firstConfigPath(options.config, config), own: resolvePath(options.config) }, runtime),
     });
     return { server, running: { config, live, logger } };
   };

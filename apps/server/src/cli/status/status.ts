@@ -8,6 +8,7 @@ import { plain, print, printError, printTable, style } from '../../output/print.
 import { momentText, spanText } from '../../output/readable.ts';
 import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
 import { resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
+import type { SiteStatusOptions } from './site-status.ts';
 
 /** A healthy stand-by may lag behind by this many log entries. */
 const caughtUpEntriesMax = 1_000;
@@ -17,8 +18,9 @@ const caughtUpEntriesMax = 1_000;
  * within its licensed period.
  */
 export async function status(
-  options: ServerListOptions & { readonly json?: boolean; readonly lmstat?: boolean },
+  options: SiteStatusOptions & { readonly all?: boolean; readonly lmstat?: boolean },
 ): Promise<number> {
+  if (options.all === true) return (await import('./site-status.ts')).siteStatus(options);
   if (options.lmstat === true) return (await import('./lmstat.ts')).showLmstat(options, { usage: 'all' });
   const report = await statusReport(options);
   if (options.json === true) print(JSON.stringify(report));

@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { createConnection, createServer } from 'node:net';
 import type { License } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import { hostIn, isLoopback, portIn } from '../../config/address.ts';
@@ -39,6 +39,31 @@ export async function checkListening(addresses: readonly string[], key?: string)
   }
   await Promise.all(sockets.map(({ socket }) => once(socket.close(), 'close')));
   return findings;
+}
+
+/** A firewall may drop the packets for a port that is not in use yet. */
+const probeTimeoutMs = 1_000;
+
+/**
+ * Whether a program other than the server with the identity `key` has this address. On this machine the address is
+ * bound for a moment; on another machine it is connected to.
+ */
+export async function isTaken(address: string, key: string): Promise<boolean> {
+  const [port, host] = [portIn(address), hostIn(address)];
+  const listener = createServer((client) => client.destroy());
+  const isInUse = await once(listener.listen(port, host), 'listening').then(
+    () => once(listener.close(), 'close').then(() => false),
+    (error: unknown) => errorCode(error) === 'EADDRINUSE' || acceptsConnections(port, host),
+  );
+  return isInUse && !(await answersAt(address, key));
+}
+
+function acceptsConnections(port: number, host: string): Promise<boolean> {
+  const socket = createConnection({ port, host, timeout: probeTimeoutMs });
+  return new Promise<boolean>((resolve) => {
+    socket.on('connect', () => resolve(true));
+    for (const failure of ['timeout', 'error']) socket.on(failure, () => resolve(false));
+  }).finally(() => socket.destroy());
 }
 
 /** Also tries without TLS, since the configuration may be about to switch to it. */

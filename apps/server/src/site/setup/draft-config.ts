@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
-import { checkServerIdentity, parseLicense, splitLicenses, verifyLicenses } from '@lic/core';
+import { checkServerIdentity, type License, parseLicense, splitLicenses, verifyLicenses } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
 import { Document, isScalar, visit } from 'yaml';
 import * as z from 'zod';
 import { configuredServers } from '../../config/configured-servers.ts';
+import { debianService } from '../../config/debian-service.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { parseYaml } from '../../files/parse-yaml.ts';
 import { readText } from '../../files/read-file.ts';
@@ -13,7 +14,6 @@ import { readLicenseFile } from '../../keys/license-input.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { backupHeadIn } from '../backup/backup-file.ts';
-import { debianService } from './debian-service.ts';
 import type { Questions } from './questions.ts';
 import { addressServers, listenAddress } from './server-addresses.ts';
 
@@ -93,7 +93,18 @@ function identityAt(path: string) {
   );
 }
 
-async function askForLicense(options: DraftOptions, questions: Questions) {
+/** A verified license, with the text of its file and the vendor's public keys, one on each line. */
+export interface GivenLicense {
+  readonly licenseText: string;
+  readonly vendorKey: string;
+  readonly license: License;
+}
+
+/** Reads and verifies the license. What the options don't give is asked for. */
+export async function askForLicense(
+  options: Pick<DraftOptions, 'license' | 'vendorKey'>,
+  questions: Questions,
+): Promise<GivenLicense> {
   const licenseText = await questions.ask({
     text: 'License file',
     option: '--license FILE',
@@ -116,7 +127,8 @@ async function askForLicense(options: DraftOptions, questions: Questions) {
   });
 }
 
-function yamlOf(config: object): string {
+/** The text of a configuration. */
+export function yamlOf(config: object): string {
   const document = new Document(config);
   document.commentBefore = ' After a change, check this file with: lic serve --check -c FILE';
   visit(document, {

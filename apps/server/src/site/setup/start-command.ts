@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { debianService } from '../../config/debian-service.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { quoted } from '../../system/shell-words.ts';
-import { debianService } from './debian-service.ts';
 
 /**
  * For servers that start with empty data directories and without `--new` (guarantee M1 Forming).
@@ -10,13 +10,18 @@ import { debianService } from './debian-service.ts';
 export const openingDelayNote =
   'After a first start, checkouts open a little more than one lease later (73 s by default): clients might still hold seats of earlier servers.';
 
-/**
- * The command that starts the server with this configuration. A container has the Debian package's paths, but not its
- * systemd units.
- */
-export function startCommand(configPath: string, hasUnits = existsSync('/lib/systemd/system/lic.service')): string {
-  const service = hasUnits ? debianService(resolve(configPath)) : undefined;
-  return service === undefined
+/** The systemd unit of this configuration. A container has the Debian package's paths, but not its units. */
+export function unitOf(
+  configPath: string,
+  hasUnits = existsSync('/lib/systemd/system/lic.service'),
+): string | undefined {
+  return hasUnits ? debianService(resolve(configPath))?.unit : undefined;
+}
+
+/** The command that starts the server with this configuration. */
+export function startCommand(configPath: string, hasUnits?: boolean): string {
+  const unit = unitOf(configPath, hasUnits);
+  return unit === undefined
     ? `${typedCommand()} serve -c ${quoted(configPath)}`
-    : `sudo systemctl enable --now ${service.unit}`;
+    : `sudo systemctl enable --now ${unit}`;
 }

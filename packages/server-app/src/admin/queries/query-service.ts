@@ -31,10 +31,10 @@ function laneOf(clock: Clock, concurrency: Concurrency, share: number): Lane {
   return (key, query) => limiter.admit(key, () => scheduler.run(key, query));
 }
 
-type LaneName = 'ledger' | 'history' | 'detail' | 'estimate' | 'record';
+type LaneName = 'ledger' | 'history' | 'detail' | 'estimate' | 'record' | 'site';
 
-/** The lanes of the queries that read the usage record. */
-const recordLanes: { readonly [Verb in QueryRequest['verb']]?: LaneName } = {
+/** The lanes of the queries that read the usage record, or wait for other triads. */
+const slowLanes: { readonly [Verb in QueryRequest['verb']]?: LaneName } = {
   usageSummary: 'record',
   usageTable: 'record',
   statement: 'record',
@@ -43,6 +43,7 @@ const recordLanes: { readonly [Verb in QueryRequest['verb']]?: LaneName } = {
   userHistory: 'detail',
   usageEstimate: 'estimate',
   history: 'history',
+  site: 'site',
 };
 
 const needsRecordedUsers = (query: QueryRequest, { role }: Caller): boolean =>
@@ -74,7 +75,10 @@ export class QueryService {
     this.#record = new RecordQueries(parts);
     this.#statements = new Statements(parts, () => this.#record.reader());
     this.#activity = leaderActivity(parts);
+    const surveys = new ConcurrencyLimiter(limits.queries.searches, tooManyRequests);
     this.#lanes = {
+      // Callers share a survey, and its time is spent waiting.
+      site: (key, query) => surveys.admit(key, query),
       ledger: laneOf(runtime, limits.queries.searches, limits.lowPriority.searchShare),
       history: laneOf(runtime, limits.queries.searches, limits.lowPriority.historyShare),
       detail: laneOf(runtime, limits.queries.usage, limits.lowPriority.usageShare),
@@ -98,7 +102,7 @@ export class QueryService {
   /** The caller's permission must have been checked. Rejects with `BUSY` if too many queries wait. */
   async run(query: QueryRequest, address: string, by: string | undefined): Promise<AdminOutcome> {
     const [key, caller] = [by ?? address, this.callerOf(by)];
-    const lane = this.#lanes[recordLanes[query.verb] ?? (needsRecordedUsers(query, caller) ? 'history' : 'ledger')];
+    const lane = this.#lanes[slowLanes[query.verb] ?? (needsRecordedUsers(query, caller) ? 'history' : 'ledger')];
     const result = await lane(key, () => this.#answer(query, caller));
     return { message: `Answered by ${caller.server}.`, result };
   }
@@ -109,6 +113,8 @@ export class QueryService {
     switch (query.verb) {
       case 'me':
         return caller;
+      case 'site':
+        return this.#parts.options.site?.() ?? { triads: [] };
       case 'licenses':
         return this.#licensesInForce();
       case 'licenseFiles':

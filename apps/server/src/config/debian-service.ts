@@ -1,3 +1,6 @@
+/** The configuration of the first vendor in the Debian package. */
+export const debianFirstConfig = '/etc/lic/config.yaml';
+
 /**
  * The systemd unit and data directory that the Debian package has for the configuration at this absolute path;
  * undefined for any other.

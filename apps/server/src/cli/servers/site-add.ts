@@ -1,0 +1,84 @@
+import { spawnSync } from 'node:child_process';
+import { stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { portIn } from '../../config/address.ts';
+import { readServerConfig } from '../../config/server-config.ts';
+import { firstConfigPath } from '../../config/site-members.ts';
+import { plain, print } from '../../output/print.ts';
+import { askForLicense, type GivenLicense } from '../../site/setup/draft-config.ts';
+import { Questions } from '../../site/setup/questions.ts';
+import { openingDelayNote, startCommand, unitOf } from '../../site/setup/start-command.ts';
+import { checkAndWrite } from '../../site/setup/write-server.ts';
+import { draftVendor, type VendorOptions } from '../../site/vendors/draft-vendor.ts';
+import { actAsOwnerOf } from '../../system/as-owner.ts';
+
+/** Options of `lic site add`. */
+export interface SiteAddOptions extends VendorOptions {
+  /** A configuration of this machine. */
+  readonly config: string;
+  readonly vendorKey: string;
+  readonly start: boolean;
+  readonly json?: boolean;
+}
+
+/**
+ * `lic site add LICENSE`: configures a further vendor's server on this machine, and starts its service if there is one.
+ * Exit code 2: a check has failed, and nothing was written. Exit code 1: the service did not start.
+ */
+export async function siteAdd(license: string, options: SiteAddOptions): Promise<number> {
+  using questions = new Questions(process.stdin);
+  const given = await askForLicense({ license, vendorKey: options.vendorKey }, questions);
+  const added = await configure(given, { ...options, data: options.data && resolve(options.data) });
+  if (added === undefined) return 2;
+  const { path, server, servers, takenOver, isAgreed, findings } = added;
+  const isStarted = options.start ? startService(path) : undefined;
+  const next = isStarted === true ? undefined : startCommand(path);
+  if (options.json === true)
+    print(JSON.stringify({ ok: true, server, config: path, servers, takenOver, isAgreed, next, findings }));
+  else for (const line of stepsAfter(added, given.license.vendor, next)) print(plain(line));
+  return isStarted === false ? 1 : 0;
+}
+
+/** Works as the first server's account, so that the checks have its permissions. */
+async function configure(given: GivenLicense, options: SiteAddOptions) {
+  const config = await readServerConfig(options.config);
+  const first = firstConfigPath(options.config, config);
+  using _account = await actAsOwnerOf(config.identity);
+  const draft = await draftVendor(first, given, options);
+  // The settings that are taken over may have secrets, such as the URL of a webhook.
+  const { mode } = await stat(first);
+  const files = { config: draft.path, yaml: draft.yaml, licenseText: given.licenseText, mode };
+  const written = await checkAndWrite(files, options);
+  return written && { ...draft, ...written };
+}
+
+/** Whether the service has started; undefined if there is none that this user may start. */
+function startService(config: string): boolean | undefined {
+  const unit = unitOf(config);
+  if (unit === undefined || process.geteuid?.() !== 0) return undefined;
+  return spawnSync('systemctl', ['enable', '--now', unit], { stdio: ['ignore', 'ignore', 'inherit'] }).status === 0;
+}
+
+function stepsAfter(draft: Awaited<ReturnType<typeof draftVendor>>, vendor: string, next?: string): readonly string[] {
+  const { path, server, servers, takenOver, isAgreed } = draft;
+  const list = servers.map(({ addresses }) => addresses[0]).join(',');
+  const all = servers.flatMap(({ addresses }) => addresses);
+  const ports = [...new Set(all.map(portIn))].join(', ');
+  const consoles = all.filter((address) => address.startsWith('wss:')).map((one) => `https${one.slice(3)}/`);
+  const elsewhere = isAgreed
+    ? 'Run the same command on each machine that has not run it yet.'
+    : `Not all machines could be asked for their ports, so run the command on the others with --servers ${list}`;
+  return [
+    '',
+    `Wrote ${path}${takenOver.length === 0 ? '' : `, with the site's settings ${takenOver.join(', ')}`}.`,
+    next === undefined ? `Started ${server}.` : `Start ${server} with: ${next}`,
+    openingDelayNote,
+    '',
+    ...(servers.length > 1 ? [`- ${elsewhere}`] : []),
+    `- Open these TCP ports in the firewalls: ${ports}`,
+    `- Give the users of ${vendor} these servers: ${list}`,
+    ...(takenOver.includes('signIn') && consoles.length > 0
+      ? [`- Register these redirect URIs at the sign-in provider: ${consoles.join(' ')}`]
+      : []),
+  ];
+}

@@ -1,0 +1,72 @@
+import { resolve } from 'node:path';
+import { endText } from '@lic/core';
+import { LicError } from '@lic/interfaces';
+import { endingText, fullText, type SiteTriad, triadHealths } from '@lic/protocol/api';
+import { readServerConfig } from '../../config/server-config.ts';
+import { firstConfigPath, siteMembers } from '../../config/site-members.ts';
+import { plain, print, printError, printTable, style } from '../../output/print.ts';
+import { describeFailure, isUnknownCommand, unwrapped } from '../../remote/requests.ts';
+import { resolveAccess, resolveServers, type ServerListOptions, transportsWith } from '../../remote/server-list.ts';
+import { askSite, surveyTriads, triadsIn } from '../../remote/site-survey.ts';
+import { rememberedSite, rememberSite } from '../../site/vendors/remembered-site.ts';
+
+/** Options of `lic status --all`. */
+export interface SiteStatusOptions extends ServerListOptions {
+  /** A configuration on this machine, whose site is listed without asking a server for it. */
+  readonly config?: string;
+  readonly json?: boolean;
+}
+
+/** `lic status --all`: prints a row for each triad of the site. Exits with 1 if one of them grants nothing. */
+export async function siteStatus(options: SiteStatusOptions): Promise<number> {
+  const triads = options.config === undefined ? await askedTriads(options) : await configuredTriads(options.config);
+  if (options.json === true) print(JSON.stringify({ triads }));
+  else showTriads(triads);
+  return triads.every(({ health }) => triadHealths[health].grants) ? 0 : 1;
+}
+
+async function configuredTriads(path: string): Promise<readonly SiteTriad[]> {
+  const first = firstConfigPath(path, await readServerConfig(path));
+  return surveyTriads(await siteMembers(first, resolve(path)), transportsWith());
+}
+
+async function askedTriads(options: ServerListOptions): Promise<readonly SiteTriad[]> {
+  const [servers, access] = [await resolveServers(options), await resolveAccess(options)];
+  const answers = await askSite(servers, access);
+  const triads = triadsIn(answers);
+  if (triads.length > 0) {
+    await rememberSite(servers, triads);
+    return triads;
+  }
+  const remembered = await rememberedSite(servers);
+  if (remembered.length === 0) throw noList(answers.flatMap((one) => ('error' in one ? [unwrapped(one.error)] : [])));
+  printError('no server has listed the site: these are the triads of its last answer');
+  return surveyTriads(remembered, access.transports);
+}
+
+function noList(errors: readonly unknown[]): LicError {
+  const advice = "Ask another vendor's servers, or run lic status --all -c FILE on a server.";
+  return errors.some(isUnknownCommand)
+    ? new LicError('PROTOCOL_UNSUPPORTED', `These servers are too old to list their site. ${advice}`)
+    : new LicError('NO_SERVER', `No server has listed the site: ${describeFailure(errors[0])}. ${advice}`);
+}
+
+function showTriads(triads: readonly SiteTriad[]): void {
+  printTable(['VENDOR', 'HEALTH', 'FULL', 'NEXT END', 'CONSOLE'], triads.map(rowOf));
+  if (triads.some(({ problem }) => problem !== undefined)) print('');
+  for (const { vendor, problem } of triads)
+    if (problem !== undefined)
+      print(`${style(problem.severity === 'critical' ? 'red' : 'yellow', '!')} ${plain(`${vendor}: ${problem.text}`)}`);
+}
+
+function rowOf(triad: SiteTriad): readonly string[] {
+  const { vendor, health, nextEnd, consoles } = triad;
+  const { text, grants } = triadHealths[health];
+  return [
+    plain(vendor),
+    style(health === 'healthy' ? 'green' : grants ? 'yellow' : 'red', text),
+    plain(fullText(triad)) || '-',
+    nextEnd === undefined ? '-' : `${endText(Date.parse(nextEnd.at))} (${plain(endingText(nextEnd))})`,
+    consoles[0] === undefined ? '-' : plain(`${consoles[0]}?sign-in`),
+  ];
+}

@@ -1,0 +1,28 @@
+import * as z from 'zod';
+import { addressExpected, isDialable } from './address.ts';
+
+/** The most triads that a site's view lists. */
+export const siteTriadsMax = 100;
+
+/** The key `site` of a server's configuration. `file` is the schema of a path, and `key` that of a key or its path. */
+export const siteConfigSchema = (file: z.ZodType<string, string>, key: z.ZodType<string, string>) =>
+  z.strictObject({
+    first: file.optional().meta({
+      default: 'this file; `/etc/lic/config.yaml` for `/etc/lic/NAME/config.yaml`',
+      description: "The configuration of this machine's first vendor. `lic site add` writes this key.",
+    }),
+    others: z
+      .array(
+        z.strictObject({
+          vendor: z.string().min(1).describe('The name that is shown.'),
+          servers: z
+            .array(z.string().refine(isDialable, addressExpected))
+            .min(1)
+            .meta({ type: 'addresses', description: 'One address of each server.' }),
+          vendorKey: key.meta({ type: 'key or path', description: "That vendor's public key." }),
+        }),
+      )
+      .max(siteTriadsMax)
+      .optional()
+      .describe("Triads on other machines. They are read from the first vendor's configuration."),
+  });

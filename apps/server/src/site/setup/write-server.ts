@@ -1,0 +1,53 @@
+import { existsSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { errorMessage } from '@lic/interfaces';
+import { parseServerConfig } from '../../config/server-config.ts';
+import { makeDirectory } from '../../files/make-directory.ts';
+import { replaceFile } from '../../files/replace-file.ts';
+import { readLicenses } from '../../keys/license-input.ts';
+import { print, printError } from '../../output/print.ts';
+import { usageError } from '../../system/usage-error.ts';
+import { checkServer } from './check-server.ts';
+import { licenseName } from './draft-config.ts';
+import { type Finding, hasErrors, printFindings } from './finding.ts';
+
+/** The texts of a new server's files. */
+export interface ServerFiles {
+  /** The path of the configuration. The license is written beside it. */
+  readonly config: string;
+  readonly yaml: string;
+  readonly licenseText: string;
+  /** The mode of a new configuration. */
+  readonly mode?: number;
+}
+
+/** Checks a new server's files and shows the findings. Writes the files, or else resolves to undefined. */
+export async function checkAndWrite(
+  { config, yaml, licenseText, mode }: ServerFiles,
+  { force = false, json = false }: { readonly force?: boolean; readonly json?: boolean },
+): Promise<{ readonly license: string; readonly findings: readonly Finding[] } | undefined> {
+  const license = join(dirname(config), licenseName);
+  if (!force && existsSync(license) && (await readLicenses([license])).trim() !== licenseText.trim())
+    throw usageError(`${license} contains another license. Move it away, or replace it with --force.`);
+
+  const findings = await checkServer(parseServerConfig(yaml, config), licenseText);
+  if (!json) printFindings(findings);
+  if (hasErrors(findings) && !force) {
+    if (json) print(JSON.stringify({ ok: false, findings }));
+    printError('\nNothing was written. Correct the errors, or write the configuration despite them with --force.');
+    return undefined;
+  }
+  await write(license, licenseText);
+  await write(config, yaml, mode);
+  return { license, findings };
+}
+
+/** A file that is replaced keeps its mode, since a configuration may have passwords. */
+async function write(path: string, text: string, mode?: number): Promise<void> {
+  try {
+    await makeDirectory(dirname(path));
+    await replaceFile(path, text, statSync(path, { throwIfNoEntry: false })?.mode ?? mode);
+  } catch (error) {
+    throw usageError(`${path} can't be written: ${errorMessage(error)}`);
+  }
+}

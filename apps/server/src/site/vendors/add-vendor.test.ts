@@ -1,0 +1,143 @@
+import { appendFile, chmod, readFile, writeFile } from 'node:fs/promises';
+import { ed25519Scheme, parseTerms, signLicense } from '@lic/core';
+import type { SiteMember } from '@lic/protocol/api';
+import { freeBasePort } from '@lic/support/free-ports';
+import { modeOf } from '@lic/support/temporary-directory';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { portIn } from '../../config/address.ts';
+import { readServerConfig } from '../../config/server-config.ts';
+import { siteTriadsMax } from '../../config/site-config.ts';
+import { firstConfigPath, siteMembers } from '../../config/site-members.ts';
+import { readIdentity } from '../../keys/key-files.ts';
+import { InProcessTriad } from '../../testing/in-process-triad.ts';
+import { lic } from '../../testing/printed.ts';
+import { chooseAddresses } from './choose-addresses.ts';
+import { siteView, surveyKeptMs } from './site-view.ts';
+
+describe('the addresses of a new vendor', () => {
+  const keys = ['k1', 'k2', 'k3'];
+  const servers = keys.map((key, at) => ({ rank: at + 1, name: key, key, address: `tls://guess${at}:7411` }));
+  const member = (vendor: string, port: number): SiteMember => ({
+    ...{ vendor, vendorKeys: [], isOwn: false },
+    servers: keys.map((key, at) => ({
+      key,
+      addresses: [`tls://lic${at + 1}:${port}`, `wss://lic${at + 1}:${port + 1}`],
+    })),
+  });
+  const chosen = async (members: readonly SiteMember[], ...taken: string[]) => {
+    const isTaken = async (address: string) => taken.includes(address);
+    const choice = await chooseAddresses({ license: { vendor: 'globex', servers }, members, hasWeb: true, isTaken });
+    return choice.servers.flatMap(({ addresses }) => addresses).slice(-2);
+  };
+
+  it("are the license's ports if those are free, on the hosts that the site knows", async () => {
+    expect(await chosen([member('acme', 8000)])).toEqual(['tls://lic3:7411', 'wss://lic3:7412']);
+  });
+
+  it('skip the ports of other vendors, and a port that a program has on any machine', async () => {
+    const members = [member('acme', 7411), member('initech', 7511)];
+    expect(await chosen(members, 'wss://lic2:7612')).toEqual(['tls://lic3:7711', 'wss://lic3:7712']);
+  });
+
+  it('are those that another machine has chosen', async () => {
+    expect(await chosen([member('acme', 7411), member('globex', 9011)])).toEqual([
+      'tls://lic3:9011',
+      'wss://lic3:9012',
+    ]);
+  });
+});
+
+describe("lic site add, while the first vendor's servers are stopped", () => {
+  let site: InProcessTriad;
+  let first: string;
+  let vendorKey: string;
+  let port: number;
+  const add = (...more: string[]) =>
+    lic('site', 'add', site.folder.at('globex.lic'), '--vendor-key', vendorKey, '-c', first, ...more);
+
+  beforeAll(async () => {
+    site = await InProcessTriad.unconfigured();
+    first = site.at(1, 'config.yaml');
+    await site.init(1);
+    await writeFile(site.at(1, 'hook.token'), 'secret');
+    const hook = '{ url: "http://127.0.0.1:1/", tokenFile: hook.token }';
+    await appendFile(first, `alerts: { after: 5m, webhooks: [${hook}] }\nlease: 2h\n`);
+    await chmod(first, 0o640);
+    do port = await freeBasePort();
+    while (port === site.port(1));
+    const servers = site.ranks.map(async (rank) => {
+      const { publicKey: key } = await readIdentity(site.at(rank, 'identity.key'));
+      return { rank, name: `g${rank}`, key, address: `tls://127.0.0.1:${port + 10 * (rank - 1)}` };
+    });
+    const features = [{ name: 'cad', version: '1.0', count: 1 }];
+    const terms = parseTerms({ vendor: 'globex', licensee: 'Example', servers: await Promise.all(servers), features });
+    const { publicKey, privateKeyPem } = await ed25519Scheme.generate();
+    vendorKey = publicKey;
+    const license = await signLicense({ terms, privateKeyPem, id: 'g', issuedAt: new Date().toISOString() });
+    await writeFile(site.folder.at('globex.lic'), license);
+  });
+  afterAll(() => site[Symbol.asyncDispose]());
+
+  it("refuses another key, another vendor's ports, and a name that is not its own", async () => {
+    const refusals = [
+      [['--vendor-key', site.vendorKey], 'LICENSE_SIGNATURE'],
+      [['--servers', site.addresses.join()], 'belongs to acme'],
+      [['--name', '../globex'], "can't name a directory"],
+      [['--name', 'log'], "can't name a directory"],
+    ] as const;
+    for (const [options, text] of refusals) expect((await add(...options)).stderr).toContain(text);
+    expect(await siteMembers(first, first)).toHaveLength(1);
+  });
+
+  it("takes over the site's settings with their files, and says how the other machines get the same ports", async () => {
+    const before = await readFile(first, 'utf8');
+    expect(await add()).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining(`--servers tls://127.0.0.1:${port},`),
+    });
+    const path = site.at(1, 'globex', 'config.yaml');
+    const config = await readServerConfig(path);
+    expect(config).toMatchObject({
+      identity: site.at(1, 'identity.key'),
+      data: site.at(1, 'globex', 'data'),
+      alerts: { after: 300_000, webhooks: [{ tokenFile: site.at(1, 'hook.token') }] },
+      lease: 60_000,
+    });
+    expect(config.listen.map(portIn)).toEqual([port, port + 1]);
+    expect([firstConfigPath(path, config), await modeOf(path)]).toEqual([first, 0o640]);
+    expect(await readFile(first, 'utf8')).toBe(before);
+    expect((await add()).stderr).toContain('exists already');
+    expect((await add('--name', 'twice')).stderr).toContain('serves globex already');
+  });
+
+  it('lists a vendor whose configuration is broken without quoting it, and reuses a survey for a while', async () => {
+    const clock = { nowMs: 0, monotonic: () => clock.nowMs };
+    const view = siteView({ first, own: first }, clock);
+    const ownReport = vi.fn(() => Promise.reject(new Error('not ready')));
+    const healths = async () => (await view(ownReport)).triads.map(({ vendor, health }) => `${vendor} ${health}`);
+    expect(await healths()).toEqual(['acme unknown', 'globex unreachable']);
+    await appendFile(site.at(1, 'globex', 'config.yaml'), 'password: [hunter2\n');
+    expect(await healths()).toEqual(['acme unknown', 'globex unknown']);
+    expect(JSON.stringify(await view(ownReport))).not.toContain('hunter2');
+    expect(ownReport).toHaveBeenCalledTimes(2);
+    clock.nowMs += surveyKeptMs;
+    await view(ownReport);
+    expect(ownReport).toHaveBeenCalledTimes(3);
+  });
+
+  it('lists the triads of other machines, up to the limit', async () => {
+    const others = Array.from({ length: siteTriadsMax }, (_, at) => ({
+      vendor: `v${at}`,
+      servers: ['tls://a:1'],
+      vendorKey,
+    }));
+    await appendFile(first, `site: ${JSON.stringify({ others })}\n`);
+    const members = await siteMembers(first, first);
+    expect(members.slice(0, 3).map(({ vendor }) => vendor)).toEqual(['acme', 'globex', 'v0']);
+    expect(members).toHaveLength(siteTriadsMax);
+  });
+});
+
+it("counts the Debian package's instances as one site, also those that were set up by hand", () => {
+  expect(firstConfigPath('/etc/lic/globex/config.yaml', {})).toBe('/etc/lic/config.yaml');
+});

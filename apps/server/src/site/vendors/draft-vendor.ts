@@ -1,0 +1,109 @@
+import { existsSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { checkServerIdentity } from '@lic/core';
+import type { SiteMember } from '@lic/protocol/api';
+import { hostIn, portIn } from '../../config/address.ts';
+import { configuredServers } from '../../config/configured-servers.ts';
+import { debianService } from '../../config/debian-service.ts';
+import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
+import { siteMembers, vendorConfigName } from '../../config/site-members.ts';
+import { fileKinds } from '../../files/file-kinds.ts';
+import { readText } from '../../files/read-file.ts';
+import { readIdentity } from '../../keys/key-files.ts';
+import { transportsWith } from '../../remote/server-list.ts';
+import { askSite, reachOf, triadsIn } from '../../remote/site-survey.ts';
+import { usageError } from '../../system/usage-error.ts';
+import { isTaken } from '../setup/check-network.ts';
+import { type GivenLicense, licenseName, yamlOf } from '../setup/draft-config.ts';
+import { addressServers, listenAddress } from '../setup/server-addresses.ts';
+import { chooseAddresses, isTriadOf } from './choose-addresses.ts';
+import { sharedSettings } from './shared-settings.ts';
+
+/** The options of `lic site add` that decide what is written. */
+export interface VendorOptions {
+  readonly name?: string;
+  readonly servers?: string;
+  readonly data?: string;
+  readonly force?: boolean;
+}
+
+/**
+ * Builds the configuration of a further vendor's server on this machine. `isAgreed` is false if another machine may
+ * choose other ports. Throws usage errors.
+ *
+ * @param first The absolute path of the first vendor's configuration.
+ */
+export async function draftVendor(first: string, { license, vendorKey }: GivenLicense, options: VendorOptions) {
+  const site = await readServerConfig(first);
+  const directory = join(dirname(first), directoryName(options.name ?? license.vendor.replaceAll(/[^\w-]+/g, '-')));
+  const path = join(directory, vendorConfigName);
+  const local = await siteMembers(first, first);
+  if (existsSync(path) && options.force !== true)
+    throw usageError(`${path} exists already. Replace it with --force, or choose another --name.`);
+  if (!existsSync(path) && local.some((member) => isTriadOf(license, member)))
+    throw usageError(`This machine serves ${license.vendor} already. Load the license there with lic license add.`);
+
+  const hasOwnKey = existsSync(join(directory, 'identity.key'));
+  const identity = hasOwnKey ? join(directory, 'identity.key') : site.identity;
+  const own = checkServerIdentity(license, await readIdentity(identity));
+  const hasWeb = site.listen.some((address) => address.startsWith('ws'));
+  const { servers, isAgreed } =
+    options.servers === undefined
+      ? await agreedAddresses(license, local, hasWeb)
+      : { servers: addressServers(options.servers, configuredServers({}, license), hasWeb), isAgreed: true };
+  const addresses = servers.find(({ name }) => name === own.name)?.addresses ?? [];
+  checkUnused(
+    addresses,
+    local.filter((member) => !isTriadOf(license, member)),
+  );
+  const shared = sharedSettings(await readText(first, fileKinds.configuration), first);
+  const yaml = yamlOf({
+    license: licenseName,
+    vendorKey: vendorKey.includes('\n') ? vendorKey.split('\n') : vendorKey,
+    identity: hasOwnKey ? 'identity.key' : identity,
+    data: options.data ?? debianService(path)?.data ?? 'data',
+    listen: addresses.map((address) => listenAddress(address, boundHost(site))),
+    servers,
+    site: { first: relative(directory, first) },
+    ...shared,
+  });
+  return { path, yaml, server: own.name, servers, isAgreed, takenOver: Object.keys(shared) };
+}
+
+/** The first vendor's server has directories of these names where those of a further vendor are. */
+const reservedNames: ReadonlySet<string> = new Set(['data', 'log', 'usage']);
+
+/** The name is also that of a systemd instance. */
+function directoryName(name: string): string {
+  if (/^\w[\w-]{0,63}$/.test(name) && !reservedNames.has(name)) return name;
+  throw usageError(
+    `${JSON.stringify(name)} can't name a directory and a service. Choose another with --name, of letters and digits.`,
+  );
+}
+
+/** Each machine's first server knows the configurations there, and its port is already open in the firewalls. */
+async function agreedAddresses(license: GivenLicense['license'], local: readonly SiteMember[], hasWeb: boolean) {
+  const reach = local.filter(({ isOwn }) => isOwn).map((member) => reachOf(member, transportsWith()));
+  const answers = (await Promise.all(reach.map(({ servers, access }) => askSite(servers, access)))).flat();
+  const members = [...local, ...triadsIn(answers)];
+  const { servers, isAdopted } = await chooseAddresses({ license, members, hasWeb, isTaken });
+  return { servers, isAgreed: isAdopted || (answers.length > 0 && answers.every((answer) => 'site' in answer)) };
+}
+
+/** Binding does not show this: the other server may be stopped, and it has the same identity key. */
+function checkUnused(addresses: readonly string[], others: readonly SiteMember[]): void {
+  const endpoint = (address: string): string => `${hostIn(address)} ${portIn(address)}`;
+  for (const { vendor, servers } of others) {
+    const used = new Set(servers.flatMap((server) => server.addresses.map(endpoint)));
+    const twice = addresses.find((address) => used.has(endpoint(address)));
+    if (twice !== undefined)
+      throw usageError(`${twice} belongs to ${vendor}. Choose other ports, or leave --servers out.`);
+  }
+}
+
+/** The interface that the first vendor's server is restricted to, if any. */
+function boundHost({ listen }: ServerConfig): string | undefined {
+  const hosts = new Set(listen.map(hostIn));
+  const [host] = hosts;
+  return hosts.size === 1 ? host : undefined;
+}

@@ -1,0 +1,36 @@
+// The last view of a site that this user has seen. With it, `lic status --all` still finds the other vendors when the
+// triad that it is told to ask is down.
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { sha256Hex } from '@lic/core';
+import { type SiteTriad, siteSchema } from '@lic/protocol/api';
+import { makeDirectory } from '../../files/make-directory.ts';
+import { replaceFile } from '../../files/replace-file.ts';
+import type { KnownServer } from '../../remote/server-list.ts';
+import { homeDirectory } from '../../system/own-user.ts';
+
+function pathFor(servers: readonly KnownServer[]): string | undefined {
+  const home = homeDirectory();
+  const cache = process.env['XDG_CACHE_HOME'] || (home && join(home, '.cache'));
+  const asked = servers.map(({ address }) => address).sort();
+  return cache && join(cache, 'lic', `site-${sha256Hex(asked.join()).slice(0, 16)}.json`);
+}
+
+/** Saves what these servers have answered. Errors are ignored, since a service's account may have no home. */
+export async function rememberSite(servers: readonly KnownServer[], triads: readonly SiteTriad[]): Promise<void> {
+  const path = pathFor(servers);
+  if (path === undefined) return;
+  await makeDirectory(dirname(path))
+    .then(() => replaceFile(path, JSON.stringify({ triads }), 0o600))
+    .catch(() => {});
+}
+
+/** What these servers answered last; empty if nothing is saved. */
+export async function rememberedSite(servers: readonly KnownServer[]): Promise<readonly SiteTriad[]> {
+  const path = pathFor(servers);
+  try {
+    return path === undefined ? [] : siteSchema.parse(JSON.parse(await readFile(path, 'utf8'))).triads;
+  } catch {
+    return [];
+  }
+}

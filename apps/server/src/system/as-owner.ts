@@ -1,0 +1,28 @@
+import { spawnSync } from 'node:child_process';
+import { stat } from 'node:fs/promises';
+
+/**
+ * If this process is root's, it acts as the owner of the file at `path` until the result is disposed of. What it writes
+ * then belongs to that account, and it can write nothing that the account could not.
+ */
+export async function actAsOwnerOf(path: string): Promise<Disposable> {
+  const { uid, gid } = await stat(path);
+  if (process.geteuid?.() !== 0 || uid === 0) return { [Symbol.dispose]() {} };
+  const [ownGid = 0, ownGroups = []] = [process.getegid?.(), process.getgroups?.()];
+  process.setgroups?.([gid, ...groupsOf(uid)]);
+  process.setegid?.(gid);
+  process.seteuid?.(uid);
+  return {
+    [Symbol.dispose]() {
+      process.seteuid?.(0);
+      process.setegid?.(ownGid);
+      process.setgroups?.(ownGroups);
+    },
+  };
+}
+
+/** The groups of an account, such as one that may read a certificate. None if it has no entry, as in a container. */
+function groupsOf(uid: number): readonly number[] {
+  const { stdout, status } = spawnSync('id', ['-G', String(uid)], { encoding: 'utf8' });
+  return status === 0 ? stdout.trim().split(' ').map(Number) : [];
+}

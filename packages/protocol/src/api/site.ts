@@ -1,0 +1,120 @@
+import { paidCount, stepCount } from '@lic/core';
+import * as z from 'zod';
+import { noticesOf, noticeText } from '../notices.ts';
+import type { StatusReport } from '../values.ts';
+import { stepsOfPool } from './pool-timeline.ts';
+
+/** The most full features that a summary names. */
+export const fullFeaturesMax = 20;
+
+/** The words for each health of a triad, and whether it grants seats. */
+export const triadHealths = {
+  healthy: { text: 'In sync', grants: true },
+  degraded: { text: 'Degraded', grants: true },
+  opening: { text: 'Not open yet', grants: true },
+  unlicensed: { text: 'No valid feature', grants: false },
+  'no-quorum': { text: 'No quorum', grants: false },
+  unreachable: { text: 'Unreachable', grants: false },
+  unknown: { text: 'Unknown', grants: false },
+} as const;
+
+/** How a triad of the site is reached and verified. */
+const siteMemberSchema = z.object({
+  vendor: z.string(),
+  vendorKeys: z.array(z.string()),
+  servers: z
+    .array(z.object({ key: z.string().optional(), addresses: z.array(z.string()) }))
+    .describe('by rank; empty if the configuration of the triad is unreadable'),
+  isOwn: z.boolean().describe('the server that answers belongs to this triad'),
+});
+
+const triadSummarySchema = z.object({
+  health: z.enum(Object.keys(triadHealths) as (keyof typeof triadHealths)[]),
+  problem: z
+    .object({ severity: z.enum(['critical', 'warning']), text: z.string() })
+    .optional()
+    .describe('the most severe notice that is not acknowledged, or why there is no report'),
+  full: z.array(z.string()).describe(`the first ${fullFeaturesMax} features without a free seat`),
+  fullCount: z.int(),
+  nextEnd: z
+    .object({ at: z.string(), feature: z.string(), count: z.int() })
+    .optional()
+    .describe('the next time that licensed seats expire: the first feature, and how many features lose seats then'),
+  consoles: z.array(z.string()).describe('the addresses of the console at a server that answers'),
+});
+
+/** The result of the query `site`. */
+export const siteSchema = z.object({ triads: z.array(siteMemberSchema.extend(triadSummarySchema.shape)) });
+
+export type Site = z.infer<typeof siteSchema>;
+export type SiteTriad = Site['triads'][number];
+export type SiteMember = z.infer<typeof siteMemberSchema>;
+export type TriadSummary = z.infer<typeof triadSummarySchema>;
+
+type Pool = StatusReport['pools'][number];
+
+/** What the view of the site shows of a triad's report. It contains no names of users. */
+export function summarizeTriad(report: StatusReport): TriadSummary {
+  const timeMs = Date.parse(report.licenseTime ?? report.asOf ?? '');
+  const pools = Number.isNaN(timeMs) ? [] : report.pools;
+  const licensed = pools.filter((pool) => stepsOfPool(pool, timeMs).slice(0, 1).some(stepCount));
+  const full = [...new Set(licensed.filter(({ free }) => free === 0).map(({ feature }) => feature))];
+  const answering = report.servers.find(({ state }) => state !== 'unreachable')?.addresses ?? [];
+  return {
+    health: healthOf(report, pools.length > 0 && licensed.length === 0),
+    problem: problemOf(report),
+    full: full.slice(0, fullFeaturesMax),
+    fullCount: full.length,
+    nextEnd: nextEndOf(pools, timeMs),
+    consoles: answering.filter((address) => /^wss?:/.test(address)).map((address) => `http${address.slice(2)}/`),
+  };
+}
+
+/** The summary of a triad that gave no report. */
+export function summarizeFailure(health: 'unreachable' | 'unknown', text: string): TriadSummary {
+  return { health, problem: { severity: 'critical', text }, full: [], fullCount: 0, consoles: [] };
+}
+
+function healthOf({ quorum, open, degraded }: StatusReport, isUnlicensed: boolean): TriadSummary['health'] {
+  if (!quorum) return 'no-quorum';
+  if (isUnlicensed) return 'unlicensed';
+  if (!open) return 'opening';
+  return degraded ? 'degraded' : 'healthy';
+}
+
+function problemOf(report: StatusReport): TriadSummary['problem'] {
+  const notice = noticesOf(report).find(({ acknowledged }) => acknowledged === undefined);
+  if (notice === undefined || notice.severity === 'info') return undefined;
+  return { severity: notice.severity, text: noticeText(notice) };
+}
+
+function nextEndOf(pools: readonly Pool[], timeMs: number): TriadSummary['nextEnd'] {
+  const ends = pools.map((pool) => ({ feature: pool.feature, atMs: nextDropMs(pool, timeMs) }));
+  const atMs = ends.reduce((earliest, end) => Math.min(earliest, end.atMs), Infinity);
+  const features = new Set(ends.filter((end) => end.atMs === atMs).map(({ feature }) => feature));
+  const [feature] = features;
+  if (feature === undefined || atMs === Infinity) return undefined;
+  return { at: new Date(atMs).toISOString(), feature, count: features.size };
+}
+
+/** When seats of a pool next expire, or their grace period ends. `Infinity` if never. */
+function nextDropMs(pool: Pool, timeMs: number): number {
+  const steps = stepsOfPool(pool, timeMs);
+  const drop = steps.find((step, at) => {
+    const before = steps[at - 1] ?? step;
+    return stepCount(step) < stepCount(before) || paidCount(step) < paidCount(before);
+  });
+  return drop?.fromMs ?? Infinity;
+}
+
+/** The first few full features, for people. */
+export function fullText({ full, fullCount }: TriadSummary): string {
+  const namesMax = 3;
+  const named = full.slice(0, namesMax).join(', ');
+  return fullCount > namesMax ? `${named} and ${fullCount - namesMax} more` : named;
+}
+
+/** The features that lose seats at the next end, for people. */
+export function endingText({ feature, count }: NonNullable<TriadSummary['nextEnd']>): string {
+  return count > 1 ? `${feature} and ${count - 1} more` : feature;
+}
