@@ -7,22 +7,49 @@
             compare()
 """
 
+from typing import TYPE_CHECKING
+
 from ._addresses import servers_from
-from ._client import Client, Consumption
-from ._seat import Seat
+from ._client import Client
+from ._request import Request
+from ._seat import Seat, Seats
 from ._version import __version__
-from .errors import Denied, InvalidArgument, LicenseError, NotTrusted, SeatLost, Unavailable
+from .errors import Cancelled, Denied, InvalidArgument, LicenseError, NotTrusted, SeatLost, Unavailable
+
+if TYPE_CHECKING:
+    from ._borrow import Borrow, Borrowed, open_borrow
+    from ._consumption import Consumption
+else:
+    # A program that only takes seats starts faster without these modules.
+    def __getattr__(name):
+        if name == "Consumption":
+            from . import _consumption as module
+        elif name in __all__:
+            from . import _borrow as module
+        else:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        return getattr(module, name)
+
+    def __dir__():
+        return sorted({*globals(), *__all__})
+
 
 __all__ = [
+    "Borrow",
+    "Borrowed",
+    "Cancelled",
     "Client",
     "Consumption",
     "Denied",
     "InvalidArgument",
     "LicenseError",
     "NotTrusted",
+    "Request",
     "Seat",
     "SeatLost",
+    "Seats",
     "Unavailable",
     "__version__",
+    "open_borrow",
     "servers_from",
 ]

@@ -5,15 +5,15 @@ from __future__ import annotations
 import os
 import re
 import sys
-from pathlib import Path
 from typing import NamedTuple, Sequence
 
 from ._arguments import ShortTraceback, invalid, name
 from .errors import LicenseError
 
 DEFAULT_PORT = 7411
-_SCHEME, _HOST, _PORT = r"((?P<scheme>tls|tcp)://)?", r"(?P<host>\w[\w.-]*|\[[\w:.%]+\])", r"(?P<port>\d{1,5})"
-_FORMS = (f"{_SCHEME}{_HOST}(:{_PORT})?/?", f"{_SCHEME}{_PORT}?@{_HOST}")
+FILE_BYTES_MAX = 65_536
+# A number alone is a port whose host is missing.
+_FORM = r"(?:([A-Za-z]+)://)?(?:(\d{0,5})@)?(?!\d+(?:[:/]|$))(\w[\w.-]*|\[[\w:.%]+\])(?::(\d{1,5}))?/?"
 
 
 class Address(NamedTuple):
@@ -26,9 +26,11 @@ class Address(NamedTuple):
 
 
 def parse_address(text: str) -> Address:
-    for form in _FORMS:
-        if (match := re.fullmatch(form, text)) and 0 < (port := int(match["port"] or DEFAULT_PORT)) < 65536:
-            return Address(match["scheme"] or "tls", match["host"].strip("[]"), port)
+    if match := re.fullmatch(_FORM, text):
+        scheme, port_before, host, port_after = match.groups()
+        address = Address((scheme or "tls").lower(), host.strip("[]"), int(port_before or port_after or DEFAULT_PORT))
+        if address.scheme in ("tls", "tcp") and 0 < address.port < 65536 and not (port_before and port_after):
+            return address
     raise invalid("servers", f"has {text!r:.80}: write host, host:port, port@host, tls://host:port or tcp://host:port")
 
 
@@ -38,7 +40,7 @@ def parse_addresses(servers: str | Sequence[str], tls_only: bool = False) -> lis
         texts = _split(servers if isinstance(servers, str) else ",".join(servers))
     except TypeError:
         raise invalid("servers", "must be a list of addresses, or one string with commas") from None
-    addresses = [parse_address(text) for text in texts if not text.startswith(("ws://", "wss://"))]
+    addresses = [parse_address(text) for text in texts if not text.lower().startswith(("ws://", "wss://"))]
     if not addresses:
         raise invalid("servers", f"must have at least one tls:// {'' if tls_only else 'or tcp:// '}address")
     for address in addresses:
@@ -47,10 +49,10 @@ def parse_addresses(servers: str | Sequence[str], tls_only: bool = False) -> lis
     return addresses
 
 
-def servers_from(vendor: str) -> list[str]:
+def servers_from(vendor: str, fallback: Sequence[str] | None = None) -> list[str]:
     """The servers of the customer's site: from `ACME_LICENSE_SERVERS` for "acme", else `LIC_SERVERS`, else a file.
 
-    Raises `LicenseError` (`SERVERS_NOT_CONFIGURED`), whose message lists all sources.
+    If no source names a server, it returns `fallback`, or raises `SERVERS_NOT_CONFIGURED` with a list of the sources.
     """
     with ShortTraceback():
         variables = [re.sub("[^A-Z0-9]", "_", name("vendor", vendor).upper()) + "_LICENSE_SERVERS", "LIC_SERVERS"]
@@ -61,8 +63,13 @@ def servers_from(vendor: str) -> list[str]:
         for file in files:
             if servers := _split(_read(file)):
                 return servers
-    advice = f"Set {' or '.join(variables)}, or write them into {' or '.join(map(str, files))}."
-    raise LicenseError("SERVERS_NOT_CONFIGURED", f"No license servers are configured. {advice}", {"files": files})
+    if fallback is not None:
+        return _split(fallback) if isinstance(fallback, str) else list(fallback)
+    from pathlib import Path
+
+    advice = f"Set {' or '.join(variables)}, or write them into {' or '.join(files)}."
+    details = {"variables": variables, "files": list(map(Path, files))}
+    raise LicenseError("SERVERS_NOT_CONFIGURED", f"No license servers are configured. {advice}", details)
 
 
 def _split(text: str) -> list[str]:
@@ -70,20 +77,26 @@ def _split(text: str) -> list[str]:
     return [entry for entry in re.split(r"[\s,;]+|:(?=\d*@)", re.sub("#.*", "", text)) if entry]
 
 
-def _files_of(vendor: str) -> list[Path]:
+def _files_of(vendor: str) -> list[str]:
     """The files to search, in order: vendor-specific before generic, and the user's before the machine's."""
     home = os.environ.get("HOME")
     directories = {
         "win32": [os.environ.get("APPDATA"), os.environ.get("ProgramData") or "C:/ProgramData"],
         "darwin": [home and f"{home}/Library/Application Support", "/Library/Application Support"],
     }.get(sys.platform, [os.environ.get("XDG_CONFIG_HOME") or (home and f"{home}/.config"), "/etc"])
-    return [Path(base, owner, "license-servers.conf") for owner in (vendor, "lic") for base in directories if base]
+    bases = [base for base in directories if base]
+    return [os.path.join(base, owner, "license-servers.conf") for owner in (vendor, "lic") for base in bases]
 
 
-def _read(file: Path) -> str:
+def _read(file: str) -> str:
     """Empty if the file is missing, or in a directory that this user may not enter."""
+    if not os.path.exists(file):
+        return ""
     try:
-        content = file.read_bytes() if os.path.isfile(file) else b""
+        if not os.path.isfile(file) or os.path.getsize(file) > FILE_BYTES_MAX:
+            raise OSError(0, f"it is not a file of at most {FILE_BYTES_MAX} bytes")
+        with open(file, "rb") as opened:
+            content = opened.read()
     except OSError as error:
         raise LicenseError("SERVERS_NOT_CONFIGURED", f"{file} can't be read: {error.strerror}.") from None
     # Windows tools write UTF-16, or UTF-8 with a byte order mark.

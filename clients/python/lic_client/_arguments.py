@@ -31,9 +31,9 @@ def count(argument: str, value: object, most: int = COUNT_MAX) -> int:
     return value
 
 
-def seconds(argument: str, value: object, least: float = 0) -> float:
-    if isinstance(value, bool) or not isinstance(value, (int, float)) or not least <= value <= WAIT_S_MAX:
-        raise invalid(argument, f"must be a number of seconds from {least} to {WAIT_S_MAX}, not {value!r:.40}")
+def seconds(argument: str, value: object, least: float = 0, most: float = WAIT_S_MAX) -> float:
+    if isinstance(value, bool) or not isinstance(value, (int, float)) or not least <= value <= most:
+        raise invalid(argument, f"must be a number of seconds from {least} to {most}, not {value!r:.40}")
     return value
 
 

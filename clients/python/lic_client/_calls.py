@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections import deque
-from dataclasses import dataclass, field
 from queue import SimpleQueue
 from typing import Callable
 
@@ -26,28 +25,41 @@ OPENING_PAUSE_S_MIN = 1
 REPEATS_MAX = 3
 
 
-@dataclass(eq=False)
 class Call:
-    """A request, and its result. Times are monotonic."""
+    """A request, and its result. Only the program's own calls have a timeout. Times are monotonic."""
 
-    body: Message
-    timeout_s: float = math.inf
-    wait_until: float | None = None
-    deadline: float = math.inf
-    # For the caller's thread: positions in the queue, then the result.
-    updates: SimpleQueue[int | Message | LicenseError] = field(default_factory=SimpleQueue)
-    holding: Holding | None = None
-    # A `consumed` answer that awaits its check, and the units once the check has passed.
-    consumed: tuple[Origin, Message] | None = None
-    units: Use | None = None
-    repeats: int = 0
-    was_sent: bool = False
-    is_abandoned: bool = False
+    def __init__(self, body: Message, timeout_s: float = math.inf, wait_until: float | None = None) -> None:
+        self.body, self.timeout_s, self.wait_until = body, timeout_s, wait_until
+        self.deadline = math.inf
+        # For the caller's thread: positions in the queue, then the result.
+        self.updates: SimpleQueue[int | Message | LicenseError] = SimpleQueue()
+        self.position: int | None = None
+        # One for each feature of a granted checkout.
+        self.holdings: list[Holding] = []
+        # A `consumed` answer that awaits its check, and the units once the check has passed.
+        self.consumed: tuple[Origin, Message] | None = None
+        self.units: Use | None = None
+        self.repeats = 0
+        self.was_sent = self.is_abandoned = False
 
     @property
     def takes(self) -> bool:
         """Whether it takes seats or units. Only such a request can begin a session."""
-        return self.body["t"] in ("checkout", "consume")
+        return self.body["t"] in ("checkout", "consume", "borrow")
+
+    @property
+    def needs_session(self) -> bool:
+        return self.body["t"] not in ("return", "present")
+
+    @property
+    def items(self) -> list[Message]:
+        """The request for each feature. Each uses one sequence number."""
+        return [self.body, *self.body.get("more", ())]
+
+    def report_position(self, position: int | None) -> None:
+        if position is not None and position != self.position:
+            self.position = position
+            self.updates.put(position)
 
 
 class Calls:
@@ -101,7 +113,7 @@ class Calls:
             self.add(Call({"t": "cancel", "checkoutSeq": seq}))
 
     def fail_all(self, error: Callable[[], LicenseError]) -> None:
-        for call in [call for call in self.awaited if call.takes]:
+        for call in [call for call in self.awaited if call.timeout_s < math.inf]:
             self._fail(call, error())
 
     def poll(self, unavailable: Callable[[], LicenseError], is_bound: bool) -> None:
@@ -111,11 +123,11 @@ class Calls:
         for call in list(self.awaited):
             if call.consumed is not None:
                 self._check_units(call, *call.consumed)
-            elif call.holding is not None and call.holding.cover is None:
-                self._check_grant(call, call.holding)
+            else:
+                self._check_grants(call)
         now = self._clock().monotonic
         for call in list(self.awaited):
-            if call.holding is not None and call.holding.cover is not None and call.holding.state != "lost":
+            if call.holdings and all(one.cover is not None and one.state != "lost" for one in call.holdings):
                 self.finish(call, {})
             elif now >= call.deadline and call in self.postponed:
                 self.postponed.remove(call)
@@ -139,7 +151,7 @@ class Calls:
         elif answer["t"] == "queued":
             self.queued[answer["seq"]] = call
             call.deadline = max(call.wait_until or 0, self._clock().monotonic) + WAIT_GRACE_S
-            call.updates.put(answer["place"]["position"])
+            call.report_position(answer["place"]["position"])
             if call.is_abandoned:
                 self.add(Call({"t": "cancel", "checkoutSeq": answer["seq"]}))
         else:
@@ -171,6 +183,9 @@ class Calls:
             self.notice({**answer, "t": "granted", "seq": grant["checkoutSeq"], "grant": grant})
             if grant["state"] == "ending":
                 self.end(grant["id"], grant.get("ending", {"reason": "revoked"}), is_over=False)
+        for place in answer["queue"]:
+            if place["checkoutSeq"] in self.queued:
+                self.queued[place["checkoutSeq"]].report_position(place.get("position"))
         self._queue_again(self.queued.keys() - {place["checkoutSeq"] for place in answer["queue"]})
 
     def session_ended(self, reason: str) -> None:
@@ -192,24 +207,36 @@ class Calls:
         return Origin(self.issuer, answer.get("licenseHash"))
 
     def _granted(self, call: Call, answer: Message) -> None:
-        grant, holdings = answer["grant"], self.holdings
-        if grant["id"] in holdings.by_id:
-            self._refuse(call, NotCovered("REQUEST", f"This client holds the grant {grant['id']} already."))
-            return
-        call.holding = holdings.by_id[grant["id"]] = Holding(call.body, grant, self._origin_of(answer), holdings.lease)
-        call.deadline = self._clock().monotonic + call.timeout_s
+        grants = [answer["grant"], *answer.get("more", ())]
+        by_id, origin = self.holdings.by_id, self._origin_of(answer)
+        offers = list(zip(call.items, grants))
+        for request, grant in offers:
+            if grant["id"] not in by_id:
+                by_id[grant["id"]] = Holding(request, grant, origin, self.holdings.lease)
+                call.holdings.append(by_id[grant["id"]])
         if call.is_abandoned:
             self._give_back(call)
+        elif len(call.holdings) < len(offers):
+            self._refuse(call, NotCovered("REQUEST", "It has given the id of a grant twice."))
+        elif len(offers) == len(call.items) and not any(holding.is_ending for holding in call.holdings):
+            call.deadline = self._clock().monotonic + call.timeout_s
+        elif call.repeats < REPEATS_MAX:
+            # The answer to a repeat lacks the grants that have ended meanwhile.
+            self._repeat(call)
+        else:
+            self._refuse(call, NotCovered("REQUEST", "It has not granted everything that was asked for."))
 
-    def _check_grant(self, call: Call, holding: Holding) -> None:
-        verdict = check_new(holding.origin, holding.claim, self._clock().wall_ms, self.holdings.uses())
-        if isinstance(verdict, Cover):
-            holding.cover, holding.lease = verdict, self.holdings.lease
-        elif verdict is not None:
-            self._refuse(call, verdict)
-        elif holding.ended is not None:
+    def _check_grants(self, call: Call) -> None:
+        """Each grant is checked together with those before it. One refusal gives all of them back."""
+        for holding in (one for one in call.holdings if one.cover is None):
+            verdict = check_new(holding.origin, holding.claim, self._clock().wall_ms, self.holdings.uses())
+            if isinstance(verdict, Cover):
+                holding.cover, holding.lease = verdict, self.holdings.lease
+                continue
             # The server of an ended grant may be gone, so the fetch is not awaited.
-            self._refuse(call, Unverified(None))
+            if verdict is not None or holding.ended is not None:
+                self._refuse(call, verdict or Unverified(None))
+            return
 
     def _check_units(self, call: Call, origin: Origin, answer: Message) -> None:
         claim = Claim("consumption", call.body, answer["consumption"])
@@ -234,19 +261,22 @@ class Calls:
             why = verdict.error or distrust("it grants under a license that it does not show")
             self._fail(call, type(why)(why.code, why.message))
         else:
-            self._give_back(call)
-            call.repeats, call.holding, call.consumed, call.was_sent = call.repeats + 1, None, None, False
-            if call.body["t"] == "consume":
-                call.body = {**call.body, "consumption": random_id(16)}
-            self.add(call)
+            self._repeat(call)
+
+    def _repeat(self, call: Call) -> None:
+        self._give_back(call)
+        call.repeats, call.holdings, call.consumed, call.was_sent = call.repeats + 1, [], None, False
+        if call.body["t"] == "consume":
+            call.body = {**call.body, "consumption": random_id(16)}
+        self.add(call)
 
     def _give_back(self, call: Call) -> None:
-        if call.holding is not None:
-            self.release(call.holding, Call({}))
+        for holding in call.holdings:
+            self.release(holding, Call({}))
         if call.units is not None:
             self.holdings.count_units(call.units, -1)
-        if call.was_sent and call.body["t"] == "consume":
-            self.add(Call({"t": "return", "borrow": call.body["consumption"]}))
+        if call.was_sent and call.body["t"] in ("consume", "borrow"):
+            self.add(Call({"t": "return", "borrow": call.body.get("consumption") or call.body["borrow"]}))
 
     def _denied(self, call: Call, denial: Message) -> None:
         """The servers have no queue before checkouts open, so a checkout that may wait so long is repeated."""
@@ -254,7 +284,7 @@ class Calls:
         if denial["code"] == "NOT_OPEN_YET" and not call.is_abandoned and opens_at < (call.wait_until or -math.inf):
             call.deadline = opens_at
             self.postponed.add(call)
-            call.updates.put(1)
+            call.report_position(1)
         else:
             self.finish(call, Denied(denial["code"], denial["message"], denial))
 

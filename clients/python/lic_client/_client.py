@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import getpass
 import os
+import re
 import socket
 import time
 from contextlib import suppress
-from dataclasses import dataclass
-from datetime import datetime
 from queue import Empty
-from typing import Callable, Sequence
+from threading import Event
+from typing import TYPE_CHECKING, Callable, Literal, Sequence
 
 from . import _arguments as checked
 from ._addresses import parse_addresses
@@ -19,27 +19,29 @@ from ._calls import Call
 from ._driver import Driver, closed
 from ._encoding import Message, given, random_id
 from ._exit_hook import ExitHook
-from ._proxy import parse_proxy
-from ._seat import Holding, Seat
+from ._lease import system_clock
+from ._link import Tunnel
+from ._log import INFO, log
+from ._request import Request, fields_of
+from ._seat import Holding, Seat, Seats
+from ._session import Session
 from ._terms import utc_time
 from ._trust import Trust
-from .errors import LicenseError
+from .errors import Cancelled, LicenseError
+
+# These are imported at their first use, so that a program that only takes seats starts faster.
+if TYPE_CHECKING:
+    from datetime import datetime
+
+    from ._borrow import Borrowed
+    from ._borrowing import Borrowing
+    from ._consumption import Consumption
 
 RELEASE_WAIT_S = 2
 # The servers remember a consumption for 5 minutes. A later repeat would use the units twice.
 CONSUME_S_MAX = 120
-# On Windows Ctrl-C does not interrupt a wait, so waits are short.
+# A waiting call looks at its `cancel` event this often. On Windows Ctrl-C does not interrupt a wait either.
 WAKE_S = 0.25
-
-
-@dataclass(frozen=True)
-class Consumption:
-    """Units of a metered feature that were used. `left` remain until `resets_at`."""
-
-    feature: str
-    count: int
-    left: int
-    resets_at: datetime | None
 
 
 class Client:
@@ -55,6 +57,8 @@ class Client:
         tls_only: Refuses `tcp://` addresses. Without it, a user can grant themselves seats through a relay.
         revoked_licenses, revoked_server_keys: License ids and identity keys of servers that are no longer trusted.
         proxy: An HTTP proxy to connect through, as `http://[user:password@]host:port`.
+        booking: The key of a scheduler's booking, from which checkouts take their seats. By default the variable
+            `LIC_BOOKING`; False ignores that.
     """
 
     def __init__(
@@ -71,6 +75,7 @@ class Client:
         revoked_licenses: str | Sequence[str] = (),
         revoked_server_keys: str | Sequence[str] = (),
         proxy: str | None = None,
+        booking: str | Literal[False] | None = None,
     ) -> None:
         with ShortTraceback():
             identity = given(
@@ -81,8 +86,10 @@ class Client:
             )
             self._timeout_s = checked.seconds("timeout", timeout, least=0.1)
             addresses = parse_addresses(servers, checked.flag("tls_only", tls_only))
-            trust = Trust(vendor_key, revoked_licenses, revoked_server_keys)
-            self._driver = Driver(addresses, trust, identity, parse_proxy(proxy))
+            self._trust = Trust(vendor_key, revoked_licenses, revoked_server_keys)
+            session = Session(identity, system_clock, random_id, _booking_key(booking))
+            self._driver = Driver(session, addresses, self._trust, _tunnel(proxy))
+        self._host: str = identity["host"]
         self._pid = os.getpid()
         self._is_closed = False
         self._exit_hook = ExitHook(self.close)
@@ -100,6 +107,7 @@ class Client:
         wait: float = 0,
         on_queued: Callable[[int], object] | None = None,
         on_change: Callable[[Seat], object] | None = None,
+        cancel: Event | None = None,
     ) -> Seat:
         """Checks seats out. Raises `Denied`, `Unavailable` or `NotTrusted`.
 
@@ -109,28 +117,43 @@ class Client:
             released_at: The release date of the product, such as "2026-11-24", for licenses that cover releases.
             display, share_key: Values by which a license may share seats.
             wait: For how many seconds to wait in the queue, or for the servers to open. Ctrl-C leaves the queue.
-            on_queued: Called in this thread with the position, when the checkout enters the queue.
+            on_queued: Called in this thread with the position, when the checkout enters the queue and when a
+                server reports another.
             on_change: Called in another thread when the seat is lost, is held again, or is ended by the servers.
+            cancel: If another thread sets this event, the checkout leaves the queue and raises `Cancelled`.
         """
         with ShortTraceback():
             checked.callbacks(on_queued=on_queued, on_change=on_change)
-            body = given(
-                t="checkout",
-                **_wanted(feature, count, count_min, version, released_at),
-                display=checked.optional_name("display", display),
-                shareKey=checked.optional_name("share_key", share_key),
+            request = Request(
+                feature,
+                count=count,
+                count_min=count_min,
+                version=version,
+                released_at=released_at,
+                display=display,
+                share_key=share_key,
             )
-            call = Call(body, self._timeout_s, time.monotonic() + wait if checked.seconds("wait", wait) else None)
-            self._ask(call, on_queued)
-        assert call.holding is not None
-        seat = Seat(call.holding, self._release)
-        if on_change is not None:
-            callback = on_change
-            self._driver.post(lambda: self._driver.watchers.add(seat, callback))
-        return seat
+            wait_until = time.monotonic() + wait if checked.seconds("wait", wait) else None
+            call = Call({"t": "checkout", **fields_of([request])}, self._timeout_s, wait_until)
+            self._ask(call, on_queued, cancel)
+        return self._seats_of(call, on_change)[0]
 
     # The name in the protocol and in the other clients.
     checkout = seat
+
+    def seats(
+        self,
+        requests: Sequence[Request | str],
+        *,
+        on_change: Callable[[Seat], object] | None = None,
+        cancel: Event | None = None,
+    ) -> Seats:
+        """Checks out several features, all or none, without waiting. A name stands for one seat of that feature."""
+        with ShortTraceback():
+            checked.callbacks(on_change=on_change)
+            call = Call({"t": "checkout", **fields_of(requests)}, self._timeout_s)
+            self._ask(call, None, cancel)
+        return self._seats_of(call, on_change)
 
     def consume(
         self,
@@ -142,11 +165,49 @@ class Client:
         released_at: str | None = None,
     ) -> Consumption:
         """Uses up units of a metered feature, exactly once. Arguments and exceptions are those of `seat`."""
+        from ._consumption import Consumption
+
         with ShortTraceback():
-            wanted = _wanted(feature, count, count_min, version, released_at)
+            request = Request(feature, count=count, count_min=count_min, version=version, released_at=released_at)
+            wanted = fields_of([request])
             call = Call({"t": "consume", "consumption": random_id(16), **wanted}, min(self._timeout_s, CONSUME_S_MAX))
             used = self._ask(call)["consumption"]
         return Consumption(used["feature"], used["count"], used["left"], utc_time(used.get("resetsAtMs")))
+
+    def borrow(
+        self,
+        feature: str,
+        file: str | os.PathLike[str],
+        *,
+        duration: float | None = None,
+        until: datetime | None = None,
+        count: int = 1,
+        version: str | None = None,
+        released_at: str | None = None,
+        display: str | None = None,
+    ) -> Borrowed:
+        """Borrows seats for `duration` seconds or `until` a time, and saves them in `file` for `open_borrow`.
+
+        It never waits in the queue. Raises what `seat` does, and `BORROW_EXISTS` if the file has an unexpired borrow.
+        """
+        from ._borrowing import ends_of
+
+        with ShortTraceback():
+            request = Request(feature, count=count, version=version, released_at=released_at, display=display)
+            return self._borrowing(file).borrow(fields_of([request]), ends_of(duration, until))
+
+    def return_borrow(self, file: str | os.PathLike[str]) -> None:
+        """Returns the borrow in `file`, if there is one, and removes the file.
+
+        After `BORROW_NOT_RETURNABLE` the borrow can be opened again. After `Unavailable` it is disabled: retry.
+        """
+        with ShortTraceback():
+            self._borrowing(file).give_back()
+
+    def present_borrow(self, file: str | os.PathLike[str]) -> None:
+        """Shows the borrow in `file` to servers that were recovered, so that they count its seats again."""
+        with ShortTraceback():
+            self._borrowing(file).present()
 
     def close(self) -> None:
         """Gives everything back, as the exit of the program does. Waits at most 2 s. Idempotent; never raises."""
@@ -166,12 +227,34 @@ class Client:
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _ask(self, call: Call, on_queued: Callable[[int], object] | None = None) -> Message:
+    def _seats_of(self, call: Call, on_change: Callable[[Seat], object] | None) -> Seats:
+        seats = Seats(Seat(holding, self._release, self._wake) for holding in call.holdings)
+        if on_change is not None:
+            callback = on_change
+            self._driver.post(lambda: self._driver.watchers.add(seats, callback))
+        return seats
+
+    def _borrowing(self, file: str | os.PathLike[str]) -> Borrowing:
+        from ._borrow_file import borrow_file
+        from ._borrowing import Borrowing
+
+        def ask(body: Message) -> Message:
+            return self._ask(Call(body, self._timeout_s))
+
+        if refusal := self._refusal():
+            raise refusal
+        return Borrowing(borrow_file(file), self._trust, self._host, ask, system_clock)
+
+    def _ask(
+        self, call: Call, on_queued: Callable[[int], object] | None = None, cancel: Event | None = None
+    ) -> Message:
+        if cancel is not None and not callable(getattr(cancel, "is_set", None)):
+            raise checked.invalid("cancel", f"must be a threading.Event, not {cancel!r:.40}")
         if refusal := self._refusal():
             raise refusal
         try:
             self._driver.post(lambda: call.updates.put(closed()) if self._is_closed else self._driver.calls.add(call))
-            while isinstance(update := self._next_update(call), int):
+            while isinstance(update := self._next_update(call, cancel), int):
                 if on_queued is not None:
                     on_queued(update)
         except BaseException:
@@ -181,8 +264,10 @@ class Client:
             raise update
         return update
 
-    def _next_update(self, call: Call) -> int | Message | LicenseError:
+    def _next_update(self, call: Call, cancel: Event | None) -> int | Message | LicenseError:
         while self._driver.is_running:
+            if cancel is not None and cancel.is_set():
+                raise Cancelled("CANCELLED", "The checkout was cancelled.")
             with suppress(Empty):
                 return call.updates.get(timeout=WAKE_S)
         return closed()
@@ -195,6 +280,10 @@ class Client:
         with suppress(Empty):
             call.updates.get(timeout=RELEASE_WAIT_S)
 
+    def _wake(self) -> None:
+        if self._refusal() is None:
+            self._driver.post(lambda: None)
+
     def _refusal(self) -> LicenseError | None:
         """Why the client can't be used. A forked process must leave the session of its parent alone."""
         if os.getpid() != self._pid:
@@ -202,14 +291,25 @@ class Client:
         return closed() if self._is_closed else None
 
 
-def _wanted(feature: str, count: int, count_min: int | None, version: str | None, released_at: str | None) -> Message:
-    return given(
-        feature=checked.name("feature", feature),
-        count=checked.count("count", count),
-        countMin=None if count_min is None else checked.count("count_min", count_min, most=count),
-        version=checked.optional_name("version", version),
-        releasedAt=checked.optional_name("released_at", released_at),
-    )
+def _booking_key(given_key: object) -> str | None:
+    """The key is a secret, so no message contains it."""
+    key = (os.environ.get("LIC_BOOKING") or False) if given_key is None else given_key
+    if key is False:
+        return None
+    if isinstance(key, str) and re.fullmatch("[A-Za-z0-9_-]{22}", key):
+        return key
+    if given_key is not None:
+        raise checked.invalid("booking", "must be the 22 characters of a booking's key, or False")
+    log(INFO, "LIC_BOOKING is ignored, because it is not the key of a booking")
+    return None
+
+
+def _tunnel(proxy: object) -> Tunnel | None:
+    if proxy is None or proxy == "":
+        return None
+    from ._proxy import parse_proxy
+
+    return parse_proxy(proxy).connect
 
 
 def _login_name() -> str:

@@ -2,33 +2,30 @@
 
 from __future__ import annotations
 
-import asyncio
-import logging
 import math
-import random
 import threading
 import time
-from contextlib import suppress
-from typing import Callable
 
 from ._addresses import Address
 from ._calls import Call
-from ._encoding import Message, random_id
-from ._lease import system_clock
-from ._link import Link
-from ._proxy import Proxy
-from ._servers import Servers, is_in_control
+from ._encoding import Message, random_fraction
+from ._link import Dialler, Link, Tunnel
+from ._log import INFO, log
+from ._loop import Loop
+from ._servers import Servers
 from ._session import Session
 from ._trust import Trust
 from ._watchers import Watchers
 from .errors import LicenseError
 
-log = logging.getLogger("lic_client")
-
-# How often the clocks are read while an answer is due, and otherwise.
-BUSY_TICK_S, IDLE_TICK_S = 0.05, 1
+# How often the clocks are read while the session is not served, and while it is served through a relay.
+TICK_S, RELAY_TICK_S = 0.05, 1
+STOP_WAIT_S = 1
 # A stand-by is used as a relay once the search for the leader has taken this long.
 RELAY_AFTER_S = 1
+# How long a server that has accepted a connection may take for its welcome before the next is dialled: while a call
+# waits, and otherwise.
+HANDSHAKE_WAIT_S_URGENT, HANDSHAKE_WAIT_S = 3, 10
 # An unresponsive connection is replaced after this time. The time doubles, since the server may just be slow.
 SILENCE_S_MIN, SILENCE_S_MAX = 3, 20
 
@@ -36,20 +33,17 @@ SILENCE_S_MIN, SILENCE_S_MAX = 3, 20
 class Driver:
     """Other threads may use only `post`, `stop` and `is_running`."""
 
-    def __init__(self, addresses: list[Address], trust: Trust, identity: Message, proxy: Proxy | None = None) -> None:
-        self._session = Session(identity, system_clock, random_id)
-        self.calls = self._session.calls
+    def __init__(self, session: Session, addresses: list[Address], trust: Trust, tunnel: Tunnel | None) -> None:
+        self._session, self._loop = session, Loop()
+        self.calls, self.post = session.calls, self._loop.post
         self.watchers = Watchers()
-        self._servers = Servers(addresses, trust, self._receive, self._step, proxy)
+        self._servers = Servers(addresses, Dialler(self._loop, trust, tunnel), self._receive)
         self._link: Link | None = None
         self._term = 0
         self._search_from: float | None = None
         self._return_over_s = 0.0
         self._silence_s = SILENCE_S_MIN
-        self._timer: asyncio.TimerHandle | None = None
         self._is_stopped = False
-        # The default loop of Windows would take over the process's signal wakeup socket.
-        self._loop = asyncio.SelectorEventLoop()
         self._thread = threading.Thread(target=self._run, name="lic-client", daemon=True)
         self._thread.start()
 
@@ -57,15 +51,9 @@ class Driver:
     def is_running(self) -> bool:
         return self._thread.is_alive()
 
-    def post(self, action: Callable[[], None]) -> None:
-        """Runs `action` in the client's thread, unless that has ended."""
-        with suppress(RuntimeError):
-            self._loop.call_soon_threadsafe(action)
-            self._loop.call_soon_threadsafe(self._step)
-
     def stop(self) -> None:
         self.post(self._stop)
-        self._thread.join(IDLE_TICK_S)
+        self._thread.join(STOP_WAIT_S)
 
     def say_goodbye(self, goodbye: Call) -> None:
         """Ends all calls and grants. No server is dialled for a session that holds nothing."""
@@ -78,21 +66,19 @@ class Driver:
             self.calls.finish(goodbye, {})
 
     def _run(self) -> None:
-        self._loop.run_forever()
-        # Before Python 3.12 a task can miss its cancellation in `wait_for`.
-        while tasks := asyncio.all_tasks(self._loop):
+        try:
+            while not self._is_stopped:
+                self._step(time.monotonic())
+                self._loop.wait(self._pause_s(time.monotonic()))
+        finally:
             self._servers.drop(lambda _: True)
-            self._loop.run_until_complete(asyncio.wait(tasks, timeout=BUSY_TICK_S))
-        # Transports close their sockets one event-loop iteration later.
-        self._loop.run_until_complete(asyncio.sleep(0))
-        self._loop.close()
-        self.watchers.stop()
+            self._loop.close()
+            self.watchers.stop()
 
     def _stop(self) -> None:
         self._is_stopped = True
         if self._link is not None:
             self._link.has_carried_session = False
-        self._loop.stop()
 
     def _receive(self, link: Link, message: Message) -> None:
         if link is not self._link:
@@ -103,21 +89,18 @@ class Driver:
         if self._session.waiting_since == math.inf:
             self._silence_s = SILENCE_S_MIN
 
-    def _step(self) -> None:
-        if self._is_stopped:
-            return
+    def _step(self, now: float) -> None:
+        self._servers.poll(now)
         if self._servers.has_failed_permanently():
             self.calls.fail_all(self._servers.failure)
-        self.calls.poll(self._servers.failure, self._session.is_bound)
-        now = time.monotonic()
         self._choose_link(now)
+        self.calls.poll(self._servers.failure, self._session.is_bound)
         if self._link is not None:
             for message in self._session.outgoing():
                 self._link.send(message)
-        self._servers.fetch_licenses()
+        self._servers.fetch_licenses(now)
         self._search(now)
         self.watchers.poll()
-        self._set_timer()
 
     def _choose_link(self, now: float) -> None:
         if self._link is not None and self._overdue_s(now) > self._silence_s:
@@ -130,44 +113,51 @@ class Driver:
             return
         self._link, self._term = link, term
         if link is None:
-            log.info("no license server is in use")
+            log(INFO, "no license server is in use")
             self._session.unbind()
         else:
-            log.info("using the license server %s", link.welcome["server"]["name"])
+            log(INFO, "using the license server %s", link.welcome["server"]["name"])
             link.has_carried_session = True
             self._return_over_s = link.welcome["settings"].get("returnOverMs", 0) / 1000
             self._session.connected(link.welcome, link.issuer)
 
     def _search(self, now: float) -> None:
         """Dials other servers while the leader is unknown or its answer is overdue."""
-        is_served = self._link is not None and is_in_control(self._link) and self._overdue_s(now) < 0
+        leader = self._link if self._link is not None and self._link.is_in_control else None
+        is_served = leader is not None and self._overdue_s(now) < 0
         if is_served or not self._session.needs_server:
             if is_served or self._link is None:
                 self._search_from = None
-            self._servers.drop(lambda link: link is None or link is not self._link)
+            self._servers.drop(lambda link: link is not self._link)
             return
-        is_urgent = bool(self.calls.awaited)
+        is_urgent, quarter_s = bool(self.calls.awaited), self._session.heartbeat_s
         if self._search_from is None:
             # A random delay spreads out the clients that lose their server together.
-            self._search_from = now + random.uniform(0, min(self._return_over_s / 2, self._session.heartbeat_s))
+            self._search_from = now + random_fraction() * min(self._return_over_s / 2, quarter_s)
         if is_urgent:
             self._search_from = min(self._search_from, now)
-        if now >= self._search_from:
-            self._servers.search(is_urgent)
+        if now >= self._search_from and not (leader is not None and self._servers.is_confirmed(leader)):
+            # No wait may use up more than half of the lease.
+            patience_s = min(max(HANDSHAKE_WAIT_S, self._return_over_s), 2 * quarter_s)
+            is_crowded = self._return_over_s > 0
+            calm_s = patience_s if is_crowded else min(patience_s, quarter_s / 2)
+            self._servers.search(is_urgent, min(HANDSHAKE_WAIT_S_URGENT, calm_s) if is_urgent else calm_s)
 
     def _overdue_s(self, now: float) -> float:
         """By how much an answer is late; negative if none is."""
-        patience_ms: float = 0 if self._link is None else self._link.welcome["settings"]["repeatAfterMs"]
-        return now - self._session.waiting_since - patience_ms / 1000
+        repeat_after_ms: float = 0 if self._link is None else self._link.welcome["settings"]["repeatAfterMs"]
+        return now - self._session.waiting_since - max(repeat_after_ms / 1000, 2 * self._session.round_trip_s)
 
-    def _set_timer(self) -> None:
-        if self._timer is not None:
-            self._timer.cancel()
+    def _pause_s(self, now: float) -> float:
+        """How long the thread sleeps if nothing arrives. An idle client sleeps until its next heartbeat."""
+        if self._servers.is_busy:
+            return TICK_S
         if not self._session.needs_server:
-            return
-        is_calm = self._session.is_bound and self._session.waiting_since == math.inf
-        delay_s = min(IDLE_TICK_S, self._session.heartbeat_s - self.calls.holdings.lease.age_s()) if is_calm else 0
-        self._timer = self._loop.call_later(max(BUSY_TICK_S, delay_s), self._step)
+            return math.inf
+        if self._link is None or not self._session.is_bound:
+            return TICK_S
+        search_s = math.inf if self._link.is_in_control else RELAY_TICK_S
+        return max(TICK_S, min(search_s, -self._overdue_s(now), self._session.due_in_s()))
 
 
 def closed() -> LicenseError:

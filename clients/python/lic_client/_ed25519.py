@@ -19,7 +19,7 @@ class Ed25519Key:
     def __init__(self, encoded: bytes) -> None:
         self._encoded = encoded
         self._point = _decode(encoded)
-        if _is_same(_times(8, self._point), ZERO):
+        if _encode(_double(_double(_double(self._point)))) == _encode(ZERO):
             raise ValueError("the key is of small order")
 
     def verifies(self, message: bytes, signature: bytes) -> bool:
@@ -27,12 +27,16 @@ class Ed25519Key:
         scalar = int.from_bytes(signature[32:], "little")
         if len(signature) != 64 or scalar >= ORDER:
             return False
-        try:
-            nonce = _decode(signature[:32])
-        except ValueError:
-            return False
         digest = int.from_bytes(hashlib.sha512(signature[:32] + self._encoded + message).digest(), "little") % ORDER
-        return _is_same(_times(scalar, BASE), _add(nonce, _times(digest, self._point)))
+        x, y, z, t = self._point
+        return _encode(_sum_of_multiples(scalar, BASE, digest, (-x, y, z, -t))) == signature[:32]
+
+
+def _encode(point: Point) -> bytes:
+    """RFC 8032, 5.1.2."""
+    x, y, z, _ = point
+    inverse = pow(z, -1, P)
+    return (y * inverse % P | (x * inverse % P & 1) << 255).to_bytes(32, "little")
 
 
 def _decode(encoded: bytes) -> Point:
@@ -55,16 +59,23 @@ def _add(one: Point, other: Point) -> Point:
     return e * f % P, g * h % P, f * g % P, e * h % P
 
 
-def _times(factor: int, base: Point) -> Point:
+def _double(point: Point) -> Point:
+    x, y, z, _ = point
+    a, b = x * x, y * y
+    h, g = (a + b) % P, (a - b) % P
+    e, f = -2 * x * y % P, (2 * z * z + g) % P
+    return e * f % P, g * h % P, f * g % P, e * h % P
+
+
+def _sum_of_multiples(factor: int, point: Point, other_factor: int, other: Point) -> Point:
+    """Both products share their doublings (Shamir's trick)."""
+    addends = (ZERO, point, other, _add(point, other))
     total = ZERO
-    while factor > 0:
-        total = _add(total, base) if factor & 1 else total
-        base, factor = _add(base, base), factor >> 1
+    for bit in reversed(range(max(factor, other_factor).bit_length())):
+        total = _double(total)
+        if which := (factor >> bit & 1) | (other_factor >> bit & 1) << 1:
+            total = _add(total, addends[which])
     return total
-
-
-def _is_same(one: Point, other: Point) -> bool:
-    return (one[0] * other[2] - other[0] * one[2]) % P == 0 == (one[1] * other[2] - other[1] * one[2]) % P
 
 
 BASE = _decode((4 * pow(5, -1, P) % P).to_bytes(32, "little"))

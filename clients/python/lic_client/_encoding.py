@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import base64
 import json
-import secrets
-from decimal import Decimal
+import os
 from typing import Any
 
 Message = dict[str, Any]
+
+_encode_json = json.JSONEncoder(ensure_ascii=False).encode
 
 
 def given(**fields: object) -> Message:
@@ -17,11 +18,32 @@ def given(**fields: object) -> Message:
 
 
 def random_id(byte_count: int) -> str:
-    return secrets.token_urlsafe(byte_count)
+    return _to_base64url(os.urandom(byte_count))
+
+
+def random_fraction() -> float:
+    """From 0 to 1, for jitter."""
+    return int.from_bytes(os.urandom(2), "big") / 65_536
+
+
+def unique_keys(pairs: list[tuple[str, Any]]) -> Message:
+    """Makes a JSON object. Raises ValueError for a key that occurs twice, since parsers differ in which they use."""
+    fields = dict(pairs)
+    if len(fields) < len(pairs):
+        raise ValueError("a key occurs twice")
+    return fields
+
+
+def _to_base64url(data: bytes) -> str:
+    return base64.urlsafe_b64encode(data).decode().rstrip("=")
 
 
 def from_base64url(text: str) -> bytes:
-    return base64.b64decode(text + "=" * (-len(text) % 4), b"-_", validate=True)
+    """Raises ValueError for any but the one spelling of the bytes."""
+    data = base64.urlsafe_b64decode(text + "=" * (-len(text) % 4))
+    if _to_base64url(data) != text:
+        raise ValueError("the text is not base64url")
+    return data
 
 
 def canonical(value: object) -> str:
@@ -33,11 +55,13 @@ def canonical(value: object) -> str:
         return "[" + ",".join(map(canonical, value)) + "]"
     if isinstance(value, float):
         return _number(value)
-    return json.dumps(value, ensure_ascii=False)
+    return _encode_json(value)
 
 
 def _number(value: float) -> str:
     """Python and ECMAScript choose the same digits, but differ in when they write an exponent."""
+    from decimal import Decimal
+
     if value == 0:
         return "0"
     return format(Decimal(repr(value).removesuffix(".0")), "f" if 1e-6 <= abs(value) < 1e21 else "e")

@@ -65,7 +65,10 @@ def entitlements_of(files: Sequence[Message]) -> Entitlements:
             pool.parts.append(_part_of(file, terms))
     sources: Entitlements = {}
     for pool in pools.values():
-        sources.setdefault(pool.terms["name"], []).append(Source(pool, pool.terms["version"], None))
+        versions = sources.setdefault(pool.terms["name"], [])
+        if versions and ("metered" in pool.terms) != ("metered" in versions[0].pool.terms):
+            raise ValueError("a feature has both seats and units")
+        versions.append(Source(pool, pool.terms["version"], None))
     for pool in pools.values():
         for served in (*pool.terms.get("suite", ()), *pool.terms.get("tokens", ())):
             sources.setdefault(served["name"], []).append(Source(pool, served["version"], served.get("tokens", 1)))

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import atexit
-import multiprocessing
 import os
+import sys
 import threading
-from multiprocessing import util
 from typing import Callable
 
 THREAD_NAME = "lic-exit"
@@ -18,21 +17,26 @@ class ExitHook:
     def __init__(self, action: Callable[[], None]) -> None:
         self._action = action
         self._pid = os.getpid()
-        self._finalizer: util.Finalize | None = None
+        self._cancel_finalizer: Callable[[], None] = lambda: None
         atexit.register(action)
-        self._add_finalizer()
-        # A worker of a fork server imports the main module first, and then discards all finalizers.
-        util.register_after_fork(self, ExitHook._add_finalizer)
+        # Every worker has imported the module. Other programs are spared that import.
+        if "multiprocessing" in sys.modules:
+            from multiprocessing import util
+
+            self._add_finalizer()
+            # A worker of a fork server imports the main module first, and then discards all finalizers.
+            util.register_after_fork(self, ExitHook._add_finalizer)
 
     def cancel(self) -> None:
         atexit.unregister(self._action)
-        if self._finalizer is not None:
-            self._finalizer.cancel()
+        self._cancel_finalizer()
 
     def _add_finalizer(self) -> None:
-        if multiprocessing.parent_process() is not None and os.getpid() == self._pid:
+        from multiprocessing import parent_process, util
+
+        if parent_process() is not None and os.getpid() == self._pid:
             # With a negative priority it runs after the worker's own child processes have ended.
-            self._finalizer = util.Finalize(None, self._finalize, exitpriority=-1)
+            self._cancel_finalizer = util.Finalize(None, self._finalize, exitpriority=-1).cancel
 
     def _finalize(self) -> None:
         # Unlike `atexit`, finalizers run before the worker waits for its threads, which may still use their seats.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from typing import NamedTuple
 
 from ._checks import Cover, check_held
@@ -67,6 +68,15 @@ class Holdings:
         held = self._held
         self._renewals = {one: self._renewals[one] for one in held if one in self._renewals}
         return [holding for holding in held if not (self._follow_server(holding) and self._renew(holding))]
+
+    def due_in_s(self) -> float:
+        """When a lease runs out or `review` is due next, unless a message arrives first."""
+        wall_ms, due_s = self._clock().wall_ms, math.inf
+        for holding in self._held:
+            expiry_s = (holding.valid_until_ms - wall_ms) / 1000
+            coming = (expiry_s - RENEWAL_LEAD_MS / 1000, holding.lease_s - holding.lease.age_s())
+            due_s = min(due_s, expiry_s, *(one for one in coming if one > 0))
+        return due_s
 
     def _follow_server(self, holding: Holding) -> bool:
         """Checks a grant against the new server after a resume. Returns False if the grant has ended."""

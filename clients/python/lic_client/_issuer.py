@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import Mapping, NamedTuple
 
 from ._entitlements import Entitlements
@@ -42,13 +41,12 @@ class Issuer:
         self.license, self.fetch_done = license, self.fetch_begun
 
 
-@dataclass
 class Origin:
     """The server that an answer came from, and the license that the answer names (none before 0.2.0)."""
 
-    issuer: Issuer
-    license_hash: str | None = None
-    _fetch: int | None = None
+    def __init__(self, issuer: Issuer, license_hash: str | None = None) -> None:
+        self.issuer, self.license_hash = issuer, license_hash
+        self._fetch: int | None = None
 
     @property
     def license(self) -> License | None:

@@ -1,4 +1,4 @@
-"""Parses the messages of servers. Every field that the client reads is checked here, since a server may be fake."""
+"""Checks the form of messages and borrows. Every field that the client reads is checked: a server may be fake."""
 
 from __future__ import annotations
 
@@ -16,10 +16,27 @@ NUMBER_MAX = 2**53
 
 def parse_message(payload: bytes) -> Message:
     """Raises ValueError for a malformed message. Unknown types and fields pass, since newer servers may add some."""
-    message: Message = json.loads(payload)
+    message: Message = json.loads(payload.decode())
     if not _ANY(message) or not _BY_TYPE.get(message["t"], _ANY)(message):
         raise ValueError("a message is malformed")
     return message
+
+
+def is_borrow_token(value: object) -> bool:
+    texts = dict.fromkeys(("borrow", "user", "host", "instance", "server", "signature"), _text)
+    fields = {"licBorrow": _whole(1, 1), "sinceMs": _whole(), "untilMs": _whole(), "licenses": _list(_text)}
+    required = {**texts, **fields, **_GIVEN}
+    is_typed = _object({"vendorData": _text}, **required)(value)
+    return is_typed and isinstance(value, dict) and value.keys() <= {"vendorData", *required}
+
+
+def is_stored_borrow(value: object) -> bool:
+    """Whether it is the content of a borrow's file."""
+    if isinstance(value, dict) and "token" in value:
+        return _object(token=_text, markMs=_duration)(value)
+    if isinstance(value, dict) and "pending" in value:
+        return _object(pending=_text)(value)
+    return _object({"disabled": _text, "markMs": _duration}, returning=_text)(value)
 
 
 def _whole(least: int = 0, most: int = NUMBER_MAX) -> Check:
@@ -47,6 +64,10 @@ def _list(check: Check) -> Check:
     return lambda value: isinstance(value, list) and all(map(check, value))
 
 
+def _or_null(check: Check) -> Check:
+    return lambda value: value is None or check(value)
+
+
 def _object(optional: Mapping[str, Check] | None = None, /, **required: Check) -> Check:
     checks = {**(optional or {}), **required}
     return lambda value: (
@@ -69,25 +90,33 @@ _GRANT = _object(
 )
 _CONSUMPTION = _object({"resetsAtMs": _number, "takes": _TAKES}, left=_number, **_GIVEN)
 _ENDS = _list(_object({"note": _text}, grant=_text, reason=_text))
+_HINT = _object(addresses=_list(_text))
 _NAMED = {"licenseHash": _text}
 # Only a denial leaves no session, and so has epoch 0.
 _OF_SESSION = {"seq": _whole(), "epoch": _whole(1)}
 
 _BY_TYPE: dict[str, Check] = {
     "welcome": _object(
-        protocol=_whole(),
+        protocol=_whole(1, 3),
+        servers=_list(_HINT),
+        control=_or_null(_HINT),
         server=_object(key=_text, name=_text),
         state=_text,
         term=_whole(),
         settings=_object({"returnOverMs": _duration}, repeatAfterMs=_duration, leaseMs=_duration),
     ),
-    "control": _object(state=_text, term=_whole()),
-    "granted": _object(_NAMED, grant=_GRANT, **_OF_SESSION),
+    "control": _object(state=_text, term=_whole(), control=_or_null(_HINT)),
+    "granted": _object({**_NAMED, "more": _list(_GRANT)}, grant=_GRANT, **_OF_SESSION),
     "queued": _object(place=_object(position=_whole()), **_OF_SESSION),
     "denied": _object(denial=_object({"leftMs": _number}, code=_text, message=_text), seq=_whole(), epoch=_whole()),
+    "borrowed": _object(token=_text, **_OF_SESSION),
     "consumed": _object(_NAMED, consumption=_CONSUMPTION, **_OF_SESSION),
     "resumed": _object(
-        _NAMED, epoch=_whole(1), grants=_list(_GRANT), queue=_list(_object(checkoutSeq=_whole())), ended=_ENDS
+        _NAMED,
+        epoch=_whole(1),
+        grants=_list(_GRANT),
+        queue=_list(_object({"position": _whole()}, checkoutSeq=_whole())),
+        ended=_ENDS,
     ),
     "heartbeatAnswer": _object({"returnOverMs": _duration}, number=_whole(), leaseMs=_duration, ending=_ENDS),
     "heartbeatRefused": _object(number=_whole(), code=_text),

@@ -49,10 +49,8 @@ class Proxy:
             raise OSError(f"it answered with status {status}{_ADVICE.get(status, '')}")
 
 
-def parse_proxy(url: object) -> Proxy | None:
+def parse_proxy(url: object) -> Proxy:
     """No message contains the password."""
-    if url is None or url == "":
-        return None
     with suppress(ValueError):
         parts = urlsplit(url if "://" in url else f"http://{url}") if isinstance(url, str) else urlsplit("")
         if parts.scheme == "http" and parts.hostname and parts.port != 0 and "".join(parts[2:]) in ("", "/"):

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import math
-from dataclasses import dataclass
-from typing import Callable, Literal
+from functools import cached_property
+from typing import TYPE_CHECKING, Callable, Literal
 
 from ._checks import Cover
 from ._coverage import Claim
@@ -14,25 +14,26 @@ from ._lease import Lease
 from ._terms import utc_time
 from .errors import SeatLost
 
+if TYPE_CHECKING:
+    from datetime import datetime
+
 State = Literal["holding", "lost", "ended"]
 
 
-@dataclass(eq=False)
 class Holding:
     """A session's state for one grant."""
 
-    request: Message
-    grant: Message
-    # The origin of the newest answer that lists the grant.
-    origin: Origin
-    lease: Lease
-    # None until the grant has passed its check.
-    cover: Cover | None = None
-    ended: str | None = None
-    note: str | None = None
-    # The servers have ended it, and keep its seats until that is acknowledged.
-    is_ending: bool = False
-    active_at: float | None = None
+    def __init__(self, request: Message, grant: Message, origin: Origin, lease: Lease) -> None:
+        self.request, self.grant, self.lease = request, grant, lease
+        # The origin of the newest answer that lists the grant.
+        self.origin = origin
+        # None until the grant has passed its check.
+        self.cover: Cover | None = None
+        self.ended: str | None = None
+        self.note: str | None = None
+        # The servers have ended it, and keep its seats until that is acknowledged.
+        self.is_ending = grant["state"] == "ending"
+        self.active_at: float | None = None
 
     @property
     def claim(self) -> Claim:
@@ -64,9 +65,9 @@ class Seat:
     `vendor_data`, `expires_at`, `licensee` and `license_id` are those of the verified license at the checkout.
     """
 
-    def __init__(self, holding: Holding, release: Callable[[Holding], None]) -> None:
-        self._holding = holding
-        self._release = release
+    def __init__(self, holding: Holding, release: Callable[[Holding], None], wake: Callable[[], None]) -> None:
+        self._holding, self._release, self._wake = holding, release, wake
+        self._last_state: State = "holding"
         assert holding.cover is not None
         grant, terms = holding.grant, holding.cover.terms
         self.id: str = grant["id"]
@@ -76,14 +77,22 @@ class Seat:
         self.in_grace: bool = grant.get("inGrace", False)
         self.overdraft: bool = grant.get("overdraft", False)
         self.vendor_data: str | None = terms.vendor_data
-        self.expires_at = utc_time(terms.expires_at_ms)
+        self._expires_at_ms = terms.expires_at_ms
         self.licensee: str = terms.licensee
         self.license_id: str = terms.license_id
+
+    @cached_property
+    def expires_at(self) -> datetime | None:
+        return utc_time(self._expires_at_ms)
 
     @property
     def state(self) -> State:
         """`lost`: the lease expired without an answer. The client keeps trying, and `holding` or `ended` follows."""
-        return self._holding.state
+        before, self._last_state = self._last_state, (state := self._holding.state)
+        if state == "lost" and before != "lost":
+            # After the machine has slept, the client's thread would notice that only at its next heartbeat.
+            self._wake()
+        return state
 
     @property
     def holds(self) -> bool:
@@ -122,3 +131,28 @@ class Seat:
 
     def __repr__(self) -> str:
         return f"<Seat {self.id}: {self.count} of {self.feature} {self.version}, {self.state}>"
+
+
+class Seats(tuple[Seat, ...]):
+    """The result of `Client.seats`: a `Seat` for each request. At the end of a `with` statement all are checked in."""
+
+    @property
+    def holds(self) -> bool:
+        """Whether all seats are certainly held at this moment."""
+        return all(seat.holds for seat in self)
+
+    def check(self) -> None:
+        """Raises `SeatLost` unless all seats are held."""
+        for seat in self:
+            seat.check()
+
+    def checkin(self) -> None:
+        """See `Seat.checkin`."""
+        for seat in self:
+            seat.checkin()
+
+    def __enter__(self) -> Seats:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.checkin()

@@ -2,108 +2,129 @@
 
 from __future__ import annotations
 
-import asyncio
-import logging
 import math
-import random
+import ssl
 import time
-from contextlib import closing, suppress
-from dataclasses import dataclass
+from contextlib import suppress
 from typing import Callable
 
 from ._addresses import Address, parse_address
-from ._encoding import Message
-from ._issuer import License
-from ._link import Link, connect
-from ._proxy import Proxy
-from ._trust import Trust, distrust
-from .errors import InvalidArgument, LicenseError, NotTrusted, Unavailable
+from ._encoding import Message, random_fraction
+from ._fetch import Fetch
+from ._link import Dialler, Link
+from ._log import DEBUG, log
+from .errors import InvalidArgument, LicenseError, Unavailable
 
-log = logging.getLogger("lic_client")
-
-# The delay before the next server is dialled: after a dial that is not accepted yet, and after an accepted one.
-STAGGER_S, HANDSHAKE_WAIT_S = 0.05, 3
-HANDSHAKE_S_MAX = 60
+# The delay before the next server is dialled, while a dial is not accepted.
+STAGGER_S = 0.05
 # The pause before an address is dialled again doubles. It stays short while a call waits.
 REDIAL_S_MIN, REDIAL_S_URGENT, REDIAL_S_MAX = 0.1, 1, 5
-# A stand-by may apply a reload later than it relays the first grant under the new license.
-RELAY_LAG_S = 0.5
+# Further addresses that servers name are ignored.
+ADDRESSES_MAX = 256
 PERMANENT_FAILURES = ("SERVER_NOT_TRUSTED", "PROTOCOL_UNSUPPORTED")
 
 
-@dataclass
 class _Server:
     """What is known of one address. Times are monotonic."""
 
-    address: Address
-    task: asyncio.Task[None] | None = None
-    # Set once the server is trusted.
-    link: Link | None = None
-    fetch: asyncio.Task[None] | None = None
-    delays_others_until: float = -math.inf
-    failure: LicenseError | None = None
-    failed_at: float = -math.inf
-    pause_s: float = 0
+    def __init__(self, address: Address) -> None:
+        self.address = address
+        # A dial, or an open connection.
+        self.link: Link | None = None
+        self.fetch: Fetch | None = None
+        self.failure: LicenseError | None = None
+        self.failed_at = -math.inf
+        self.pause_s = 0.0
+
+    @property
+    def trusted(self) -> Link | None:
+        return self.link if self.link is not None and self.link.welcome else None
+
+    def close(self) -> None:
+        for part in (self.link, self.fetch):
+            if part is not None:
+                part.close()
+        self.link = self.fetch = None
+
+    def fail(self, error: Exception, now: float) -> None:
+        log(DEBUG, "%s: %r", self.address, error)
+        self.close()
+        self.failure, self.failed_at = _as_failure(error), now
+        self.pause_s = min(max(2 * self.pause_s, REDIAL_S_MIN), REDIAL_S_MAX) * (1 - random_fraction() / 4)
 
 
 class Servers:
-    def __init__(
-        self,
-        addresses: list[Address],
-        trust: Trust,
-        on_message: Callable[[Link, Message], None],
-        on_change: Callable[[], None],
-        proxy: Proxy | None = None,
-    ) -> None:
-        self._proxy = proxy
+    def __init__(self, addresses: list[Address], dialler: Dialler, on_message: Callable[[Link, Message], None]) -> None:
         self._servers = {address: _Server(address) for address in addresses}
         # Servers name further addresses. A client that was given only TLS addresses dials no plain one.
         self._schemes = {"tls"} | {address.scheme for address in addresses}
-        self._trust, self._on_message, self._on_change = trust, on_message, on_change
+        self._dialler, self._on_message = dialler, on_message
         self._leader_addresses: list[Address] = []
 
     @property
     def links(self) -> list[Link]:
-        return [server.link for server in self._servers.values() if server.link is not None]
+        return [server.trusted for server in self._servers.values() if server.trusted is not None]
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether a dial or a fetch is pending, or `poll` has a failure to handle."""
+        return any(
+            server.link is not None and (server.fetch or server.link.failure or not server.trusted)
+            for server in self._servers.values()
+        )
+
+    def poll(self, now: float) -> None:
+        """Handles the links that have failed, and the fetches that have an answer."""
+        for server in self._servers.values():
+            if server.link is None:
+                continue
+            server.link.check_timeout(now)
+            if server.link.failure is not None:
+                server.fail(server.link.failure, now)
+            elif server.fetch is not None and server.fetch.poll(now):
+                server.fetch = None
 
     def best(self, current: Link | None, may_relay: bool) -> Link | None:
         """The leader with the highest term, else a stand-by that relays to it."""
-        usable = [link for link in self.links if is_in_control(link) or (may_relay and link.view.get("relays"))]
+        usable = [link for link in self.links if link.is_in_control or (may_relay and link.view.get("relays"))]
         if not usable:
             return None
         return max(
             usable,
-            key=lambda link: (link.view["term"], is_in_control(link), link is current, not link.view.get("avoid")),
+            key=lambda link: (link.view["term"], link.is_in_control, link is current, not link.view.get("avoid")),
         )
 
-    def search(self, is_urgent: bool) -> None:
-        """Dials the next address, if that is due."""
+    def is_confirmed(self, leader: Link) -> bool:
+        """Whether another server says that this one is still in control. That server will also announce a change."""
+        views = (link.view for link in self.links if link is not leader and link.view["term"] == leader.view["term"])
+        return any((view.get("control") or {}).get("key") == leader.issuer.key for view in views)
+
+    def search(self, is_urgent: bool, handshake_wait_s: float) -> None:
+        """Dials the next address, if that is due. A server that has accepted a dial gets `handshake_wait_s`."""
         now = time.monotonic()
         servers = self._servers.values()
-        if any(server.task and not server.link and now < server.delays_others_until for server in servers):
-            return
+        for dial in (server.link for server in servers if server.link and not server.trusted):
+            if now < (dial.dialled_at + STAGGER_S if dial.accepted_at is None else dial.accepted_at + handshake_wait_s):
+                return
         pause_s_max = REDIAL_S_URGENT if is_urgent else math.inf
-        due = [one for one in servers if one.task is None and now >= one.failed_at + min(one.pause_s, pause_s_max)]
+        due = [one for one in servers if one.link is None and now >= one.failed_at + min(one.pause_s, pause_s_max)]
         if due:
             server = min(due, key=lambda one: (one.failed_at, one.address not in self._leader_addresses))
-            server.delays_others_until = now + STAGGER_S
-            server.task = asyncio.create_task(self._run(server))
-            server.task.add_done_callback(lambda _: self._ended(server))
+            server.link = Link(self._dialler, server.address, lambda link, message: self._read(server, link, message))
 
-    def fetch_licenses(self) -> None:
-        """Begins the fetches that checks are waiting for. Each has its own connection, and so affects no session."""
+    def fetch_licenses(self, now: float) -> None:
+        """Begins the fetches that checks are waiting for."""
         for server in self._servers.values():
-            link = server.link
-            if link is not None and link.issuer.fetch_wanted > link.issuer.fetch_done:
-                if server.fetch is None or server.fetch.done():
-                    server.fetch = asyncio.create_task(self._fetch(server, link))
+            link = server.trusted
+            if link is not None and server.fetch is None and link.issuer.fetch_wanted > link.issuer.fetch_done:
+                server.fetch = Fetch(self._dialler, server.address, link, now)
+                server.fetch.poll(now)
 
-    def drop(self, is_dropped: Callable[[Link | None], bool]) -> None:
-        """Closes the links that `is_dropped` selects. It is called with None for a pending dial."""
+    def drop(self, is_dropped: Callable[[Link], bool]) -> None:
+        """Closes the links and dials that `is_dropped` selects."""
         for server in self._servers.values():
-            if server.task is not None and is_dropped(server.link):
-                server.task.cancel()
-                server.link = None
+            if server.link is not None and is_dropped(server.link):
+                server.close()
 
     def has_failed_permanently(self) -> bool:
         """Whether every address has just failed in a way that waiting does not change."""
@@ -119,7 +140,7 @@ class Servers:
         states = {str(server.address): _state_of(server) for server in self._servers.values()}
         tried = "; ".join(f"{address}: {state}" for address, state in states.items())
         details = {"servers": states}
-        if any(map(is_in_control, self.links)):
+        if any(link.is_in_control for link in self.links):
             return Unavailable("TIMEOUT", f"The license server did not answer in time. {tried}", details)
         if self.links:
             return Unavailable("NO_QUORUM", f"No license server is in control. {tried}", details)
@@ -128,91 +149,39 @@ class Servers:
                 return type(server.failure)(server.failure.code, f"{server.address}: {server.failure.message}", details)
         return Unavailable("NO_SERVER", f"No license server could be reached. {tried}", details)
 
-    async def _run(self, server: _Server) -> None:
-        try:
-            connected = await connect(server.address, self._proxy)
-            server.delays_others_until = time.monotonic() + HANDSHAKE_WAIT_S
-            with closing(await Link.open(connected, server.address, self._proxy)) as link:
-                await asyncio.wait_for(link.greet(self._trust), HANDSHAKE_S_MAX)
-                server.link, server.failure, server.pause_s, server.failed_at = link, None, 0, -math.inf
-                await self._listen(link)
-        except Exception as error:
-            # Whatever a server sends or fails to send, it counts as absent.
-            server.link, server.failure, server.failed_at = None, _as_failure(error), time.monotonic()
-            server.pause_s = min(max(2 * server.pause_s, REDIAL_S_MIN), REDIAL_S_MAX) * random.uniform(0.75, 1)
-            log.debug("%s: %r", server.address, error)
-
-    async def _fetch(self, server: _Server, link: Link) -> None:
-        issuer, pause_s = link.issuer, REDIAL_S_MIN
-        while server.link is link and issuer.fetch_wanted > issuer.fetch_done:
-            issuer.fetch_begun += 1
-            if not is_in_control(link):
-                await asyncio.sleep(RELAY_LAG_S)
-            try:
-                issuer.fetched(await asyncio.wait_for(self._license_at(server.address, issuer.key), HANDSHAKE_S_MAX))
-            except Exception as error:
-                log.debug("%s: the license could not be fetched: %r", server.address, error)
-                await asyncio.sleep(pause_s * random.uniform(0.75, 1))
-                pause_s = min(2 * pause_s, REDIAL_S_URGENT)
-            self._on_change()
-
-    async def _license_at(self, address: Address, key: str) -> License | NotTrusted:
-        with closing(await Link.open(await connect(address, self._proxy), address, self._proxy)) as link:
-            try:
-                await link.greet(self._trust)
-            except NotTrusted as error:
-                return error
-        # One name may lead to several servers of the triad.
-        license = link.issuer.license
-        if isinstance(license, License) and key not in license.server_keys:
-            return distrust("its license does not name its identity key")
-        return license
-
-    async def _listen(self, link: Link) -> None:
-        for hint in link.welcome["servers"]:
-            self._learn(hint)
-        message = link.welcome
-        while True:
-            if message["t"] in ("welcome", "control") and message["control"] is not None:
-                self._leader_addresses = self._learn(message["control"])
-            self._on_message(link, message)
-            self._on_change()
-            message = await link.receive()
+    def _read(self, server: _Server, link: Link, message: Message) -> None:
+        if message["t"] == "welcome":
+            server.failure, server.pause_s, server.failed_at = None, 0, -math.inf
+            for hint in message["servers"]:
+                self._learn(hint)
+        if message["t"] in ("welcome", "control") and message["control"] is not None:
+            self._leader_addresses = self._learn(message["control"])
+        self._on_message(link, message)
 
     def _learn(self, hint: Message) -> list[Address]:
         addresses = []
         for text in hint["addresses"]:
             with suppress(InvalidArgument):
                 address = parse_address(text)
-                if address.scheme in self._schemes:
+                if address.scheme in self._schemes and (address in self._servers or len(self._servers) < ADDRESSES_MAX):
                     addresses.append(address)
                     self._servers.setdefault(address, _Server(address))
         return addresses
 
-    def _ended(self, server: _Server) -> None:
-        if server.fetch is not None:
-            server.fetch.cancel()
-        server.task = server.link = server.fetch = None
-        self._on_change()
-
-
-def is_in_control(link: Link) -> bool:
-    return bool(link.view["state"] == "in-control")
-
 
 def _state_of(server: _Server) -> str:
-    if server.link is not None:
-        return str(server.link.view["state"])
+    if server.trusted is not None:
+        return str(server.trusted.view["state"])
     return "no answer" if server.failure is None else server.failure.message
 
 
 def _as_failure(error: Exception) -> LicenseError:
     if isinstance(error, LicenseError):
         return error
-    if isinstance(error, (EOFError, ConnectionResetError)):
+    if isinstance(error, (EOFError, ConnectionResetError, ssl.SSLEOFError, ssl.SSLZeroReturnError)):
         why = "the connection was closed (do tls:// and tcp:// match the server's address?)"
-    elif isinstance(error, (OSError, asyncio.TimeoutError)):
-        why = getattr(error, "strerror", None) or "no answer"
+    elif isinstance(error, OSError):
+        why = error.strerror or "no answer"
     else:
         why = "it does not use the lic protocol"
     return Unavailable("NO_SERVER", why)

@@ -6,7 +6,6 @@ It does no I/O, and has one request in flight at a time. When the servers end it
 from __future__ import annotations
 
 import math
-from dataclasses import dataclass
 from typing import Callable, NamedTuple
 
 from ._calls import Call, Calls
@@ -23,6 +22,8 @@ ANSWERS = {
     "checkout": ("granted", "queued", "denied"),
     "cancel": ("done", "granted"),
     "consume": ("consumed", "denied"),
+    "borrow": ("borrowed", "denied"),
+    "present": ("presented",),
     "return": ("returned",),
     "resume": ("resumed",),
 }
@@ -36,23 +37,25 @@ class _Sent(NamedTuple):
     kind: str
 
 
-@dataclass
 class _Request:
     """The call in flight, with the fields that all its copies share."""
 
-    call: Call
-    fields: Message
-    since: float
-    attempt: int = 0
+    def __init__(self, call: Call, fields: Message, since: float) -> None:
+        self.call, self.fields, self.since = call, fields, since
+        self.attempt = 0
 
 
 class Session:
-    def __init__(self, identity: Message, clock: Clock, random_id: Callable[[int], str]) -> None:
-        self._identity, self._clock, self._random_id = identity, clock, random_id
+    def __init__(
+        self, identity: Message, clock: Clock, random_id: Callable[[int], str], booking: str | None = None
+    ) -> None:
+        self._identity, self._clock, self._random_id, self._booking = identity, clock, random_id, booking
         self.calls = Calls(clock)
         # Since when a server owes an answer that is not a refusal, monotonic.
         self.waiting_since = math.inf
-        self._protocol, self._default_lease_s = 1, 60.0
+        # How long the last answer of this server took.
+        self.round_trip_s = 0.0
+        self._protocol, self._default_lease_s, self._knows_bookings = 1, 60.0, False
         self._queue_lease_s: float = LEASE_S_MIN
         self._last_id = self._last_heartbeat = 0
         self._pause_s, self._paused_until = PAUSE_S_MIN, -math.inf
@@ -77,7 +80,8 @@ class Session:
         self.unbind()
         self.calls.issuer = issuer
         self._protocol, self._default_lease_s = welcome["protocol"], welcome["settings"]["leaseMs"] / 1000
-        self.waiting_since, self._paused_until = math.inf, -math.inf
+        self._knows_bookings = welcome.get("bookings") is True
+        self.waiting_since, self._paused_until, self.round_trip_s = math.inf, -math.inf, 0
 
     @property
     def needs_server(self) -> bool:
@@ -91,6 +95,16 @@ class Session:
         if self.calls.queued:
             leases.append(min(self._queue_lease_s, self._default_lease_s))
         return min(leases, default=math.inf) / 4
+
+    def due_in_s(self) -> float:
+        """When a bound session has something to do next, unless a message arrives first."""
+        now, holdings = self._clock().monotonic, self.calls.holdings
+        due = [holdings.due_in_s(), *(call.deadline - now for call in self.calls.awaited)]
+        if now < self._paused_until:
+            due.append(self._paused_until - now)
+        elif self._heartbeat is None and self.heartbeat_s < math.inf:
+            due.append(self.heartbeat_s - holdings.lease.age_s())
+        return min(due)
 
     def outgoing(self) -> list[Message]:
         """The messages that are due."""
@@ -147,20 +161,22 @@ class Session:
         if "seq" not in self._request.fields:
             return self._request.fields
         self._request.attempt += 1
-        return {**self._request.fields, "attempt": self._request.attempt, "epoch": self._epoch}
+        # An older server would refuse the field, so it is decided for each copy.
+        booking = self._booking if self._knows_bookings and self._request.fields["t"] == "checkout" else None
+        return given(**self._request.fields, attempt=self._request.attempt, epoch=self._epoch, booking=booking)
 
     def _fields_of(self, call: Call, now: float) -> Message:
-        if call.body["t"] == "return":
+        if not call.needs_session:
             return call.body
-        fields = dict(call.body)
-        self._seq += 1
-        if self._seq == 1:
+        fields, seq = dict(call.body), self._seq + 1
+        self._seq += len(call.items)
+        if seq == 1:
             self._id, self._secret = self._random_id(16), self._random_id(32)
             fields["opening"] = {"secret": self._secret, **self._identity}
         if call.wait_until is not None:
             fields["waitMs"] = max(1, round((call.wait_until - now) * 1000))
             self._queue_lease_s = LEASE_S_MIN
-        return {**fields, "session": self._id, "seq": self._seq, "awaited": self._seq}
+        return {**fields, "session": self._id, "seq": seq, "awaited": seq}
 
     def _next_heartbeat(self, now: Instant) -> Message:
         self._last_heartbeat += 1
@@ -204,9 +220,9 @@ class Session:
             self._restart("reclaimed")
 
     def _confirm(self, answer: Message, sent: Instant) -> None:
-        self._pause_s = PAUSE_S_MIN
+        self._pause_s, self.round_trip_s = PAUSE_S_MIN, self._clock().monotonic - sent.monotonic
         self.waiting_since = min((due.at.monotonic for due in (self._sent, self._heartbeat) if due), default=math.inf)
-        if answer["t"] not in ("denied", "returned"):
+        if answer["t"] not in ("denied", "returned", "presented"):
             self.calls.holdings.lease.confirm(sent, answer.get("leaseExtensionMs", 0) / 1000)
 
     def _refused(self, error: Message) -> None:
@@ -228,7 +244,7 @@ class Session:
                 self._begin()
             elif code != "REFUSED" and "seq" in request.fields:
                 # The request did not reach the log, so its number is still free.
-                self._seq -= 1
+                self._seq = request.fields["seq"] - 1
 
     def _postpone(self, refusal: Message) -> None:
         self._paused_until = self._clock().monotonic + self._pause_s
@@ -241,7 +257,7 @@ class Session:
         if self._request is None:
             return
         call, self._request = self._request.call, None
-        if call.takes or call.body["t"] == "return":
+        if call.takes or not call.needs_session:
             self.calls.add(call)
         else:
             self.calls.finish(call, {})

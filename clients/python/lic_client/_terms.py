@@ -4,19 +4,22 @@ from __future__ import annotations
 
 import math
 import re
-from datetime import datetime, timedelta, timezone
+from typing import TYPE_CHECKING
+
+# Many programs need no dates, so `datetime` is imported where it is used.
+if TYPE_CHECKING:
+    from datetime import datetime
 
 DAY_MS = 86_400_000
-_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
-_DATE = re.compile(r"(\d{4}-\d\d-\d\d)(?:T(\d\d:\d\d(?::\d\d)?)(?:\.(\d+))?Z)?", re.ASCII)
-_VERSION = re.compile(r"\d{1,9}(\.\d{1,9}){0,7}", re.ASCII)
+_DATE = r"(?a)(\d{4}-\d\d-\d\d)(?:T(\d\d:\d\d(?::\d\d)?)(?:\.(\d+))?Z)?"
 
 
 def parse_version(text: str) -> tuple[int, ...] | None:
     """The numbers without trailing zeros, so that all spellings are equal. None for text that is no version."""
-    if not _VERSION.fullmatch(text):
+    parts = text.split(".")
+    if len(parts) > 8 or not text.isascii() or not all(part.isdigit() and len(part) <= 9 for part in parts):
         return None
-    numbers = [int(number) for number in text.split(".")]
+    numbers = [int(part) for part in parts]
     while len(numbers) > 1 and numbers[-1] == 0:
         numbers.pop()
     return tuple(numbers)
@@ -24,11 +27,13 @@ def parse_version(text: str) -> tuple[int, ...] | None:
 
 def start_ms(text: str) -> int:
     """The first millisecond (UTC) of a date or an instant. Raises ValueError for other text."""
-    match = _DATE.fullmatch(text)
+    from datetime import datetime
+
+    match = re.fullmatch(_DATE, text)
     if match is None:
         raise ValueError("neither a date nor an instant")
     time = datetime.fromisoformat(f"{match[1]}T{match[2] or '00:00'}+00:00")
-    return (time - _EPOCH) // timedelta(milliseconds=1) + int((match[3] or "").ljust(3, "0")[:3])
+    return round(time.timestamp()) * 1000 + int((match[3] or "").ljust(3, "0")[:3])
 
 
 def end_ms(text: str | None) -> float:
@@ -42,12 +47,15 @@ def end_text(ms: float) -> str:
 
 
 def time_text(ms: float) -> str:
-    return f"{utc_time(ms) or datetime.max:%Y-%m-%d %H:%M}"
+    time = utc_time(ms)
+    return "9999-12-31 23:59" if time is None else f"{time:%Y-%m-%d %H:%M}"
 
 
 def utc_time(ms: float | None) -> datetime | None:
     """None also for a time after the year 9999, which `datetime` can't hold."""
+    from datetime import datetime, timedelta, timezone
+
     try:
-        return None if ms is None else _EPOCH + timedelta(milliseconds=ms)
+        return None if ms is None else datetime(1970, 1, 1, tzinfo=timezone.utc) + timedelta(milliseconds=ms)
     except OverflowError:
         return None

@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
-import json
 import re
 from hashlib import sha256
-from typing import Sequence
+from typing import Protocol, Sequence
 
 from ._arguments import invalid
 from ._ed25519 import Ed25519Key
 from ._encoding import Message, canonical, from_base64url
-from ._entitlements import entitlements_of, in_force
 from ._issuer import Issuer, License
-from ._rsa import RsaKey
-from .errors import NotTrusted
+from ._licenses import verify_licenses
+from .errors import LicenseError, NotTrusted
 
 # The formats that licenses use. Any other spelling in a revocation list would never match.
 _LICENSE_ID = r"(?=.{1,256}$)\S+( \S+)*"
 _SERVER_KEY = r"ed25519:[A-Za-z0-9_-]{42}[AEIMQUYcgkosw048]"
+
+
+class Key(Protocol):
+    def verifies(self, message: bytes, signature: bytes) -> bool:
+        """Whether the key's owner has signed the message."""
 
 
 class Trust:
@@ -44,10 +47,24 @@ class Trust:
         """The hash of the license that was verified last. Servers need not send it again."""
         return next(reversed(self._verified), None)
 
+    def verify(self, texts: Sequence[str]) -> License:
+        """See `verify_licenses`. Any thread may call it."""
+        return verify_licenses(texts, [key.verifies for key in self._keys])
+
+    def revocation(self, license: License, server_key: str) -> str | None:
+        """What the vendor has revoked, if anything."""
+        if revoked := license.ids & self._revoked_ids:
+            return f"the vendor has revoked its license {min(revoked)}"
+        return "the vendor has revoked the server's identity key" if server_key in self._revoked_keys else None
+
     def check(self, welcome: Message, nonce: str, certificate: bytes | None) -> Issuer:
         """Raises NotTrusted unless a licensed server has signed our nonce, and the certificate that we were shown."""
         try:
             return self._check(welcome, nonce, certificate)
+        except NotTrusted:
+            raise
+        except LicenseError as error:
+            raise distrust(error.message) from None
         except (AttributeError, LookupError, RecursionError, TypeError, ValueError):
             raise distrust("its welcome is malformed") from None
 
@@ -55,12 +72,13 @@ class Trust:
         if welcome["nonce"] != nonce:
             raise distrust("it answered with the nonce of another connection")
         key, license_hash = welcome["server"]["key"], welcome["licenseHash"]
-        if license_hash not in self._verified:
-            self._verified[license_hash] = self._verify(welcome.get("license", ""), license_hash)
-        if key not in self._verified[license_hash].server_keys:
+        license = self._verified.get(license_hash) or self.verify([welcome.get("license", "")])
+        if license.hash != license_hash:
+            raise distrust("its license does not have the announced hash")
+        if key not in license.server_keys:
             raise distrust("its license does not name its identity key")
-        if key in self._revoked_keys:
-            raise distrust("the vendor has revoked its identity key")
+        if why := self.revocation(license, key):
+            raise distrust(why)
         signed = canonical({name: value for name, value in welcome.items() if name not in ("signature", "license")})
         if not public_key(key).verifies(f"lic-welcome-1\n{signed}".encode(), from_base64url(welcome["signature"])):
             raise distrust("its signature does not match its identity key")
@@ -68,40 +86,8 @@ class Trust:
             raise distrust("it has signed a TLS certificate, but this connection is plain. Use its tls:// address")
         if certificate is not None and sha256(certificate).hexdigest() != welcome.get("certificateSha256"):
             raise distrust("it has not signed the certificate of this connection, which may be intercepted")
-        return Issuer(key, self._verified[license_hash], self._verified)
-
-    def _verify(self, text: str, expected_hash: str) -> License:
-        hashes, files = [], []
-        while text := text.strip("\ufeff \t\r\n"):
-            file, end = json.JSONDecoder().raw_decode(text)
-            text = text[end:]
-            hashes.append(sha256(canonical(file).encode()).hexdigest())
-            signature = from_base64url(file["signature"].pop("value"))
-            signed = canonical(file).encode()
-            if not any(key.verifies(signed, signature) for key in self._keys):
-                raise distrust("its license is not signed by this product's vendor")
-            files.append(file)
-        if len(hashes) > 1:
-            hashes = [sha256("".join(f"{one}\n" for one in sorted(hashes)).encode()).hexdigest()]
-        if hashes != [expected_hash]:
-            raise distrust("its license does not have the announced hash")
-        license = _combine(files, expected_hash)
-        if revoked := license.ids & self._revoked_ids:
-            raise distrust(f"the vendor has revoked its license {min(revoked)}")
-        return license
-
-
-def _combine(files: list[Message], license_hash: str) -> License:
-    """Refuses what servers would not load together. A file that is there twice would double its seats."""
-    [(_, keys), *others] = {(file["vendor"], frozenset(one["key"] for one in file["servers"])) for file in files}
-    if others or len({file["id"] for file in files}) < len(files):
-        raise distrust("its license files repeat an id, or differ in their vendor or servers")
-    ids = frozenset(file["id"] for file in in_force(files))
-    supersedes = frozenset(one for file in files for one in file.get("supersedes", ()))
-    try:
-        return License(license_hash, keys, ids, supersedes, entitlements_of(files))
-    except ValueError:
-        raise distrust("the features of its license files don't add up") from None
+        self._verified[license_hash] = license
+        return Issuer(key, license, self._verified)
 
 
 def _listed(argument: str, value: str | Sequence[str], pattern: str, what: str) -> frozenset[str]:
@@ -114,12 +100,14 @@ def _listed(argument: str, value: str | Sequence[str], pattern: str, what: str) 
     raise invalid(argument, f"must be a list of {what}, not {value!r:.80}")
 
 
-def public_key(text: str) -> Ed25519Key | RsaKey:
+def public_key(text: str) -> Key:
     """Raises ValueError for text that is not a key."""
     algorithm, _, encoded = text.strip().partition(":")
     if algorithm == "ed25519":
         return Ed25519Key(from_base64url(encoded))
     if algorithm == "rsa":
+        from ._rsa import RsaKey
+
         return RsaKey(from_base64url(encoded))
     raise ValueError("the algorithm is unknown")
 

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import logging
 import threading
 from functools import partial
 from queue import SimpleQueue
 from typing import Callable
 
-from ._seat import Seat, State
-
-log = logging.getLogger("lic_client")
+from ._log import log_exception
+from ._seat import Seat, Seats, State
 
 
 class Watchers:
@@ -21,10 +19,11 @@ class Watchers:
         self._due: SimpleQueue[Callable[[], object] | None] = SimpleQueue()
         self._thread = threading.Thread(target=self._run, name="lic-callbacks", daemon=True)
 
-    def add(self, seat: Seat, on_change: Callable[[Seat], object]) -> None:
+    def add(self, seats: Seats, on_change: Callable[[Seat], object]) -> None:
         if self._thread.ident is None:
             self._thread.start()
-        self._watched[seat] = ("holding", on_change)
+        for seat in seats:
+            self._watched[seat] = ("holding", on_change)
 
     def poll(self) -> None:
         for seat, (reported, on_change) in list(self._watched.items()):
@@ -44,4 +43,4 @@ class Watchers:
             try:
                 callback()
             except Exception:
-                log.exception("on_change has raised an exception")
+                log_exception("on_change has raised an exception")

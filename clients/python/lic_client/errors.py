@@ -43,5 +43,9 @@ class SeatLost(LicenseError):
     """The seat is not held: `LOST` while the servers do not answer, `ENDED` for good."""
 
 
+class Cancelled(LicenseError):
+    """`CANCELLED`: the program has set the `cancel` event of the call."""
+
+
 class InvalidArgument(LicenseError, ValueError):
     """`INVALID_ARGUMENT`: `details["argument"]` names it."""

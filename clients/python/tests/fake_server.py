@@ -12,7 +12,7 @@ from functools import lru_cache
 from queue import SimpleQueue
 from typing import Any, Callable
 
-from lic_client._ed25519 import BASE, ORDER, P, _times
+from lic_client._ed25519 import BASE, ORDER, _encode, _sum_of_multiples
 from lic_client._encoding import Message, canonical, given
 from lic_client._link import HEADER, TEXT
 
@@ -29,8 +29,7 @@ def _scalar(data: bytes) -> int:
 
 @lru_cache(maxsize=None)
 def _point(scalar: int) -> bytes:
-    x, y, z, _ = _times(scalar, BASE)
-    return (y * pow(z, -1, P) % P | (x * pow(z, -1, P) % P & 1) << 255).to_bytes(32, "little")
+    return _encode(_sum_of_multiples(scalar, BASE, 0, BASE))
 
 
 class KeyPair:

@@ -15,6 +15,7 @@ from lic_client._seat import Holding
 from lic_client._session import Session
 
 CONVERSATIONS = Path(__file__).parents[3] / "packages/protocol/conversations"
+BOOKING = "q0V3mJx1T8uYw5cN2rLk7A"
 SEAT: Message = {"feature": "compare", "version": "12.0", "count": 1}
 GRANT: Message = {**SEAT, "id": "g1", "leaseMs": 60_000, "state": "active", "checkoutSeq": 1}
 
@@ -31,7 +32,7 @@ class SessionCase(unittest.TestCase):
 
     def setUp(self) -> None:
         self.now = Instant(0, 1_800_000_000)
-        self.session = Session({"user": "user of ws-17", "host": "ws-17"}, lambda: self.now, self.generate_id)
+        self.session = Session({"user": "user of ws-17", "host": "ws-17"}, lambda: self.now, self.generate_id, BOOKING)
         self.calls = self.session.calls
         self.connect()
 
@@ -68,8 +69,7 @@ class SessionCase(unittest.TestCase):
 
     def held(self, call: Call) -> Holding:
         self.assertEqual(self.updates(call)[-1:], [{}])
-        assert call.holding is not None
-        return call.holding
+        return call.holdings[0]
 
 
 class ScriptedCase(SessionCase):

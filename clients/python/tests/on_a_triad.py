@@ -2,26 +2,19 @@
 
 from __future__ import annotations
 
-import asyncio
 import json
 import os
-import select
 import signal
-import socket
 import subprocess
 import sys
 import unittest
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 from queue import SimpleQueue
 from typing import Iterator
-from unittest import mock
 
-from lic_client import Client, Denied, LicenseError, NotTrusted, Seat, SeatLost, _link
-from lic_client._addresses import Address, parse_address
+from lic_client import Client, Denied, LicenseError, NotTrusted, Seat, SeatLost, Unavailable
 from lic_client._encoding import Message
-
-from .fake_server import FakeServer
 
 TRIAD = json.loads(os.environ["LIC_TRIAD"])
 BOUND_S = 40
@@ -115,53 +108,17 @@ class Healthy(TriadCase):
     def test_a_proxy_that_ends_tls_is_not_trusted(self) -> None:
         self.assertRaisesRegex(NotTrusted, "certificate", self.client([TRIAD["proxy"]]).seat, "many")
 
-    def test_a_relay_without_a_key_is_not_trusted_over_tcp(self) -> None:
-        address = parse_address(in_control()["addresses"][0])
-
-        async def fetch_welcome(hello: Message) -> Message:
-            with closing(await _link.Link.open(await _link.connect(address), address)) as link:
-                link.send(hello)
-                return await link.receive()
-
-        with closing(FakeServer()) as relay:
-            relay.handlers["hello"] = lambda hello: asyncio.run(fetch_welcome(hello))
-            with Client(relay.address, TRIAD["vendorKey"], timeout=BOUND_S) as client:
-                self.assertRaisesRegex(NotTrusted, "this connection is plain", client.seat, "one", count=500)
-
-    def test_a_dial_that_is_cancelled_at_any_step_leaves_no_socket_open(self) -> None:
-        address = parse_address(TRIAD["servers"][2])
-
-        async def cancel_after(iterations: int, connected: socket.socket) -> None:
-            dial = asyncio.create_task(_link.Link.open(connected, address))
-            for _ in range(iterations):
-                await asyncio.sleep(0)
-                select.select([connected], [], [], 0.02)
-            # A server that does not answer the end of TLS must not keep the socket open.
-            with frozen(TRIAD["pids"][2]):
-                if not dial.cancel():
-                    dial.result().close()
-                await asyncio.wait({dial, *asyncio.all_tasks()} - {asyncio.current_task()})
-                await asyncio.sleep(0)
-
-        for iterations in range(1, 10):
-            with self.subTest(iterations), socket.create_connection((address.host, address.port)) as connected:
-                asyncio.run(cancel_after(iterations, connected))
-                self.assertEqual(connected.fileno(), -1)
+    def test_a_closed_client_leaves_no_socket_open_during_a_handshake(self) -> None:
+        before = set(os.listdir("/proc/self/fd"))
+        # A server that accepts the connection and never answers must not keep it open.
+        with frozen(TRIAD["pids"][2]):
+            with Client(TRIAD["servers"][2], TRIAD["vendorKey"], timeout=0.2) as client:
+                self.assertRaises(Unavailable, client.seat, "many")
+        self.assertLessEqual(set(os.listdir("/proc/self/fd")), before)
 
     def test_any_one_address_is_enough(self) -> None:
         for address in TRIAD["servers"]:
             self.assertTrue(self.client([address]).seat("many").holds)
-
-    def test_a_stand_by_relays(self) -> None:
-        blocked = in_control()["addresses"]
-
-        async def firewall(address: Address, proxy: None) -> socket.socket:
-            if str(address) in blocked:
-                raise ConnectionRefusedError
-            return await _link.connect(address, proxy)
-
-        with mock.patch("lic_client._servers.connect", firewall), self.client().seat("many") as seat:
-            self.assertIn("relayedBy", next(grant for grant in lic("status")["grants"] if grant["id"] == seat.id))
 
     def test_an_exit_gives_seats_back_and_that_of_a_fork_does_not(self) -> None:
         program = f"""

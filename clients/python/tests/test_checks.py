@@ -169,6 +169,6 @@ class Malformed(CheckCase):
                     with suppress(ValueError):
                         self.session.receive(parse_message(json.dumps(answer).encode()))
             self.poll()
-            held = [call.holding for call in calls if call.holding and call.holding.state == "holding"]
+            held = [one for call in calls for one in call.holdings if one.state == "holding"]
             self.assertLessEqual(len(held), 2)
             self.assertEqual([(one.grant["feature"], one.grant["count"]) for one in held], [("compare", 1)] * len(held))

@@ -10,14 +10,14 @@ import tempfile
 import traceback
 import unittest
 from pathlib import Path
+from typing import Any
 from unittest import mock
 
 import lic_client
-from lic_client import Client, Denied, InvalidArgument, LicenseError, Unavailable, servers_from
+from lic_client import Client, Denied, InvalidArgument, LicenseError, Request, Unavailable, servers_from
 from lic_client._addresses import parse_addresses
 from lic_client._encoding import Message
 from lic_client._servers import Servers
-from lic_client._trust import Trust
 
 from .test_trust import VALID
 
@@ -34,10 +34,11 @@ class WithoutServers(unittest.TestCase):
 
     def test_wrong_arguments_are_named(self) -> None:
         of_client: dict[str, list[object]] = {
-            "servers": ["", None, [7411], "lic1:70000", "http://lic1", "wss://lic1:7412"],
+            "servers": ["", None, [7411], "lic1:70000", "http://lic1", "7411", "1@lic1:2", "wss://lic1:7412"],
             "vendor_key": ["vendor.pub", [], None, "rsa:AAAA", "ed25519:" + "A" * 43],
             "user": ["", "x" * 129],
             "timeout": [0, "10"],
+            "booking": ["", "short", True],
             "tls_only": ["yes", None],
             "revoked_licenses": [None, [""], [1], ["L  1"], b"L1"],
             "revoked_server_keys": [None, ["vendor.pub"], [VALID["vendorKey"][:-1]], [VALID["vendorKey"][:-1] + "x"]],
@@ -49,6 +50,7 @@ class WithoutServers(unittest.TestCase):
             "version": [12.0],
             "wait": [-1, True, float("nan"), 86_401],
             "on_change": ["stop"],
+            "cancel": [True],
         }
         for argument, values in {**of_client, **of_seat}.items():
             for value in values:
@@ -60,21 +62,34 @@ class WithoutServers(unittest.TestCase):
                         wrong.setdefault("feature", "compare")
                         self.client.seat(**wrong)
 
+    def test_wrong_arguments_of_several_features_and_borrows_are_named(self) -> None:
+        wrong: list[Any] = ["compare", [], ["compare", Request("compare")], [f"f{at}" for at in range(33)]]
+        for requests in wrong:
+            self.assertRaisesRegex(InvalidArgument, '^"requests"', self.client.seats, requests)
+        self.assertRaisesRegex(InvalidArgument, '^"file"', self.client.borrow, "compare", "", duration=1)
+        for duration in (None, 0, 367 * 86_400):
+            self.assertRaisesRegex(
+                InvalidArgument, '^"duration"', self.client.borrow, "compare", "x", duration=duration
+            )
+        self.assertRaisesRegex(InvalidArgument, '^"until"', self.client.borrow, "compare", "x", until="Friday")
+
     def test_a_product_for_tls_refuses_a_plain_address_at_once(self) -> None:
         with mock.patch.dict(os.environ, ACME_LICENSE_SERVERS="127.0.0.1:1,tcp://127.0.0.1:2"):
             with self.assertRaisesRegex(InvalidArgument, "tcp://127.0.0.1:2, but this product connects only with TLS"):
                 Client(servers_from("acme"), VALID["vendorKey"], tls_only=True)
 
     def test_a_product_for_tls_learns_no_plain_address(self) -> None:
-        servers = Servers(parse_addresses("a", tls_only=True), Trust(VALID["vendorKey"]), mock.Mock(), mock.Mock())
+        servers = Servers(parse_addresses("a", tls_only=True), mock.Mock(), mock.Mock())
         servers._learn({"addresses": ["tcp://a:1", "ws://b:2", "tcp://3@b", "tls://b:4"]})
         self.assertEqual(list(servers.failure().details["servers"]), ["tls://a:7411", "tls://b:4"])
 
-    def test_only_the_addresses_come_from_the_environment_or_from_files(self) -> None:
+    def test_only_addresses_borrows_and_the_booking_come_from_the_environment_or_from_files(self) -> None:
         # A default TLS context would read SSLKEYLOGFILE.
         settings = re.compile(r"environ\b|getenv|(?<![.\w])open\((?!cls)|read_text|read_bytes|default_context")
         modules = Path(lic_client.__file__).parent.glob("*.py")
-        self.assertEqual([one.name for one in modules if settings.search(one.read_text("utf-8"))], ["_addresses.py"])
+        reading = {one.name: len(settings.findall(one.read_text("utf-8"))) for one in modules}
+        self.assertEqual(reading.pop("_client.py"), 1)
+        self.assertEqual({name for name, count in reading.items() if count}, {"_addresses.py", "_borrow_file.py"})
 
     def test_an_error_names_the_addresses_and_has_no_inner_frames(self) -> None:
         try:
@@ -98,7 +113,7 @@ class WithoutServers(unittest.TestCase):
 class Addresses(unittest.TestCase):
     def test_all_forms(self) -> None:
         self.assertEqual(
-            " ".join(map(str, parse_addresses("a, b:1;2@c:@d tcp://e:3,wss://f:4,[::1]:5"))),
+            " ".join(map(str, parse_addresses("a, b:1;2@c:@d TCP://e:3,wss://f:4,[::1]:5"))),
             "tls://a:7411 tls://b:1 tls://c:2 tls://d:7411 tcp://e:3 tls://[::1]:5",
         )
 
@@ -109,6 +124,9 @@ class Addresses(unittest.TestCase):
             file = Path(raised.exception.details["files"][0])
             self.assertTrue(file.is_relative_to(home))
             file.parent.mkdir(parents=True)
+            self.assertEqual(servers_from("acme-cad", fallback=["lic0"]), ["lic0"])
+            file.write_text("a" * 65_537)
+            self.assertRaisesRegex(LicenseError, "at most 65536 bytes", servers_from, "acme-cad")
             file.write_text("# ours\r\nlic1\r\nlic2 # new\r\n", "utf-16")
             self.assertEqual(servers_from("acme-cad"), ["lic1", "lic2"])
             for variable in ("LIC_SERVERS", "ACME_CAD_LICENSE_SERVERS"):

@@ -34,7 +34,7 @@ class FakeServerCase(unittest.TestCase):
 
     def client(self, *servers: FakeServer, **options: Any) -> Client:
         options = {"vendor_key": VENDOR.public, "timeout": BOUND_S, **options}
-        with mock.patch("lic_client._driver.system_clock", self.now):
+        with mock.patch("lic_client._client.system_clock", self.now):
             client = Client([server.address for server in servers], **options)
         self.addCleanup(client.close)
         return client

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from .fixtures import GRANT, ScriptedCase
+from .fixtures import BOOKING, GRANT, ScriptedCase
 
 
 class Sessions(ScriptedCase):
@@ -133,3 +133,40 @@ class Sessions(ScriptedCase):
         self.assertEqual(self.session.outgoing(), [])
         self.advance(1)
         self.assertEqual((self.sent("checkout")["seq"], self.last["attempt"]), (1, 2))
+
+    def test_only_a_server_that_knows_bookings_gets_the_key(self) -> None:
+        self.session.connected({"protocol": 3, "settings": {"leaseMs": 60_000}, "bookings": True}, self.issuer)
+        self.checkout()
+        self.assertEqual(self.sent("checkout")["booking"], BOOKING)
+        self.connect()
+        self.assertNotIn("booking", self.sent("checkout"))
+
+    def test_a_resume_reports_a_new_position_in_the_queue(self) -> None:
+        call = self.queue()
+        for position in (3, 2):
+            self.resume(queue=[{"checkoutSeq": 1, "position": position}])
+        self.assertEqual(self.updates(call), [2])
+
+    def test_several_features_are_asked_for_again_if_one_has_ended_before_the_answer(self) -> None:
+        self.call("checkout", feature="merge", count=1, more=[{"feature": "compare", "count": 1}])
+        self.sent("checkout")
+        self.answer("granted", grant=GRANT)
+        self.assertEqual((self.sent("checkin")["seq"], self.last["grant"]), (3, "g1"))
+        self.answer("done")
+        self.assertEqual((self.sent("checkout")["seq"], len(self.last["more"])), (4, 1))
+
+    def test_a_grant_that_arrives_as_ending_is_acknowledged_and_asked_for_again(self) -> None:
+        call = self.checkout()
+        self.sent("checkout")
+        self.answer("granted", grant={**GRANT, "state": "ending"})
+        self.sent("acknowledge")
+        self.answer("done")
+        self.assertEqual((self.sent("checkout")["seq"], self.updates(call)), (3, []))
+
+    def test_an_idle_session_has_nothing_to_do_before_its_heartbeat(self) -> None:
+        self.take()
+        self.assertEqual(self.session.due_in_s(), 15)
+        self.advance(16)
+        self.sent("heartbeat")
+        # Without an answer, the next event is the end of the lease.
+        self.assertEqual(self.session.due_in_s(), 44)

@@ -33,6 +33,11 @@ class Welcomes(unittest.TestCase):
     def test_one_of_several_vendor_keys_is_enough(self) -> None:
         self.assertTrue(is_trusted({**VALID, "vendorKey": [VALID["welcome"]["server"]["key"], VALID["vendorKey"]]}))
 
+    def test_white_space_that_mail_programs_insert_is_ignored(self) -> None:
+        for vector in (one for one in VECTORS if one["isTrusted"]):
+            license = "\ufeff" + vector["welcome"]["license"].replace("\n ", "\r\n\u00a0")
+            self.assertTrue(is_trusted({**vector, "welcome": {**vector["welcome"], "license": license}}))
+
     def test_malformed_welcomes(self) -> None:
         for field in ("server", "license", "licenseHash", "signature"):
             for value in (None, [1], "{}", "[" * 5000):

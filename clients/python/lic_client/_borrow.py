@@ -1,0 +1,191 @@
+"""Uses borrowed seats without a server (guarantee L7 Borrowed seats)."""
+
+from __future__ import annotations
+
+import os
+import socket
+import threading
+from contextlib import suppress
+from typing import Callable, Sequence
+
+from . import _arguments as checked
+from ._arguments import ShortTraceback
+from ._borrow_file import BorrowFile, borrow_file
+from ._coverage import Covered
+from ._encoding import Message, given
+from ._exit_hook import ExitHook
+from ._lease import Clock, system_clock
+from ._log import log_exception
+from ._terms import time_text, utc_time
+from ._token import Token, check_token, unusable, verify_token
+from ._trust import Trust
+from .errors import LicenseError, SeatLost
+
+# How often the latest time is saved. A clock that is set back after a crash gains at most this.
+MARK_EVERY_S = 60
+
+
+class Borrowed:
+    """The facts of a borrow. `vendor_data`, `licensee` and `license_id` are those of the verified license."""
+
+    def __init__(self, token: Token, coverage: Covered) -> None:
+        self.feature: str = token.fields["feature"]
+        self.version: str = token.fields["version"]
+        self.count: int = token.fields["count"]
+        self.user: str = token.fields["user"]
+        self.host: str = token.fields["host"]
+        self.until = utc_time(token.fields["untilMs"])
+        self.may_return_early = token.may_return_early
+        self.vendor_data = coverage.vendor_data
+        self.licensee = coverage.licensee
+        self.license_id = coverage.license_id
+
+    def __repr__(self) -> str:
+        return f"<{type(self).__name__}: {self.count} of {self.feature} {self.version} until {self.until}>"
+
+
+class Borrow(Borrowed):
+    """Borrowed seats in use, from `open_borrow`. At the end of a `with` statement it is closed, but not returned."""
+
+    def __init__(self, token: Token, coverage: Covered, file: BorrowFile, mark_ms: float, clock: Clock) -> None:
+        super().__init__(token, coverage)
+        self._token, self._file, self._clock = token, file, clock
+        self._mark_ms: float = max(mark_ms, token.fields["sinceMs"])
+        self._marked_at = clock().monotonic
+        self._ended: str | None = None
+        self._is_closed = False
+        self._has_ended = threading.Event()
+        self._pid = os.getpid()
+        self._exit_hook = ExitHook(self.close)
+        file.users.add(self._returned)
+
+    @property
+    def ended(self) -> str | None:
+        """`expired`, or `checkedIn` once it is returned or closed. It is final, even if the clock is set back."""
+        if self._left_s() <= 0:
+            self._end("expired")
+        return self._ended
+
+    @property
+    def holds(self) -> bool:
+        """Whether the seats may be used at this moment. It reads clocks only, so ask as often as you like."""
+        return self.ended is None
+
+    def check(self) -> None:
+        """Raises `SeatLost` unless the seats are held."""
+        if reason := self.ended:
+            raise SeatLost("ENDED", f'The borrow of "{self.feature}" has ended: {reason}.', {"reason": reason})
+
+    def close(self) -> None:
+        """Stops using the seats, and saves the time. The borrow stays in its file. Idempotent; never raises."""
+        if self._is_closed or os.getpid() != self._pid:
+            return
+        self._is_closed = True
+        self._exit_hook.cancel()
+        with suppress(LicenseError):
+            self._save_time()
+        self._returned()
+
+    def __enter__(self) -> Borrow:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def _now_ms(self) -> float:
+        now = self._clock()
+        return max(now.wall_ms, self._mark_ms + 1000 * (now.monotonic - self._marked_at))
+
+    def _left_s(self) -> float:
+        return float(self._token.fields["untilMs"] - self._now_ms()) / 1000
+
+    def _end(self, reason: str) -> None:
+        if self._ended is None:
+            self._ended = reason
+            self._has_ended.set()
+
+    def _returned(self) -> None:
+        self._end("checkedIn")
+        self._file.users.discard(self._returned)
+
+    def _save_time(self) -> None:
+        """If another process has returned the borrow, it ends here too."""
+        with self._file.update:
+            stored = self._file.load()
+            if stored.get("token") != self._token.text:
+                self._returned()
+            elif self._returned in self._file.users:
+                mark_ms = self._token.fields["untilMs"] if self.ended == "expired" else int(self._now_ms())
+                self._file.save({**stored, "markMs": max(stored["markMs"], mark_ms)})
+
+    def _watch(self, on_change: Callable[[Borrow], object] | None) -> None:
+        while self.holds:
+            self._has_ended.wait(min(MARK_EVERY_S, self._left_s()))
+            # A file that fails is tried again at the next save.
+            with suppress(LicenseError):
+                self._save_time()
+        try:
+            if on_change is not None and not self._is_closed:
+                on_change(self)
+        except Exception:
+            log_exception("on_change has raised an exception")
+
+
+def open_borrow(
+    feature: str,
+    file: str | os.PathLike[str],
+    vendor_key: str | Sequence[str],
+    *,
+    host: str | None = None,
+    version: str | None = None,
+    released_at: str | None = None,
+    revoked_licenses: str | Sequence[str] = (),
+    revoked_server_keys: str | Sequence[str] = (),
+    on_change: Callable[[Borrow], object] | None = None,
+) -> Borrow:
+    """Opens the borrow in `file`, which `Client.borrow` or `lic borrow` has written. It needs no server.
+
+    The arguments are those of `Client` and `Client.seat`. `on_change` is called in another thread when the borrow
+    expires or is returned. Raises `Denied` (`NOT_COVERED`), and a `LicenseError` such as `BORROW_UNKNOWN` (nothing is
+    borrowed), `BORROW_OVER` or `BORROW_OTHER_HOST`.
+    """
+    with ShortTraceback():
+        checked.callbacks(on_change=on_change)
+        request = given(
+            feature=checked.name("feature", feature),
+            version=checked.optional_name("version", version),
+            releasedAt=checked.optional_name("released_at", released_at),
+        )
+        host = checked.name("host", socket.gethostname() if host is None else host)
+        trust, store = Trust(vendor_key, revoked_licenses, revoked_server_keys), borrow_file(file)
+        stored = stored_token(store)
+        token = verify_token(stored["token"], trust)
+        # A borrow never outlasts its license, so it is checked as of its start.
+        coverage = check_token(token, trust, host, request, token.fields["sinceMs"])
+        borrow = Borrow(token, coverage, store, stored["markMs"], system_clock)
+        _begin(borrow)
+    threading.Thread(target=borrow._watch, args=[on_change], name="lic-borrow", daemon=True).start()
+    return borrow
+
+
+def stored_token(file: BorrowFile) -> Message:
+    """Raises `BORROW_UNKNOWN` unless the file has a token that may be used."""
+    stored = file.load()
+    if "token" not in stored:
+        raise LicenseError(
+            "BORROW_UNKNOWN", f"{file.path} has no borrow. Borrow while a license server can be reached."
+        )
+    return stored
+
+
+def _begin(borrow: Borrow) -> None:
+    """A file that can't be written is refused, since its time would stand still."""
+    try:
+        borrow._save_time()
+        if borrow.ended == "expired":
+            raise unusable("BORROW_OVER", f"it expired at {time_text(borrow._token.fields['untilMs'])} UTC")
+        if not borrow.holds:
+            raise unusable("BORROW_UNKNOWN", "it was returned")
+    except BaseException:
+        borrow.close()
+        raise

@@ -1,0 +1,96 @@
+"""The file of a borrow, in the format of all clients (docs/reference/protocol.md, The borrow token)."""
+
+from __future__ import annotations
+
+import json
+import os
+import sys
+import threading
+from contextlib import suppress
+from typing import Callable
+from weakref import WeakValueDictionary
+
+from ._arguments import invalid
+from ._encoding import Message, random_id
+from ._messages import is_stored_borrow
+from ._token import unusable
+from .errors import LicenseError
+
+
+class BorrowFile:
+    """Its methods raise `STORE_FAILED` for an error of the file system."""
+
+    def __init__(self, path: str) -> None:
+        self.path = path
+        # Held during a whole borrow or return. Two at once would both find the file empty, and borrow twice.
+        self.transaction = threading.RLock()
+        # Held from reading the file until writing it.
+        self.update = threading.RLock()
+        # Each ends an open borrow of this process.
+        self.users: set[Callable[[], None]] = set()
+
+    def load(self) -> Message:
+        """Empty if there is no file. Raises `BORROW_INVALID` if it is damaged."""
+        try:
+            with open(self.path, "rb") as file:
+                stored: Message = json.load(file)
+        except FileNotFoundError:
+            return {}
+        except OSError as error:
+            raise self._failure("read", error) from None
+        except (RecursionError, ValueError):
+            stored = {}
+        if not is_stored_borrow(stored):
+            raise unusable("BORROW_INVALID", f"{self.path} is damaged")
+        return stored
+
+    def save(self, stored: Message) -> None:
+        """Replaces the file atomically and durably. Only its owner may read it, since its id returns the borrow."""
+        directory, name = os.path.split(self.path)
+        draft = os.path.join(directory, f".{name}.{random_id(9)}")
+        try:
+            os.makedirs(directory, 0o700, exist_ok=True)
+            with open(draft, "xb", opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
+                file.write(json.dumps(stored).encode())
+                file.flush()
+                os.fsync(file.fileno())
+            os.replace(draft, self.path)
+            _sync(directory)
+        except OSError as error:
+            with suppress(OSError):
+                os.remove(draft)
+            raise self._failure("written", error) from None
+
+    def remove(self) -> None:
+        try:
+            with suppress(FileNotFoundError):
+                os.remove(self.path)
+                _sync(os.path.dirname(self.path))
+        except OSError as error:
+            raise self._failure("removed", error) from None
+
+    def _failure(self, what: str, error: OSError) -> LicenseError:
+        return LicenseError("STORE_FAILED", f"{self.path} can't be {what}: {error.strerror}.", {"file": self.path})
+
+
+_files: WeakValueDictionary[tuple[int, str], BorrowFile] = WeakValueDictionary()
+_files_lock = threading.Lock()
+
+
+def borrow_file(path: str | os.PathLike[str]) -> BorrowFile:
+    """A process has one object for each path, so that a return finds all users of the borrow."""
+    if not isinstance(path, (str, os.PathLike)) or not os.fspath(path) or "\0" in os.fsdecode(path):
+        raise invalid("file", f"must be the path of a file, not {path!r:.40}")
+    whole = os.path.abspath(path)
+    with _files_lock:
+        return _files.setdefault((os.getpid(), whole), BorrowFile(whole))
+
+
+def _sync(directory: str) -> None:
+    """A rename is durable once its directory is synced. Windows needs no sync and has none."""
+    if sys.platform != "win32":
+        descriptor = os.open(directory, os.O_RDONLY)
+        try:
+            os.fsync(descriptor)
+        finally:
+            os.close(descriptor)

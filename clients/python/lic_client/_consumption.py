@@ -1,0 +1,16 @@
+"""The result of `Client.consume`. It is imported at its first use, because `dataclasses` takes long to load."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import datetime
+
+
+@dataclass(frozen=True)
+class Consumption:
+    """Units of a metered feature that were used. `left` remain until `resets_at`."""
+
+    feature: str
+    count: int
+    left: int
+    resets_at: datetime | None

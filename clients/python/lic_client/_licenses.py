@@ -1,0 +1,71 @@
+"""Verifies license files (docs/reference/protocol.md, The license in a welcome)."""
+
+from __future__ import annotations
+
+import json
+import re
+from hashlib import sha256
+from typing import Callable, Iterator, Sequence
+
+from ._encoding import Message, canonical, from_base64url, unique_keys
+from ._entitlements import entitlements_of, in_force
+from ._issuer import License
+from .errors import LicenseError
+
+FILES_MAX = 32
+# Whether a signature of a message is valid.
+Verifier = Callable[[bytes, bytes], bool]
+
+
+def verify_licenses(texts: Sequence[str], vendor_keys: Sequence[Verifier]) -> License:
+    """Each text has one or more files. Raises `LICENSE_INVALID`, `LICENSE_SIGNATURE` or `LICENSE_SET`.
+
+    The message of the error is a clause about whoever has shown the license.
+    """
+    hashes: list[str] = []
+    files: list[Message] = []
+    try:
+        for file in (file for text in texts for file in _files_in(text)):
+            if len(files) == FILES_MAX:
+                raise LicenseError("LICENSE_SET", f"it has more than {FILES_MAX} license files")
+            hashes.append(_hash(canonical(file)))
+            signature = from_base64url(file["signature"].pop("value"))
+            signed = canonical(file).encode()
+            if not any(verifies(signed, signature) for verifies in vendor_keys):
+                raise LicenseError("LICENSE_SIGNATURE", "its license is not signed by this product's vendor")
+            files.append(file)
+        of_set = _hash("".join(f"{one}\n" for one in sorted(hashes)))
+        return _combine(files, hashes[0] if len(hashes) == 1 else of_set)
+    except (AttributeError, LookupError, RecursionError, TypeError, ValueError):
+        raise LicenseError("LICENSE_INVALID", "its license is missing or malformed") from None
+
+
+def _files_in(text: str) -> Iterator[Message]:
+    if not text.isascii():
+        # Mail programs insert other kinds of white space. Those in strings are signed, and stay.
+        spaces = r'("(?:[^"\\]|\\.)*"?)|[\u00a0\u2000-\u200b\u202f\u3000\ufeff]'
+        text = re.sub(spaces, lambda match: match[1] or " ", text)
+    decoder = json.JSONDecoder(object_pairs_hook=unique_keys)
+    while text := text.lstrip(" \t\r\n"):
+        file, end = decoder.raw_decode(text)
+        text = text[end:]
+        yield file
+
+
+def _combine(files: list[Message], license_hash: str) -> License:
+    """Refuses what servers would not load together. A file that is there twice would double its seats."""
+    [(_, keys), *others] = {(file["vendor"], frozenset(one["key"] for one in file["servers"])) for file in files}
+    if others or len({file["id"] for file in files}) < len(files):
+        raise LicenseError("LICENSE_SET", "its license files repeat an id, or differ in their vendor or servers")
+    ids = frozenset(file["id"] for file in in_force(files))
+    if not ids:
+        raise LicenseError("LICENSE_SET", "each of its license files is superseded by another")
+    supersedes = frozenset(one for file in files for one in file.get("supersedes", ()))
+    try:
+        return License(license_hash, keys, ids, supersedes, entitlements_of(files))
+    except ValueError:
+        raise LicenseError("LICENSE_SET", "the features of its license files don't add up") from None
+
+
+def _hash(text: str) -> str:
+    return sha256(text.encode()).hexdigest()

@@ -1,0 +1,153 @@
+"""The driver of the conformance suite (labs/conformance/README.md). It uses only the public interface."""
+
+from __future__ import annotations
+
+import json
+import sys
+import threading
+import traceback
+from typing import Any, Callable
+
+from lic_client import Borrow, Client, InvalidArgument, LicenseError, Request, Seat, open_borrow, servers_from
+
+Fields = dict[str, Any]
+
+# The suite's names of the optional arguments.
+WANTED = {"count": "count", "countMin": "count_min", "version": "version", "releasedAt": "released_at"}
+REVOKED = {"revokedLicenses": "revoked_licenses", "revokedServerKeys": "revoked_server_keys"}
+
+
+class Driver:
+    """Each method `do_NAME` runs a command, and returns the fields of its answer."""
+
+    def __init__(self) -> None:
+        self._clients: dict[int, Client] = {}
+        self._seats: dict[int, Seat | Borrow] = {}
+        self._cancels: dict[int, threading.Event] = {}
+        self._output = threading.Lock()
+
+    def run(self, command: Fields) -> None:
+        try:
+            answer = getattr(self, f"do_{command['do'].lower()}")(command) or {}
+        except LicenseError as error:
+            is_address = isinstance(error, InvalidArgument) and error.details["argument"] == "servers"
+            code = "ADDRESS_INVALID" if is_address else error.code
+            answer = {"error": code, "message": error.message, "reason": error.details.get("reason")}
+        except Exception:
+            answer = {"error": "INTERNAL", "message": traceback.format_exc()}
+        self._print(id=command["id"], **answer)
+
+    def do_open(self, command: Fields) -> None:
+        self._clients[command["client"]] = Client(
+            command["servers"] if "servers" in command else servers_from(command["vendor"]),
+            command["vendorKeys"],
+            command["user"],
+            command["host"],
+            timeout=command["controlWaitMs"] / 1000,
+            tls_only=True,
+            **_arguments(command, REVOKED),
+        )
+
+    def do_checkout(self, command: Fields) -> Fields:
+        client, requests, call = self._clients[command["client"]], command["requests"], command["id"]
+        on_change = self._reporter({request["feature"]: request["seat"] for request in requests})
+        if len(requests) > 1:
+            wanted = [Request(request["feature"], **_arguments(request, WANTED)) for request in requests]
+            seats = list(client.seats(wanted, on_change=on_change))
+        else:
+            seat = client.seat(
+                requests[0]["feature"],
+                wait=command.get("waitMs", 0) / 1000,
+                on_queued=lambda position: self._print(event="queued", call=call, position=position),
+                on_change=on_change,
+                cancel=self._cancels.setdefault(call, threading.Event()),
+                **_arguments(requests[0], WANTED),
+            )
+            seats = [seat]
+        self._seats.update((request["seat"], seat) for request, seat in zip(requests, seats))
+        return {"seats": list(map(_described, seats))}
+
+    def do_cancel(self, command: Fields) -> None:
+        self._cancels[command["call"]].set()
+
+    def do_holds(self, command: Fields) -> Fields:
+        return {"holds": self._seats[command["seat"]].holds}
+
+    def do_active(self, command: Fields) -> None:
+        seat = self._seats[command["seat"]]
+        assert isinstance(seat, Seat)
+        seat.active()
+
+    def do_checkin(self, command: Fields) -> None:
+        seat = self._seats.pop(command["seat"])
+        if isinstance(seat, Seat):
+            seat.checkin()
+        else:
+            seat.close()
+
+    def do_consume(self, command: Fields) -> Fields:
+        used = self._clients[command["client"]].consume(command["feature"], **_arguments(command, WANTED))
+        return {"count": used.count, "left": used.left}
+
+    def do_borrow(self, command: Fields) -> None:
+        client = self._clients[command["client"]]
+        client.borrow(
+            command["feature"], command["file"], duration=command["forMs"] / 1000, count=command.get("count", 1)
+        )
+
+    def do_openborrow(self, command: Fields) -> Fields:
+        borrow = self._seats[command["seat"]] = open_borrow(
+            command["feature"],
+            command["file"],
+            command["vendorKeys"],
+            host=command["host"],
+            released_at=command.get("releasedAt"),
+            **_arguments(command, REVOKED),
+        )
+        return {"seats": [_described(borrow)]}
+
+    def do_return(self, command: Fields) -> None:
+        self._clients[command["client"]].return_borrow(command["file"])
+
+    def do_close(self, command: Fields) -> None:
+        self._clients.pop(command["client"]).close()
+
+    def _reporter(self, numbers: dict[str, int]) -> Callable[[Seat], None]:
+        """`numbers` has the suite's number for the seat of each feature."""
+
+        def report(seat: Seat) -> None:
+            state = seat.state
+            self._print(event="resumed" if state == "holding" else state, seat=numbers[seat.feature], code=seat.ended)
+            if state == "ended":
+                # As the README advises: the program has stopped, so the next user may have the seat.
+                seat.checkin()
+
+        return report
+
+    def _print(self, **fields: object) -> None:
+        with self._output:
+            print(json.dumps(fields), flush=True)
+
+
+def _arguments(command: Fields, names: dict[str, str]) -> Fields:
+    return {argument: command[field] for field, argument in names.items() if field in command}
+
+
+def _described(seat: Seat | Borrow) -> Fields:
+    expires_at = seat.expires_at if isinstance(seat, Seat) else None
+    return {
+        "feature": seat.feature,
+        "version": seat.version,
+        "count": seat.count,
+        "licensee": seat.licensee,
+        "licenseId": seat.license_id,
+        "vendorData": seat.vendor_data,
+        "expiresAtMs": expires_at and round(expires_at.timestamp() * 1000),
+    }
+
+
+if __name__ == "__main__":
+    driver = Driver()
+    # The clients close themselves when the program exits.
+    for line in sys.stdin.buffer:
+        threading.Thread(target=driver.run, args=[json.loads(line)], daemon=True).start()

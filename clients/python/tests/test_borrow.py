@@ -1,0 +1,165 @@
+"""Borrows: the published tokens, the clocks, and failures at each step of a borrow or a return."""
+
+from __future__ import annotations
+
+import json
+import os
+import tempfile
+import unittest
+from datetime import datetime, timezone
+from pathlib import Path
+from queue import SimpleQueue
+from typing import Any, Callable
+from unittest import mock
+
+from lic_client import Borrow, Borrowed, Denied, LicenseError, Unavailable, open_borrow
+from lic_client._borrow_file import borrow_file
+from lic_client._borrowing import Borrowing, ends_of
+from lic_client._encoding import Message, canonical
+from lic_client._lease import Instant
+from lic_client._trust import Trust
+
+from .fake_server import BOUND_S, SERVER, VENDOR, license_file
+from .fixtures import CONVERSATIONS
+
+START_S, HOUR_S = 1_800_000_000, 3600
+NO_SERVER = Unavailable("NO_SERVER", "")
+
+
+class BorrowCase(unittest.TestCase):
+    def setUp(self) -> None:
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.file = Path(directory.name, "new", "compare.borrow")
+        self.now = Instant(0, START_S)
+        self.terms: Message = {"longestSeconds": HOUR_S, "countMax": 1}
+        # Each request, with the keys that the file had when it was sent.
+        self.asked: list[tuple[Message, list[str]]] = []
+        self.failures: list[LicenseError] = []
+        self.borrowing = Borrowing(borrow_file(self.file), Trust(VENDOR.public), "desk", self.ask, lambda: self.now)
+
+    def ask(self, request: Message) -> Message:
+        self.asked.append((request, sorted(json.loads(self.file.read_text()))))
+        if self.failures:
+            raise self.failures.pop(0)
+        token = {
+            **{"licBorrow": 1, "borrow": request.get("borrow"), "feature": "compare", "version": "12.0", "count": 1},
+            **{"user": "ann", "host": "desk", "sinceMs": START_S * 1000, "untilMs": (START_S + HOUR_S) * 1000},
+            **{"instance": "i", "licenses": [json.dumps(license_file(borrow=self.terms))], "server": SERVER.public},
+        }
+        return {"token": json.dumps({**token, "signature": SERVER.sign(canonical(token))})}
+
+    def borrow(self) -> Borrowed:
+        return self.borrowing.borrow({"feature": "compare", "count": 1}, ends_of(HOUR_S, None))
+
+    def open(self, vendor_key: str = VENDOR.public, host: str = "desk", **options: Any) -> Borrow:
+        with mock.patch("lic_client._borrow.system_clock", lambda: self.now):
+            borrow = open_borrow("compare", self.file, vendor_key, host=host, **options)
+        self.addCleanup(borrow.close)
+        return borrow
+
+    def code_of(self, call: Callable[[], object]) -> str | None:
+        try:
+            call()
+        except LicenseError as error:
+            return error.code
+        return None
+
+
+class Opening(BorrowCase):
+    def test_published_tokens(self) -> None:
+        self.file.parent.mkdir()
+        for vector in json.loads((CONVERSATIONS / "borrow-tokens.json").read_text("utf-8")):
+            with self.subTest(vector["name"]):
+                self.file.write_text(json.dumps({"token": vector["token"], "markMs": 0}))
+                self.now = Instant(0, vector["nowMs"] / 1000)
+                code = self.code_of(lambda: self.open(vector["vendorKey"], vector["host"]).close())
+                self.assertEqual(code, vector["error"])
+
+    def test_a_clock_that_is_set_back_extends_nothing(self) -> None:
+        self.borrow()
+        with self.open() as borrow:
+            self.now = Instant(HOUR_S - 10, 0)
+            self.assertTrue(borrow.holds)
+        borrow = self.open()
+        self.now = Instant(HOUR_S, 0)
+        self.assertRaisesRegex(LicenseError, "expired", borrow.check)
+        borrow.close()
+        self.assertEqual(self.code_of(self.open), "BORROW_OVER")
+
+    def test_a_return_by_another_process_is_noticed(self) -> None:
+        self.borrow()
+        ends: SimpleQueue[str | None] = SimpleQueue()
+        with mock.patch("lic_client._borrow.MARK_EVERY_S", 0.001):
+            self.open(on_change=lambda borrow: ends.put(borrow.ended))
+            with borrow_file(self.file).update:
+                self.file.unlink()
+            self.assertEqual((ends.get(timeout=BOUND_S), self.file.exists()), ("checkedIn", False))
+
+    def test_a_damaged_file_is_refused_and_may_be_replaced(self) -> None:
+        self.assertEqual(self.code_of(self.open), "BORROW_UNKNOWN")
+        self.file.parent.mkdir()
+        for content in (
+            b"",
+            b"\xff",
+            b"[]",
+            b"[" * 100_000,
+            b'{"token":"{}","markMs":0}',
+            b'{"token":"","markMs":NaN}',
+        ):
+            self.file.write_bytes(content)
+            self.assertEqual(self.code_of(self.open), "BORROW_INVALID")
+        self.assertEqual(self.borrow().count, 1)
+
+
+class Requests(BorrowCase):
+    def test_the_file_is_written_before_each_request(self) -> None:
+        self.assertEqual(self.borrow().until, datetime.fromtimestamp(START_S + HOUR_S, timezone.utc))
+        self.assertTrue(os.name == "nt" or self.file.stat().st_mode & 0o777 == 0o600)
+        self.assertEqual(self.code_of(self.borrow), "BORROW_EXISTS")
+        borrow = self.open()
+        self.borrowing.present()
+        self.borrowing.give_back()
+        self.assertEqual(
+            [(request["t"], keys) for request, keys in self.asked],
+            [
+                ("borrow", ["pending"]),
+                ("present", ["markMs", "token"]),
+                ("return", ["disabled", "markMs", "returning"]),
+            ],
+        )
+        self.assertEqual((borrow.holds, os.listdir(self.file.parent)), (False, []))
+
+    def test_an_unanswered_borrow_is_returned_before_the_next(self) -> None:
+        self.failures = [NO_SERVER]
+        self.assertEqual(self.code_of(self.borrow), "NO_SERVER")
+        self.borrow()
+        [first, returned, second] = (request["borrow"] for request, _ in self.asked)
+        self.assertTrue(first == returned != second)
+
+    def test_an_unanswered_borrow_that_may_not_be_returned_is_asked_for_again(self) -> None:
+        facts = {"reason": "BORROW_NOT_RETURNABLE", "feature": "compare", "count": 1, "untilMs": 2, "atMs": 1}
+        self.failures = [NO_SERVER, LicenseError("BORROW_REFUSED", "", facts)]
+        self.assertEqual([self.code_of(self.borrow), self.code_of(self.borrow)], ["NO_SERVER", None])
+        self.assertEqual(len({request["borrow"] for request, _ in self.asked}), 1)
+
+    def test_a_denial_leaves_no_file(self) -> None:
+        self.failures = [Denied("NO_SEATS", "")]
+        self.assertEqual((self.code_of(self.borrow), self.file.exists()), ("NO_SEATS", False))
+
+    def test_a_return_disables_the_borrow_until_the_servers_refuse_it(self) -> None:
+        self.borrow()
+        self.failures = [NO_SERVER, LicenseError("BORROW_REFUSED", "", {"reason": "BORROW_NOT_RETURNABLE"})]
+        codes = [code for _ in range(2) for code in (self.code_of(self.borrowing.give_back), self.code_of(self.open))]
+        self.assertEqual(codes, ["NO_SERVER", "BORROW_UNKNOWN", "BORROW_NOT_RETURNABLE", None])
+
+    def test_a_return_that_the_license_forbids_needs_no_server(self) -> None:
+        self.terms["returnsMax"] = 0
+        self.assertFalse(self.borrow().may_return_early)
+        borrow = self.open()
+        self.assertEqual(self.code_of(self.borrowing.give_back), "BORROW_NOT_RETURNABLE")
+        self.assertEqual((borrow.holds, len(self.asked)), (True, 1))
+
+    def test_nothing_is_borrowed_into_a_file_that_can_not_be_written(self) -> None:
+        self.file.parent.touch()
+        self.assertEqual((self.code_of(self.borrow), self.asked), ("STORE_FAILED", []))
