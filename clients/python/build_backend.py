@@ -9,6 +9,7 @@ import base64
 import hashlib
 import io
 import runpy
+import sys
 import tarfile
 import zipfile
 from pathlib import Path
@@ -73,3 +74,8 @@ def _write_wheel(directory: str, package: dict[str, bytes]) -> str:
 
 def _digest(content: bytes) -> str:
     return base64.urlsafe_b64encode(hashlib.sha256(content).digest()).decode().rstrip("=")
+
+
+if __name__ == "__main__":
+    # Writes the files of a release into a directory, and prints their names.
+    print(build_wheel(sys.argv[1]), build_sdist(sys.argv[1]), sep="\n")

@@ -47,6 +47,15 @@ export const windowsBinary = async (directory) =>
 /** @param {string} directory */
 export const deb = async (directory) => reportWithNode(await makeDeb(directory));
 
+/** Makes the wheel and the source archive of the Python client. @param {string} directory */
+const pythonClient = async (directory) => {
+  const names = await succeed('python3', [join(root, 'clients/python/build_backend.py'), directory]);
+  return names
+    .trim()
+    .split(/\r?\n/)
+    .map((name) => report(join(directory, name)));
+};
+
 /**
  * Makes everything, with license texts, a bill of materials and checksums. It publishes nothing.
  *
@@ -56,6 +65,7 @@ export const release = async (directory) => {
   const tarballs = await pack(directory);
   const executable = await binary(directory);
   const debs = process.platform === 'linux' ? [report(await makeDeb(directory, executable))] : [];
+  const clients = await pythonClient(directory);
   const [license, notices, sbom] = [
     join(directory, 'LICENSE'),
     join(directory, 'THIRD-PARTY-LICENSES'),
@@ -64,7 +74,7 @@ export const release = async (directory) => {
   cpSync(join(root, 'LICENSE'), license);
   write(notices, binaryNotices());
   writeSbom(sbom, { node: process.versions.node });
-  const sums = [...tarballs, executable, ...debs, license, notices, sbom].map(
+  const sums = [...tarballs, executable, ...debs, ...clients, license, notices, sbom].map(
     (path) => `${createHash('sha256').update(readFileSync(path)).digest('hex')}  ${relative(directory, path)}\n`,
   );
   write(join(directory, 'SHA256SUMS'), sums.join(''));

@@ -1,24 +1,12 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
-import { once } from 'node:events';
-import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { canonicalize, ed25519Scheme, rsaPssScheme } from '@lic/core';
-import { TriadUnderTest } from '@lic/support/triad-under-test';
-import { until } from '@lic/support/waiting';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 const directory = fileURLToPath(new URL('../../../clients/python', import.meta.url));
 const hasPython = spawnSync('python3', ['-c', 'import sys; sys.exit(sys.version_info < (3, 9))']).status === 0;
-
-/** The example program, and what it has printed. */
-function hold(feature: string, env: NodeJS.ProcessEnv): { readonly child: ChildProcess; readonly lines: string[] } {
-  const child = spawn('python3', ['-m', 'examples.hold', feature], { cwd: directory, env: { ...process.env, ...env } });
-  const lines: string[] = [];
-  for (const output of [child.stdout, child.stderr]) createInterface(output).on('line', (line) => lines.push(line));
-  return { child, lines };
-}
 
 /** Evaluates a Python expression for each case, which is bound to `one`. */
 function inPython(expression: string, cases: readonly unknown[]): unknown {
@@ -74,34 +62,5 @@ describe.skipIf(!hasPython)(`a client in Python${hasPython ? '' : ' (needs pytho
     ];
     const verifies = `public_key("${await scheme.publicKeyOf(pem)}").verifies(one[0].encode(), bytes(one[1]))`;
     expect(inPython(verifies, [['terms', signature], ...wrong])).toEqual([true, ...wrong.map(() => false)]);
-  });
-
-  it('keeps its seat through the loss of the leader', { timeout: 120_000 }, async () => {
-    await using triad = await TriadUnderTest.start([{ name: 'compare', version: '12.0', count: 1 }], [], 'tls');
-    const env = { LIC_SERVERS: triad.addresses('tls').join(','), LIC_VENDOR_KEY: triad.vendorKey };
-    const held = async () => (await triad.status()).grants.map(({ id }) => id);
-    const program = hold('compare', env);
-    await until('the seat', async () => program.lines.find((line) => line.startsWith('granted')));
-    const before = await held();
-    expect(before).toHaveLength(1);
-
-    const denied = hold('compare', env);
-    await once(denied.child, 'close');
-    expect(denied.lines).toEqual([expect.stringContaining('(NO_SEATS)')]);
-
-    const { inControl } = await triad.status();
-    triad.killServer(inControl as number);
-    const next = await until('another server in control', async () => {
-      const status = await triad.status();
-      return status.inControl !== null && status.inControl !== inControl ? status.grants : undefined;
-    });
-    expect(next.map(({ id }) => id)).toEqual(before);
-    program.child.stdin?.write('?\n');
-    expect(await until('its word', async () => program.lines[1])).toBe('holding');
-
-    program.child.stdin?.end();
-    const [code] = (await once(program.child, 'exit')) as [number | null];
-    expect(code, program.lines.join('\n')).toBe(0);
-    await until('the seat is free', async () => ((await held()).length === 0 ? true : undefined), { boundMs: 30_000 });
   });
 });

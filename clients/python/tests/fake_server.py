@@ -88,7 +88,6 @@ class FakeServer:
         self.handlers: dict[str, Callable[[Message], Message]] = {}
         self.grants: dict[str, Message] = {}
         self.connections: list[socket.socket] = []
-        self.heard: list[str] = []
         self._requests: SimpleQueue[Message] = SimpleQueue()
         self._listener = socket.create_server(("127.0.0.1", 0))
         self.address = f"tcp://127.0.0.1:{self._listener.getsockname()[1]}"
@@ -110,9 +109,6 @@ class FakeServer:
         grant |= self._given(checkout)
         self.grants[grant["id"]] = grant
         return {"t": "granted", "seq": checkout["seq"], "epoch": 1, "grant": grant}
-
-    def notify(self, message: Message) -> None:
-        _send(self.connections[0], message)
 
     def disconnect(self) -> None:
         for connection in list(self.connections):
@@ -165,7 +161,6 @@ class FakeServer:
         with suppress(OSError), connection, connection.makefile("rb") as stream:
             while (header := stream.read(HEADER.size)) and header[-1] == TEXT:
                 request = json.loads(stream.read(HEADER.unpack(header)[0]))
-                self.heard.append(request["t"])
                 answer = self._answer(request)
                 marks = {name: request[name] for name in ("id", "seq", "number") if name in request}
                 epoch = {} if answer["t"] in ("welcome", "returned") else {"epoch": 1}

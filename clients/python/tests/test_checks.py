@@ -8,6 +8,7 @@ import random
 from contextlib import suppress
 
 from lic_client._encoding import Message
+from lic_client._link import ANSWER_BYTES_MAX, HEADER, PING, TEXT, take_frame
 from lic_client._messages import parse_message
 from lic_client._seat import Holding
 
@@ -172,3 +173,16 @@ class Malformed(CheckCase):
             held = [one for call in calls for one in call.holdings if one.state == "holding"]
             self.assertLessEqual(len(held), 2)
             self.assertEqual([(one.grant["feature"], one.grant["count"]) for one in held], [("compare", 1)] * len(held))
+
+    def test_frames_are_the_same_however_they_are_cut_and_garbage_is_refused(self) -> None:
+        seeded = random.Random(1)
+        for _ in range(200):
+            frames = [(TEXT, seeded.randbytes(seeded.randrange(20))) for _ in range(3)] + [(PING, b"")]
+            stream = b"".join(HEADER.pack(len(payload), kind) + payload for kind, payload in frames)
+            received, taken, size = bytearray(), [], seeded.randrange(1, 30)
+            for at in range(0, len(stream), size):
+                received += stream[at : at + size]
+                taken += list(iter(lambda: take_frame(received), None))
+            self.assertEqual((taken, received), (frames, b""))
+        for size, kind in ((ANSWER_BYTES_MAX + 1, TEXT), (1, PING), (0, 2)):
+            self.assertRaises(ValueError, take_frame, bytearray(HEADER.pack(size, kind)))

@@ -17,8 +17,9 @@ import lic_client
 from lic_client import Client, Denied, InvalidArgument, LicenseError, Request, Unavailable, servers_from
 from lic_client._addresses import parse_addresses
 from lic_client._encoding import Message
-from lic_client._servers import Servers
+from lic_client._servers import ADDRESSES_MAX, Servers
 
+from .fake_server import BOUND_S
 from .test_trust import VALID
 
 
@@ -78,10 +79,12 @@ class WithoutServers(unittest.TestCase):
             with self.assertRaisesRegex(InvalidArgument, "tcp://127.0.0.1:2, but this product connects only with TLS"):
                 Client(servers_from("acme"), VALID["vendorKey"], tls_only=True)
 
-    def test_a_product_for_tls_learns_no_plain_address(self) -> None:
+    def test_a_product_for_tls_learns_no_plain_address_and_not_too_many(self) -> None:
         servers = Servers(parse_addresses("a", tls_only=True), mock.Mock(), mock.Mock())
         servers._learn({"addresses": ["tcp://a:1", "ws://b:2", "tcp://3@b", "tls://b:4"]})
         self.assertEqual(list(servers.failure().details["servers"]), ["tls://a:7411", "tls://b:4"])
+        servers._learn({"addresses": [f"tls://c:{port}" for port in range(1, 1000)]})
+        self.assertEqual(len(servers.failure().details["servers"]), ADDRESSES_MAX)
 
     def test_only_addresses_borrows_and_the_booking_come_from_the_environment_or_from_files(self) -> None:
         # A default TLS context would read SSLKEYLOGFILE.
@@ -100,6 +103,16 @@ class WithoutServers(unittest.TestCase):
             self.assertIn(f"tls://{self.options['servers']}: ", error.message)
             self.assertEqual([frame.name for frame in traceback.extract_tb(error.__traceback__)][1:], ["seat"])
             self.assertIsNone(error.__context__)
+
+    def test_a_closed_client_leaves_no_handshake_open(self) -> None:
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            with Client(f"127.0.0.1:{silent.getsockname()[1]}", VALID["vendorKey"], timeout=0.1) as client:
+                self.assertRaises(Unavailable, client.seat, "compare")
+            silent.settimeout(BOUND_S)
+            with silent.accept()[0] as accepted:
+                accepted.settimeout(BOUND_S)
+                # It would time out if the stream did not end.
+                b"".join(iter(lambda: accepted.recv(4096), b""))
 
     def test_a_closed_client_refuses_calls(self) -> None:
         self.client.close()

@@ -1,4 +1,4 @@
-"""The public interface against servers that lie, and against honest ones whose license changes."""
+"""What the conformance suite does not try: plain TCP, refunds, races of a license fetch, and a blocked thread."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from queue import SimpleQueue
 from typing import Any, Callable
 from unittest import mock
 
-from lic_client import Client, Denied, LicenseError, NotTrusted, Seat, Unavailable
+from lic_client import Client, Denied, LicenseError, NotTrusted, Seat, SeatLost, Unavailable
 from lic_client._encoding import Message
 from lic_client._lease import Instant
 
@@ -42,8 +42,8 @@ class FakeServerCase(unittest.TestCase):
     def now(self) -> Instant:
         return Instant(time.monotonic(), time.monotonic() + self.ahead_s)
 
-    def watched(self, client: Client, count: int = 1) -> Seat:
-        return client.seat("compare", count=count, on_change=lambda seat: self.states.put(seat.state))
+    def watched(self, client: Client) -> Seat:
+        return client.seat("compare", on_change=lambda seat: self.states.put(seat.state))
 
     def await_state(self, state: str) -> None:
         while self.states.get(timeout=BOUND_S) != state:
@@ -57,63 +57,6 @@ class FakeServerCase(unittest.TestCase):
 
 
 class Lies(FakeServerCase):
-    def test_the_key_of_an_old_evaluation_license_gives_nothing(self) -> None:
-        server = self.serve(license_file(expiresAt="2020-12-31"))
-        client = self.client(server)
-        self.refused("FEATURE", client.seat, "never-licensed", count=500)
-        self.assertEqual(server.next("checkin")["grant"], "g1")
-        self.assertRegex(self.refused("EXPIRED", client.seat, "compare"), "2020-12-31.*2030-06-01")
-
-    def test_a_grant_must_match_its_request_and_the_license(self) -> None:
-        server = self.serve(license_file({"name": "merge", "supportedUntil": "2025-12-31"}, count=5))
-        client = self.client(server)
-        self.refused("RELEASE", client.seat, "merge", released_at="2026-01-01")
-        lies: list[tuple[str, Message]] = [
-            ("REQUEST", {"feature": "merge"}),
-            ("REQUEST", {"count": 2}),
-            ("REQUEST", {"version": "11"}),
-            ("VERSION", {"version": "13"}),
-        ]
-        for reason, server.in_grant in lies:
-            self.refused(reason, client.seat, "compare", version="12")
-
-    def test_seats_are_summed_whatever_the_server_says_of_sharing_and_prices(self) -> None:
-        tokens = {"name": "tokens", "count": 5, "tokens": [{"name": "mesh", "version": "12.0", "tokens": 3}]}
-        server = self.serve(license_file(tokens))
-        server.in_grant = {"share": "g1", "takes": {"feature": "tokens", "version": "12.0", "count": 1}}
-        client = self.client(server)
-        for feature in ("compare", "mesh"):
-            with client.seat(feature):
-                self.refused("COUNT", client.seat, feature)
-            self.assertTrue(client.seat(feature).holds)
-
-    def test_a_grant_id_counts_once(self) -> None:
-        server = self.serve(license_file())
-        server.in_grant = {"id": "same"}
-        client = self.client(server)
-        seat = client.seat("compare")
-        self.refused("REQUEST", client.seat, "compare")
-        self.assertTrue(seat.holds)
-
-    def test_the_terms_of_a_seat_are_those_of_the_license(self) -> None:
-        server = self.serve(license_file(vendorData="tier=basic", expiresAt="2030-12-31"))
-        server.in_grant = {"vendorData": "tier=gold", "expiresAtMs": 4e12}
-        seat = self.client(server).seat("compare")
-        self.assertEqual((seat.vendor_data, str(seat.expires_at)), ("tier=basic", "2031-01-01 00:00:00+00:00"))
-        self.assertEqual((seat.licensee, seat.license_id), ("Contoso", "L1"))
-
-    def test_a_seat_from_the_queue_is_checked_in_a_notice_and_in_a_resume(self) -> None:
-        for by_resume in (False, True):
-            server = self.serve(license_file())
-            server.handlers["checkout"] = lambda _: {"t": "queued", "place": {"position": 1}}
-
-            def grant(_position: int) -> None:
-                granted = server.grant(server.next("checkout"))
-                server.disconnect() if by_resume else server.notify(granted)
-
-            self.refused("COUNT", self.client(server).seat, "compare", count=500, wait=BOUND_S, on_queued=grant)
-            self.assertEqual(server.next("checkin")["grant"], "g1")
-
     def test_units_are_summed_and_refused_ones_are_returned(self) -> None:
         server = self.serve(license_file(RENDER))
         client = self.client(server)
@@ -130,51 +73,17 @@ class Lies(FakeServerCase):
         # The client waits for its goodbye to be answered.
         server.in_grant = {}
 
-    def test_licenses_that_servers_would_not_combine_are_not_trusted(self) -> None:
-        for second in (
-            license_file(),
-            license_file(id="L2", servers=(SERVER, OTHER)),
-            license_file(id="L2", vendorData="tier=gold", expiresAt="2020-12-31"),
-        ):
-            self.assertRaises(NotTrusted, self.client(self.serve(second, license_file())).seat, "compare", count=2)
-
     def test_a_welcome_that_was_fetched_over_tls_is_refused_over_tcp(self) -> None:
         relay = self.serve(license_file())
         relay.in_welcome = {"certificateSha256": "0" * 64}
         self.assertRaisesRegex(NotTrusted, "certificate", self.client(relay).seat, "compare")
 
-    def test_revoked_licenses_and_server_keys_are_not_trusted(self) -> None:
-        server = self.serve(license_file(), license_file(id="L2"))
-        for revoked in ({"revoked_licenses": ["L0", "L2"]}, {"revoked_server_keys": [f"{SERVER.public}\n"]}):
-            self.assertRaisesRegex(NotTrusted, "revoked", self.client(server, **revoked).seat, "compare")
-        server.files = (license_file(), license_file(id="L2", supersedes=["L1"]))
-        client = self.client(server, revoked_licenses="L1", revoked_server_keys=OTHER.public)
-        self.assertEqual(client.seat("compare").license_id, "L2")
-
-    def test_a_server_with_an_unrelated_license_does_not_keep_a_seat_alive(self) -> None:
-        real = self.serve(license_file(count=5))
-        fake = self.serve(license_file(id="trial", servers=(OTHER,)), key=OTHER)
-        fake.in_welcome = {"state": "standby"}
-        seat = self.watched(self.client(real, fake), count=5)
-        fake.grants, fake.in_welcome = real.grants, {}
-        real.close()
-        self.await_state("ended")
-        self.assertEqual(seat.ended, "removed")
+    def test_a_revoked_license_may_stay_in_the_set_once_it_is_superseded(self) -> None:
+        server = self.serve(license_file(), license_file(id="L2", supersedes=["L1"]))
+        self.assertEqual(self.client(server, revoked_licenses="L1").seat("compare").license_id, "L2")
 
 
 class Reloads(FakeServerCase):
-    def test_a_bigger_license_and_an_add_on_are_fetched_beside_the_session(self) -> None:
-        for is_named in (False, True):
-            server = self.serve(license_file())
-            client = self.client(server, vendor_key=[VENDOR.public, OTHER.public])
-            first = self.watched(client)
-            server.files = (license_file(count=2, signer=OTHER), license_file(RENDER, id="L2", signer=OTHER))
-            named = {"licenseHash": hash_of(*server.files)} if is_named else {}
-            server.in_answer = {"granted": named, "consumed": named}
-            self.assertTrue(client.consume("render") and client.seat("compare", count=2).holds and first.holds)
-            self.assertEqual(server.heard, ["hello", "checkout", "consume", "hello", "checkout"])
-            self.assertTrue(self.states.empty())
-
     def test_a_grant_with_other_terms_makes_the_client_fetch(self) -> None:
         server = self.serve(license_file(vendorData="old"))
         client = self.client(server)
@@ -189,20 +98,6 @@ class Reloads(FakeServerCase):
         server.files = (license_file(id="L2"),)
         server.in_answer["granted"] = {"licenseHash": hash_of(*server.files)}
         self.assertEqual(client.seat("compare", count=4).license_id, "L1")
-
-    def test_no_grant_is_accepted_under_a_license_by_another_signer(self) -> None:
-        server = self.serve(license_file(count=5))
-        client = self.client(server)
-        held, real = client.seat("compare"), server.files
-        server.files = (license_file(count=500, signer=OTHER),)
-        server.in_answer["granted"] = {"licenseHash": hash_of(*server.files)}
-        self.assertRaisesRegex(NotTrusted, "vendor", client.seat, "compare")
-        self.assertEqual(server.next("checkin")["grant"], "g2")
-        # The real license is back before the client fetches it.
-        server.files = real
-        self.assertRaisesRegex(NotTrusted, "does not show", client.seat, "compare")
-        server.in_answer["granted"] = {"licenseHash": hash_of(*real)}
-        self.assertTrue(client.seat("compare").holds and held.holds)
 
     def test_a_request_is_repeated_if_its_license_was_replaced_before_the_fetch(self) -> None:
         server = self.serve(license_file(RENDER))
@@ -263,9 +158,10 @@ class Expiry(FakeServerCase):
         # Both clocks advance, so the extended lease is still running.
         real = time.monotonic
         with mock.patch("time.monotonic", lambda: real() + 120):
-            self.assertEqual(self.seat.state, "lost")
+            self.assertRaisesRegex(SeatLost, "LOST", self.seat.check)
             may_continue.set()
             self.await_state("ended")
+        self.assertRaisesRegex(SeatLost, "expired", self.seat.check)
         self.assertEqual((self.seat.ended, self.server.next("checkin")["grant"]), ("expired", "g1"))
 
     def test_a_renewed_license_is_fetched_in_time(self) -> None:

@@ -1,5 +1,6 @@
+import { join } from 'node:path';
 import { needs } from './built-once.ts';
-import { inRepository } from './repository.ts';
+import { builtPython } from './python-build.ts';
 
 /**
  * The example product of a language: `hold FEATURE`, for the vendor `acme` with the key in `LIC_VENDOR_KEY`. It prints
@@ -20,7 +21,6 @@ export const products: readonly Product[] = [
   {
     language: 'Python',
     missing: () => needs('python3'),
-    command: async () => ['python3', inRepository('clients/python/examples/hold.py')],
-    env: { PYTHONPATH: inRepository('clients/python') },
+    command: async () => ['python3', join(await builtPython(), 'hold.py')],
   },
 ];

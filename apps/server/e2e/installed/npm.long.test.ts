@@ -170,6 +170,7 @@ describe('a release', { timeout: buildMsMax }, () => {
     const directory = await releaseDirectory();
     const checked = (await sh('sha256sum --check SHA256SUMS', directory)).match(/^.+(?=: OK$)/gm) ?? [];
     expect([...checked, 'SHA256SUMS'].sort()).toEqual(readdirSync(directory).sort());
+    expect(checked).toContain(`lic_client-${productVersion}-py3-none-any.whl`);
     expect(readFileSync(join(directory, 'lic.cdx.json'), 'utf8')).toContain('pkg:generic/node@');
   });
 

@@ -1,0 +1,15 @@
+import { cp } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { builtOnce } from './built-once.ts';
+import { inRepository } from './repository.ts';
+import { outputOf } from './shell.ts';
+
+const sources = ['clients/python/lic_client', 'clients/python/examples/hold.py'];
+
+/** A directory with `hold.py` and the Python client, compiled to bytecode as pip leaves it. */
+export function builtPython(): Promise<string> {
+  return builtOnce('python', sources, async (directory) => {
+    for (const path of sources) await cp(inRepository(path), join(directory, basename(path)), { recursive: true });
+    await outputOf(['python3', '-m', 'compileall', '-q', '.'], directory);
+  });
+}
