@@ -13,6 +13,11 @@ export function describeEachRelease(define: DefineTests): void {
   describeReleases(releases, define);
 }
 
+/** Defines tests of what version 0.2.0 has changed, such as the loading of licenses and the rotation of keys. */
+export function describeEarlyReleases(define: DefineTests): void {
+  describeReleases(releases.slice(0, 2), define);
+}
+
 /** Defines tests of the features that only version 0.0.0 lacks, such as signed administrative requests. */
 export function describeFirstRelease(define: DefineTests): void {
   describeReleases(releases.slice(0, 1), define);

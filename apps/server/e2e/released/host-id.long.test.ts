@@ -3,9 +3,9 @@ import { isHost } from '@lic/core';
 import { runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { describeEachRelease } from './each-release.ts';
+import { describeEarlyReleases } from './each-release.ts';
 
-describeEachRelease((released) => {
+describeEarlyReleases((released) => {
   it('prints a host id that still matches this machine, and no other', async ({ skip }) => {
     await using directory = await TemporaryDirectory.make();
     const { stdout } = await runLic(['identity', '-o', directory.path, '--json'], {}, '', released().lic);

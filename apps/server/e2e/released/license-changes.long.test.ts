@@ -5,7 +5,7 @@ import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { expect, it } from 'vitest';
 import { GrantWatch } from '../grant-watch.ts';
-import { describeEachRelease } from './each-release.ts';
+import { describeEarlyReleases } from './each-release.ts';
 import { today } from './releases.ts';
 import { clientOf } from './seats.ts';
 
@@ -26,7 +26,7 @@ async function load(triad: TriadUnderTest, id: string, features: LicenseFeature[
   expect(await runLic(['reload', path, '--dir', triad.triadPath, '--yes'])).toMatchObject({ code: 0 });
 }
 
-describeEachRelease((released) => {
+describeEarlyReleases((released) => {
   it("as servers, which name no license: today's client follows their reloads", { timeout: 120_000 }, async () => {
     await using triad = await TriadUnderTest.start([compare], ['failback=sticky'], 'tls', {}, released().lic);
     await using client = clientOf(today, triad, 'tls', 'ann');

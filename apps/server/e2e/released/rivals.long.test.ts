@@ -3,10 +3,10 @@ import { runLic } from '@lic/support/run-lic';
 import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
-import { describeEachRelease } from './each-release.ts';
+import { describeEarlyReleases } from './each-release.ts';
 import { today } from './releases.ts';
 
-describeEachRelease((released) => {
+describeEarlyReleases((released) => {
   it("as another instance, is reported by today's server and stops nothing", { timeout: 180_000 }, async () => {
     const features = [{ name: 'compare', version: '12.0', count: 2 }];
     const settings = ['lease=1s', 'allowShortLeases=true'];

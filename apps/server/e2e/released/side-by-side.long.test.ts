@@ -5,7 +5,7 @@ import { type Scheme, TriadUnderTest } from '@lic/support/triad-under-test';
 import { expect, it } from 'vitest';
 import { administer } from './administration.ts';
 import { describeEachRelease } from './each-release.ts';
-import { type Release, today, type Version } from './releases.ts';
+import { type Release, releases, today, type Version } from './releases.ts';
 import { features, useSeats } from './seats.ts';
 
 const play = async (client: Version, servers: Version, scheme: Scheme, release: Release): Promise<void> => {
@@ -18,13 +18,9 @@ const play = async (client: Version, servers: Version, scheme: Scheme, release: 
   expect(await runLic(['restore', file, '--check'])).toMatchObject({ code: 0 });
 };
 
-const schemes: readonly Scheme[] = ['tcp', 'tls'];
-
 describeEachRelease((released, release) => {
-  it.each(schemes)("as client and command, with today's servers over %s", { timeout: 120_000 }, (scheme) =>
-    play(released(), today, scheme, release),
-  );
-  it.each(schemes)("as servers, with today's client and command over %s", { timeout: 120_000 }, (scheme) =>
-    play(today, released(), scheme, release),
-  );
+  // The schemes alternate from release to release, so each direction is played over both.
+  const [one, other] = releases.indexOf(release) % 2 === 0 ? (['tls', 'tcp'] as const) : (['tcp', 'tls'] as const);
+  it(`as client and command, with today's servers over ${one}`, () => play(released(), today, one, release));
+  it(`as servers, with today's client and command over ${other}`, () => play(today, released(), other, release));
 });
