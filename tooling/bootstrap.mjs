@@ -1,7 +1,7 @@
 // Runs on a fresh clone, so it imports only Node's built-in modules.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { actionlint, windowsNode } from './ci/conda-programs.mjs';
+import { actionlint, windowsNode, windowsOpenssl } from './ci/conda-programs.mjs';
 import { installNewerEtcd } from './ci/newer-etcd.mjs';
 import { installNewestNode } from './ci/newest-node.mjs';
 
@@ -15,6 +15,13 @@ const changedMs = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?
 const debianPackages = {
   spin: 'spin',
   cc: 'gcc',
+  cmake: 'cmake',
+  ninja: 'ninja-build',
+  'pkg-config': 'pkg-config',
+  clang: 'clang',
+  'clang-format': 'clang-format',
+  'clang-tidy': 'clang-tidy',
+  'x86_64-w64-mingw32-gcc': 'gcc-mingw-w64-x86-64-posix',
   python3: 'python3',
   mypy: 'mypy',
   flake8: 'flake8',
@@ -51,6 +58,9 @@ const installForTests = () => {
   // Debian's Python can't make an environment with pip without this package, which has no command.
   if (spawnSync('python3', ['-c', 'import ensurepip'], { stdio: 'ignore' }).status !== 0) wanted.push('python3-venv');
   if (!existsSync('/usr/lib/nginx/modules/ngx_stream_module.so')) wanted.push('libnginx-mod-stream');
+  if (!existsSync('/usr/include/openssl/ssl.h')) wanted.push('libssl-dev');
+  // libFuzzer and the sanitizers of clang.
+  if (spawnSync('dpkg', ['-s', 'libclang-rt-dev'], { stdio: 'ignore' }).status !== 0) wanted.push('libclang-rt-dev');
   if (wanted.length === 0) return;
   console.log(`Installing ${wanted.join(', ')} for the tests`);
   const apt = (/** @type {string[]} */ ...args) =>
@@ -72,6 +82,7 @@ export const bootstrap = () => {
   installNewestNode();
   actionlint.install();
   windowsNode.install();
+  windowsOpenssl.install();
   installNewerEtcd();
 };
 

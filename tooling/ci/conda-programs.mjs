@@ -2,17 +2,18 @@
 // Node's built-in modules.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /**
- * @param {{ title: string; spec: string; command: string; platform?: 'win-64' }} program `spec` names the package for
- * micromamba.
+ * @param {{ title: string; spec: string; command: string; platform?: 'win-64'; directory?: string }} program `spec`
+ * names the package for micromamba, and `directory` is where the package puts the command.
  */
-const condaProgram = ({ title, spec, command, platform }) => {
+const condaProgram = ({ title, spec, command, platform, directory = platform === undefined ? 'bin' : '.' }) => {
   const prefix = fileURLToPath(new URL(`../../node_modules/.conda-${command}`, import.meta.url));
   const args = ['create', '--yes', '--prefix', prefix, '--override-channels', '--channel', 'conda-forge', spec];
   if (platform !== undefined) args.push('--platform', platform);
-  const path = platform === undefined ? `${prefix}/bin/${command}` : `${prefix}/${command}`;
+  const path = join(prefix, directory, command);
   return {
     path,
     /** The reason for skipping the program's tests. Empty if it is installed. */
@@ -33,6 +34,15 @@ export const windowsNode = condaProgram({
   spec: 'nodejs=22',
   command: 'node.exe',
   platform: 'win-64',
+});
+
+/** OpenSSL for Windows, with its headers: for the C client. */
+export const windowsOpenssl = condaProgram({
+  title: 'OpenSSL 3 for Windows',
+  spec: 'openssl=3',
+  command: 'openssl.exe',
+  platform: 'win-64',
+  directory: 'Library/bin',
 });
 
 /** Checks the workflow for GitHub Actions. */

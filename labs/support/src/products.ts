@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { needs } from './built-once.ts';
+import { missingForC, releaseBuildOfC } from './c-build.ts';
 import { builtPython } from './python-build.ts';
 
 /**
@@ -18,6 +19,7 @@ export interface Product {
 
 /** One product in each language that can take a seat. */
 export const products: readonly Product[] = [
+  { language: 'C', missing: missingForC, command: async () => [join(await releaseBuildOfC(), 'tests/hold')] },
   {
     language: 'Python',
     missing: () => needs('python3'),

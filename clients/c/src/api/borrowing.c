@@ -1,0 +1,227 @@
+#include "api/borrowing.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "api/borrow_file.h"
+#include "api/seat.h"
+#include "api/waiting.h"
+#include "base/failure.h"
+#include "json/write.h"
+#include "license/dates.h"
+
+enum {
+  /** The protocol's limit for a message, less the other fields of `present`. */
+  PRESENTED_BYTES_MAX = 524288 - 64,
+};
+
+static const struct borrow_record no_borrow = {BORROW_NONE, NULL, NULL, 0};
+
+/** For a step whose failure must not replace the error that has led to it. */
+static void save_if_possible(const struct borrowing *borrowing, const struct borrow_record *record) {
+  lic_error ignored;
+  borrow_file_save(borrowing->path, record, &ignored);
+}
+
+/** If `token` is not NULL, it receives the token of the answer, which the caller frees. */
+static bool run_call(const struct borrowing *borrowing, struct call *call, char **token) {
+  client_lock(borrowing->client);
+  bool is_done = waiting_run(borrowing->client, call, &borrowing->request, borrowing->error);
+  if (is_done && token != NULL) {
+    *token = call->token;
+    call->token = NULL;
+  }
+  client_unlock(borrowing->client);
+  return is_done;
+}
+
+/** The product stops using the seats before their return is sent (guarantee L5 Ending grants). */
+static bool disable(const struct borrowing *borrowing, const struct borrow_record *returning) {
+  client_lock(borrowing->client);
+  seats_end_borrow(borrowing->client, returning->id);
+  bool is_saved = borrow_file_save(borrowing->path, returning, borrowing->error);
+  client_unlock(borrowing->client);
+  return is_saved;
+}
+
+static bool send_return(const struct borrowing *borrowing, const struct borrow_record *record, const char *id) {
+  struct borrow_record returning = {BORROW_RETURNING, id, record->token, record->mark_ms};
+  if (!disable(borrowing, &returning)) return false;
+  struct call *call = waiting_new_call(borrowing->client, CALL_RETURN, 0, borrowing->error);
+  if (call == NULL) return false;
+  text_copy(call->id, sizeof call->id, id);
+  if (run_call(borrowing, call, NULL)) return borrow_file_save(borrowing->path, &no_borrow, borrowing->error);
+  if (failure_is(borrowing->error, "BORROW_NOT_RETURNABLE")) {
+    returning.stage = record->token == NULL ? BORROW_PENDING : BORROW_USABLE;
+    save_if_possible(borrowing, &returning);
+  }
+  return false;
+}
+
+static bool has_expired(const struct borrow_record *record, const struct token *token) {
+  return greater(record->mark_ms, system_now().wall_ms) >= token->offer.until_ms;
+}
+
+/** A forbidden return is refused here, since the attempt would disable the borrow while no server is reachable. */
+static bool return_token(const struct borrowing *borrowing, const struct borrow_record *record,
+                         const struct token *token) {
+  if (has_expired(record, token) || !token_is_never_returnable(token)) return send_return(borrowing, record, token->id);
+  return fail(borrowing->error, "BORROW_NOT_RETURNABLE",
+              "The license allows no early return of this borrow of \"%s\". It stays valid until %s.",
+              token->offer.feature, date_format_end(token->offer.until_ms).text);
+}
+
+static bool return_record(const struct borrowing *borrowing, const struct borrow_record *record) {
+  if (record->stage == BORROW_NONE) return true;
+  if (record->stage != BORROW_USABLE) return send_return(borrowing, record, record->id);
+  struct token token;
+  bool is_returned = token_verify(&token, record->token, &borrowing->client->trust, borrowing->error) &&
+                     return_token(borrowing, record, &token);
+  token_free(&token);
+  return is_returned;
+}
+
+bool borrowing_return(const struct borrowing *borrowing) {
+  struct borrow_file file;
+  bool is_returned =
+      borrow_file_load(&file, borrowing->path, borrowing->error) && return_record(borrowing, &file.record);
+  borrow_file_free(&file);
+  return is_returned;
+}
+
+/** Makes room for a new borrow in a file that has a valid token. */
+static bool clear_token(const struct borrowing *borrowing, const struct borrow_record *record,
+                        const struct token *token) {
+  if (!has_expired(record, token)) {
+    return fail(borrowing->error, "BORROW_EXISTS",
+                "\"%s\" is already borrowed for host %s until %s. Return it first, or use another file.",
+                token->offer.feature, token->host, date_format_end(token->offer.until_ms).text);
+  }
+  // Only its own host can know whether the borrow is in use.
+  if (!token_is_for_host(token, borrowing->client->engine.session.identity.host)) return true;
+  // The servers keep the seats for some time after the expiry.
+  return send_return(borrowing, record, token->id) || failure_is(borrowing->error, "BORROW_NOT_RETURNABLE");
+}
+
+/** An unanswered earlier request is returned first, in case it was granted. */
+static bool clear_record(const struct borrowing *borrowing, const struct borrow_record *record) {
+  if (record->stage != BORROW_USABLE) return return_record(borrowing, record);
+  struct token token;
+  // A token that is invalid, or another vendor's, can't be returned to these servers.
+  bool is_clear = !token_verify(&token, record->token, &borrowing->client->trust, borrowing->error) ||
+                  clear_token(borrowing, record, &token);
+  token_free(&token);
+  return is_clear;
+}
+
+static bool check_new_token(const struct borrowing *borrowing, const struct token *token, const char *id) {
+  const lic_client *client = borrowing->client;
+  struct token_check check = {&client->trust, client->engine.session.identity.host, &borrowing->wanted,
+                              system_now().wall_ms};
+  struct covered terms;
+  if (!token_check(token, &check, &terms, borrowing->error)) return false;
+  if (text_equal(token->id, id)) return true;
+  return fail(borrowing->error, "BORROW_INVALID", "The server sent the token of another borrow. Try again.");
+}
+
+/** Saves a token that passes its checks, and otherwise returns the borrow. */
+static bool keep_token(const struct borrowing *borrowing, const struct borrow_record *pending, const char *text) {
+  struct token token;
+  bool is_valid = token_verify(&token, text, &borrowing->client->trust, borrowing->error) &&
+                  check_new_token(borrowing, &token, pending->id);
+  struct borrow_record usable = {BORROW_USABLE, NULL, text, greater(token.offer.since_ms, pending->mark_ms)};
+  token_free(&token);
+  if (is_valid) return borrow_file_save(borrowing->path, &usable, borrowing->error);
+  lic_error ignored;
+  struct borrowing undoing = {.client = borrowing->client, .path = borrowing->path, .error = &ignored};
+  send_return(&undoing, pending, pending->id);
+  return false;
+}
+
+/** The file has the pending record. Its mark is a license time that is known to have passed. */
+static bool ask_for(const struct borrowing *borrowing, const struct borrow_record *pending) {
+  struct call *call = waiting_new_call(borrowing->client, CALL_BORROW, 1, borrowing->error);
+  if (call == NULL) return false;
+  text_copy(call->id, sizeof call->id, pending->id);
+  call->items[0].wanted = borrowing->wanted;
+  call->borrow_ms = (double)borrowing->request.borrow_ms;
+  call->borrow_until_ms = (double)borrowing->request.borrow_until_ms;
+  char *token = NULL;
+  if (!run_call(borrowing, call, &token)) {
+    // After any other failure the outcome is unknown.
+    bool is_final = borrowing->error->status == LIC_DENIED || failure_is(borrowing->error, "REFUSED");
+    if (is_final) save_if_possible(borrowing, &no_borrow);
+    return false;
+  }
+  bool is_kept = keep_token(borrowing, pending, token);
+  free(token);
+  return is_kept;
+}
+
+/**
+ * Recovers an earlier borrow whose answer never arrived, and whose return the servers have just refused. They send a
+ * borrow again that is requested under its id, so it serves a new request for the same seats, with its first expiry.
+ */
+static bool fetch_unanswered(const struct borrowing *borrowing, const char *id) {
+  const char *details = borrowing->error->details;
+  struct json facts;
+  json_parse(&facts, details, strlen(details), JSON_MESSAGE);
+  double until_ms = json_number(&facts, "untilMs");
+  bool is_same = json_is(&facts, "feature", borrowing->wanted.feature) &&
+                 json_number(&facts, "count") == borrowing->wanted.count && until_ms >= 1 && until_ms <= JSON_WHOLE_MAX;
+  struct borrow_record pending = {BORROW_PENDING, id, NULL, json_number(&facts, "atMs")};
+  json_free(&facts);
+  if (!is_same) return false;
+  struct borrowing again = *borrowing;
+  again.request.borrow_ms = 0;
+  again.request.borrow_until_ms = (int64_t)until_ms;
+  return ask_for(&again, &pending);
+}
+
+static bool take_into(const struct borrowing *borrowing, const struct borrow_record *earlier) {
+  if (!clear_record(borrowing, earlier)) {
+    bool is_unanswered = failure_is(borrowing->error, "BORROW_NOT_RETURNABLE") && earlier->token == NULL;
+    return is_unanswered && fetch_unanswered(borrowing, earlier->id);
+  }
+  char id[ID_SIZE];
+  crypto_random_id(id, sizeof id);
+  struct borrow_record pending = {BORROW_PENDING, id, NULL, 0};
+  return borrow_file_save(borrowing->path, &pending, borrowing->error) && ask_for(borrowing, &pending);
+}
+
+bool borrowing_take(const struct borrowing *borrowing) {
+  struct borrow_file file;
+  // A damaged borrow can't be used, so it may be replaced.
+  bool is_read =
+      borrow_file_load(&file, borrowing->path, borrowing->error) || failure_is(borrowing->error, "BORROW_INVALID");
+  bool is_taken = is_read && take_into(borrowing, &file.record);
+  borrow_file_free(&file);
+  return is_taken;
+}
+
+/** A server can't read the id of a message that is too long, so it would never answer. */
+static bool check_presentable(const char *token, lic_error *error) {
+  struct buffer quoted = {0};
+  json_put_text(&quoted, NULL, token);
+  bool fits = quoted.length <= PRESENTED_BYTES_MAX;
+  buffer_free(&quoted);
+  return fits || fail(error, "REFUSED", "The borrow is too long to be presented. It remains valid until it expires.");
+}
+
+static bool present_token(const struct borrowing *borrowing, const char *token) {
+  if (!check_presentable(token, borrowing->error)) return false;
+  struct call *call = waiting_new_call(borrowing->client, CALL_PRESENT, 0, borrowing->error);
+  if (call == NULL) return false;
+  call->token = text_duplicate(token);
+  if (call->token != NULL) return run_call(borrowing, call, NULL);
+  free(call);
+  return fail_without_memory(borrowing->error);
+}
+
+bool borrowing_present(const struct borrowing *borrowing) {
+  struct borrow_file file;
+  bool is_presented =
+      borrow_file_load_usable(&file, borrowing->path, borrowing->error) && present_token(borrowing, file.record.token);
+  borrow_file_free(&file);
+  return is_presented;
+}

@@ -1,0 +1,27 @@
+// Borrows and returns seats so that a crash at any point costs no second seat: a request is saved in the file before
+// it is sent, and a borrow is disabled before its return is sent.
+#ifndef LIC_API_BORROWING_H
+#define LIC_API_BORROWING_H
+
+#include <stdbool.h>
+
+#include "api/client.h"
+
+/** One operation on one file. The caller holds the client's lock for borrowing. */
+struct borrowing {
+  lic_client *client;
+  const char *path;
+  /** All zeros for a return. */
+  lic_request request;
+  struct wanted wanted;
+  lic_error *error;
+};
+
+bool borrowing_take(const struct borrowing *borrowing);
+
+/** Returns the borrow in the file, whichever host it is for, and removes the file. */
+bool borrowing_return(const struct borrowing *borrowing);
+
+bool borrowing_present(const struct borrowing *borrowing);
+
+#endif

@@ -1,0 +1,58 @@
+// The product's handle of a grant or a borrow. The client's thread publishes its state, so reading that needs no lock.
+#ifndef LIC_API_SEAT_H
+#define LIC_API_SEAT_H
+
+#include <stdatomic.h>
+
+#include "api/borrowed.h"
+#include "api/client.h"
+
+struct lic_seat {
+  // These never change. The seat owns one of `holding` and `borrowed`, which keep its texts alive.
+  lic_client *client;
+  struct holding *holding;
+  struct borrowed *borrowed;
+  const struct offer *offer;
+  struct covered terms;
+  int32_t count;
+  void (*on_change)(void *context, lic_seat *seat, lic_state state);
+  void *context;
+
+  // Guarded by the client's lock.
+  lic_seat *next;
+  lic_state announced;
+
+  /** As of the last step. A seat that is held then is held as long as its term lasts. */
+  _Atomic lic_state state;
+  _Atomic double until_monotonic_ms;
+  _Atomic double until_wall_ms;
+  _Atomic double clock_offset_ms;
+  /** Written by the product. */
+  _Atomic double active_at_ms;
+};
+
+/** Made before a call, so that nothing can fail after it. Open it, or free() it. NULL, with an error, without memory.
+ */
+lic_seat *seat_new(const lic_request *request, lic_error *error);
+
+// All functions below need the client's lock.
+
+void seat_open_granted(lic_seat *seat, lic_client *client, struct holding *holding);
+void seat_open_borrowed(lic_seat *seat, lic_client *client, struct borrowed *borrowed, int32_t count);
+
+/** Passes the product's reports of activity to the engine. */
+void seats_report_activity(const lic_client *client);
+
+/** Brings the published states up to date, and sets the alarm for the ends of their terms. */
+void seats_publish(lic_client *client);
+
+/** Calls `on_change`, and releases the lock meanwhile. */
+void seats_announce_changes(lic_client *client);
+
+/** Ends all seats as checked in. */
+void seats_end_all(lic_client *client);
+
+/** Ends the seats of a borrow that is about to be returned. */
+void seats_end_borrow(lic_client *client, const char *borrow_id);
+
+#endif

@@ -1,0 +1,59 @@
+// What the product reads of a seat, from any thread and without a lock.
+#include "api/seat.h"
+
+lic_state lic_seat_state(const lic_seat *seat) {
+  if (seat == NULL || client_is_forked(seat->client)) return LIC_ENDED;
+  lic_state published = atomic_load(&seat->state);
+  if (published != LIC_HOLDING) return published;
+  struct term term;
+  term.clock_offset_ms = atomic_load(&seat->clock_offset_ms);
+  term.until_wall_ms = atomic_load(&seat->until_wall_ms);
+  term.until_monotonic_ms = atomic_load(&seat->until_monotonic_ms);
+  if (term_lasts(term, system_now())) return LIC_HOLDING;
+  // After a suspend or a jump of the clock, the client's thread would sleep on until its next heartbeat.
+  waker_wake(seat->client->waker);
+  return LIC_LOST;
+}
+
+int lic_holds(const lic_seat *seat) { return lic_seat_state(seat) == LIC_HOLDING; }
+
+void lic_seat_active(lic_seat *seat) {
+  if (seat != NULL) atomic_store(&seat->active_at_ms, system_now().monotonic_ms);
+}
+
+int32_t lic_seat_count(const lic_seat *seat) { return seat->count; }
+
+const char *lic_seat_id(const lic_seat *seat) { return seat->holding == NULL ? "" : seat->holding->id; }
+
+const char *lic_seat_feature(const lic_seat *seat) { return seat->offer->feature; }
+
+const char *lic_seat_version(const lic_seat *seat) { return seat->offer->version; }
+
+const char *lic_seat_licensee(const lic_seat *seat) { return seat->terms.licensee; }
+
+const char *lic_seat_license_id(const lic_seat *seat) { return seat->terms.license_id; }
+
+const char *lic_seat_vendor_data(const lic_seat *seat) { return seat->terms.vendor_data; }
+
+int64_t lic_seat_expires_at_ms(const lic_seat *seat) {
+  return seat->terms.expires_at_ms == INFINITY ? 0 : (int64_t)seat->terms.expires_at_ms;
+}
+
+int lic_seat_in_grace(const lic_seat *seat) { return seat->holding != NULL && seat->holding->is_in_grace; }
+
+int lic_seat_overdraft(const lic_seat *seat) { return seat->holding != NULL && seat->holding->is_overdraft; }
+
+int64_t lic_seat_borrowed_until_ms(const lic_seat *seat) {
+  return seat->borrowed == NULL ? 0 : (int64_t)seat->offer->until_ms;
+}
+
+const char *lic_seat_end_reason(const lic_seat *seat) {
+  if (client_is_forked(seat->client)) return "forked";
+  if (atomic_load(&seat->state) != LIC_ENDED) return NULL;
+  return seat->holding == NULL ? seat->borrowed->end_reason : seat->holding->end_reason;
+}
+
+const char *lic_seat_end_note(const lic_seat *seat) {
+  if (seat->holding == NULL || atomic_load(&seat->state) != LIC_ENDED) return NULL;
+  return seat->holding->end_note[0] == '\0' ? NULL : seat->holding->end_note;
+}

@@ -1,0 +1,75 @@
+#include "api/waiting.h"
+
+#include <stdlib.h>
+
+#include "base/failure.h"
+
+struct lic_canceller {
+  lic_client *client;
+  atomic_bool is_cancelled;
+};
+
+lic_canceller *lic_canceller_new(lic_client *client) {
+  lic_canceller *canceller = client == NULL ? NULL : malloc(sizeof *canceller);
+  if (canceller == NULL) return NULL;
+  client_retain(client);
+  canceller->client = client;
+  atomic_init(&canceller->is_cancelled, false);
+  return canceller;
+}
+
+void lic_cancel(lic_canceller *canceller) {
+  if (canceller == NULL || client_is_forked(canceller->client)) return;
+  atomic_store(&canceller->is_cancelled, true);
+  // A signal handler can take no lock. The client's thread wakes the waiting threads after its step.
+  waker_wake(canceller->client->waker);
+}
+
+void lic_canceller_free(lic_canceller *canceller) {
+  if (canceller == NULL) return;
+  if (!client_is_forked(canceller->client)) client_release(canceller->client);
+  free(canceller);
+}
+
+struct call *waiting_new_call(const lic_client *client, enum call_kind kind, size_t item_count, lic_error *error) {
+  struct call *call = call_new(kind, item_count);
+  if (call == NULL) {
+    fail_without_memory(error);
+    return NULL;
+  }
+  call->timeout_ms = client->timeout_ms;
+  return call;
+}
+
+/** Returns false, with the reason, if the call must not go on. */
+static bool may_continue(const lic_client *client, const lic_canceller *canceller, lic_error *error) {
+  if (client->is_closed) return fail(error, "CLOSED", "The client is closed.");
+  if (canceller == NULL) return true;
+  if (canceller->client != client) return fail_argument(error, "canceller", "belongs to another client");
+  return !atomic_load(&canceller->is_cancelled) || fail(error, "CANCELLED", "The call was cancelled.");
+}
+
+static void announce_position(lic_client *client, const lic_request *request, int32_t position) {
+  monitor_unlock(&client->monitor);
+  request->on_queued(request->context, position);
+  client_lock(client);
+}
+
+bool waiting_run(lic_client *client, struct call *call, const lic_request *request, lic_error *error) {
+  call->has_caller = true;
+  call->fails_fast = request->fail_fast != 0;
+  engine_begin(&client->engine, call);
+  for (int32_t position = 0; !call->has_result;) {
+    if (!may_continue(client, request->canceller, &call->error)) {
+      calls_abandon(&client->engine.calls, call);
+    } else if (call->position != position && request->on_queued != NULL) {
+      position = call->position;
+      announce_position(client, request, position);
+    } else {
+      client_await_step(client, INFINITY);
+    }
+  }
+  call->has_caller = false;
+  *error = call->error;
+  return error->status == LIC_OK;
+}

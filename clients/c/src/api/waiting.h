@@ -1,0 +1,18 @@
+// Runs a call for a thread of the product, which waits for its result.
+#ifndef LIC_API_WAITING_H
+#define LIC_API_WAITING_H
+
+#include <stdbool.h>
+
+#include "api/client.h"
+
+/** A call with the client's timeout; NULL, with an error, if there is no memory. Pass it to waiting_run() or free(). */
+struct call *waiting_new_call(const lic_client *client, enum call_kind kind, size_t item_count, lic_error *error);
+
+/**
+ * With the lock: hands the call to the engine, and waits for its result. It obeys `canceller`, `fail_fast` and
+ * `on_queued` of the request. The call may be read until the lock is released, and belongs to the engine.
+ */
+bool waiting_run(lic_client *client, struct call *call, const lic_request *request, lic_error *error);
+
+#endif

@@ -1,0 +1,116 @@
+#include "base/text.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static bool is_continuation(char byte) { return ((unsigned char)byte & 0xC0U) == 0x80; }
+
+static size_t length_announced_by(unsigned char first) {
+  if (first < 0x80) return 1;
+  if (first < 0xC0 || first >= 0xF8) return 0;
+  if (first < 0xE0) return 2;
+  return first < 0xF0 ? 3 : 4;
+}
+
+size_t utf8_decode(const char *bytes, size_t length, uint32_t *character) {
+  static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
+  unsigned char first = length == 0 ? 0xFF : (unsigned char)bytes[0];
+  size_t count = length_announced_by(first);
+  if (count == 0 || count > length) return 0;
+  uint32_t code = count == 1 ? first : first & (0xFFU >> (count + 1));
+  for (size_t i = 1; i < count; i++) {
+    if (!is_continuation(bytes[i])) return 0;
+    code = code << 6U | ((unsigned char)bytes[i] & 0x3FU);
+  }
+  if (code < least[count] || code > 0x10FFFF || (code >= 0xD800 && code <= 0xDFFF)) return 0;
+  *character = code;
+  return count;
+}
+
+void utf8_add(struct buffer *buffer, uint32_t character) {
+  if (character > 0 && character < 0x80) {
+    buffer_add_char(buffer, (char)character);
+    return;
+  }
+  static const uint32_t markers[] = {0, 0xC0, 0xE0, 0xF0};
+  unsigned following = 1U + (character >= 0x800) + (character >= 0x10000);
+  buffer_add_char(buffer, (char)(markers[following] | character >> (6 * following)));
+  while (following-- > 0) buffer_add_char(buffer, (char)(0x80U | (character >> (6 * following) & 0x3FU)));
+}
+
+bool text_is_name(const char *text) {
+  size_t units = 0;
+  for (size_t left = strlen(text); left > 0;) {
+    uint32_t character = 0;
+    size_t length = utf8_decode(text, left, &character);
+    if (length == 0) return false;
+    units += character > 0xFFFF ? 2 : 1;
+    text += length;
+    left -= length;
+  }
+  return units >= 1 && units <= NAME_CHARS_MAX;
+}
+
+bool text_equal(const char *one, const char *other) {
+  return one == NULL || other == NULL ? one == other : strcmp(one, other) == 0;
+}
+
+bool text_starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
+
+bool text_consists_of(const char *text, const char *characters) { return text[strspn(text, characters)] == '\0'; }
+
+char text_lower(char character) { return (char)(character >= 'A' && character <= 'Z' ? character + 32 : character); }
+
+static void copy_part(char *target, size_t size, const char *text, size_t length) {
+  if (length >= size) {
+    length = size - 1;
+    while (length > 0 && is_continuation(text[length])) length--;
+  }
+  memcpy(target, text, length);
+  target[length] = '\0';
+}
+
+void text_copy(char *target, size_t size, const char *text) {
+  copy_part(target, size, text == NULL ? "" : text, text == NULL ? 0 : strlen(text));
+}
+
+/** Also the characters that change the direction of the text around them. */
+static bool is_control(uint32_t character) {
+  return character < 0x20 || (character >= 0x7F && character < 0xA0) || (character >= 0x2028 && character <= 0x202E) ||
+         (character >= 0x2066 && character <= 0x2069);
+}
+
+void text_format_list(char *target, size_t size, const char *format, va_list arguments) {
+  // Some C libraries return -1 for a text that was cut, and leave it without an end.
+  if (vsnprintf(target, size, format, arguments) < 0) target[size - 1] = '\0';
+  for (size_t at = 0, end = strlen(target); at < end;) {
+    uint32_t character = 0;
+    size_t length = utf8_decode(target + at, end - at, &character);
+    if (length == 0) length = 1;
+    if (is_control(character)) memset(target + at, '?', length);
+    at += length;
+  }
+}
+
+void text_format(char *target, size_t size, const char *format, ...) {
+  va_list arguments;
+  va_start(arguments, format);
+  text_format_list(target, size, format, arguments);
+  va_end(arguments);
+}
+
+char *text_duplicate(const char *text) {
+  struct buffer copy = {0};
+  buffer_add_text(&copy, text);
+  return buffer_take(&copy);
+}
+
+bool text_next_entry(const char **list, const char *separators, char *entry, size_t size) {
+  const char *start = *list;
+  while (*start != '\0' && (strchr(separators, *start) != NULL || strchr(WHITE_SPACE, *start) != NULL)) start++;
+  size_t length = strcspn(start, separators);
+  *list = start + length;
+  while (length > 0 && strchr(WHITE_SPACE, start[length - 1]) != NULL) length--;
+  copy_part(entry, size, start, length);
+  return length > 0;
+}

@@ -1,0 +1,42 @@
+// Hashes, signatures and random values, from OpenSSL. No function leaves an entry in the thread's queue of errors.
+#ifndef LIC_LICENSE_CRYPTO_H
+#define LIC_LICENSE_CRYPTO_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "base/buffer.h"
+
+enum {
+  /** SHA-256 in hexadecimal, with a zero byte. */
+  HASH_SIZE = 65,
+  /** "ed25519:" and 32 bytes in base64url, with a zero byte. */
+  IDENTITY_KEY_SIZE = 52,
+  /** The text of the longest RSA key fits. */
+  KEY_SIZE = 2048,
+  /** 16 random bytes in base64url, with a zero byte. */
+  ID_SIZE = 23,
+  /** 32 random bytes in base64url, with a zero byte. */
+  SECRET_SIZE = 44,
+};
+
+/** Call it before any other use of OpenSSL. It may be repeated. */
+bool crypto_start(void);
+
+bool crypto_hash(char hash[HASH_SIZE], const void *bytes, size_t length);
+
+/** Whether the text is a public key that docs/reference/license-file.md allows: "ed25519:..." or "rsa:...". */
+bool crypto_is_key(const char *key);
+
+bool crypto_is_identity_key(const char *key);
+
+/** Verifies a signature in base64url with the algorithm of the key. */
+bool crypto_verifies(const char *key, const struct buffer *message, const char *signature);
+
+/** `size` is ID_SIZE or SECRET_SIZE. Without randomness the id is empty, which no server accepts. */
+void crypto_random_id(char *id, size_t size);
+
+/** From 0 to 1, for spreading delays. */
+double crypto_random_fraction(void);
+
+#endif

@@ -1,0 +1,74 @@
+#include "license/use.h"
+
+enum { BY_USER = 1, BY_HOST = 2, BY_DISPLAY = 4, BY_KEY = 8 };
+
+static unsigned shared_fields(const struct json *terms) {
+  static const char *const names[] = {"user", "host", "display", "key"};
+  if (json_member(terms, "sharedBy") == NULL) return json_member(terms, "suite") == NULL ? 0 : BY_USER | BY_HOST;
+  unsigned fields = 0;
+  for (unsigned bit = 0; bit < sizeof names / sizeof *names; bit++) {
+    if (json_includes(json_list(terms, "sharedBy"), names[bit])) fields |= 1U << bit;
+  }
+  return fields;
+}
+
+static struct share share_of(const struct json *terms, const struct wanted *wanted) {
+  if (json_member(terms, "named") != NULL) return (struct share){.fields = BY_USER};
+  struct share share = {.fields = shared_fields(terms), .sharers_max = json_number(terms, "sharersMax")};
+  if (share.fields & BY_DISPLAY) share.display = wanted->display;
+  if (share.fields & BY_KEY) share.key = wanted->share_key;
+  // A request that leaves out one of the fields shares with nobody.
+  return text_equal(share.display, "") || text_equal(share.key, "") ? (struct share){0} : share;
+}
+
+struct use use_of(const struct source *source, const struct claim *claim) {
+  const struct part *part = source->pool.parts;
+  struct use use = {.feature = part->name, .version = part->version_text, .amount = claim->offer->count};
+  if (source->price > 0) use.amount *= source->price;
+  if (claim->kind == CLAIM_GRANT) use.share = share_of(part->terms, claim->wanted);
+  if (claim->kind == CLAIM_CONSUMPTION) {
+    use.metered = json_text(part->terms, "metered");
+    // Units that never reset count from the start of their license. Other periods follow the servers' license time.
+    use.period_ms = text_equal(use.metered, "once") ? part->starts_at_ms : claim->offer->resets_at_ms;
+  }
+  return use;
+}
+
+bool use_is_same_pool(const struct use *one, const struct use *other) {
+  return text_equal(one->feature, other->feature) && text_equal(one->metered, other->metered) &&
+         one->period_ms == other->period_ms && version_is_same(one->version, other->version);
+}
+
+static bool shares_with(const struct use *one, const struct use *other) {
+  const struct share *share = &one->share;
+  return share->fields != 0 && share->fields == other->share.fields && share->sharers_max == other->share.sharers_max &&
+         text_equal(share->display, other->share.display) && text_equal(share->key, other->share.key) &&
+         use_is_same_pool(one, other);
+}
+
+double use_sharers(const struct use *list, const struct use *use) {
+  double sharers = 0;
+  for (; list != NULL; list = list->next) sharers += shares_with(use, list);
+  return sharers;
+}
+
+/** Sharers form groups in the order of their amounts, and each group takes the seats of its first use. */
+static bool leads_a_group(const struct use *list, const struct use *use) {
+  if (use->share.fields == 0) return true;
+  int64_t rank = 0;
+  bool is_earlier = true;
+  for (; list != NULL && (rank == 0 || use->share.sharers_max >= 1); list = list->next) {
+    if (list == use) is_earlier = false;
+    bool is_ahead = list->amount > use->amount || (is_earlier && list->amount == use->amount);
+    if (is_ahead && shares_with(use, list)) rank++;
+  }
+  return use->share.sharers_max >= 1 ? rank % (int64_t)use->share.sharers_max == 0 : rank == 0;
+}
+
+double use_total(const struct use *list, const struct use *use) {
+  double total = 0;
+  for (const struct use *one = list; one != NULL; one = one->next) {
+    if (use_is_same_pool(one, use) && leads_a_group(list, one)) total += one->amount;
+  }
+  return total;
+}

@@ -1,0 +1,142 @@
+#include "logic/calls.h"
+
+#include <stdlib.h>
+
+struct call *call_new(enum call_kind kind, size_t item_count) {
+  struct call *call = calloc(1, sizeof *call + item_count * sizeof *call->items);
+  if (call == NULL) return NULL;
+  call->kind = kind;
+  call->item_count = item_count;
+  call->timeout_ms = call->deadline_ms = INFINITY;
+  return call;
+}
+
+bool call_is_sessionless(const struct call *call) { return call->kind == CALL_RETURN || call->kind == CALL_PRESENT; }
+
+bool call_takes(const struct call *call) {
+  return call->kind == CALL_CHECKOUT || call->kind == CALL_CONSUME || call->kind == CALL_BORROW;
+}
+
+double call_wait_until_ms(const struct call *call) { return call->began_ms + call->wait_ms; }
+
+static void free_unneeded(struct calls *calls, bool frees_all) {
+  for (struct call **at = &calls->first; *at != NULL;) {
+    struct call *call = *at;
+    if (frees_all || (call->stage == STAGE_DONE && !call->has_caller)) {
+      *at = call->next;
+      free(call->token);
+      free(call);
+    } else {
+      at = &call->next;
+    }
+  }
+}
+
+void calls_free(struct calls *calls) { free_unneeded(calls, true); }
+
+void calls_sweep(struct calls *calls) { free_unneeded(calls, false); }
+
+/** The call may be in the list already. */
+static void send_last(struct calls *calls, struct call *call) {
+  struct call **at = &calls->first;
+  for (; *at != NULL; at = &(*at)->next) {
+    if (*at == call) *at = call->next;
+    if (*at == NULL) break;
+  }
+  *at = call;
+  call->next = NULL;
+  call->stage = STAGE_UNSENT;
+  call->deadline_ms = lesser(call->deadline_ms, calls->clock->now.monotonic_ms + call->timeout_ms);
+  clock_step_again(calls->clock);
+}
+
+void calls_add(struct calls *calls, struct call *call) {
+  call->began_ms = calls->clock->now.monotonic_ms;
+  send_last(calls, call);
+}
+
+void calls_repeat(struct calls *calls, struct call *call) {
+  if (call->has_result) {
+    calls_finish(call);
+  } else {
+    send_last(calls, call);
+  }
+}
+
+void calls_finish(struct call *call) {
+  call->stage = STAGE_DONE;
+  call->has_result = true;
+}
+
+/** Adds a request that nobody waits for; NULL if there is no memory. */
+static struct call *add_own(struct calls *calls, enum call_kind kind, const char *id) {
+  struct call *call = call_new(kind, 0);
+  if (call == NULL) return NULL;
+  text_copy(call->id, sizeof call->id, id);
+  calls_add(calls, call);
+  return call;
+}
+
+void calls_cancel(struct calls *calls, const struct call *checkout) {
+  struct call *cancel = add_own(calls, CALL_CANCEL, "");
+  if (cancel != NULL) cancel->checkout_seq = checkout->checkout_seq;
+}
+
+void calls_release(struct calls *calls, struct holding *holding) {
+  holding_end(holding, "checkedIn", NULL);
+  if (!holding->is_live) return;
+  holding->is_live = add_own(calls, holding->is_ending ? CALL_ACKNOWLEDGE : CALL_CHECKIN, holding->id) == NULL;
+}
+
+void calls_give_back(struct calls *calls, struct call *call) {
+  for (struct item *item = call->items; item < call->items + call->item_count; item++) {
+    if (item->holding == NULL) continue;
+    calls_release(calls, item->holding);
+    item->holding->is_owned = false;
+    item->holding = NULL;
+  }
+  // A consumption gets its id when it is first sent.
+  if (call->kind == CALL_CONSUME && call->id[0] != '\0') add_own(calls, CALL_RETURN, call->id);
+}
+
+void calls_abandon(struct calls *calls, struct call *call) {
+  call->has_result = true;
+  if (call->stage == STAGE_QUEUED) {
+    calls_cancel(calls, call);
+  } else if (call->stage != STAGE_IN_FLIGHT) {
+    call->stage = STAGE_DONE;
+  }
+  calls_give_back(calls, call);
+}
+
+bool calls_are_releasing(const struct calls *calls, const char *grant) {
+  for (const struct call *call = calls->first; call != NULL; call = call->next) {
+    bool releases = call->kind == CALL_CHECKIN || call->kind == CALL_ACKNOWLEDGE;
+    if (releases && call->stage != STAGE_DONE && text_equal(call->id, grant)) return true;
+  }
+  return false;
+}
+
+struct call *calls_first_in(const struct calls *calls, enum call_stage stage) {
+  struct call *call = calls->first;
+  while (call != NULL && call->stage != stage) call = call->next;
+  return call;
+}
+
+struct call *calls_queued(const struct calls *calls, double seq) {
+  struct call *call = calls->first;
+  while (call != NULL && !(call->stage == STAGE_QUEUED && call->checkout_seq == seq)) call = call->next;
+  return call;
+}
+
+bool calls_are_pending(const struct calls *calls) {
+  const struct call *call = calls->first;
+  while (call != NULL && call->stage == STAGE_DONE) call = call->next;
+  return call != NULL;
+}
+
+bool calls_are_urgent(const struct calls *calls) {
+  const struct call *call = calls->first;
+  while (call != NULL && (call->has_result || call->stage == STAGE_QUEUED)) call = call->next;
+  return call != NULL;
+}

@@ -1,0 +1,142 @@
+// The pending requests of a client, from the call of the product to its result. The session sends them.
+#ifndef LIC_LOGIC_CALLS_H
+#define LIC_LOGIC_CALLS_H
+
+#include <stdbool.h>
+
+#include "logic/holdings.h"
+
+enum { FEATURES_MAX = 32 };
+
+enum call_kind {
+  CALL_CHECKOUT,
+  CALL_CONSUME,
+  CALL_BORROW,
+  CALL_RETURN,
+  CALL_PRESENT,
+  CALL_CHECKIN,
+  CALL_ACKNOWLEDGE,
+  CALL_CANCEL,
+  CALL_GOODBYE,
+};
+
+enum call_stage {
+  STAGE_UNSENT,
+  STAGE_IN_FLIGHT,
+  /** In the servers' queue. */
+  STAGE_QUEUED,
+  /** Waits for the servers to open, and is sent again at its deadline. */
+  STAGE_POSTPONED,
+  /** Granted, but not checked or not confirmed yet. */
+  STAGE_CHECKING,
+  STAGE_DONE,
+};
+
+/** One feature of a call. */
+struct item {
+  struct wanted wanted;
+  /** The call owns it until it succeeds, and the caller from then on. */
+  struct holding *holding;
+};
+
+/** The list of calls owns a call, and frees it once it is done and has no caller. Times are monotonic. */
+struct call {
+  struct call *next;
+  enum call_kind kind;
+  enum call_stage stage;
+  /** A thread of the product points to it. */
+  bool has_caller;
+  /** `error` has the result. A call that was abandoned has its result before it is done. */
+  bool has_result;
+  lic_error error;
+
+  /** Of a grant, a borrow or a consumption. */
+  char id[NAME_SIZE];
+  /** The number of this request; of a cancellation, that of the checkout. */
+  double checkout_seq;
+  /** Owned: the token to present, or the one that was borrowed. */
+  char *token;
+  /** Of a borrow: one of them is set. */
+  double borrow_ms;
+  double borrow_until_ms;
+
+  /** How long each attempt may look for a leader. */
+  double timeout_ms;
+  double wait_ms;
+  bool fails_fast;
+  double began_ms;
+  double deadline_ms;
+  /** How often it was repeated because its answer could not be checked. */
+  int repeats;
+  /** In the queue; 0 before. */
+  int32_t position;
+
+  /** The answer to a consumption. */
+  struct origin origin;
+  struct offer units;
+  double units_left;
+
+  size_t item_count;
+  struct item items[];
+};
+
+/** A call that waits for ever; NULL if there is no memory. */
+struct call *call_new(enum call_kind kind, size_t item_count);
+
+/** Whether the servers take it without a session. */
+bool call_is_sessionless(const struct call *call);
+
+/** Whether it takes seats or units. Only such a request can begin a session. */
+bool call_takes(const struct call *call);
+
+double call_wait_until_ms(const struct call *call);
+
+struct calls {
+  struct clock *clock;
+  struct holdings *holdings;
+  /** In the order in which they are sent. */
+  struct call *first;
+};
+
+void calls_free(struct calls *calls);
+
+/** Frees the calls that are done and have no caller. */
+void calls_sweep(struct calls *calls);
+
+/** Takes a new call. */
+void calls_add(struct calls *calls, struct call *call);
+
+/** Sends a call again as a new request, after all others, unless it was abandoned. */
+void calls_repeat(struct calls *calls, struct call *call);
+
+/** Ends a call that was answered. Unless it was abandoned, its result is what `error` says. */
+void calls_finish(struct call *call);
+
+/** Ends a call with the failure in its `error`. A request in flight is completed, since no number may be skipped. */
+void calls_abandon(struct calls *calls, struct call *call);
+
+/** Gives back the seats or units that a call has got, or may get. */
+void calls_give_back(struct calls *calls, struct call *call);
+
+/** Removes a checkout from the servers' queue. */
+void calls_cancel(struct calls *calls, const struct call *checkout);
+
+/** Gives back a grant that the product does not use. If there is no memory for that, it stays live. */
+void calls_release(struct calls *calls, struct holding *holding);
+
+/** Whether the servers have yet to confirm that this grant was given back. */
+bool calls_are_releasing(const struct calls *calls, const char *grant);
+
+/** The first call in this stage, or NULL. */
+struct call *calls_first_in(const struct calls *calls, enum call_stage stage);
+
+/** The queued checkout with this number, or NULL. */
+struct call *calls_queued(const struct calls *calls, double seq);
+
+/** Whether any call is not done. */
+bool calls_are_pending(const struct calls *calls);
+
+/** Whether any call waits for more than its turn in the queue. */
+bool calls_are_urgent(const struct calls *calls);
+
+#endif

@@ -1,0 +1,33 @@
+// The time of one step of the logic. Each question about a future time also sets the alarm for it, so the client's
+// thread sleeps exactly until some answer changes.
+#ifndef LIC_LOGIC_CLOCK_H
+#define LIC_LOGIC_CLOCK_H
+
+#include <stdbool.h>
+
+#include "base/instant.h"
+
+struct clock {
+  struct instant now;
+  /** When the next step is due, monotonic. */
+  double wake_at_ms;
+};
+
+/** Whether the monotonic clock has reached this time. If not, a step is due then. */
+static inline bool clock_reached(struct clock *clock, double at_ms) {
+  if (clock->now.monotonic_ms >= at_ms) return true;
+  clock->wake_at_ms = lesser(clock->wake_at_ms, at_ms);
+  return false;
+}
+
+/** The same for the wall clock. */
+static inline bool clock_reached_wall(struct clock *clock, double wall_ms) {
+  if (clock->now.wall_ms >= wall_ms) return true;
+  clock->wake_at_ms = lesser(clock->wake_at_ms, wall_ms - instant_offset_ms(clock->now));
+  return false;
+}
+
+/** Asks for another step at once, after a change that an earlier part of the step has to see. */
+static inline void clock_step_again(struct clock *clock) { clock->wake_at_ms = clock->now.monotonic_ms; }
+
+#endif

@@ -1,0 +1,222 @@
+#include "logic/engine.h"
+
+#include "base/failure.h"
+#include "logic/handover.h"
+#include "logic/messages.h"
+
+enum {
+  /** A silent connection is replaced after this time. The time doubles, since the server may just be slow. */
+  SILENCE_MS_MIN = 3000,
+  SILENCE_MS_MAX = 20000,
+  /** How long an accepted connection gets for its handshake, with and without a call that waits. */
+  URGENT_HANDSHAKE_WAIT_MS = 3000,
+  IDLE_HANDSHAKE_WAIT_MS = 10000,
+  /** The shortest lease that a license can have. It is assumed for a queue entry until a server names the real one. */
+  LEASE_MS_MIN = 10000,
+};
+
+void engine_init(struct engine *engine, struct trust *trust, const struct identity *identity,
+                 const struct address_list *addresses) {
+  engine->clock = (struct clock){0};
+  engine->trust = trust;
+  servers_init(&engine->servers, addresses, &engine->clock);
+  issuer_init(&engine->issuer, trust, &engine->clock);
+  holdings_init(&engine->holdings, &engine->issuer, &engine->clock);
+  engine->calls = (struct calls){.clock = &engine->clock, .holdings = &engine->holdings};
+  session_init(&engine->session, identity, &engine->calls);
+  engine->search_from_ms = INFINITY;
+  engine->silence_ms = SILENCE_MS_MIN;
+}
+
+void engine_free(struct engine *engine) {
+  session_free(&engine->session);
+  calls_free(&engine->calls);
+  holdings_free(&engine->holdings);
+  link_free(&engine->issuer.fetch_link);
+  servers_free(&engine->servers);
+}
+
+size_t engine_link_count(const struct engine *engine) { return 1 + engine->servers.count; }
+
+struct link *engine_link(struct engine *engine, size_t index) {
+  return index == 0 ? &engine->issuer.fetch_link : &engine->servers.links[index - 1];
+}
+
+void engine_begin(struct engine *engine, struct call *call) {
+  if (!calls_are_urgent(&engine->calls)) servers_end_pauses(&engine->servers);
+  calls_add(&engine->calls, call);
+}
+
+void engine_link_opened(struct engine *engine, struct link *link, const char *certificate_hash) {
+  link_greet(link, certificate_hash, engine->trust, engine->session.receipt);
+}
+
+static void receive(struct engine *engine, struct link *link, const struct json *message) {
+  bool is_fetch = link == &engine->issuer.fetch_link;
+  if (link->stage == LINK_GREETING) {
+    if (link_check_welcome(link, message, engine->trust) && !is_fetch) servers_learn(&engine->servers, message);
+  } else if (message_is(message, "control") && !is_fetch) {
+    link_update_view(link, message);
+    servers_learn(&engine->servers, message);
+  } else if (link == engine->session.link && link->dials == engine->link_dials) {
+    session_receive(&engine->session, message);
+    if (engine->session.waiting_since_ms == INFINITY) engine->silence_ms = SILENCE_MS_MIN;
+  }
+}
+
+void engine_link_received(struct engine *engine, struct link *link) {
+  struct json message;
+  while (link_next_message(link, &message)) {
+    receive(engine, link, &message);
+    json_free(&message);
+  }
+}
+
+static double lease_ms(const struct engine *engine) {
+  double shortest_ms = session_lease_ms(&engine->session);
+  return shortest_ms > 0 ? shortest_ms : LEASE_MS_MIN;
+}
+
+/** How long a server may need while all clients reconnect. Half of the lease is left for trying another server. */
+static double storm_ms(const struct engine *engine) {
+  return lesser(engine->session.return_over_ms, lease_ms(engine) / 2);
+}
+
+/** When the answer that the session's server owes is late. */
+static double overdue_at_ms(const struct session *session) {
+  return session->waiting_since_ms + greater(session->link->view.repeat_after_ms, 2 * session->answer_ms);
+}
+
+static void drop_silent_link(struct engine *engine) {
+  struct session *session = &engine->session;
+  double silence_ms = greater(engine->silence_ms, storm_ms(engine));
+  if (session->link == NULL || !clock_reached(&engine->clock, overdue_at_ms(session) + silence_ms)) return;
+  engine->silence_ms = lesser(2 * engine->silence_ms, SILENCE_MS_MAX);
+  link_fail(session->link, "NO_SERVER", "no answer");
+}
+
+/** A new term ends the binding, also at the same server. */
+static void choose_link(struct engine *engine) {
+  struct session *session = &engine->session;
+  struct link *link = servers_best(&engine->servers, session->link, engine->search_from_ms);
+  bool is_unchanged = link == NULL || (link->dials == engine->link_dials && link->view.term == engine->term);
+  if (link == session->link && is_unchanged) return;
+  session_use(session, link);
+  if (link == NULL) return;
+  engine->link_dials = link->dials;
+  engine->term = link->view.term;
+  issuer_use(&engine->issuer, link);
+}
+
+static bool is_hopeless(const struct engine *engine, const struct call *call) {
+  return call->has_caller && servers_have_failed(&engine->servers, call->began_ms, !call->fails_fast);
+}
+
+static void give_up(struct engine *engine, struct call *call) {
+  if (call->stage == STAGE_QUEUED && engine->session.is_bound) {
+    fail(&call->error, "WAIT_OVER", "No seat of \"%s\" became free in time.", call->items[0].wanted.feature);
+  } else if (engine->session.is_busy) {
+    fail(&call->error, "BUSY", "The license server is overloaded. Try again later.");
+  } else {
+    servers_explain(&engine->servers, &call->error);
+  }
+  calls_abandon(&engine->calls, call);
+}
+
+static void review_call(struct engine *engine, struct call *call) {
+  if (call->stage == STAGE_CHECKING) handover_try(&engine->calls, call);
+  if (call->has_result) return;
+  bool is_due = clock_reached(&engine->clock, call->deadline_ms);
+  if (is_due && call->stage == STAGE_POSTPONED) {
+    call->deadline_ms = INFINITY;
+    calls_repeat(&engine->calls, call);
+  } else if (is_due || (call->stage != STAGE_QUEUED && is_hopeless(engine, call))) {
+    give_up(engine, call);
+  }
+}
+
+static void review(struct engine *engine) {
+  holdings_review(&engine->holdings);
+  // A call that is repeated moves to the end of the list, so its successor is read first.
+  for (struct call *call = engine->calls.first, *next = NULL; call != NULL; call = next) {
+    next = call->next;
+    review_call(engine, call);
+  }
+  for (struct holding *holding = engine->holdings.first; holding != NULL; holding = holding->next) {
+    if (holding_has_ended(holding)) calls_release(&engine->calls, holding);
+  }
+  calls_sweep(&engine->calls);
+}
+
+/** A random delay spreads out the clients that lose their server together. */
+static double search_delay_ms(const struct engine *engine) {
+  double spread_ms = lesser(engine->session.return_over_ms / 2, lease_ms(engine) / 4);
+  return spread_ms > 0 ? spread_ms * crypto_random_fraction() : 0;
+}
+
+static struct search search_for(const struct engine *engine, bool is_urgent) {
+  double wait_ms = is_urgent ? URGENT_HANDSHAKE_WAIT_MS : lesser(IDLE_HANDSHAKE_WAIT_MS, lease_ms(engine) / 6);
+  return (struct search){
+      .is_urgent = is_urgent,
+      .is_patient = !is_urgent || engine->session.link != NULL,
+      .handshake_wait_ms = is_urgent ? wait_ms : greater(wait_ms, storm_ms(engine)),
+  };
+}
+
+/** Dials other servers while the leader is unknown or its answer is overdue. Otherwise one connection is enough. */
+static void search(struct engine *engine) {
+  struct session *session = &engine->session;
+  struct link *link = session->link;
+  bool is_served = link != NULL && link_is_in_control(link) && !clock_reached(&engine->clock, overdue_at_ms(session));
+  if (is_served || !session_needs_server(session)) {
+    if (is_served || link == NULL) engine->search_from_ms = INFINITY;
+    servers_close_all_but(&engine->servers, link);
+    return;
+  }
+  double now_ms = engine->clock.now.monotonic_ms;
+  bool is_urgent = calls_are_urgent(&engine->calls);
+  if (engine->search_from_ms == INFINITY) {
+    engine->search_from_ms = now_ms + search_delay_ms(engine);
+    clock_step_again(&engine->clock);
+  }
+  if (is_urgent) engine->search_from_ms = lesser(engine->search_from_ms, now_ms);
+  if (!clock_reached(&engine->clock, engine->search_from_ms)) return;
+  struct search how = search_for(engine, is_urgent);
+  servers_search(&engine->servers, &how);
+}
+
+void engine_step(struct engine *engine) {
+  engine->clock.wake_at_ms = INFINITY;
+  choose_link(engine);
+  review(engine);
+  session_send(&engine->session);
+  drop_silent_link(engine);
+  issuer_step(&engine->issuer);
+  search(engine);
+  for (size_t i = 0; i < engine_link_count(engine); i++) link_check_timeout(engine_link(engine, i));
+}
+
+void engine_say_goodbye(struct engine *engine) {
+  struct session *session = &engine->session;
+  for (struct call *call = engine->calls.first; call != NULL; call = call->next) {
+    if (call->has_result || !call->has_caller) continue;
+    fail(&call->error, "CLOSED", "The client is closed.");
+    calls_abandon(&engine->calls, call);
+  }
+  // No server is dialled for a session that holds nothing.
+  bool needs_goodbye = session->is_bound || session_needs_server(session);
+  for (struct holding *holding = engine->holdings.first; holding != NULL; holding = holding->next) {
+    holding_end(holding, "checkedIn", NULL);
+    holding->is_live = false;
+  }
+  struct call *goodbye = needs_goodbye ? call_new(CALL_GOODBYE, 0) : NULL;
+  if (goodbye != NULL) engine_begin(engine, goodbye);
+}
+
+void engine_stop(struct engine *engine) {
+  for (size_t i = 0; i < engine_link_count(engine); i++) {
+    struct link *link = engine_link(engine, i);
+    link->has_carried_session = false;
+    link_close(link);
+  }
+}

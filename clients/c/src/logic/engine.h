@@ -1,0 +1,57 @@
+// All decisions of a client, without I/O. Its owner sets the time, reports what the network has done, runs a step, and
+// then does what the links ask for. Its parts point to each other, so an engine never moves.
+#ifndef LIC_LOGIC_ENGINE_H
+#define LIC_LOGIC_ENGINE_H
+
+#include <stdbool.h>
+
+#include "logic/servers.h"
+#include "logic/session.h"
+
+enum { LINKS_MAX = SERVERS_MAX + 1 };
+
+struct engine {
+  struct clock clock;
+  struct trust *trust;
+  struct servers servers;
+  struct issuer issuer;
+  struct holdings holdings;
+  struct calls calls;
+  struct session session;
+  /** The connection and the term that the session was last given. */
+  unsigned link_dials;
+  double term;
+  /** When the search for a leader began or will begin, monotonic; INFINITY while there is none. */
+  double search_from_ms;
+  /** How long the session's connection may be silent before it is replaced. */
+  double silence_ms;
+};
+
+/** The trust must outlive the engine. */
+void engine_init(struct engine *engine, struct trust *trust, const struct identity *identity,
+                 const struct address_list *addresses);
+void engine_free(struct engine *engine);
+
+/** The links are numbered from 0, and keep their numbers. */
+size_t engine_link_count(const struct engine *engine);
+struct link *engine_link(struct engine *engine, size_t index);
+
+/** Takes a call of the product. */
+void engine_begin(struct engine *engine, struct call *call);
+
+/** TLS is established. */
+void engine_link_opened(struct engine *engine, struct link *link, const char *certificate_hash);
+
+/** There are new bytes in the link's inbox. */
+void engine_link_received(struct engine *engine, struct link *link);
+
+/** Decides what is due, and sets `clock.wake_at_ms`. */
+void engine_step(struct engine *engine);
+
+/** Ends all calls and grants, and then the session. Calls stay pending until the servers have answered. */
+void engine_say_goodbye(struct engine *engine);
+
+/** Closes all links in order. No step may follow. */
+void engine_stop(struct engine *engine);
+
+#endif

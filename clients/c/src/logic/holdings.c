@@ -1,0 +1,221 @@
+#include "logic/holdings.h"
+
+#include <stdlib.h>
+
+enum {
+  /** Real servers extend a lease by at most this much. */
+  EXTENSION_MS_MAX = 600000,
+  /** The license is fetched this long before a grant expires, and again at that time. */
+  RENEWAL_LEAD_MS = 60000,
+  /** An expired grant stays lost for at most this long while its license can't be fetched. */
+  RENEWAL_WAIT_MS = 10000,
+};
+
+/** All units that the client has used of one pool in one period. */
+struct units {
+  struct units *next;
+  struct use use;
+};
+
+void holdings_init(struct holdings *holdings, struct issuer *issuer, struct clock *clock) {
+  *holdings = (struct holdings){.clock = clock, .issuer = issuer};
+  holdings_begin_binding(holdings);
+}
+
+static void free_unneeded(struct holdings *holdings, bool frees_all) {
+  for (struct holding **at = &holdings->first; *at != NULL;) {
+    struct holding *holding = *at;
+    if (frees_all || (!holding->is_live && !holding->is_owned)) {
+      *at = holding->next;
+      free(holding);
+    } else {
+      at = &holding->next;
+    }
+  }
+}
+
+void holdings_free(struct holdings *holdings) {
+  free_unneeded(holdings, true);
+  while (holdings->units != NULL) {
+    struct units *units = holdings->units;
+    holdings->units = units->next;
+    free(units);
+  }
+}
+
+struct holding *holdings_add(struct holdings *holdings, const struct wanted *wanted, const struct json *grant,
+                             const struct origin *origin) {
+  struct holding *holding = malloc(sizeof *holding);
+  if (holding == NULL) return NULL;
+  *holding = (struct holding){
+      .is_live = true,
+      .is_owned = true,
+      .wanted = *wanted,
+      .is_in_grace = json_is_true(grant, "inGrace"),
+      .is_overdraft = json_is_true(grant, "overdraft"),
+      .origin = *origin,
+      .lease_ms = json_number(grant, "leaseMs"),
+      .lease.start_ms = -INFINITY,
+      .active_at_ms = -INFINITY,
+  };
+  text_copy(holding->id, sizeof holding->id, json_text(grant, "id"));
+  offer_read(&holding->offer, grant);
+  struct holding **end = &holdings->first;
+  while (*end != NULL) end = &(*end)->next;
+  *end = holding;
+  return holding;
+}
+
+struct holding *holdings_find(const struct holdings *holdings, const char *id) {
+  struct holding *holding = holdings->first;
+  while (holding != NULL && !(holding->is_live && text_equal(holding->id, id))) holding = holding->next;
+  return holding;
+}
+
+double holdings_shortest_lease_ms(const struct holdings *holdings) {
+  double shortest_ms = INFINITY;
+  for (const struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+    if (holding->is_live) shortest_ms = lesser(shortest_ms, holding->lease_ms);
+  }
+  return shortest_ms;
+}
+
+void holdings_begin_binding(struct holdings *holdings) {
+  holdings->binding++;
+  holdings->lease = (struct lease){.start_ms = -INFINITY};
+}
+
+void holdings_confirm(struct holdings *holdings, struct instant sent, double extension_ms) {
+  struct lease lease = {sent.monotonic_ms + lesser(extension_ms, EXTENSION_MS_MAX), instant_offset_ms(sent)};
+  if (lease.start_ms <= holdings->lease.start_ms && !instant_is_skewed(sent, holdings->lease.clock_offset_ms)) return;
+  holdings->lease = lease;
+  for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+    if (holding->binding == holdings->binding) holding->lease = lease;
+  }
+}
+
+static bool is_held(const struct holding *holding) {
+  return holding->cover.license != NULL && !holding_has_ended(holding);
+}
+
+/** Whether the issuer has passed the check for the grant, or is sure to. */
+static bool continues_here(const struct holdings *holdings, const struct holding *holding) {
+  return holding->binding == holdings->binding || license_names_server(holding->cover.license, holdings->issuer->key);
+}
+
+/**
+ * Links what counts against the license. For a server of another triad, which is to continue `moved`, the grants count
+ * again one by one, so that as many continue as it may grant.
+ */
+static const struct use *list_uses(struct holdings *holdings, const struct holding *moved) {
+  const struct use *list = NULL;
+  for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+    if (!is_held(holding) || holding == moved || (moved != NULL && !continues_here(holdings, holding))) continue;
+    holding->cover.terms.use.next = list;
+    list = &holding->cover.terms.use;
+  }
+  for (struct units *units = holdings->units; units != NULL; units = units->next) {
+    units->use.next = list;
+    list = &units->use;
+  }
+  return list;
+}
+
+static void accept_cover(struct holdings *holdings, struct holding *holding, const struct cover *cover) {
+  holding->cover = *cover;
+  holding->binding = holdings->binding;
+  holding->lease = holdings->lease;
+}
+
+struct verdict holdings_check_grant(struct holdings *holdings, struct holding *holding) {
+  struct claim claim = {CLAIM_GRANT, &holding->wanted, &holding->offer, holdings->clock->now.wall_ms,
+                        list_uses(holdings, NULL)};
+  struct verdict verdict = check_new(holdings->issuer, &holding->origin, &claim);
+  if (verdict.kind == VERDICT_COVERED) accept_cover(holdings, holding, &verdict.cover);
+  return verdict;
+}
+
+static bool count_units(struct holdings *holdings, const struct use *use) {
+  struct units *units = holdings->units;
+  while (units != NULL && !use_is_same_pool(&units->use, use)) units = units->next;
+  if (units != NULL) {
+    units->use.amount += use->amount;
+    return true;
+  }
+  units = malloc(sizeof *units);
+  if (units == NULL) return false;
+  *units = (struct units){holdings->units, *use};
+  holdings->units = units;
+  return true;
+}
+
+struct verdict holdings_check_units(struct holdings *holdings, const struct wanted *wanted, const struct offer *offer,
+                                    struct origin *origin) {
+  struct claim claim = {CLAIM_CONSUMPTION, wanted, offer, holdings->clock->now.wall_ms, list_uses(holdings, NULL)};
+  struct verdict verdict = check_new(holdings->issuer, origin, &claim);
+  if (verdict.kind == VERDICT_COVERED && !count_units(holdings, &verdict.cover.terms.use))
+    verdict.kind = VERDICT_PENDING;
+  return verdict;
+}
+
+static struct verdict check_again(struct holdings *holdings, struct holding *holding, struct origin *origin) {
+  bool is_same_triad = license_names_server(holding->cover.license, holdings->issuer->key);
+  struct claim claim = {CLAIM_GRANT, &holding->wanted, &holding->offer, holdings->clock->now.wall_ms,
+                        is_same_triad ? NULL : list_uses(holdings, holding)};
+  return check_held(holdings->issuer, origin, &claim, &holding->cover);
+}
+
+/** Checks a grant against the new server after a resume. */
+static void follow_server(struct holdings *holdings, struct holding *holding) {
+  struct verdict verdict = check_again(holdings, holding, &holding->origin);
+  if (verdict.kind == VERDICT_COVERED) accept_cover(holdings, holding, &verdict.cover);
+  if (verdict.kind != VERDICT_NOT_COVERED) return;
+  holding_end(holding, verdict.refusal.reason == REFUSAL_EXPIRED ? "expired" : "removed", verdict.refusal.message);
+}
+
+/** Looks for a renewed license near the expiry, and ends the grant if there is none. */
+static void renew(struct holdings *holdings, struct holding *holding) {
+  struct clock *clock = holdings->clock;
+  struct renewal *renewal = &holding->renewal;
+  double until_ms = holding->cover.terms.valid_until_ms;
+  if (!clock_reached_wall(clock, until_ms - RENEWAL_LEAD_MS)) return;
+  double due_ms = clock_reached_wall(clock, until_ms) ? until_ms : until_ms - RENEWAL_LEAD_MS;
+  if (renewal->due_ms != due_ms || renewal->origin.issuer_serial != holdings->issuer->serial) {
+    *renewal = (struct renewal){due_ms, clock->now.monotonic_ms, origin_of(holdings->issuer, NULL)};
+  }
+  bool is_fetched = origin_fetch(&renewal->origin, holdings->issuer);
+  if (is_fetched) {
+    struct verdict verdict = check_again(holdings, holding, &renewal->origin);
+    if (verdict.kind == VERDICT_COVERED) holding->cover = verdict.cover;
+  }
+  if (!clock_reached_wall(clock, holding->cover.terms.valid_until_ms)) return;
+  if (is_fetched || clock_reached(clock, renewal->asked_ms + RENEWAL_WAIT_MS)) {
+    holding_end(holding, "expired", "The license has expired by this machine's clock. If that is wrong, correct it.");
+  }
+}
+
+void holdings_review(struct holdings *holdings) {
+  for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+    if (is_held(holding) && holding->binding != holdings->binding) follow_server(holdings, holding);
+    if (is_held(holding)) renew(holdings, holding);
+  }
+  free_unneeded(holdings, false);
+}
+
+void holding_end(struct holding *holding, const char *reason, const char *note) {
+  if (holding_has_ended(holding)) return;
+  text_format(holding->end_reason, sizeof holding->end_reason, "%s", reason[0] == '\0' ? "revoked" : reason);
+  text_format(holding->end_note, sizeof holding->end_note, "%s", note == NULL ? "" : note);
+}
+
+bool holding_has_ended(const struct holding *holding) { return holding->end_reason[0] != '\0'; }
+
+struct term holding_term(const struct holding *holding) {
+  return (struct term){holding->lease.start_ms + holding->lease_ms, holding->cover.terms.valid_until_ms,
+                       holding->lease.clock_offset_ms};
+}
+
+bool term_lasts(struct term term, struct instant now) {
+  return now.monotonic_ms < term.until_monotonic_ms && now.wall_ms < term.until_wall_ms &&
+         !instant_is_skewed(now, term.clock_offset_ms);
+}

@@ -1,0 +1,118 @@
+// A client's grants and units, their leases (guarantee L1 Lease), and whether licenses still cover them.
+#ifndef LIC_LOGIC_HOLDINGS_H
+#define LIC_LOGIC_HOLDINGS_H
+
+#include <stdbool.h>
+
+#include "logic/checks.h"
+
+enum { REASON_SIZE = 64 };
+
+/** From when leases count. */
+struct lease {
+  /** Monotonic; -INFINITY if nothing is confirmed. */
+  double start_ms;
+  /** The offset between the clocks at that time. */
+  double clock_offset_ms;
+};
+
+/** A fetch of the license near its expiry. */
+struct renewal {
+  /** By the wall clock. */
+  double due_ms;
+  double asked_ms;
+  struct origin origin;
+};
+
+/** One grant. It is freed once it is neither live nor owned. */
+struct holding {
+  struct holding *next;
+  /** The servers may still count it. */
+  bool is_live;
+  /** A call or a seat points to it. */
+  bool is_owned;
+  // These never change.
+  char id[NAME_SIZE];
+  struct wanted wanted;
+  struct offer offer;
+  bool is_in_grace;
+  bool is_overdraft;
+
+  /** Of the newest answer that lists the grant. */
+  struct origin origin;
+  struct cover cover;
+  struct renewal renewal;
+  double lease_ms;
+  struct lease lease;
+  /** The binding whose server has passed the check for this grant. Only that server extends its lease. */
+  unsigned binding;
+  /** Monotonic; -INFINITY if the product reports no activity. */
+  double active_at_ms;
+  /** Empty until it has ended. Then neither text changes again. */
+  char end_reason[REASON_SIZE];
+  char end_note[SENTENCE_SIZE];
+  /** The servers have ended it, and keep its seats until that is acknowledged. */
+  bool is_ending;
+};
+
+struct units;
+
+struct holdings {
+  struct clock *clock;
+  struct issuer *issuer;
+  /** The oldest first. */
+  struct holding *first;
+  struct units *units;
+  /** Counts the bindings of sessions. */
+  unsigned binding;
+  /** What the server of the current binding has confirmed. */
+  struct lease lease;
+};
+
+void holdings_init(struct holdings *holdings, struct issuer *issuer, struct clock *clock);
+void holdings_free(struct holdings *holdings);
+
+/** A live and owned holding that is not checked yet; NULL if there is no memory. */
+struct holding *holdings_add(struct holdings *holdings, const struct wanted *wanted, const struct json *grant,
+                             const struct origin *origin);
+
+/** The live holding with this id, or NULL. */
+struct holding *holdings_find(const struct holdings *holdings, const char *id);
+
+/** The shortest lease of the live holdings; INFINITY if there are none. */
+double holdings_shortest_lease_ms(const struct holdings *holdings);
+
+/** From here on, answers extend no grant until it has been checked for their server. */
+void holdings_begin_binding(struct holdings *holdings);
+
+/** A quorum has answered a message that was sent then. */
+void holdings_confirm(struct holdings *holdings, struct instant sent, double extension_ms);
+
+/** Checks a new holding, which uses the current lease once it is covered. */
+struct verdict holdings_check_grant(struct holdings *holdings, struct holding *holding);
+
+/** Checks a consumption, and counts its units if it is covered. */
+struct verdict holdings_check_units(struct holdings *holdings, const struct wanted *wanted, const struct offer *offer,
+                                    struct origin *origin);
+
+/** Ends the grants that no license covers any more, and frees those that are not needed. */
+void holdings_review(struct holdings *holdings);
+
+/** The first reason stays. `note` may be NULL. */
+void holding_end(struct holding *holding, const char *reason, const char *note);
+
+bool holding_has_ended(const struct holding *holding);
+
+/** Until when seats are held. */
+struct term {
+  double until_monotonic_ms;
+  double until_wall_ms;
+  /** Nothing is held while the clocks are skewed from this offset. NAN if that does not matter. */
+  double clock_offset_ms;
+};
+
+struct term holding_term(const struct holding *holding);
+
+bool term_lasts(struct term term, struct instant now);
+
+#endif

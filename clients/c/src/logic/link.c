@@ -1,0 +1,190 @@
+#include "logic/link.h"
+
+#include "base/failure.h"
+#include "json/write.h"
+#include "logic/messages.h"
+
+enum frame_kind { FRAME_TEXT = 1, FRAME_END = 8, FRAME_PING = 9, FRAME_PONG = 10 };
+
+enum {
+  HEADER_BYTES = 5,
+  /** Every release of the servers speaks this version. */
+  PROTOCOL_VERSION = 3,
+  LOOKUP_MS_MAX = 30000,
+  CONNECT_MS_MAX = 5000,
+  /** A busy server queues its handshakes. */
+  HANDSHAKE_MS_MAX = 60000,
+  PAUSE_MS_MIN = 100,
+  PAUSE_MS_MAX = 5000,
+};
+
+static void enter(struct link *link, enum link_stage stage, double timeout_ms) {
+  link->stage = stage;
+  link->stage_since_ms = link->clock->now.monotonic_ms;
+  link->stage_until_ms = link->stage_since_ms + timeout_ms;
+}
+
+static void send_frame(struct link *link, enum frame_kind kind, const char *payload, size_t length) {
+  unsigned char header[HEADER_BYTES] = {[4] = (unsigned char)kind};
+  for (unsigned i = 0; i < 4; i++) header[i] = (unsigned char)(length >> (24 - 8 * i));
+  buffer_add(&link->outbox, header, sizeof header);
+  buffer_add(&link->outbox, payload, length);
+}
+
+void link_init(struct link *link, struct clock *clock) {
+  *link = (struct link){.clock = clock};
+  link_forgive(link);
+}
+
+void link_free(struct link *link) {
+  buffer_free(&link->inbox);
+  buffer_free(&link->outbox);
+}
+
+bool link_is_open(const struct link *link) { return link->stage != LINK_CLOSED && link->stage != LINK_CLOSING; }
+
+bool link_is_in_control(const struct link *link) {
+  return link->stage == LINK_TRUSTED && text_equal(link->view.state, "in-control");
+}
+
+void link_dial(struct link *link) {
+  link->dials++;
+  enter(link, LINK_DIALING, LOOKUP_MS_MAX);
+}
+
+void link_connecting(struct link *link) { link->stage_until_ms = link->clock->now.monotonic_ms + CONNECT_MS_MAX; }
+
+void link_accepted(struct link *link) { enter(link, LINK_ACCEPTED, HANDSHAKE_MS_MAX); }
+
+void link_check_timeout(struct link *link) {
+  if (link_is_open(link) && clock_reached(link->clock, link->stage_until_ms)) link_fail(link, "NO_SERVER", "no answer");
+}
+
+void link_send(struct link *link, struct buffer *message) {
+  if (link_is_open(link)) send_frame(link, FRAME_TEXT, message->bytes, message->length);
+  if (message->has_failed || link->outbox.has_failed) link_fail(link, "NO_SERVER", "there is not enough memory");
+  buffer_free(message);
+}
+
+void link_close(struct link *link) {
+  if (!link_is_open(link)) return;
+  buffer_free(&link->outbox);
+  if (link->stage >= LINK_GREETING && !link->has_carried_session) send_frame(link, FRAME_END, "", 0);
+  enter(link, LINK_CLOSING, INFINITY);
+  clock_step_again(link->clock);
+}
+
+void link_closed(struct link *link) {
+  link_free(link);
+  link->has_carried_session = false;
+  enter(link, LINK_CLOSED, INFINITY);
+}
+
+void link_fail(struct link *link, const char *code, const char *message) {
+  if (!link_is_open(link)) return;
+  link_close(link);
+  text_copy(link->failure.code, sizeof link->failure.code, code);
+  text_copy(link->failure.message, sizeof link->failure.message, message);
+  link->failure.at_ms = link->clock->now.monotonic_ms;
+  link->pause_ms = lesser(greater(2 * link->pause_ms, PAUSE_MS_MIN), PAUSE_MS_MAX) * (1 - crypto_random_fraction() / 4);
+}
+
+void link_forgive(struct link *link) {
+  link->failure = (struct link_failure){.at_ms = -INFINITY};
+  link->pause_ms = 0;
+}
+
+static void fail_for_protocol(struct link *link) { link_fail(link, "NO_SERVER", "it does not use the lic protocol"); }
+
+/** Whether the inbox begins with a whole, valid frame. */
+static bool has_frame(struct link *link, int *kind, size_t *length) {
+  const unsigned char *header = (const unsigned char *)link->inbox.bytes;
+  if (link->inbox.has_failed) link_fail(link, "NO_SERVER", "there is not enough memory");
+  if (!link_is_open(link) || link->inbox.length < HEADER_BYTES) return false;
+  *length = 0;
+  for (size_t i = 0; i < 4; i++) *length = *length << 8U | header[i];
+  *kind = header[4];
+  if (*kind == FRAME_END) link_fail(link, "NO_SERVER", "the server closed the connection");
+  if (*length > ANSWER_BYTES_MAX || (*kind != FRAME_TEXT && *kind != FRAME_PING && *kind != FRAME_PONG)) {
+    fail_for_protocol(link);
+  }
+  return link_is_open(link) && link->inbox.length - HEADER_BYTES >= *length;
+}
+
+bool link_next_message(struct link *link, struct json *message) {
+  int kind = 0;
+  size_t length = 0;
+  while (has_frame(link, &kind, &length)) {
+    bool has_message = kind == FRAME_TEXT && message_parse(message, link->inbox.bytes + HEADER_BYTES, length);
+    buffer_drop(&link->inbox, HEADER_BYTES + length);
+    // A welcome can take megabytes, which an idle client should not keep.
+    if (link->inbox.length == 0) buffer_free(&link->inbox);
+    if (has_message) return true;
+    if (kind == FRAME_TEXT) fail_for_protocol(link);
+    // Anything that is on its way answers a ping.
+    if (kind == FRAME_PING && link->outbox.length == 0) send_frame(link, FRAME_PONG, "", 0);
+  }
+  return false;
+}
+
+void link_greet(struct link *link, const char *certificate_hash, const struct trust *trust, const char *receipt) {
+  link->stage = LINK_GREETING;
+  crypto_random_id(link->greeting.nonce, sizeof link->greeting.nonce);
+  text_copy(link->greeting.certificate_hash, sizeof link->greeting.certificate_hash, certificate_hash);
+  // Announces that this client resets connections, so that the server may take a FIN for the end of the process.
+  send_frame(link, FRAME_PONG, "", 0);
+  struct buffer hello = {0};
+  json_open(&hello, NULL, '{');
+  json_put_text(&hello, "t", "hello");
+  json_open(&hello, "protocol", '{');
+  json_put_number(&hello, "min", PROTOCOL_VERSION);
+  json_put_number(&hello, "max", PROTOCOL_VERSION);
+  json_close(&hello, '}');
+  json_put_text(&hello, "nonce", link->greeting.nonce);
+  json_put_text(&hello, "agent", "lic-c " LIC_VERSION);
+  json_put_optional_text(&hello, "licenseHash", trust->licenses == NULL ? NULL : trust->licenses->hash);
+  json_put_optional_text(&hello, "receipt", receipt);
+  json_put_flag(&hello, "relay", true);
+  json_put_flag(&hello, "patient", true);
+  json_close(&hello, '}');
+  link_send(link, &hello);
+}
+
+static void trust_server(struct link *link, const struct json *welcome, const struct license *license) {
+  const struct json *settings = json_member(welcome, "settings");
+  link->view = (struct server_view){
+      .license = license,
+      .knows_bookings = json_is_true(welcome, "bookings"),
+      .repeat_after_ms = json_number(settings, "repeatAfterMs"),
+      .lease_ms = json_number(settings, "leaseMs"),
+      .return_over_ms = json_number(settings, "returnOverMs"),
+  };
+  text_copy(link->view.key, sizeof link->view.key, json_text(json_member(welcome, "server"), "key"));
+  link_update_view(link, welcome);
+  link_forgive(link);
+  enter(link, LINK_TRUSTED, INFINITY);
+}
+
+bool link_check_welcome(struct link *link, const struct json *welcome, struct trust *trust) {
+  if (message_is(welcome, "error")) {
+    bool is_permanent = json_is(welcome, "code", "PROTOCOL_UNSUPPORTED");
+    link_fail(link, is_permanent ? "PROTOCOL_UNSUPPORTED" : "NO_SERVER", json_text(welcome, "message"));
+  } else if (!message_is(welcome, "welcome")) {
+    fail_for_protocol(link);
+  } else if (json_number(welcome, "protocol") != PROTOCOL_VERSION) {
+    link_fail(link, "PROTOCOL_UNSUPPORTED", "it has chosen a version of the protocol that this client does not speak");
+  } else {
+    lic_error error;
+    const struct license *license = trust_check_welcome(trust, welcome, &link->greeting, &error);
+    if (license != NULL) trust_server(link, welcome, license);
+    if (license == NULL) link_fail(link, "SERVER_NOT_TRUSTED", error.message);
+  }
+  return link->stage == LINK_TRUSTED;
+}
+
+void link_update_view(struct link *link, const struct json *message) {
+  text_copy(link->view.state, sizeof link->view.state, json_text(message, "state"));
+  link->view.term = json_number(message, "term");
+  link->view.relays = json_is_true(message, "relays");
+  link->view.is_avoided = json_is_true(message, "avoid");
+}

@@ -1,0 +1,119 @@
+// The logic's side of the connection to one address: its stage, its frames and its handshake. The network layer acts
+// on the stage, fills the inbox and empties the outbox.
+#ifndef LIC_LOGIC_LINK_H
+#define LIC_LOGIC_LINK_H
+
+#include <stdbool.h>
+
+#include "base/buffer.h"
+#include "json/json.h"
+#include "license/trust.h"
+#include "logic/address.h"
+#include "logic/clock.h"
+
+enum {
+  /** The protocol's limit for a message of a server. */
+  ANSWER_BYTES_MAX = 16 * 1024 * 1024,
+  /** Holds the longest receipt. */
+  RECEIPT_SIZE = 513,
+};
+
+enum link_stage {
+  LINK_CLOSED,
+  /** The network layer looks the host up and connects. */
+  LINK_DIALING,
+  /** The server's machine has accepted the connection, and TLS begins. */
+  LINK_ACCEPTED,
+  /** The hello is sent. */
+  LINK_GREETING,
+  LINK_TRUSTED,
+  /** The network layer closes the connection, and then calls link_closed(). */
+  LINK_CLOSING,
+};
+
+/** What a trusted server has said in its welcome, and in `control` messages since. */
+struct server_view {
+  char key[IDENTITY_KEY_SIZE];
+  const struct license *license;
+  bool knows_bookings;
+  double repeat_after_ms;
+  double lease_ms;
+  double return_over_ms;
+  char state[24];
+  double term;
+  bool relays;
+  bool is_avoided;
+};
+
+/** Why the last connection failed. The code is empty if it has not. */
+struct link_failure {
+  char code[32];
+  char message[256];
+  double at_ms;
+};
+
+/** Times are monotonic. */
+struct link {
+  struct address address;
+  struct clock *clock;
+  enum link_stage stage;
+  double stage_since_ms;
+  /** When the stage fails for want of an answer. */
+  double stage_until_ms;
+  /** Counts the connections. */
+  unsigned dials;
+  struct buffer inbox;
+  struct buffer outbox;
+  /** Then the connection is reset, since an orderly end would release seats (guarantee L6 Release on disconnect). */
+  bool has_carried_session;
+  struct greeting greeting;
+  struct server_view view;
+  struct link_failure failure;
+  /** The backoff after a failure. */
+  double pause_ms;
+  /** The newest term's leader has this address. */
+  bool is_leaders;
+};
+
+void link_init(struct link *link, struct clock *clock);
+void link_free(struct link *link);
+
+/** Whether a connection exists or is being made. */
+bool link_is_open(const struct link *link);
+
+bool link_is_in_control(const struct link *link);
+
+void link_dial(struct link *link);
+
+/** Fails the link if its stage has taken too long. */
+void link_check_timeout(struct link *link);
+
+/** Takes the message, which is JSON. */
+void link_send(struct link *link, struct buffer *message);
+
+void link_close(struct link *link);
+
+/** Closes the link, and makes the next dial wait. */
+void link_fail(struct link *link, const char *code, const char *message);
+
+/** Forgets the failure, so that the next dial need not wait. */
+void link_forgive(struct link *link);
+
+/** Takes the next message out of the inbox. The caller frees it. A malformed frame or message fails the link. */
+bool link_next_message(struct link *link, struct json *message);
+
+/** Sends the hello once TLS is established. */
+void link_greet(struct link *link, const char *certificate_hash, const struct trust *trust, const char *receipt);
+
+/** Checks the answer to the hello. The link is trusted afterwards, or has failed. */
+bool link_check_welcome(struct link *link, const struct json *welcome, struct trust *trust);
+
+/** Reads a welcome or a `control` message. */
+void link_update_view(struct link *link, const struct json *message);
+
+// Reports of the network layer.
+void link_connecting(struct link *link);
+void link_accepted(struct link *link);
+void link_closed(struct link *link);
+
+#endif

@@ -1,0 +1,15 @@
+// Writes the messages of a session. The caller owns the result.
+#ifndef LIC_LOGIC_REQUESTS_H
+#define LIC_LOGIC_REQUESTS_H
+
+#include "base/buffer.h"
+#include "logic/session.h"
+
+/** The current copy of the request in flight. */
+struct buffer requests_call(const struct session *session);
+
+struct buffer requests_resume(const struct session *session);
+
+struct buffer requests_heartbeat(const struct session *session);
+
+#endif

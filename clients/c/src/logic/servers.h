@@ -1,0 +1,53 @@
+// The addresses that the client knows: which one to connect to next, and which connection to use.
+#ifndef LIC_LOGIC_SERVERS_H
+#define LIC_LOGIC_SERVERS_H
+
+#include <stdbool.h>
+
+#include "logic/link.h"
+
+enum {
+  /** The configured addresses, and as many more as the servers of the largest license have. */
+  SERVERS_MAX = ADDRESSES_MAX + 18,
+};
+
+struct servers {
+  struct clock *clock;
+  struct link links[SERVERS_MAX];
+  size_t count;
+};
+
+void servers_init(struct servers *servers, const struct address_list *list, struct clock *clock);
+void servers_free(struct servers *servers);
+
+/** Learns addresses, and which of them are the leader's, from a welcome or a `control` message. */
+void servers_learn(struct servers *servers, const struct json *message);
+
+/** The leader with the highest term, or else a stand-by that relays to it. NULL if there is neither. */
+struct link *servers_best(struct servers *servers, const struct link *current, double searching_since_ms);
+
+struct search {
+  /** A call is waiting, so pauses are short. */
+  bool is_urgent;
+  /** One server that knows the leader is enough, so the others are spared. */
+  bool is_patient;
+  /** How long a server that has accepted the connection gets before another is tried. */
+  double handshake_wait_ms;
+};
+
+/** Dials the next address, if that is due. */
+void servers_search(struct servers *servers, const struct search *search);
+
+/** `kept` may be NULL. */
+void servers_close_all_but(struct servers *servers, const struct link *kept);
+
+/** Lets every address be tried again at once. */
+void servers_end_pauses(struct servers *servers);
+
+/** Whether every address has failed since then; if `is_for_good`, in a way that waiting does not change. */
+bool servers_have_failed(const struct servers *servers, double since_ms, bool is_for_good);
+
+/** Explains why a call has no answer, with the state of each address. */
+void servers_explain(const struct servers *servers, lic_error *error);
+
+#endif

@@ -1,0 +1,77 @@
+#include "network/lookup.h"
+
+#include <stdlib.h>
+
+#include "base/text.h"
+#include "system/system.h"
+
+/** The owner frees a lookup that is done. One that is abandoned earlier is freed by its thread. */
+struct lookup {
+  struct address address;
+  socket_handle waker;
+  struct thread thread;
+  bool has_thread;
+  struct monitor monitor;
+  // Guarded by the monitor.
+  struct addrinfo *found;
+  bool is_done;
+  bool is_abandoned;
+};
+
+static struct addrinfo *resolve(const struct address *address, int flags) {
+  char port[8];
+  text_format(port, sizeof port, "%d", address->port);
+  struct addrinfo hints = {.ai_flags = flags, .ai_socktype = SOCK_STREAM};
+  struct addrinfo *found = NULL;
+  return getaddrinfo(address->host, port, &hints, &found) == 0 ? found : NULL;
+}
+
+static void destroy(struct lookup *lookup) {
+  if (lookup->found != NULL) freeaddrinfo(lookup->found);
+  monitor_free(&lookup->monitor);
+  free(lookup);
+}
+
+static void run(void *argument) {
+  struct lookup *lookup = argument;
+  struct addrinfo *found = resolve(&lookup->address, 0);
+  monitor_lock(&lookup->monitor);
+  lookup->found = found;
+  lookup->is_done = true;
+  bool is_abandoned = lookup->is_abandoned;
+  if (!is_abandoned) waker_wake(lookup->waker);
+  monitor_unlock(&lookup->monitor);
+  if (is_abandoned) destroy(lookup);
+}
+
+struct lookup *lookup_start(const struct address *address, socket_handle waker) {
+  struct lookup *lookup = malloc(sizeof *lookup);
+  if (lookup == NULL) return NULL;
+  *lookup = (struct lookup){.address = *address, .waker = waker, .found = resolve(address, AI_NUMERICHOST)};
+  monitor_init(&lookup->monitor);
+  lookup->has_thread = lookup->found == NULL;
+  lookup->is_done = !lookup->has_thread;
+  if (!lookup->has_thread || thread_start(&lookup->thread, run, lookup)) return lookup;
+  destroy(lookup);
+  return NULL;
+}
+
+bool lookup_is_done(struct lookup *lookup, const struct addrinfo **found) {
+  monitor_lock(&lookup->monitor);
+  bool is_done = lookup->is_done;
+  *found = lookup->found;
+  monitor_unlock(&lookup->monitor);
+  return is_done;
+}
+
+void lookup_free(struct lookup *lookup) {
+  if (lookup == NULL) return;
+  monitor_lock(&lookup->monitor);
+  bool is_done = lookup->is_done;
+  lookup->is_abandoned = !is_done;
+  if (!is_done) thread_detach(&lookup->thread);
+  monitor_unlock(&lookup->monitor);
+  if (!is_done) return;
+  if (lookup->has_thread) thread_join(&lookup->thread);
+  destroy(lookup);
+}

@@ -1,0 +1,22 @@
+// Finds the IP addresses of a host. The system's resolver blocks, and a dead name server must not delay heartbeats, so
+// a name is looked up in a thread that lives only that long. A numeric address needs no thread.
+#ifndef LIC_NETWORK_LOOKUP_H
+#define LIC_NETWORK_LOOKUP_H
+
+#include <stdbool.h>
+
+#include "logic/address.h"
+#include "system/sockets.h"
+
+struct lookup;
+
+/** Wakes `waker` when it is done. NULL if the system has no memory or no thread for it. */
+struct lookup *lookup_start(const struct address *address, socket_handle waker);
+
+/** Once it is done, `found` is the list of addresses, which the lookup owns, or NULL if there are none. */
+bool lookup_is_done(struct lookup *lookup, const struct addrinfo **found);
+
+/** It does not wait for the resolver. NULL is ignored. */
+void lookup_free(struct lookup *lookup);
+
+#endif

@@ -1,0 +1,46 @@
+// Does what the engine's links ask for, and reports to the engine. Only the client's thread uses it.
+#ifndef LIC_NETWORK_NETWORK_H
+#define LIC_NETWORK_NETWORK_H
+
+#include "logic/engine.h"
+#include "network/lookup.h"
+#include "network/tls.h"
+
+/** The I/O of one link. */
+struct connection {
+  struct lookup *lookup;
+  /** How many of the host's IP addresses have been tried. */
+  size_t tried;
+  socket_handle socket;
+  SSL *tls;
+  /** Encrypted bytes that the socket has not taken yet. */
+  struct buffer unsent;
+};
+
+struct network {
+  struct engine *engine;
+  socket_handle waker;
+  /** Made for the first connection. */
+  SSL_CTX *context;
+  struct connection connections[LINKS_MAX];
+  /** One for each link, and then the waker's. */
+  struct watch watches[LINKS_MAX + 1];
+  size_t watched_links;
+};
+
+/** The waker belongs to the caller. */
+void network_init(struct network *network, struct engine *engine, socket_handle waker);
+
+/** Call engine_stop() first. */
+void network_free(struct network *network);
+
+/** Connects, sends and closes. */
+void network_act(struct network *network);
+
+/** Sleeps until a socket or the waker is ready. It does not touch the engine, so it needs no lock. */
+void network_wait(struct network *network, double timeout_ms);
+
+/** Reports what the wait has found. */
+void network_report(struct network *network);
+
+#endif

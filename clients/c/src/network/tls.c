@@ -1,0 +1,66 @@
+#include "network/tls.h"
+
+#include <openssl/err.h>
+#include <string.h>
+
+#include "base/text.h"
+
+enum { RECORD_BYTES_MAX = 16384 };
+
+SSL_CTX *tls_new_context(void) {
+  SSL_CTX *context = SSL_CTX_new(TLS_client_method());
+  if (context == NULL || SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION) != 1) {
+    SSL_CTX_free(context);
+    return NULL;
+  }
+  SSL_CTX_set_verify(context, SSL_VERIFY_NONE, NULL);
+  SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS);
+  return context;
+}
+
+/** A proxy may choose the server by its name. RFC 6066 allows no address there. */
+static bool announce_name(SSL *tls, const char *host) {
+  bool is_address = strchr(host, ':') != NULL || text_consists_of(host, DIGITS ".");
+  return is_address || SSL_set_tlsext_host_name(tls, host) == 1;
+}
+
+SSL *tls_new(SSL_CTX *context, const char *host) {
+  SSL *tls = context == NULL ? NULL : SSL_new(context);
+  if (tls == NULL) return NULL;
+  SSL_set_bio(tls, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+  SSL_set_connect_state(tls);
+  if (SSL_get_rbio(tls) != NULL && SSL_get_wbio(tls) != NULL && announce_name(tls, host)) return tls;
+  SSL_free(tls);
+  return NULL;
+}
+
+bool tls_receive(SSL *tls, const char *bytes, size_t length, struct buffer *plain) {
+  // SSL_get_error looks at the queue of errors, which belongs to the client's own thread.
+  ERR_clear_error();
+  if (length > 0 && BIO_write(SSL_get_rbio(tls), bytes, (int)length) != (int)length) return false;
+  for (;;) {
+    char record[RECORD_BYTES_MAX];
+    int result = SSL_read(tls, record, sizeof record);
+    if (result <= 0) return SSL_get_error(tls, result) == SSL_ERROR_WANT_READ;
+    buffer_add(plain, record, (size_t)result);
+  }
+}
+
+bool tls_certificate_hash(const SSL *tls, char hash[HASH_SIZE]) {
+  const X509 *certificate = SSL_is_init_finished(tls) ? SSL_get0_peer_certificate(tls) : NULL;
+  unsigned char *der = NULL;
+  int length = certificate == NULL ? 0 : i2d_X509(certificate, &der);
+  bool is_hashed = length > 0 && crypto_hash(hash, der, (size_t)length);
+  OPENSSL_free(der);
+  return is_hashed;
+}
+
+bool tls_send(SSL *tls, struct buffer *plain, struct buffer *encrypted) {
+  bool is_taken = plain->length == 0 || SSL_write(tls, plain->bytes, (int)plain->length) == (int)plain->length;
+  buffer_free(plain);
+  char bytes[RECORD_BYTES_MAX];
+  for (int length = 0; (length = BIO_read(SSL_get_wbio(tls), bytes, sizeof bytes)) > 0;) {
+    buffer_add(encrypted, bytes, (size_t)length);
+  }
+  return is_taken && !encrypted->has_failed;
+}

@@ -1,0 +1,111 @@
+#include <stdlib.h>
+
+#include "system/files.h"
+#include "system/system.h"
+#include "system/wide.h"
+
+/** A virus scanner or an indexer may keep a new file open for a moment. */
+enum { BUSY_ATTEMPTS = 100, BUSY_PAUSE_MS = 20 };
+
+static int last_error(void) { return (int)GetLastError(); }
+
+/** Pauses, and returns whether the call that has just failed is worth another attempt. */
+static bool waits_for_file(int attempt) {
+  DWORD error = GetLastError();
+  if (attempt == BUSY_ATTEMPTS || (error != ERROR_SHARING_VIOLATION && error != ERROR_ACCESS_DENIED)) return false;
+  Sleep(BUSY_PAUSE_MS);
+  return true;
+}
+
+static int read_all(HANDLE file, size_t bytes_max, struct buffer *content) {
+  if (GetFileType(file) != FILE_TYPE_DISK) return ERROR_BAD_FILE_TYPE;
+  for (;;) {
+    char bytes[4096];
+    DWORD length = 0;
+    if (!ReadFile(file, bytes, sizeof bytes, &length, NULL)) return last_error();
+    if (length == 0) return content->has_failed ? ERROR_NOT_ENOUGH_MEMORY : 0;
+    buffer_add(content, bytes, length);
+    if (content->length > bytes_max) return ERROR_FILE_TOO_LARGE;
+  }
+}
+
+int file_read(const char *path, size_t bytes_max, struct buffer *content) {
+  wchar_t *wide = wide_from_text(path);
+  if (wide == NULL) return ERROR_INVALID_NAME;
+  DWORD sharing = FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE;
+  HANDLE file = CreateFileW(wide, GENERIC_READ, sharing, NULL, OPEN_EXISTING, FILE_ATTRIBUTE_NORMAL, NULL);
+  int error = file == INVALID_HANDLE_VALUE ? last_error() : read_all(file, bytes_max, content);
+  if (file != INVALID_HANDLE_VALUE) CloseHandle(file);
+  free(wide);
+  return error;
+}
+
+bool file_is_missing(int error_number) {
+  return error_number == ERROR_FILE_NOT_FOUND || error_number == ERROR_PATH_NOT_FOUND;
+}
+
+bool file_exists(const char *path) {
+  wchar_t *wide = wide_from_text(path);
+  bool exists = wide != NULL && GetFileAttributesW(wide) != INVALID_FILE_ATTRIBUTES;
+  free(wide);
+  return exists;
+}
+
+/** A failure shows when the file is made. */
+static void make_directories_of(wchar_t *path) {
+  for (wchar_t *slash = wcschr(path, L'\\'); slash != NULL; slash = wcschr(slash + 1, L'\\')) {
+    *slash = 0;
+    CreateDirectoryW(path, NULL);
+    *slash = L'\\';
+  }
+}
+
+static int write_new(const wchar_t *path, const struct buffer *content) {
+  HANDLE file = CreateFileW(path, GENERIC_WRITE, 0, NULL, CREATE_NEW, FILE_ATTRIBUTE_NORMAL, NULL);
+  if (file == INVALID_HANDLE_VALUE) return last_error();
+  DWORD length = 0;
+  bool is_written = WriteFile(file, content->bytes, (DWORD)content->length, &length, NULL) && FlushFileBuffers(file);
+  int error = is_written ? 0 : last_error();
+  CloseHandle(file);
+  return error;
+}
+
+static int replace(wchar_t *path, const wchar_t *draft, const struct buffer *content) {
+  make_directories_of(path);
+  int error = write_new(draft, content);
+  for (int attempt = 1; error == 0 && !MoveFileExW(draft, path, MOVEFILE_REPLACE_EXISTING | MOVEFILE_WRITE_THROUGH);
+       attempt++) {
+    if (!waits_for_file(attempt)) error = last_error();
+  }
+  if (error != 0) DeleteFileW(draft);
+  return error;
+}
+
+int file_replace(const char *path, const char *draft, const struct buffer *content) {
+  wchar_t *wide_path = wide_from_text(path);
+  wchar_t *wide_draft = wide_from_text(draft);
+  int error = wide_path == NULL || wide_draft == NULL ? ERROR_INVALID_NAME : replace(wide_path, wide_draft, content);
+  free(wide_path);
+  free(wide_draft);
+  return error;
+}
+
+int file_remove(const char *path) {
+  wchar_t *wide = wide_from_text(path);
+  int error = wide == NULL ? ERROR_INVALID_NAME : 0;
+  for (int attempt = 1; error == 0 && !DeleteFileW(wide); attempt++) {
+    if (!waits_for_file(attempt)) error = last_error();
+  }
+  free(wide);
+  return file_is_missing(error) ? 0 : error;
+}
+
+int file_absolute_path(const char *path, struct buffer *absolute) {
+  wchar_t *wide = wide_from_text(path);
+  wchar_t *full = wide == NULL ? NULL : _wfullpath(NULL, wide, 0);
+  int error = full == NULL ? ERROR_INVALID_NAME : 0;
+  if (full != NULL) wide_add_to(absolute, full);
+  free(full);
+  free(wide);
+  return absolute->has_failed ? ERROR_NOT_ENOUGH_MEMORY : error;
+}

@@ -1,0 +1,128 @@
+#include <pwd.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/text.h"
+#include "system/system.h"
+
+enum { WAIT_MS_MAX = 86400000, PASSWD_BYTES_MAX = 16384 };
+
+static double read_clock_ms(clockid_t clock) {
+  struct timespec time = {0};
+  clock_gettime(clock, &time);
+  return (double)time.tv_sec * 1e3 + (double)time.tv_nsec / 1e6;
+}
+
+struct instant system_now(void) {
+  for (;;) {
+    struct instant now = {read_clock_ms(CLOCK_BOOTTIME), read_clock_ms(CLOCK_REALTIME)};
+    // A thread that was stopped between the two readings would take its pause for a jump of the clock.
+    if (read_clock_ms(CLOCK_BOOTTIME) - now.monotonic_ms < CLOCK_SKEW_MS_MAX / 4.0) return now;
+  }
+}
+
+void system_variable(const char *name, struct buffer *value) {
+  const char *text = getenv(name);
+  if (text != NULL) buffer_add_text(value, text);
+}
+
+void system_user_name(struct buffer *name) {
+  struct passwd entry;
+  struct passwd *found = NULL;
+  char strings[PASSWD_BYTES_MAX];
+  if (getpwuid_r(geteuid(), &entry, strings, sizeof strings, &found) == 0 && found != NULL) {
+    buffer_add_text(name, found->pw_name);
+  } else {
+    system_variable("USER", name);
+  }
+}
+
+void system_host_name(struct buffer *name) {
+  char text[256] = "";
+  if (gethostname(text, sizeof text - 1) == 0) buffer_add_text(name, text);
+}
+
+struct system_message system_describe(int error_number) {
+  struct system_message message;
+  if (strerror_r(error_number, message.text, sizeof message.text) != 0) {
+    text_format(message.text, sizeof message.text, "error %d", error_number);
+  }
+  return message;
+}
+
+void monitor_init(struct monitor *monitor) {
+  pthread_condattr_t attributes;
+  pthread_condattr_init(&attributes);
+  pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+  pthread_cond_init(&monitor->condition, &attributes);
+  pthread_condattr_destroy(&attributes);
+  pthread_mutex_init(&monitor->mutex, NULL);
+}
+
+void monitor_free(struct monitor *monitor) {
+  pthread_cond_destroy(&monitor->condition);
+  pthread_mutex_destroy(&monitor->mutex);
+}
+
+void monitor_lock(struct monitor *monitor) { pthread_mutex_lock(&monitor->mutex); }
+
+void monitor_unlock(struct monitor *monitor) { pthread_mutex_unlock(&monitor->mutex); }
+
+void monitor_notify_all(struct monitor *monitor) { pthread_cond_broadcast(&monitor->condition); }
+
+void monitor_wait(struct monitor *monitor, double timeout_ms) {
+  int64_t until_ms = (int64_t)(read_clock_ms(CLOCK_MONOTONIC) + lesser(timeout_ms, WAIT_MS_MAX)) + 1;
+  struct timespec until = {.tv_sec = until_ms / 1000, .tv_nsec = until_ms % 1000 * 1000000};
+  pthread_cond_timedwait(&monitor->condition, &monitor->mutex, &until);
+}
+
+static void *run_thread(void *argument) {
+  const struct thread *thread = argument;
+  thread->run(thread->argument);
+  return NULL;
+}
+
+bool thread_start(struct thread *thread, void (*run)(void *argument), void *argument) {
+  thread->run = run;
+  thread->argument = argument;
+  // A new thread inherits the mask, so no signal can reach it even at its start.
+  sigset_t all;
+  sigset_t before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &before);
+  bool is_started = pthread_create(&thread->handle, NULL, run_thread, thread) == 0;
+  pthread_sigmask(SIG_SETMASK, &before, NULL);
+  return is_started;
+}
+
+void thread_join(struct thread *thread) { pthread_join(thread->handle, NULL); }
+
+void thread_detach(struct thread *thread) { pthread_detach(thread->handle); }
+
+bool thread_is_current(const struct thread *thread) { return pthread_equal(thread->handle, pthread_self()) != 0; }
+
+void process_mark_init(struct process_mark *mark) {
+  *mark = (struct process_mark){.process_id = getpid()};
+#ifdef MADV_WIPEONFORK
+  char *page = mmap(NULL, 1, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (page == MAP_FAILED) return;
+  if (madvise(page, 1, MADV_WIPEONFORK) == 0) {
+    *page = 1;
+    mark->page = page;
+  } else {
+    munmap(page, 1);
+  }
+#endif
+}
+
+void process_mark_free(struct process_mark *mark) {
+  if (mark->page != NULL) munmap((void *)mark->page, 1);
+}
+
+bool process_mark_is_forked(const struct process_mark *mark) {
+  return mark->page == NULL ? mark->process_id != getpid() : *mark->page == 0;
+}

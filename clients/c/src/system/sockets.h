@@ -1,0 +1,62 @@
+// Sockets that never block, raise no SIGPIPE, and are not inherited by programs that the product starts. Functions
+// that return an int return 0 or an error number for system_describe().
+#ifndef LIC_SYSTEM_SOCKETS_H
+#define LIC_SYSTEM_SOCKETS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#ifdef _WIN32
+#include <winsock2.h>
+#include <ws2tcpip.h>
+typedef SOCKET socket_handle;
+#define NO_SOCKET INVALID_SOCKET
+#else
+#include <netdb.h>
+#include <sys/socket.h>
+typedef int socket_handle;
+#define NO_SOCKET (-1)
+#endif
+
+enum {
+  /** The most sockets that one wait can watch. */
+  WATCHES_MAX = 64,
+  /** In place of an error number: the peer has closed the connection. */
+  SOCKET_ENDED = -1,
+};
+
+/** Each start that succeeds needs a stop. */
+int sockets_start(void);
+void sockets_stop(void);
+
+/** Begins to connect. Once the socket is ready for writing, socket_outcome() says whether that has succeeded. */
+int socket_connect(socket_handle *handle, const struct addrinfo *address);
+int socket_outcome(socket_handle handle);
+
+/** Both set `length` to the bytes that they have moved, which is 0 if the socket is not ready. */
+int socket_send(socket_handle handle, const char *bytes, size_t *length);
+int socket_receive(socket_handle handle, char *bytes, size_t *length);
+
+/** `resets`: with a TCP reset in place of a FIN. */
+void socket_close(socket_handle handle, bool resets);
+
+struct watch {
+  /** NO_SOCKET is ignored. */
+  socket_handle handle;
+  bool wants_to_write;
+  /** Set by the wait: the socket can be read, can be written as wanted, or has failed. */
+  bool is_ready;
+};
+
+/** It may return early. The timeout may be INFINITY. */
+void sockets_wait(struct watch *watches, size_t count, double timeout_ms);
+
+/** Makes a handle that any thread can make ready, in order to end a wait. Close it with socket_close(). */
+int waker_open(socket_handle *waker);
+
+/** A signal handler may call it. */
+void waker_wake(socket_handle waker);
+
+void waker_reset(socket_handle waker);
+
+#endif

@@ -1,0 +1,85 @@
+// What the client needs from the operating system, except for sockets and files. posix.c and windows.c implement it.
+#ifndef LIC_SYSTEM_SYSTEM_H
+#define LIC_SYSTEM_SYSTEM_H
+
+#include <stdbool.h>
+
+#include "base/buffer.h"
+#include "base/instant.h"
+
+#ifdef _WIN32
+// Winsock has to come first.
+#include <winsock2.h>
+// The threads of Windows.
+#include <windows.h>
+#else
+#include <pthread.h>
+#include <sys/types.h>
+#endif
+
+/** The monotonic clock continues while the machine sleeps. */
+struct instant system_now(void);
+
+/** Each of these adds nothing if the value is unknown. */
+void system_variable(const char *name, struct buffer *value);
+void system_user_name(struct buffer *name);
+void system_host_name(struct buffer *name);
+
+/** Text that can be returned by value. */
+struct system_message {
+  char text[160];
+};
+
+/** Describes an error number of a socket or a file. */
+struct system_message system_describe(int error_number);
+
+/** A mutex with a condition variable. */
+struct monitor {
+#ifdef _WIN32
+  SRWLOCK mutex;
+  CONDITION_VARIABLE condition;
+#else
+  pthread_mutex_t mutex;
+  pthread_cond_t condition;
+#endif
+};
+
+void monitor_init(struct monitor *monitor);
+void monitor_free(struct monitor *monitor);
+void monitor_lock(struct monitor *monitor);
+void monitor_unlock(struct monitor *monitor);
+void monitor_notify_all(struct monitor *monitor);
+
+/** Releases the mutex while it waits. It may return early. The timeout may be INFINITY. */
+void monitor_wait(struct monitor *monitor, double timeout_ms);
+
+/** It must stay in place until its function has begun. */
+struct thread {
+  void (*run)(void *argument);
+  void *argument;
+#ifdef _WIN32
+  HANDLE handle;
+  unsigned id;
+#else
+  pthread_t handle;
+#endif
+};
+
+/** The thread blocks all signals. Join or detach it later. */
+bool thread_start(struct thread *thread, void (*run)(void *argument), void *argument);
+void thread_join(struct thread *thread);
+void thread_detach(struct thread *thread);
+bool thread_is_current(const struct thread *thread);
+
+/** Tells a forked child from the process that has made the mark. */
+struct process_mark {
+  /** A page that the kernel clears in a child, which saves a system call; NULL if the kernel can't. */
+  volatile char *page;
+  long process_id;
+};
+
+void process_mark_init(struct process_mark *mark);
+void process_mark_free(struct process_mark *mark);
+bool process_mark_is_forked(const struct process_mark *mark);
+
+#endif

@@ -1,0 +1,207 @@
+#include <stdlib.h>
+
+#include "driver.h"
+
+enum { REQUESTS_MAX = 32 };
+
+static size_t index_in(const struct json *fields, const char *key) {
+  return (size_t)json_number(fields, key) % NUMBERS_MAX;
+}
+
+static const char *optional(const struct json *fields, const char *key) { return json_text_or(fields, key, NULL); }
+
+/** Another thread has filled the table, so even a reader takes the lock. */
+static lic_client *client_of(const struct command *command) {
+  monitor_lock(&command->driver->monitor);
+  lic_client *client = command->driver->clients[index_in(&command->fields, "client")];
+  monitor_unlock(&command->driver->monitor);
+  return client;
+}
+
+static void set_client(const struct command *command, lic_client *client) {
+  monitor_lock(&command->driver->monitor);
+  command->driver->clients[index_in(&command->fields, "client")] = client;
+  monitor_unlock(&command->driver->monitor);
+}
+
+static struct slot *slot_of(struct driver *driver, const struct json *fields) {
+  return &driver->slots[index_in(fields, "seat")];
+}
+
+/** The strings of an array, one on each line. The caller frees the result. */
+static char *lines_of(const struct json *fields, const char *key) {
+  const struct json *list = json_list(fields, key);
+  struct buffer lines = {0};
+  for (size_t i = 0; i < list->count; i++) {
+    buffer_add_text(&lines, list->items[i].text);
+    buffer_add_char(&lines, '\n');
+  }
+  return buffer_take(&lines);
+}
+
+static lic_status open_client(const struct json *fields, lic_client **client, lic_error *error) {
+  char *lists[] = {lines_of(fields, "vendorKeys"), lines_of(fields, "servers"), lines_of(fields, "revokedLicenses"),
+                   lines_of(fields, "revokedServerKeys")};
+  lic_options options = {
+      .size = sizeof options,
+      .vendor = optional(fields, "vendor"),
+      .vendor_keys = lists[0],
+      .servers = lists[1],
+      .revoked_licenses = lists[2],
+      .revoked_server_keys = lists[3],
+      .user = optional(fields, "user"),
+      .host = optional(fields, "host"),
+      .timeout_ms = (int32_t)json_number(fields, "controlWaitMs"),
+      .offline = json_is(fields, "do", "openBorrow"),
+  };
+  lic_status status = lic_open(&options, client, error);
+  for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) free(lists[i]);
+  return status;
+}
+
+static lic_request request_of(const struct json *fields) {
+  return (lic_request){
+      .size = sizeof(lic_request),
+      .feature = optional(fields, "feature"),
+      .version = optional(fields, "version"),
+      .released_at = optional(fields, "releasedAt"),
+      .count = (int32_t)json_number(fields, "count"),
+      .count_min = (int32_t)json_number(fields, "countMin"),
+      .borrow_file = optional(fields, "file"),
+      .borrow_ms = (int64_t)json_number(fields, "forMs"),
+  };
+}
+
+static void print_change(void *context, lic_seat *seat, lic_state state) {
+  static const char *const names[] = {[LIC_HOLDING] = "resumed", [LIC_LOST] = "lost", [LIC_ENDED] = "ended"};
+  const struct slot *slot = context;
+  struct buffer event = {0};
+  json_open(&event, NULL, '{');
+  json_put_text(&event, "event", names[state]);
+  json_put_number(&event, "seat", slot->number);
+  json_put_optional_text(&event, "code", lic_seat_end_reason(seat));
+  driver_print(slot->driver, &event);
+}
+
+static void print_position(void *context, int32_t position) {
+  const struct slot *slot = context;
+  struct buffer event = {0};
+  json_open(&event, NULL, '{');
+  json_put_text(&event, "event", "queued");
+  json_put_number(&event, "call", slot->call);
+  json_put_number(&event, "position", position);
+  driver_print(slot->driver, &event);
+}
+
+/** A request whose events name the runner's seat. */
+static lic_request seat_request(const struct command *command, const struct json *fields) {
+  struct slot *slot = slot_of(command->driver, fields);
+  *slot = (struct slot){command->driver, json_number(fields, "seat"), json_number(&command->fields, "id"), NULL, NULL};
+  lic_request request = request_of(fields);
+  request.wait_ms = (int32_t)json_number(&command->fields, "waitMs");
+  request.canceller = command->canceller;
+  request.on_queued = print_position;
+  request.on_change = print_change;
+  request.context = slot;
+  return request;
+}
+
+static void put_seats(struct buffer *answer, const lic_request *requests, lic_seat *const *seats, size_t count) {
+  json_open(answer, "seats", '[');
+  for (size_t i = 0; i < count; i++) {
+    lic_seat *seat = ((struct slot *)requests[i].context)->seat = seats[i];
+    json_open(answer, NULL, '{');
+    json_put_text(answer, "feature", lic_seat_feature(seat));
+    json_put_text(answer, "version", lic_seat_version(seat));
+    json_put_number(answer, "count", lic_seat_count(seat));
+    json_put_text(answer, "licensee", lic_seat_licensee(seat));
+    json_put_text(answer, "licenseId", lic_seat_license_id(seat));
+    json_put_optional_text(answer, "vendorData", lic_seat_vendor_data(seat));
+    if (lic_seat_expires_at_ms(seat) != 0) json_put_number(answer, "expiresAtMs", (double)lic_seat_expires_at_ms(seat));
+    json_close(answer, '}');
+  }
+  json_close(answer, ']');
+}
+
+static void replace_canceller(struct command *command, lic_canceller *canceller) {
+  monitor_lock(&command->driver->monitor);
+  lic_canceller_free(command->canceller);
+  command->canceller = canceller;
+  monitor_unlock(&command->driver->monitor);
+}
+
+static lic_status check_out(struct command *command, struct buffer *answer, lic_error *error) {
+  const struct json *list = json_list(&command->fields, "requests");
+  size_t count = list->count < REQUESTS_MAX ? list->count : REQUESTS_MAX;
+  lic_request requests[REQUESTS_MAX] = {{0}};
+  lic_seat *seats[REQUESTS_MAX];
+  replace_canceller(command, lic_canceller_new(client_of(command)));
+  for (size_t i = 0; i < count; i++) requests[i] = seat_request(command, &list->items[i]);
+  lic_status status = lic_checkout_all(client_of(command), requests, count, seats, error);
+  replace_canceller(command, NULL);
+  if (status == LIC_OK) put_seats(answer, requests, seats, count);
+  return status;
+}
+
+static void cancel(const struct command *command) {
+  monitor_lock(&command->driver->monitor);
+  for (const struct command *other = command->driver->commands; other != NULL; other = other->next) {
+    if (json_number(&other->fields, "id") == json_number(&command->fields, "call")) lic_cancel(other->canceller);
+  }
+  monitor_unlock(&command->driver->monitor);
+}
+
+static lic_status consume(const struct command *command, struct buffer *answer, lic_error *error) {
+  lic_request request = request_of(&command->fields);
+  lic_consumption used = {.size = sizeof used};
+  if (lic_consume(client_of(command), &request, &used, error)) return error->status;
+  json_put_number(answer, "count", (double)used.count);
+  json_put_number(answer, "left", (double)used.left);
+  return LIC_OK;
+}
+
+static lic_status open_borrow(const struct command *command, struct buffer *answer, lic_error *error) {
+  lic_request request = seat_request(command, &command->fields);
+  struct slot *slot = request.context;
+  lic_seat *seat = NULL;
+  if (open_client(&command->fields, &slot->own_client, error) ||
+      lic_open_borrow(slot->own_client, &request, &seat, error)) {
+    return error->status;
+  }
+  put_seats(answer, &request, &seat, 1);
+  return LIC_OK;
+}
+
+static void use_seat(const struct command *command, struct buffer *answer) {
+  struct slot *slot = slot_of(command->driver, &command->fields);
+  if (json_is(&command->fields, "do", "holds")) json_put_flag(answer, "holds", lic_holds(slot->seat));
+  if (json_is(&command->fields, "do", "active")) lic_seat_active(slot->seat);
+  if (json_is(&command->fields, "do", "checkin")) {
+    lic_checkin(slot->seat);
+    lic_close(slot->own_client);
+    *slot = (struct slot){0};
+  }
+}
+
+lic_status driver_carry_out(struct command *command, struct buffer *answer, lic_error *error) {
+  const struct json *fields = &command->fields;
+  lic_client *client = client_of(command);
+  lic_request request = request_of(fields);
+  if (json_is(fields, "do", "checkout")) return check_out(command, answer, error);
+  if (json_is(fields, "do", "consume")) return consume(command, answer, error);
+  if (json_is(fields, "do", "borrow")) return lic_borrow(client, &request, NULL, error);
+  if (json_is(fields, "do", "openBorrow")) return open_borrow(command, answer, error);
+  if (json_is(fields, "do", "return")) return lic_return_borrow(client, request.borrow_file, error);
+  if (json_is(fields, "do", "open")) {
+    if (open_client(fields, &client, error)) return error->status;
+    set_client(command, client);
+  } else if (json_is(fields, "do", "close")) {
+    set_client(command, NULL);
+    lic_close(client);
+  } else if (json_is(fields, "do", "cancel")) {
+    cancel(command);
+  } else {
+    use_seat(command, answer);
+  }
+  return LIC_OK;
+}
