@@ -100,6 +100,9 @@ importers:
       '@lic/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@lic/directory-ldap':
+        specifier: workspace:*
+        version: link:../../packages/directory-ldap
       '@lic/flexnet':
         specifier: workspace:*
         version: link:../../packages/flexnet
@@ -557,6 +560,25 @@ importers:
       node-forge:
         specifier: 'catalog:'
         version: 1.4.3
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
+  packages/directory-ldap:
+    dependencies:
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../interfaces
+      ldapts:
+        specifier: 8.2.0
+        version: 8.2.0
+    devDependencies:
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../labs/support
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -2698,6 +2720,10 @@ packages:
     engines: {node: ^20.19.0 || >=22.12.0}
     hasBin: true
 
+  ldapts@8.2.0:
+    resolution: {integrity: sha512-XfKocadpoHc1kNgtbTBBhD+pSh1U9KVTzxcKwDS4ulFFyC7rJkLC3TwIfbQ4rt3my9KHz8qsw9qFXVjcPOGebw==}
+    engines: {node: '>=20'}
+
   lightningcss-android-arm64@1.33.0:
     resolution: {integrity: sha512-gEpRTalKdosp4Bb8qWtc2iOgE5SeIHlpS1up9bFq2wAyYhl1UdTObYiHe98zEM9SQvSoqQZ1IQD0JNpg3Ml5pg==}
     engines: {node: '>= 12.0.0'}
@@ -3174,6 +3200,9 @@ packages:
 
   std-env@4.3.0:
     resolution: {integrity: sha512-OtU/EgQ1kIm5KwqQpBC6ZEMXrZRui11w8zgfTWp8cdO9B8OaPsbA8bTHO2P+HNo1VlUTGMVBwPhydu6poeXiag==}
+
+  strict-event-emitter-types@2.0.0:
+    resolution: {integrity: sha512-Nk/brWYpD85WlOgzw5h173aci0Teyv8YdIAEtV+N88nDB0dLlazZyJMIsN6eo1/AR61l+p6CJTG1JIyFaoNEEA==}
 
   strip-ansi@6.0.1:
     resolution: {integrity: sha512-Y38VPSHcqkFrCpFnQ9vuSXmquuv5oXOKpGeT6aGrr3o3Gc9AlVa6JBfUSOCnbxGGZF+/0ooI7KrPuUSztUdU5A==}
@@ -4814,6 +4843,10 @@ snapshots:
       yaml: 2.9.1
       zod: 4.6.7
 
+  ldapts@8.2.0:
+    dependencies:
+      strict-event-emitter-types: 2.0.0
+
   lightningcss-android-arm64@1.33.0:
     optional: true
 
@@ -5278,6 +5311,8 @@ snapshots:
   stackback@0.0.2: {}
 
   std-env@4.3.0: {}
+
+  strict-event-emitter-types@2.0.0: {}
 
   strip-ansi@6.0.1:
     dependencies:

@@ -45,6 +45,9 @@ const debianPackages = {
   mmdebstrap: 'mmdebstrap',
   buildah: 'buildah',
   wine: 'wine',
+  slapd: 'slapd',
+  ldapmodify: 'ldap-utils',
+  ldbadd: 'ldb-tools',
   'docker-compose': 'docker-compose',
 };
 
@@ -61,6 +64,9 @@ const installForTests = () => {
   if (!existsSync('/usr/include/openssl/ssl.h')) wanted.push('libssl-dev');
   // libFuzzer and the sanitizers of clang.
   if (spawnSync('dpkg', ['-s', 'libclang-rt-dev'], { stdio: 'ignore' }).status !== 0) wanted.push('libclang-rt-dev');
+  // A domain controller needs packages that Samba only recommends.
+  if (!existsSync('/usr/sbin/samba') || !existsSync('/usr/share/samba/setup'))
+    wanted.push('samba', 'samba-ad-provision', 'samba-dsdb-modules', 'samba-vfs-modules');
   if (wanted.length === 0) return;
   console.log(`Installing ${wanted.join(', ')} for the tests`);
   const apt = (/** @type {string[]} */ ...args) =>

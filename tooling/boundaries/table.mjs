@@ -12,6 +12,7 @@ export const mayImport = {
   'packages/core': ['packages/interfaces'],
   'packages/consensus': ['packages/interfaces', 'packages/replication'],
   'packages/consensus-etcd': ['packages/interfaces', 'packages/replication'],
+  'packages/directory-ldap': ['packages/interfaces'],
   'packages/replication': ['packages/interfaces'],
   'packages/sockets': ['packages/interfaces', 'packages/overload'],
   'packages/transport-tcp': ['packages/interfaces', 'packages/sockets'],
@@ -154,7 +155,7 @@ export const importOrder = {
     'members',
   ],
   'packages/server-app/src/observe': ['watchers', ['status', 'alerts', 'metrics']],
-  'packages/server-app/src/admin': [['access', 'audit', 'backup'], 'verbs', ['queries', 'recovery']],
+  'packages/server-app/src/admin': [['access', 'audit', 'backup', 'directory'], 'verbs', ['queries', 'recovery']],
   'packages/server-app/src/lifecycle': [['log-backend', 'routing'], 'composition'],
 };
 

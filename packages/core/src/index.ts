@@ -33,6 +33,7 @@ export type * from './ledger/contract/events.ts';
 export {
   acknowledgementsVersion,
   administratorsVersion,
+  directoryVersion,
   firstBackupVersion,
   ignoreCaseVersion,
   incidentsVersion,
@@ -46,7 +47,7 @@ export { ledgerLimits } from './ledger/contract/limits.ts';
 export type { LedgerReply, LedgerResult, RefusalCode } from './ledger/contract/replies.ts';
 export type * from './ledger/contract/views.ts';
 export { createLedger, type LedgerOptions } from './ledger/create-ledger.ts';
-export type { Ledger, LedgerSummary } from './ledger/ledger.ts';
+export type { DirectoryViews, Ledger, LedgerSummary } from './ledger/ledger.ts';
 export type { Forecast, ForeseenSeats, SupposedCheckout } from './ledger/queries/forecast.ts';
 export type { PolicyDenial, PolicyExplanation, PolicyPreview } from './ledger/queries/policy-report.ts';
 export type { DeniedAttempt } from './ledger/queries/shown-denial.ts';
@@ -138,6 +139,7 @@ export {
   verifyLoggedLicenses,
 } from './license/verify-license-set.ts';
 export { parseAddressRanges } from './policy/address-ranges.ts';
+export { isMemberName } from './policy/check-document.ts';
 export {
   type Asker,
   type BorrowRule,
@@ -150,6 +152,7 @@ export {
 export { foldCase } from './policy/fold-case.ts';
 export { type GroupChange, type GroupKind, groupChanges, groupFields, groupKinds } from './policy/group-changes.ts';
 export { type Price, type PriceList, priceOf } from './policy/prices.ts';
+export type { DirectoryLookup, UserGroup } from './policy/user-groups.ts';
 export { type UnsignedReason, type UsageBreak, type UsageBreakCode, usageBreakCodes } from './usage/breaks.ts';
 export { type AddedLine, type ChainedLine, chainRecord, chainStart, hashesOf } from './usage/chain.ts';
 export {
@@ -161,6 +164,7 @@ export {
 export { type CsvValue, csvRow } from './usage/csv-row.ts';
 export { beginsUsageFile, readUsageFileName, usageFileName, usageFileRecordsMax } from './usage/files.ts';
 export { parseUsageLine } from './usage/line.ts';
+export { type MemberChanges, parseMemberChanges } from './usage/member-changes.ts';
 export {
   type RecordedSeats,
   type UsageLine,

@@ -1,4 +1,4 @@
-import { type AdminRole, adminNamePattern, adminRoles, ledgerLimits, licenseFilesMax } from '@lic/core';
+import { type AdminRole, adminNamePattern, adminRoles, ledgerLimits, licenseFilesMax, policyLimits } from '@lic/core';
 import * as z from 'zod';
 import { checkoutItem, moreItems } from './checkout-item.ts';
 import { ifUsed } from './if-used.ts';
@@ -156,8 +156,29 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           overdraft: z.number().optional(),
           borrow: z.object({ longestMs: z.number(), countMax: z.number(), keep: z.number() }).partial().optional(),
           borrowBarredBy: facts.rule().optional(),
+          groups: z.array(facts.userGroup()).optional(),
           lines: facts.lines(),
         }),
+    }),
+    verb('directoryShow', {
+      help: "The policy's groups from the directory, and the last sync",
+      role: 'viewer',
+      fields: {},
+      result: facts.directoryReport,
+    }),
+    verb('directorySync', {
+      help: 'Reads the members of directory groups now',
+      role: 'operator',
+      fields: {},
+      result: facts.directoryReport,
+    }),
+    verb('directoryConfirm', {
+      help: 'Syncs, and accepts that some groups have vanished or lost most of their members',
+      role: 'admin',
+      fields: {
+        groups: z.array(nameSchema).min(1).max(policyLimits.directoryGroupsMax).describe('groups of the policy'),
+      },
+      result: facts.directoryReport,
     }),
     verb('remove', {
       help: 'Ends all grants of a dead holder',

@@ -188,6 +188,29 @@ export const noticeCodes = {
     meaning: 'A webhook or the mail server does not accept alerts. Sending is retried.',
     advice: '`lic alerts test` says why. Correct `alerts` in its configuration, and run `lic serve --reread`.',
   },
+  DIRECTORY_FAILING: {
+    severity: 'warning',
+    meaning:
+      "The directory or one of its groups can't be read, or a server has no `directory`. The last good lists of members stay in force.",
+    advice: 'Repair the directory, or correct `directory` in the configuration and run `lic serve --reread`.',
+  },
+  DIRECTORY_UNCONFIRMED: {
+    severity: 'warning',
+    meaning:
+      'A directory group has vanished, or lost more than half of its members at once. Its previous members stay in force.',
+    advice: 'Repair the group in the directory. If the change is intended, run `lic directory sync --confirm GROUP`.',
+  },
+  DIRECTORY_GROUP_MISSING: {
+    severity: 'info',
+    meaning: 'The policy names a directory group that no longer exists, and has no members.',
+    advice: 'Remove the group from the policy, or name another directory group.',
+  },
+  DIRECTORY_UNREAD: {
+    severity: 'critical',
+    meaning:
+      'The members of a directory group are unknown, as after restoring a backup that an older `lic` took. Its exclusions apply to everybody.',
+    advice: 'Let the server in control read the directory, or remove the group from the policy.',
+  },
   OTHER: {
     severity: 'warning',
     meaning: 'A notice from a server of 0.0.0, whose notices have no codes.',

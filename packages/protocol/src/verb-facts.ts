@@ -99,6 +99,10 @@ export const policyPreview = () =>
       .optional()
       .describe('who joins and leaves each group; since 0.2.0'),
     prices: z.object({ added: texts(), removed: texts() }).optional(),
+    directoryGroups: z
+      .object({ added: texts(), removed: texts() })
+      .optional()
+      .describe('groups that begin or cease to name a directory group'),
     revision: revision(),
     denied: z
       .array(z.object({ ...holder(), feature: z.string(), code: z.string(), rule: rule(), has: z.number().optional() }))
@@ -106,6 +110,39 @@ export const policyPreview = () =>
     deniedCount: z.int(),
     remarks: z.array(z.object({ line: z.int(), message: z.string() })).describe('rules without an effect'),
     lines: lines(),
+  });
+
+/** Why the rules of a group apply to a user. */
+export const userGroup = () =>
+  z.object({
+    name: z.string(),
+    directory: z.string().optional().describe('the directory group; absent if the policy lists the user'),
+    through: z.string().optional().describe('the nested group that lists the user'),
+    onlyExcludes: z
+      .enum(['disabled', 'unread'])
+      .optional()
+      .describe("the account is disabled, or the group was never read, so only the group's exclusions apply"),
+  });
+
+/** The directory groups of the policy, and the last sync of the server in control. */
+export const directoryReport = () =>
+  z.object({
+    isRunning: z.boolean().describe('a sync has not ended yet; `directoryShow` waits for it again'),
+    at: instant().optional(),
+    failure: z.string().optional().describe('why no group could be synced'),
+    groups: z.array(
+      z.object({
+        name: z.string(),
+        directory: z.string(),
+        members: z.int().describe('in force, without disabled accounts'),
+        state: z
+          .enum(['current', 'stored', 'unread', 'missing', 'unconfirmed', 'failed'])
+          .describe('`stored`: the members are from before the last sync'),
+        problem: z.string().optional(),
+        joined: z.int().describe('in the last sync'),
+        left: z.int(),
+      }),
+    ),
   });
 
 /** The ledger at the moment of a backup. */

@@ -15,6 +15,7 @@ export { createServer } from './lifecycle/factory.ts';
 export type { Server, ServerInspection } from './lifecycle/public-interface.ts';
 export type { ServerReadings } from './observe/metrics/server-readings.ts';
 export type { Alert, AlertChannel, AlertOptions } from './options/alert-options.ts';
+export type { DirectoryOptions } from './options/directory-options.ts';
 export type { ServerMeter } from './options/server-meter.ts';
 export type {
   CommonServerOptions,

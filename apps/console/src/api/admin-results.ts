@@ -42,6 +42,7 @@ export const policyPreviewSchema = z.object({
   removed: texts,
   areGroupsChanged: z.boolean(),
   prices: z._default(z.object({ added: texts, removed: texts }), { added: [], removed: [] }),
+  directoryGroups: z._default(z.object({ added: texts, removed: texts }), { added: [], removed: [] }),
   groups: z.optional(z.array(z.object({ kind: z.string(), name: z.string(), joins: texts, leaves: texts }))),
   denied: z.array(z.object({ ...holder, rule: z.object({ line: z.number(), text: z.string() }) })),
   deniedCount: z.number(),

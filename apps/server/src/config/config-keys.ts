@@ -5,6 +5,7 @@ import { isKeyText } from '../keys/key-text.ts';
 import { addressExpected, isBindable, isDialable } from './address.ts';
 import { alertsSchema } from './alerts-config.ts';
 import { consensusSchema } from './consensus-config.ts';
+import { directorySchema } from './directory-config.ts';
 import { durationSchema } from './duration.ts';
 import { originExpected, originFrom } from './origin.ts';
 import { siteConfigSchema } from './site-config.ts';
@@ -255,6 +256,11 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .optional()
         .describe(
           'The triads of [other vendors](../operations/vendors.md) that `lic status --all` and the console list.',
+        ),
+      directory: directorySchema(file)
+        .optional()
+        .describe(
+          'The LDAP server or Active Directory that [groups of the policy](../guides/administrator/directory.md) come from. Use the same settings on all servers.',
         ),
       public: z
         .enum(['nothing', 'names'])

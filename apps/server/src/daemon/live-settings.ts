@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { createSecureContext } from 'node:tls';
 import { parseAddressRanges } from '@lic/core';
 import type { TransportFactory } from '@lic/interfaces';
-import type { AlertOptions } from '@lic/server-app';
+import type { AlertOptions, DirectoryOptions } from '@lic/server-app';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
@@ -14,6 +14,7 @@ import { fileKinds } from '../files/file-kinds.ts';
 import { readBytes } from '../files/read-file.ts';
 import { loadOrMakeCertificate } from '../keys/certificate.ts';
 import { readAlerts } from './alerts/read-alerts.ts';
+import { readDirectory } from './read-directory.ts';
 
 interface TlsFiles extends TlsSettings {
   /** The administrator's own certificate, PEM. */
@@ -22,7 +23,7 @@ interface TlsFiles extends TlsSettings {
 
 /**
  * Settings that a running server rereads on request: the admin token, its certificate, the web pages that may connect,
- * and its alerts.
+ * its alerts and its directory.
  */
 export class LiveSettings {
   readonly transports: readonly TransportFactory[];
@@ -32,13 +33,18 @@ export class LiveSettings {
   certificate: Buffer | undefined;
   origins: readonly string[] | undefined;
   alerts: AlertOptions;
+  directory: DirectoryOptions | undefined;
   diskFreeMiB: number;
 
-  private constructor(config: ServerConfig, { adminToken, tls, alerts }: Awaited<ReturnType<typeof readFiles>>) {
+  private constructor(
+    config: ServerConfig,
+    { adminToken, tls, alerts, directory }: Awaited<ReturnType<typeof readFiles>>,
+  ) {
     this.#adminToken = adminToken;
     this.certificate = tls.certificate;
     this.origins = config.origins;
     this.alerts = alerts;
+    this.directory = directory;
     this.diskFreeMiB = config.alerts.diskFreeMiB;
     this.#tls = new RenewableTls(tls);
     const trustedProxies = config.trustedProxies && parseAddressRanges(config.trustedProxies);
@@ -56,12 +62,13 @@ export class LiveSettings {
 
   /** Throws like {@link LiveSettings.read}, in which case nothing changes. */
   async reload(config: ServerConfig): Promise<void> {
-    const { adminToken, tls, alerts } = await readFiles(config);
+    const { adminToken, tls, alerts, directory } = await readFiles(config);
     this.#tls.renew(tls);
     this.#adminToken = adminToken;
     this.certificate = tls.certificate;
     this.origins = config.origins;
     this.alerts = alerts;
+    this.directory = directory;
     this.diskFreeMiB = config.alerts.diskFreeMiB;
   }
 }
@@ -71,6 +78,7 @@ async function readFiles(config: ServerConfig) {
     adminToken: await readAdminToken(config),
     tls: await readTls(config),
     alerts: await readAlerts(config.alerts),
+    directory: await readDirectory(config.directory),
   };
 }
 

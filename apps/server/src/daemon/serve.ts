@@ -76,6 +76,7 @@ export async function composeServer(
     diskFreeBytes: () => disk.freeBytes,
     alerts: () => live.alerts,
     site: site && (() => site(() => server.status())),
+    directory: () => live.directory,
     // A port that the operating system chooses can't be listed in a license or configuration.
     checksAddresses: !config.listen.some((address) => address.endsWith(':0')),
     ...(config.servers === undefined ? {} : { servers: config.servers }),

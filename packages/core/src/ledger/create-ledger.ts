@@ -13,6 +13,7 @@ import { decodeCommand } from './commands/command-codec.ts';
 import type { InitializeCommand, InstallCommand, LedgerCommand } from './commands/commands.ts';
 import {
   acknowledgementsVersion,
+  directoryVersion,
   firstBackupVersion,
   incidentsVersion,
   knowsVersion,
@@ -23,7 +24,7 @@ import { ledgerLimits } from './contract/limits.ts';
 import { serialOf } from './contract/public-ids.ts';
 import { rejected } from './contract/replies.ts';
 import type { AssignableView, GrantView, PoolView } from './contract/views.ts';
-import type { Ledger } from './ledger.ts';
+import type { DirectoryViews, Ledger } from './ledger.ts';
 import { viewUnits } from './meters/meters.ts';
 import { idleMsOfGrant } from './policy/feature-settings.ts';
 import { viewPool } from './pools/pool-view.ts';
@@ -74,7 +75,7 @@ export interface LedgerOptions {
 }
 
 /** Creates an empty ledger. The first command initializes it. */
-export function createLedger(options: LedgerOptions): Ledger {
+export function createLedger(options: LedgerOptions): Ledger & DirectoryViews {
   const { versions = ledgerVersions } = options;
   const readLicense = options.readLicense?.bind(options);
   let state = new LedgerState(versions, readLicense);
@@ -117,7 +118,7 @@ export function createLedger(options: LedgerOptions): Ledger {
     snapshotFor(versionMax) {
       const { version, license } = state;
       const fits = versionMax >= firstBackupVersion && license !== null && !limitsReturns(license);
-      // Snapshots of these ledger versions differ only in the head, which is written synchronously.
+      // What differs between snapshots of these ledger versions is decided synchronously.
       if (fits) state.version = Math.min(version, versionMax);
       const taken = { hash: state.hash(), chunks: snapshot() };
       state.version = version;
@@ -202,8 +203,11 @@ export function createLedger(options: LedgerOptions): Ledger {
       const found = state.license === null ? notFormed : installable(state, texts);
       return 'kind' in found ? { code: found.code, message: found.message } : null;
     },
-    previewPolicy: (document) => previewPolicy(state, document),
-    groupsOf: (user) => [...(state.policy?.groupsOf(user) ?? [])],
+    previewPolicy: (document, supposed) => previewPolicy(state, document, supposed),
+    groupsOf: (user) => [...(state.userGroups?.of(user) ?? [])],
+    explainGroups: (user) => state.userGroups?.explain(user) ?? [],
+    directoryLinks: () => state.userGroups?.links ?? [],
+    directoryGroup: (directory) => state.directory.byName.get(directory),
     explainPolicy: (feature, asker) => explainPolicy(state, feature, asker),
     idleMsFor(id) {
       const grant = state.grants.get(serialOf('g', id));
@@ -228,6 +232,8 @@ function decode(state: LedgerState, bytes: Uint8Array): LedgerCommand | LicError
     if (command.kind === 'yield' && state.version < incidentsVersion) return incidentTooEarly();
     if (command.kind === 'notice' && state.version < acknowledgementsVersion)
       return new LicError('BAD_COMMAND', `Acknowledgements need ledger version ${acknowledgementsVersion}.`);
+    if (command.kind === 'members' && state.version < directoryVersion)
+      return new LicError('BAD_COMMAND', `Directory groups need ledger version ${directoryVersion}.`);
     return command;
   } catch (error) {
     if (error instanceof LicError) return error;

@@ -1,6 +1,7 @@
 import type { LicError, StateMachine } from '@lic/interfaces';
 import type { License } from '../license/license.ts';
 import type { Asker, PolicyDocument } from '../policy/document.ts';
+import type { DirectoryLookup, UserGroup } from '../policy/user-groups.ts';
 import type { UsageHead } from '../usage/usage-chain.ts';
 import type { InstallCommand, LedgerCommand, LedgerSettings } from './commands/commands.ts';
 import type { Denial } from './contract/denial.ts';
@@ -9,6 +10,7 @@ import type {
   Acknowledgement,
   Administrator,
   AssignableView,
+  DirectoryGroupView,
   GrantView,
   NamedSeatView,
   PoolView,
@@ -113,14 +115,14 @@ export interface Ledger extends StateMachine<LedgerResult> {
   /**
    * Previews a policy's changes and denials, against the state at the generator's first step. O(grants + queue
    * entries), in steps of less than a millisecond. The caller may apply commands between the steps, and must call
-   * `return` if it stops early.
+   * `return` if it stops early. `supposed`: members of directory groups, in place of the stored ones.
    */
-  previewPolicy(document: PolicyDocument): Generator<void, PolicyPreview>;
+  previewPolicy(document: PolicyDocument, supposed?: DirectoryLookup): Generator<void, PolicyPreview>;
   /** Why a reload of these licenses would be rejected as of the last command; null if it would be accepted. */
   installRefusal(
     texts: Pick<InstallCommand, 'license' | 'others' | 'anyServers'>,
   ): Pick<LicError, 'code' | 'message'> | null;
-  /** The groups of the policy in force that list this user. */
+  /** The groups of the policy in force that this user is a member of. */
   groupsOf(user: string): readonly string[];
   /** Explains how the policy in force applies to `asker`. */
   explainPolicy(feature: string, asker: Asker): PolicyExplanation;
@@ -136,6 +138,16 @@ export interface Ledger extends StateMachine<LedgerResult> {
   leaseExtensionMs(): number;
   /** How long an unacknowledged *ending* grant is held, ms. */
   endingHoldMs(grant: Pick<GrantView, 'holdMs'>): number;
+}
+
+/** The ledger's views of the groups that come from a directory. */
+export interface DirectoryViews {
+  /** Each group of the policy in force that names a directory group, with that name. */
+  directoryLinks(): readonly (readonly [name: string, directory: string])[];
+  /** A directory group by the name that policies give it. Undefined if nothing of it is stored. */
+  directoryGroup(directory: string): DirectoryGroupView | undefined;
+  /** The groups of the policy in force whose rules apply to this user, and why. */
+  explainGroups(user: string): readonly UserGroup[];
 }
 
 /** The state as a whole, for status and for the server's own decisions. */

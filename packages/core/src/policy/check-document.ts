@@ -7,6 +7,8 @@ import {
   subjectRuleKinds,
 } from './document.ts';
 
+const unprintable = /[\p{Cc}\p{Cs}]/u;
+
 /**
  * Whether a value from the log is a well-formed policy within {@link policyLimits}. Contradicting rules are not
  * detected here: `checkPolicy` finds them before a policy is proposed.
@@ -14,6 +16,7 @@ import {
 export function isPolicyDocument(value: unknown): value is PolicyDocument {
   if (!isObject(value) || !isGroups(value.groups) || !isGroups(value.hostGroups)) return false;
   if (value.ignoreCase !== undefined && value.ignoreCase !== true) return false;
+  if (value.directoryGroups !== undefined && !isDirectoryGroups(value.directoryGroups)) return false;
   return (
     Array.isArray(value.rules) &&
     value.rules.length <= policyLimits.rulesMax &&
@@ -61,6 +64,26 @@ function isGroups(value: unknown): boolean {
     groups.every(([name, members]) => isPolicyName(name) && Array.isArray(members) && members.every(isPolicyName)) &&
     groups.reduce((sum, [, members]) => sum + (members as readonly unknown[]).length, 0) <= policyLimits.membersMax
   );
+}
+
+function isDirectoryGroups(value: unknown): boolean {
+  if (!isObject(value)) return false;
+  const names = Object.values(value);
+  return names.length <= policyLimits.directoryGroupsMax && names.every(isDirectoryName);
+}
+
+/** Whether a value is valid as the name of a directory group. */
+export function isDirectoryName(value: unknown): value is string {
+  return isOneLine(value, policyLimits.directoryNameCharsMax);
+}
+
+/** Whether a value is valid as the name of a user or a nested group from a directory. */
+export function isMemberName(value: unknown): value is string {
+  return isOneLine(value, policyLimits.nameCharsMax);
+}
+
+function isOneLine(value: unknown, charsMax: number): boolean {
+  return typeof value === 'string' && value !== '' && value.length <= charsMax && !unprintable.test(value);
 }
 
 function isOneOf(known: readonly string[], value: unknown): boolean {

@@ -61,6 +61,8 @@ export interface BorrowRule {
 export interface PolicyDocument {
   readonly groups: Readonly<Record<string, readonly string[]>>;
   readonly hostGroups: Readonly<Record<string, readonly string[]>>;
+  /** For groups that also have the members of a directory group: its name. Those members are in the ledger. */
+  readonly directoryGroups?: Readonly<Record<string, string>>;
   readonly rules: readonly PolicyRule[];
   /** Case is ignored in the names of users and hosts, in rules and in groups. */
   readonly ignoreCase?: true;
@@ -93,6 +95,10 @@ export const policyLimits = {
   /** Members of all groups together. */
   membersMax: 100_000,
   nameCharsMax: 128,
+  /** Groups that name a directory group. */
+  directoryGroupsMax: 1000,
+  /** The name of a directory group, which may be a distinguished name. */
+  directoryNameCharsMax: 512,
   /** The highest number of seats, and the highest priority level. */
   countMax: 1_000_000,
   /** The highest price. */

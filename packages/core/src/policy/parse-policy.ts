@@ -2,7 +2,7 @@ import { isLicError, LicError } from '@lic/interfaces';
 import { isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument, type YAMLMap } from 'yaml';
 import { versionPattern } from '../license/license.ts';
 import { readRange } from './addresses.ts';
-import { isPolicyName } from './check-document.ts';
+import { isDirectoryName, isPolicyName } from './check-document.ts';
 import {
   type BorrowRule,
   type PolicyDocument,
@@ -30,6 +30,13 @@ export function parsePolicy(text: string): PolicyDocument {
   return document;
 }
 
+/** The line of each group that names a directory group. */
+export function directoryGroupLines(text: string): ReadonlyMap<string, number> {
+  const reader = new PolicyReader(text);
+  reader.read();
+  return reader.directoryLines;
+}
+
 /** Creates the error for a policy that is refused. */
 export function invalidPolicy(issues: readonly PolicyIssue[]): LicError {
   const sorted = [...issues].sort((a, b) => a.line - b.line);
@@ -52,11 +59,19 @@ const priceKeys = new Map<string, Price['per']>([
 
 const validName = `a name of 1 to ${policyLimits.nameCharsMax} characters`;
 
+/** YAML reads a name of digits as a number. The source has it as written: 007 is not 7. */
+function textOf(node: Node | null): unknown {
+  if (!isScalar(node)) return undefined;
+  return typeof node.value === 'number' ? (node.source ?? String(node.value)) : node.value;
+}
+
 class PolicyReader {
   readonly issues: PolicyIssue[] = [];
+  readonly directoryLines = new Map<string, number>();
   readonly #lines = new LineCounter();
   readonly #text: string;
   readonly #rules: PolicyRule[] = [];
+  readonly #directoryGroups = new Map<string, string>();
 
   constructor(text: string) {
     this.#text = text;
@@ -84,8 +99,8 @@ class PolicyReader {
     let prices: PriceList | undefined;
     for (const [key, value, line] of this.#pairs(contents)) {
       if (key === 'policy') isVersioned = isScalar(value) && String(value.value) === '1';
-      else if (key === 'groups') groups = this.#groups(value, line);
-      else if (key === 'hostGroups') hostGroups = this.#groups(value, line);
+      else if (key === 'groups') groups = this.#groups(key, value, line);
+      else if (key === 'hostGroups') hostGroups = this.#groups(key, value, line);
       else if (key === 'ignoreCase') ignoresCase = this.#isTrue(value, line);
       else if (key === 'features') this.#features(value, line);
       else if (key === 'prices') prices = this.#prices(value, line);
@@ -101,6 +116,7 @@ class PolicyReader {
     return {
       groups,
       hostGroups,
+      ...(this.#directoryGroups.size > 0 && { directoryGroups: Object.fromEntries(this.#directoryGroups) }),
       rules: this.#rules,
       ...(ignoresCase ? { ignoreCase: true } : {}),
       ...(prices && { prices }),
@@ -113,22 +129,45 @@ class PolicyReader {
     return value === true;
   }
 
-  #groups(node: Node | null, line: number): PolicyDocument['groups'] {
+  #groups(key: 'groups' | 'hostGroups', node: Node | null, line: number): PolicyDocument['groups'] {
     if (!isMap(node)) {
       this.#fail(line, 'expected groups by name, each with a list of its members.');
       return {};
     }
-    const groups = this.#pairs(node).map(([name, members, at]) => [name, this.#members(name, members, at)] as const);
+    const groups = this.#pairs(node).map(([name, value, at]) => {
+      const members = key === 'groups' && isMap(value) ? this.#directoryGroup(name, value, at) : value;
+      return [name, this.#members(name, members, at)] as const;
+    });
+    if (key === 'groups' && this.#directoryGroups.size > policyLimits.directoryGroupsMax)
+      this.#fail(line, `more than ${policyLimits.directoryGroupsMax} groups from the directory.`);
     if (groups.length > policyLimits.groupsMax) this.#fail(line, `more than ${policyLimits.groupsMax} groups.`);
     if (groups.reduce((sum, [, members]) => sum + members.length, 0) > policyLimits.membersMax)
       this.#fail(line, `more than ${policyLimits.membersMax} members of groups.`);
     return Object.fromEntries(groups);
   }
 
+  /** Notes the directory group that a group names, and returns the list of its further members. */
+  #directoryGroup(group: string, map: YAMLMap, line: number): Node | null {
+    let members: Node | null = null;
+    let directory: unknown;
+    for (const [key, value, at] of this.#pairs(map)) {
+      if (key === 'directory') directory = textOf(value);
+      else if (key === 'members') members = value;
+      else if (key.includes('='))
+        this.#fail(at, `put the distinguished name in quotes: a comma ends it before "${key}".`);
+      else this.#fail(at, `"${key}" is unknown in a group. Known are directory and members.`);
+    }
+    this.directoryLines.set(group, line);
+    if (isDirectoryName(directory)) this.#directoryGroups.set(group, directory);
+    else this.#fail(line, `expected the name of one directory group, for example "${group}: { directory: Design }".`);
+    return members;
+  }
+
   #members(group: string, node: Node | null, line: number): readonly string[] {
     if (!isPolicyName(group)) this.#fail(line, `expected ${validName} for a group.`);
-    if (!isSeq(node) || node.items.length === 0) {
-      this.#fail(line, `the group "${group}" has no members: write a list of them.`);
+    if (node === null || (isScalar(node) && node.value === null)) return [];
+    if (!isSeq(node)) {
+      this.#fail(line, `expected a list of the members of the group "${group}".`);
       return [];
     }
     const members = new Set<string>();
@@ -294,9 +333,7 @@ class PolicyReader {
   }
 
   #name(node: Node | null, line: number): string | undefined {
-    const value = isScalar(node) ? node.value : undefined;
-    // YAML reads a name of digits as a number. The source has it as written: 007 is not 7.
-    const name = typeof value === 'number' && isScalar(node) ? (node.source ?? String(value)) : value;
+    const name = textOf(node);
     if (isPolicyName(name)) return name;
     this.#fail(this.#lineOf(node) ?? line, `expected ${validName}.`);
     return undefined;

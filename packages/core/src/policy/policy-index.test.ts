@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { readAddress, readRange } from './addresses.ts';
 import { type Asker, type PolicyDocument, type PolicyRule, selectorKinds, subjectRuleKinds } from './document.ts';
 import { PolicyIndex } from './policy-index.ts';
+import { UserGroups } from './user-groups.ts';
 
 const groups = { staff: ['ann', 'bob'], guests: ['bob', 'eve'] };
 const hostGroups = { farm: ['h1', 'h2'] };
@@ -139,7 +140,7 @@ it('reads the same number of rules whatever the size of the policy', () => {
 
 it("finds a user's groups, in any case if the policy ignores case", () => {
   const document = { groups, hostGroups, rules: [] };
-  expect(new PolicyIndex(document).groupsOf('bob')).toEqual(['staff', 'guests']);
-  expect(new PolicyIndex(document).groupsOf('Bob')).toEqual([]);
-  expect(new PolicyIndex({ ...document, ignoreCase: true }).groupsOf('Bob')).toEqual(['staff', 'guests']);
+  expect(new UserGroups(document).of('bob')).toEqual(['staff', 'guests']);
+  expect(new UserGroups(document).of('Bob')).toEqual([]);
+  expect(new UserGroups({ ...document, ignoreCase: true }).of('Bob')).toEqual(['staff', 'guests']);
 });

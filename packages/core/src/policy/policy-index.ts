@@ -1,8 +1,9 @@
 import type { Asker, PolicyDocument, PolicyRule, SettingKind } from './document.ts';
-import { foldAsker, foldCase, foldDocument } from './fold-case.ts';
+import { foldAsker, foldDocument } from './fold-case.ts';
 import { type CountedRule, newCounted, Reservations } from './reservations.ts';
 import { type Memberships, RuleSet } from './rule-set.ts';
 import type { SubjectRule } from './rule-subjects.ts';
+import { membershipsOf, UserGroups } from './user-groups.ts';
 
 /** A `max` or `reserve` rule that applies to an asker, and the subject whose seats it counts. */
 export interface Counted {
@@ -46,10 +47,10 @@ export class PolicyIndex {
   readonly #star: RuleSet;
   #last: { readonly feature: string; readonly asker: Asker; readonly verdict: Verdict } | undefined;
 
-  constructor(document: PolicyDocument) {
+  constructor(document: PolicyDocument, users = new UserGroups(document)) {
     this.document = document;
-    const { groups, hostGroups, rules } = foldDocument(document);
-    this.#memberships = { users: membershipsOf(groups), hosts: membershipsOf(hostGroups) };
+    const { hostGroups, rules } = foldDocument({ ...document, groups: {} });
+    this.#memberships = { users, hosts: membershipsOf(hostGroups) };
     for (const rule of rules) {
       const set = this.#sets.get(rule.feature) ?? new RuleSet();
       this.#sets.set(rule.feature, set);
@@ -96,9 +97,9 @@ export class PolicyIndex {
     return excludedBy ?? (isListed ? undefined : list);
   }
 
-  /** The groups that list a user. */
-  groupsOf(user: string): readonly string[] {
-    return this.#memberships.users.get(this.document.ignoreCase === true ? foldCase(user) : user) ?? [];
+  /** Must be called when the members of a directory group have changed. */
+  groupsChanged(): void {
+    this.#last = undefined;
   }
 
   /** Whether the feature has rules that count seats: `max` or `reserve`. */
@@ -217,19 +218,5 @@ function countedOf({ counted }: FeaturePolicy, rule: SubjectRule): CountedRule {
     found = newCounted(rule, -1);
     counted.set(rule, found);
   }
-  return found;
-}
-
-/** The groups of each member. */
-export function membershipsOf(
-  groups: Readonly<Record<string, readonly string[]>>,
-): ReadonlyMap<string, readonly string[]> {
-  const found = new Map<string, string[]>();
-  for (const [group, members] of Object.entries(groups))
-    for (const member of new Set(members)) {
-      const groupsOfMember = found.get(member);
-      if (groupsOfMember === undefined) found.set(member, [group]);
-      else groupsOfMember.push(group);
-    }
   return found;
 }

@@ -1,28 +1,34 @@
 import type { Asker, PolicyDocument, PolicyRule } from './document.ts';
-import { foldAsker, foldDocument } from './fold-case.ts';
-import { membershipsOf, PolicyIndex } from './policy-index.ts';
+import { PolicyIndex } from './policy-index.ts';
+import { type DirectoryLookup, UserGroups } from './user-groups.ts';
 
 const nobody: Asker = { user: '', host: '', project: '', product: '', display: '', address: '' };
 
 /** What a policy says about the users of a usage record, which names only user and host. */
 export class PolicyLookup {
   readonly #document: PolicyDocument;
-  readonly #groups: ReadonlyMap<string, readonly string[]>;
+  readonly #groups: UserGroups;
   #index: PolicyIndex | undefined;
 
-  constructor(document: PolicyDocument) {
+  /** @param directory The members of directory groups. After they have changed, get a new lookup by `with`. */
+  constructor(document: PolicyDocument, directory?: DirectoryLookup) {
     this.#document = document;
-    this.#groups = membershipsOf(foldDocument(document).groups);
+    this.#groups = new UserGroups(document, directory);
   }
 
-  /** In the order of the policy. */
+  /** The same policy with other members of directory groups. */
+  with(directory: DirectoryLookup): PolicyLookup {
+    return this.#groups.links.length === 0 ? this : new PolicyLookup(this.#document, directory);
+  }
+
+  /** In the order of the policy, but those from the directory last. */
   groupsOf(user: string): readonly string[] {
-    return this.#groups.get(this.#document.ignoreCase === true ? foldAsker({ ...nobody, user }).user : user) ?? [];
+    return this.#groups.of(user);
   }
 
   /** The rule behind a denial with this code. Undefined if no rule fits, or if several limits or reservations do. */
   ruleBehind(code: string, feature: string, who: Pick<Asker, 'user' | 'host'>): PolicyRule | undefined {
-    this.#index ??= new PolicyIndex(this.#document);
+    this.#index ??= new PolicyIndex(this.#document, this.#groups);
     const asker = { ...nobody, user: who.user, host: who.host };
     const { excludedBy, notIncludedBy, max, reserve } = this.#index.evaluate(feature, asker);
     const { own, star } = this.#index.of(feature);

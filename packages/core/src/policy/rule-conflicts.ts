@@ -82,7 +82,7 @@ export class RuleConflicts {
       if (rule !== undefined) return rule;
     }
     const [rule] = this.#excludes.covering(feature, subject);
-    if (rule !== undefined || !isGroup(subject.by)) return rule;
+    if (rule !== undefined || !isGroup(subject.by) || this.#membership.isOpen(subject)) return rule;
     let first: SubjectRule | undefined;
     for (const member of this.#membership.each(subject)) {
       const [excludes] = this.#excludes.covering(feature, member);
@@ -102,18 +102,19 @@ export class RuleConflicts {
     const isOfAll = rule.feature === '*' && this.#names.some((name) => this.#lists.has(name));
     const feature = this.#lists.has(rule.feature) ? rule.feature : '*';
     const list = this.#lists.get(feature);
-    if (isOfAll || list === undefined || rule.name === '*') return undefined;
+    if (isOfAll || list === undefined || rule.name === '*' || this.#membership.isOpen(rule)) return undefined;
     if (!this.#isListBy(feature, list, dimensionOf[rule.by])) return undefined;
     return this.#isNamed(feature, rule)
       ? undefined
       : `the "include" list from line ${list[0]!.line} on does not contain this subject, so this rule never matches.`;
   }
 
-  /** Whether all rules of an `include` list match this property, each with a name. */
+  /** Whether all rules of an `include` list match this property, each with known names. */
   #isListBy(feature: string, list: readonly SubjectRule[], dimension: SelectorKind): boolean {
     let common = this.#listDimensions.get(feature);
     if (common === undefined) {
-      const dimensions = new Set(list.map(({ by, name }) => (name === '*' ? undefined : dimensionOf[by])));
+      const isOpen = (rule: SubjectRule) => rule.name === '*' || this.#membership.isOpen(rule);
+      const dimensions = new Set(list.map((rule) => (isOpen(rule) ? undefined : dimensionOf[rule.by])));
       common = dimensions.size === 1 ? [...dimensions][0] : undefined;
       this.#listDimensions.set(feature, common);
     }
@@ -176,7 +177,7 @@ export class RuleConflicts {
       .sort((a, b) => a.count! - b.count!);
     if (least !== undefined && least.count! < rule.count!)
       return `line ${least.line} limits them to ${least.count}, so the rest of the reservation is never used.`;
-    if (!isGroup(rule.by)) return undefined;
+    if (!isGroup(rule.by) || this.#membership.isOpen(rule)) return undefined;
     let together = 0;
     for (const member of this.#membership.each(rule)) {
       const limits = [...features].map((feature) => this.#max.own(feature, member)?.count ?? Number.POSITIVE_INFINITY);

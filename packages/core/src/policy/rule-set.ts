@@ -2,10 +2,11 @@ import { AddressTable } from './address-table.ts';
 import { readRange } from './addresses.ts';
 import type { Asker, PolicyRule, SelectorKind, SettingKind } from './document.ts';
 import { isSubjectRule, type SubjectRule } from './rule-subjects.ts';
+import type { UserGroups } from './user-groups.ts';
 
 /** The groups of each user and host, by name. */
 export interface Memberships {
-  readonly users: ReadonlyMap<string, readonly string[]>;
+  readonly users: UserGroups;
   readonly hosts: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -53,7 +54,7 @@ export class RuleSet {
    */
   find(asker: Asker, groupsOf: Memberships, visit: (rule: SubjectRule) => void): void {
     for (const [by, rules] of this.#named) {
-      if (by === 'group') rules.ofAll(groupsOf.users.get(asker.user), visit);
+      if (by === 'group') rules.ofUser(asker.user, groupsOf.users, visit);
       else if (by === 'hostGroup') rules.ofAll(groupsOf.hosts.get(asker.host), visit);
       else if (by !== 'address' && asker[by] !== '') rules.of(asker[by], visit);
     }
@@ -98,6 +99,15 @@ class NamedRules {
   ofAll(names: readonly string[] | undefined, visit: (rule: SubjectRule) => void): void {
     if (names === undefined) return;
     for (const name of names) for (const rule of this.#rules.get(name) ?? []) visit(rule);
+  }
+
+  /** Calls `visit` with the rules for the groups of a user. */
+  ofUser(user: string, groups: UserGroups, visit: (rule: SubjectRule) => void): void {
+    if (groups.links.length === 0) this.ofAll(groups.of(user), visit);
+    else
+      for (const { name, onlyExcludes } of groups.explain(user))
+        for (const rule of this.#rules.get(name) ?? [])
+          if (onlyExcludes === undefined || rule.kind === 'exclude' || rule.kind === 'excludeBorrow') visit(rule);
   }
 
   starRulesBeside(named: readonly SubjectRule[]): readonly SubjectRule[] {

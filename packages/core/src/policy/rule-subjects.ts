@@ -36,8 +36,10 @@ export const dimensionOf: Readonly<Record<SelectorKind, SelectorKind>> = {
 export class Membership {
   readonly #members: Readonly<Record<'group' | 'hostGroup', Readonly<Record<string, readonly string[]>>>>;
   readonly #groups = { user: new Map<string, string[]>(), host: new Map<string, string[]>() };
+  readonly #directoryGroups: object;
 
-  constructor({ groups, hostGroups }: PolicyDocument) {
+  constructor({ groups, hostGroups, directoryGroups = {} }: PolicyDocument) {
+    this.#directoryGroups = directoryGroups;
     this.#members = { group: groups, hostGroup: hostGroups };
     for (const [of, all] of [
       ['user', groups],
@@ -49,6 +51,15 @@ export class Membership {
           if (groupsOfMember === undefined) this.#groups[of].set(member, [group]);
           else groupsOfMember.push(group);
         }
+  }
+
+  /**
+   * Whether a subject is a group that anybody may join later: one from the directory, or one that is empty for now.
+   * Nothing can be concluded from its members.
+   */
+  isOpen({ by, name }: Subject): boolean {
+    if (by !== 'group' && by !== 'hostGroup') return false;
+    return (by === 'group' && Object.hasOwn(this.#directoryGroups, name)) || this.#members[by][name]?.length === 0;
   }
 
   /** The members of a group. Any other subject is returned as its only member. */

@@ -36,6 +36,10 @@ export type UsageRecord =
    */
   | { readonly kind: 'license'; readonly licenseHash: string; readonly files: readonly string[] }
   | { readonly kind: 'policy'; readonly text: string }
+  /** Users have joined or left the directory group that policies name `group`. `text`: see `parseMemberChanges`. */
+  | { readonly kind: 'members'; readonly group: string; readonly text: string }
+  /** The policy no longer names a directory group, so its members are forgotten. */
+  | { readonly kind: 'membersDropped'; readonly group: string }
   /**
    * `place`: the id of the queue entry that became this grant. `share`: grants with the same value use the same seats.
    * `project`: as reported by the client.

@@ -29,6 +29,8 @@ const asked = { feature: 1, version: 1, count: 1, user: 1, host: 1 } as const;
 const fields: { readonly [Of in Kind]: Readonly<Record<Field<Of>, 1>> } = {
   license: { licenseHash: 1, files: 1 },
   policy: { text: 1 },
+  members: { group: 1, text: 1 },
+  membersDropped: { group: 1 },
   opened: {},
   granted: { ...seats, place: 1, share: 1, overdraft: 1, inGrace: 1, project: 1 },
   denied: { code: 1, ...asked, times: 1 },

@@ -61,6 +61,12 @@ const wordings: Readonly<Record<string, Wording>> = {
       `${free ? `${free}'s` : 'a'} named seat of ${feature}${version ? ` ${version}` : ''}${user ? ` to ${user}` : ''}`,
   },
   policyApply: { forms: ['applied', 'apply'], object: ({ what }) => what ?? 'a policy' },
+  directorySync: { forms: ['synced', 'sync'], object: () => 'the groups from the directory' },
+  directoryConfirm: {
+    forms: ['confirmed', 'confirm'],
+    keys: ['groups'],
+    object: ({ groups }) => `the loss of members of ${listed('group', groups)}`,
+  },
   adminAdd: {
     forms: ['gave', 'give'],
     keys: ['name', 'role'],

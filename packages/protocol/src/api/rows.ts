@@ -1,6 +1,7 @@
 import { adminRoles } from '@lic/core';
 import * as z from 'zod';
 import { denialSchema, statusReportSchema } from '../values.ts';
+import { userGroup } from '../verb-facts.ts';
 
 // Results of the queries. Times are in ISO 8601, UTC.
 
@@ -87,6 +88,7 @@ export const userPageSchema = pageOf(
   z.object({
     user: z.string(),
     groups: z.array(z.string()),
+    directoryGroups: z.array(userGroup()).optional().describe('how the directory puts the user into groups'),
     hosts: z.array(z.string()).describe('up to ten hosts of its grants, queued checkouts and latest denials'),
     seats: z.int().describe('held or borrowed now, of all features'),
     named: z.array(z.object({ feature: z.string(), version: z.string(), since: z.string() })),
@@ -110,7 +112,15 @@ export const groupPageSchema = pageOf(
   z.object({
     kind: z.enum(['group', 'hostGroup']),
     name: z.string(),
-    members: z.array(z.object({ name: z.string(), holds: z.array(z.string()).describe('features') })),
+    directory: z.string().optional().describe('the directory group that it names'),
+    members: z.array(
+      z.object({
+        name: z.string(),
+        holds: z.array(z.string()).describe('features'),
+        through: z.string().optional().describe('the nested group that lists the user'),
+      }),
+    ),
+    membersLeftOut: z.int().optional().describe('further members from the directory, who hold nothing'),
     rules: z.array(z.object({ line: z.int(), text: z.string() })).describe('the rules that name it'),
   }),
 );

@@ -15,6 +15,7 @@ import type { HttpApiFactory, Site } from '@lic/protocol/api';
 import type { UsageReader } from '@lic/usage';
 import type { LimitedOptions } from '../edge/client-limits.ts';
 import type { AlertOptions } from './alert-options.ts';
+import type { DirectoryOptions } from './directory-options.ts';
 import type { ServerMeter } from './server-meter.ts';
 
 /** Addresses that override those of the license, which binds only the key (docs/reference/configuration.md, Keys). */
@@ -111,6 +112,11 @@ export interface CommonServerOptions extends LimitedOptions {
   readonly checksAddresses?: boolean;
   /** Where notices are sent. Called each time, so the result may change. Default: nowhere. */
   alerts?(): AlertOptions;
+  /**
+   * Where the members of directory groups come from. Called each time: another object means new settings, and starts a
+   * sync. Default: a policy can't name a directory group.
+   */
+  directory?(): DirectoryOptions | undefined;
   /** Notified of commits, denials and leader changes, for metrics. Default: nothing is measured. */
   readonly meter?: ServerMeter;
   readonly servers?: readonly ServerAddresses[];

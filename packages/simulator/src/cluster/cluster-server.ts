@@ -66,6 +66,8 @@ export class ClusterServer {
   ledgerVersions: LedgerVersionRange | undefined;
   /** Where the next process sends alerts; undefined: nowhere. */
   alerts: ServerOptions['alerts'];
+  /** The directory of the next process; undefined: none. */
+  directory: ServerOptions['directory'];
   readonly #parts: ClusterServerParts;
   #named: NamedServer;
   readonly #segmentBytes: number;
@@ -174,6 +176,7 @@ export class ClusterServer {
       settings,
       ...(this.ledgerVersions && { ledgerVersions: this.ledgerVersions }),
       ...(this.alerts && { alerts: this.alerts }),
+      ...(this.directory && { directory: this.directory }),
       ...more,
     });
     return this.#server.start();

@@ -1,8 +1,9 @@
 import { statSync } from 'node:fs';
 import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { readUsageFileName, sha256Hex } from '@lic/core';
+import { parseUsageLine, readUsageFileName, sha256Hex } from '@lic/core';
 import { entryOf } from '../records/seat-records.ts';
+import { DirectoryMembers, type MembersRecord, type StoredMembers } from '../tracking/directory-members.ts';
 import { storeTotals } from '../tracking/stored-totals.ts';
 import { Totals } from '../tracking/totals.ts';
 import { type InForce, initialState, stateOf, type TrackerState } from '../tracking/tracker-state.ts';
@@ -135,13 +136,28 @@ export class SummaryCache {
     if (this.#inForce === undefined || known?.licenses !== undefined || (known && stored?.header.isSeeded))
       return known ?? initialState;
     const changed = await this.#kindsIn(['license', 'policy']);
-    const { licenses, policy, owners } = this.#inForce;
+    const { licenses, policy, members, owners } = this.#inForce;
     const unchanged = {
       ...(!changed.has('license') && { licenses }),
       ...(!changed.has('policy') && { policy }),
+      members: members && (await this.#membersAtStart(members)),
       owners,
     };
     return stateOf(unchanged, Date.parse(day ?? '') + 86_400_000);
+  }
+
+  /** Records have only changes, so undoing them leads from today's members to those before the oldest file. */
+  async #membersAtStart(now: StoredMembers): Promise<StoredMembers | undefined> {
+    const records: MembersRecord[] = [];
+    const visit = (texts: readonly string[]): boolean => {
+      for (const record of texts.filter((text) => text.includes('"kind":"members')).map(parseUsageLine))
+        if (record?.kind === 'members' || record?.kind === 'membersDropped') records.push(record);
+      return true;
+    };
+    for (const { path } of this.files) await visitLines(path, visit);
+    const members = new DirectoryMembers(now);
+    for (const record of records.toReversed()) members.undo(record);
+    return members.store();
   }
 
   async #kindsIn(kinds: readonly string[]): Promise<ReadonlySet<string>> {

@@ -1,6 +1,7 @@
 import type { PolicyLookup } from '@lic/core/policy-text';
 import type { UserEvent } from '@lic/protocol/api';
 import { entryOf } from '../records/seat-records.ts';
+import { DirectoryMembers, type MembersRecord } from './directory-members.ts';
 import type { Gauge } from './gauge.ts';
 import { Gauges } from './gauges.ts';
 import { policyOf } from './terms.ts';
@@ -13,6 +14,7 @@ export type EventListener = (user: string, event: UserEvent) => void;
 /** What the parts of a tracker share: the rows, the policy, and where figures go. */
 export class Books {
   readonly gauges: Gauges;
+  readonly members: DirectoryMembers;
   #policy: PolicyLookup | undefined;
   /** By user and project, under the present policy. Finding a person in the totals is slower. */
   readonly #people = new Map<string, Map<string, Person>>();
@@ -22,6 +24,7 @@ export class Books {
 
   constructor(state: TrackerState) {
     this.gauges = new Gauges(state.gauges);
+    this.members = new DirectoryMembers(state.members);
     this.setPolicy(state.policy);
   }
 
@@ -30,7 +33,13 @@ export class Books {
   }
 
   setPolicy(text: string | undefined): void {
-    this.#policy = policyOf(text);
+    this.#policy = policyOf(text)?.with(this.members.lookup);
+    this.#people.clear();
+  }
+
+  changeMembers(record: MembersRecord): void {
+    this.members.take(record);
+    this.#policy = this.#policy?.with(this.members.lookup);
     this.#people.clear();
   }
 

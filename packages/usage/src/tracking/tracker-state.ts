@@ -1,5 +1,6 @@
 import type { UnchainedRecord } from '../records/mask.ts';
 import { poolKey } from '../records/seat-records.ts';
+import type { StoredMembers } from './directory-members.ts';
 import { Gauges, type StoredGauge } from './gauges.ts';
 import { type HeldRecord, seatsOf } from './holdings.ts';
 import type { Versioned } from './terms.ts';
@@ -24,6 +25,7 @@ export interface TrackerState {
   readonly gapMs?: number | undefined;
   readonly licenses?: readonly string[] | undefined;
   readonly policy?: string | undefined;
+  readonly members?: StoredMembers | undefined;
   readonly gauges: readonly StoredGauge[];
   readonly held: readonly HeldRecord[];
   /** `row`: the key of the row that the wait counts for. `seats`: the seats or tokens of its pool. */
@@ -39,15 +41,17 @@ export interface InForce {
   /** The signed files. */
   readonly licenses?: readonly string[] | undefined;
   readonly policy?: string | undefined;
+  /** The members of directory groups. */
+  readonly members?: StoredMembers | undefined;
   /** The named seats that have an owner, and since when. */
   readonly owners: readonly (Versioned & { readonly user: string; readonly sinceMs: number })[];
 }
 
 /** The state before the first record of a file, if nothing is known but what was in force at `atMs`. */
-export function stateOf({ licenses, policy, owners }: InForce, atMs: number): TrackerState {
+export function stateOf({ licenses, policy, members, owners }: InForce, atMs: number): TrackerState {
   const gauges = new Gauges([]);
   for (const seat of owners) if (seat.sinceMs < atMs) gauges.pool(seat, atMs).owners.add(seat.user);
-  return { ...initialState, licenses, policy, gauges: gauges.store() };
+  return { ...initialState, licenses, policy, members, gauges: gauges.store() };
 }
 
 /** Records that lead to a state: the license, the policy, what is held, and the queue. */

@@ -101,6 +101,7 @@ export class Tracker {
       gapMs: this.#seats.gapMs,
       licenses: this.#licenses,
       policy: this.#policy,
+      members: this.#books.members.store(),
       gauges: gauges.store(),
       held: this.#seats.held,
       ...this.#demand.store(atMs),
@@ -193,6 +194,11 @@ export class Tracker {
       case 'policy':
         this.#policy = record.text;
         this.#books.setPolicy(record.text);
+        this.#seats.settle(atMs);
+        return;
+      case 'members':
+      case 'membersDropped':
+        this.#books.changeMembers(record);
         this.#seats.settle(atMs);
         return;
       default:

@@ -14,22 +14,24 @@ type Group = RowOf<'groups'>;
 type Member = Group['members'][number];
 
 const rulesShownMax = 3;
+const sizeOf = ({ members, membersLeftOut = 0 }: Group): number => members.length + membersLeftOut;
 const holdersOf = ({ members }: Group): number => members.filter(({ holds }) => holds.length > 0).length;
 
 const groupColumns: readonly Column<Group>[] = [
   {
     title: 'Group',
     kind: 'name',
-    cell: ({ kind, name }) => (
+    cell: ({ kind, name, directory }) => (
       <a href={linkTo('groups', { name })}>
         <b>
           <Name text={name} />
         </b>{' '}
         {kind === 'hostGroup' && <small>hosts</small>}
+        {directory !== undefined && <small>directory</small>}
       </a>
     ),
   },
-  { title: 'Members', kind: 'number', cell: ({ members }) => numberText(members.length) },
+  { title: 'Members', kind: 'number', cell: (group) => numberText(sizeOf(group)) },
   { title: 'With a seat now', kind: 'number', cell: (group) => numberText(holdersOf(group)) },
   {
     title: 'Rules',
@@ -54,6 +56,11 @@ const heldColumn: Column<Member> = {
         <Feature feature={feature} />{' '}
       </Fragment>
     )),
+};
+const throughColumn: Column<Member> = {
+  title: 'Nested group',
+  sortBy: ({ through }) => through,
+  cell: ({ through }) => through !== undefined && <Name text={through} />,
 };
 const nameOf = ({ name }: Member) => name;
 const memberColumns: Record<Group['kind'], readonly Column<Member>[]> = {
@@ -110,11 +117,11 @@ function OneGroup({ name }: { readonly name: string }) {
 }
 
 function GroupCard({ group }: { readonly group: Group }) {
-  const { kind, name, members, rules } = group;
+  const { kind, name, directory, members, membersLeftOut, rules } = group;
   return (
     <Card
       title={plain(kind === 'group' ? name : `${name} (hosts)`)}
-      note={`${countText(members.length, 'member')}, ${numberText(holdersOf(group))} with a seat now`}
+      note={`${countText(sizeOf(group), 'member')}, ${numberText(holdersOf(group))} with a seat now`}
       aside={
         <div class="row links">
           {kind === 'group' && <a href={linkTo('holders', { group: name })}>Its holders</a>}
@@ -136,13 +143,19 @@ function GroupCard({ group }: { readonly group: Group }) {
         </ul>
       )}
       <h3>Members</h3>
+      {directory !== undefined && (
+        <p class="muted">
+          From the directory group <Name text={directory} />.
+          {membersLeftOut !== undefined && ` Not listed: ${countText(membersLeftOut, 'member')} without a seat.`}
+        </p>
+      )}
       <Table
         label={plain(`Members of ${name}`)}
         rows={members}
-        columns={memberColumns[kind]}
+        columns={members.some(({ through }) => through) ? [...memberColumns[kind], throughColumn] : memberColumns[kind]}
         keyOf={nameOf}
         initialSort={kind === 'group' ? 'user' : 'host'}
-        empty=""
+        empty="This group has no members."
       />
     </Card>
   );

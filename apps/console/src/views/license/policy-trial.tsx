@@ -30,7 +30,7 @@ const groupColumns: readonly Column<NonNullable<PolicyPreview['groups']>[number]
 
 /** The preview of a policy, as `lic policy check` prints it. */
 export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
-  const { added, removed, areGroupsChanged, groups, prices, denied, remarks } = preview;
+  const { added, removed, areGroupsChanged, groups, directoryGroups, prices, denied, remarks } = preview;
   return (
     <>
       <Callout tone={denied.length > 0 ? 'warning' : 'good'} isAlert>
@@ -38,8 +38,8 @@ export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
       </Callout>
       {/* A server before 0.2.0 only says whether the groups change. */}
       <Changes
-        added={[...added, ...prices.added]}
-        removed={[...removed, ...prices.removed]}
+        added={[...added, ...directoryGroups.added, ...prices.added]}
+        removed={[...removed, ...directoryGroups.removed, ...prices.removed]}
         replaced={areGroupsChanged && !groups ? ['the groups'] : []}
       />
       {groups !== undefined && groups.length > 0 && (

@@ -16,6 +16,7 @@ import { CheckoutTrial } from './checkout-trial.tsx';
 import { UserHistory } from './user-history.tsx';
 
 const lastHostMs = 30 * dayMs;
+const exclusionTexts = { disabled: 'the account is disabled', unread: 'the group was never read' } as const;
 
 /** The page of the user that the URL names. */
 export function UserView() {
@@ -93,7 +94,7 @@ interface FactsProps {
 }
 
 function Facts({ known, hosts, isPending }: FactsProps) {
-  const { groups = [], named = [] } = known ?? {};
+  const { groups = [], directoryGroups = [], named = [] } = known ?? {};
   const fact = (label: string, items: readonly ComponentChildren[]) => (
     <div>
       <dt>{label}</dt>
@@ -109,11 +110,26 @@ function Facts({ known, hosts, isPending }: FactsProps) {
       <Name text={group} />
     </a>
   );
+  const origin = ({ name, directory = '', through, onlyExcludes }: (typeof directoryGroups)[number]) => (
+    <>
+      <Name text={name} />{' '}
+      <small>
+        from <Name text={directory} />
+        {through !== undefined && (
+          <>
+            , through <Name text={through} />
+          </>
+        )}
+        {onlyExcludes !== undefined && `: ${exclusionTexts[onlyExcludes]}, so only exclusions apply`}
+      </small>
+    </>
+  );
   const hostName = (host: string) => <Host host={host} />;
   const namedSeat = ({ feature, version }: (typeof named)[number]) => <Feature feature={feature} version={version} />;
   return (
     <dl class="user-facts">
       {hasRole('viewer') && fact('Groups', groups.map(groupLink))}
+      {directoryGroups.length > 0 && fact('Directory', directoryGroups.map(origin))}
       {hasRole('viewer') && fact('Named seats', named.map(namedSeat))}
       {hosts.length > 0 && fact('Hosts', hosts.map(hostName))}
     </dl>

@@ -1,9 +1,11 @@
-import { LicError } from '@lic/interfaces';
+import type { AdminResult } from '@lic/client';
+import { isLicError, LicError } from '@lic/interfaces';
+import type { AdminRequest } from '@lic/protocol';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { plainYaml } from '../../files/parse-yaml.ts';
 import { readText } from '../../files/read-file.ts';
 import { plain, print } from '../../output/print.ts';
-import { type AdminOptions, admin, administering, printAnswer } from './admin.ts';
+import { type AdminOptions, type Ask, admin, administering, printAnswer } from './admin.ts';
 
 /** The identity of the client whose access is explained. */
 export type ExplainPolicyOptions = AdminOptions & {
@@ -16,7 +18,11 @@ export type ExplainPolicyOptions = AdminOptions & {
 
 /** `lic policy check FILE`: prints the changes, and who would be denied now. */
 export async function checkPolicy(file: string, options: AdminOptions): Promise<number> {
-  return admin({ verb: 'policyCheck', text: await read(file) }, options, showLines);
+  const text = await read(file);
+  return administering(options, async (ask) => {
+    printAnswer(await sendPolicy(ask, { verb: 'policyCheck', text }), options, showLines);
+    return 0;
+  });
 }
 
 /** `lic policy apply FILE`. */
@@ -26,12 +32,12 @@ export async function applyPolicy(
 ): Promise<number> {
   const { ifRevision } = options;
   const text = await read(file);
-  if (ifRevision === undefined) return admin({ verb: 'policyApply', text }, options, showLines);
   return administering(options, async (ask) => {
     // An older server would only say that it does not know a field.
-    if ((await ask({ verb: 'policyShow' })).result['revision'] === undefined)
+    if (ifRevision !== undefined && (await ask({ verb: 'policyShow' })).result['revision'] === undefined)
       throw new LicError('ADMIN_FAILED', '--if-revision needs servers of version 0.2.0 or later. Nothing was applied.');
-    printAnswer(await ask({ verb: 'policyApply', text, ifRevision }), options, showLines);
+    const request = { verb: 'policyApply', text, ...(ifRevision !== undefined && { ifRevision }) } as const;
+    printAnswer(await sendPolicy(ask, request), options, showLines);
     return 0;
   });
 }
@@ -46,6 +52,29 @@ export function explainPolicy(user: string, feature: string, options: ExplainPol
   const { host, display, address, project, product } = options;
   const known = Object.entries({ host, display, address, project, product }).filter(([, value]) => value !== undefined);
   return admin({ verb: 'policyExplain', user, feature, ...Object.fromEntries(known) }, options, showLines);
+}
+
+/** Each attempt waits some seconds for the directory, so this is about ten minutes. */
+const attemptsMax = 120;
+
+/** Repeats the request while the server reads the policy's new directory groups. */
+async function sendPolicy(ask: Ask, request: AdminRequest): Promise<AdminResult> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await ask(request);
+    } catch (error) {
+      if (!isLicError(error)) throw error;
+      const code = error.details['reason'] ?? error.code;
+      if (code !== 'DIRECTORY_BUSY' || attempt === attemptsMax) throw withVersionAdvice(error);
+    }
+  }
+}
+
+/** Servers up to 0.2.0 say this about an empty group, and about one from the directory. */
+function withVersionAdvice(error: LicError): LicError {
+  if (!error.message.includes('has no members: write a list of them.')) return error;
+  const advice = 'Empty groups and groups from a directory need servers newer than 0.2.0. Update all servers first.';
+  return new LicError(error.code, `${error.message} ${advice}`, { details: error.details });
 }
 
 function showLines({ lines }: Readonly<Record<string, unknown>>): void {

@@ -130,6 +130,20 @@ export function addAdminCommands({ addCommand, runs }: CommandLine): void {
     .option('--product <product>', "the client's product")
     .action(runs(loadPolicy, 'explainPolicy'));
 
+  const directory = addCommand('directory', "show and sync the policy's groups from LDAP or Active Directory");
+  const loadDirectory = () => import('../admin/directory.ts');
+  withAdminOptions(directory.command('show').description('list the groups, and the result of the last sync')).action(
+    runs(loadDirectory, 'showDirectory'),
+  );
+  withAdminOptions(
+    directory.command('sync').description('read the members now (exit code 1: not all groups were synced)'),
+  )
+    .option(
+      '--confirm <group...>',
+      'accept that these groups of the policy have vanished, or lost most of their members',
+    )
+    .action(runs(loadDirectory, 'syncDirectory'));
+
   withSeatOptions(
     admin(
       'explain <code-or-feature...>',

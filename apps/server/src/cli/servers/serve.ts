@@ -105,7 +105,7 @@ interface Running {
   readonly logger: LevelledLogger;
 }
 
-const rereadKeys: ReadonlySet<keyof ServerConfig> = new Set(['logLevel', 'tls', 'origins', 'alerts']);
+const rereadKeys: ReadonlySet<keyof ServerConfig> = new Set(['logLevel', 'tls', 'origins', 'alerts', 'directory']);
 
 /** Never rejects: an invalid configuration changes nothing. */
 async function reload(path: string, { config, live, logger }: Running): Promise<RereadOutcome> {
@@ -116,7 +116,9 @@ async function reload(path: string, { config, live, logger }: Running): Promise<
     const others = (Object.keys({ ...config, ...next }) as (keyof ServerConfig)[]).filter(
       (key) => !rereadKeys.has(key) && !isDeepStrictEqual(config[key], next[key]),
     );
-    logger.info('the admin token, the certificate, the origins, the alerts and the log level were reread');
+    logger.info(
+      'the admin token, the certificate, the origins, the alerts, the directory and the log level were reread',
+    );
     if (others.length > 0) logger.warn('other changes of the configuration need a restart', { keys: others });
     return { ok: true, needRestart: others };
   } catch (error) {

@@ -64,7 +64,8 @@ async function mailChannels({ email }: AlertsConfig, trust: Trust): Promise<read
 
 const idOf = (receiver: string): string => sha256Hex(receiver).slice(0, 16);
 
-function readSecret(key: string, path: string): Promise<string> {
+/** Reads the file that the configuration key `key` names. Throws `CONFIG_INVALID`. */
+export function readSecret(key: string, path: string): Promise<string> {
   const reading = readText(path, fileKinds.password).then((text) => {
     if (/^.+$/.test(text.trimEnd())) return text.trimEnd();
     throw new LicError('CONFIG_INVALID', 'it is empty, or has several lines');

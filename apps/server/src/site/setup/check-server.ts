@@ -10,6 +10,7 @@ import { readAlerts } from '../../daemon/alerts/read-alerts.ts';
 import { ListeningNotices } from '../../daemon/listening-notices.ts';
 import { readConfiguredTls, usesOwnCertificate } from '../../daemon/live-settings.ts';
 import { logOptions } from '../../daemon/log-options.ts';
+import { readDirectory } from '../../daemon/read-directory.ts';
 import { certificatePath } from '../../keys/certificate.ts';
 import { type IdentityFile, readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { readLicenses } from '../../keys/license-input.ts';
@@ -48,6 +49,7 @@ export async function checkServer(config: ServerConfig, licenseText?: string): P
   await check('data', checkData(config));
   await attempt('consensus', logOptions(config));
   await attempt('alerts', readAlerts(config.alerts));
+  await check('directory', checkDirectory(config));
   await check('tls', checkTls(config));
   findings.push(...(await checkListening(config.listen, identity?.publicKey)));
   if (license !== undefined) findings.push(...(await checkServers(config, license, { key: identity?.publicKey })));
@@ -79,6 +81,16 @@ async function checkIdentity(identity: IdentityFile, license: License | undefine
     passed('identity', own === undefined ? identity.publicKey : `this server is ${own.name}, rank ${own.rank}`),
     ...(isPublic ? [warning('identity', `Every user can read the key. Run chmod 600 ${identity.path}`)] : []),
   ];
+}
+
+/** A server starts without its directory, so one that does not answer is only a warning. */
+async function checkDirectory({ directory }: ServerConfig): Promise<readonly Finding[]> {
+  const settings = await readDirectory(directory);
+  if (settings === undefined) return [];
+  return settings.source.read([], new AbortController().signal).then(
+    () => [passed('directory', `${directory?.base} can be read`)],
+    (error: unknown) => [warning('directory', errorMessage(error))],
+  );
 }
 
 async function checkTls(config: ServerConfig): Promise<readonly Finding[]> {

@@ -12,6 +12,7 @@ import { advanceTime } from '../terms/license-time.ts';
 import { applyAct, applyAdmin } from './administrator-commands.ts';
 import { applyDisconnect, applyReclaim, applyRevoke, applySettle } from './ending-commands.ts';
 import { applyInitialize, applyInstall } from './license-commands.ts';
+import { applyMembers } from './members-command.ts';
 import { applyName } from './name-command.ts';
 import { applyNotice } from './notice-command.ts';
 import { applyPolicy } from './policy-command.ts';
@@ -80,6 +81,8 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
       return applyReturn(state, command);
     case 'policy':
       return applyPolicy(state, command);
+    case 'members':
+      return applyMembers(state, command);
     case 'name':
       return applyName(state, command);
     case 'opened':

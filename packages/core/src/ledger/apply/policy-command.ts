@@ -1,14 +1,15 @@
 import { isBorrowerKind, type PolicyDocument } from '../../policy/document.ts';
 import { seatsOf } from '../borrows/borrow-records.ts';
 import type { PolicyCommand } from '../commands/commands.ts';
-import { borrowersVersion, ignoreCaseVersion, termsVersion } from '../contract/ledger-versions.ts';
+import { borrowersVersion, directoryVersion, ignoreCaseVersion, termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
-import { countGrant, countQueued } from '../policy/tallies.ts';
+import { countedGrants, countGrant, countQueued } from '../policy/tallies.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { fitPools } from '../terms/fit-pools.ts';
 import { sweep } from '../terms/sweep.ts';
+import { dropUnnamedGroups } from './members-command.ts';
 
 /**
  * Replaces the policy. No grant ends: a holder above a new limit keeps its seats and gets no more. Queued checkouts
@@ -24,17 +25,14 @@ export function applyPolicy(state: LedgerState, { text, document }: PolicyComman
   const tooNew = policyVersionProblem(document, state.version);
   if (tooNew !== undefined) return rejected('LEDGER_VERSION', tooNew);
   state.setPolicy(text, JSON.stringify(document));
-  const { policy } = state;
-  if (policy !== undefined)
-    for (const pool of state.pools.walk())
-      if (policy.counts(pool.featureName) || pool.coveredGrants > 0)
-        for (let grant = pool.firstGrant; grant !== undefined; grant = grant.next) countGrant(state, grant);
-  if (policy !== undefined) for (const borrow of state.borrows.walk()) countGrant(state, seatsOf(borrow));
+  for (const grant of countedGrants(state)) countGrant(state, grant);
+  if (state.policy !== undefined) for (const borrow of state.borrows.walk()) countGrant(state, seatsOf(borrow));
   for (const { checkouts: entries } of state.queued) for (const entry of entries) countQueued(state, entry);
   // Also sorts the queues by priority.
   fitPools(state, state.license!, state.settings!);
   sweep(state, ledgerLimits.endsPerCommandMax);
   state.events.push({ kind: 'policyChanged' });
+  dropUnnamedGroups(state, document);
   return ok;
 }
 
@@ -42,9 +40,14 @@ export function applyPolicy(state: LedgerState, { text, document }: PolicyComman
  * Why a policy can't be in force under a ledger version. Such a policy must not be proposed, since servers of earlier
  * ledger versions would interpret it differently.
  */
-export function policyVersionProblem({ ignoreCase, rules }: PolicyDocument, inForce: number): string | undefined {
+export function policyVersionProblem(document: PolicyDocument, inForce: number): string | undefined {
+  const { ignoreCase, directoryGroups, rules } = document;
   const needs = (key: string, version: number) =>
     inForce < version ? `"${key}" needs ledger version ${version}: ${inForce} is in force.` : undefined;
   const borrower = rules.find(({ kind }) => isBorrowerKind(kind));
-  return (borrower && needs(borrower.kind, borrowersVersion)) ?? (ignoreCase && needs('ignoreCase', ignoreCaseVersion));
+  return (
+    (directoryGroups && needs('directory', directoryVersion)) ??
+    (borrower && needs(borrower.kind, borrowersVersion)) ??
+    (ignoreCase && needs('ignoreCase', ignoreCaseVersion))
+  );
 }

@@ -1,4 +1,5 @@
 import { instant } from '../../usage/instant.ts';
+import { formatMemberChanges } from '../../usage/member-changes.ts';
 import type { RecordedSeats, UsageRecord } from '../../usage/records.ts';
 import { borrowBy } from '../borrows/borrow-records.ts';
 import type { LedgerEvent } from '../contract/events.ts';
@@ -89,6 +90,8 @@ const recordOf: Recording = {
     files: [licenseText, ...otherTexts],
   }),
   policyChanged: (_event, { policyText }) => ({ kind: 'policy', text: policyText }),
+  members: (event) => ({ kind: 'members', group: event.group, text: formatMemberChanges(event) }),
+  membersDropped: ({ kind, group }) => ({ kind, group }),
   opened: ({ kind }) => ({ kind }),
   recovered: ({ kind }) => ({ kind }),
   // The other instance is recorded as an incident.

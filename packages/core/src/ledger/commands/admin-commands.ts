@@ -1,4 +1,4 @@
-import { isPolicyDocument } from '../../policy/check-document.ts';
+import { isDirectoryName, isMemberName, isPolicyDocument } from '../../policy/check-document.ts';
 import { policyLimits } from '../../policy/document.ts';
 import { type AdminRole, adminRoles } from '../contract/admin-roles.ts';
 import { ledgerLimits } from '../contract/limits.ts';
@@ -37,6 +37,26 @@ export const adminCommandFields = {
     text: text(policyLimits.charsMax),
     /** The parsed policy. The ledger uses only this. */
     document: isPolicyDocument,
+  },
+
+  /**
+   * Changes the members of a directory group. Answered `ok`, or `rejected` as `TOO_MANY_MEMBERS`. A group is kept until
+   * a policy is applied that does not name it. From ledger version 11 on.
+   */
+  members: {
+    group: isDirectoryName,
+    /** Users who join, or whose entry changes. */
+    set: list(
+      object({
+        user: isMemberName,
+        through: optional(isMemberName),
+        isDisabled: optional(check<true>((is) => is === true)),
+      }),
+      ledgerLimits.membersPerCommandMax,
+    ),
+    remove: list(isMemberName, ledgerLimits.membersPerCommandMax),
+    /** The list is complete after this command, so the group counts as read. */
+    isLast: optional(boolean),
   },
 
   /** An administrator, or a rule, ends grants: they become *ending*. */

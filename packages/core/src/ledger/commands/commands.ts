@@ -69,6 +69,7 @@ export type SettleCommand = CommandOf<'settle'>;
 export type DisconnectCommand = CommandOf<'disconnect'>;
 export type RevokeCommand = CommandOf<'revoke'>;
 export type PolicyCommand = CommandOf<'policy'>;
+export type MembersCommand = CommandOf<'members'>;
 export type NameCommand = CommandOf<'name'>;
 export type BorrowCommand = CommandOf<'borrow'>;
 export type ConsumeCommand = CommandOf<'consume'>;

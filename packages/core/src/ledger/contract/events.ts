@@ -38,6 +38,15 @@ export type LedgerEvent =
   /** Units were refunded, because their client never got the reply. */
   | { readonly kind: 'unconsumed'; readonly feature: string; readonly version: string; readonly count: number }
   | { readonly kind: 'policyChanged' }
+  /** Users, by their names after `foldCase`, have joined or left a directory group. */
+  | {
+      readonly kind: 'members';
+      readonly group: string;
+      readonly joined: readonly string[];
+      readonly left: readonly string[];
+    }
+  /** The policy no longer names a directory group, so its members are forgotten. */
+  | { readonly kind: 'membersDropped'; readonly group: string }
   /** A seat was assigned to a user. `from`: its previous user, if that was another one. */
   | { readonly kind: 'seatNamed'; readonly seat: NamedSeatView; readonly from?: string }
   | { readonly kind: 'seatFreed'; readonly seat: NamedSeatView }

@@ -54,6 +54,9 @@ export const acknowledgementsVersion = 10;
 /** A borrow expires at a gap or a drop in the licensed count that leaves no room for it. */
 export const borrowsWithinCountVersion = 10;
 
+/** Groups of a policy may have their members from a directory. Adds `members`, and its record. */
+export const directoryVersion = 11;
+
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 

@@ -60,6 +60,10 @@ export const ledgerLimits = {
   acknowledgementsMax: 200,
   /** The id of an acknowledged notice. */
   noticeIdCharsMax: 512,
+  /** Members of all directory groups together, disabled accounts included; more are rejected `TOO_MANY_MEMBERS`. */
+  directoryMembersMax: 500_000,
+  /** Members that one command sets, and that it removes: about a millisecond of work. */
+  membersPerCommandMax: 500,
   /** Features that one checkout may name. */
   featuresPerCheckoutMax: 32,
   /** Milliseconds that a checkout may wait in the queue: a day. */

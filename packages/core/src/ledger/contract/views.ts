@@ -1,3 +1,4 @@
+import type { DirectoryMember } from '@lic/interfaces';
 import type { CounterPeriod } from '../../license/period.ts';
 import type { SelectorKind } from '../../policy/document.ts';
 import type { AdminRole } from './admin-roles.ts';
@@ -204,4 +205,12 @@ export interface Acknowledgement {
   readonly atMs: number;
   /** May be empty. */
   readonly note: string;
+}
+
+/** The stored members of a directory group. It is no copy, so it changes with later commands. */
+export interface DirectoryGroupView {
+  /** False until its first list is complete. Until then, the group has no members for the policy. */
+  readonly isRead: boolean;
+  /** By the user's name after `foldCase`. */
+  readonly members: ReadonlyMap<string, DirectoryMember>;
 }

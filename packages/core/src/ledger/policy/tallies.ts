@@ -6,6 +6,14 @@ import { evaluatePolicy, type Requester, sourcesFor } from './access.ts';
 /** The seats of a grant or a borrow, as rules count them. */
 type Taken = Requester & Pick<Grant, 'pool' | 'count' | 'covered' | 'share'>;
 
+/** The grants that a rule of the policy may count. */
+export function* countedGrants({ policy, pools }: LedgerState): Generator<Grant> {
+  if (policy === undefined) return;
+  for (const pool of pools.walk())
+    if (policy.counts(pool.featureName) || pool.coveredGrants > 0)
+      for (let grant = pool.firstGrant; grant !== undefined; grant = grant.next) yield grant;
+}
+
 /** Counts a grant in all rules that match its holder. `uncountGrant` reverses this. */
 export function countGrant(state: LedgerState, grant: Taken): void {
   changeTallies(state, grant, 'add');

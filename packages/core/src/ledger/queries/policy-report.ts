@@ -8,6 +8,7 @@ import {
 } from '../../policy/document.ts';
 import { PolicyIndex } from '../../policy/policy-index.ts';
 import { unusedOf } from '../../policy/reservations.ts';
+import { type DirectoryLookup, UserGroups } from '../../policy/user-groups.ts';
 import { seatsOf } from '../borrows/borrow-records.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { askerOf } from '../policy/access.ts';
@@ -66,10 +67,15 @@ const recordsPerStep = 128;
  * Checks all grants, borrows and queued checkouts against a policy, as of the first step. Changes nothing. O(grants +
  * queue entries). The ledger may apply commands between the steps.
  */
-export function* previewPolicy(state: LedgerState, document: PolicyDocument): Generator<void, PolicyPreview> {
+export function* previewPolicy(
+  state: LedgerState,
+  document: PolicyDocument,
+  supposed?: DirectoryLookup,
+): Generator<void, PolicyPreview> {
   const view = new FrozenView(state);
   try {
-    const scan = new PolicyScan(new PolicyIndex(document));
+    const groups = new UserGroups(document, (name) => supposed?.(name) ?? state.directory.lookup(name));
+    const scan = new PolicyScan(new PolicyIndex(document, groups));
     yield;
     for (const kind of [kinds.grant, kinds.queued, kinds.borrow]) {
       let checked = 0;
@@ -164,7 +170,8 @@ function* changesOf(
   yield;
   const [oldSet, nextSet] = [new Set(old), new Set(next)];
   yield;
-  const groupsOf = (one?: PolicyDocument) => JSON.stringify([one?.groups ?? {}, one?.hostGroups ?? {}]);
+  const groupsOf = (one?: PolicyDocument) =>
+    JSON.stringify([one?.groups ?? {}, one?.hostGroups ?? {}, one?.directoryGroups]);
   return {
     added: next.filter((text) => !oldSet.has(text)),
     removed: old.filter((text) => !nextSet.has(text)),

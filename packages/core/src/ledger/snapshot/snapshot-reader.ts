@@ -21,6 +21,7 @@ import type { LedgerRecord } from '../state/records.ts';
 import { fitPools } from '../terms/fit-pools.ts';
 import { isSweepLeft } from '../terms/sweep.ts';
 import { ByteReader } from './byte-reader.ts';
+import { directoryTag } from './directory-blocks.ts';
 import { endTag, kindsOf, snapshotFormats, snapshotMagic } from './snapshot-writer.ts';
 
 /** An upper bound for any block. The largest is the first, with the licenses of one command and a policy. */
@@ -116,6 +117,10 @@ class SnapshotReader {
       return;
     }
     const tag = source.byte();
+    if (tag === directoryTag && this.#kind < 0) {
+      this.#state.directory.readBlock(source);
+      return;
+    }
     if (tag !== kinds.pool) this.#fitPools();
     if (tag === endTag) this.#hasEnd = true;
     else {

@@ -5,6 +5,7 @@ import { type LedgerState, streamGlobals } from '../state/ledger-state.ts';
 import { writeRecord } from '../state/record-fields.ts';
 import { firstKinds, kinds } from '../state/record-kinds.ts';
 import { ByteWriter } from './byte-writer.ts';
+import { directoryBlocks } from './directory-blocks.ts';
 
 /** The magic bytes of the first block. */
 export const snapshotMagic = 'lic ledger';
@@ -40,6 +41,7 @@ export function writeSnapshot(state: LedgerState, onEnd: (snapshot: PendingSnaps
   const writer = new ByteWriter(2 * blockBytes);
   writeHead(writer, state);
   const head = writer.take();
+  const members = directoryBlocks(state, writer, blockBytes);
   const view = new FrozenView(state);
   const kindsInSnapshot = kindsOf(formatOf(state));
   let isAborted = false;
@@ -50,6 +52,7 @@ export function writeSnapshot(state: LedgerState, onEnd: (snapshot: PendingSnaps
   async function* chunks(): AsyncGenerator<Uint8Array> {
     try {
       for (let at = 0; at < head.length; at += chunkBytesMax) yield head.subarray(at, at + chunkBytesMax);
+      yield* members;
       for (const kind of kindsInSnapshot) {
         for (let block = nextBlock(kind); block !== undefined; block = nextBlock(kind)) yield block;
       }

@@ -3,6 +3,7 @@ import type { License } from '../../license/license.ts';
 import { parseLicense } from '../../license/parse-license.ts';
 import type { PolicyDocument } from '../../policy/document.ts';
 import { PolicyIndex } from '../../policy/policy-index.ts';
+import { UserGroups } from '../../policy/user-groups.ts';
 import { UsageChain } from '../../usage/usage-chain.ts';
 import { IdIndex } from '../collections/id-index.ts';
 import { RecordTable } from '../collections/record-table.ts';
@@ -11,6 +12,7 @@ import type { LedgerEvent } from '../contract/events.ts';
 import {
   acknowledgementsVersion,
   administratorsVersion,
+  directoryVersion,
   incidentsVersion,
   knowsVersion,
   type LedgerVersionRange,
@@ -22,6 +24,7 @@ import {
 } from '../contract/ledger-versions.ts';
 import type { Acknowledgement, Administrator } from '../contract/views.ts';
 import { streamAcknowledgements, streamAdministrators, streamOwnActions } from './administrator-fields.ts';
+import { DirectoryGroups } from './directory-groups.ts';
 import { type FieldStream, streamPairs } from './field-stream.ts';
 import { flag, writeRecord } from './record-fields.ts';
 import { kinds } from './record-kinds.ts';
@@ -106,6 +109,9 @@ export class LedgerState {
   policyJson = '';
   /** Undefined if the policy has no rules. */
   policy: PolicyIndex | undefined;
+  /** Undefined if there never was a policy. */
+  userGroups: UserGroups | undefined;
+  readonly directory = new DirectoryGroups();
   /** Identity keys of drained servers. */
   readonly drained = new Set<string>();
   /** Administrators by name, from ledger version 7 on. */
@@ -317,7 +323,8 @@ export class LedgerState {
     this.policyText = text;
     this.policyJson = json;
     const document = JSON.parse(json) as PolicyDocument;
-    this.policy = document.rules.length === 0 ? undefined : new PolicyIndex(document);
+    this.userGroups = new UserGroups(document, this.directory.lookup);
+    this.policy = document.rules.length === 0 ? undefined : new PolicyIndex(document, this.userGroups);
     this.#recordHash.begin();
     for (const part of [text, json]) this.#recordHash.text(part);
     this.#recordHash.end();
@@ -332,6 +339,7 @@ export class LedgerState {
     streamGlobals(sink, this);
     sink.text(this.#licenseDigest);
     if (this.policyJson !== '') sink.text(this.#policyDigest);
+    if (this.version >= directoryVersion) this.directory.hashInto(sink);
     sink.end();
     return this.#hash.hexWith(sink);
   }

@@ -12,7 +12,6 @@ import type {
 import { ledgerVersions } from '../contract/ledger-versions.ts';
 import type { LedgerReply, LedgerResult } from '../contract/replies.ts';
 import { createLedger } from '../create-ledger.ts';
-import type { Ledger } from '../ledger.ts';
 
 /** Public keys of three servers, without their private keys. */
 export const serverKeys = [
@@ -107,7 +106,7 @@ export type Unstamped = LedgerCommand extends infer C ? (C extends LedgerCommand
 
 /** A ledger with a clock and an index, driven command by command through its bytes. */
 export class LedgerFixture {
-  readonly ledger: Ledger = createLedger({ verifyLicense: () => undefined });
+  readonly ledger = createLedger({ verifyLicense: () => undefined });
   atMs = startMs;
   index = 0;
   /** The applied commands, for replay on another ledger. */

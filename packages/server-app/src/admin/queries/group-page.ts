@@ -1,46 +1,90 @@
-import { foldCase, groupFields, groupKinds, type Ledger, ruleText } from '@lic/core';
+import { type DirectoryViews, foldCase, groupFields, groupKinds, type Ledger, ruleText } from '@lic/core';
+import type { DirectoryMember } from '@lic/interfaces';
 import type { Query } from '@lic/protocol';
 import type { GroupPage } from '@lic/protocol/api';
 import { search } from './search.ts';
 
-/** Grants that are looked at in one step. */
+/** Grants or members that are looked at in one step. */
 const perStep = 128;
+/** Members from the directory that a page lists although they hold nothing. A group may have a whole company. */
+const idleMembersMax = 2_000;
 
-/** The groups of the policy in force, with their rules and what their members hold. O(grants + policy). */
+type Row = GroupPage['rows'][number];
+/** The features that each user or host holds. */
+type Held = Map<string, Set<string>>;
+
+/** The groups of the policy in force, with their rules and what their members hold. O(grants + policy + members). */
 export function* groupPage(
-  ledger: Pick<Ledger, 'policy' | 'grants'>,
+  ledger: Pick<Ledger, 'policy' | 'grants'> & DirectoryViews,
   query: Query<'groups'>,
 ): Generator<void, GroupPage> {
   const document = ledger.policy()?.document;
   if (document === undefined) return { rows: [], total: 0 };
+  const links = new Map(ledger.directoryLinks());
   const all = groupKinds.flatMap((kind) =>
-    Object.entries(document[groupFields[kind]]).map(([name, members]) => ({ kind, name, members })),
+    Object.entries(document[groupFields[kind]]).map(([name, members]) => {
+      const directory = kind === 'group' ? links.get(name) : undefined;
+      const stored = directory === undefined ? undefined : ledger.directoryGroup(directory);
+      return { kind, name, members, directory, stored: stored?.isRead === true ? stored.members : undefined };
+    }),
   );
   const wanted = all.filter(({ name }) => name === (query.name ?? name));
-  const { rows, total } = yield* search(wanted, query, { textOf: ({ name, members }) => [name, ...members].join(' ') });
+  const { rows, total } = yield* search(wanted, query, {
+    textOf: ({ name, members, directory = '', stored }) =>
+      [name, directory, ...members, ...(stored?.keys() ?? [])].join(' '),
+  });
 
   const keyOf = document.ignoreCase ? foldCase : String;
-  const held = { group: new Map<string, Set<string>>(), hostGroup: new Map<string, Set<string>>() };
-  const note = (features: Map<string, Set<string>>, name: string, feature: string) =>
-    features.set(keyOf(name), (features.get(keyOf(name)) ?? new Set<string>()).add(feature));
+  const held: Record<Row['kind'] | 'directory', Held> = {
+    group: new Map(),
+    hostGroup: new Map(),
+    directory: new Map(),
+  };
+  const note = (features: Held, key: string, feature: string) =>
+    features.set(key, (features.get(key) ?? new Set<string>()).add(feature));
   let seen = 0;
   for (const { user, host, feature } of ledger.grants()) {
     if (++seen % perStep === 0) yield;
-    note(held.group, user, feature);
-    note(held.hostGroup, host, feature);
+    note(held.group, keyOf(user), feature);
+    note(held.hostGroup, keyOf(host), feature);
+    if (links.size > 0) note(held.directory, foldCase(user), feature);
   }
 
-  const page: GroupPage['rows'] = [];
-  for (const { kind, name, members } of rows) {
+  const page: Row[] = [];
+  for (const { kind, name, members, directory, stored } of rows) {
     yield;
+    const listed = members.map((member) => ({ name: member, holds: holdsOf(held[kind], keyOf(member)) }));
+    const more = stored && (yield* withDirectoryMembers(listed, stored, held.directory, idleMembersMax / rows.length));
     page.push({
       kind,
       name,
-      members: members.map((member) => ({ name: member, holds: [...(held[kind].get(keyOf(member)) ?? [])].sort() })),
+      ...(directory !== undefined && { directory }),
+      ...(more ?? { members: listed }),
       rules: document.rules
         .filter((rule) => rule.by === kind && rule.name === name)
         .map((rule) => ({ line: rule.line, text: ruleText(rule) })),
     });
   }
   return { rows: page, total };
+}
+
+const holdsOf = (held: Held, key: string): string[] => [...(held.get(key) ?? [])].sort();
+
+/** Adds all members who hold something, and up to `idleMax` others. */
+function* withDirectoryMembers(
+  listed: Row['members'],
+  stored: ReadonlyMap<string, DirectoryMember>,
+  held: Held,
+  idleMax: number,
+): Generator<void, Pick<Row, 'members' | 'membersLeftOut'>> {
+  const members = [...listed];
+  const known = new Set(listed.map(({ name }) => foldCase(name)));
+  let [seen, idle, membersLeftOut] = [0, 0, 0];
+  for (const [key, { user, through, isDisabled }] of stored) {
+    if (++seen % perStep === 0) yield;
+    if (isDisabled || known.has(key)) continue;
+    if (!held.has(key) && ++idle > idleMax) membersLeftOut++;
+    else members.push({ name: user, holds: holdsOf(held, key), ...(through && { through }) });
+  }
+  return { members, ...(membersLeftOut > 0 && { membersLeftOut }) };
 }

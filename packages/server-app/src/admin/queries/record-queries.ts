@@ -1,10 +1,11 @@
-import { type LedgerResult, type PriceList, parseUsageLine } from '@lic/core';
+import { foldCase, type LedgerResult, type PriceList, parseUsageLine } from '@lic/core';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { type Query, queryLimits } from '@lic/protocol';
 import type { ActPage, Estimate, History, TablePage, Usage, UsageCurve, UserHistory } from '@lic/protocol/api';
-import { type RecordContext, TablePages, type UsageReader } from '@lic/usage';
+import { type InForce, type RecordContext, TablePages, type UsageReader } from '@lic/usage';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
+import { activeMembers } from '../directory/group-update.ts';
 import { kept } from './kept.ts';
 
 /** Eight hours. */
@@ -84,8 +85,16 @@ export class RecordQueries {
     const owners = [...ledger.namedSeats()].filter(({ isFree }) => !isFree);
     return {
       nowMs: clock.stampMs(),
-      inForce: { licenses: ledger.licenseTexts(), policy: ledger.policy()?.text, owners },
+      inForce: { licenses: ledger.licenseTexts(), policy: ledger.policy()?.text, owners, members: this.#members() },
     };
+  }
+
+  /** The lists may be long, so a query carries them only if retention deletes records. */
+  #members(): InForce['members'] {
+    const { ledger, options } = this.#parts;
+    const groups = new Set(ledger.directoryLinks().map(([, directory]) => directory));
+    if (groups.size === 0 || options.usage?.keepDays === undefined) return undefined;
+    return [...groups].map((group) => [group, [...activeMembers(ledger.directoryGroup(group))].map(foldCase)]);
   }
 
   /** Sums up finished files before anybody asks. That also removes the names of the files that retention has deleted. */

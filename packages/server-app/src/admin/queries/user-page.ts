@@ -1,6 +1,7 @@
-import type { Ledger, NamedSeatView } from '@lic/core';
+import { type DirectoryViews, foldCase, type Ledger, type NamedSeatView } from '@lic/core';
 import type { Query } from '@lic/protocol';
 import type { UserPage } from '@lic/protocol/api';
+import { activeMembers } from '../directory/group-update.ts';
 import { type Reader, rowsPerStep, search } from './search.ts';
 import { queueEntries } from './seat-pages.ts';
 
@@ -22,7 +23,7 @@ interface Known {
 }
 
 export interface UserSources {
-  readonly ledger: Ledger;
+  readonly ledger: Ledger & DirectoryViews;
   readonly denied: Iterable<Sighting>;
   /** The users of the usage record. */
   readonly recorded: readonly string[];
@@ -43,6 +44,7 @@ export function* userPage(sources: UserSources, query: Query<'users'>, reader: R
     if (host !== undefined && one.hosts.size < userHostsMax) one.hosts.add(host);
     if (named !== undefined) one.named.push(named);
   }
+  if (reader.role !== null && query.user === undefined) yield* addDirectoryMembers(ledger, known);
   const groupsOf = (user: string) => (reader.role === null ? [] : [...ledger.groupsOf(user)]);
   const { rows, total } = yield* search(
     known.values(),
@@ -58,9 +60,14 @@ export function* userPage(sources: UserSources, query: Query<'users'>, reader: R
     if (++seen % rowsPerStep === 0) yield;
     if (pool.named !== undefined) licensed.add(`${pool.feature} ${pool.version}`);
   }
+  const directoryGroupsOf = (user: string) => {
+    const found = reader.role === null ? [] : ledger.explainGroups(user).filter(({ directory }) => directory);
+    return found.length > 0 && { directoryGroups: found };
+  };
   const shown = rows.map(({ user, hosts, seats, named }) => ({
     user,
     groups: groupsOf(user),
+    ...directoryGroupsOf(user),
     hosts: [...hosts],
     seats,
     named: named
@@ -68,6 +75,23 @@ export function* userPage(sources: UserSources, query: Query<'users'>, reader: R
       .map(({ feature, version, sinceMs }) => ({ feature, version, since: new Date(sinceMs).toISOString() })),
   }));
   return { rows: shown, total };
+}
+
+/** Adds the members of directory groups, unless they are known already in any letter case. */
+function* addDirectoryMembers(ledger: DirectoryViews, known: Map<string, Known>): Generator<void> {
+  const groups = new Set(ledger.directoryLinks().map(([, directory]) => directory));
+  const keys = new Set<string>();
+  let seen = 0;
+  for (const user of groups.size === 0 ? [] : known.keys()) {
+    if (++seen % rowsPerStep === 0) yield;
+    keys.add(foldCase(user));
+  }
+  for (const directory of groups)
+    for (const user of activeMembers(ledger.directoryGroup(directory))) {
+      if (++seen % rowsPerStep === 0) yield;
+      if (!keys.has(foldCase(user))) known.set(user, { user, hosts: new Set(), named: [], seats: 0 });
+      keys.add(foldCase(user));
+    }
 }
 
 /** Named seats, the policy and the usage record need a role, even if names are public. */
@@ -83,7 +107,7 @@ function* sightings(
   for (const named of ledger.namedSeats()) if (named.isFree !== true) yield { user: named.user, named };
   for (const user of recorded) yield { user };
   if (query.user !== undefined) {
-    if (ledger.groupsOf(query.user).length > 0) yield { user: query.user };
+    if (ledger.explainGroups(query.user).length > 0) yield { user: query.user };
     return;
   }
   const { groups = {}, rules = [] } = ledger.policy()?.document ?? {};

@@ -3,6 +3,7 @@ import { acknowledge } from './acknowledge-verb.ts';
 import * as administratorVerbs from './administrator-verbs.ts';
 import { alertsTest } from './alerts-test-verb.ts';
 import * as backupVerbs from './backup-verbs.ts';
+import * as directoryVerbs from './directory-verbs.ts';
 import * as grantVerbs from './grant-verbs.ts';
 import * as licenseVerbs from './license-verbs.ts';
 import * as namedSeatVerbs from './named-seat-verbs.ts';
@@ -14,6 +15,7 @@ import type { Verb } from './verbs.ts';
 export const leaderVerbs: { readonly [Name in ControlRequest['verb']]: Verb<Name> } = {
   ...administratorVerbs,
   ...backupVerbs,
+  ...directoryVerbs,
   ...grantVerbs,
   ...licenseVerbs,
   ...namedSeatVerbs,

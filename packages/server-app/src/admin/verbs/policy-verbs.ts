@@ -12,11 +12,14 @@ import { checkPolicy, invalidPolicy, type PolicyIssue, parsePolicy } from '@lic/
 import { LicError } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import { revisionOf } from '../audit/policy-revision.ts';
+import type { GroupUpdate } from '../directory/group-update.ts';
+import { directoryChanges, groupText } from './policy-groups.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 
 export const policyCheck: Verb<'policyCheck'> = async (context, { text }) => {
   const { document, remarks } = read(context, text);
-  const preview = await previewOf(context, document);
+  const newGroups = await context.directory.newGroups.read({ text, document }, 'check');
+  const preview = await previewOf(context, document, newGroups);
   return outcomeOf([...summaryOf(preview, 'would be'), ...linesOf(remarks)], { ...preview, remarks });
 };
 
@@ -28,9 +31,12 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
   const { document, remarks } = read(context, text);
   const tooNew = policyVersionProblem(document, ledger.summary().ledgerVersion);
   if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${tooNew} Update all servers first.`);
-  const preview = await previewOf(context, document);
+  const assertUnchanged = () => ifRevision === undefined || assertRevision(ledger.policy()?.text, ifRevision, text);
+  assertUnchanged();
+  const newGroups = await context.directory.newGroups.read({ text, document }, 'apply');
+  const preview = await previewOf(context, document, newGroups);
   // Nothing is awaited between the check and the proposal, and no other policy is in flight.
-  if (ifRevision !== undefined) assertRevision(ledger.policy()?.text, ifRevision, text);
+  assertUnchanged();
   await commit({ kind: 'policy', text, document });
   const message = `The policy is in force on all servers, with ${rulesText(document.rules.length)}.`;
   const facts = { rules: document.rules.length, ...preview, revision: revisionOf(text), remarks };
@@ -62,7 +68,9 @@ export const policyExplain: Verb<'policyExplain'> = async ({ ledger }, request) 
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_FEATURE', feature } });
   }
   const explanation = ledger.explainPolicy(feature, { user, host, display, address, project, product });
-  return outcomeOf(explain(explanation, user, feature), { user, feature, ...explanation });
+  const groups = ledger.explainGroups(user);
+  const lines = [...explain(explanation, user, feature), ...groups.map((group) => `  ${groupText(user, group)}`)];
+  return outcomeOf(lines, { user, feature, ...explanation, groups });
 };
 
 const rulesText = (count: number): string => (count === 1 ? '1 rule' : `${count} rules`);
@@ -73,18 +81,31 @@ const namesMax = 20;
 type Preview = PolicyPreview & {
   readonly groups: readonly GroupChange[];
   readonly prices: Readonly<Record<'added' | 'removed', readonly string[]>>;
+  readonly directoryGroups: Preview['prices'];
   readonly revision: string;
 };
 
-async function previewOf({ runtime, ledger }: VerbContext, document: PolicyDocument): Promise<Preview> {
+async function previewOf(
+  { runtime, ledger }: VerbContext,
+  document: PolicyDocument,
+  newGroups: readonly GroupUpdate[],
+): Promise<Preview> {
   const inForce = ledger.policy();
-  const preview = await inSlices(runtime, ledger.previewPolicy(document));
+  const supposed = new Map(newGroups.map(({ directory, members }) => [directory, members]));
+  const preview = await inSlices(
+    runtime,
+    ledger.previewPolicy(document, (group) => supposed.get(group)),
+  );
   const [before, after] = [priceTexts(inForce?.document), priceTexts(document)];
   const prices = {
     added: [...after].filter((one) => !before.has(one)),
     removed: [...before].filter((one) => !after.has(one)),
   };
-  return { ...preview, prices, groups: groupChanges(inForce?.document, document), revision: revisionOf(inForce?.text) };
+  const [groups, directoryGroups] = [
+    groupChanges(inForce?.document, document),
+    directoryChanges(ledger, document, newGroups),
+  ];
+  return { ...preview, prices, groups, directoryGroups, revision: revisionOf(inForce?.text) };
 }
 
 function priceTexts(document: PolicyDocument | undefined): ReadonlySet<string> {
@@ -129,15 +150,16 @@ function linesOf(remarks: readonly PolicyIssue[]): readonly string[] {
   ];
 }
 
-function summaryOf({ added, removed, groups, prices, denied, deniedCount }: Preview, tense: string): readonly string[] {
-  const ofGroups = groups.length > 0 ? ' Groups change.' : '';
+function summaryOf(preview: Preview, tense: string): readonly string[] {
+  const { added, removed, groups, directoryGroups: links, prices, denied, deniedCount } = preview;
+  const ofGroups = groups.length + links.added.length + links.removed.length > 0 ? ' Groups change.' : '';
   return [
     `${rulesText(added.length)} ${added.length === 1 && tense === 'are' ? 'is' : tense} added, ${removed.length} removed.${ofGroups}`,
     ...added.map((text) => `  + ${text}`),
     ...removed.map((text) => `  - ${text}`),
     ...groups.map(groupLine),
-    ...prices.added.map((text) => `  + ${text}`),
-    ...prices.removed.map((text) => `  - ${text}`),
+    ...[...links.added, ...prices.added].map((text) => `  + ${text}`),
+    ...[...links.removed, ...prices.removed].map((text) => `  - ${text}`),
     deniedCount === 0
       ? 'No current holder or queued request would be denied.'
       : `${deniedCount} of the current holders and queued requests would be denied. They keep their seats, but get no more:`,

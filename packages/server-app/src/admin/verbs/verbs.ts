@@ -12,6 +12,7 @@ import type { RequestContext } from '../../sessions/session-commands.ts';
 import type { UsageSigner } from '../../usage/usage-signer.ts';
 import type { Administrators } from '../access/administrators.ts';
 import type { BackupService } from '../backup/backup-service.ts';
+import type { DirectorySync } from '../directory/directory-sync.ts';
 
 /** The outcome of a verb, as servers forward it. */
 export const outcomeSchema = z.object({ message: z.string(), result: z.record(z.string(), z.unknown()) });
@@ -32,6 +33,7 @@ export interface VerbContext extends MemberContext {
   readonly reports: NoticeSource;
   readonly backups: BackupService;
   readonly borrows: BorrowService;
+  readonly directory: DirectorySync;
   readonly signer: Pick<UsageSigner, 'signAll'>;
   /** Records in the log that entries may be lost. */
   readonly recover: () => Promise<void>;

@@ -42,7 +42,8 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Room
 /** Creates the service for the admin requests that the leader carries out. */
 export function composeMemberAdmin(
   { administrators, alerts, reports }: ComposedServer,
-  parts: MemberContext & Pick<Member, 'failback' | 'states' | 'term' | 'signer'> & { readonly borrows: BorrowService },
+  parts: MemberContext &
+    Pick<Member, 'failback' | 'states' | 'term' | 'signer' | 'directory'> & { readonly borrows: BorrowService },
 ): AdminService {
   const { states, term, isHalted } = parts;
   return new AdminService({

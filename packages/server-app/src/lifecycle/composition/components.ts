@@ -1,6 +1,7 @@
 import type { Transport } from '@lic/interfaces';
 import type { Administrators } from '../../admin/access/administrators.ts';
 import type { LocalActions } from '../../admin/audit/local-actions.ts';
+import type { DirectorySync } from '../../admin/directory/directory-sync.ts';
 import type { QueryService } from '../../admin/queries/query-service.ts';
 import type { RecoveryService } from '../../admin/recovery/recovery-service.ts';
 import type { RecoveryContext } from '../../admin/recovery/recovery-verbs.ts';
@@ -100,6 +101,7 @@ export interface Member extends MemberContext, MemberClusterRoom {
   readonly term: LeadershipTerm;
   readonly admin: AdminService;
   readonly signer: UsageSigner;
+  readonly directory: DirectorySync;
   /** Components that run in the background. They are started before consensus, and stopped before it. */
   readonly tasks: readonly { start?(): void; stop(): void }[];
   /** If peers have shown that the data directory is an older copy, takes the peers' addresses from the license file. */

@@ -1,3 +1,4 @@
+import { DirectorySync } from '../../admin/directory/directory-sync.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import { AcknowledgementSweeper } from '../../observe/status/acknowledgement-sweeper.ts';
 import { LicenseNoticeLog } from '../../observe/watchers/license-notice-log.ts';
@@ -58,7 +59,8 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     versionKnownByAll: () => versions.knownByAll(logRules.versionWaitMs.initial),
   });
   const signer = new UsageSigner({ ...context, gate });
-  const admin = composeMemberAdmin(server, { ...context, failback, states, borrows, term, signer });
+  const directory = new DirectorySync(context);
+  const admin = composeMemberAdmin(server, { ...context, failback, states, borrows, term, signer, directory });
   if (joined.isContinued && usage !== undefined) usage.onFound = (mark) => rollbacks.expect('usage', mark);
 
   const { checkForOlderCopy, detectors } = watchDataDirectory(context, joined, parts);
@@ -71,13 +73,14 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     members,
     term,
     signer,
+    directory,
     localActions,
     noticeLog,
     new AcknowledgementSweeper({ ...server, propose }),
     rollbacks,
     ...detectors,
   ];
-  const member = { ...context, ...cluster, term, admin, signer, checkForOlderCopy, tasks };
+  const member = { ...context, ...cluster, term, admin, signer, directory, checkForOlderCopy, tasks };
   followConsensus(server, member);
   return member;
 }

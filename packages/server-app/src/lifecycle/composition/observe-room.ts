@@ -35,6 +35,7 @@ export function factsOf(server: ComposedServer, supervisor: SupervisorHandle): P
     member?.duplicates,
     member?.rivals,
     member?.states,
+    member?.directory,
     usage,
     administrators,
     alerts,

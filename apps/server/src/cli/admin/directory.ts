@@ -1,0 +1,58 @@
+import type { AdminRequest } from '@lic/protocol';
+import { type VerbResult, verbResults } from '@lic/protocol/api';
+import { plain, print, printTable, style } from '../../output/print.ts';
+import { type AdminOptions, administering } from './admin.ts';
+
+type Report = VerbResult<'directoryShow'>;
+
+/** `lic directory show`: exit code 1 if the last sync has left a group as it was, because of a problem. */
+export function showDirectory(options: AdminOptions): Promise<number> {
+  return run({ verb: 'directoryShow' }, options);
+}
+
+/** `lic directory sync`: waits for the end of the sync, and exits like {@link showDirectory}. */
+export function syncDirectory(options: AdminOptions & { readonly confirm?: string[] }): Promise<number> {
+  const { confirm: groups } = options;
+  return run(groups === undefined ? { verb: 'directorySync' } : { verb: 'directoryConfirm', groups }, options);
+}
+
+function run(request: AdminRequest, options: AdminOptions): Promise<number> {
+  return administering(options, async (ask) => {
+    let answer = await ask(request);
+    // The server waits some seconds for a running sync before it answers.
+    while (answer.result['isRunning'] === true) answer = await ask({ verb: 'directoryShow' });
+    const report = verbResults.directoryShow.parse(answer.result);
+    const code = problemOf(report);
+    if (options.json === true)
+      print(JSON.stringify({ ok: code === undefined, code, message: answer.message, ...report }));
+    else {
+      print(plain(answer.message));
+      showGroups(report);
+    }
+    return code === undefined ? 0 : 1;
+  });
+}
+
+function problemOf({ failure, groups }: Report): string | undefined {
+  if (failure !== undefined || groups.some(({ state }) => state === 'failed')) return 'DIRECTORY_FAILED';
+  return groups.some(({ state }) => state === 'unconfirmed') ? 'NOT_CONFIRMED' : undefined;
+}
+
+function showGroups({ groups }: Report): void {
+  if (groups.length === 0) return;
+  print('');
+  printTable(
+    ['GROUP', 'MEMBERS', 'JOINED', 'LEFT', 'STATE', 'DIRECTORY GROUP'],
+    groups.map(({ name, directory, members, joined, left, state }) => [
+      plain(name),
+      ...[members, joined, left].map(String),
+      state === 'current' || state === 'stored' ? state : style('red', state),
+      plain(directory),
+    ]),
+  );
+  const troubled = groups.filter(({ problem }) => problem !== undefined);
+  if (troubled.length > 0) print('');
+  for (const { name, problem } of troubled) print(plain(`${name}: ${problem}`));
+  if (troubled.some(({ state }) => state === 'unconfirmed'))
+    print('If that is intended, run `lic directory sync --confirm GROUP`.');
+}

@@ -1,0 +1,93 @@
+import type { DirectoryMember } from '@lic/interfaces';
+import { type PolicyDocument, policyLimits } from '../../policy/document.ts';
+import { foldCase } from '../../policy/fold-case.ts';
+import { seatsOf } from '../borrows/borrow-records.ts';
+import type { MembersCommand } from '../commands/commands.ts';
+import { ledgerLimits } from '../contract/limits.ts';
+import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
+import { countedGrants, countGrant, countQueued, uncountGrant, uncountQueued } from '../policy/tallies.ts';
+import type { LedgerState } from '../state/ledger-state.ts';
+import { fitPools } from '../terms/fit-pools.ts';
+import { sweep } from '../terms/sweep.ts';
+
+/** The new entry of each user, by the name after `foldCase`. Undefined: the user leaves. */
+type Changes = ReadonlyMap<string, DirectoryMember | undefined>;
+
+/**
+ * Changes the members of a directory group. As with a new policy, no grant ends, and queued checkouts that are excluded
+ * now are denied. Only the seats of the users concerned are recounted.
+ */
+export function applyMembers(state: LedgerState, { group: name, set, remove, isLast }: MembersCommand): LedgerReply {
+  const changes: Changes = new Map([
+    ...remove.map((user) => [foldCase(user), undefined] as const),
+    ...set.map((member) => [foldCase(member.user), storedForm(member)] as const),
+  ]);
+  const refusal = refusalOf(state, name, changes);
+  if (refusal !== undefined) return refusal;
+  const group = state.directory.at(name);
+  const event = eventOf(name, group.members, changes);
+  const becomesRead = isLast === true && !group.isRead;
+  const change = () => {
+    for (const [key, member] of changes) group.set(key, member);
+    group.isRead ||= becomesRead;
+  };
+  const isInForce = state.policy !== undefined && state.userGroups?.links.some(([, one]) => one === name) === true;
+  if (isInForce && becomesRead) recounting(state, () => true, change);
+  else if (isInForce && group.isRead) recounting(state, (user) => changes.has(foldCase(user)), change);
+  else change();
+  if (becomesRead || event.joined.length + event.left.length > 0) state.events.push(event);
+  return ok;
+}
+
+/** Forgets the directory groups that a new policy does not name. */
+export function dropUnnamedGroups({ directory, events }: LedgerState, { directoryGroups = {} }: PolicyDocument): void {
+  const named = new Set(Object.values(directoryGroups));
+  for (const group of [...directory.byName.keys()].filter((name) => !named.has(name)).sort()) {
+    directory.byName.delete(group);
+    events.push({ kind: 'membersDropped', group });
+  }
+}
+
+/** Leaves out fields that a snapshot would not keep. */
+function storedForm({ user, through, isDisabled }: DirectoryMember): DirectoryMember {
+  return { user, ...(through && { through }), ...(isDisabled && { isDisabled }) };
+}
+
+function refusalOf({ directory }: LedgerState, name: string, changes: Changes): LedgerReply | undefined {
+  const members = directory.byName.get(name)?.members;
+  // The groups of the next policy are stored while those of the policy in force are still needed.
+  if (members === undefined && directory.byName.size >= 2 * policyLimits.directoryGroupsMax)
+    return rejected('TOO_MANY_MEMBERS', 'Too many directory groups are stored. Apply the policy in force again.');
+  let added = 0;
+  for (const [key, member] of changes) added += Number(member !== undefined) - Number(members?.has(key) === true);
+  const { directoryMembersMax } = ledgerLimits;
+  return directory.size + added > directoryMembersMax
+    ? rejected('TOO_MANY_MEMBERS', `All directory groups together may have ${directoryMembersMax} members.`)
+    : undefined;
+}
+
+/** For the usage record, a disabled account is no member. */
+function eventOf(group: string, members: ReadonlyMap<string, DirectoryMember>, changes: Changes) {
+  const isActive = (member: DirectoryMember | undefined) => member !== undefined && member.isDisabled !== true;
+  const event = { kind: 'members' as const, group, joined: [] as string[], left: [] as string[] };
+  for (const [key, member] of changes)
+    if (isActive(member) !== isActive(members.get(key))) (isActive(member) ? event.joined : event.left).push(key);
+  return event;
+}
+
+/** Takes the seats of some users out of the rules' tallies, changes their groups, and counts the seats again. */
+function recounting(state: LedgerState, isConcerned: (user: string) => boolean, change: () => void): void {
+  const ofUsers = ({ session }: { readonly session: { readonly user: string } }) => isConcerned(session.user);
+  const taken = [...countedGrants(state), ...[...state.borrows.walk()].map(seatsOf)].filter(ofUsers);
+  const queued = [...state.queued].flatMap(({ checkouts }) => checkouts.filter(ofUsers));
+  for (const one of taken) uncountGrant(state, one);
+  for (const entry of queued) uncountQueued(state, entry);
+  change();
+  state.policy?.groupsChanged();
+  for (const one of taken) countGrant(state, one);
+  for (const entry of queued) countQueued(state, entry);
+  if (queued.length === 0) return;
+  // Also sorts the queues by priority.
+  fitPools(state, state.license!, state.settings!);
+  sweep(state, ledgerLimits.endsPerCommandMax);
+}

@@ -1,0 +1,59 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ldapLimits } from './options.ts';
+import { readGroup } from './testing/ldap-client.ts';
+import { type Samba, sambaUsers, startSamba, whyNoSamba } from './testing/samba.ts';
+
+const user = (cn: string, name = cn, more = 'userAccountControl: 544') =>
+  `dn: CN=${cn},${sambaUsers}\nobjectClass: user\nsAMAccountName: ${name}\n${more}\n`;
+const group = (cn: string, ...members: readonly string[]) =>
+  `dn: CN=${cn},${sambaUsers}\nobjectClass: group\nsAMAccountName: ${cn.replace(/\\,.*/, '')}\n${members.map((one) => `member: CN=${one},${sambaUsers}\n`).join('')}`;
+const many = Array.from({ length: ldapLimits.pageEntries + 10 }, (_, at) => `u${at}`);
+const layout = 'Layout\\, (EU)';
+const ldif = [
+  user('ann'),
+  user('Bob\\, (ext)', 'Bob'),
+  user('disabled', 'disabled', 'userAccountControl: 546'),
+  user('expired', 'expired', 'userAccountControl: 544\naccountExpires: 130000000000000000'),
+  user('primary'),
+  `dn: CN=pc1,${sambaUsers}\nobjectClass: computer\nsAMAccountName: pc1$\n`,
+  ...many.map((name) => user(name)),
+  group(layout, 'Bob\\, (ext)', 'disabled', 'expired', 'primary', 'pc1'),
+  group('Design', 'ann', layout),
+  group('Staff', 'Domain Users'),
+].join('\n');
+const commands = 'samba-tool group addmembers Layout Design $sam; samba-tool user setprimarygroup primary Layout $sam';
+
+describe.skipIf(whyNoSamba)(
+  `Samba as a domain controller${whyNoSamba ? ` (${whyNoSamba})` : ''}`,
+  { timeout: 120_000 },
+  () => {
+    let samba: Samba;
+    beforeAll(async () => {
+      samba = await startSamba(ldif, commands);
+    }, 300_000);
+    afterAll(() => samba?.[Symbol.asyncDispose]());
+
+    it('follows nested groups through a cycle, finds primary members, marks disabled accounts, and skips computers', async () => {
+      const nested = '<Layout, (EU)';
+      const members = [`Bob${nested}`, 'ann', `disabled${nested}!`, `expired${nested}!`, `primary${nested}`];
+      expect(await readGroup(samba.options, 'design')).toEqual(members);
+      expect(await readGroup({ ...samba.options, urls: [samba.ldapsUrl] }, `cn=design,${sambaUsers}`)).toEqual(members);
+    });
+
+    it('finds the users of a nested "Domain Users" on several pages', async () => {
+      const members = await readGroup(samba.options, 'Staff');
+      expect(members).toEqual(expect.arrayContaining(many.map((name) => `${name}<Domain Users`)));
+      expect(members).not.toContain('primary<Domain Users');
+    });
+
+    it('tells a missing group from an entry that is no group, and from a wrong attribute or password', async () => {
+      const { options } = samba;
+      for (const name of ['Desing', 'Des*', `CN=Desing,${sambaUsers}`])
+        expect(await readGroup(options, name)).toBe('missing');
+      expect(await readGroup(options, `CN=ann,${sambaUsers}`)).toContain('is no group');
+      expect(await readGroup({ ...options, userAttribute: 'uid' }, 'Design')).toContain('has the attribute uid');
+      const bind = { dn: 'reader@ad.lic.test', password: 'wrong' };
+      await expect(readGroup({ ...options, bind }, 'Design')).rejects.toThrow('refused the name or the password');
+    });
+  },
+);

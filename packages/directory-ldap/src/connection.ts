@@ -1,0 +1,76 @@
+import { connect, isIP, type Socket } from 'node:net';
+import { type ConnectionOptions, connect as connectTls } from 'node:tls';
+import { Client, type Entry, type Filter, NoSuchObjectError } from 'ldapts';
+import { type LdapOptions, ldapLimits } from './options.ts';
+
+/**
+ * One TLS connection to one server, which is never opened again. Left to itself, ldapts would reconnect after a lost
+ * connection without repeating StartTLS, and send the password in clear text.
+ */
+export class LdapConnection {
+  /** Rejects once the connection has ended, whatever ldapts still waits for. */
+  readonly lost: Promise<never>;
+  readonly #options: LdapOptions;
+  readonly #client: Client;
+  readonly #tls: ConnectionOptions;
+  readonly #needsStartTls: boolean;
+  #socket: Socket | undefined;
+  #end: (reason: Error) => void = () => {};
+
+  constructor(url: string, options: LdapOptions) {
+    const { protocol, hostname, port } = new URL(url);
+    const host = hostname.replace(/^\[(.*)\]$/, '$1');
+    this.#options = options;
+    this.#needsStartTls = protocol === 'ldap:';
+    // `rejectUnauthorized` is stated, because an environment variable can change its default.
+    const verified = { host, rejectUnauthorized: true, ...(options.ca !== undefined && { ca: options.ca }) };
+    this.#tls = { ...verified, ...(isIP(host) === 0 && { servername: host }) };
+    this.lost = new Promise((_resolve, reject) => {
+      this.#end = reject;
+    });
+    this.lost.catch(() => {});
+    const open = this.#needsStartTls
+      ? { createConnection: () => this.#only(() => connect(Number(port || 389), host)) }
+      : { createSecureConnection: () => this.#only(() => connectTls({ ...this.#tls, port: Number(port || 636) })) };
+    this.#client = new Client({ url, timeout: ldapLimits.requestMsMax, ...open });
+  }
+
+  /** Connects, verifies the server, and only then binds. */
+  async open(): Promise<void> {
+    const { runtime, bind } = this.#options;
+    const timer = runtime.setTimer(ldapLimits.connectMsMax, () => this.close('it did not answer in time'));
+    const secured = this.#needsStartTls ? this.#client.startTLS({ ...this.#tls }) : Promise.resolve();
+    const bound = secured.then(() => this.#client.bind(bind?.dn ?? '', bind?.password ?? ''));
+    await Promise.race([bound, this.lost]).finally(() => timer.cancel());
+  }
+
+  /** Undefined if there is no such entry. */
+  async entry(dn: string, attributes: readonly string[]): Promise<Entry | undefined> {
+    try {
+      return (await this.#client.search(dn, { scope: 'base', attributes: [...attributes] })).searchEntries[0];
+    } catch (error) {
+      if (error instanceof NoSuchObjectError) return undefined;
+      throw error;
+    }
+  }
+
+  /** All matching entries under the base, page by page. It sets no `sizeLimit`: ldapts would hide a truncated result. */
+  async *search(filter: Filter, attributes: readonly string[]): AsyncGenerator<Entry> {
+    const request = { filter, attributes: [...attributes], paged: { pageSize: ldapLimits.pageEntries } };
+    for await (const page of this.#client.searchPaginated(this.#options.base, request)) yield* page.searchEntries;
+  }
+
+  close(why = 'the connection was closed'): void {
+    this.#end(new Error(why));
+    this.#socket?.destroy();
+  }
+
+  #only<Opened extends Socket>(open: () => Opened): Opened {
+    if (this.#socket !== undefined) throw new Error('the connection was lost');
+    const socket = open();
+    this.#socket = socket;
+    // After the handlers of ldapts, whose error says more, such as that of a certificate.
+    socket.once('close', () => this.#options.runtime.setTimer(0, () => this.close('the connection was lost')));
+    return socket;
+  }
+}

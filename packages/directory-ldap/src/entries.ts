@@ -1,0 +1,35 @@
+import { AndFilter, type Entry, EqualityFilter, type Filter, OrFilter } from 'ldapts';
+
+/** The values of an attribute. Servers spell its name as they like. */
+export function valuesOf(entry: Entry, attribute: string): readonly string[] {
+  const wanted = attribute.toLowerCase();
+  const value = Object.entries(entry).find(([name]) => name.toLowerCase() === wanted)?.[1] ?? [];
+  return (Array.isArray(value) ? value : [value]).map(String);
+}
+
+/** The object classes of groups, in all schemas. */
+export const groupClasses = [
+  'group',
+  'groupOfNames',
+  'groupOfUniqueNames',
+  'groupOfMembers',
+  'groupOfURLs',
+  'posixGroup',
+];
+const foldedClasses = new Set(groupClasses.map((name) => name.toLowerCase()));
+
+export function isGroup(entry: Entry): boolean {
+  return valuesOf(entry, 'objectClass').some((name) => foldedClasses.has(name.toLowerCase()));
+}
+
+// Filters are built as objects, so a name is never parsed as a part of a filter.
+
+export const equals = (attribute: string, value: string): Filter => new EqualityFilter({ attribute, value });
+export const anyOf = (filters: readonly Filter[]): Filter => new OrFilter({ filters: [...filters] });
+export const allOf = (filters: readonly Filter[]): Filter => new AndFilter({ filters: [...filters] });
+export const groupFilter = anyOf(groupClasses.map((name) => equals('objectClass', name)));
+
+/** Splits a list into parts of at most `size` items. */
+export function* partsOf<Item>(all: readonly Item[], size: number): Generator<readonly Item[]> {
+  for (let at = 0; at < all.length; at += size) yield all.slice(at, at + size);
+}

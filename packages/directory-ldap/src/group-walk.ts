@@ -1,0 +1,82 @@
+import type { DirectoryMember, GroupReading } from '@lic/interfaces';
+import { AdminLimitExceededError, InvalidDNSyntaxError, SizeLimitExceededError } from 'ldapts';
+import type { LdapConnection } from './connection.ts';
+import { allOf, anyOf, equals, groupFilter, isGroup, valuesOf } from './entries.ts';
+import { type DirectMembers, GroupProblem, type Schema } from './schema.ts';
+
+interface Group extends DirectMembers {
+  readonly name: string;
+}
+
+/** Finds groups and the members of their nested groups. It reads each group once, however often it is nested. */
+export class GroupWalk {
+  readonly #connection: LdapConnection;
+  readonly #schema: Schema;
+  /** By the distinguished name in lower case. Undefined: there is no such entry. */
+  readonly #groups = new Map<string, Group | undefined>();
+
+  constructor(connection: LdapConnection, schema: Schema) {
+    this.#connection = connection;
+    this.#schema = schema;
+  }
+
+  /** `name`: a distinguished name if it contains `=`. Throws the errors that are not about this one group. */
+  async read(name: string): Promise<GroupReading> {
+    try {
+      const dn = name.includes('=') ? name : await this.#find(name);
+      const top = dn === undefined ? undefined : await this.#group(dn);
+      return top === undefined ? { kind: 'missing' } : { kind: 'found', members: await this.#membersOf(top, dn!) };
+    } catch (error) {
+      const reason = reasonOf(error);
+      if (reason === undefined) throw error;
+      return { kind: 'failed', reason };
+    }
+  }
+
+  async #find(name: string): Promise<string | undefined> {
+    const named = anyOf(this.#schema.nameAttributes.map((attribute) => equals(attribute, name)));
+    const found: string[] = [];
+    for await (const { dn } of this.#connection.search(allOf([groupFilter, named]), ['cn'])) found.push(dn);
+    if (found.length <= 1) return found[0];
+    const [first, second] = found.sort();
+    throw new GroupProblem(
+      `Several groups have this name, such as "${first}" and "${second}". Name one of them in full.`,
+    );
+  }
+
+  /** Breadth first and sorted, so that a user's first entry has the nearest group, and the same one at each reading. */
+  async #membersOf(top: Group, topDn: string): Promise<readonly DirectoryMember[]> {
+    const members: DirectoryMember[] = [];
+    const seen = new Set([topDn.toLowerCase()]);
+    const groups = [top];
+    for (const group of groups) {
+      const through = group !== top && { through: group.name };
+      for (const { user, isDisabled } of group.accounts)
+        members.push({ user, ...through, ...(isDisabled && { isDisabled }) });
+      for (const dn of group.groups.toSorted()) {
+        if (seen.has(dn.toLowerCase())) continue;
+        seen.add(dn.toLowerCase());
+        const nested = await this.#group(dn);
+        if (nested !== undefined) groups.push(nested);
+      }
+    }
+    return members;
+  }
+
+  async #group(dn: string): Promise<Group | undefined> {
+    if (this.#groups.has(dn.toLowerCase())) return this.#groups.get(dn.toLowerCase());
+    const entry = await this.#connection.entry(dn, ['objectClass', 'cn', ...this.#schema.groupAttributes]);
+    if (entry !== undefined && !isGroup(entry)) throw new GroupProblem(`The entry ${entry.dn} is no group.`);
+    const group = entry && { name: valuesOf(entry, 'cn')[0] ?? entry.dn, ...(await this.#schema.membersOf(entry)) };
+    this.#groups.set(dn.toLowerCase(), group);
+    return group;
+  }
+}
+
+function reasonOf(error: unknown): string | undefined {
+  if (error instanceof GroupProblem) return error.message;
+  if (error instanceof InvalidDNSyntaxError) return 'That is not a valid distinguished name.';
+  if (error instanceof SizeLimitExceededError || error instanceof AdminLimitExceededError)
+    return "It has more members than the directory lets this account list. Raise the account's size limit for paged searches.";
+  return undefined;
+}

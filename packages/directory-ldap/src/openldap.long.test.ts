@@ -1,0 +1,121 @@
+import { readFile } from 'node:fs/promises';
+import { runtime } from '@lic/runtime';
+import { writeLdapCertificates } from '@lic/support/ldap-certificates';
+import { slapdBase as base, type Slapd, startSlapd, whyNoSlapd } from '@lic/support/slapd';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { readGroup, startRelay, type TestOptions } from './testing/ldap-client.ts';
+
+const entry = (rdn: string, ...lines: readonly string[]) => `dn: ${rdn},${base}\n${lines.join('\n')}\n`;
+const account = (uid: string, gid: number, ...more: readonly string[]) =>
+  entry(
+    `uid=${uid}`,
+    'objectClass: account\nobjectClass: posixAccount\nobjectClass: shadowAccount',
+    `uid: ${uid}\ncn: ${uid}\nuidNumber: 1\ngidNumber: ${gid}\nhomeDirectory: /`,
+    ...more,
+  );
+const group = (cn: string, ...members: readonly string[]) =>
+  entry(`cn=${cn}`, `objectClass: groupOfNames\ncn: ${cn}`, ...members.map((rdn) => `member: ${rdn},${base}`));
+const many = Array.from({ length: 1_200 }, (_, at) => `u${at}`);
+const ldif = [
+  account('Ann', 1),
+  account('primary', 500),
+  account('locked', 1, 'pwdAccountLockedTime: 000001010000Z'),
+  account('mistyped', 1, 'pwdAccountLockedTime: 20260101000000Z'),
+  account('expired', 1, 'shadowExpire: 1'),
+  entry('cn=Bob\\, (ext)', 'objectClass: inetOrgPerson\ncn: Bob, (ext)\nsn: Bob\nuid: bob'),
+  ...many.map((uid) => account(uid, 600)),
+  group('design', 'UID=ann', 'cn=layout', 'uid=gone'),
+  group('layout', 'cn=Bob\\, (ext)', 'cn=design', 'uid=locked', 'uid=mistyped', 'cn=unix'),
+  group('big', ...many.map((uid) => `uid=${uid}`)),
+  entry('cn=unix', 'objectClass: posixGroup\ncn: unix\ngidNumber: 500\nmemberUid: local\nmemberUid: expired'),
+  entry('cn=staff', 'objectClass: posixGroup\ncn: staff\ngidNumber: 600'),
+  entry('cn=unique', 'objectClass: groupOfUniqueNames\ncn: unique\ncn: twin', `uniqueMember: uid=Ann,${base}#'01'B`),
+  group('twin', 'uid=Ann'),
+].join('\n');
+
+describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, { timeout: 120_000 }, () => {
+  let slapd: Slapd;
+  let options: TestOptions;
+  beforeAll(async () => {
+    slapd = await startSlapd({ groups: { empty: [] }, ldif });
+    const { url, bindDn, ca } = slapd.config;
+    options = { urls: [url], base, bind: { dn: bindDn, password: 'reader-password' }, ca: await readFile(ca, 'utf8') };
+  }, 120_000);
+  afterAll(() => slapd?.[Symbol.asyncDispose]());
+  const relayTo = (url: string, drops?: (chunk: number) => boolean) =>
+    startRelay({ host: '127.0.0.1', port: Number(new URL(url).port) }, drops);
+
+  it('follows nested groups of all kinds through a cycle, and marks disabled accounts', async () => {
+    const members = [
+      'Ann',
+      'bob<layout',
+      'expired<unix!',
+      'local<unix',
+      'locked<layout!',
+      'mistyped<layout',
+      'primary<unix',
+    ];
+    expect(await readGroup(options, 'DESIGN')).toEqual(members);
+    expect(await readGroup({ ...options, urls: [slapd.ldapsUrl] }, `CN=Design,${base}`)).toEqual(members);
+    expect(await readGroup(options, 'unique')).toEqual(['Ann']);
+    expect(await readGroup(options, 'empty')).toEqual([]);
+  });
+
+  it('reads beyond the size limit, and never returns a truncated list', async () => {
+    const limited = { ...options, bind: { dn: `cn=limited,${base}`, password: 'limited-password' } };
+    for (const name of ['big', 'staff']) expect(await readGroup(options, name)).toEqual(many.toSorted());
+    expect(await readGroup(limited, 'big')).toEqual(many.toSorted());
+    expect(await readGroup(limited, 'staff')).toContain('size limit');
+  });
+
+  it('takes a name as text, and tells a missing group from mistakes', async () => {
+    for (const name of ['desing', 'des*', 'x)(cn', `cn=desing,${base}`])
+      expect(await readGroup(options, name)).toBe('missing');
+    expect(await readGroup(options, 'twin')).toContain('Several groups');
+    expect(await readGroup(options, `uid=Ann,${base}`)).toContain('is no group');
+    expect(await readGroup(options, 'cn=a,,b')).toContain('not a valid distinguished name');
+    expect(await readGroup({ ...options, userAttribute: 'mail' }, 'big')).toContain('has the attribute mail');
+    for (const mistake of [{ base: 'dc=lic,dc=tset' }, { bind: undefined }])
+      await expect(readGroup({ ...options, ...mistake }, 'design')).rejects.toThrow('this account may not read it');
+  });
+
+  it("verifies the certificate's signer and its name", async () => {
+    await using other = await TemporaryDirectory.make();
+    await writeLdapCertificates(other.path);
+    const ca = await readFile(other.at('ca.pem'), 'utf8');
+    for (const url of [slapd.config.url, slapd.ldapsUrl])
+      for (const mistake of [{ ca }, { ca: undefined }, { urls: [url.replace('127.0.0.1', 'localhost')] }])
+        await expect(readGroup({ ...options, urls: [url], ...mistake }, 'design')).rejects.toThrow(/cert/);
+  });
+
+  it('never sends the password in clear text, wherever the connection drops', async () => {
+    for (const [scheme, url] of Object.entries({ ldap: slapd.config.url, ldaps: slapd.ldapsUrl }))
+      for (let last = 1; last <= 6; last++) {
+        using relay = await relayTo(url, (chunk) => chunk === last);
+        const dropping = `${scheme}://127.0.0.1:${relay.port}`;
+        await expect(readGroup({ ...options, urls: [dropping] }, 'design')).rejects.toMatchObject({
+          code: 'DIRECTORY_FAILED',
+        });
+        expect(await readGroup({ ...options, urls: [dropping, url] }, 'design')).toContain('Ann');
+        // One connection for each reading: none was opened again.
+        expect(relay.sent).toHaveLength(2);
+        expect(relay.sent.join()).not.toContain('reader');
+      }
+  });
+
+  it('tries a wrong password only once, and gives up in time or on request', async () => {
+    using relay = await relayTo(slapd.config.url);
+    const urls = [slapd.config.url, `ldap://127.0.0.1:${relay.port}`];
+    const bind = { dn: slapd.config.bindDn, password: 'wrong' };
+    await expect(readGroup({ ...options, urls, bind }, 'design')).rejects.toThrow('refused the name or the password');
+    expect(relay.sent).toEqual([]);
+
+    const setTimer: typeof runtime.setTimer = (_ms, fire) => runtime.setTimer(0, fire);
+    await expect(readGroup({ ...options, runtime: { now: () => 0, setTimer } }, 'design')).rejects.toThrow('in time');
+    const abort = new AbortController();
+    const reading = readGroup(options, 'big', abort.signal);
+    abort.abort();
+    await expect(reading).rejects.toThrow('the connection was closed');
+  });
+});

@@ -1,0 +1,122 @@
+import { type Entry, PresenceFilter, SizeLimitExceededError } from 'ldapts';
+import type { LdapConnection } from './connection.ts';
+import { allOf, anyOf, equals, groupFilter, isGroup, partsOf, valuesOf } from './entries.ts';
+import { type LdapOptions, ldapLimits } from './options.ts';
+import { type Account, type DirectMembers, GroupProblem, type Schema } from './schema.ts';
+
+/** From this many members on, listing the whole base takes fewer requests than asking for each member. */
+const listedFrom = 1_000;
+/** Names in one filter. */
+const namesPerSearch = 100;
+/** The `pwdAccountLockedTime` of an account that an administrator has locked. Other values follow wrong passwords. */
+const lockedForGood = '000001010000Z';
+const dayMs = 86_400_000;
+
+/** What a value of `member` names. */
+type Target = readonly Account[] | 'group' | 'gone';
+
+/**
+ * The groups of RFC 4519 and RFC 2307, as OpenLDAP and 389 Directory Server have them: `member`, `uniqueMember`,
+ * `memberUid`, and the primary group in `gidNumber`. It needs no `memberOf`, which many servers lack.
+ */
+export class StandardSchema implements Schema {
+  readonly groupAttributes = ['member', 'uniqueMember', 'memberUid', 'gidNumber'];
+  readonly nameAttributes = ['cn'];
+  readonly #connection: LdapConnection;
+  readonly #userAttribute: string;
+  readonly #attributes: readonly string[];
+  readonly #nowMs: number;
+  /** By the distinguished name in lower case. */
+  readonly #targets = new Map<string, Target>();
+  #isListed = false;
+
+  constructor(connection: LdapConnection, { userAttribute = 'uid', runtime }: LdapOptions) {
+    this.#connection = connection;
+    this.#userAttribute = userAttribute;
+    this.#attributes = ['objectClass', 'uid', userAttribute, 'pwdAccountLockedTime', 'nsAccountLock', 'shadowExpire'];
+    this.#nowMs = runtime.now();
+  }
+
+  async membersOf(group: Entry): Promise<DirectMembers> {
+    const { accounts, groups } = await this.#byDn(group);
+    const byUid = await this.#byUid(valuesOf(group, 'memberUid'));
+    return { accounts: [...accounts, ...byUid, ...(await this.#byPrimaryGroup(group))], groups };
+  }
+
+  async #byDn(group: Entry): Promise<DirectMembers> {
+    // A `uniqueMember` may end with a bit string. An empty value is a placeholder, since the attribute is required.
+    const unique = valuesOf(group, 'uniqueMember').map((dn) => dn.replace(/#'[01]*'B$/, ''));
+    const dns = [...valuesOf(group, 'member'), ...unique].filter((dn) => dn !== '');
+    if (dns.length >= listedFrom) await this.#listAll();
+    const [accounts, groups]: [Account[], string[]] = [[], []];
+    let nameless = 0;
+    for (const part of partsOf(dns, ldapLimits.requestsMax)) {
+      await Promise.all(part.filter((dn) => !this.#targets.has(dn.toLowerCase())).map((dn) => this.#lookUp(dn)));
+      for (const dn of part) {
+        const target = this.#targets.get(dn.toLowerCase()) ?? 'gone';
+        if (target === 'group') groups.push(dn);
+        else if (target !== 'gone' && target.length > 0) accounts.push(...target);
+        else if (target !== 'gone') nameless++;
+      }
+    }
+    // A single such entry is often a placeholder, such as the administrator's.
+    if (nameless > 1 && accounts.length === 0)
+      throw new GroupProblem(`No member of ${group.dn} has the attribute ${this.#userAttribute}.`);
+    return { accounts, groups };
+  }
+
+  async #lookUp(dn: string): Promise<void> {
+    const entry = await this.#connection.entry(dn, this.#attributes);
+    this.#targets.set(dn.toLowerCase(), entry === undefined ? 'gone' : this.#targetOf(entry));
+  }
+
+  /** Only saves requests: members that it misses, because of a size limit or another spelling, are looked up. */
+  async #listAll(): Promise<void> {
+    if (this.#isListed) return;
+    this.#isListed = true;
+    const filter = anyOf([new PresenceFilter({ attribute: this.#userAttribute }), groupFilter]);
+    try {
+      for await (const entry of this.#connection.search(filter, this.#attributes))
+        this.#targets.set(entry.dn.toLowerCase(), this.#targetOf(entry));
+    } catch (error) {
+      if (!(error instanceof SizeLimitExceededError)) throw error;
+    }
+  }
+
+  /** A name without an entry is a local account of the machines, and counts as it is. */
+  async #byUid(uids: readonly string[]): Promise<readonly Account[]> {
+    const accounts: Account[] = [];
+    for (const part of partsOf(uids, namesPerSearch)) {
+      const found = new Map<string, readonly Account[]>();
+      for await (const entry of this.#connection.search(anyOf(part.map((uid) => equals('uid', uid))), this.#attributes))
+        for (const uid of valuesOf(entry, 'uid')) found.set(uid.toLowerCase(), this.#accountsOf(entry));
+      accounts.push(...part.flatMap((user) => found.get(user.toLowerCase()) ?? { user, isDisabled: false }));
+    }
+    return accounts;
+  }
+
+  async #byPrimaryGroup(group: Entry): Promise<readonly Account[]> {
+    const [gid] = valuesOf(group, 'gidNumber');
+    if (gid === undefined) return [];
+    const accounts: Account[] = [];
+    const filter = allOf([equals('objectClass', 'posixAccount'), equals('gidNumber', gid)]);
+    for await (const entry of this.#connection.search(filter, this.#attributes))
+      accounts.push(...this.#accountsOf(entry));
+    return accounts;
+  }
+
+  #targetOf(entry: Entry): Target {
+    const accounts = this.#accountsOf(entry);
+    // Some sites make each account its own `posixGroup`.
+    return accounts.length === 0 && isGroup(entry) ? 'group' : accounts;
+  }
+
+  /** An entry may have several login names. */
+  #accountsOf(entry: Entry): readonly Account[] {
+    const isDisabled =
+      valuesOf(entry, 'pwdAccountLockedTime').includes(lockedForGood) ||
+      valuesOf(entry, 'nsAccountLock').some((value) => value.toLowerCase() === 'true') ||
+      valuesOf(entry, 'shadowExpire').some((day) => Number(day) > 0 && Number(day) * dayMs <= this.#nowMs);
+    return valuesOf(entry, this.#userAttribute).map((user) => ({ user, isDisabled }));
+  }
+}

@@ -1,0 +1,110 @@
+import { ledgerLimits, type PolicyDocument } from '@lic/core';
+import { directoryGroupLines, invalidPolicy } from '@lic/core/policy-text';
+import { type GroupReading, LicError } from '@lic/interfaces';
+import { type DirectoryParts, endsInTime, type GroupReader } from './group-reader.ts';
+import type { GroupUpdate } from './group-update.ts';
+
+/** How long a result waits for the repeat of its request, ms. */
+const keptMs = 30_000;
+
+interface Policy {
+  readonly text: string;
+  readonly document: PolicyDocument;
+}
+
+interface Job {
+  readonly key: string;
+  readonly result: Promise<readonly GroupUpdate[]>;
+  /** Monotonic ms. */
+  endedMs?: number;
+}
+
+/**
+ * Reads the directory groups that a policy names for the first time, before that policy is in force. So a rule never
+ * meets a group whose members are unknown, and a misspelled name refuses the policy.
+ */
+export class NewGroups {
+  readonly #parts: DirectoryParts;
+  readonly #reader: GroupReader;
+  #job: Job | undefined;
+
+  constructor(parts: DirectoryParts, reader: GroupReader) {
+    this.#parts = parts;
+    this.#reader = reader;
+  }
+
+  /**
+   * Reads the new groups, and commits them if the policy is to be applied. Throws `POLICY_INVALID`, the errors of
+   * `GroupReader.read`, and `DIRECTORY_BUSY` if it takes long: the work goes on, and a repeat gets its result.
+   */
+  async read(policy: Policy, purpose: 'check' | 'apply'): Promise<readonly GroupUpdate[]> {
+    const { ledger, runtime } = this.#parts;
+    const isRead = (directory: string) => ledger.directoryGroup(directory)?.isRead === true;
+    const known = new Set(ledger.directoryLinks().flatMap(([, directory]) => (isRead(directory) ? directory : [])));
+    const groups = [...new Set(Object.values(policy.document.directoryGroups ?? {}))].filter((one) => !known.has(one));
+    if (groups.length === 0) return [];
+    this.#reader.settings();
+    const key = JSON.stringify([purpose, groups]);
+    const job = this.#jobFor(key, () => this.#run(groups, policy, purpose));
+    if (!(await endsInTime(runtime, job.result)) || job.key !== key) throw busy();
+    if (this.#job === job) this.#job = undefined;
+    const updates = await job.result;
+    // Another policy has dropped them since they were committed.
+    if (purpose === 'apply' && !groups.every(isRead)) throw busy();
+    return updates;
+  }
+
+  /** There is one job at a time, so that requests can't pile up work. */
+  #jobFor(key: string, run: () => Promise<readonly GroupUpdate[]>): Job {
+    const { runtime } = this.#parts;
+    const last = this.#job;
+    if (last !== undefined && last.endedMs === undefined) return last;
+    if (last?.key === key && runtime.monotonic() - last.endedMs! < keptMs) return last;
+    const job: Job = { key, result: this.#reader.queue.run(run).finally(() => (job.endedMs = runtime.monotonic())) };
+    this.#job = job;
+    return job;
+  }
+
+  async #run(groups: readonly string[], policy: Policy, purpose: 'check' | 'apply'): Promise<readonly GroupUpdate[]> {
+    const readings = await this.#reader.read(groups);
+    const updates: GroupUpdate[] = [];
+    for (const [directory, reading] of readings)
+      if (reading.kind === 'found') updates.push(await this.#reader.compare(directory, reading.members));
+    if (updates.length < groups.length) throw refusal(policy, readings);
+    this.#checkSize(updates);
+    if (purpose === 'apply') await this.#reader.commit(updates);
+    return updates;
+  }
+
+  /** The ledger would take members up to its limit, and leave no room for those who join the groups in force. */
+  #checkSize(updates: readonly GroupUpdate[]): void {
+    const { ledger } = this.#parts;
+    const sizes = new Map([
+      ...ledger.directoryLinks().map(([, one]) => [one, ledger.directoryGroup(one)?.members.size ?? 0] as const),
+      ...updates.map(({ directory, members }) => [directory, members.size] as const),
+    ]);
+    const [total, most] = [[...sizes.values()].reduce((sum, size) => sum + size, 0), ledgerLimits.directoryMembersMax];
+    if (total <= most) return;
+    const message = `with those of the policy in force, the directory groups have ${total} members: at most ${most} are allowed.`;
+    throw invalidPolicy([{ line: 1, message }]);
+  }
+}
+
+function refusal({ text, document }: Policy, readings: ReadonlyMap<string, GroupReading>): LicError {
+  const lines = directoryGroupLines(text);
+  const issues = Object.entries(document.directoryGroups ?? {}).flatMap(([name, directory]) => {
+    const reading = readings.get(directory);
+    if (reading === undefined || reading.kind === 'found') return [];
+    const message =
+      reading.kind === 'missing'
+        ? `the directory has no group "${directory}".`
+        : `the directory group "${directory}" can't be read. ${reading.reason}`;
+    return { line: lines.get(name) ?? 1, message };
+  });
+  return invalidPolicy(issues);
+}
+
+function busy(): LicError {
+  const message = 'The directory is still being read, and the policy has not changed. Try again in a moment.';
+  return new LicError('DIRECTORY_BUSY', message, { retryable: true });
+}

@@ -1,0 +1,51 @@
+import { LicError } from '@lic/interfaces';
+import { activeMembers } from '../directory/group-update.ts';
+import type { OutcomeOf, Verb, VerbContext } from './verbs.ts';
+
+export const directoryShow: Verb<'directoryShow'> = (context) => report(context);
+
+export const directorySync: Verb<'directorySync'> = async (context) => {
+  context.directory.request();
+  return report(context);
+};
+
+export const directoryConfirm: Verb<'directoryConfirm'> = async (context, { groups }) => {
+  const links = new Map(context.ledger.directoryLinks());
+  const confirmed = groups.map((group) => {
+    const directory = links.get(group);
+    if (directory !== undefined) return directory;
+    const message = `The policy has no group "${group}" from the directory. \`lic directory show\` lists the groups.`;
+    throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_GROUP', group } });
+  });
+  context.directory.request(confirmed);
+  return report(context);
+};
+
+async function report({ directory: sync, ledger, options }: VerbContext): Promise<OutcomeOf<'directoryShow'>> {
+  const { isRunning, last } = await sync.outcome();
+  const groups = ledger.directoryLinks().map(([name, directory]) => {
+    const stored = ledger.directoryGroup(directory);
+    const outcome =
+      last?.groups.get(directory) ?? ({ state: stored?.isRead ? 'stored' : 'unread', joined: 0, left: 0 } as const);
+    return { name, directory, members: [...activeMembers(stored)].length, ...outcome };
+  });
+  const failure = options.directory?.() === undefined ? 'The server in control has no `directory`.' : last?.failure;
+  const troubled = groups.filter(({ state }) => state === 'unconfirmed' || state === 'failed').length;
+  const facts = { isRunning, ...(last && { at: new Date(last.atMs).toISOString() }), ...(failure && { failure }) };
+  return { message: messageOf(facts, groups.length, troubled), result: { ...facts, groups } };
+}
+
+function messageOf(
+  facts: { isRunning: boolean; at?: string; failure?: string },
+  groups: number,
+  troubled: number,
+): string {
+  const { isRunning, at, failure } = facts;
+  if (isRunning) return 'The directory is being read.';
+  if (failure !== undefined) return groups === 0 ? failure : `${failure} The last good lists of members stay in force.`;
+  if (groups === 0) return 'The policy has no groups from the directory.';
+  if (at === undefined) return 'The server in control has not synced yet.';
+  const read = `The directory was read at ${at.slice(0, 19).replace('T', ' ')} UTC.`;
+  if (troubled === 0) return read;
+  return `${read} ${troubled === 1 ? '1 group keeps its' : `${troubled} groups keep their`} previous members.`;
+}

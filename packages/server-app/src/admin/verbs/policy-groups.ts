@@ -1,0 +1,25 @@
+import type { DirectoryViews, PolicyDocument, UserGroup } from '@lic/core';
+import { activeMembers, type GroupUpdate } from '../directory/group-update.ts';
+
+/** The groups that a policy links to a directory group, or no longer does, as lines of its preview. */
+export function directoryChanges(ledger: DirectoryViews, document: PolicyDocument, read: readonly GroupUpdate[]) {
+  const [before, after] = [new Map(ledger.directoryLinks()), new Map(Object.entries(document.directoryGroups ?? {}))];
+  const textOf = ([name, directory]: readonly [string, string]): string => {
+    const members = read.find((update) => update.directory === directory)?.members;
+    const { length } = [...activeMembers(members ? { isRead: true, members } : ledger.directoryGroup(directory))];
+    return `group ${name}: the directory group "${directory}", with ${length} member${length === 1 ? '' : 's'}`;
+  };
+  const onlyIn = (links: typeof before, others: typeof before) =>
+    [...links].filter(([name, directory]) => others.get(name) !== directory).map(textOf);
+  return { added: onlyIn(after, before), removed: onlyIn(before, after) };
+}
+
+/** Says why the rules of a group apply to a user. */
+export function groupText(user: string, { name, directory, through, onlyExcludes }: UserGroup): string {
+  if (directory === undefined) return `group ${name}: the policy lists ${user}`;
+  if (onlyExcludes === 'unread')
+    return `group ${name}: the directory group "${directory}" was never read, so its exclusions apply to everybody`;
+  const nested = through === undefined ? '' : `, through its nested group "${through}"`;
+  const disabled = onlyExcludes === 'disabled' ? '; the account is disabled, so only exclusions apply' : '';
+  return `group ${name}: ${user} is in the directory group "${directory}"${nested}${disabled}`;
+}

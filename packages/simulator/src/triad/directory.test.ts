@@ -1,0 +1,99 @@
+import { type Directory, type GroupReading, LicError } from '@lic/interfaces';
+import { type AdminRequest, noticesOf } from '@lic/protocol';
+import { expect, it } from 'vitest';
+import { Cluster } from '../cluster/cluster.ts';
+import type { ClusterServer } from '../cluster/cluster-server.ts';
+
+const everyMs = 2_000;
+const policy = (directory: string, more = '') =>
+  `policy: 1\ngroups:\n  design: { directory: ${directory} }\nfeatures: { compare: { include: [{ group: design }] } }\n${more}`;
+
+/** A triad whose servers share a directory in memory. Requests go through a stand-by. */
+async function start(prepare: (server: ClusterServer) => void = () => {}) {
+  const cluster = await Cluster.make({ failback: 'sticky' });
+  const directory = { groups: new Map([['Design', ['ann', 'bob', 'cem']]]), isDown: false, answerMs: 1 };
+  const clock = cluster.world.runtime('directory');
+  const source: Directory = {
+    async read(names) {
+      const readings = names.map((name): GroupReading => {
+        const members = directory.groups.get(name)?.map((user) => ({ user }));
+        return members === undefined ? { kind: 'missing' } : { kind: 'found', members };
+      });
+      await new Promise<void>((resolve) => clock.setTimer(directory.answerMs, resolve));
+      if (directory.isDown) throw new LicError('DIRECTORY_FAILED', 'It is down.');
+      return readings;
+    },
+  };
+  const settings = { source, everyMs };
+  for (const server of cluster.servers) {
+    server.directory = () => settings;
+    prepare(server);
+  }
+  await cluster.startAll();
+  const asked = cluster.server(3);
+  const ask = async (request: AdminRequest) => (await cluster.link(asked)).admin(asked.adminToken, request);
+  const inDesign = (user: string) => asked.server.inspect().ledger.groupsOf(user).includes('design');
+  const notices = async () =>
+    noticesOf(await cluster.status(asked)).flatMap(({ code }) => (/^DIR/.test(code) ? code : []));
+  return { cluster, directory, ask, inDesign, notices };
+}
+
+it('follows the directory through a failover, commits only changes, and keeps the last good list', async () => {
+  const { cluster, directory, ask, inDesign, notices } = await start();
+  const misspelled = await ask({ verb: 'policyApply', text: policy('Desing') });
+  expect(misspelled).toMatchObject({ message: expect.stringContaining('line 3: the directory has no group "Desing"') });
+  expect(await ask({ verb: 'policyApply', text: policy('Design') })).toMatchObject({ t: 'adminAnswer' });
+  await cluster.run(everyMs);
+  const hash = () => cluster.server(3).server.inspect().ledger.hash();
+  const before = hash();
+  await cluster.run(everyMs + 1_000);
+  expect([inDesign('ann'), hash()]).toEqual([true, before]);
+
+  cluster.server(1).kill();
+  directory.groups.set('Design', ['ann', 'bob', 'dee']);
+  await cluster.until('the next leader has synced', () => inDesign('dee') && !inDesign('cem'));
+  directory.isDown = true;
+  expect(await ask({ verb: 'directorySync' })).toMatchObject({ result: { failure: 'It is down.' } });
+  expect([inDesign('ann'), await notices()]).toEqual([true, ['DIRECTORY_FAILING']]);
+
+  directory.isDown = false;
+  for (const [users, left, codes] of [
+    [['ann', 'eve'], 'bob', []],
+    [undefined, 'ann', ['DIRECTORY_GROUP_MISSING']],
+  ] as const) {
+    if (users === undefined) directory.groups.clear();
+    else directory.groups.set('Design', [...users]);
+    expect(await ask({ verb: 'directorySync' })).toMatchObject({ result: { groups: [{ state: 'unconfirmed' }] } });
+    expect([inDesign(left), await notices()]).toEqual([true, ['DIRECTORY_UNCONFIRMED']]);
+    await ask({ verb: 'directoryConfirm', groups: ['design'] });
+    await ask({ verb: 'directorySync' });
+    expect([inDesign(left), await notices()]).toEqual([false, codes]);
+  }
+});
+
+it('loses neither a slow sync nor an edit of the policy that overtakes it', async () => {
+  const { cluster, directory, ask, inDesign } = await start();
+  directory.answerMs = 6_000;
+  const first = { verb: 'policyApply', text: policy('Design') } as const;
+  expect(await ask(first)).toMatchObject({ message: expect.stringContaining('still being read') });
+  const applied = await ask(first);
+  const ifRevision = applied.t === 'adminAnswer' ? String(applied.result['revision']) : '';
+
+  directory.groups.get('Design')!.push('dee');
+  expect(await ask({ verb: 'directorySync' })).toMatchObject({ result: { isRunning: true } });
+  const text = policy('Design', '# edited');
+  expect(await ask({ verb: 'policyApply', text, ifRevision })).toMatchObject({ t: 'adminAnswer' });
+  expect(inDesign('dee')).toBe(false);
+  await cluster.until('the sync has ended', () => inDesign('dee'));
+  expect(await ask({ verb: 'policyShow' })).toMatchObject({ result: { text } });
+});
+
+it.each([
+  ['has no directory', { directory: undefined }],
+  ['need ledger version 11: 10 is in force', { ledgerVersions: { min: 1, max: 10 } }],
+])('refuses a directory group with the answer "%s"', async (answer, changes) => {
+  const { ask } = await start((server) => Object.assign(server, changes));
+  const refusal = { t: 'error', message: expect.stringContaining(answer) };
+  expect(await ask({ verb: 'policyCheck', text: policy('Design') })).toMatchObject(refusal);
+  expect(await ask({ verb: 'directorySync' })).toMatchObject(refusal);
+});
