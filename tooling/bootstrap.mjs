@@ -1,7 +1,7 @@
 // Runs on a fresh clone, so it imports only Node's built-in modules.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { actionlint, windowsNode, windowsOpenssl } from './ci/conda-programs.mjs';
+import { actionlint, javaLinters, windowsNode, windowsOpenssl } from './ci/conda-programs.mjs';
 import { installNewerEtcd } from './ci/newer-etcd.mjs';
 import { installNewestNode } from './ci/newest-node.mjs';
 
@@ -26,6 +26,7 @@ const debianPackages = {
   mypy: 'mypy',
   flake8: 'flake8',
   black: 'black',
+  javac: 'openjdk-17-jdk-headless',
   promtool: 'prometheus',
   'prometheus-alertmanager': 'prometheus-alertmanager',
   socat: 'socat',
@@ -67,6 +68,7 @@ const installForTests = () => {
   // A domain controller needs packages that Samba only recommends.
   if (!existsSync('/usr/sbin/samba') || !existsSync('/usr/share/samba/setup'))
     wanted.push('samba', 'samba-ad-provision', 'samba-dsdb-modules', 'samba-vfs-modules');
+  if (!existsSync('/usr/share/java/junit-platform-console.jar')) wanted.push('junit5');
   if (wanted.length === 0) return;
   console.log(`Installing ${wanted.join(', ')} for the tests`);
   const apt = (/** @type {string[]} */ ...args) =>
@@ -87,6 +89,7 @@ export const bootstrap = () => {
   if (process.env.LIC_CI !== '1') return;
   installNewestNode();
   actionlint.install();
+  javaLinters.install();
   windowsNode.install();
   windowsOpenssl.install();
   installNewerEtcd();

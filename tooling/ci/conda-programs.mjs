@@ -7,14 +7,16 @@ import { fileURLToPath } from 'node:url';
 
 /**
  * @param {{ title: string; spec: string; command: string; platform?: 'win-64'; directory?: string }} program `spec`
- * names the package for micromamba, and `directory` is where the package puts the command.
+ * names the packages for micromamba, with spaces between them, and `directory` is where the package puts the command.
  */
 const condaProgram = ({ title, spec, command, platform, directory = platform === undefined ? 'bin' : '.' }) => {
   const prefix = fileURLToPath(new URL(`../../node_modules/.conda-${command}`, import.meta.url));
-  const args = ['create', '--yes', '--prefix', prefix, '--override-channels', '--channel', 'conda-forge', spec];
+  const args = ['create', '--yes', '--prefix', prefix, '--override-channels', '--channel', 'conda-forge'];
+  args.push(...spec.split(' '));
   if (platform !== undefined) args.push('--platform', platform);
   const path = join(prefix, directory, command);
   return {
+    prefix,
     path,
     /** The reason for skipping the program's tests. Empty if it is installed. */
     missing: () => (existsSync(path) ? '' : `needs ${title}: micromamba ${args.join(' ')}`),
@@ -43,6 +45,13 @@ export const windowsOpenssl = condaProgram({
   command: 'openssl.exe',
   platform: 'win-64',
   directory: 'Library/bin',
+});
+
+/** They share one newer JDK. Debian's Checkstyle can't parse Java 17. */
+export const javaLinters = condaProgram({
+  title: 'Checkstyle and google-java-format',
+  spec: 'checkstyle=13.0.0 google-java-format=1.34.1',
+  command: 'checkstyle',
 });
 
 /** Checks the workflow for GitHub Actions. */

@@ -10,6 +10,7 @@ import { regroup } from './changelog.cjs';
 import { makeDeb } from './deb.mjs';
 import { endOfLifeWarning } from './embedded-node.mjs';
 import { write, writeJson } from './files.mjs';
+import { makeJavaClient, setJavaVersion } from './java-client.mjs';
 import { packAll, tarballsNeeded } from './pack.mjs';
 import { writeSbom } from './sbom.mjs';
 import { windowsTarget } from './windows-target.mjs';
@@ -65,7 +66,7 @@ export const release = async (directory) => {
   const tarballs = await pack(directory);
   const executable = await binary(directory);
   const debs = process.platform === 'linux' ? [report(await makeDeb(directory, executable))] : [];
-  const clients = await pythonClient(directory);
+  const clients = [...(await pythonClient(directory)), ...makeJavaClient(directory)];
   const [license, notices, sbom] = [
     join(directory, 'LICENSE'),
     join(directory, 'THIRD-PARTY-LICENSES'),
@@ -96,5 +97,6 @@ export const bump = async () => {
   const { version } = manifestOf(serverDirectory);
   writeJson(join(root, 'package.json'), { ...manifestOf(root), version });
   write(join(root, 'clients/python/lic_client/_version.py'), `__version__ = "${version}"\n`);
+  setJavaVersion(version);
   console.log(`The version is ${version}. Add it to docs/reference/versions.md.`);
 };

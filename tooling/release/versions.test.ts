@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { manifestOf } from '../packages.mjs';
 import { root } from '../process.mjs';
+import { javaVersions } from './java-client.mjs';
 import { missingCommit, versions } from './versions.mjs';
 
 /** Where the sources declare the number of each column: a pathspec, and a pattern that ends with the number. */
@@ -37,6 +38,11 @@ test('the tests of released programs use the commits of the table', () => {
   const source = readFileSync(join(root, 'labs/support/src/releases.ts'), 'utf8');
   const listed = [...source.matchAll(/version: '(.+?)',\s+commit: '(\w{7})/g)];
   expect(versions.slice(0, -1)).toMatchObject(listed.map(([, version, commit]) => ({ version, commit })));
+});
+
+test('the Java client has the version of the packages', () => {
+  for (const [path, pattern] of javaVersions)
+    expect(pattern.exec(readFileSync(path, 'utf8'))?.[0], path).toBe(manifestOf(root).version);
 });
 
 test('the Python client has the version of the packages', () => {

@@ -2,6 +2,7 @@ import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { runtime } from '@lic/runtime';
 import { quantile, shownMs } from '@lic/support/quantiles';
 import { startTriad } from './build.ts';
+import { clientFeature, measureClients } from './clients/client-costs.ts';
 import { etcdContender } from './contenders/etcd.ts';
 import { floorContender } from './contenders/floor.ts';
 import { floorWithLedgerContender } from './contenders/floor-with-ledger.ts';
@@ -88,6 +89,10 @@ export const parts: Readonly<Record<string, Part>> = {
     await using triad = await startTriad();
     await measureShortJobs(triad, jobs.rounds, report);
     for (const line of await measureFirstCheckouts(triad, jobs.firstCheckouts)) report.note(line);
+  },
+  clients: async ({ clients }, report) => {
+    await using triad = await startTriad(undefined, { scheme: 'tls', features: [clientFeature] });
+    await measureClients(triad, clients, report);
   },
   ledger: ({ ledgerGrants }, report) => printLedgerCosts(ledgerGrants, (line) => report.note(line)),
   usage: ({ usage }, report) => measureUsageReports(usage, report),

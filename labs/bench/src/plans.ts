@@ -1,3 +1,4 @@
+import type { ClientsPlan } from './clients/client-costs.ts';
 import { coldStartLoads, failoverLoads, type PeakLoad, parseLoads } from './peak-load/loads.ts';
 import type { ThroughputPlan } from './throughput/throughput.ts';
 import type { UsagePlan } from './usage/usage-reports.ts';
@@ -16,6 +17,7 @@ export interface Plan {
   readonly flood: { readonly kinds: number; readonly rounds: number };
   readonly grants: { readonly count: number; readonly snapshots: number };
   readonly jobs: { readonly rounds: number; readonly firstCheckouts: number };
+  readonly clients: ClientsPlan;
   readonly ledgerGrants: readonly number[];
   readonly usage: UsagePlan;
 }
@@ -31,6 +33,7 @@ const full: Plan = {
   flood: { kinds: Number.POSITIVE_INFINITY, rounds: 5 },
   grants: { count: 1_000_000, snapshots: 3 },
   jobs: { rounds: 7, firstCheckouts: 20 },
+  clients: { rounds: 15, cpuMsMin: 300, heartbeats: 12 },
   ledgerGrants: [1_000, 100_000, 1_000_000],
   usage: { site: 'year', rounds: 5, coldViews: 1, seconds: 20 },
 };
@@ -46,6 +49,7 @@ const quick: Plan = {
   coldStarts: parseLoads('tcp:1000,tls:400'),
   flood: { kinds: 5, rounds: 1 },
   jobs: { rounds: 2, firstCheckouts: 5 },
+  clients: { rounds: 7, cpuMsMin: 200, heartbeats: 4 },
   ledgerGrants: [1_000, 100_000],
   usage: { ...full.usage, site: 'full', rounds: 3, seconds: 3 },
 };
@@ -72,6 +76,7 @@ const tiny: Plan = {
   flood: { kinds: 1, rounds: 1 },
   grants: { count: 1_000, snapshots: 0 },
   jobs: { rounds: 1, firstCheckouts: 1 },
+  clients: { rounds: 1, cpuMsMin: 10, heartbeats: 0.1 },
   ledgerGrants: [1_000],
   usage: { site: 'small', rounds: 1, coldViews: 1, seconds: 0.1 },
 };

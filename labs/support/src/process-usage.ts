@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
 /** The CPU time that a process has used so far, ms. The kernel counts in units of 10 ms. */
 export function cpuMs(pid: number): number {
@@ -33,6 +33,23 @@ function statusBytes(pid: number, field: string): number {
 /** The running processes that a process has started from its main thread. */
 export function childrenOf(pid: number): readonly number[] {
   return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g)?.map(Number) ?? [];
+}
+
+/** How often the running threads of a process have blocked so far, each time to wake again. `threads`: their names. */
+export function wakeUpsOf(pid: number, threads = /^/): number {
+  return readdirSync(`/proc/${pid}/task`)
+    .map((thread) => statusOfThread(pid, thread))
+    .filter((status) => threads.test(/^Name:\s(.*)/.exec(status)?.[1] ?? ''))
+    .reduce((sum, status) => sum + Number(/^voluntary_ctxt_switches:\s(\d+)/m.exec(status)?.[1] ?? 0), 0);
+}
+
+/** Empty if the thread has just ended. */
+function statusOfThread(pid: number, thread: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/task/${thread}/status`, 'utf8');
+  } catch {
+    return '';
+  }
 }
 
 /** A clock that all processes of this machine share, ms. */

@@ -1,7 +1,9 @@
 import { join } from 'node:path';
 import { needs } from './built-once.ts';
 import { missingForC, releaseBuildOfC } from './c-build.ts';
+import { buildJavaProgram, missingForJava } from './java-build.ts';
 import { builtPython } from './python-build.ts';
+import { inRepository } from './repository.ts';
 
 /**
  * The example product of a language: `hold FEATURE`, for the vendor `acme` with the key in `LIC_VENDOR_KEY`. It prints
@@ -15,11 +17,24 @@ export interface Product {
   /** Builds the product if necessary. Resolves to its command line, without the feature. */
   readonly command: () => Promise<readonly string[]>;
   readonly env?: Readonly<Record<string, string>>;
+  /** The names of the client's threads, if the language's runtime has threads that wake by themselves. */
+  readonly threads?: RegExp;
 }
 
 /** One product in each language that can take a seat. */
 export const products: readonly Product[] = [
   { language: 'C', missing: missingForC, command: async () => [join(await releaseBuildOfC(), 'tests/hold')] },
+  {
+    language: 'JavaScript',
+    missing: () => '',
+    command: async () => [process.execPath, inRepository('labs/support/dist/hold-product.js')],
+  },
+  {
+    language: 'Java',
+    missing: missingForJava,
+    command: () => buildJavaProgram('clients/java/examples/Hold.java'),
+    threads: /^lic-/,
+  },
   {
     language: 'Python',
     missing: () => needs('python3'),

@@ -2,6 +2,7 @@
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { freeBasePort } from '@lic/support/free-ports';
+import { missingForJava } from '@lic/support/java-build';
 import { RunningProcess } from '@lic/support/lic-process';
 import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -172,6 +173,13 @@ describe('a release', { timeout: buildMsMax }, () => {
     expect([...checked, 'SHA256SUMS'].sort()).toEqual(readdirSync(directory).sort());
     expect(checked).toContain(`lic_client-${productVersion}-py3-none-any.whl`);
     expect(readFileSync(join(directory, 'lic.cdx.json'), 'utf8')).toContain('pkg:generic/node@');
+  });
+
+  it('has the Java client with its sources, its Javadoc and its pom', async ({ skip }) => {
+    skip(missingForJava() !== '', missingForJava());
+    const stem = `lic-client-${productVersion}`;
+    const listing = await sh(`ls ${stem}.pom; for jar in ${stem}*.jar; do jar tf $jar; done`, await releaseDirectory());
+    for (const end of ['class', 'java', 'html']) expect(listing).toContain(`lic/client/LicenseClient.${end}`);
   });
 
   it('has packages with a license text, a README that says how to install them, and no dead links', async () => {

@@ -1,0 +1,200 @@
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import lic.client.Consumption;
+import lic.client.LicenseClient;
+import lic.client.LicenseClientBuilder;
+import lic.client.LicenseException;
+import lic.client.Request;
+import lic.client.Seat;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.json.JsonParser;
+
+/**
+ * The driver for the conformance suite (labs/conformance/README.md). It uses the client's public
+ * API, and its JSON classes for the commands.
+ */
+final class Driver {
+  private final PrintStream output = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+  private final Map<Long, LicenseClient> clients = new ConcurrentHashMap<>();
+  private final Map<Long, Seat> seats = new ConcurrentHashMap<>();
+  private final Map<Long, Thread> calls = new ConcurrentHashMap<>();
+
+  public static void main(String[] args) throws IOException {
+    var driver = new Driver();
+    var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = input.readLine(); line != null; line = input.readLine()) {
+      driver.start(JsonParser.object(line));
+    }
+    // The exit closes the clients.
+    System.exit(0);
+  }
+
+  private void start(JsonObject command) {
+    var thread = new Thread(() -> answer(command));
+    calls.put(command.whole("id"), thread);
+    thread.start();
+  }
+
+  private void answer(JsonObject command) {
+    JsonObject answer = JsonObject.EMPTY.with("id", command.whole("id"));
+    try {
+      answer = answer.with(run(command));
+    } catch (LicenseException error) {
+      answer =
+          answer
+              .with("error", error.code())
+              .with("reason", error.reason().orElse(null))
+              .with("message", error.getMessage());
+    }
+    calls.remove(command.whole("id"));
+    output.println(answer);
+  }
+
+  private JsonObject run(JsonObject command) {
+    return switch (command.text("do")) {
+      case "checkout" -> checkout(command);
+      case "holds" -> JsonObject.EMPTY.with("holds", seat(command).holds());
+      case "consume" -> consume(command);
+      case "openBorrow" -> openBorrow(command);
+      default -> {
+        runWithoutResult(command);
+        yield JsonObject.EMPTY;
+      }
+    };
+  }
+
+  private void runWithoutResult(JsonObject command) {
+    switch (command.text("do")) {
+      case "open" -> open(command);
+      case "cancel" ->
+          Optional.ofNullable(calls.get(command.whole("call"))).ifPresent(Thread::interrupt);
+      case "active" -> seat(command).active();
+      case "checkin" -> seat(command).close();
+      case "borrow" ->
+          client(command).borrow(request(command), millis(command, "forMs"), file(command));
+      case "return" -> client(command).returnBorrow(file(command));
+      case "close" -> clients.remove(command.whole("client")).close();
+      default -> throw new LicenseException("UNKNOWN_COMMAND", command.text("do"));
+    }
+  }
+
+  private void open(JsonObject command) {
+    LicenseClientBuilder builder = builder(command).user(command.text("user"));
+    if (command.has("servers")) {
+      builder.servers(texts(command, "servers"));
+    }
+    clients.put(
+        command.whole("client"), builder.controlWait(millis(command, "controlWaitMs")).build());
+  }
+
+  private JsonObject checkout(JsonObject command) {
+    List<JsonObject> wanted = command.objects("requests");
+    Request[] requests = wanted.stream().map(Driver::request).toArray(Request[]::new);
+    if (requests.length > 1) {
+      return keep(wanted, client(command).checkoutAll(requests).list());
+    }
+    JsonObject queued = event("queued").with("call", command.whole("id"));
+    Request request =
+        requests[0]
+            .waitFor(millis(command, "waitMs"))
+            .onQueued(position -> output.println(queued.with("position", position)));
+    return keep(wanted, List.of(client(command).checkout(request)));
+  }
+
+  private JsonObject consume(JsonObject command) {
+    Consumption used = client(command).consume(request(command));
+    return JsonObject.EMPTY.with("count", used.count()).with("left", used.left());
+  }
+
+  private JsonObject openBorrow(JsonObject command) {
+    Seat seat = builder(command).build().openBorrow(request(command), file(command));
+    return keep(List.of(command), List.of(seat));
+  }
+
+  private JsonObject keep(List<JsonObject> wanted, List<Seat> granted) {
+    for (int at = 0; at < granted.size(); at++) {
+      Seat seat = granted.get(at);
+      long number = wanted.get(at).whole("seat");
+      seats.put(number, seat);
+      seat.onChange(state -> output.println(change(seat, state).with("seat", number)));
+    }
+    return JsonObject.EMPTY.with("seats", granted.stream().map(Driver::describe).toList());
+  }
+
+  private LicenseClient client(JsonObject command) {
+    return clients.get(command.whole("client"));
+  }
+
+  private Seat seat(JsonObject command) {
+    return seats.get(command.whole("seat"));
+  }
+
+  private static LicenseClientBuilder builder(JsonObject command) {
+    return LicenseClient.builder(command.text("vendor"), texts(command, "vendorKeys"))
+        .host(command.text("host"))
+        .revokedLicenses(texts(command, "revokedLicenses"))
+        .revokedServerKeys(texts(command, "revokedServerKeys"));
+  }
+
+  private static Request request(JsonObject fields) {
+    int count = (int) fields.number("count", 1);
+    Request request =
+        Request.of(fields.text("feature")).count((int) fields.number("countMin", count), count);
+    if (fields.has("version")) {
+      request = request.version(fields.text("version"));
+    }
+    if (!fields.has("releasedAt")) {
+      return request;
+    }
+    String release = fields.text("releasedAt");
+    return release.contains("T")
+        ? request.releasedAt(Instant.parse(release))
+        : request.releasedAt(LocalDate.parse(release));
+  }
+
+  private static JsonObject describe(Seat seat) {
+    return JsonObject.EMPTY
+        .with("feature", seat.feature())
+        .with("version", seat.version())
+        .with("count", seat.count())
+        .with("licensee", seat.licensee())
+        .with("licenseId", seat.licenseId())
+        .with("vendorData", seat.vendorData().orElse(null))
+        .with("expiresAtMs", seat.expiresAt().map(Instant::toEpochMilli).orElse(null));
+  }
+
+  private static JsonObject change(Seat seat, Seat.State state) {
+    return switch (state) {
+      case HOLDING -> event("resumed");
+      case LOST -> event("lost");
+      case ENDED -> event("ended").with("code", seat.end().orElseThrow().code());
+    };
+  }
+
+  private static JsonObject event(String name) {
+    return JsonObject.EMPTY.with("event", name);
+  }
+
+  private static Duration millis(JsonObject command, String name) {
+    return Duration.ofMillis((long) command.number(name, 0));
+  }
+
+  private static Path file(JsonObject command) {
+    return Path.of(command.text("file"));
+  }
+
+  private static String[] texts(JsonObject command, String name) {
+    return command.textsIfAny(name).toArray(String[]::new);
+  }
+}

@@ -1,0 +1,253 @@
+package lic.client;
+
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import lic.client.internal.borrow.BorrowedSeat;
+import lic.client.internal.borrow.Borrowing;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.license.Claim;
+import lic.client.internal.license.Dates;
+import lic.client.internal.license.Encodings;
+import lic.client.internal.license.Vendor;
+import lic.client.internal.runtime.Engine;
+import lic.client.internal.servers.Address;
+import lic.client.internal.session.Call;
+import lic.client.internal.session.Holding;
+import lic.client.internal.session.Identity;
+import lic.client.internal.time.Clocks;
+import lic.client.internal.wire.Body;
+
+/**
+ * A product's session at the license servers. One is enough for a program, and any thread may use
+ * it.
+ *
+ * <pre>{@code
+ * try (var client = LicenseClient.builder("acme", VENDOR_KEY).build();
+ *      var seat = client.checkout(Request.of("compare").waitFor(Duration.ofMinutes(1)))) {
+ *   while (more() && seat.holds()) step();
+ * }
+ * }</pre>
+ *
+ * <p>The client connects at its first call, only over TLS, and checks every server and grant
+ * against the vendor's signed license. Daemon threads send heartbeats and follow the server in
+ * control, so seats survive a failover.
+ *
+ * <p>Calls block. An interrupt cancels a call: it throws {@code CANCELLED}, the thread stays
+ * interrupted, and whatever the call has obtained is given back.
+ */
+public final class LicenseClient implements AutoCloseable {
+  private static final int ID_BYTES = 16;
+
+  private final Vendor vendor;
+  private final Identity identity;
+  private final Supplier<List<Address>> servers;
+  private final double controlWaitMs;
+  private final SecureRandom random = new SecureRandom();
+  private final Set<Seat> openBorrows = ConcurrentHashMap.newKeySet();
+  private Engine engine;
+  private boolean isClosed;
+
+  LicenseClient(
+      Vendor vendor, Identity identity, Supplier<List<Address>> servers, Duration controlWait) {
+    this.vendor = vendor;
+    this.identity = identity;
+    this.servers = servers;
+    controlWaitMs = controlWait.toMillis();
+  }
+
+  /**
+   * Begins to configure a client.
+   *
+   * @param vendor the vendor's name as in its licenses; it selects the site's list of servers
+   * @param vendorKeys the text of {@code vendor.pub}, or several while the vendor changes its key.
+   *     Compile it into the product: whoever can set it can sign licenses.
+   * @return the builder
+   * @throws LicenseException {@code INVALID_ARGUMENT}
+   */
+  public static LicenseClientBuilder builder(String vendor, String... vendorKeys) {
+    return new LicenseClientBuilder(vendor, vendorKeys);
+  }
+
+  /**
+   * Takes seats of one feature.
+   *
+   * @param request the feature, the count, and how long to wait
+   * @return the seats, until they are closed
+   * @throws LicenseException a denial such as {@code NO_SEATS} or {@code WAIT_OVER}; {@code
+   *     NO_SERVER}, {@code NO_QUORUM}, {@code SERVER_NOT_TRUSTED}, {@code NOT_COVERED}, {@code
+   *     CANCELLED} and others
+   */
+  public Seat checkout(Request request) {
+    Call call =
+        Call.checkout(
+            List.of(Arguments.given("request", request).wanted()), controlWaitMs, request.waitMs());
+    return seatsOf(call, request.queueListener()).get(0);
+  }
+
+  /**
+   * Takes seats of several features, all or none. It does not wait in the queue.
+   *
+   * @param requests 1 to 32, each for another feature
+   * @return the seats, in the order of the requests
+   * @throws LicenseException as {@link #checkout}
+   */
+  public Seats checkoutAll(Request... requests) {
+    int count = Arguments.given("requests", requests).length;
+    Arguments.check(
+        count >= 1 && count <= Arguments.FEATURES_MAX,
+        "requests",
+        "1 to " + Arguments.FEATURES_MAX + " requests");
+    var wanted = new LinkedHashMap<String, Claim.Wanted>();
+    for (Request request : requests) {
+      Claim.Wanted one = Arguments.given("request", request).wantedAtOnce();
+      Arguments.check(wanted.put(one.feature(), one) == null, "requests", "for different features");
+    }
+    return new Seats(seatsOf(Call.checkout(List.copyOf(wanted.values()), controlWaitMs, 0), null));
+  }
+
+  /**
+   * Uses up units of a metered feature, exactly once.
+   *
+   * @param request the feature and the count
+   * @return how many units were used, and how many are left
+   * @throws LicenseException as {@link #checkout}
+   */
+  public Consumption consume(Request request) {
+    Call call =
+        Call.consume(newId(), Arguments.given("request", request).wantedAtOnce(), controlWaitMs);
+    var answer = (Body.Consumed) engine().ask(call, null).answer();
+    Claim.Given units = answer.units();
+    return new Consumption(
+        units.feature(), units.count(), answer.left(), Dates.instantIfEver(units.resetsAtMs()));
+  }
+
+  /**
+   * Borrows seats for use without a server, on this host. A crash at any point costs no second
+   * seat.
+   *
+   * @param request the feature and an exact count
+   * @param duration how long; the license sets a limit
+   * @param file where the borrow is kept, in the format of {@code lic borrow}
+   * @return when the borrow expires
+   * @throws LicenseException as {@link #checkout}; {@code BORROW_EXISTS} or {@code STORE_FAILED}
+   */
+  public Instant borrow(Request request, Duration duration, Path file) {
+    Claim.Wanted wanted = Arguments.given("request", request).wantedAtOnce();
+    Arguments.check(wanted.countMin() == wanted.count(), "count", "exact for a borrow");
+    Arguments.duration("duration", duration, 1, Arguments.BORROW_MAX);
+    return borrowing(file).borrow(newId(), wanted, duration);
+  }
+
+  /**
+   * Uses a borrow. It needs no server, and no list of servers.
+   *
+   * @param request what the borrow must at least be for
+   * @param file the file of {@link #borrow} or {@code lic borrow}; it must be writable, because it
+   *     records the latest time
+   * @return all borrowed seats, which end when the borrow expires or is returned
+   * @throws LicenseException {@code BORROW_UNKNOWN} without a borrow; {@code BORROW_OVER}, {@code
+   *     BORROW_OTHER_HOST}, {@code BORROW_SIGNATURE}, {@code NOT_COVERED} and others
+   */
+  public synchronized Seat openBorrow(Request request, Path file) {
+    checkOpen();
+    Claim.Wanted wanted = Arguments.given("request", request).wanted();
+    Seat seat =
+        BorrowedSeat.open(Arguments.given("file", file), wanted, vendor, host(), Clocks.SYSTEM);
+    openBorrows.removeIf(open -> !open.holds());
+    openBorrows.add(seat);
+    return seat;
+  }
+
+  /**
+   * Gives a borrow back before it expires, and removes its file. If no server is reached, the
+   * borrow stays disabled: call this again.
+   *
+   * @param file the file of the borrow; nothing happens if there is none
+   * @throws LicenseException {@code BORROW_NOT_RETURNABLE}, after which the borrow can be opened
+   *     again; {@code NO_SERVER} and others
+   */
+  public void returnBorrow(Path file) {
+    borrowing(file).giveBack();
+  }
+
+  /**
+   * Gives all seats back and fails pending calls, as the exit of the program does. Borrows stay in
+   * their files. Waits at most 2 s. Idempotent; never throws.
+   */
+  @Override
+  public void close() {
+    Engine started;
+    synchronized (this) {
+      isClosed = true;
+      started = engine;
+    }
+    for (Seat borrow : openBorrows) {
+      borrow.close();
+    }
+    if (started != null) {
+      started.close();
+    }
+  }
+
+  private List<Seat> seatsOf(Call checkout, IntConsumer onQueued) {
+    Engine started = engine();
+    var seats = new ArrayList<Seat>();
+    for (Holding holding : started.ask(checkout, onQueued).holdings()) {
+      seats.add(started.seatOf(holding));
+    }
+    return seats;
+  }
+
+  private Borrowing borrowing(Path file) {
+    return new Borrowing(
+        Arguments.given("file", file),
+        new ServerLender(engine(), controlWaitMs),
+        vendor,
+        host(),
+        Clocks.SYSTEM);
+  }
+
+  private synchronized Engine engine() {
+    checkOpen();
+    if (engine == null) {
+      engine = Engine.start(servers.get(), identity, vendor, random);
+    }
+    return engine;
+  }
+
+  private void checkOpen() {
+    if (isClosed) {
+      throw Engine.closed();
+    }
+  }
+
+  private String host() {
+    return identity.opening().text("host");
+  }
+
+  private String newId() {
+    return Encodings.randomId(random, ID_BYTES);
+  }
+
+  private record ServerLender(Engine engine, double timeoutMs) implements Borrowing.Lender {
+    @Override
+    public String borrow(String id, Claim.Wanted wanted, JsonObject ends) {
+      return ((Body.Borrowed) engine.ask(Call.borrow(id, wanted, ends, timeoutMs), null).answer())
+          .token();
+    }
+
+    @Override
+    public void giveBack(String id) {
+      engine.ask(Call.giveBack(id, timeoutMs), null);
+    }
+  }
+}

@@ -1,0 +1,212 @@
+package lic.client;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.json.MalformedException;
+import lic.client.internal.license.Vendor;
+import lic.client.internal.license.VerifyingKey;
+import lic.client.internal.runtime.Site;
+import lic.client.internal.servers.Address;
+import lic.client.internal.session.Identity;
+
+/**
+ * The settings of a {@link LicenseClient}. Its methods throw {@code INVALID_ARGUMENT} or {@code
+ * ADDRESS_INVALID}.
+ */
+public final class LicenseClientBuilder {
+  private static final Pattern VENDOR = Pattern.compile("[A-Za-z\\d][\\w.-]*");
+  private static final long CONTROL_WAIT_MS_MIN = 1;
+
+  private final Site site = Site.here();
+  private final String vendor;
+  private final List<VerifyingKey> vendorKeys = new ArrayList<>();
+  private List<Address> servers = List.of();
+  private List<Address> fallback = List.of();
+  private Set<String> revokedLicenses = Set.of();
+  private Set<String> revokedServerKeys = Set.of();
+  private JsonObject opening = JsonObject.EMPTY;
+  private String booking = site.booking();
+  private Duration controlWait = Duration.ofSeconds(10);
+
+  LicenseClientBuilder(String vendor, String... keys) {
+    Arguments.check(
+        vendor != null && VENDOR.matcher(vendor).matches(),
+        "vendor",
+        "the vendor's name as in its licenses, such as acme");
+    Arguments.check(keys != null && keys.length > 0, "vendorKeys", "at least one key");
+    this.vendor = vendor;
+    for (String key : keys) {
+      try {
+        vendorKeys.add(VerifyingKey.parse(Arguments.given("vendorKeys", key).strip()));
+      } catch (MalformedException cause) {
+        throw Arguments.invalid("vendorKeys", "the text of vendor.pub, but " + cause.getMessage());
+      }
+    }
+  }
+
+  /**
+   * Names the servers. By default the client uses those of the site: for the vendor {@code acme}
+   * the variable {@code ACME_LICENSE_SERVERS}, else {@code LIC_SERVERS}, else the first standard
+   * {@code license-servers.conf}.
+   *
+   * @param addresses {@code host}, {@code host:port}, {@code port@host} or {@code tls://host:port},
+   *     or lists of them with commas; the preferred one first
+   * @return this builder
+   */
+  public LicenseClientBuilder servers(String... addresses) {
+    servers = parse("servers", addresses);
+    return this;
+  }
+
+  /**
+   * Names the servers for a site that names none.
+   *
+   * @param addresses as for {@link #servers}
+   * @return this builder
+   */
+  public LicenseClientBuilder fallbackServers(String... addresses) {
+    fallback = parse("fallbackServers", addresses);
+    return this;
+  }
+
+  /**
+   * Sets who holds the seats.
+   *
+   * @param user by default the login name
+   * @return this builder
+   */
+  public LicenseClientBuilder user(String user) {
+    return opening("user", user);
+  }
+
+  /**
+   * Sets where the seats are held.
+   *
+   * @param host by default the name of this machine
+   * @return this builder
+   */
+  public LicenseClientBuilder host(String host) {
+    return opening("host", host);
+  }
+
+  /**
+   * Names a project, for reports and for the administrator's policy.
+   *
+   * @param project the name
+   * @return this builder
+   */
+  public LicenseClientBuilder project(String project) {
+    return opening("project", project);
+  }
+
+  /**
+   * Names the product, for the administrator's policy.
+   *
+   * @param product the name
+   * @return this builder
+   */
+  public LicenseClientBuilder product(String product) {
+    return opening("product", product);
+  }
+
+  /**
+   * Sets how long a call looks for a server in control.
+   *
+   * @param longest by default 10 seconds
+   * @return this builder
+   */
+  public LicenseClientBuilder controlWait(Duration longest) {
+    controlWait =
+        Arguments.duration("controlWait", longest, CONTROL_WAIT_MS_MIN, Arguments.WAIT_MAX);
+    return this;
+  }
+
+  /**
+   * Refuses the servers and borrows that have one of these licenses in force.
+   *
+   * @param ids the ids of the licenses
+   * @return this builder
+   */
+  public LicenseClientBuilder revokedLicenses(String... ids) {
+    revokedLicenses = listed("revokedLicenses", ids, "\\S+( \\S+)*", "ids of licenses");
+    return this;
+  }
+
+  /**
+   * Refuses the servers with one of these identity keys, and their borrows.
+   *
+   * @param keys as licenses write them: {@code ed25519:...}
+   * @return this builder
+   */
+  public LicenseClientBuilder revokedServerKeys(String... keys) {
+    revokedServerKeys =
+        listed(
+            "revokedServerKeys",
+            keys,
+            "ed25519:[\\w-]{42}[AEIMQUYcgkosw048]",
+            "identity keys (ed25519:...)");
+    return this;
+  }
+
+  /**
+   * Sets the key of a scheduler's booking, from which checkouts take their seats first.
+   *
+   * @param key by default the variable {@code LIC_BOOKING}; null for no booking
+   * @return this builder
+   */
+  public LicenseClientBuilder booking(String key) {
+    Arguments.check(key == null || Site.isBooking(key), "booking", "22 characters of base64url");
+    booking = key;
+    return this;
+  }
+
+  /** {@return a new client} It looks for servers only at its first call. */
+  public LicenseClient build() {
+    JsonObject who =
+        opening
+            .with("user", opening.has("user") ? null : Arguments.name("user", Site.user()))
+            .with("host", opening.has("host") ? null : Arguments.name("host", site.host()));
+    List<Address> named = servers;
+    List<Address> otherwise = fallback;
+    return new LicenseClient(
+        new Vendor(List.copyOf(vendorKeys), revokedLicenses, revokedServerKeys),
+        new Identity(who, booking),
+        () -> named.isEmpty() ? site.servers(vendor, otherwise) : named,
+        controlWait);
+  }
+
+  private LicenseClientBuilder opening(String argument, String value) {
+    opening = opening.with(argument, Arguments.name(argument, value));
+    return this;
+  }
+
+  private static List<Address> parse(String argument, String... addresses) {
+    List<Address> parsed =
+        Address.parseList(String.join("\n", checked(argument, addresses)), "the list of servers");
+    Arguments.check(!parsed.isEmpty(), argument, "at least one address");
+    return parsed;
+  }
+
+  /** Only the spelling of licenses is accepted, since any other would never match. */
+  private static Set<String> listed(
+      String argument, String[] texts, String pattern, String expected) {
+    var listed = new HashSet<String>();
+    for (String text : checked(argument, texts)) {
+      Arguments.check(text.strip().matches(pattern), argument, expected);
+      listed.add(text.strip());
+    }
+    return listed;
+  }
+
+  private static List<String> checked(String argument, String... texts) {
+    List<String> list = Arrays.asList(Arguments.given(argument, texts));
+    Arguments.check(!list.contains(null), argument, "without null");
+    return list;
+  }
+}

@@ -1,0 +1,114 @@
+package lic.client.internal.borrow;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import lic.client.LicenseException;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.json.JsonParser;
+import lic.client.internal.json.JsonWriter;
+import lic.client.internal.json.MalformedException;
+import lic.client.internal.license.Claim;
+import lic.client.internal.license.Coverage;
+import lic.client.internal.license.Dates;
+import lic.client.internal.license.License;
+import lic.client.internal.license.Vendor;
+import lic.client.internal.license.Verdict;
+import lic.client.internal.license.VerifyingKey;
+
+/**
+ * A verified proof of borrowed seats. A server has signed it with a key that the licenses in it
+ * name.
+ */
+record BorrowToken(
+    String text, String id, String host, Claim.Given seats, String server, License license) {
+  /**
+   * The first label of a name that has a domain. A number is part of an address, which has no
+   * domain.
+   */
+  private static final Pattern FIRST_LABEL = Pattern.compile("(?!\\d+\\.)[^.:]+(?=\\.)");
+
+  /**
+   * Verifies the signatures. Throws {@code BORROW_INVALID}, {@code BORROW_SIGNATURE}, and the
+   * errors of {@link License#verify}.
+   */
+  static BorrowToken verify(String text, Vendor vendor) {
+    try {
+      JsonObject json = JsonParser.object(text);
+      json.whole("licBorrow", 1, 1);
+      json.whole("sinceMs");
+      json.whole("untilMs");
+      License license =
+          License.verify(String.join("\n", json.textsIfAny("licenses")), vendor.keys());
+      String server = json.text("server");
+      if (!license.names(server)) {
+        throw refusal(
+            "BORROW_SIGNATURE", "its license does not name the server that has signed it");
+      } else if (!VerifyingKey.parse(server)
+          .verifies(JsonWriter.canonical(json.without("signature")), json.text("signature"))) {
+        throw refusal("BORROW_SIGNATURE", "it was changed after the server had signed it");
+      }
+      return new BorrowToken(
+          text, json.text("borrow"), json.text("host"), Claim.Given.read(json), server, license);
+    } catch (MalformedException cause) {
+      throw refusal("BORROW_INVALID", cause.getMessage());
+    }
+  }
+
+  /**
+   * Checks that the product may use the borrow on this host. Throws {@code BORROW_OTHER_HOST},
+   * {@code LICENSE_REVOKED} or {@code NOT_COVERED}.
+   */
+  Verdict.Covered check(Vendor vendor, String here, Claim.Wanted wanted, double nowMs) {
+    Optional<String> revocation = vendor.revocation(license, server);
+    if (!isFor(here)) {
+      throw new LicenseException(
+          "BORROW_OTHER_HOST",
+          "The borrow is for host "
+              + host
+              + ", and this is "
+              + here
+              + ". Use it there, or return it and borrow again while a server can be reached.");
+    } else if (revocation.isPresent()) {
+      throw new LicenseException(
+          "LICENSE_REVOKED",
+          "The borrow can't be used: " + revocation.get() + ". Ask the vendor for a new license.");
+    }
+    Verdict verdict =
+        Coverage.check(
+            license.entitlements(), new Claim(Claim.Kind.BORROW, wanted, seats), nowMs, List.of());
+    if (verdict instanceof Verdict.NotCovered refusal) {
+      throw refusal.toException(seats.feature());
+    }
+    return (Verdict.Covered) verdict;
+  }
+
+  /** Case and domain are ignored, because macOS changes both with the network. */
+  boolean isFor(String otherHost) {
+    return withoutDomain(host).equalsIgnoreCase(withoutDomain(otherHost));
+  }
+
+  Instant until() {
+    return Dates.instant(seats.untilMs());
+  }
+
+  /** An error about this borrow. */
+  LicenseException error(String code, String format) {
+    Map<String, Object> details =
+        Map.of("feature", seats.feature(), "host", host, "untilMs", (long) seats.untilMs());
+    return new LicenseException(code, format.formatted(seats.feature(), until()), details);
+  }
+
+  private static String withoutDomain(String name) {
+    Matcher label = FIRST_LABEL.matcher(name);
+    return label.lookingAt() ? label.group() : name;
+  }
+
+  private static LicenseException refusal(String code, String why) {
+    return new LicenseException(
+        code, "The borrow can't be used: " + why + ". Borrow again while a server can be reached.");
+  }
+}

@@ -1,0 +1,237 @@
+package lic.client.internal.borrow;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import lic.client.LicenseException;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.license.Claim;
+import lic.client.internal.license.Vendor;
+import lic.client.internal.runtime.Engine;
+import lic.client.internal.time.Clocks;
+
+/**
+ * Borrows and returns seats so that a crash at any point costs no second seat: a request is saved
+ * in the file before it is sent, and a borrow is disabled before its return is sent.
+ */
+public final class Borrowing {
+  private static final String NOT_RETURNABLE = "BORROW_NOT_RETURNABLE";
+
+  /** After these errors it is unknown whether a server has lent the seats. */
+  private static final Set<String> UNDECIDED =
+      Set.of(
+          "NO_SERVER",
+          "NO_QUORUM",
+          "TIMEOUT",
+          "BUSY",
+          "CANCELLED",
+          "CLOSED",
+          "SERVER_NOT_TRUSTED",
+          "PROTOCOL_UNSUPPORTED");
+
+  /** The requests to the servers. Both throw {@link LicenseException}. */
+  public interface Lender {
+    /** Returns the token. */
+    String borrow(String id, Claim.Wanted wanted, JsonObject ends);
+
+    /** Succeeds also if the servers don't know the id. */
+    void giveBack(String id);
+  }
+
+  private final BorrowFile file;
+  private final Lender lender;
+  private final Vendor vendor;
+  private final String host;
+  private final Clocks clocks;
+
+  /** For the borrow in this file. */
+  public Borrowing(Path path, Lender lender, Vendor vendor, String host, Clocks clocks) {
+    file = BorrowFile.at(path);
+    this.lender = lender;
+    this.vendor = vendor;
+    this.host = host;
+    this.clocks = clocks;
+  }
+
+  /** Borrows under a new id, and returns when the borrow expires. */
+  public Instant borrow(String id, Claim.Wanted wanted, Duration duration) {
+    lock();
+    try {
+      try {
+        empty();
+      } catch (LicenseException refusal) {
+        return takeUnanswered(wanted, refusal);
+      }
+      file.save(new StoredBorrow.Pending(id));
+      return take(id, wanted, JsonObject.EMPTY.with("inMs", duration.toMillis()), 0);
+    } finally {
+      file.transaction.unlock();
+    }
+  }
+
+  /**
+   * Returns the borrow, whichever host it is for, and removes the file. After {@code
+   * BORROW_NOT_RETURNABLE} the borrow stays usable.
+   */
+  public void giveBack() {
+    lock();
+    try {
+      StoredBorrow stored = file.load();
+      if (stored instanceof StoredBorrow.Usable usable) {
+        BorrowToken token = BorrowToken.verify(usable.token(), vendor);
+        // Otherwise the attempt would disable the borrow while no server can be reached.
+        if (!isOver(usable, token) && token.license().entitlements().forbidsReturn(token.seats())) {
+          throw token.error(
+              NOT_RETURNABLE,
+              "The license allows no early return of this borrow of \"%s\". It stays valid until"
+                  + " %s.");
+        }
+        send(new StoredBorrow.Returning(token.id(), usable));
+      } else if (stored instanceof StoredBorrow.Pending pending) {
+        send(new StoredBorrow.Returning(pending.id(), null));
+      } else if (stored instanceof StoredBorrow.Returning returning) {
+        send(returning);
+      }
+    } finally {
+      file.transaction.unlock();
+    }
+  }
+
+  private void send(StoredBorrow.Returning returning) {
+    synchronized (file) {
+      file.save(returning);
+      file.users.forEach(user -> user.end(BorrowedSeat.RETURNED));
+    }
+    try {
+      lender.giveBack(returning.id());
+    } catch (LicenseException cause) {
+      if (!cause.reason().orElse("").equals(NOT_RETURNABLE)) {
+        throw cause;
+      }
+      boolean hasToken = returning.disabled() != null;
+      file.save(hasToken ? returning.disabled() : new StoredBorrow.Pending(returning.id()));
+      String advice =
+          hasToken
+              ? ""
+              : " Its token never arrived: borrow the same feature and count again to get it.";
+      throw new LicenseException(NOT_RETURNABLE, cause.getMessage() + advice, cause.details());
+    }
+    file.remove();
+  }
+
+  /**
+   * Makes room for a new borrow. An unanswered earlier request is returned first, in case it was
+   * granted.
+   */
+  private void empty() {
+    StoredBorrow stored;
+    BorrowToken token;
+    try {
+      stored = file.load();
+      token =
+          stored instanceof StoredBorrow.Usable usable
+              ? BorrowToken.verify(usable.token(), vendor)
+              : null;
+    } catch (LicenseException cause) {
+      if (cause.code().equals("STORE_FAILED")) {
+        throw cause;
+      }
+      // A damaged borrow, or that of another vendor, can neither be used nor returned.
+      return;
+    }
+    if (!(stored instanceof StoredBorrow.Usable usable)) {
+      giveBack();
+    } else if (!isOver(usable, token)) {
+      throw exists(token);
+    } else if (token.isFor(host)) {
+      // The servers keep the seats for some time after the expiry. Only the borrow's host knows
+      // that they are unused.
+      giveBackIfAllowed();
+    }
+  }
+
+  /**
+   * Recovers a borrow whose answer never arrived and whose return the license forbids. The servers
+   * resend a borrow that is requested under its id, so it serves a new request for the same seats.
+   */
+  private Instant takeUnanswered(Claim.Wanted wanted, LicenseException refusal) {
+    StoredBorrow stored = refusal.code().equals(NOT_RETURNABLE) ? file.load() : null;
+    if (stored instanceof StoredBorrow.Usable usable) {
+      throw exists(BorrowToken.verify(usable.token(), vendor));
+    }
+    Map<String, Object> facts = refusal.details();
+    if (stored instanceof StoredBorrow.Pending pending
+        && wanted.feature().equals(facts.get("feature"))
+        && Long.valueOf(wanted.count()).equals(facts.get("count"))
+        && facts.get("untilMs") instanceof Number untilMs
+        && facts.get("atMs") instanceof Number atMs) {
+      return take(pending.id(), wanted, JsonObject.EMPTY.with("atMs", untilMs), atMs.doubleValue());
+    }
+    throw refusal;
+  }
+
+  /** {@code seenMs} is a license time that is known to have passed. */
+  private Instant take(String id, Claim.Wanted wanted, JsonObject ends, double seenMs) {
+    String text;
+    try {
+      text = lender.borrow(id, wanted, ends);
+    } catch (LicenseException cause) {
+      if (!UNDECIDED.contains(cause.code())) {
+        file.remove();
+      }
+      throw cause;
+    }
+    BorrowToken token = verified(text, id, wanted);
+    file.save(new StoredBorrow.Usable(text, Math.max(token.seats().sinceMs(), seenMs)));
+    return token.until();
+  }
+
+  private BorrowToken verified(String text, String id, Claim.Wanted wanted) {
+    try {
+      BorrowToken token = BorrowToken.verify(text, vendor);
+      token.check(vendor, host, wanted, clocks.now().wallMs());
+      if (!token.id().equals(id)) {
+        throw new LicenseException(
+            "BORROW_INVALID", "The server sent the token of another borrow. Try again.");
+      }
+      return token;
+    } catch (LicenseException cause) {
+      giveBackIfAllowed();
+      throw cause;
+    }
+  }
+
+  /**
+   * Returns a borrow that is unusable here. If that is refused, its seats become free when it
+   * expires.
+   */
+  private void giveBackIfAllowed() {
+    try {
+      giveBack();
+    } catch (LicenseException cause) {
+      if (!cause.code().equals(NOT_RETURNABLE)) {
+        throw cause;
+      }
+    }
+  }
+
+  private boolean isOver(StoredBorrow.Usable stored, BorrowToken token) {
+    return Math.max(stored.markMs(), clocks.now().wallMs()) >= token.seats().untilMs();
+  }
+
+  private void lock() {
+    try {
+      file.transaction.lockInterruptibly();
+    } catch (InterruptedException cause) {
+      throw Engine.cancelled();
+    }
+  }
+
+  private static LicenseException exists(BorrowToken token) {
+    return token.error(
+        "BORROW_EXISTS",
+        "\"%s\" is already borrowed until %s. Return it first, or use another file.");
+  }
+}

@@ -1,0 +1,139 @@
+package lic.client.internal.license;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.json.JsonWriter;
+
+/** What a set of license files allows, by feature. */
+public final class Entitlements {
+  /** A pool that can serve one version of a feature, for {@code price} of its seats each. */
+  record Source(Pool pool, String version, long price, boolean isOwn) {}
+
+  private final Map<String, Pool> pools = new LinkedHashMap<>();
+  private final Map<String, List<Source>> sources = new HashMap<>();
+
+  /**
+   * Throws {@code LICENSE_SET} for entries that don't add up: the terms of one file would apply to
+   * the seats of another.
+   */
+  Entitlements(List<JsonObject> files) {
+    for (JsonObject file : inForce(files)) {
+      for (JsonObject feature : file.objects("features")) {
+        unpack(file, feature);
+      }
+    }
+    for (Pool pool : pools.values()) {
+      addSource(pool.name(), new Source(pool, pool.terms().text("version"), 1, true));
+    }
+    for (Pool pool : pools.values()) {
+      for (JsonObject served :
+          pool.terms().objectsIfAny(pool.terms().has("suite") ? "suite" : "tokens")) {
+        long price = (long) served.number("tokens", 1);
+        addSource(served.text("name"), new Source(pool, served.text("version"), price, false));
+      }
+    }
+  }
+
+  /** Whether every pool that may have lent these seats forbids their early return. */
+  public boolean forbidsReturn(Claim.Given borrow) {
+    boolean isLent = false;
+    for (Source source : sourcesOf(borrow)) {
+      JsonObject terms = source.pool.terms();
+      if (terms.has("borrow")) {
+        if (borrow.count() * source.price
+            <= terms.object("borrow").number("returnsMax", Double.POSITIVE_INFINITY)) {
+          return false;
+        }
+        isLent = true;
+      }
+    }
+    return isLent;
+  }
+
+  /** The files that no other file supersedes. */
+  static List<JsonObject> inForce(List<JsonObject> files) {
+    var superseded = new HashSet<String>();
+    for (JsonObject file : files) {
+      superseded.addAll(file.textsIfAny("supersedes"));
+    }
+    var inForce = new ArrayList<JsonObject>();
+    for (JsonObject file : files) {
+      if (!superseded.contains(file.text("id"))) {
+        inForce.add(file);
+      }
+    }
+    return inForce;
+  }
+
+  boolean has(String feature) {
+    return sources.containsKey(feature);
+  }
+
+  /** The sources of exactly the given version. The source that the server names comes first. */
+  List<Source> sourcesOf(Claim.Given given) {
+    String version = Versions.normalized(given.version());
+    Claim.Takes takes = given.takes();
+    String named = takes == null ? null : Pool.keyOf(takes.feature(), takes.version());
+    var fitting = new ArrayList<Source>();
+    for (Source source : sources.getOrDefault(given.feature(), List.of())) {
+      if (Versions.normalized(source.version).equals(version)) {
+        fitting.add(source.pool.key().equals(named) ? 0 : fitting.size(), source);
+      }
+    }
+    return fitting;
+  }
+
+  /** A package stands for its features. An entry with {@code partOf} adds no seats. */
+  private void unpack(JsonObject file, JsonObject feature) {
+    if (feature.has("package")) {
+      for (JsonObject one : feature.objects("package")) {
+        addPart(
+            file, feature.without("package").with(one.without("seats")), one.number("seats", 1));
+      }
+    } else if (!feature.has("partOf")) {
+      addPart(file, feature, 1);
+    }
+  }
+
+  private void addPart(JsonObject file, JsonObject terms, double factor) {
+    String key = Pool.keyOf(terms.text("name"), terms.text("version"));
+    Pool known = pools.putIfAbsent(key, new Pool(key, terms, new ArrayList<>()));
+    if (known != null && !fixedTerms(known.terms()).equals(fixedTerms(terms))) {
+      throw License.notCombinable("they differ in the terms of " + known.name());
+    }
+    double seats =
+        terms.has("count", "uncounted") ? Double.POSITIVE_INFINITY : terms.number("count");
+    double startsAtMs = terms.has("startsAt") ? Dates.startMs(terms.text("startsAt")) : 0;
+    double expiresAtMs = Dates.endMs(terms.text("expiresAt", null));
+    double endsAtMs = expiresAtMs + terms.number("graceDays", 0) * Dates.DAY_MS;
+    double overdraft = terms.number("overdraft", 0);
+    pools
+        .get(key)
+        .parts()
+        .add(
+            new Pool.Part(
+                file, seats * factor, overdraft * factor, startsAtMs, expiresAtMs, endsAtMs));
+  }
+
+  private void addSource(String feature, Source source) {
+    sources.putIfAbsent(feature, new ArrayList<>());
+    sources.get(feature).add(source);
+  }
+
+  /**
+   * The terms in which entries must agree to add up. Units that never reset are one stock, with one
+   * period.
+   */
+  private static String fixedTerms(JsonObject terms) {
+    JsonObject dated = terms.without("name", "version", "count", "overdraft");
+    return JsonWriter.canonical(
+        terms.has("metered", "once")
+            ? dated
+            : dated.without("startsAt", "expiresAt", "days", "graceDays"));
+  }
+}

@@ -1,0 +1,15 @@
+package lic.client.internal.license;
+
+import java.util.List;
+
+/**
+ * A server that has proved its identity key.
+ *
+ * @param licenses the verified licenses that name it, the one in force first
+ */
+public record Issuer(String key, List<License> licenses) {
+  /** The license in force. */
+  public License license() {
+    return licenses.get(0);
+  }
+}

@@ -1,0 +1,229 @@
+package lic.client.internal.runtime;
+
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import lic.client.LicenseException;
+import lic.client.Seat;
+import lic.client.internal.license.Trust;
+import lic.client.internal.license.Vendor;
+import lic.client.internal.servers.Address;
+import lic.client.internal.servers.Connection;
+import lic.client.internal.servers.Dialer;
+import lic.client.internal.session.Call;
+import lic.client.internal.session.ClientLogic;
+import lic.client.internal.session.Holding;
+import lic.client.internal.session.Identity;
+import lic.client.internal.time.Clocks;
+
+/**
+ * Runs a client's logic in a thread of its own, on the real network and clocks. Any thread may call
+ * it.
+ */
+public final class Engine {
+  /** How long a checkin and a goodbye are waited for. */
+  private static final double RELEASE_WAIT_MS = 2000;
+
+  private final BlockingQueue<Runnable> mailbox = new LinkedBlockingQueue<>();
+
+  /** The calls that threads wait for. They must end even if the logic does. */
+  private final Set<Call> awaited = ConcurrentHashMap.newKeySet();
+
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final ClientLogic logic;
+  private final Thread exitHook = new Thread(this::shutDown, "lic-exit");
+  private Executor listeners;
+  private volatile boolean isStopped;
+
+  private Engine(List<Address> addresses, Identity identity, Vendor vendor, Random random) {
+    Connection.Network network =
+        (address, listener) -> TlsConnection.dial(address, listener, mailbox::add);
+    var dialer = new Dialer(network, new Trust(vendor), Clocks.SYSTEM, random);
+    logic = new ClientLogic(addresses, identity, dialer, Clocks.SYSTEM, random);
+  }
+
+  /** Starts the thread. The engine is closed at the latest when the program exits. */
+  public static Engine start(
+      List<Address> addresses, Identity identity, Vendor vendor, SecureRandom random) {
+    var engine = new Engine(addresses, identity, vendor, random);
+    Threads.start("lic-client", engine::run);
+    engine.closeAtExit(true);
+    return engine;
+  }
+
+  /** The error for calls of a closed client. */
+  public static LicenseException closed() {
+    return new LicenseException("CLOSED", "The client is closed.");
+  }
+
+  /**
+   * The error for a call whose thread was interrupted. It sets the thread's interrupt status again.
+   */
+  public static LicenseException cancelled() {
+    Thread.currentThread().interrupt();
+    return new LicenseException(
+        "CANCELLED", "The call was cancelled, because its thread was interrupted.");
+  }
+
+  /**
+   * Waits for the result of a call. An interrupt cancels it, and so does an exception of {@code
+   * onQueued}.
+   */
+  public Call.Done ask(Call call, IntConsumer onQueued) {
+    Call.Update update = null;
+    try {
+      submit(
+          call,
+          () -> {
+            if (isClosed.get()) {
+              call.updates().add(new Call.Failed(closed()));
+            } else {
+              logic.begin(call);
+            }
+          });
+      for (update = call.updates().take();
+          update instanceof Call.Waiting waiting;
+          update = call.updates().take()) {
+        if (onQueued != null) {
+          onQueued.accept(waiting.position());
+        }
+      }
+    } catch (InterruptedException cause) {
+      throw cancelled();
+    } finally {
+      awaited.remove(call);
+      if (update == null || update instanceof Call.Waiting) {
+        post(() -> logic.abandon(call));
+      }
+    }
+    if (update instanceof Call.Failed failed) {
+      // The error was made in the thread of the logic, whose stack explains nothing.
+      failed.error().fillInStackTrace();
+      throw failed.error();
+    }
+    return (Call.Done) update;
+  }
+
+  /** The seat of a grant that a checkout has obtained. */
+  public Seat seatOf(Holding holding) {
+    return new GrantedSeat(holding, this);
+  }
+
+  /** Gives everything back, and ends the threads. Idempotent. */
+  public void close() {
+    shutDown();
+    closeAtExit(false);
+  }
+
+  void checkin(Holding holding) {
+    Call checkin = Call.checkin(holding.grant().id(), RELEASE_WAIT_MS);
+    await(checkin, () -> logic.checkin(holding, checkin));
+  }
+
+  synchronized void watch(Holding holding, Consumer<Seat.State> listener) {
+    listeners = listeners == null ? Threads.forListeners() : listeners;
+    Executor executor = listeners;
+    post(() -> holding.watch(state -> executor.execute(() -> listener.accept(state))));
+  }
+
+  /** Makes the logic look at the clocks. */
+  void wake() {
+    if (mailbox.isEmpty()) {
+      post(() -> {});
+    }
+  }
+
+  private void shutDown() {
+    if (isClosed.compareAndSet(false, true)) {
+      Call goodbye = Call.goodbye(RELEASE_WAIT_MS);
+      await(goodbye, () -> logic.sayGoodbye(goodbye, Engine::closed));
+      post(() -> isStopped = true);
+    }
+  }
+
+  /**
+   * Ignores interrupts, because a cancelled task still has to give its seats back. The call's
+   * deadline is short.
+   */
+  private void await(Call call, Runnable begin) {
+    submit(call, begin);
+    boolean isInterrupted = false;
+    while (awaited.contains(call)) {
+      try {
+        call.updates().take();
+        awaited.remove(call);
+      } catch (InterruptedException cause) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void submit(Call call, Runnable begin) {
+    awaited.add(call);
+    post(begin);
+    if (isStopped) {
+      call.updates().add(new Call.Failed(closed()));
+    }
+  }
+
+  private void post(Runnable action) {
+    if (!isStopped) {
+      mailbox.add(action);
+    }
+  }
+
+  private void run() {
+    try {
+      TlsConnection.prepare();
+      while (!isStopped) {
+        runNext(logic.advance());
+      }
+    } finally {
+      isStopped = true;
+      for (Call call : awaited) {
+        call.updates().add(new Call.Failed(closed()));
+      }
+      logic.stop();
+    }
+  }
+
+  /** Sleeps until an action arrives, or until the logic's next deadline. */
+  private void runNext(double dueMs) {
+    try {
+      Runnable action =
+          mailbox.poll(
+              (long) Math.ceil(dueMs - Clocks.SYSTEM.now().monotonicMs()), TimeUnit.MILLISECONDS);
+      if (action != null) {
+        action.run();
+      }
+    } catch (InterruptedException cause) {
+      // A container that interrupts all threads must not end the heartbeats of seats that are in
+      // use.
+      return;
+    }
+  }
+
+  private void closeAtExit(boolean closes) {
+    try {
+      if (closes) {
+        Runtime.getRuntime().addShutdownHook(exitHook);
+      } else {
+        Runtime.getRuntime().removeShutdownHook(exitHook);
+      }
+    } catch (IllegalStateException alreadyExiting) {
+      return;
+    }
+  }
+}

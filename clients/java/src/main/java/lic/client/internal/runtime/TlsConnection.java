@@ -1,0 +1,223 @@
+package lic.client.internal.runtime;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import lic.client.internal.license.Encodings;
+import lic.client.internal.servers.Address;
+import lic.client.internal.servers.Connection;
+import lic.client.internal.wire.Frame;
+
+/**
+ * A connection over a real socket. It has a thread for each direction, so that no server can block
+ * the logic.
+ */
+final class TlsConnection implements Connection {
+  private static final int CONNECT_MS_MAX = 5000;
+
+  /** The reader waits while so many messages are on their way to the logic. */
+  private static final int UNHANDLED_MAX = 16;
+
+  private final Address address;
+  private final Listener listener;
+  private final Executor logic;
+  private final BlockingQueue<Frame> outbox = new LinkedBlockingQueue<>();
+  private final Semaphore unhandled = new Semaphore(UNHANDLED_MAX);
+  private volatile Socket socket;
+  private volatile boolean isSecured;
+  private volatile boolean isEnded;
+
+  private TlsConnection(Address address, Listener listener, Executor logic) {
+    this.address = address;
+    this.listener = listener;
+    this.logic = logic;
+  }
+
+  /**
+   * Loads the JDK's classes for sockets and TLS. That takes so long that the first server would
+   * seem slow, and all others would be dialled too.
+   */
+  static void prepare() {
+    try (Socket unconnected = newContext().getSocketFactory().createSocket()) {
+      unconnected.setTcpNoDelay(true);
+      InetAddress.getLoopbackAddress();
+    } catch (IOException | GeneralSecurityException reportedByEachDial) {
+      return;
+    }
+  }
+
+  /** Calls the listener through {@code logic}. */
+  static Connection dial(Address address, Listener listener, Executor logic) {
+    var connection = new TlsConnection(address, listener, logic);
+    Threads.start("lic-reader", connection::read);
+    return connection;
+  }
+
+  @Override
+  public void send(String text) {
+    outbox.add(new Frame(Frame.TEXT, text));
+  }
+
+  @Override
+  public void close() {
+    if (!isSecured) {
+      abort();
+    } else if (!isEnded) {
+      end();
+    }
+  }
+
+  @Override
+  public void abort() {
+    closeSocket(true);
+    end();
+    // The reader may have made the socket meanwhile.
+    closeSocket(true);
+  }
+
+  /** Makes both threads end. */
+  private void end() {
+    isEnded = true;
+    unhandled.release(UNHANDLED_MAX);
+    outbox.add(new Frame(Frame.END, ""));
+  }
+
+  private void read() {
+    try {
+      connect();
+      tell(listener::accepted);
+      SSLSocket tls = handshake();
+      String certificateSha256 =
+          Encodings.sha256(tls.getSession().getPeerCertificates()[0].getEncoded());
+      InputStream input = tls.getInputStream();
+      OutputStream output = tls.getOutputStream();
+      // A pong as the first frame announces that this client aborts with a reset, so that a bare
+      // FIN means its end.
+      outbox.add(new Frame(Frame.PONG, ""));
+      Threads.start("lic-writer", () -> write(output));
+      isSecured = true;
+      tell(() -> listener.secured(certificateSha256));
+      readFrames(input);
+    } catch (IOException | GeneralSecurityException | RuntimeException cause) {
+      String why = describe(cause);
+      tell(() -> listener.failed(why));
+    }
+  }
+
+  private void readFrames(InputStream input) throws IOException {
+    while (!isEnded) {
+      Frame frame = Frame.read(input);
+      if (frame.kind() == Frame.TEXT) {
+        tell(() -> listener.received(frame.text()));
+      } else if (frame.kind() == Frame.END) {
+        throw new EOFException();
+      } else if (frame.kind() == Frame.PING && outbox.isEmpty()) {
+        outbox.add(new Frame(Frame.PONG, ""));
+      }
+    }
+  }
+
+  private void write(OutputStream output) {
+    try {
+      Frame frame;
+      do {
+        frame = outbox.take();
+        output.write(frame.encode());
+      } while (frame.kind() != Frame.END);
+      closeSocket(false);
+    } catch (IOException | InterruptedException cause) {
+      // The reader reports the failure.
+      closeSocket(true);
+    }
+  }
+
+  /** Tries each IP address of the host. */
+  private void connect() throws IOException {
+    IOException failure = new UnknownHostException();
+    for (InetAddress host : InetAddress.getAllByName(address.host())) {
+      socket = new Socket(Proxy.NO_PROXY);
+      if (isEnded) {
+        socket.close();
+      }
+      try {
+        socket.setTcpNoDelay(true);
+        socket.connect(new InetSocketAddress(host, address.port()), CONNECT_MS_MAX);
+        return;
+      } catch (IOException cause) {
+        socket.close();
+        failure = cause;
+      }
+    }
+    throw failure;
+  }
+
+  private SSLSocket handshake() throws IOException, GeneralSecurityException {
+    // With its own context the connection resumes no earlier TLS session, which would have that
+    // session's certificate.
+    SSLContext context = newContext();
+    // The socket is closed only by this class, which decides between a reset and an orderly end.
+    var tls =
+        (SSLSocket)
+            context.getSocketFactory().createSocket(socket, address.host(), address.port(), false);
+    tls.setEnabledProtocols(new String[] {"TLSv1.3"});
+    tls.startHandshake();
+    return tls;
+  }
+
+  private static SSLContext newContext() throws GeneralSecurityException {
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, new TrustManager[] {new AnyCertificate()}, null);
+    return context;
+  }
+
+  private void tell(Runnable event) {
+    unhandled.acquireUninterruptibly();
+    logic.execute(
+        () -> {
+          unhandled.release();
+          if (!isEnded) {
+            event.run();
+          }
+        });
+  }
+
+  private void closeSocket(boolean resets) {
+    try (Socket closing = socket) {
+      if (closing != null && resets) {
+        closing.setSoLinger(true, 0);
+      }
+    } catch (IOException alreadyClosed) {
+      return;
+    }
+  }
+
+  private String describe(Exception cause) {
+    if (cause instanceof UnknownHostException) {
+      return "the name is unknown";
+    } else if (cause instanceof SocketTimeoutException) {
+      return "no answer";
+    } else if (cause instanceof EOFException) {
+      return "the connection was closed";
+    } else if (cause instanceof SSLException && !isSecured) {
+      return "the TLS handshake failed (does the server have TLS?): " + cause.getMessage();
+    }
+    return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+  }
+}

@@ -1,0 +1,37 @@
+package lic.client.internal.servers;
+
+/**
+ * A TLS connection to one server. No method blocks. After {@link #close} and {@link #abort} the
+ * listener is not called.
+ */
+public interface Connection {
+  /** Makes connections. Tests have a virtual network. */
+  interface Network {
+    /** Begins to connect. The listener is called later, in the thread of the logic. */
+    Connection dial(Address address, Listener listener);
+  }
+
+  /** The events of a connection, in their order. */
+  interface Listener {
+    /** The server's machine has accepted the connection. */
+    void accepted();
+
+    /** The TLS handshake is done, with whatever certificate the other side has shown. */
+    void secured(String certificateSha256);
+
+    /** A text frame has arrived. */
+    void received(String text);
+
+    /** The connection has failed or ended. */
+    void failed(String why);
+  }
+
+  /** Sends a text frame. */
+  void send(String text);
+
+  /** Ends the connection in order, which releases a session's seats if their license says so. */
+  void close();
+
+  /** Resets the connection, which releases nothing. */
+  void abort();
+}

@@ -1,0 +1,61 @@
+package lic.client.internal.servers;
+
+import java.util.Random;
+import lic.client.internal.Release;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.license.Encodings;
+import lic.client.internal.license.Trust;
+import lic.client.internal.time.Clocks;
+import lic.client.internal.wire.ServerMessage;
+
+/** Opens links, and has what their hellos need. */
+public final class Dialer {
+  /** Every released server has this version. */
+  private static final int PROTOCOL = 3;
+
+  private final Connection.Network network;
+  private final Trust trust;
+  private final Clocks clocks;
+  private final Random random;
+  private String receipt;
+
+  /** {@code random} makes the nonces, so outside tests it must be secure. */
+  public Dialer(Connection.Network network, Trust trust, Clocks clocks, Random random) {
+    this.network = network;
+    this.trust = trust;
+    this.clocks = clocks;
+    this.random = random;
+  }
+
+  /** Begins to connect to a server, and to verify it. */
+  public Link dial(Address address) {
+    var link = new Link(address, this, clocks);
+    link.attach(network.dial(address, link));
+    return link;
+  }
+
+  /** What is known of the vendor's licenses. */
+  public Trust trust() {
+    return trust;
+  }
+
+  /**
+   * Each later hello repeats the newest receipt, so that servers notice if all of them have lost
+   * data.
+   */
+  public void keepReceipt(ServerMessage message) {
+    receipt = message.receipt() == null ? receipt : message.receipt();
+  }
+
+  JsonObject hello() {
+    return JsonObject.EMPTY
+        .with("t", "hello")
+        .with("protocol", JsonObject.EMPTY.with("min", PROTOCOL).with("max", PROTOCOL))
+        .with("nonce", Encodings.randomId(random, 32))
+        .with("agent", "lic-java " + Release.VERSION)
+        .with("licenseHash", trust.licenseHash())
+        .with("relay", true)
+        .with("patient", true)
+        .with("receipt", receipt);
+  }
+}

@@ -1,0 +1,203 @@
+package lic.client.internal.servers;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import lic.client.LicenseException;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.json.MalformedException;
+import lic.client.internal.license.Issuer;
+import lic.client.internal.time.Clocks;
+import lic.client.internal.time.Moment;
+import lic.client.internal.time.Step;
+import lic.client.internal.wire.Body;
+import lic.client.internal.wire.ServerMessage;
+
+/**
+ * A connection that verifies its server, and then collects the server's messages. A server that
+ * breaks the protocol counts as absent.
+ */
+public final class Link implements Connection.Listener {
+  /** A busy server queues handshakes, so an accepted connection gets a long time. */
+  private static final double HANDSHAKE_MS_MAX = 60_000;
+
+  /** Messages pile up only while a license is fetched. */
+  private static final int INBOX_MAX = 1024;
+
+  private final Address address;
+  private final Dialer dialer;
+  private final Clocks clocks;
+  private final Moment dialled;
+  private final Deque<ServerMessage> inbox = new ArrayDeque<>();
+  private Connection connection;
+  private boolean isAccepted;
+  private String nonce;
+  private String certificateSha256;
+  private ServerMessage welcome;
+  private Issuer issuer;
+  private double handshakeMs;
+  private Body.Control control;
+  private double controlSinceMs;
+  private boolean hasCarriedSession;
+  private LicenseException failure;
+
+  Link(Address address, Dialer dialer, Clocks clocks) {
+    this.address = address;
+    this.dialer = dialer;
+    this.clocks = clocks;
+    dialled = clocks.now();
+  }
+
+  void attach(Connection dialling) {
+    connection = dialling;
+  }
+
+  @Override
+  public void accepted() {
+    isAccepted = true;
+  }
+
+  @Override
+  public void secured(String shownSha256) {
+    certificateSha256 = shownSha256;
+    JsonObject hello = dialer.hello();
+    nonce = hello.text("nonce");
+    send(hello);
+  }
+
+  @Override
+  public void received(String text) {
+    try {
+      ServerMessage message = ServerMessage.parse(text);
+      if (welcome == null) {
+        greeted(message);
+      } else if (message.body() instanceof Body.Control next) {
+        control = next;
+        controlSinceMs = clocks.now().monotonicMs();
+      } else if (inbox.size() < INBOX_MAX) {
+        inbox.add(message);
+      } else {
+        failed("it sends too many messages");
+      }
+    } catch (MalformedException cause) {
+      failed("it sent a malformed message: " + cause.getMessage());
+    } catch (LicenseException cause) {
+      fail(cause);
+    }
+  }
+
+  @Override
+  public void failed(String why) {
+    fail(new LicenseException("NO_SERVER", why));
+  }
+
+  /** Ends the link for a reason that counts against its address. */
+  public void fail(LicenseException cause) {
+    if (failure == null) {
+      failure = cause;
+      connection.abort();
+    }
+  }
+
+  /**
+   * Ends the link. An orderly end of a session's connection could release its seats (guarantee L6
+   * Release on disconnect).
+   */
+  public void drop() {
+    if (hasCarriedSession) {
+      connection.abort();
+    } else {
+      connection.close();
+    }
+  }
+
+  /** Fails the link if its handshake takes too long. */
+  public void poll(Step step) {
+    if (welcome == null
+        && failure == null
+        && step.reached(dialled.monotonicMs() + HANDSHAKE_MS_MAX)) {
+      failed("no answer");
+    }
+  }
+
+  /** Sends a message. */
+  public void send(JsonObject message) {
+    connection.send(message.toString());
+  }
+
+  /** Says whether a session depends on this connection. */
+  public void carriesSession(boolean carries) {
+    hasCarriedSession = carries;
+  }
+
+  /** Whether the server is verified and still connected. */
+  public boolean isReady() {
+    return welcome != null && failure == null;
+  }
+
+  /** Why the link has ended, or null. */
+  public LicenseException failure() {
+    return failure;
+  }
+
+  /** The messages that wait for the session. */
+  public Deque<ServerMessage> inbox() {
+    return inbox;
+  }
+
+  /** What was dialled. */
+  public Address address() {
+    return address;
+  }
+
+  /** When the link was begun. */
+  public Moment dialled() {
+    return dialled;
+  }
+
+  /** The verified welcome. Like the following methods, it needs a link that is ready. */
+  public Body.Welcome welcome() {
+    return (Body.Welcome) welcome.body();
+  }
+
+  /** From the welcome: how long all clients need to reconnect. */
+  public double returnOverMs() {
+    return Math.max(0, welcome.returnOverMs());
+  }
+
+  /** The server, with the license of its welcome. */
+  public Issuer issuer() {
+    return issuer;
+  }
+
+  /** How long the server took from the dial to its welcome. */
+  public double handshakeMs() {
+    return handshakeMs;
+  }
+
+  /** The server's newest word on its state. */
+  public Body.Control control() {
+    return control;
+  }
+
+  double controlSinceMs() {
+    return controlSinceMs;
+  }
+
+  boolean isAccepted() {
+    return isAccepted;
+  }
+
+  private void greeted(ServerMessage message) {
+    if (message.body() instanceof Body.Refusal refusal) {
+      throw new LicenseException(refusal.code(), refusal.message());
+    }
+    if (!(message.body() instanceof Body.Welcome body)) {
+      throw new MalformedException("its first message is no welcome");
+    }
+    issuer = dialer.trust().check(body.json(), nonce, certificateSha256);
+    welcome = message;
+    control = body.control();
+    controlSinceMs = clocks.now().monotonicMs();
+    handshakeMs = controlSinceMs - dialled.monotonicMs();
+  }
+}

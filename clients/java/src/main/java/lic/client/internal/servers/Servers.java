@@ -1,0 +1,246 @@
+package lic.client.internal.servers;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import lic.client.LicenseException;
+import lic.client.internal.time.Step;
+import lic.client.internal.wire.Body;
+
+/** Dials the servers one after the other, and chooses among them (guarantee F4 Finding control). */
+public final class Servers {
+  /** Servers name further addresses. A triad has at most nine servers. */
+  private static final int LEARNED_MAX = 64;
+
+  /**
+   * How a search is paced.
+   *
+   * @param staggerMs how long a dial that is not accepted yet delays the next
+   * @param handshakeWaitMs how long an accepted dial delays the next
+   * @param pauseMsMax the longest pause before an address is dialled again
+   */
+  public record Pace(double staggerMs, double handshakeWaitMs, double pauseMsMax) {}
+
+  private final Map<String, Server> servers = new LinkedHashMap<>();
+  private final int addressesMax;
+  private final Dialer dialer;
+  private final Random random;
+
+  /** The addresses of the leader, by the newest word of a stand-by. */
+  private List<Server> leader = List.of();
+
+  private double leaderSinceMs;
+
+  /** The preferred address comes first. */
+  public Servers(List<Address> addresses, Dialer dialer, Random random) {
+    for (Address address : addresses) {
+      servers.put(address.toString(), new Server(address));
+    }
+    addressesMax = addresses.size() + LEARNED_MAX;
+    this.dialer = dialer;
+    this.random = random;
+  }
+
+  /** Takes note of what has happened on the links. Only {@code current} keeps its messages. */
+  public void poll(Step step, Link current) {
+    for (Server server : List.copyOf(servers.values())) {
+      Link link = server.link;
+      if (link == null) {
+        continue;
+      }
+      link.poll(step);
+      if (link.failure() != null) {
+        server.failed(step.nowMs(), random);
+      } else if (link.isReady() && server.seen != link.control()) {
+        heard(server, step.nowMs());
+      }
+      if (link != current) {
+        link.inbox().clear();
+      }
+    }
+  }
+
+  /**
+   * The leader with the highest term, else a stand-by that relays to it, else null.
+   *
+   * @param relay the stand-by that is in use, or null
+   * @param searchFromMs the leader gets some time from then on, before a relay is used
+   */
+  public Link best(Step step, Link relay, double searchFromMs) {
+    Link best = null;
+    for (Link link : ready()) {
+      double waitMs = Math.max(link.welcome().repeatAfterMs(), link.handshakeMs());
+      boolean isUsable =
+          link.control().isLeader()
+              || link.control().relays()
+                  && (link == relay
+                      || step.reached(Math.max(searchFromMs, link.controlSinceMs()) + waitMs));
+      if (isUsable && (best == null || rank(link, relay) > rank(best, relay))) {
+        best = link;
+      }
+    }
+    return best;
+  }
+
+  /** Whether another server agrees that this one is the leader. It will say so if that changes. */
+  public boolean isConfirmed(Link leaderLink) {
+    for (Link link : ready()) {
+      Body.Control control = link.control();
+      if (link != leaderLink
+          && control.term() == leaderLink.control().term()
+          && !control.leader().isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Dials the next address, if that is due. */
+  public void search(Step step, Pace pace) {
+    Server next = null;
+    for (Server server : servers.values()) {
+      if (server.link == null
+          && step.reached(server.failedAtMs + Math.min(server.pauseMs, pace.pauseMsMax))
+          && (next == null || turn(server) < turn(next))) {
+        next = server;
+      }
+    }
+    if (next != null && !isDelayed(next, step, pace)) {
+      next.link = dialer.dial(next.address);
+      step.again();
+    }
+  }
+
+  /** Ends all links and dials but one, which may be null. */
+  public void keepOnly(Link kept) {
+    for (Server server : servers.values()) {
+      if (server.link != null && server.link != kept) {
+        server.drop();
+      }
+    }
+  }
+
+  /** Whether every address has failed since that time, in a way that waiting does not change. */
+  public boolean haveFailedPermanently(double sinceMs) {
+    for (Server server : servers.values()) {
+      if (server.failedAtMs < sinceMs || !server.hasFailedPermanently()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Why a call has no answer, with the state of each address. */
+  public LicenseException failure() {
+    var states = new LinkedHashMap<String, Object>();
+    servers.forEach((address, server) -> states.put(address, server.state()));
+    String tried =
+        states.entrySet().stream()
+            .map(one -> one.getKey() + ": " + one.getValue())
+            .collect(Collectors.joining("; ", " Tried ", ""));
+    Map<String, Object> details = Map.of("servers", states);
+    if (ready().stream().anyMatch(link -> link.control().isLeader())) {
+      return new LicenseException(
+          "TIMEOUT", "The license server did not answer in time. Try again." + tried, details);
+    } else if (!ready().isEmpty()) {
+      return new LicenseException(
+          "NO_QUORUM",
+          "No license server is in control. New seats are granted once the servers have a quorum."
+              + tried,
+          details);
+    }
+    for (Server server : servers.values()) {
+      if (server.hasFailedPermanently()) {
+        return new LicenseException(
+            server.failure.code(), server.address + ": " + server.state(), details);
+      }
+    }
+    return new LicenseException(
+        "NO_SERVER",
+        "No license server could be reached. Check the addresses and the network." + tried,
+        details);
+  }
+
+  private void heard(Server server, double nowMs) {
+    server.seen = server.link.control();
+    server.failure = null;
+    learn(server.link.welcome().addresses());
+    List<Server> named = learn(server.seen.leader());
+    leader = server.seen.isLeader() ? List.of() : named;
+    leaderSinceMs = nowMs;
+    // If this leader falls silent, its other addresses are the least promising.
+    for (Server alias : server.seen.isLeader() ? named : List.<Server>of()) {
+      alias.ledAtMs = nowMs;
+    }
+  }
+
+  private List<Link> ready() {
+    var links = new ArrayList<Link>();
+    for (Server server : servers.values()) {
+      if (server.isReady()) {
+        links.add(server.link);
+      }
+    }
+    return links;
+  }
+
+  /**
+   * Orders by term first. Within a term: the leader, then the relay in use, then a server that is
+   * not to be avoided.
+   */
+  private static long rank(Link link, Link relay) {
+    Body.Control control = link.control();
+    return 8 * control.term()
+        + (control.isLeader() ? 4 : 0)
+        + (link == relay ? 2 : 0)
+        + (control.avoid() ? 0 : 1);
+  }
+
+  /**
+   * The leader comes first, then addresses that have never failed, then the one that failed longest
+   * ago.
+   */
+  private double turn(Server server) {
+    return isUntriedLeader(server)
+        ? Double.NEGATIVE_INFINITY
+        : Math.max(server.failedAtMs, server.ledAtMs);
+  }
+
+  private boolean isUntriedLeader(Server server) {
+    return leader.contains(server) && server.failedAtMs < leaderSinceMs;
+  }
+
+  /**
+   * A pending dial delays the next, but a dial of another server does not delay that of the leader.
+   */
+  private boolean isDelayed(Server next, Step step, Pace pace) {
+    for (Server other : isUntriedLeader(next) ? leader : servers.values()) {
+      Link link = other.link;
+      if (link != null
+          && !link.isReady()
+          && !step.reached(
+              link.dialled().monotonicMs()
+                  + (link.isAccepted() ? pace.handshakeWaitMs : pace.staggerMs))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private List<Server> learn(List<String> addresses) {
+    var learned = new ArrayList<Server>();
+    for (String text : addresses) {
+      Address address = Address.parse(text).orElse(null);
+      if (address != null
+          && address.isTls()
+          && (servers.size() < addressesMax || servers.containsKey(address.toString()))) {
+        servers.putIfAbsent(address.toString(), new Server(address));
+        learned.add(servers.get(address.toString()));
+      }
+    }
+    return learned;
+  }
+}

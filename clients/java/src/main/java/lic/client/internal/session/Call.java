@@ -1,0 +1,150 @@
+package lic.client.internal.session;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import lic.client.LicenseException;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.license.Claim;
+import lic.client.internal.license.Use;
+import lic.client.internal.wire.Body;
+
+/** A request, from the moment that it is wanted until its result. Times are monotonic. */
+public final class Call {
+  /** The types of requests, with the answers that fit them besides {@code error}. */
+  enum Type {
+    CHECKOUT("granted", "queued", "denied"),
+    CONSUME("consumed", "denied"),
+    BORROW("borrowed", "denied"),
+    RETURN("returned"),
+    CANCEL("done", "granted"),
+    CHECKIN("done"),
+    ACKNOWLEDGE("done"),
+    GOODBYE("done");
+
+    final List<String> answers;
+
+    Type(String... answers) {
+      this.answers = List.of(answers);
+    }
+
+    /** Whether it takes seats or units. Only such a request can begin a session. */
+    boolean takes() {
+      return this == CHECKOUT || this == CONSUME || this == BORROW;
+    }
+
+    /** Whether it gives back something of its session, so that it ends with that session. */
+    boolean givesBack() {
+      return !takes() && this != RETURN;
+    }
+  }
+
+  /** What the caller learns: positions in the queue, then one of the other two. */
+  public sealed interface Update {}
+
+  /** The checkout waits at this position. */
+  public record Waiting(int position) implements Update {}
+
+  /** The server's answer, which has passed its checks, and the grants of a checkout. */
+  public record Done(Body answer, List<Holding> holdings) implements Update {}
+
+  /** The call has failed. */
+  public record Failed(LicenseException error) implements Update {}
+
+  /** The servers remember a consumption for 5 minutes. A later repeat would use the units twice. */
+  private static final double CONSUME_MS_MAX = 120_000;
+
+  final Type type;
+  final JsonObject fields;
+  final List<Claim.Wanted> wanted;
+
+  /** How long the call looks for a leader. */
+  final double timeoutMs;
+
+  /** How long a checkout may wait in the queue. */
+  final double waitMs;
+
+  double startedMs = Double.NaN;
+  double deadlineMs = Double.POSITIVE_INFINITY;
+  List<Holding> holdings = List.of();
+  Use units;
+  int position;
+  boolean wasSent;
+  boolean isAbandoned;
+
+  private final BlockingQueue<Update> updates = new LinkedBlockingQueue<>();
+
+  private Call(
+      Type type, JsonObject fields, List<Claim.Wanted> wanted, double timeoutMs, double waitMs) {
+    this.type = type;
+    this.fields = JsonObject.EMPTY.with("t", type.name().toLowerCase(Locale.ROOT)).with(fields);
+    this.wanted = wanted;
+    this.timeoutMs = timeoutMs;
+    this.waitMs = waitMs;
+  }
+
+  /** Takes seats of all these features, or of none. */
+  public static Call checkout(List<Claim.Wanted> wanted, double timeoutMs, double waitMs) {
+    var more = new ArrayList<JsonObject>();
+    for (Claim.Wanted one : wanted.subList(1, wanted.size())) {
+      more.add(one.toJson());
+    }
+    JsonObject fields = wanted.get(0).toJson().with("more", more.isEmpty() ? null : more);
+    return new Call(Type.CHECKOUT, fields, wanted, timeoutMs, waitMs);
+  }
+
+  /** Uses units once under this id. */
+  public static Call consume(String id, Claim.Wanted wanted, double timeoutMs) {
+    JsonObject fields = wanted.toJson().without("display", "shareKey").with("consumption", id);
+    return new Call(Type.CONSUME, fields, List.of(wanted), Math.min(timeoutMs, CONSUME_MS_MAX), 0);
+  }
+
+  /** Borrows seats once under this id. */
+  public static Call borrow(String id, Claim.Wanted wanted, JsonObject ends, double timeoutMs) {
+    JsonObject fields = wanted.toJson().without("shareKey").with("borrow", id).with("ends", ends);
+    return new Call(Type.BORROW, fields, List.of(wanted), timeoutMs, 0);
+  }
+
+  /** Returns the borrow, or refunds the units, with this id. */
+  public static Call giveBack(String id, double timeoutMs) {
+    return new Call(Type.RETURN, JsonObject.EMPTY.with("borrow", id), List.of(), timeoutMs, 0);
+  }
+
+  /** Checks a grant in. */
+  public static Call checkin(String grant, double timeoutMs) {
+    return new Call(Type.CHECKIN, JsonObject.EMPTY.with("grant", grant), List.of(), timeoutMs, 0);
+  }
+
+  /** Ends the session. */
+  public static Call goodbye(double timeoutMs) {
+    return new Call(Type.GOODBYE, JsonObject.EMPTY, List.of(), timeoutMs, 0);
+  }
+
+  static Call acknowledge(String grant) {
+    return new Call(
+        Type.ACKNOWLEDGE, JsonObject.EMPTY.with("grants", List.of(grant)), List.of(), 0, 0);
+  }
+
+  static Call cancel(long checkoutSeq) {
+    return new Call(
+        Type.CANCEL, JsonObject.EMPTY.with("checkoutSeq", checkoutSeq), List.of(), 0, 0);
+  }
+
+  /** For the caller's thread. */
+  public BlockingQueue<Update> updates() {
+    return updates;
+  }
+
+  double waitEndMs() {
+    return startedMs + waitMs;
+  }
+
+  void waitsAt(int next) {
+    if (next != position) {
+      position = next;
+      updates.add(new Waiting(next));
+    }
+  }
+}

@@ -1,0 +1,338 @@
+package lic.client.internal.session;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import lic.client.LicenseException;
+import lic.client.Seat;
+import lic.client.internal.license.Claim;
+import lic.client.internal.license.Issuer;
+import lic.client.internal.time.Moment;
+import lic.client.internal.time.Step;
+import lic.client.internal.wire.Body;
+import lic.client.internal.wire.Grant;
+import lic.client.internal.wire.ServerMessage;
+
+/**
+ * The product's pending calls and its grants. Whatever is not covered or not wanted any more is
+ * given back. {@link Session} sends the requests.
+ */
+final class Calls {
+  /** The client ends a wait later than the servers, since their denial says more. */
+  private static final double WAIT_GRACE_MS = 1000;
+
+  /** The minimum pause before a waiting checkout asks again whether checkouts are open. */
+  private static final double OPENING_PAUSE_MS_MIN = 1000;
+
+  final Holdings holdings = new Holdings();
+  final Deque<Call> unsent = new ArrayDeque<>();
+
+  /** Entries in the servers' queues, by the sequence number of the checkout. */
+  final Map<Long, Call> queued = new TreeMap<>();
+
+  /** The calls that a thread of the product waits for. */
+  private final Set<Call> awaited = new LinkedHashSet<>();
+
+  /** Checkouts that wait for the servers to open. Each is repeated at its deadline. */
+  private final Set<Call> postponed = new HashSet<>();
+
+  boolean isAwaited() {
+    return awaited.size() > postponed.size();
+  }
+
+  boolean needsServer() {
+    return !unsent.isEmpty() || !queued.isEmpty() || !holdings.isEmpty();
+  }
+
+  /** Begins a call of the product. */
+  void begin(Call call, Moment now) {
+    call.startedMs = now.monotonicMs();
+    awaited.add(call);
+    ask(call, now);
+  }
+
+  /** Makes a new request for a call, unless it is abandoned. */
+  void ask(Call call, Moment now) {
+    if (!call.isAbandoned) {
+      call.deadlineMs = Math.min(call.deadlineMs, now.monotonicMs() + call.timeoutMs);
+      unsent.add(call);
+    }
+  }
+
+  void finish(Call call, Body answer) {
+    if (awaited.remove(call)) {
+      call.updates().add(new Call.Done(answer, call.holdings));
+    }
+  }
+
+  /** Ends a call that has left nothing to give back. */
+  void refuse(Call call, LicenseException error) {
+    if (awaited.remove(call)) {
+      call.updates().add(new Call.Failed(error));
+    }
+  }
+
+  /**
+   * The caller has stopped waiting. A request in flight is completed, since no number may be
+   * skipped.
+   */
+  void abandon(Call call) {
+    if (call.isAbandoned) {
+      return;
+    }
+    call.isAbandoned = true;
+    awaited.remove(call);
+    postponed.remove(call);
+    unsent.remove(call);
+    call.holdings.forEach(this::release);
+    if (call.units != null) {
+      holdings.countUnits(call.units, -1);
+    }
+    if (call.wasSent && (call.type == Call.Type.CONSUME || call.type == Call.Type.BORROW)) {
+      unsent.add(
+          Call.giveBack(
+              call.fields.text(call.type == Call.Type.BORROW ? "borrow" : "consumption"), 0));
+    }
+    for (var entry : queued.entrySet()) {
+      if (entry.getValue() == call) {
+        unsent.add(Call.cancel(entry.getKey()));
+      }
+    }
+  }
+
+  /** Fails all calls but those that give something back. */
+  void failAll(Supplier<LicenseException> error) {
+    for (Call call : List.copyOf(awaited)) {
+      if (!call.type.givesBack()) {
+        fail(call, error.get());
+      }
+    }
+  }
+
+  /** Gives a grant back in the background. */
+  void release(Holding holding) {
+    if (holdings.remove(holding, Seat.End.CHECKED_IN)) {
+      unsent.add(Call.checkin(holding.grant().id(), 0));
+    }
+  }
+
+  /** Hands out the grants that have a confirmed lease, and ends the calls that are overdue. */
+  void poll(Step step, boolean isBound, Supplier<LicenseException> unavailable) {
+    for (Call call : List.copyOf(awaited)) {
+      if (isConfirmed(call.holdings, step.now())) {
+        finish(call, new Body.Empty());
+      } else if (step.reached(call.deadlineMs)) {
+        overdue(call, isBound, unavailable, step.now());
+        step.again();
+      }
+    }
+  }
+
+  void answered(Call call, ServerMessage answer, Issuer issuer, Moment now) {
+    Body body = answer.body();
+    if (call.type == Call.Type.CANCEL) {
+      Call checkout = queued.remove(call.fields.whole("checkoutSeq"));
+      if (checkout != null && body instanceof Body.Granted granted) {
+        granted(checkout, granted.grants(), issuer, now);
+      }
+    } else if (body instanceof Body.Granted granted) {
+      granted(call, granted.grants(), issuer, now);
+    } else if (body instanceof Body.Queued place) {
+      queued(call, answer.seq(), place.position(), now);
+    } else if (body instanceof Body.Denied denial) {
+      denied(call, denial, now);
+    } else if (body instanceof Body.Consumed consumed) {
+      consumed(call, consumed, issuer, now);
+    } else {
+      finish(call, body);
+    }
+  }
+
+  /** Handles a message that answers no request. Idempotent. */
+  void notice(ServerMessage message, Issuer issuer, Moment now) {
+    if (message.body() instanceof Body.Ends ends) {
+      end(ends);
+    } else if ((message.body() instanceof Body.Granted || message.body() instanceof Body.Denied)
+        && queued.containsKey(message.seq())) {
+      answered(queued.remove(message.seq()), message, issuer, now);
+    }
+  }
+
+  /** The client stops holding, and then acknowledges (guarantee L5 Ending grants). */
+  void end(Body.Ends ends) {
+    for (var end : ends.grants().entrySet()) {
+      Holding holding = holdings.get(end.getKey());
+      if (holding != null && holdings.remove(holding, end.getValue()) && !ends.areOver()) {
+        unsent.add(Call.acknowledge(end.getKey()));
+      }
+    }
+  }
+
+  /** The answer lists everything that still exists. */
+  void resumed(Body.Resumed answer, Issuer issuer, Moment now) {
+    keepListed(answer);
+    recheck(issuer, now);
+    for (Grant grant : answer.grants()) {
+      if (queued.containsKey(grant.checkoutSeq())) {
+        granted(queued.remove(grant.checkoutSeq()), List.of(grant), issuer, now);
+      }
+      if (grant.ending() != null) {
+        end(new Body.Ends(Map.of(grant.id(), grant.ending()), false));
+      }
+    }
+    for (Long seq : List.copyOf(queued.keySet())) {
+      if (answer.queue().containsKey(seq)) {
+        queued.get(seq).waitsAt(answer.queue().get(seq));
+      } else {
+        ask(queued.remove(seq), now);
+      }
+    }
+  }
+
+  /** Gives back the grants whose leases this server may not extend. */
+  void recheck(Issuer issuer, Moment now) {
+    for (Holding refused : holdings.recheck(issuer, now)) {
+      release(refused);
+    }
+  }
+
+  void sessionEnded(String reason, Moment now) {
+    for (Holding holding : holdings.all()) {
+      holdings.remove(holding, new Seat.End(reason, ""));
+    }
+    for (Call call : List.copyOf(unsent)) {
+      if (call.type.givesBack()) {
+        unsent.remove(call);
+        finish(call, new Body.Empty());
+      }
+    }
+    for (Call call : queued.values()) {
+      ask(call, now);
+    }
+    queued.clear();
+  }
+
+  private void keepListed(Body.Resumed answer) {
+    var listed = new HashMap<String, Grant>();
+    for (Grant grant : answer.grants()) {
+      listed.put(grant.id(), grant);
+    }
+    for (Holding holding : holdings.all()) {
+      String id = holding.grant().id();
+      Grant grant = listed.get(id);
+      if (grant != null && grant.seats().hasSeatsOf(holding.grant().seats())) {
+        holding.limitLease(grant.leaseMs());
+      } else {
+        holdings.remove(holding, answer.ended().getOrDefault(id, new Seat.End("reclaimed", "")));
+      }
+    }
+  }
+
+  private void granted(Call call, List<Grant> grants, Issuer issuer, Moment now) {
+    // The answer to a repeat has only the grants that still exist.
+    if (call.isAbandoned || grants.size() != call.wanted.size()) {
+      checkInUnheld(grants);
+      ask(call, now);
+      return;
+    }
+    try {
+      call.holdings = holdings.add(call.wanted, grants, issuer, now);
+      call.deadlineMs = now.monotonicMs() + call.timeoutMs;
+    } catch (LicenseException notCovered) {
+      checkInUnheld(grants);
+      refuse(call, notCovered);
+    }
+  }
+
+  private void checkInUnheld(List<Grant> grants) {
+    for (Grant grant : grants) {
+      if (holdings.get(grant.id()) == null) {
+        unsent.add(Call.checkin(grant.id(), 0));
+      }
+    }
+  }
+
+  private void queued(Call call, long seq, int position, Moment now) {
+    queued.put(seq, call);
+    call.deadlineMs = Math.max(call.waitEndMs(), now.monotonicMs()) + WAIT_GRACE_MS;
+    call.waitsAt(position);
+    if (call.isAbandoned) {
+      unsent.add(Call.cancel(seq));
+    }
+  }
+
+  /**
+   * The servers have no queue before checkouts open, so a checkout that may wait so long is
+   * repeated.
+   */
+  private void denied(Call call, Body.Denied denial, Moment now) {
+    double opensAtMs = now.monotonicMs() + Math.max(denial.leftMs(), OPENING_PAUSE_MS_MIN);
+    if (denial.code().equals("NOT_OPEN_YET") && !call.isAbandoned && opensAtMs < call.waitEndMs()) {
+      call.deadlineMs = opensAtMs;
+      postponed.add(call);
+      call.waitsAt(1);
+    } else {
+      refuse(call, new LicenseException(denial.code(), denial.message(), denial.details().toMap()));
+    }
+  }
+
+  private void consumed(Call call, Body.Consumed answer, Issuer issuer, Moment now) {
+    if (call.isAbandoned) {
+      return;
+    }
+    try {
+      var claim = new Claim(Claim.Kind.CONSUMPTION, call.wanted.get(0), answer.units());
+      call.units = Cover.of(issuer, claim, now.wallMs(), holdings.uses()).terms().use();
+      holdings.countUnits(call.units, 1);
+      finish(call, answer);
+    } catch (LicenseException notCovered) {
+      fail(call, notCovered);
+    }
+  }
+
+  private void overdue(
+      Call call, boolean isBound, Supplier<LicenseException> unavailable, Moment now) {
+    if (postponed.remove(call)) {
+      call.deadlineMs = Double.POSITIVE_INFINITY;
+      ask(call, now);
+    } else if (call.type.givesBack()) {
+      // The request continues in the background.
+      finish(call, new Body.Empty());
+    } else if (isBound && queued.containsValue(call)) {
+      String feature = call.wanted.get(0).feature();
+      fail(
+          call,
+          new LicenseException(
+              "WAIT_OVER",
+              "No seat of \"" + feature + "\" became free in time.",
+              Map.of("feature", feature)));
+    } else {
+      fail(call, unavailable.get());
+    }
+  }
+
+  private void fail(Call call, LicenseException error) {
+    refuse(call, error);
+    abandon(call);
+  }
+
+  /**
+   * A grant from the queue may arrive when the session's last confirmation is older than the
+   * grant's lease.
+   */
+  private static boolean isConfirmed(List<Holding> granted, Moment now) {
+    for (Holding holding : granted) {
+      if (holding.state(now) == Seat.State.LOST) {
+        return false;
+      }
+    }
+    return !granted.isEmpty();
+  }
+}

@@ -1,0 +1,261 @@
+package lic.client.internal.session;
+
+import java.util.List;
+import java.util.Random;
+import java.util.function.Supplier;
+import lic.client.LicenseException;
+import lic.client.Seat;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.json.MalformedException;
+import lic.client.internal.servers.Address;
+import lic.client.internal.servers.Dialer;
+import lic.client.internal.servers.Link;
+import lic.client.internal.servers.Servers;
+import lic.client.internal.time.Clocks;
+import lic.client.internal.time.Step;
+import lic.client.internal.wire.Body;
+import lic.client.internal.wire.ServerMessage;
+
+/**
+ * A client without I/O, threads and clocks of its own. It connects the session to the leader. Its
+ * owner calls {@link #advance} after every event, and when the time that it has returned comes.
+ */
+public final class ClientLogic {
+  private static final double STAGGER_MS = 50;
+  private static final double HANDSHAKE_WAIT_MS_MIN = 3000;
+
+  /** While a call waits, no address is paused for longer. */
+  private static final double PAUSE_MS_MAX_URGENT = 1000;
+
+  /** A link is replaced if its server is silent for this many times its usual answer time. */
+  private static final int SILENCE_FACTOR = 4;
+
+  private static final double SILENCE_MS_MAX = 20_000;
+
+  private final Session session;
+  private final Calls calls;
+  private final Servers servers;
+  private final Dialer dialer;
+  private final Clocks clocks;
+  private final Random random;
+
+  /** The link that the session uses, with its gate and term. Null while there is none. */
+  private Link link;
+
+  private LicenseGate gate;
+  private long term;
+  private boolean isRelayed;
+
+  /** When the search for a leader begins or has begun, monotonic. Infinite while none is needed. */
+  private double searchFromMs = Double.POSITIVE_INFINITY;
+
+  private double returnOverMs;
+
+  /** Grows with each link that was replaced for its silence, since the server may just be slow. */
+  private double silenceMsMin;
+
+  /** {@code random} makes secrets, so outside tests it must be secure. */
+  public ClientLogic(
+      List<Address> addresses, Identity identity, Dialer dialer, Clocks clocks, Random random) {
+    session = new Session(identity, random);
+    calls = session.calls;
+    servers = new Servers(addresses, dialer, random);
+    this.dialer = dialer;
+    this.clocks = clocks;
+    this.random = random;
+  }
+
+  /** Begins a call. */
+  public void begin(Call call) {
+    calls.begin(call, clocks.now());
+  }
+
+  /** The caller has stopped waiting. Whatever the call obtains is given back. */
+  public void abandon(Call call) {
+    calls.abandon(call);
+  }
+
+  /** Gives a grant back with this call, unless the servers have ended it. */
+  public void checkin(Holding holding, Call checkin) {
+    if (calls.holdings.remove(holding, Seat.End.CHECKED_IN)) {
+      begin(checkin);
+    } else {
+      checkin.updates().add(new Call.Done(new Body.Empty(), List.of()));
+    }
+  }
+
+  /** Ends all calls and grants. No server is dialled for a session that has nothing. */
+  public void sayGoodbye(Call goodbye, Supplier<LicenseException> closed) {
+    calls.failAll(closed);
+    boolean hasServer = session.isBound() || session.needsServer();
+    for (Holding holding : calls.holdings.all()) {
+      calls.holdings.remove(holding, Seat.End.CHECKED_IN);
+    }
+    begin(goodbye);
+    if (!hasServer) {
+      calls.unsent.clear();
+      calls.finish(goodbye, new Body.Empty());
+    }
+  }
+
+  /** Ends all connections in order. */
+  public void stop() {
+    if (link != null) {
+      link.carriesSession(false);
+      gate.close();
+    }
+    servers.keepOnly(null);
+  }
+
+  /**
+   * Does everything that is due. Returns when it must be called again, monotonic; infinite if only
+   * after an event.
+   */
+  public double advance() {
+    Step step;
+    do {
+      step = new Step(clocks.now());
+      pass(step);
+    } while (step.nextMs() <= step.nowMs());
+    return step.nextMs();
+  }
+
+  private void pass(Step step) {
+    if (link != null) {
+      receive(step);
+      replaceIfSilent(step);
+    }
+    servers.poll(step, link);
+    if (servers.haveFailedPermanently(searchFromMs)) {
+      calls.failAll(servers::failure);
+    }
+    calls.poll(step, session.isBound(), this::unavailable);
+    use(servers.best(step, isRelayed ? link : null, searchFromMs), step);
+    if (link != null) {
+      gate.watchExpiry(step);
+      for (JsonObject message : session.outgoing(step)) {
+        link.send(message);
+        step.again();
+      }
+    }
+    search(step);
+    calls.holdings.report(step);
+  }
+
+  private void receive(Step step) {
+    for (ServerMessage message = gate.next(step); message != null; message = gate.next(step)) {
+      try {
+        session.receive(message, gate.issuer(), step.now());
+      } catch (MalformedException cause) {
+        link.failed("it sent a malformed message: " + cause.getMessage());
+      }
+      dialer.keepReceipt(message);
+      if (message.body() instanceof Body.HeartbeatAnswer) {
+        returnOverMs = Math.max(0, message.returnOverMs());
+      }
+      if (session.silentSinceMs() == Double.POSITIVE_INFINITY) {
+        silenceMsMin = 0;
+      }
+    }
+  }
+
+  private void replaceIfSilent(Step step) {
+    double silenceMs =
+        Math.max(
+            SILENCE_FACTOR * link.welcome().repeatAfterMs(),
+            Math.min(
+                Math.max(silenceMsMin, SILENCE_FACTOR * session.roundTripMs()), SILENCE_MS_MAX));
+    if (!gate.isWaiting() && step.reached(session.silentSinceMs() + silenceMs)) {
+      silenceMsMin = 2 * silenceMs;
+      link.failed("no answer");
+    }
+  }
+
+  /** A binding ends with its link, and with the term of its server. */
+  private void use(Link best, Step step) {
+    if (best == link
+        && (best == null
+            || best.control().term() == term && isRelayed != best.control().isLeader())) {
+      return;
+    }
+    if (gate != null) {
+      gate.close();
+    }
+    link = best;
+    gate = best == null ? null : new LicenseGate(best, session, dialer);
+    if (best == null) {
+      session.unbind();
+    } else {
+      term = best.control().term();
+      isRelayed = !best.control().isLeader();
+      returnOverMs = best.returnOverMs();
+      best.carriesSession(true);
+      best.inbox().clear();
+      session.connect(best.welcome(), best.handshakeMs());
+    }
+    step.again();
+  }
+
+  /**
+   * Dials other servers while the leader is unknown, or its answer is overdue. In the steady state
+   * there is one link.
+   */
+  private void search(Step step) {
+    boolean hasLeader = link != null && !isRelayed;
+    if (!session.needsServer()
+        || hasLeader && !step.reached(session.unservedSinceMs() + patienceMs())) {
+      searchFromMs = Double.POSITIVE_INFINITY;
+      servers.keepOnly(link);
+      return;
+    }
+    double leaseMs = session.heartbeats.leaseMs();
+    if (searchFromMs == Double.POSITIVE_INFINITY) {
+      // A random delay spreads out the clients that lose their server together (guarantee B4
+      // Gradual reconnects).
+      searchFromMs = step.nowMs() + random.nextDouble() * Math.min(returnOverMs / 2, leaseMs / 4);
+      step.again();
+    }
+    if (calls.isAwaited()) {
+      searchFromMs = Math.min(searchFromMs, step.nowMs());
+    }
+    if (step.reached(searchFromMs) && !(hasLeader && servers.isConfirmed(link))) {
+      servers.search(step, pace(leaseMs));
+    }
+  }
+
+  /**
+   * After this time without an answer another server is asked. A slow server gets twice its last
+   * answer time.
+   */
+  private double patienceMs() {
+    return Math.max(
+        link.welcome().repeatAfterMs(), Math.min(2 * session.roundTripMs(), SILENCE_MS_MAX / 2));
+  }
+
+  /**
+   * A client that only holds seats can do without a server for a while, and waits longer for a busy
+   * one.
+   */
+  private Servers.Pace pace(double leaseMs) {
+    if (calls.isAwaited()) {
+      return new Servers.Pace(
+          Math.max(STAGGER_MS, returnOverMs / 100),
+          Math.max(HANDSHAKE_WAIT_MS_MIN, returnOverMs / 10),
+          PAUSE_MS_MAX_URGENT);
+    }
+    double spareMs =
+        Math.min(
+            Math.max(leaseMs / 6, Math.min(returnOverMs, leaseMs / 2)),
+            SILENCE_MS_MAX + returnOverMs);
+    return new Servers.Pace(
+        Math.max(STAGGER_MS, returnOverMs / 10),
+        Math.max(HANDSHAKE_WAIT_MS_MIN, spareMs),
+        Math.max(PAUSE_MS_MAX_URGENT, leaseMs / 6));
+  }
+
+  private LicenseException unavailable() {
+    return session.isBusy()
+        ? new LicenseException("BUSY", "The server in control is overloaded. Try again later.")
+        : servers.failure();
+  }
+}

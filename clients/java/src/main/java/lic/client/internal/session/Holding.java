@@ -1,0 +1,133 @@
+package lic.client.internal.session;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import lic.client.Seat;
+import lic.client.internal.license.Claim;
+import lic.client.internal.license.License;
+import lic.client.internal.license.Use;
+import lic.client.internal.license.Verdict;
+import lic.client.internal.time.Moment;
+import lic.client.internal.time.Step;
+import lic.client.internal.wire.Grant;
+
+/** A session's state for one grant. The product's threads may call its public methods. */
+public final class Holding {
+  private final Grant grant;
+  private final Claim claim;
+  private final Lease lease;
+  private final AtomicReference<Seat.End> end = new AtomicReference<>();
+  private volatile Cover cover;
+  private volatile Use use;
+  private volatile double leaseMs;
+  private volatile double activeMs = Double.NaN;
+  private volatile Seat.State reported = Seat.State.HOLDING;
+  private final List<Consumer<Seat.State>> listeners = new ArrayList<>();
+
+  Holding(Grant grant, Claim claim, Cover cover, Lease lease) {
+    this.grant = grant;
+    this.claim = claim;
+    this.cover = cover;
+    this.lease = lease;
+    use = cover.terms().use();
+    leaseMs = grant.leaseMs();
+  }
+
+  /** As the server has stated it at the checkout. */
+  public Grant grant() {
+    return grant;
+  }
+
+  /** What the newest license that covers the grant says of it. */
+  public Verdict.Covered terms() {
+    return cover.terms();
+  }
+
+  /** The state by the clocks, which needs no pass of the logic. */
+  public Seat.State state(Moment now) {
+    // An answer ends grants before it extends the lease, so the lease is read first.
+    boolean isHeld =
+        now.monotonicMs() < lease.startMs(now) + leaseMs && now.wallMs() < terms().validUntilMs();
+    if (end.get() != null) {
+      return Seat.State.ENDED;
+    }
+    return isHeld ? Seat.State.HOLDING : Seat.State.LOST;
+  }
+
+  /** The state that the logic has seen last. */
+  public Seat.State reported() {
+    return reported;
+  }
+
+  /** Why the grant has ended, or null. */
+  public Seat.End end() {
+    return end.get();
+  }
+
+  /** Ends the grant, unless it has ended. */
+  public void end(Seat.End why) {
+    end.compareAndSet(null, why);
+  }
+
+  /** Records activity of the user. */
+  public void active(Moment now) {
+    activeMs = now.monotonicMs();
+  }
+
+  /** Only in the thread of the logic. A change that the listener has missed is reported at once. */
+  public void watch(Consumer<Seat.State> listener) {
+    listeners.add(listener);
+    if (reported != Seat.State.HOLDING) {
+      listener.accept(reported);
+    }
+  }
+
+  /** Tells the listeners of a new state. */
+  void report(Step step) {
+    Seat.State state = state(step.now());
+    if (state == Seat.State.HOLDING) {
+      step.reached(lease.startMs(step.now()) + leaseMs);
+      step.reachedWall(terms().validUntilMs());
+    }
+    if (state != reported) {
+      reported = state;
+      for (Consumer<Seat.State> listener : listeners) {
+        listener.accept(state);
+      }
+    }
+  }
+
+  Claim claim() {
+    return claim;
+  }
+
+  License license() {
+    return cover.license();
+  }
+
+  /** What the grant takes of its license. A renewal does not change it. */
+  Use use() {
+    return use;
+  }
+
+  void cover(Cover next, boolean isRenewal) {
+    cover = next;
+    use = isRenewal ? use : next.terms().use();
+  }
+
+  double leaseMs() {
+    return leaseMs;
+  }
+
+  /** Another server may shorten the lease, but not lengthen it. */
+  void limitLease(double limitMs) {
+    leaseMs = Math.min(leaseMs, limitMs);
+  }
+
+  /** NaN if the product has reported no activity. */
+  double activeMs() {
+    return activeMs;
+  }
+}

@@ -1,0 +1,49 @@
+package lic.client.internal.session;
+
+import lic.client.internal.time.Moment;
+
+/**
+ * The moment from which the leases of a session count (guarantees L1 Lease and L4 Lost). Any thread
+ * may read it.
+ */
+final class Lease {
+  /** Servers extend a lease by at most this much. */
+  private static final double EXTENSION_MS_MAX = 600_000;
+
+  private record Start(Moment sent, double extendedMs) {}
+
+  private volatile Start start;
+
+  /**
+   * A quorum has answered a message that was sent at {@code sent}.
+   *
+   * @param isNewServer the extensions of another server must not lengthen the leases of this one
+   */
+  void confirm(Moment sent, double extensionMs, boolean isNewServer) {
+    double extendedMs = sent.monotonicMs() + Math.min(extensionMs, EXTENSION_MS_MAX);
+    Start old = start;
+    if (old == null || isNewServer || sent.isSkewedFrom(old.sent)) {
+      start = new Start(sent, extendedMs);
+    } else {
+      Moment newest = sent.monotonicMs() > old.sent.monotonicMs() ? sent : old.sent;
+      start = new Start(newest, Math.max(extendedMs, old.extendedMs));
+    }
+  }
+
+  /**
+   * When the newest answered message was sent, monotonic. Infinitely long ago after a sleep, which
+   * the monotonic clock may have missed.
+   */
+  double confirmedMs(Moment now) {
+    Start read = start;
+    return read == null || now.isSkewedFrom(read.sent)
+        ? Double.NEGATIVE_INFINITY
+        : read.sent.monotonicMs();
+  }
+
+  /** Like {@link #confirmedMs}, with the extension. */
+  double startMs(Moment now) {
+    Start read = start;
+    return read == null || now.isSkewedFrom(read.sent) ? Double.NEGATIVE_INFINITY : read.extendedMs;
+  }
+}

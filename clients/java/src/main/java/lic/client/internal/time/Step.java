@@ -1,0 +1,51 @@
+package lic.client.internal.time;
+
+/**
+ * One pass of the client's logic at one moment. The logic compares every deadline through it, so
+ * afterwards it knows when the next pass is due, and the client needs no periodic timer.
+ */
+public final class Step {
+  private final Moment now;
+  private double nextMs = Double.POSITIVE_INFINITY;
+
+  /** A pass at this moment. */
+  public Step(Moment now) {
+    this.now = now;
+  }
+
+  /** The moment of this pass. */
+  public Moment now() {
+    return now;
+  }
+
+  /** The monotonic time of this pass. */
+  public double nowMs() {
+    return now.monotonicMs();
+  }
+
+  /** Whether a monotonic time has come. If not, the next pass is no later than that. */
+  public boolean reached(double atMs) {
+    if (nowMs() < atMs) {
+      nextMs = Math.min(nextMs, atMs);
+    }
+    return nowMs() >= atMs;
+  }
+
+  /** Like {@link #reached}, for a time of the wall clock. */
+  public boolean reachedWall(double atMs) {
+    return reached(nowMs() + (atMs - now.wallMs()));
+  }
+
+  /**
+   * Asks for another pass at once, because something has changed that earlier parts of this pass
+   * depend on.
+   */
+  public void again() {
+    nextMs = nowMs();
+  }
+
+  /** When the next pass is due, monotonic. Infinite if only an event can change anything. */
+  public double nextMs() {
+    return nextMs;
+  }
+}

@@ -1,0 +1,4 @@
+/** Floating licenses from lic servers. */
+module lic.client {
+  exports lic.client;
+}

@@ -1,0 +1,205 @@
+package lic.client.internal.session;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.json.JsonParser;
+import lic.client.internal.json.JsonWriter;
+import lic.client.internal.license.Dates;
+import lic.client.internal.license.Encodings;
+import lic.client.internal.license.Trust;
+import lic.client.internal.servers.Address;
+import lic.client.internal.servers.Connection;
+import lic.client.internal.servers.Dialer;
+import lic.client.testing.Signer;
+import lic.client.testing.VirtualClocks;
+
+/**
+ * One server and a client's logic, on a virtual network and virtual time. By default the server
+ * grants everything.
+ */
+final class ScriptedServer implements Connection.Network {
+  static final double LEASE_MS = 60_000;
+  static final String BOOKING = "B".repeat(22);
+
+  final VirtualClocks clocks = new VirtualClocks(Dates.startMs("2030-01-01"));
+  final ClientLogic client;
+
+  /** The client's messages, oldest first. */
+  final List<JsonObject> heard = new ArrayList<>();
+
+  /**
+   * Answers that replace the next ones, for each type of request. An empty object stands for no
+   * answer.
+   */
+  final Map<String, Deque<JsonObject>> script = new HashMap<>();
+
+  final List<Double> dialsMs = new ArrayList<>();
+  JsonObject license = Signer.license("\"count\":5");
+
+  /** Is added to every answer, also to the welcome. */
+  JsonObject extras = JsonObject.EMPTY;
+
+  boolean isDown;
+
+  /** How often the client's timer has run out. */
+  int wakeUps;
+
+  private final Deque<Runnable> events = new ArrayDeque<>();
+  private final List<Connection.Listener> connected = new ArrayList<>();
+  private final List<JsonObject> grants = new ArrayList<>();
+  private int epoch = 1;
+
+  ScriptedServer(long seed) {
+    var random = new Random(seed);
+    var identity = new Identity(JsonObject.EMPTY.with("user", "ann").with("host", "desk"), BOOKING);
+    var dialer = new Dialer(this, new Trust(Signer.vendor()), clocks, random);
+    client =
+        new ClientLogic(
+            List.of(new Address("tls", "lic1", 7411)), identity, dialer, clocks, random);
+  }
+
+  @Override
+  public Connection dial(Address address, Connection.Listener listener) {
+    dialsMs.add(clocks.now().monotonicMs());
+    connected.add(listener);
+    tell(
+        listener,
+        isDown ? () -> listener.failed("refused") : () -> listener.secured("certificate"));
+    return new Connection() {
+      @Override
+      public void send(String text) {
+        JsonObject answer = answer(JsonParser.object(text));
+        if (answer.has("t")) {
+          tell(listener, () -> listener.received(answer.toString()));
+        }
+      }
+
+      @Override
+      public void close() {
+        connected.remove(listener);
+      }
+
+      @Override
+      public void abort() {
+        close();
+      }
+    };
+  }
+
+  /** Lets the client and the server work for so long. */
+  void run(double forMs) {
+    double endMs = clocks.now().monotonicMs() + forMs;
+    for (double nextMs = client.advance();
+        !events.isEmpty() || nextMs <= endMs;
+        nextMs = client.advance()) {
+      if (events.isEmpty()) {
+        clocks.advance(Math.ceil(nextMs - clocks.now().monotonicMs()));
+        wakeUps++;
+      } else {
+        events.remove().run();
+      }
+    }
+    clocks.advance(Math.max(0, endMs - clocks.now().monotonicMs()));
+  }
+
+  void disconnect() {
+    connected.forEach(listener -> tell(listener, () -> listener.failed("reset")));
+  }
+
+  void answerNext(String type, String json) {
+    script
+        .computeIfAbsent(type, absent -> new ArrayDeque<>())
+        .add(JsonParser.object(json.replace('\'', '"')));
+  }
+
+  List<JsonObject> heard(String type) {
+    return heard.stream().filter(message -> message.has("t", type)).toList();
+  }
+
+  private void tell(Connection.Listener listener, Runnable event) {
+    events.add(
+        () -> {
+          if (connected.contains(listener)) {
+            event.run();
+          }
+        });
+  }
+
+  private JsonObject answer(JsonObject message) {
+    heard.add(message);
+    String type = message.text("t");
+    JsonObject head =
+        JsonObject.EMPTY
+            .with("id", message.has("id") ? message.whole("id") : null)
+            .with("seq", message.number("seq", 0))
+            .with("epoch", type.equals("resume") ? ++epoch : epoch)
+            .with(extras);
+    JsonObject scripted = script.getOrDefault(type, new ArrayDeque<>()).poll();
+    if (scripted != null) {
+      return head.with(scripted);
+    }
+    return switch (type) {
+      case "hello" -> welcome(message.text("nonce"));
+      case "checkout" ->
+          head.with("t", "granted")
+              .with("grant", grant(message.whole("seq")))
+              .with("licenseHash", licenseHash());
+      case "resume" ->
+          head.with("t", "resumed")
+              .with("grants", grants)
+              .with("queue", List.of())
+              .with("ended", List.of());
+      case "heartbeat" ->
+          head.with("t", "heartbeatAnswer")
+              .with("number", message.whole("number"))
+              .with("leaseMs", LEASE_MS)
+              .with("ending", List.of());
+      case "return" -> head.with("t", "returned");
+      default -> head.with("t", "done");
+    };
+  }
+
+  private JsonObject grant(long seq) {
+    JsonObject grant =
+        JsonObject.EMPTY
+            .with("id", "g" + seq)
+            .with("feature", "compare")
+            .with("version", "12.0")
+            .with("count", 1)
+            .with("leaseMs", LEASE_MS)
+            .with("state", "active")
+            .with("checkoutSeq", seq);
+    grants.add(grant);
+    return grant;
+  }
+
+  private String licenseHash() {
+    return Encodings.sha256(JsonWriter.canonical(license).getBytes(StandardCharsets.UTF_8));
+  }
+
+  private JsonObject welcome(String nonce) {
+    JsonObject welcome =
+        JsonObject.EMPTY
+            .with("t", "welcome")
+            .with("protocol", 3)
+            .with("nonce", nonce)
+            .with("server", JsonObject.EMPTY.with("key", Signer.SERVER.key()))
+            .with("certificateSha256", "certificate")
+            .with("licenseHash", licenseHash())
+            .with("state", "in-control")
+            .with("term", 1)
+            .with("servers", List.of())
+            .with("settings", JsonObject.EMPTY.with("repeatAfterMs", 250).with("leaseMs", LEASE_MS))
+            .with(extras);
+    return welcome
+        .with("signature", Signer.SERVER.sign("lic-welcome-1\n" + JsonWriter.canonical(welcome)))
+        .with("license", license.toString());
+  }
+}

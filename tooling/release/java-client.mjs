@@ -1,0 +1,46 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { root } from '../process.mjs';
+import { write } from './files.mjs';
+
+const sources = join(root, 'clients/java');
+
+/**
+ * The files that state the version of the Java client, each with a pattern for it.
+ *
+ * @type {readonly (readonly [path: string, pattern: RegExp])[]}
+ */
+export const javaVersions = [
+  [join(sources, 'pom.xml'), /(?<=<version>)[^<]+/],
+  [join(sources, 'src/main/java/lic/client/internal/Release.java'), /(?<=VERSION = ")[^"]+/],
+];
+
+/** @param {string} version */
+export const setJavaVersion = (version) => {
+  for (const [path, pattern] of javaVersions) write(path, readFileSync(path, 'utf8').replace(pattern, version));
+};
+
+/**
+ * Writes the jar, its sources, its Javadoc and its pom, and returns their paths. Without a JDK it only warns.
+ *
+ * @param {string} directory
+ */
+export const makeJavaClient = (directory) => {
+  if (spawnSync('javac', ['--version']).status !== 0) {
+    console.error('This release lacks the Java client: it needs a JDK 17 or later.');
+    return [];
+  }
+  const built = mkdtempSync(join(tmpdir(), 'lic-java-'));
+  try {
+    const options = { cwd: sources, encoding: /** @type {const} */ ('utf8') };
+    execFileSync('java', ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', 'Build.java', built, '--all'], options);
+    const names = readdirSync(built).filter((name) => name.startsWith('lic-client-'));
+    for (const name of names) copyFileSync(join(built, name), join(directory, name));
+    console.log(`Wrote ${names.join(', ')}`);
+    return names.map((name) => join(directory, name));
+  } finally {
+    rmSync(built, { recursive: true, force: true });
+  }
+};
