@@ -111,6 +111,7 @@ export const importOrder = {
     ['pools', 'sessions'],
     'policy',
     'denials',
+    'bookings',
     ['checkout', 'meters'],
     'borrows',
     'terms',

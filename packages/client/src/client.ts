@@ -27,11 +27,13 @@ import {
   checkStore,
   invalid,
 } from './options/arguments.ts';
+import { checkedKey, shownKey } from './options/booking-key.ts';
 import { checkedLogger } from './options/client-logger.ts';
 import { namesOf } from './options/option-names.ts';
 import {
   acceptedTimeoutMsDefault,
   agentDefault,
+  type BookOptions,
   type BorrowOptions,
   type CheckoutOptions,
   type ClientOptions,
@@ -115,11 +117,20 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
+/** A client that can also book seats for jobs, as a scheduler does. */
+export interface BookingClient extends Client {
+  /**
+   * Books seats of all features or none, for checkouts that show `key`. The grants are the booking, not seats to work
+   * under: check them in to release it. Rejects like {@link Client.checkout}.
+   */
+  book(wanted: readonly FeatureRequest[], options: BookOptions): Promise<readonly Grant[]>;
+}
+
 /**
  * Creates a client. It connects at the first call. Throws `INVALID_ARGUMENT`, or `ADDRESS_INVALID` if no transport
  * serves an address.
  */
-export function createClient(options: ClientOptions): Client {
+export function createClient(options: ClientOptions): BookingClient {
   checkClientOptions(options);
   return new LicenseClient(options);
 }
@@ -127,7 +138,7 @@ export function createClient(options: ClientOptions): Client {
 const eventNames = namesOf<ClientEvents>({ connected: true, disconnected: true, moving: true, serverRefused: true });
 const statusOptions = new Set(['token']);
 
-class LicenseClient extends Emitter<ClientEvents> implements Client {
+class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
   readonly #runtime: Runtime;
   readonly #logic: ClientLogic;
   readonly #driver: Driver;
@@ -170,7 +181,11 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
       revoked,
       host: identity.host,
     });
-    this.#logic = new ClientLogic({ addresses: servers, schemes, identity, timing }, runtime.random(entropyBytes));
+    const booking = shownKey(options.booking, logger);
+    this.#logic = new ClientLogic(
+      { addresses: servers, schemes, identity, timing, booking },
+      runtime.random(entropyBytes),
+    );
     this.#driver = new Driver({
       runtime,
       logger,
@@ -224,6 +239,16 @@ class LicenseClient extends Emitter<ClientEvents> implements Client {
       (call) => this.#driver.input({ kind: 'checkout', call, wanted: { ...first, more, waitMs: 0, failFast } }),
       { signal },
     );
+  }
+
+  async book(wanted: readonly FeatureRequest[], options: BookOptions): Promise<readonly Grant[]> {
+    checkCall('book', options);
+    const book = { key: checkedKey(options.key, 'key'), takeOver: options.takeOver === true };
+    const [first, ...more] = checkedSeveral(wanted).map((request) => ({ ...request, book }));
+    if (first === undefined) return [];
+    const request = { ...first, waitMs: options.wait ?? 0 };
+    if (more.length === 0) return [await this.#checkout(request, options)];
+    return this.#call((call) => this.#driver.input({ kind: 'checkout', call, wanted: { ...request, more } }), options);
   }
 
   async borrow(feature: string, options: BorrowOptions): Promise<NewBorrow> {

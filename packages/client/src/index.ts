@@ -10,7 +10,7 @@ export type { NewBorrow } from './borrow/borrowing.ts';
 export type { EarlyReturn } from './borrow/early-return.ts';
 export { type Borrowed, type OpenBorrow, type OpenBorrowOptions, openBorrow } from './borrow/open-borrow.ts';
 export type { BorrowStore } from './borrow/stored-borrow.ts';
-export { type AdminResult, type Client, type ClientEvents, createClient } from './client.ts';
+export { type AdminResult, type BookingClient, type Client, type ClientEvents, createClient } from './client.ts';
 export { type ConnectOptions, connectTo, type ServerConnection } from './connection/direct.ts';
 export type { Consumed } from './consumed.ts';
 export type { Listenable } from './emitter.ts';
@@ -19,6 +19,7 @@ export { ClientError, DenialError, isDenialError } from './errors.ts';
 export type { Grant, GrantEvents } from './grant.ts';
 export type { GrantState } from './logic/grants/holding.ts';
 export type {
+  BookOptions,
   BorrowOptions,
   CheckoutOptions,
   ClientLogger,

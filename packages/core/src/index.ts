@@ -33,6 +33,7 @@ export type * from './ledger/contract/events.ts';
 export {
   acknowledgementsVersion,
   administratorsVersion,
+  bookingsVersion,
   directoryVersion,
   firstBackupVersion,
   ignoreCaseVersion,

@@ -119,10 +119,16 @@ function usageLines({ report, queue }: LmstatFacts, usage: 'all' | 'active', sha
     const queued = pool.queued === 0 ? [] : served.flatMap((name) => waiting.get(name) ?? []);
     // Several pools may serve a checkout. It is listed at the first.
     if (queued.length > 0) for (const name of served) waiting.delete(name);
-    const held = oncePerShare(grants.get(`${pool.feature} ${pool.version}`) ?? []);
+    const taken = grants.get(`${pool.feature} ${pool.version}`) ?? [];
+    const held = oncePerShare(taken.filter(({ booked }) => booked === undefined));
     // Several suites may stand for one version of a feature.
     grants.delete(`${pool.feature} ${pool.version}`);
-    const { reservations = [] } = pool;
+    // Booked seats that no checkout uses are in use without a holder, like reserved seats.
+    const booked = taken.filter(({ booked: seats, count }) => seats !== undefined && count > 0);
+    const reservations = [
+      ...(pool.reservations ?? []),
+      ...booked.map(({ user, count }) => ({ by: 'booking', name: user, count })),
+    ];
     if (held.length + reservations.length + queued.length === 0) return [];
     return [
       `  "${pool.feature}" v${pool.version}, vendor: ${shared.vendor}, expiry: ${expiryText(pool)}`,

@@ -61,9 +61,19 @@ export const checkoutSchema = z.strictObject({
   ...sessionRequest,
   ...checkoutItem,
   opening,
-  /** Further features, each once, granted together or not at all. Not with `waitMs`; from protocol version 2 on. */
+  /** Further features, each once, granted together or not at all. With `waitMs` only in a booking; from protocol version 2 on. */
   more: moreItems.optional(),
   waitMs: z.number().min(0).max(protocolLimits.waitMsMax).optional(),
+  /**
+   * The key of a booking to take the seats from. An unknown key is ignored. Only to servers whose welcome has
+   * `bookings`, like `book`.
+   */
+  booking: id128Schema.optional(),
+  /**
+   * Makes a booking: the grants hold seats for checkouts that show `key`, and are not for use. With `takeOver` it
+   * replaces an equal booking that the same holder has in another session.
+   */
+  book: z.strictObject({ key: id128Schema, takeOver: z.boolean().optional() }).optional(),
 });
 
 /**

@@ -54,6 +54,8 @@ export const welcomeSchema = z.object({
   relays: z.boolean().optional(),
   /** The server is drained or has an alarm: clients should prefer another. */
   avoid: z.boolean().optional(),
+  /** The server accepts `booking` and `book` in a checkout. */
+  bookings: z.boolean().optional(),
   /** All servers, with the addresses that clients may connect to. */
   servers: z.array(controlHintSchema),
   settings: z.object({

@@ -213,6 +213,8 @@ export const statusReportSchema = z.object({
       queued: z.int(),
       /** Seats in `inUse` that are borrowed. */
       borrowed: z.int().optional(),
+      /** Seats in `inUse` that are booked, and that no checkout uses now. */
+      booked: z.int().optional(),
       /** Seats that the policy keeps free for certain clients: of `free`, and beyond that of the overdraft. */
       reserved: z.int().optional(),
       /** For whom: `by` is the key of the rule, such as `user` or `group`. Names are masked like those of holders. */
@@ -277,6 +279,10 @@ export const statusReportSchema = z.object({
       share: z.string().optional(),
       /** Absent if the grant takes seats of the feature itself. */
       takes: takesSchema.optional(),
+      /** For a booking: the seats that were booked. `count` of them are not used by any checkout now. */
+      booked: z.int().optional(),
+      /** Its seats were drawn from a booking. */
+      fromBooking: z.boolean().optional(),
       /** For `lic remove`; only if users and hosts are shown. */
       session: z.string().optional(),
       inGrace: z.boolean().optional(),

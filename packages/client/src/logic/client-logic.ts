@@ -33,6 +33,8 @@ export interface LogicOptions {
   readonly schemes: readonly string[];
   readonly identity: Identity;
   readonly timing: LogicTiming;
+  /** The key that checkouts show. */
+  readonly booking?: string | undefined;
 }
 
 /**
@@ -393,9 +395,9 @@ export class ClientLogic {
   }
 
   #newSession(): Session {
-    const { identity } = this.#options;
+    const { identity, booking } = this.#options;
     const emit = (output: Output) => void this.#outputs.push(output);
-    return new Session({ entropy: this.#entropy, identity, emit, nextId: () => this.#nextId++ });
+    return new Session({ entropy: this.#entropy, identity, booking, emit, nextId: () => this.#nextId++ });
   }
 
   #newContext(): HandlerContext {

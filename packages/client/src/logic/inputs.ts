@@ -1,5 +1,5 @@
 import type { CloseReason } from '@lic/interfaces';
-import type { AdminRequest, BorrowMessage, ServerMessage, WelcomeMessage } from '@lic/protocol';
+import type { AdminRequest, BorrowMessage, CheckoutMessage, ServerMessage, WelcomeMessage } from '@lic/protocol';
 import type { KnownLicenses } from './grants/known-license.ts';
 
 /**
@@ -32,6 +32,8 @@ export interface WantedFeature {
   readonly count: number;
   /** The smallest acceptable count. Default: `count`. */
   readonly countMin?: number | undefined;
+  /** Set for each feature of a booking. */
+  readonly book?: CheckoutMessage['book'];
 }
 
 /** A checkout, borrow or consumption. */

@@ -129,6 +129,8 @@ function handleAnswer(
     case 'granted':
       if (request !== undefined && numbersOf(request.body) > 1)
         handleGrantedAll(context, link, request, [message.grant, ...(message.more ?? [])]);
+      // The grants of a queued booking are announced one by one. A resume lists them together.
+      else if (checkouts.queuedWith(message.seq) !== undefined) session.unbind();
       else handleGranted(context, link, { seq: message.seq, request }, message.grant);
       break;
     case 'queued':
@@ -275,7 +277,7 @@ function handleResumed(context: HandlerContext, link: ServerLink, message: Messa
   session.confirm(sentMs, clocks, message.leaseExtensionMs);
   const together = new Map<Request, WireGrant[]>();
   for (const grant of message.grants) {
-    const request = session.requests.carrying(grant.checkoutSeq);
+    const request = session.requests.carrying(grant.checkoutSeq) ?? checkouts.queuedWith(grant.checkoutSeq);
     if (request !== undefined && numbersOf(request.body) > 1) {
       const others = together.get(request);
       if (others === undefined) together.set(request, [grant]);

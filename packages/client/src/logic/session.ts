@@ -15,6 +15,7 @@ export interface BoundLink {
   readonly term: number;
   /** The server is a stand-by that relays. */
   readonly isRelay: boolean;
+  readonly knowsBookings: boolean;
 }
 
 /** A pending binding: the first request of a new session, or a resume. */
@@ -26,6 +27,7 @@ interface Binding extends BoundLink {
 export interface SessionParts {
   readonly entropy: Entropy;
   readonly identity: Identity;
+  readonly booking?: string | undefined;
   readonly emit: Emit;
   /** Message ids, unique in a client. */
   readonly nextId: () => number;
@@ -214,7 +216,8 @@ export class Session {
   flush(nowMs: number): void {
     const target = this.#binding === null ? this.#bound : this.#binding.isOpening ? this.#binding : null;
     if (target === null || !this.requests.hasUnsent) return;
-    const envelope = { session: this.id, epoch: this.#epoch, opening: () => this.#opening() };
+    const booking = target.knowsBookings ? this.#parts.booking : undefined;
+    const envelope = { session: this.id, epoch: this.#epoch, booking, opening: () => this.#opening() };
     this.requests.flush(nowMs, envelope, this.#parts.nextId, (message) => this.#send(target.link, message));
   }
 
@@ -236,4 +239,5 @@ const boundLinkOf = (link: ServerLink): BoundLink => ({
   link: link.id,
   term: link.term,
   isRelay: link.state !== 'in-control',
+  knowsBookings: link.knowsBookings,
 });

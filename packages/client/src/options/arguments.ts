@@ -40,7 +40,10 @@ export function checkOptions(options: unknown, call: string, known: ReadonlySet<
 }
 
 /** Checks a call's option names and its options for waiting. Throws the signal's reason if it is already aborted. */
-export function checkCall(call: 'checkout' | 'checkoutAll' | 'consume' | 'borrow', options: CheckoutOptions): void {
+export function checkCall(
+  call: 'checkout' | 'checkoutAll' | 'book' | 'consume' | 'borrow',
+  options: CheckoutOptions,
+): void {
   checkOptions(options, call, optionNames[call]);
   const { wait, failFast, signal, onQueued } = options;
   if (wait !== undefined) checkNumber(wait, 'wait', 0, protocolLimits.waitMsMax);
@@ -66,7 +69,7 @@ export function checkMethods(value: unknown, argument: string, methods: readonly
 export function checkedRequest(
   feature: string,
   { version, releasedAt, display, shareKey, count = 1, countMin }: Omit<FeatureRequest, 'feature'>,
-): WantedFeature {
+): Omit<WantedFeature, 'book'> {
   checkName(feature, 'feature');
   if (version !== undefined) checkName(version, 'version');
   if (releasedAt !== undefined) checkRelease(releasedAt);
@@ -89,7 +92,7 @@ export function checkedEnd({ for: forMs, until }: BorrowOptions): BorrowMessage[
   return { atMs };
 }
 
-export function checkedSeveral(wanted: readonly FeatureRequest[]): readonly WantedFeature[] {
+export function checkedSeveral(wanted: readonly FeatureRequest[]): readonly Omit<WantedFeature, 'book'>[] {
   if (!isListOfObjects(wanted)) throw mustBe('wanted', "a list such as [{ feature: 'compare' }]", wanted);
   const requests = wanted.map((one) => checkedRequest(one.feature, one));
   const featuresMax = 1 + protocolLimits.moreFeaturesMax;

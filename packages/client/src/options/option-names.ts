@@ -1,4 +1,11 @@
-import type { BorrowOptions, CheckoutOptions, ClientOptions, ConsumeOptions, FeatureRequest } from './options.ts';
+import type {
+  BookOptions,
+  BorrowOptions,
+  CheckoutOptions,
+  ClientOptions,
+  ConsumeOptions,
+  FeatureRequest,
+} from './options.ts';
 
 /** The names of all options of a type. The compiler refuses a list that lacks one. */
 export function namesOf<Options>(names: Record<keyof Options, true>): ReadonlySet<string> {
@@ -30,6 +37,7 @@ export const optionNames = {
     controlWaitMs: true,
     connectTimeoutMs: true,
     agent: true,
+    booking: true,
   }),
   request: namesOf<FeatureRequest>(request),
   checkout: namesOf<CheckoutOptions>({
@@ -41,6 +49,7 @@ export const optionNames = {
     onQueued: true,
   }),
   checkoutAll: new Set(['signal', 'failFast']),
+  book: namesOf<BookOptions>({ key: true, takeOver: true, wait: true, signal: true, onQueued: true }),
   consume: namesOf<ConsumeOptions>({ ...request, signal: true }),
   borrow: namesOf<BorrowOptions>({ ...request, store: true, for: true, until: true, signal: true }),
 };

@@ -63,6 +63,11 @@ export type ClientOptions = TrustOptions & {
   readonly connectTimeoutMs?: number;
   /** Name and version of the product, for the servers' logs. */
   readonly agent?: string;
+  /**
+   * The key of a booking, from which checkouts take their seats if it has them. Default: the environment variable
+   * `LIC_BOOKING`, which `false` ignores.
+   */
+  readonly booking?: string | false;
 };
 
 /** The seats of one feature in a checkout. */
@@ -121,6 +126,14 @@ export interface CheckoutOptions extends SeatOptions {
    * not opened for checkouts yet.
    */
   readonly onQueued?: (status: { readonly position: number; readonly opensInMs?: number }) => void;
+}
+
+/** Options of {@link BookingClient.book}. */
+export interface BookOptions extends Pick<CheckoutOptions, 'wait' | 'signal' | 'onQueued'> {
+  /** The secret that the job's checkouts show: 16 random bytes in base64url. */
+  readonly key: string;
+  /** Replaces an equal booking that the same identity made under this key, for a scheduler that has restarted. */
+  readonly takeOver?: boolean;
 }
 
 /** Options of {@link Client.consume}. `count` and `countMin` are units. */

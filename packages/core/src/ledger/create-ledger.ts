@@ -6,6 +6,7 @@ import type { PolicyDocument } from '../policy/document.ts';
 import { administratorBy } from './apply/administrator-commands.ts';
 import { applyCommand, notFormed } from './apply/apply-command.ts';
 import { installable } from './apply/license-commands.ts';
+import { withoutBookings } from './bookings/without-bookings.ts';
 import { borrowBy } from './borrows/borrow-records.ts';
 import { viewReturns } from './borrows/early-returns.ts';
 import { type Assignable, assignableIn } from './checkout/serve-queue.ts';
@@ -13,6 +14,7 @@ import { decodeCommand } from './commands/command-codec.ts';
 import type { InitializeCommand, InstallCommand, LedgerCommand } from './commands/commands.ts';
 import {
   acknowledgementsVersion,
+  bookingsVersion,
   directoryVersion,
   firstBackupVersion,
   incidentsVersion,
@@ -120,7 +122,8 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews {
       const fits = versionMax >= firstBackupVersion && license !== null && !limitsReturns(license);
       // What differs between snapshots of these ledger versions is decided synchronously.
       if (fits) state.version = Math.min(version, versionMax);
-      const taken = { hash: state.hash(), chunks: snapshot() };
+      const take = () => ({ hash: state.hash(), chunks: snapshot() });
+      const taken = state.version < version && state.version < bookingsVersion ? withoutBookings(state, take) : take();
       state.version = version;
       return taken;
     },

@@ -8,6 +8,7 @@ import { commandOf } from './testing/model/model-commands.ts';
 import { features } from './testing/model/model-licenses.ts';
 import { withoutIds } from './testing/model/model-replies.ts';
 import {
+  bookingStepArbitrary,
   coveredStepArbitrary,
   namedStepArbitrary,
   type Step,
@@ -96,6 +97,7 @@ describe('the ledger against its reference model', () => {
     ['shared and lingering', sharingStepArbitrary],
     ['suite and token', coveredStepArbitrary],
     ['named', namedStepArbitrary],
+    ['booked', bookingStepArbitrary],
   ])(
     'gives the same replies, queues and state for any command sequence, with %s seats',
     {

@@ -42,7 +42,8 @@ export type UsageRecord =
   | { readonly kind: 'membersDropped'; readonly group: string }
   /**
    * `place`: the id of the queue entry that became this grant. `share`: grants with the same value use the same seats.
-   * `project`: as reported by the client.
+   * `project`: as reported by the client. `booked`: it is a booking of that many seats. `fromBooking`: its seats were
+   * drawn from a booking.
    */
   | ({
       readonly kind: 'granted';
@@ -51,7 +52,11 @@ export type UsageRecord =
       readonly project?: string;
       readonly overdraft?: true;
       readonly inGrace?: true;
+      readonly booked?: number;
+      readonly fromBooking?: true;
     } & RecordedSeats)
+  /** Seats were drawn from a booking or returned to it: `count` of its seats are unused now. */
+  | ({ readonly kind: 'booked' } & RecordedSeats)
   /** `times`: the number of equal denials since their previous record, if more than one. */
   | ({ readonly kind: 'denied'; readonly times?: number } & DeniedRequest)
   | {

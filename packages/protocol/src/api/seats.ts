@@ -45,7 +45,7 @@ export const seatVerbs = {
   checkout: {
     description:
       'Takes seats of one feature, or of several together. With `waitMs` it waits in the queue: repeat the request while the answer is QUEUED',
-    input: checkoutSchema.omit(ofSession).extend({ key, ...who, count, more: more.optional() }),
+    input: checkoutSchema.omit({ ...ofSession, book: true }).extend({ key, ...who, count, more: more.optional() }),
     output: heldSchema,
   },
   renew: {

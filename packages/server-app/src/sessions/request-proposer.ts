@@ -1,4 +1,4 @@
-import { type LedgerResult, termsVersion } from '@lic/core';
+import { bookingsVersion, type LedgerResult, termsVersion } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
 import type { BorrowMessage, CheckoutMessage, ConsumeMessage, ControlHint, SessionMessage } from '@lic/protocol';
 import type { MemberContext } from '../cluster/replica/context.ts';
@@ -48,6 +48,8 @@ export class RequestProposer {
   proposeRequest(link: ClientLink, message: SessionMessage): Promise<LedgerResult | undefined> {
     switch (message.t) {
       case 'checkout':
+        if (message.book && !this.isInForce(link, message.id, { what: 'To book', version: bookingsVersion }))
+          return refused;
         return this.#proposeCheckout(link, message);
       case 'borrow':
         if (!this.isInForce(link, message.id, { what: 'To borrow', version: termsVersion })) return refused;
@@ -111,9 +113,11 @@ export class RequestProposer {
   #proposeCheckout(link: ClientLink, message: CheckoutMessage): Promise<LedgerResult | undefined> {
     const { ledger, queue, shares } = this.#parts;
     const { feature, more = [] } = message;
+    const features = [feature, ...more.map((item) => item.feature)];
     // A client that may not wait is granted or denied at once: its sequence number has to be used either way.
-    const waitMs = message.waitMs !== undefined && shares.mayWait(link.address, feature) ? message.waitMs : 0;
-    const context = this.contextOf([feature, ...more.map((item) => item.feature)], knownHost(link));
+    const mayWait = (name: string) => shares.mayWait(link.address, name);
+    const waitMs = message.waitMs !== undefined && features.every(mayWait) ? message.waitMs : 0;
+    const context = this.contextOf(features, knownHost(link));
     const why = notInForce(ledger.summary(), { more, isHalted: context.isHalted });
     if (why !== undefined) {
       link.send(errorReply('NOT_READY', why, { id: message.id }));

@@ -24,13 +24,13 @@ export interface RequestContext {
   readonly address?: string | undefined;
 }
 
-/** Makes the command of a checkout. The log only gets a hash of the session's secret. */
+/** Makes the command of a checkout. The log only gets hashes of the session's secret and of a booking's key. */
 export function checkoutCommand(
   message: CheckoutMessage,
   { isPastQueue, isHalted, address }: RequestContext,
   waitMs = message.waitMs ?? 0,
 ): Unstamped<CheckoutCommand> {
-  const { session, seq, awaited, attempt, epoch, feature, count, opening, more } = message;
+  const { session, seq, awaited, attempt, epoch, feature, count, opening, more, book, booking } = message;
   const command: Writable<Unstamped<CheckoutCommand>> = {
     kind: 'checkout',
     session,
@@ -45,6 +45,10 @@ export function checkoutCommand(
   if (opening !== undefined) command.opening = openingOf(opening);
   if (more !== undefined) command.more = more.map(itemOf);
   if (address !== undefined) command.address = address;
+  const key = book?.key ?? booking;
+  if (key !== undefined) command.booking = sha256Hex(key);
+  if (book !== undefined) command.book = true;
+  if (book?.takeOver === true) command.takeOver = true;
   if (waitMs > 0) command.waitMs = waitMs;
   if (isPastQueue) command.pastQueue = true;
   if (isHalted) command.isHalted = true;

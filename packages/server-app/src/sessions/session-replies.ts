@@ -92,6 +92,7 @@ export function wireGrant(grant: GrantView): WireGrant {
     takes,
     vendorData,
     ending,
+    booked,
   } = grant;
   // Clients see only these two states.
   const state = grant.state === 'ending' ? 'ending' : 'active';
@@ -100,7 +101,9 @@ export function wireGrant(grant: GrantView): WireGrant {
   if (inGrace !== undefined) shown.inGrace = inGrace;
   if (overdraft !== undefined) shown.overdraft = overdraft;
   if (share !== undefined) shown.share = share;
-  if (takes !== undefined) shown.takes = takes;
+  // The holder of a booking is told what it booked, however many seats checkouts have drawn.
+  if (booked !== undefined) shown.count = booked.count;
+  if (takes !== undefined) shown.takes = booked === undefined ? takes : { ...takes, count: booked.seats };
   if (vendorData !== undefined) shown.vendorData = vendorData;
   return ending === undefined ? shown : { ...shown, ending };
 }

@@ -55,6 +55,7 @@ export const plantedSeeds: Readonly<Record<string, RecordedSeed>> = {
   'seat-oversold': { seed: 1, seconds: 8, seeds: 1, promise: 'I2' },
   'seat-withheld': { seed: 1, seconds: 8, seeds: 1, promise: 'rules' },
   'seat-leaks': { seed: 1, seconds: 8, seeds: 1, promise: 'rules' },
+  'booked-seat-drawn-twice': { seed: 1, seconds: 6, seeds: 1, promise: 'I2' },
   'borrow-freed-early': { seed: 3, seconds: 8, seeds: 3, promise: 'I3' },
   'borrow-by-wall-clock-alone': { seed: 4, seconds: 8, seeds: 3, promise: 'I3' },
   'returned-while-in-use': { seed: 3, seconds: 8, seeds: 3, promise: 'I3' },

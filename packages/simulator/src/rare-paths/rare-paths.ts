@@ -79,6 +79,8 @@ export const rarePaths = {
   borrowerDied: 'a process died while it borrowed or gave back',
   borrowAskedAgain: 'a borrow was asked for again and was the same',
   borrowExpired: 'borrowed seats came free without a return',
+  drawn: 'a checkout drew seats from a booking',
+  bookedFromQueue: 'a booking was served from the queue',
   consumed: 'units of a metered feature were used',
   usedUp: 'too few units of a metered feature were left',
   consumptionRepeated: 'a consumption was asked for again and cost nothing more',

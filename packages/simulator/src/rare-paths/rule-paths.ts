@@ -103,6 +103,8 @@ export class RulePaths {
     const { version, share, takes, feature, count } = grant;
     if (fromQueue && count < (this.#waited.get(keyOf(grant)) ?? 0)) this.#reach('partFromQueue');
     if (grant.overdraft === true) this.#reach('overdrawn');
+    if (grant.fromBooking === true) this.#reach('drawn');
+    if (grant.booked !== undefined && fromQueue) this.#reach('bookedFromQueue');
     if (grant.inGrace === true) this.#reach('graceTaken');
     if (version === packagedVersion) this.#reach('packageTaken');
     if (takes !== undefined && fromQueue) this.#reach('coveredFromQueue');

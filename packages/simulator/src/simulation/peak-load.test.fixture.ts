@@ -40,6 +40,7 @@ export function peakLoad({ clients, each, seconds, faults = [] }: PeakLoadOption
       hold: { minMs: 100, maxMs: 3_000 },
       waitMsMax: 0,
       travellers: 0,
+      jobs: 0,
       metered: [],
       consumers: 0,
       costs: {

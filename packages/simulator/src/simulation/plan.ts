@@ -44,6 +44,8 @@ export const planSchema = z.strictObject({
   waitMsMax: ms,
   /** The number of laptop users, who borrow. */
   travellers: z.int().min(0).default(0),
+  /** The number of jobs whose seats are booked at a time. */
+  jobs: z.int().min(0).default(0),
   /** Metered features of every license, and the number of products that use each. */
   metered: z.array(licenseFeatureSchema).default([]),
   consumers: z.int().min(0).default(0),
@@ -76,6 +78,8 @@ const aloneShare = 0.08;
 const calmShare = 0.15;
 /** Share of the seeds with travellers. */
 const travelShare = 0.4;
+/** Share of the seeds with jobs. */
+const jobsShare = 0.3;
 /** Share of the seeds with a metered feature. */
 const meteredShare = 0.35;
 /** Share of the seeds with tens of clients. */
@@ -94,6 +98,7 @@ export function generatePlan(random: SeededRandom): Plan {
   const travellers = travels.chance(travelShare) ? travels.between(1, 2) : 0;
   const features = generateFeatures(random);
   const meters = random.fork('meters');
+  const jobs = random.fork('jobs');
   const isMetered = meters.chance(meteredShare);
   return {
     servers: random.chance(aloneShare) ? 1 : 3,
@@ -125,6 +130,7 @@ export function generatePlan(random: SeededRandom): Plan {
     hold: { minMs: 0, maxMs: random.pick([300, 3_000, 20_000]) },
     waitMsMax: random.pick([0, 2_000, 10_000]),
     travellers,
+    jobs: jobs.chance(jobsShare) ? jobs.between(1, 3) : 0,
     metered: isMetered ? [generateMetered(meters)] : [],
     consumers: isMetered ? meters.between(1, 3) : 0,
     held: [],

@@ -3,6 +3,7 @@ import type { LedgerResult } from '@lic/core';
 import type { StateMachine } from '@lic/interfaces';
 import { checkAddress } from '../checks/address-checks.ts';
 import { asCounted, Beliefs } from '../checks/beliefs.ts';
+import { checkBookings } from '../checks/booking-checks.ts';
 import { ConsensusChecks } from '../checks/consensus-checks.ts';
 import { CoverageChecks } from '../checks/coverage-checks.ts';
 import { KeptChecks } from '../checks/kept-checks.ts';
@@ -79,6 +80,7 @@ export class RunChecks {
         this.meters.applied(result);
         this.rightful.applied(entry);
         checkAddress(entry, fail);
+        checkBookings(entry, fail);
         rules.applied(entry);
         rulePaths.applied(entry, rules.model);
       },

@@ -11,6 +11,7 @@ import type { RarePath } from '../rare-paths/rare-paths.ts';
 import type { Plan } from '../simulation/plan.ts';
 import type { CallObserver } from './client-calls.ts';
 import { Consumer } from './consumer.ts';
+import { Jobs } from './jobs.ts';
 import { NamedUsers } from './named-users.ts';
 import { Product } from './product.ts';
 import { SeatHolders } from './seat-holders.ts';
@@ -40,14 +41,15 @@ export interface PopulationParts {
 }
 
 /**
- * All clients of a run: products that come and go, laptops that borrow, products that use units, named users, and the
- * holders that fill all seats of a feature.
+ * All clients of a run: products that come and go, laptops that borrow, products that use units, named users, booked
+ * jobs, and the holders that fill all seats of a feature.
  */
 export class Population {
   readonly #parts: PopulationParts;
   #products: readonly Product[] = [];
   #namedUsers: NamedUsers | undefined;
   #seatHolders: SeatHolders | undefined;
+  #jobs: Jobs | undefined;
   /** Keyed by slot: the number of products that have used it. */
   readonly #lives = new Map<number, number>();
   #callsMade = 0;
@@ -65,7 +67,10 @@ export class Population {
 
   /** The clients that hold seats until they are stopped. */
   get holders(): readonly Pick<Product, 'stop'>[] {
-    return [...this.#products, ...[this.#namedUsers, this.#seatHolders].filter((party) => party !== undefined)];
+    return [
+      ...this.#products,
+      ...[this.#namedUsers, this.#seatHolders, this.#jobs].filter((party) => party !== undefined),
+    ];
   }
 
   /** `slots`: one product for each. */
@@ -77,6 +82,7 @@ export class Population {
       for (let at = 1; at <= plan.consumers; at++) this.#addConsumer(`consumer-${at}`, name);
     if (plan.features.some(({ named }) => named !== undefined)) this.#addNamedUsers();
     if (plan.held.length > 0) this.#addSeatHolders();
+    if (plan.jobs > 0) this.#addJobs();
   }
 
   /** Starts a new product in place of one that has died. */
@@ -133,6 +139,11 @@ export class Population {
   #addNamedUsers(): void {
     this.#namedUsers = new NamedUsers({ ...this.#parts, random: this.#parts.world.random.fork('named users') });
     this.#namedUsers.start();
+  }
+
+  #addJobs(): void {
+    this.#jobs = new Jobs({ ...this.#parts, servers: this.#addresses, random: this.#parts.world.random.fork('jobs') });
+    this.#jobs.start();
   }
 
   #addSeatHolders(): void {

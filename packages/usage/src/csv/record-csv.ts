@@ -33,6 +33,8 @@ export const recordCsvColumns = {
   about: 'a summary of the request',
   done: 'when the action was carried out, if it was recorded later',
   project: 'for a grant or borrow: the project that its client has named',
+  booked: 'for a booking: the seats that were booked',
+  fromBooking: '`true` if the seats of a grant were drawn from a booking',
 } as const;
 
 type Column = keyof typeof recordCsvColumns;

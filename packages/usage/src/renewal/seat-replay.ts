@@ -73,7 +73,7 @@ export class SeatReplay {
 
   take(record: SeatRecord, atMs: number): void {
     this.#advanceTo(atMs);
-    const isShared = 'share' in record && record.inUse <= this.#inUse;
+    const isShared = ('share' in record || 'fromBooking' in record) && record.inUse <= this.#inUse;
     if (record.kind === 'ended') {
       this.#ended.grants++;
       this.#ended.ms += atMs - Date.parse(record.since);

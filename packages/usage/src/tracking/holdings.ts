@@ -53,6 +53,13 @@ export class Holdings {
     else split(entryOf(this.#shares, record.share, () => new Set()).add(holding), atMs);
   }
 
+  /** The unused seats of a booking have changed. */
+  recount({ grant, count, takes }: SeatRecord, atMs: number): void {
+    const holding = this.#byId.get(grant);
+    if (holding !== undefined)
+      this.add({ ...holding.record, count, ...(takes && { takes }) }, holding.gauge, holding.use, atMs);
+  }
+
   /** Returns undefined if the holding is not known. */
   remove(id: string, atMs: number): Holding | undefined {
     const holding = this.#byId.get(id);

@@ -81,6 +81,9 @@ export class SeatTracker {
       case 'borrowEnded':
         this.#endGrant(record, gauge, atMs);
         return;
+      case 'booked':
+        this.#holdings.recount(record, atMs);
+        return;
       case 'lingering':
         this.#linger(record, gauge, atMs);
         return;

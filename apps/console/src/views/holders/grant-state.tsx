@@ -9,11 +9,13 @@ const silenceText = (ms: number) => (ms < 120_000 ? `${Math.floor(ms / 1_000)} s
 
 /** What a holder is doing, and what is special about its grant. */
 export function GrantState({ grant }: { readonly grant: Grant }) {
-  const { state, until, silentMs, takes, share, inGrace, overdraft } = grant;
+  const { state, until, silentMs, takes, share, inGrace, overdraft, count, booked, fromBooking } = grant;
   const notes = [
     until && `${elapsedText(Date.parse(until) - nowMs.value)} left`,
     state === 'ending' && silentMs !== undefined && 'ending',
     takes && `${takes.count} from ${takes.feature}`,
+    booked !== undefined && `${count} of ${booked} unused`,
+    fromBooking && 'from a booking',
     share && 'shared',
     inGrace && 'in grace',
     overdraft && 'overdraft',
@@ -26,10 +28,11 @@ export function GrantState({ grant }: { readonly grant: Grant }) {
   );
 }
 
-function conditionOf({ state, silentMs, idleMs }: Grant) {
+function conditionOf({ state, silentMs, idleMs, booked }: Grant) {
   if (silentMs !== undefined) return <Badge tone="critical">Silent for {silenceText(silentMs)}</Badge>;
   if (idleMs !== undefined) return <Badge tone="warning">Idle for {elapsedText(idleMs)}</Badge>;
   if (state === 'borrowed') return <Badge tone="info">Borrowed</Badge>;
+  if (state === 'active' && booked !== undefined) return <Badge tone="info">Booked</Badge>;
   if (state === 'lingering') return <Badge>Lingering</Badge>;
   return state === 'ending' ? <Badge tone="warning">Ending</Badge> : <span class="muted">Active</span>;
 }

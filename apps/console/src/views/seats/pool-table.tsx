@@ -38,6 +38,7 @@ export function PoolTable({ pools, filter, limit }: PoolTableProps) {
     featureColumn,
     { title: 'Now', kind: 'state', cell: availability },
     { title: 'In use', hint: 'Sorts the busiest first', sortBy: (pool) => -demandOf(pool), cell: inUse },
+    ...(pools.some(({ booked }) => booked !== undefined) ? [bookedColumn] : []),
     {
       title: 'Reserved',
       hint: 'Free seats that only certain clients can get',
@@ -68,6 +69,14 @@ export function PoolTable({ pools, filter, limit }: PoolTableProps) {
     />
   );
 }
+
+const bookedColumn: Column<Pool> = {
+  title: 'Booked',
+  hint: 'Seats in use that are booked for jobs, and that no checkout uses now',
+  kind: 'number',
+  sortBy: ({ booked = 0 }) => booked,
+  cell: ({ booked = 0 }) => countCell(booked),
+};
 
 export const featureColumn: Column<Pool> = {
   title: 'Feature',

@@ -37,6 +37,8 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
   },
   checkout: { ...seats, local: ['agent'] },
   run: { ...seats, local: ['agent', 'onLost', 'grace', 'offline', 'verbose'] },
+  // A job shows its key over HTTP too, but only the protocol makes bookings.
+  book: seats,
   agent: { ...seats, local: ['socket', 'keep'] },
   borrow: { paths: ['borrow', 'present'], as: { for: 'inMs', until: 'atMs', present: 'token' }, local: ['file'] },
   return: { paths: ['return', 'admin/return'], local: ['file'] },

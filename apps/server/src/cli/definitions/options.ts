@@ -68,7 +68,7 @@ export const withOwnSeatOptions = (command: Command): Command =>
     .option('--display <display>', "the display of the user's session, for licenses and policies that use it");
 
 /** Records the order of `--feature`, `--count` and `--count-min` in the option `countArguments`, for `featureCounts`. */
-function withCountOrder(command: Command): Command {
+export function withCountOrder(command: Command): Command {
   const given: CountArgument[] = [];
   for (const option of ['feature', 'count', 'count-min'] as const)
     command.on(`option:${option}`, (value: string) => given.push({ option, value }));

@@ -7,15 +7,25 @@ import {
   wholeNumber,
   withAdminOptions,
   withClientOptions,
+  withCountOrder,
   withOwnSeatOptions,
   withSeatOptions,
   withServerOptions,
 } from './options.ts';
 
-const withPurposeOptions = (command: Command): Command =>
+const withPolicyOptions = (command: Command): Command =>
   command
     .option('--project <project>', 'the project that the seats are for, matched by policy rules')
-    .option('--product <product>', 'the product that uses the seats, matched by policy rules')
+    .option('--product <product>', 'the product that uses the seats, matched by policy rules');
+
+/** A command that runs a program exits with a code of its own after a usage error, which programs rarely use. */
+const asProxy = (command: Command): Command =>
+  command.passThroughOptions().exitOverride((error) => {
+    throw new CommanderError(error.exitCode === 0 ? 0 : runCodes.failed, error.code, error.message);
+  });
+
+const withPurposeOptions = (command: Command): Command =>
+  withPolicyOptions(command)
     .option(
       '--agent',
       'use the local agent at its default socket; an agent named in LIC_AGENT is used without this option',
@@ -85,7 +95,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
       'the feature (repeatable: all are granted, or none); a single --count applies to all, or each is followed by its own',
       collect,
     );
-  withPurposeOptions(withSeatOptions(withServerOptions(run)))
+  withPurposeOptions(withSeatOptions(withServerOptions(asProxy(run))))
     .addOption(
       new Option(
         '--on-lost <what>',
@@ -101,11 +111,21 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
       seconds,
     )
     .option('--verbose', 'also report events that need no action, such as a change of control')
-    .passThroughOptions()
-    .exitOverride((error) => {
-      throw new CommanderError(error.exitCode === 0 ? 0 : runCodes.failed, error.code, error.message);
-    })
     .action(runs(() => import('../seats/run.ts'), 'run'));
+
+  const book = addCommand(
+    'book <command...>',
+    "book seats, then run a job whose checkouts take them from the booking; the exit code is the job's",
+  )
+    .usage('--feature <feature> [options] -- <command> [args...]')
+    .requiredOption(
+      '--feature <feature>',
+      'the feature (repeatable: all are booked, or none); a single --count applies to all, or each is followed by its own',
+      collect,
+    );
+  withPolicyOptions(withCountOrder(withOwnSeatOptions(withServerOptions(asProxy(book)))))
+    .option('--wait <seconds>', 'wait in the queue until the seats of all features are free', seconds)
+    .action(runs(() => import('../seats/book.ts'), 'book'));
 
   const loadAgent = () => import('../seats/agent.ts');
   const agent = addCommand(

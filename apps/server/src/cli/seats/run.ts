@@ -97,14 +97,15 @@ async function supervise(
 }
 
 /** The environment variables that tell the program what was granted. */
-const seatVariables = ({ grants }: HeldSeats): NodeJS.ProcessEnv => ({
+export const seatVariables = ({ grants }: HeldSeats): NodeJS.ProcessEnv => ({
   LIC_SEATS: String(grants[0]?.count),
   LIC_FEATURE_SEATS: grants.map(({ feature, count }) => `${feature}:${count}`).join(','),
 });
 
 const ended = (code: number): ProgramEnd => ({ code, signal: null });
 
-function queueReporter({ features }: SeatRequest): (place: QueuePlace) => void {
+/** Says once that the command waits. */
+export function queueReporter({ features }: SeatRequest): (place: QueuePlace) => void {
   let isReported = false;
   return ({ position, opensInMs }) => {
     const where =
@@ -116,7 +117,8 @@ function queueReporter({ features }: SeatRequest): (place: QueuePlace) => void {
   };
 }
 
-function sayRefused({ code, message, ...facts }: Refusal): void {
+/** Says why no seat was granted. */
+export function sayRefused({ code, message, ...facts }: Refusal): void {
   say(`no seat: ${plain(message)} (${code})`);
   for (const line of denialLines(facts, runtime.now())) say(`  ${line}`);
 }

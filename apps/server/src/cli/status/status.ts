@@ -92,10 +92,10 @@ export function showStatus(report: StatusReport): void {
   for (const text of connectionTexts(report.servers)) print(style('dim', text));
   if (report.pools.length > 0) {
     print('');
-    const hasReserved = report.pools.some(({ reserved }) => reserved !== undefined);
+    const kept = keptColumns.filter((column) => report.pools.some((pool) => pool[column] !== undefined));
     printTable(
-      ['FEATURE', 'VERSION', 'SEATS', 'IN USE', ...(hasReserved ? ['RESERVED'] : []), 'FREE', 'WAITING', 'UNTIL'],
-      report.pools.map((pool) => poolRow(pool, report, hasReserved)),
+      ['FEATURE', 'VERSION', 'SEATS', 'IN USE', ...kept.map((name) => name.toUpperCase()), 'FREE', 'WAITING', 'UNTIL'],
+      report.pools.map((pool) => poolRow(pool, report, kept)),
     );
   }
   for (const pool of report.pools)
@@ -112,7 +112,22 @@ export function showStatus(report: StatusReport): void {
   printTable(
     ['GRANT', 'FEATURE', 'SEATS', 'USER', 'HOST', 'HELD FOR', 'STATE'],
     report.grants.map(
-      ({ id, feature, count, user, host, since, state, inGrace, overdraft, share, takes, relayedBy }) => [
+      ({
+        id,
+        feature,
+        count,
+        user,
+        host,
+        since,
+        state,
+        inGrace,
+        overdraft,
+        share,
+        takes,
+        relayedBy,
+        booked,
+        fromBooking,
+      }) => [
         id,
         feature,
         String(count),
@@ -120,7 +135,9 @@ export function showStatus(report: StatusReport): void {
         plain(host),
         spanText(nowMs - Date.parse(since)),
         [
-          state,
+          ...(booked === undefined || state !== 'active' ? [state] : []),
+          ...(booked === undefined ? [] : [`booking of ${booked}`]),
+          ...(fromBooking === true ? ['from a booking'] : []),
           ...(takes === undefined ? [] : [`takes ${takes.count} of ${takes.feature}`]),
           ...(share === undefined ? [] : ['shared']),
           ...(inGrace === true ? ['grace'] : []),
@@ -169,8 +186,12 @@ function isNoneReached({ servers }: StatusReport): boolean {
   return servers.every(({ state }) => state === 'unreachable');
 }
 
+/** Columns that are shown only if some pool has such seats. */
+const keptColumns = ['booked', 'reserved'] as const;
+type KeptColumns = readonly (typeof keptColumns)[number][];
+
 /** `FREE` is what anybody can get, so unlike the report's `free` it leaves out reserved and named seats. */
-function poolRow(pool: StatusReport['pools'][number], report: StatusReport, hasReserved: boolean): readonly string[] {
+function poolRow(pool: StatusReport['pools'][number], report: StatusReport, kept: KeptColumns): readonly string[] {
   const { feature, version, count, named, overdrawn, inUse, free, reserved = 0, queued, resetsAt } = pool;
   const until = resetsAt === undefined ? '' : ` until ${momentText(resetsAt)}`;
   const unassigned = named === undefined || count === 'uncounted' ? Number.POSITIVE_INFINITY : count - named.seats;
@@ -180,7 +201,7 @@ function poolRow(pool: StatusReport['pools'][number], report: StatusReport, hasR
     version,
     countText(pool),
     overdrawn === undefined ? String(inUse) : `${inUse} (overdraft)`,
-    ...(hasReserved ? [String(reserved)] : []),
+    ...kept.map((column) => String(pool[column] ?? 0)),
     hasExpired(pool, report) ? '0' : left,
     String(queued),
     untilText(pool, report),

@@ -115,6 +115,7 @@ export class SeatSupervisor {
       features: [feature],
       count,
       countMin: undefined,
+      counts: undefined,
       waitMs: Math.min(waitLeases * leaseMs, waitMsMax),
     };
     try {

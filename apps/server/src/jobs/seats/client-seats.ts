@@ -1,6 +1,7 @@
 import {
   type CheckoutOptions,
   type Client,
+  type FeatureRequest,
   type Grant,
   type GrantEvents,
   isDenialError,
@@ -30,34 +31,44 @@ type ClientTakeOptions = TakeOptions & Pick<CheckoutOptions, 'failFast'>;
  * Takes seats with a client of the servers. Rejects with the signal's reason, and with errors that are not an answer of
  * the servers, such as an invalid argument.
  */
-export async function takeSeats(
+export function takeSeats(
   client: SeatClient,
   wanted: SeatRequest,
   options: ClientTakeOptions,
 ): Promise<HeldSeats | Refusal> {
+  return heldOrRefused(() => take(client, wanted, options), options.signal);
+}
+
+/** The outcome of a client's call for seats. Rejects like {@link takeSeats}. */
+export async function heldOrRefused(
+  call: () => Promise<readonly SeatGrant[]>,
+  signal: AbortSignal,
+): Promise<HeldSeats | Refusal> {
   try {
-    return new ClientSeats(await take(client, wanted, options));
+    return new ClientSeats(await call());
   } catch (error) {
-    if (options.signal.aborted || !isLicError(error) || usageErrorCodes.has(error.code)) throw error;
+    if (signal.aborted || !isLicError(error) || usageErrorCodes.has(error.code)) throw error;
     const facts = isDenialError(error) ? error.denial : { code: error.code, message: error.message };
     return { granted: false, ...facts };
   }
 }
 
+/** The request for each feature. */
+export function requestsOf(wanted: SeatRequest): readonly FeatureRequest[] {
+  const { features, waitMs: _waitMs, counts, count, countMin, ...seats } = wanted;
+  return features.map((feature, index) => ({ feature, ...seats, ...(counts?.[index] ?? { count, countMin }) }));
+}
+
 async function take(
   client: SeatClient,
-  { features, waitMs, counts, count, countMin, ...seats }: SeatRequest,
+  wanted: SeatRequest,
   { signal, onQueued, failFast }: ClientTakeOptions,
 ): Promise<readonly SeatGrant[]> {
-  const [feature = '', ...others] = features;
-  const seatsOf = (index: number) => ({ ...seats, ...(counts?.[index] ?? { count, countMin }) });
-  if (others.length > 0)
-    return client.checkoutAll(
-      features.map((name, index) => ({ feature: name, ...seatsOf(index) })),
-      { signal, failFast },
-    );
-  const wait = waitMs === undefined ? {} : { wait: waitMs };
-  return [await client.checkout(feature, { ...seatsOf(0), ...wait, signal, failFast, onQueued })];
+  const requests = requestsOf(wanted);
+  if (requests.length > 1) return client.checkoutAll(requests, { signal, failFast });
+  const { feature = '', ...seats } = requests[0] ?? {};
+  const wait = wanted.waitMs === undefined ? {} : { wait: wanted.waitMs };
+  return [await client.checkout(feature, { ...seats, ...wait, signal, failFast, onQueued })];
 }
 
 class ClientSeats implements HeldSeats {

@@ -20,12 +20,14 @@ export interface SeatSource extends AsyncDisposable {
 
 /**
  * Uses an agent if one is named and answers, else the servers. An agent named only by the environment is ignored if the
- * command line names servers. `warn` is called if the agent does not answer.
+ * command line names servers, and any agent in a booked job, whose key it does not have. `warn` is called if the
+ * agent does not answer.
  */
 export function seatSource(options: SeatSourceOptions, warn: (line: string) => void): SeatSource {
   const { project, product } = options;
   const namesServers = options.servers !== undefined || options.dir !== undefined;
-  const isAgentWanted = options.agent === true || (configuredSocketPath() !== undefined && !namesServers);
+  const isAgentNamed = options.agent === true || (configuredSocketPath() !== undefined && !namesServers);
+  const isAgentWanted = isAgentNamed && !process.env['LIC_BOOKING'];
   let client: Promise<SeatClient> | undefined;
   return {
     async take(wanted, how) {

@@ -6,7 +6,7 @@ import type { CallId, Wanted, WantedFeature } from '../inputs.ts';
 import type { Emit, Failure } from '../outputs.ts';
 import type { Session } from '../session.ts';
 import { consumptionWaitMsMax, openingPauseMsMin, waitGraceMs } from '../timing.ts';
-import type { Request } from './request-queue.ts';
+import { numbersOf, type Request } from './request-queue.ts';
 
 /** A product's call for seats. */
 export interface CheckoutCall {
@@ -118,6 +118,15 @@ export class Checkouts {
     if (checkout === undefined || checkout.isAbandoned) return undefined;
     const at = seq - checkout.request.seq;
     return at === 0 ? checkout.wanted : checkout.wanted.more?.[at - 1];
+  }
+
+  /** The request of a queued booking of several features that includes this sequence number. */
+  queuedWith(seq: number): Request | undefined {
+    for (const { request } of this.#queued.values()) {
+      const numbers = numbersOf(request.body);
+      if (numbers > 1 && request.seq <= seq && seq < request.seq + numbers) return request;
+    }
+    return undefined;
   }
 
   /**
@@ -366,7 +375,8 @@ function bodyOf(wanted: Wanted, waitMs: number): Request['body'] {
     releasedAt,
     display,
     shareKey,
-    more: more?.map((item) => ({ ...item })),
+    more: more?.map(({ book: _book, ...item }) => item),
+    book: wanted.book,
     waitMs: waitMs > 0 ? waitMs : undefined,
   };
 }

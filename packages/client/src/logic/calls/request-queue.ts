@@ -43,6 +43,8 @@ export interface Copy {
 export interface Envelope {
   readonly session: string;
   readonly epoch: number;
+  /** The key that checkouts show on this connection. */
+  readonly booking?: string | undefined;
   /** The additional field of the session's first request. */
   opening(): NonNullable<CheckoutMessage['opening']>;
 }
@@ -220,7 +222,7 @@ function compose({ body, seq, copies }: Request, id: number, awaited: number, en
   const attempt = copies.length;
   switch (body.t) {
     case 'checkout': {
-      const { t, feature, version, releasedAt, display, shareKey, count, countMin, more, waitMs } = body;
+      const { t, feature, version, releasedAt, display, shareKey, count, countMin, more, waitMs, book } = body;
       const opening = seq === 1 ? envelope.opening() : undefined;
       return {
         t,
@@ -240,6 +242,8 @@ function compose({ body, seq, copies }: Request, id: number, awaited: number, en
         countMin,
         more,
         waitMs,
+        booking: book === undefined ? envelope.booking : undefined,
+        book,
       };
     }
     case 'borrow': {

@@ -31,12 +31,15 @@ export function checkConsumption(
   return findCover(licenses, { kind: 'consumption', request, answer }, { nowMs: wallMs, held });
 }
 
-/** Whether the server counts the grant as the license does: in the same pool, at the same price, and shared or not. */
-export function isCountedAs({ takes, share }: WireGrant, coverage: Covered): boolean {
+/**
+ * Whether the server counts the grant as the license does: in the same pool, at the same price, and shared or not. A
+ * booking is never shared.
+ */
+export function isCountedAs({ takes, share }: WireGrant, coverage: Covered, request?: WantedFeature): boolean {
   return (
     takes?.feature === coverage.takes?.feature &&
     takes?.count === coverage.takes?.count &&
-    (share === undefined) === (coverage.use.share === undefined)
+    (share === undefined) === (coverage.use.share === undefined || request?.book !== undefined)
   );
 }
 
@@ -57,7 +60,9 @@ export function checkOffers(offers: readonly Offer[], holdings: Holdings, check:
       holdings.get(grant.id) !== undefined || (!isSingle && offers.find((one) => one.grant.id === grant.id) !== offer);
     const verdict = isRepeated
       ? repeatedId(grant)
-      : findCover(check.licenses, { kind: 'grant', request, answer: grant }, context, (one) => isCountedAs(grant, one));
+      : findCover(check.licenses, { kind: 'grant', request, answer: grant }, context, (one) =>
+          isCountedAs(grant, one, request),
+        );
     if (verdict === undefined) continue;
     if ('reason' in verdict) {
       refusal = verdict;

@@ -32,6 +32,8 @@ export interface ServerLink {
   hasBindingOut: boolean;
   /** The server says that it relays requests to the leader. */
   relays: boolean;
+  /** The server accepts the key of a booking. */
+  readonly knowsBookings: boolean;
   /** The server asks to be avoided. */
   isAvoided: boolean;
   /** From the dial to the welcome, ms. */
@@ -238,6 +240,7 @@ export class ServerLinks {
       doubtedSinceMs: null,
       hasBindingOut: false,
       relays: welcome.relays === true,
+      knowsBookings: welcome.bookings === true,
       isAvoided: welcome.avoid === true,
       roundTripMs: endpoint.roundTripMs,
       upMs: nowMs,

@@ -1,4 +1,5 @@
 import type { AddedLine } from '../../usage/chain.ts';
+import { trimBookings } from '../bookings/booked-seats.ts';
 import { applyAcceptBorrow } from '../borrows/lost-borrows.ts';
 import { applyReturn } from '../borrows/return-command.ts';
 import { applyAssign, serveOffers } from '../checkout/serve-queue.ts';
@@ -37,6 +38,7 @@ export const notFormed = rejected('NOT_FORMED', 'The ledger is not initialized: 
 /** Applies one command: first advances license time, then carries the command out. Has no effect outside `state`. */
 export function applyCommand(state: LedgerState, command: LedgerCommand): LedgerResult {
   const reply = command.kind === 'open' ? applyInitialize(state, command) : applyFormed(state, command);
+  if (state.areOffersOpen) trimBookings(state);
   serveOffers(state);
   const events = state.settle();
   return { reply, events, lines: state.version < termsVersion ? noLines : linesOf(state, events) };

@@ -19,15 +19,17 @@ type Recording = {
 const recordOf: Recording = {
   granted: ({ grant, place }, state) => {
     const seats = seatsOf('granted', grant, state);
-    const { share, overdraft, inGrace } = grant;
+    const { share, overdraft, inGrace, booked, fromBooking } = grant;
     const project = projectOf(state.sessionsById.get(grant.session), state);
-    if ((place ?? share ?? overdraft ?? inGrace ?? project) === undefined) return seats;
+    if ((place ?? share ?? overdraft ?? inGrace ?? booked ?? fromBooking ?? project) === undefined) return seats;
     return {
       ...seats,
       ...(place && { place }),
       ...(share && { share }),
       ...(overdraft && { overdraft }),
       ...(inGrace && { inGrace }),
+      ...(booked && { booked: booked.count }),
+      ...(fromBooking && { fromBooking }),
       ...project,
     };
   },
@@ -50,6 +52,7 @@ const recordOf: Recording = {
     const { id: place, feature, count } = entry;
     return { kind, place, feature, count, why, ...(denial && { code: denial.code }) };
   },
+  booked: ({ kind, grant }, state) => seatsOf(kind, grant, state),
   ending: ({ kind, grant }, state) => {
     const { reason, note } = grant.ending!;
     return { ...seatsOf(kind, grant, state), reason, ...(note === undefined ? {} : { note }) };

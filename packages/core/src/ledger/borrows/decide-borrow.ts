@@ -1,3 +1,4 @@
+import { isAwaited } from '../bookings/joint-bookings.ts';
 import { unreservedFor } from '../checkout/seat-search.ts';
 import type { BorrowCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
@@ -134,7 +135,7 @@ function choose(
   const facts = seatFacts(open, feature.queue.checkouts.length);
   const unreserved = unreservedFor(state, claim);
   const floating = open.filter(({ pool }) => !isNamed(pool));
-  const unawaited = floating.filter(({ pool }) => command.pastQueue === true || pool.waiting === 0);
+  const unawaited = floating.filter(({ pool }) => command.pastQueue === true || !isAwaited(pool));
   const free = unawaited.filter((source) => takes(source) <= freeSeats(source.pool));
   const found = free.find((source) => takes(source) <= unreserved(source.pool));
   if (found !== undefined) return found;

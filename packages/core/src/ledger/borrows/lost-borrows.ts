@@ -1,4 +1,5 @@
 import { compareParsed, readVersion } from '../../license/feature-versions.ts';
+import { trimBookings } from '../bookings/booked-seats.ts';
 import type { AcceptBorrowCommand } from '../commands/commands.ts';
 import { termsVersion } from '../contract/ledger-versions.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
@@ -17,6 +18,7 @@ export function applyAcceptBorrow(state: LedgerState, command: AcceptBorrowComma
   const { borrow: id, user, host, count, sinceMs, untilMs } = command;
   const nothingElse = { project: '', product: '', display: '', address: '' };
   takeBorrow(state, decision, { id, user, host, ...nothingElse, count, sinceMs, untilMs });
+  trimBookings(state);
   return ok;
 }
 

@@ -1,16 +1,17 @@
 import type { CheckoutCommand, CheckoutItem } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
-import { termsVersion } from '../contract/ledger-versions.ts';
+import { bookingsVersion, termsVersion } from '../contract/ledger-versions.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { noteDenial } from '../denials/repeated-denials.ts';
 import { assignSeatOnFirstUse } from '../pools/named-seat-assignment.ts';
 import { remember } from '../sessions/remembered-results.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { viewGrant, viewQueuedCheckout } from '../state/record-views.ts';
-import type { Grant, Session } from '../state/records.ts';
+import type { Grant, QueuedCheckout, Session } from '../state/records.ts';
+import { decideCheckout } from './decide-checkout.ts';
 import { takeGrant } from './grants.ts';
-import { decideAll, itemsOf } from './multi-feature-checkout.ts';
-import { enqueue } from './queue.ts';
+import { decideAll, itemsOf, singlesOf } from './multi-feature-checkout.ts';
+import { dropQueuedCheckout, enqueue } from './queue.ts';
 
 export function runCheckout(state: LedgerState, session: Session, request: CheckoutCommand): LedgerReply {
   const { epoch } = session;
@@ -18,34 +19,67 @@ export function runCheckout(state: LedgerState, session: Session, request: Check
   const decision = decideAll(state, session, command);
   switch (decision.kind) {
     case 'take': {
-      const { address = '' } = command;
+      const { address = '', booking, book: isBooking = false } = command;
       // Field by field, because an object spread costs as much as the rest of a checkout.
       const grants = itemsOf(command).map(({ display = '', shareKey = '' }, at) => {
-        const { source, count } = decision.parts[at]!;
-        assignSeatOnFirstUse(state, source.pool, session.user);
-        const checkoutSeq = command.seq + at;
-        return takeGrant(state, { session, source, count, display, shareKey, address, checkoutSeq, fromQueue: false });
+        const { source, count, drawsFrom, replaces } = decision.parts[at]!;
+        if (!isBooking) assignSeatOnFirstUse(state, source.pool, session.user);
+        return takeGrant(state, {
+          session,
+          source,
+          count,
+          drawsFrom,
+          replaces,
+          display,
+          shareKey,
+          address,
+          booking,
+          isBooking,
+          checkoutSeq: command.seq + at,
+          fromQueue: false,
+        });
       });
       return granted(epoch, grants, command);
     }
     case 'wait': {
-      const entry = viewQueuedCheckout(enqueue(state, session, command, decision));
-      state.events.push({ kind: 'queued', entry, user: session.user, host: session.host });
-      return { kind: 'queued', epoch, entry };
+      const found =
+        command.book === true ? enqueueBooking(state, session, command) : [enqueue(state, session, command, decision)];
+      if ('code' in found) return denied(state, session, command, found);
+      const entries = found.map(viewQueuedCheckout);
+      for (const entry of entries) state.events.push({ kind: 'queued', entry, user: session.user, host: session.host });
+      return { kind: 'queued', epoch, entry: entries[0]! };
     }
     case 'deny':
-      noteDenial(state, session, asDenied(command, decision.denial), {
-        code: decision.denial.code,
-        address: command.address,
-      });
-      remember(state, session, { seq: command.seq, type: 'denied', text: JSON.stringify(decision.denial) });
-      return { kind: 'denied', epoch, denial: decision.denial };
+      return denied(state, session, command, decision.denial);
   }
 }
 
-/** Drops the fields of a checkout that servers before `termsVersion` ignore, so that all servers decide alike. */
+/** Queues all features of a booking, or none if one of them may not wait. Each counts for the rules of the next. */
+function enqueueBooking(state: LedgerState, session: Session, command: CheckoutCommand): QueuedCheckout[] | Denial {
+  const books = itemsOf(command).map(({ feature }) => feature);
+  const entries: QueuedCheckout[] = [];
+  for (const single of singlesOf(command)) {
+    const decision = decideCheckout(state, session, single, true);
+    if (decision.kind === 'wait') entries.push(enqueue(state, session, single, decision, books));
+    if (decision.kind !== 'deny') continue;
+    for (const entry of entries) dropQueuedCheckout(state, entry);
+    return decision.denial;
+  }
+  return entries;
+}
+
+function denied(state: LedgerState, session: Session, command: CheckoutCommand, denial: Denial): LedgerReply {
+  noteDenial(state, session, asDenied(command, denial), { code: denial.code, address: command.address });
+  remember(state, session, { seq: command.seq, type: 'denied', text: JSON.stringify(denial) });
+  return { kind: 'denied', epoch: session.epoch, denial };
+}
+
+/** Drops the fields of a checkout that servers of the ledger version in force ignore, so that all servers decide alike. */
 export function withFieldsInForce(state: LedgerState, command: CheckoutCommand): CheckoutCommand {
-  if (state.version >= termsVersion) return command;
+  const isPlain = command.booking === undefined && command.book === undefined;
+  if (state.version >= bookingsVersion && (isPlain || command.booking !== undefined)) return command;
+  const { booking: _booking, book: _book, ...unbooked } = command;
+  if (state.version >= termsVersion) return unbooked;
   const {
     releasedAt: _releasedAt,
     display: _display,
@@ -54,7 +88,7 @@ export function withFieldsInForce(state: LedgerState, command: CheckoutCommand):
     countMin: _countMin,
     more: _more,
     ...known
-  } = command;
+  } = unbooked;
   return known;
 }
 

@@ -1,4 +1,6 @@
 import type { Verdict } from '../../policy/policy-index.ts';
+import { findDraw, findReplaced } from '../bookings/draws.ts';
+import { isAwaited } from '../bookings/joint-bookings.ts';
 import type { CheckoutCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import { recoverVersion } from '../contract/ledger-versions.ts';
@@ -15,6 +17,7 @@ import { firstBlockingReservation } from '../policy/reserve-rules.ts';
 import { type Claim, type Need, needOf, type Part } from '../pools/claims.ts';
 import { seatsAtMost } from '../pools/free-seats.ts';
 import { ownSeat, seatToName } from '../pools/named-seat-assignment.ts';
+import { isNamed } from '../pools/named-users.ts';
 import { fittingSources, sourcesInForce } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Feature, Session, Source } from '../state/records.ts';
@@ -49,22 +52,44 @@ interface Candidates {
   readonly open: readonly Source[];
 }
 
-/** Decides a checkout of one feature on its first run. Changes nothing. */
-export function decideCheckout(state: LedgerState, session: Session, command: CheckoutCommand): Decision {
+/**
+ * Decides a checkout of one feature on its first run. Changes nothing.
+ *
+ * @param mustWait It takes no seats, because another feature of its booking has to wait.
+ */
+export function decideCheckout(
+  state: LedgerState,
+  session: Session,
+  command: CheckoutCommand,
+  mustWait = false,
+): Decision {
   const need = needOf(command);
-  const decision = decide(state, session, command, need);
+  const decision = decide(state, session, command, need, mustWait);
   return decision.kind === 'deny' ? denied(withRule(state, decision.denial, need)) : decision;
 }
 
 /** The central rule, in four stages. The order of all checks decides which denial is stored, so it must not change. */
-function decide(state: LedgerState, session: Session, command: CheckoutCommand, need: Need): Decision {
+function decide(
+  state: LedgerState,
+  session: Session,
+  command: CheckoutCommand,
+  need: Need,
+  mustWait: boolean,
+): Decision {
   const feature = admit(state, session, command, need);
   if ('code' in feature) return denied(feature);
+
+  if (command.booking !== undefined && !mustWait) {
+    const booked = command.book
+      ? findReplaced(state, session, command)
+      : findDraw(state, session, command, { feature, need });
+    if (booked !== undefined) return { kind: 'take', ...booked };
+  }
 
   const candidates = narrowByPolicy(state, session, command, feature, need);
   if ('code' in candidates) return denied(candidates);
 
-  return findSeats(state, candidates) ?? queueOrDeny(state, command, candidates);
+  return (mustWait ? undefined : findSeats(state, candidates)) ?? queueOrDeny(state, command, candidates);
 }
 
 /** Stage 1: the request is valid, the license covers it, and the servers grant checkouts to this session. */
@@ -82,7 +107,13 @@ function admit(state: LedgerState, session: Session, command: CheckoutCommand, n
       command,
       `The limit of one client is ${ledgerLimits.grantsPerSessionMax} checkouts.`,
     );
-  return feature;
+  return (command.book === true && denyMoreBookings(state, command)) || feature;
+}
+
+function denyMoreBookings(state: LedgerState, command: CheckoutCommand): Denial | undefined {
+  const { grants = [], waiting = [] } = state.bookings.get(command.booking!) ?? {};
+  if (grants.length + waiting.length < ledgerLimits.bookingsPerKeyMax) return undefined;
+  return deny('TOO_MANY_GRANTS', command, `The limit of one key is ${ledgerLimits.bookingsPerKeyMax} bookings.`);
 }
 
 /** Stage 2: the policy's `include`, `exclude` and `max` rules decide which sources the client may use. */
@@ -93,7 +124,7 @@ function narrowByPolicy(
   feature: Feature,
   need: Need,
 ): Candidates | Denial {
-  const { countMin = command.count, display = '', shareKey = '', address = '' } = command;
+  const { countMin = command.count, display = '', shareKey = '', address = '', book: isBooking = false } = command;
   const claimant = { session, display, shareKey, address };
   const verdict = evaluatePolicy(state, feature.name, claimant);
   const fitting = fittingSources(feature, need);
@@ -101,11 +132,13 @@ function narrowByPolicy(
   if (barred !== undefined) return barred;
 
   const allowed = allowedSources(state, fitting, claimant);
-  const inForce = sourcesInForce(allowed);
+  const inForce = isBooking ? sourcesInForce(allowed).filter(({ pool }) => !isNamed(pool)) : sourcesInForce(allowed);
+  if (isBooking && !inForce.some((source) => seatsAtMost(source) >= countMin))
+    return deny('INVALID_REQUEST', command, `Seats of "${feature.name}" belong to named users, and can't be booked.`);
   // If the client accepts fewer seats, a `max` rule lowers the count.
   const countMax = Math.min(seatsAllowed(verdict), seatsAllowedInPools(state, inForce, claimant));
   const count = Math.max(countMin, Math.min(command.count, countMax));
-  const claim = { session, display, shareKey, address, feature: feature.name, count, countMin };
+  const claim = { session, display, shareKey, address, feature: feature.name, count, countMin, isBooking };
   const exceeded = inForce.map((source) => exceededAt(state, verdict, source, claim));
   const usable = inForce.filter((_, at) => exceeded[at] === undefined);
   if (!usable.some((source) => seatsAtMost(source) >= countMin)) {
@@ -114,8 +147,7 @@ function narrowByPolicy(
   }
   // A pool with a queue serves only that queue, unless the command says `pastQueue` or the client has reserved seats.
   const open = usable.filter(
-    (source) =>
-      command.pastQueue === true || source.pool.waiting === 0 || isOwnReserved(state, { source, count }, claim),
+    (source) => command.pastQueue === true || !isAwaited(source.pool) || isOwnReserved(state, { source, count }, claim),
   );
   return { feature, need, verdict, claim, allowed, inForce, usable, open };
 }

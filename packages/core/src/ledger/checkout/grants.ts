@@ -1,5 +1,9 @@
+import { changeBooking, returnToBooking } from '../bookings/booked-seats.ts';
+import { linkBooking, unlinkBooking } from '../bookings/booking-keys.ts';
 import type { EndReason } from '../contract/end-reasons.ts';
 import { countGrant, uncountGrant } from '../policy/tallies.ts';
+import type { Part } from '../pools/claims.ts';
+import { seatsHad } from '../pools/holders.ts';
 import { linger, reuse } from '../pools/lingering.ts';
 import { dropUnusedPool } from '../pools/pools.ts';
 import { occupy, shareFor, vacate } from '../pools/shares.ts';
@@ -9,14 +13,11 @@ import { addLease, dropLease } from '../sessions/session-leases.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { kinds } from '../state/record-kinds.ts';
 import { viewGrant } from '../state/record-views.ts';
-import type { Grant, Session, Source } from '../state/records.ts';
+import type { Grant, Session } from '../state/records.ts';
 
 /** The request and its holder for {@link takeGrant}. */
-export interface GrantOptions {
+export interface GrantOptions extends Part {
   readonly session: Session;
-  readonly source: Source;
-  /** Seats of the feature that was asked for. */
-  readonly count: number;
   readonly display: string;
   readonly shareKey: string;
   readonly address: string;
@@ -24,16 +25,21 @@ export interface GrantOptions {
   readonly fromQueue: boolean;
   /** The id of the queue entry that the grant replaces. */
   readonly place?: string;
+  /** The key hash under which the seats are booked, if `isBooking` is set. */
+  readonly booking?: string | undefined;
+  readonly isBooking?: boolean;
 }
 
 /** Takes seats. The caller must have checked that they are free, or I2 is violated. */
 export function takeGrant(state: LedgerState, taking: GrantOptions): Grant {
-  const { source, session } = taking;
+  const { source, session, drawsFrom, replaces, isBooking = false } = taking;
   const { pool, covered } = source;
   const count = taking.count * (covered?.price ?? 1);
+  if (drawsFrom !== undefined) changeBooking(state, drawsFrom, -Math.max(0, count - seatsHad(pool, taking)));
+  if (replaces !== undefined) endGrant(state, replaces, { reason: 'superseded', isUnreported: true });
   const serial = state.nextSerial();
   const share = shareFor(state, pool, taking, serial);
-  const more = Math.max(0, count - (share?.seats ?? 0));
+  const more = replaces?.count ?? Math.max(0, count - (share?.seats ?? 0));
   // Uses the holder's lingering seats first, so that they do not count twice.
   if (pool.lingers > 0) reuse(state, pool, taking, more);
   const grant = newGrant({
@@ -41,16 +47,19 @@ export function takeGrant(state: LedgerState, taking: GrantOptions): Grant {
     session,
     pool,
     checkoutSeq: taking.checkoutSeq,
-    count,
+    count: replaces?.count ?? count,
     covered,
     sinceMs: state.timeMs,
     leaseMs: pool.leaseMs,
     holdMs: pool.holdMs,
-    endsOnDisconnect: pool.endsOnDisconnect,
+    // A booking outlasts a restart of its holder, which then takes it over.
+    endsOnDisconnect: pool.endsOnDisconnect && !isBooking,
     share,
     isOverdraft: more > 0 && pool.inUse + more > pool.count,
-    display: taking.display,
-    address: taking.address,
+    display: (replaces ?? taking).display,
+    address: (replaces ?? taking).address,
+    booking: isBooking ? taking.booking : drawsFrom?.booking,
+    booked: isBooking ? count : undefined,
   });
   state.add(grant);
   linkGrant(state, grant);
@@ -63,10 +72,10 @@ export function takeGrant(state: LedgerState, taking: GrantOptions): Grant {
 /** Creates objects of two shapes only, because property access is slower if there are more. */
 export function newGrant(fields: Omit<Grant, 'kind' | 'isDirty' | 'isLive' | 'previous' | 'next'>): Grant {
   const { serial, session, pool, checkoutSeq, count, sinceMs, leaseMs, holdMs, display, address } = fields;
-  const { covered, share, endsOnDisconnect, isOverdraft, endingReason, endingNote } = fields;
+  const { covered, share, endsOnDisconnect, isOverdraft, endingReason, endingNote, booking, booked } = fields;
   const isPlain = covered === undefined && share === undefined && !endsOnDisconnect && !isOverdraft;
   // Literals, since spreads are slower.
-  if (isPlain && endingReason === undefined)
+  if (isPlain && endingReason === undefined && booking === undefined)
     return {
       kind: kinds.grant,
       serial,
@@ -104,6 +113,8 @@ export function newGrant(fields: Omit<Grant, 'kind' | 'isDirty' | 'isLive' | 'pr
     share,
     endsOnDisconnect,
     isOverdraft,
+    booking,
+    booked,
     endingReason,
     endingNote,
   };
@@ -119,6 +130,7 @@ export function linkGrant(state: LedgerState, grant: Grant): void {
   if (grant.covered !== undefined) pool.coveredGrants++;
   occupy(state, grant);
   countGrant(state, grant);
+  if (grant.booked !== undefined) linkBooking(state, grant);
   grant.previous = pool.lastGrant;
   if (pool.lastGrant === undefined) pool.firstGrant = grant;
   else pool.lastGrant.next = grant;
@@ -156,7 +168,9 @@ export function endGrant(state: LedgerState, grant: Grant, ending: Ending): void
   state.events.push(
     note === '' ? { kind: 'ended', grant: view, reason } : { kind: 'ended', grant: view, reason, note },
   );
-  if (isGivenBack(reason)) letLinger(state, grant, seats);
+  if (grant.booked !== undefined || (isGivenBack(reason) && letLinger(state, grant, seats))) return;
+  // Seats that an administrator, the policy or the license took away become free for everybody.
+  if (grant.endingReason === undefined) returnToBooking(state, grant.booking, pool, seats);
 }
 
 /** Removes a grant from all bookkeeping. Returns how many seats that frees. */
@@ -170,6 +184,7 @@ export function dropGrant(state: LedgerState, grant: Grant): number {
   if (grant.covered !== undefined) pool.coveredGrants--;
   const seats = vacate(state, grant);
   uncountGrant(state, grant);
+  if (grant.booked !== undefined) unlinkBooking(state, grant);
   session.outcomes.delete(grant.checkoutSeq);
   return seats;
 }
@@ -179,11 +194,13 @@ function isGivenBack(reason: EndReason): boolean {
   return reason === 'checkedIn' || reason === 'sessionEnded' || reason === 'disconnected';
 }
 
-function letLinger(state: LedgerState, grant: Grant, seats: number): void {
+/** Returns whether the seats linger. */
+function letLinger(state: LedgerState, grant: Grant, seats: number): boolean {
   const { pool } = grant;
-  if (seats === 0 || !pool.isUsable || (pool.lingerMs === 0 && pool.minimumMs === 0)) return;
+  if (seats === 0 || !pool.isUsable || (pool.lingerMs === 0 && pool.minimumMs === 0)) return false;
   const untilMs = Math.max(state.timeMs + pool.lingerMs, grant.sinceMs + pool.minimumMs);
   if (untilMs > state.timeMs) linger(state, grant, seats, untilMs);
+  return untilMs > state.timeMs;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { resizeBooking } from '../bookings/booked-seats.ts';
 import type { CheckoutCommand, CheckoutItem } from '../commands/commands.ts';
 import { termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
@@ -13,6 +14,13 @@ import { dropGrant, takeGrant } from './grants.ts';
 /** The items of a checkout, one for each feature. An item's sequence number is the checkout's plus its index. */
 export function itemsOf(command: CheckoutCommand): readonly CheckoutItem[] {
   return command.more === undefined ? [command] : [command, ...command.more];
+}
+
+/** A checkout of one feature for each item. */
+export function singlesOf(command: CheckoutCommand): readonly CheckoutCommand[] {
+  return itemsOf(command).map((item, at) =>
+    at === 0 ? command : { ...bare(command), ...item, seq: command.seq + at },
+  );
 }
 
 /** The last sequence number that a request takes. */
@@ -52,14 +60,12 @@ export function decideAll(state: LedgerState, session: Session, command: Checkou
   const trial = new Trial(state, session);
   try {
     const parts: Part[] = [];
-    for (const item of itemsOf(command)) {
-      const single = item === command ? command : { ...bare(command), ...item };
+    for (const single of singlesOf(command)) {
       const decision = decideCheckout(state, session, single);
       if (decision.kind !== 'take') return decision;
       parts.push(decision);
       // Only seats of a suite, or tokens, can serve another of the features as well.
-      if (decision.source.pool.covered.size > 0)
-        trial.take(decision, { ...single, seq: command.seq + parts.length - 1 });
+      if (decision.source.pool.covered.size > 0 && decision.replaces === undefined) trial.take(decision, single);
     }
     return { kind: 'take', parts };
   } finally {
@@ -73,8 +79,12 @@ class Trial {
   readonly #session: Session;
   readonly #serial: number;
   readonly #events: number;
-  /** Each grant with its holder's lingering seats from before it was taken. */
-  readonly #taken: { readonly grant: Grant; readonly lingers: readonly (readonly [Linger, number])[] }[] = [];
+  /** Each grant with its holder's lingering seats and its booking, and their counts from before it was taken. */
+  readonly #taken: {
+    readonly grant: Grant;
+    readonly lingers: readonly (readonly [Linger, number])[];
+    readonly drawn: readonly [Grant, number] | undefined;
+  }[] = [];
 
   constructor(state: LedgerState, session: Session) {
     this.#state = state;
@@ -83,16 +93,19 @@ class Trial {
     this.#events = state.events.length;
   }
 
-  take({ source, count }: Part, { seq, display = '', shareKey = '', address = '' }: CheckoutCommand): void {
-    const who = { session: this.#session, display, shareKey, address };
+  take({ source, count, drawsFrom }: Part, command: CheckoutCommand): void {
+    const { seq, display = '', shareKey = '', address = '', booking, book: isBooking = false } = command;
+    const who = { session: this.#session, display, shareKey, address, booking, isBooking };
+    const drawn = drawsFrom && ([drawsFrom, drawsFrom.count] as const);
     const lingers = lingersFor(source.pool, who).map((linger) => [linger, linger.count] as const);
-    const grant = takeGrant(this.#state, { ...who, source, count, checkoutSeq: seq, fromQueue: false });
-    this.#taken.push({ grant, lingers });
+    const grant = takeGrant(this.#state, { ...who, source, count, drawsFrom, checkoutSeq: seq, fromQueue: false });
+    this.#taken.push({ grant, lingers, drawn });
   }
 
   takeBack(): void {
-    for (const { grant, lingers } of this.#taken.reverse()) {
+    for (const { grant, lingers, drawn } of this.#taken.reverse()) {
       dropGrant(this.#state, grant);
+      if (drawn !== undefined) resizeBooking(this.#state, drawn[0], drawn[1] - drawn[0].count);
       for (const [linger, count] of lingers) relinger(this.#state, linger, count);
     }
     this.#state.serial = this.#serial;
@@ -117,6 +130,7 @@ function findInvalid(command: CheckoutCommand): string | undefined {
   const names = itemsOf(command).map(({ feature }) => feature);
   const twice = names.find((name, at) => names.indexOf(name) < at);
   if (twice !== undefined) return `"${twice}" is named twice: ask for more seats of it at once.`;
-  if ((command.waitMs ?? 0) > 0) return 'Several features at once wait in no queue: check out without a wait.';
+  if ((command.waitMs ?? 0) > 0 && command.book !== true)
+    return 'Several features at once wait in no queue: check out without a wait.';
   return undefined;
 }

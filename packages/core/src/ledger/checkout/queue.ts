@@ -1,10 +1,13 @@
 import { releaseMs } from '../../license/validity.ts';
+import { awaitBooking, forgetBooking } from '../bookings/booking-keys.ts';
+import { isJoint, partsOf } from '../bookings/joint-bookings.ts';
 import type { CheckoutCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import type { LedgerEvent } from '../contract/events.ts';
+import { ledgerLimits } from '../contract/limits.ts';
 import { sourcesFor } from '../policy/access.ts';
 import { countQueued, uncountQueued } from '../policy/tallies.ts';
-import type { Need } from '../pools/claims.ts';
+import { claimOn, type Need } from '../pools/claims.ts';
 import { awaitOffers, forgetOffers } from '../pools/holders.ts';
 import { dropUnusedFeature } from '../pools/pools.ts';
 import { fittingSources } from '../pools/sources.ts';
@@ -16,13 +19,15 @@ import { kinds } from '../state/record-kinds.ts';
 import { positionOf, viewQueuedCheckout } from '../state/record-views.ts';
 import { compareQueued, type Feature, type QueuedCheckout, type Session } from '../state/records.ts';
 
-/** Appends a checkout to its feature's queue. */
+/** Appends a checkout to its feature's queue. `books`: all features, if it is a booking. */
 export function enqueue(
   state: LedgerState,
   session: Session,
   command: CheckoutCommand,
   request: { readonly feature: Feature; readonly need: Need; readonly count: number },
+  books: readonly string[] = [],
 ): QueuedCheckout {
+  const passedMs = Math.min(ledgerLimits.bookingPassedMsMax, Math.ceil(command.waitMs! / 2));
   const { pool } = fittingSources(request.feature, request.need)[0]!;
   const entry = newQueuedCheckout(
     {
@@ -39,6 +44,9 @@ export function enqueue(
       untilMs: state.timeMs + Math.ceil(command.waitMs!),
       leaseMs: pool.leaseMs,
       holdMs: pool.holdMs,
+      booking: command.booking,
+      books,
+      keepsFromMs: books.length > 1 ? state.timeMs + passedMs : 0,
     },
     request.feature,
   );
@@ -67,6 +75,10 @@ export function newQueuedCheckout(fields: Omit<FieldsOf<'queued'>, 'feature'>, f
     untilMs: fields.untilMs,
     leaseMs: fields.leaseMs,
     holdMs: fields.holdMs,
+    booking: fields.booking,
+    books: fields.books,
+    keepsFromMs: fields.keepsFromMs,
+    isBooking: fields.books.length > 0,
     priority: 0,
     heapIndex: -1,
   };
@@ -87,12 +99,15 @@ export function linkQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
   state.queued.add(feature.queue);
   state.deadlines.add(entry);
   awaitSeats(state, entry);
+  awaitBooking(state, entry);
 }
 
 /** Registers a queue entry with all pools that could serve it. */
 export function awaitSeats(state: LedgerState, entry: QueuedCheckout): void {
-  const pools = sourcesFor(state, entry).map(({ pool }) => pool);
+  const sources = sourcesFor(state, entry);
+  const pools = sources.map(({ pool }) => pool);
   for (const pool of pools) pool.waiting++;
+  if (isJoint(entry)) for (const source of sources) source.pool.jointWaiting.set(entry, claimOn(source, entry).count);
   awaitOffers(entry, pools);
 }
 
@@ -117,8 +132,12 @@ export interface Leaving {
   readonly result?: Omit<Parameters<typeof remember>[2], 'seq'>;
 }
 
-/** Ends a queue entry without a grant. */
-export function leaveQueue(state: LedgerState, entry: QueuedCheckout, { why, denial, result }: Leaving): void {
+/** Ends a queue entry without a grant, and with it the other parts of its booking. No effect if it has ended. */
+export function leaveQueue(state: LedgerState, entry: QueuedCheckout, leaving: Leaving): void {
+  for (const part of partsOf(entry)) endEntry(state, part, leaving);
+}
+
+function endEntry(state: LedgerState, entry: QueuedCheckout, { why, denial, result }: Leaving): void {
   const view = viewQueuedCheckout(entry);
   dropQueuedCheckout(state, entry);
   const seq = entry.checkoutSeq;
@@ -139,8 +158,12 @@ export function dropQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
   dropLease(session, entry.leaseMs, entry.holdMs);
   state.deadlines.delete(entry);
   const pools = sourcesFor(state, entry).map(({ pool }) => pool);
-  for (const pool of pools) pool.waiting--;
+  for (const pool of pools) {
+    pool.waiting--;
+    pool.jointWaiting.delete(entry);
+  }
   forgetOffers(entry, pools);
+  forgetBooking(state, entry);
   feature.queue.checkouts.splice(positionOf(entry) - 1, 1);
   uncountQueued(state, entry);
   feature.queued--;

@@ -1,3 +1,4 @@
+import { unkeptSeats } from '../bookings/joint-bookings.ts';
 import { ownReserved, reservedForOthers } from '../policy/reserve-rules.ts';
 import { type Claim, claimOn, type Part } from '../pools/claims.ts';
 import { freeSeats, isFloating, roomIn } from '../pools/free-seats.ts';
@@ -33,7 +34,10 @@ export function isOnlyReserved(state: LedgerState, sources: readonly Source[], c
   );
 }
 
-/** For each pool: the free seats of its whole feature that are not kept for others; Infinity without reservations. */
+/**
+ * For each pool: the free seats that neither reservations of its feature nor waiting bookings keep for others; Infinity
+ * if there are none of those.
+ */
 export function unreservedFor(
   state: LedgerState,
   claim: Pick<Claim, 'session' | 'display' | 'address'>,
@@ -41,10 +45,11 @@ export function unreservedFor(
   // Most sources are pools of one feature.
   let name: string | undefined;
   let unreserved = Number.POSITIVE_INFINITY;
-  return ({ featureName }) => {
+  return (pool) => {
+    const { featureName } = pool;
     if (featureName !== name) unreserved = unreservedSeats(state, featureName, claim);
     name = featureName;
-    return unreserved;
+    return pool.jointWaiting.size === 0 ? unreserved : Math.min(unreserved, unkeptSeats(state, pool, claim));
   };
 }
 

@@ -1,12 +1,14 @@
+import { drawsFor } from '../bookings/draws.ts';
+import { isJoint, partsOf } from '../bookings/joint-bookings.ts';
 import type { AssignCommand } from '../commands/commands.ts';
 import { entryId, serialOf } from '../contract/public-ids.ts';
 import { type LedgerReply, rejected } from '../contract/replies.ts';
 import { sourcesFor } from '../policy/access.ts';
-import type { Claim, Part } from '../pools/claims.ts';
+import { type Claim, claimOn, type Part } from '../pools/claims.ts';
 import { hasRoom } from '../pools/free-seats.ts';
 import { assignSeatOnFirstUse, ownSeat } from '../pools/named-seat-assignment.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
-import { viewGrant } from '../state/record-views.ts';
+import { positionOf, viewGrant } from '../state/record-views.ts';
 import {
   compareQueued,
   type Grant,
@@ -49,6 +51,11 @@ export function assignableIn(
   for (const entry of queue.checkouts) {
     state.visits++;
     if (entry.untilMs <= state.timeMs || !isBound(entry.session.id)) continue;
+    if (isJoint(entry)) {
+      const pool = jointlyAssignable(state, entry, isBound);
+      if (pool !== undefined) return { entry, pool };
+      continue;
+    }
     const sources = sourcesFor(state, entry).filter(({ pool }) => !kept.has(pool));
     if (sources.length === 0) continue;
     const unawaited = sources.filter(({ pool }) => !unreservedKept.has(pool.featureName));
@@ -68,6 +75,41 @@ export function assignableIn(
   return undefined;
 }
 
+/**
+ * The pool of a booking's first part, if all parts have seats and none would pass a checkout that waits for its pools.
+ * Earlier bookings of several features are protected by the seats that they keep.
+ */
+function jointlyAssignable(
+  state: LedgerState,
+  entry: QueuedCheckout,
+  isBound: (session: string) => boolean,
+): Pool | undefined {
+  if (entry.books[0] !== entry.feature.name) return undefined;
+  const parts = partsOf(entry);
+  const pool = seatsForAll(state, parts)?.[0]?.source.pool;
+  const passes = (part: QueuedCheckout): boolean => {
+    const pools = sourcesFor(state, part).map((source) => source.pool);
+    const isRival = (other: QueuedCheckout) =>
+      !isJoint(other) && isBound(other.session.id) && sourcesFor(state, other).some((one) => pools.includes(one.pool));
+    return part.feature.queue.checkouts.slice(0, positionOf(part) - 1).some(isRival);
+  };
+  return pool === undefined || parts.some(passes) ? undefined : pool;
+}
+
+/** Seats for all entries together; undefined if one has none. Changes nothing. */
+function seatsForAll(state: LedgerState, entries: readonly QueuedCheckout[], pool?: number): Part[] | undefined {
+  const [entry, ...others] = entries;
+  if (entry === undefined) return [];
+  const part = seatsFor(state, entry, pool);
+  if (part === undefined) return undefined;
+  // Another part may need the same pool.
+  const seats = claimOn(part.source, { ...entry, count: part.count }).count;
+  part.source.pool.inUse += seats;
+  const rest = seatsForAll(state, others);
+  part.source.pool.inUse -= seats;
+  return rest && [part, ...rest];
+}
+
 /** Gives a freed seat to the queue entry that the leader chose, if it still fits. */
 export function applyAssign(state: LedgerState, command: AssignCommand): LedgerReply {
   const entry = state.queuedCheckouts.get(serialOf('q', command.entry));
@@ -77,14 +119,16 @@ export function applyAssign(state: LedgerState, command: AssignCommand): LedgerR
   const { session } = entry;
   if (session.epoch !== command.epoch)
     return rejected('SUPERSEDED', 'The session is bound to another connection meanwhile: choose again.');
-  const part = seatsFor(state, entry, command.pool);
-  if (part === undefined) return rejected('NO_SEATS', 'The seats are taken meanwhile: the place is kept.');
-  const grant = serve(state, entry, part);
-  return { kind: 'granted', epoch: session.epoch, grant: viewGrant(grant) };
+  const entries = partsOf(entry);
+  const parts = seatsForAll(state, entries, command.pool);
+  if (parts === undefined) return rejected('NO_SEATS', 'The seats are taken meanwhile: the place is kept.');
+  const grants = entries.map((one, at) => serve(state, one, parts[at]!));
+  return { kind: 'granted', epoch: session.epoch, grant: viewGrant(grants[0]!) };
 }
 
 /**
- * Serves queue entries that no longer need a seat, because they can share one or reuse their holder's lingering seats.
+ * Serves queue entries that no longer need a seat, because they can share one, reuse their holder's lingering seats,
+ * or draw from a booking.
  * Entries that accept fewer seats may get a part of their count. This takes nothing from others, so it ignores the
  * queue order and whether the session is bound. It waits only while checkouts are closed, because lost servers may have
  * known other users of the seats (guarantee M5 Recovery).
@@ -99,24 +143,35 @@ export function serveOffers(state: LedgerState): void {
   }
   const entries = new Set<QueuedCheckout>();
   for (const queue of state.areOffersOpen ? state.queued : []) for (const entry of queue.checkouts) entries.add(entry);
-  for (const { waiting } of state.offers) for (const entry of waiting) entries.add(entry);
   state.areOffersOpen = false;
-  state.offers.clear();
+  while (entries.size > 0 || state.offers.size > 0) {
+    for (const { waiting } of state.offers) for (const entry of waiting) entries.add(entry);
+    state.offers.clear();
+    serveInOrder(state, entries);
+  }
+}
+
+/** Examines and removes the entries. Stops early after a draw whose seats others may share, with that offer noted. */
+function serveInOrder(state: LedgerState, entries: Set<QueuedCheckout>): void {
   for (const entry of [...entries].sort(compareQueued)) {
     state.visits++;
+    entries.delete(entry);
+    if (entry.isBooking) continue;
     const sources = sourcesFor(state, entry);
-    const part = ownSeat(state, sources, entry) ?? firstOffered(sources, entry);
+    const [drawn] = entry.booking === undefined ? [] : drawsFor(state, entry.booking, sources, entry);
+    const part = drawn ?? ownSeat(state, sources, entry) ?? firstOffered(sources, entry);
     if (part !== undefined) serve(state, entry, part);
+    if (drawn !== undefined && state.offers.size > 0) return;
   }
   state.offers.clear();
 }
 
-function serve(state: LedgerState, entry: QueuedCheckout, { source, count }: Part): Grant {
-  const { session, display, shareKey, address, checkoutSeq } = entry;
+function serve(state: LedgerState, entry: QueuedCheckout, part: Part): Grant {
+  const { session, display, shareKey, address, checkoutSeq, booking, isBooking } = entry;
   dropQueuedCheckout(state, entry);
-  assignSeatOnFirstUse(state, source.pool, session.user);
-  const place = entryId(entry.serial);
-  return takeGrant(state, { session, source, count, display, shareKey, address, checkoutSeq, fromQueue: true, place });
+  assignSeatOnFirstUse(state, part.source.pool, session.user);
+  const who = { session, display, shareKey, address, booking, isBooking };
+  return takeGrant(state, { ...part, ...who, checkoutSeq, fromQueue: true, place: entryId(entry.serial) });
 }
 
 /**

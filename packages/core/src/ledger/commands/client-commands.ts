@@ -95,12 +95,18 @@ export const clientCommandFields = {
     ...item,
     ...first,
     /**
-     * Further features, granted all or nothing. They can't be queued, and none may be named twice. From ledger version
+     * Further features, granted all or nothing. Only a booking can queue them, and none may be named twice. From ledger version
      * 5 on; not to be proposed before.
      */
     more: optional(list(object(item), ledgerLimits.featuresPerCheckoutMax - 1)),
     /** How long the checkout may wait in the queue; absent or 0: denied at once if the pool is full. */
     waitMs: optional(number),
+    /** SHA-256 (hex) of a booking's key: seats are drawn from that booking if it has them. From ledger version 11 on. */
+    booking: optional(hash),
+    /** Makes a booking under `booking` instead. Not to be proposed before ledger version 11. */
+    book: optional(boolean),
+    /** With `book`: replaces an equal booking that the same holder has in another session. */
+    takeOver: optional(boolean),
     ...pastQueue,
     ...halted,
   },

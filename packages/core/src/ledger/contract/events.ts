@@ -9,6 +9,8 @@ export type LedgerEvent =
   | { readonly kind: 'queued'; readonly entry: QueueView; readonly user: string; readonly host: string }
   /** From ledger version 5 on. `times`: the number of equal denials since the last such event. */
   | ({ readonly kind: 'denied'; readonly times: number } & DeniedRequest)
+  /** The unused seats of a booking have changed to the grant's `count`. */
+  | { readonly kind: 'booked'; readonly grant: GrantView }
   | { readonly kind: 'ending'; readonly grant: GrantView }
   | { readonly kind: 'ended'; readonly grant: GrantView; readonly reason: EndReason; readonly note?: string }
   /**

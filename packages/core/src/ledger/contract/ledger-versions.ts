@@ -56,6 +56,8 @@ export const borrowsWithinCountVersion = 10;
 
 /** Groups of a policy may have their members from a directory. Adds `members`, and its record. */
 export const directoryVersion = 11;
+/** A checkout may book seats under a key, or draw from such a booking. */
+export const bookingsVersion = 11;
 
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];

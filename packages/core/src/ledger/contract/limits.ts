@@ -8,6 +8,10 @@ export const ledgerLimits = {
   grantsPerSessionMax: 10_000,
   /** Waiting entries of one feature; one more is denied `QUEUE_FULL`. */
   queuePerFeatureMax: 10_000,
+  /** Bookings and queue entries under one key; one more booking is denied `TOO_MANY_GRANTS`. */
+  bookingsPerKeyMax: 1000,
+  /** After this time in the queue, or half of its wait, free seats are kept for a booking of several features. */
+  bookingPassedMsMax: 300_000,
   /** Denials that the preview of a policy lists. */
   policyDenialsMax: 100,
   /** Reservations that the view of a pool lists. Its reserved seats include those of the others. */

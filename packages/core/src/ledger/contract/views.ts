@@ -49,6 +49,13 @@ export interface GrantView {
   readonly vendorData?: string;
   /** Grants with the same share use the same seats. Its value is the id of the first of them. */
   readonly share?: string;
+  /**
+   * Set for a booking: all that was booked, as `count` of the feature and as `seats` of the pool. The grant's own
+   * `count` and `takes` are the part that no checkout uses, and may be 0.
+   */
+  readonly booked?: { readonly count: number; readonly seats: number };
+  /** Its seats were drawn from a booking. */
+  readonly fromBooking?: true;
   /** License time at which it ends, if known: *lingering*, *borrowed*. */
   readonly untilMs?: number;
   /** In the state `ending`: the reason, and the operator's note. */
@@ -69,6 +76,8 @@ export interface QueueView {
   readonly position: number;
   /** License time at which the wait ends, UTC milliseconds. */
   readonly untilMs: number;
+  /** It is one feature of a booking of several, which are served together. */
+  readonly isJoint?: true;
 }
 
 /** A queue entry that can be served now. */
@@ -107,6 +116,8 @@ export interface PoolView extends PoolOrigin {
   readonly resetsAtMs?: number;
   /** Borrowed seats; absent if 0. */
   readonly borrowed?: number;
+  /** Seats of `inUse` that are booked and that no checkout uses; absent if 0. */
+  readonly booked?: number;
   /** Seats that the policy keeps free for certain clients: of `free`, and beyond that of the overdraft. Absent if 0. */
   readonly reserved?: number;
   /** For whom seats are `reserved`; at most `reservationsListedMax` entries. */

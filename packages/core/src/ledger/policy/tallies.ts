@@ -42,7 +42,9 @@ function changeTallies(state: LedgerState, grant: Taken, change: 'add' | 'remove
 
 /** Counts a queued checkout for the policy's rules. `uncountQueued` reverts it under the same license. */
 export function countQueued(state: LedgerState, entry: QueuedCheckout): void {
-  entry.priority = evaluatePolicy(state, entry.feature.name, entry)?.priority ?? 0;
+  const priorityOf = (feature: string) => evaluatePolicy(state, feature, entry)?.priority ?? 0;
+  // The parts of a booking have one priority, so that any two bookings have the same order in all queues.
+  entry.priority = entry.isBooking ? Math.min(...entry.books.map(priorityOf)) : priorityOf(entry.feature.name);
   changeQueuedTallies(state, entry, 'add');
 }
 

@@ -1,7 +1,7 @@
 import { readVersion, type Version } from '../../license/feature-versions.ts';
 import { releaseMs } from '../../license/validity.ts';
 import type { CheckoutCommand } from '../commands/commands.ts';
-import type { Session, Source } from '../state/records.ts';
+import type { Grant, Session, Source } from '../state/records.ts';
 
 /** The attributes of a holding or waiting client that shares and rules need. */
 export interface Claimant {
@@ -12,6 +12,8 @@ export interface Claimant {
   readonly shareKey: string;
   /** The client's address as the server saw it; '' if unknown. */
   readonly address: string;
+  /** A booking neither shares seats nor reuses lingering ones, since anybody with its key may draw from it. */
+  readonly isBooking?: boolean;
 }
 
 /** A request for seats of a pool. */
@@ -41,6 +43,10 @@ export function needOf({ version, releasedAt }: Pick<CheckoutCommand, 'version' 
 export interface Part {
   readonly source: Source;
   readonly count: number;
+  /** The booking that has the seats. */
+  readonly drawsFrom?: Grant | undefined;
+  /** The booking that this one takes over. */
+  readonly replaces?: Grant | undefined;
 }
 
 /** Converts the claim to seats of the pool that serves it. */

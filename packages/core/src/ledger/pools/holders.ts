@@ -10,6 +10,7 @@ import type { Claim, Claimant } from './claims.ts';
  * that began under other terms.
  */
 export function holderKey(pool: Pool, claim: Claimant): string | undefined {
+  if (claim.isBooking === true) return undefined;
   const { sharedBy } = pool;
   if (sharedBy.length > 0) {
     const values = sharedBy.map((field) => namedIn(field, claim));
@@ -30,7 +31,7 @@ export function seatsNeeded(pool: Pool, claim: Claim): number {
 }
 
 /** Seats of the pool that the claim's holder already has, and that the claim may use. */
-export function seatsHad(pool: Pool, claim: Claim): number {
+export function seatsHad(pool: Pool, claim: Claimant): number {
   if (pool.holders.size === 0) return 0;
   const key = holderKey(pool, claim);
   const holder = key === undefined ? undefined : pool.holders.get(key);

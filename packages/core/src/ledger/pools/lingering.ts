@@ -20,6 +20,7 @@ export function linger(state: LedgerState, grant: Grant, seats: number, untilMs:
     count: seats,
     sinceMs: grant.sinceMs,
     untilMs,
+    booking: grant.booking,
   });
   state.add(record);
   linkLinger(state, record);

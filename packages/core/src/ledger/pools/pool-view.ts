@@ -16,6 +16,7 @@ export function viewPool(pool: Pool, timeMs: number): PoolView {
     queued: pool.waiting,
     expiresAtMs: pool.expiresAtMs === Number.POSITIVE_INFINITY ? null : pool.expiresAtMs,
     ...(pool.borrowed > 0 ? { borrowed: pool.borrowed } : {}),
+    ...(pool.booked > 0 ? { booked: pool.booked } : {}),
     ...(pool.overdraft > 0 ? { overdraft: pool.overdraft } : {}),
     ...(pool.overdraft > 0 && pool.inUse > pool.count ? { overdrawn: pool.inUse - pool.count } : {}),
     ...(graceUntilMs > pool.expiresAtMs ? { graceUntilMs } : {}),

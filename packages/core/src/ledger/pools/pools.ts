@@ -36,6 +36,7 @@ export function newPool(fields: FieldsOf<'pool'>): Pool {
     returnLimit: undefined,
     borrows: 0,
     borrowed: 0,
+    booked: 0,
     lingers: 0,
     knownEnds: new IndexedHeap(isEarlier),
     leaseMs: 0,
@@ -52,6 +53,7 @@ export function newPool(fields: FieldsOf<'pool'>): Pool {
     covered: nothingCovered,
     isOfTokens: false,
     waiting: 0,
+    jointWaiting: new Map(),
   };
 }
 

@@ -29,6 +29,7 @@ import { type FieldStream, streamPairs } from './field-stream.ts';
 import { flag, writeRecord } from './record-fields.ts';
 import { kinds } from './record-kinds.ts';
 import type {
+  BookingKey,
   Borrow,
   Feature,
   Grant,
@@ -201,8 +202,10 @@ export class LedgerState {
     (a, b) => a.endMs < b.endMs || (a.endMs === b.endMs && a.serial < b.serial),
   );
   readonly consumptionsById = new IdIndex<Consumption>();
-  /** Holders with seats that queued checkouts could use now. Empty between commands. */
-  readonly offers = new Set<Holder>();
+  /** By the hash of their key. */
+  readonly bookings = new Map<string, BookingKey>();
+  /** Holders and keys with seats that queued checkouts could use now. Empty between commands. */
+  readonly offers = new Set<Holder | BookingKey>();
   /** License terms or time have changed, so any queued checkout might now share seats. */
   areOffersOpen = false;
   /** License time at which the next pool begins or expires; Infinity if there is no such time. */

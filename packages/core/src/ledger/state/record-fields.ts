@@ -43,13 +43,15 @@ const moreFollows = 2 ** 20;
 const shareFollows = 2 ** 21;
 /** Added to the count of a borrow: its limit on early returns follows. */
 const limitFollows = 2 ** 22;
+/** Added to the count of a queue entry: the fields about a booking follow. */
+const bookingFollows = 2 ** 21;
 /** Appended to a session's secret hash: project and product follow. */
 const moreMark = '+';
 /**
  * Flags of a grant. The lower bits hold 1 if it ends on a disconnect, plus 2 × (index of the reason + 1) if it is
  * *ending*.
  */
-const grantFlags = { overdraft: 64, shared: 128, where: 256, covered: 512, end: 1024 } as const;
+const grantFlags = { overdraft: 64, shared: 128, where: 256, covered: 512, booking: 1024, end: 2048 } as const;
 
 /**
  * The stored fields of each kind of record, in order. They are in the state hash and in snapshots; all other fields are
@@ -114,6 +116,7 @@ export const recordFields = {
     const flags = stream.uint(flagsOf(grant));
     if (flags >= grantFlags.end) throw new RangeError('flags that do not exist');
     const ending = (flags % grantFlags.overdraft) >> 1;
+    const hasBooking = (flags & grantFlags.booking) !== 0;
     const hasWhere = (flags & grantFlags.where) !== 0;
     return {
       serial,
@@ -132,6 +135,8 @@ export const recordFields = {
       covered: (flags & grantFlags.covered) === 0 ? undefined : covered(stream, grant.covered),
       display: hasWhere ? stream.name(grant.display) : '',
       address: hasWhere ? stream.name(grant.address) : '',
+      booking: hasBooking ? stream.text(grant.booking ?? '') : undefined,
+      booked: (hasBooking && stream.uint(grant.booked ?? 0)) || undefined,
     };
   },
 
@@ -140,9 +145,12 @@ export const recordFields = {
     const session = sessionOf(stream, entry.session);
     const feature = stream.name(entry.feature.name);
     const versionText = stream.name(entry.version?.text ?? '');
-    const marked = stream.uint(hasMoreFields(entry) ? entry.count + moreFollows : entry.count);
-    const hasMore = marked >= moreFollows;
-    const count = hasMore ? marked - moreFollows : marked;
+    const marks = (hasMoreFields(entry) ? moreFollows : 0) + (entry.booking === undefined ? 0 : bookingFollows);
+    const marked = stream.uint(entry.count + marks);
+    if (marked >= 2 * bookingFollows) throw new RangeError('marks that do not exist');
+    const hasMore = (marked & moreFollows) !== 0;
+    const hasBooking = marked >= bookingFollows;
+    const count = marked % moreFollows;
     return {
       serial,
       session,
@@ -158,6 +166,9 @@ export const recordFields = {
       shareKey: hasMore ? stream.name(entry.shareKey) : '',
       countMin: hasMore ? stream.uint(entry.countMin) : count,
       address: hasMore ? stream.name(entry.address) : '',
+      booking: hasBooking ? stream.text(entry.booking ?? '') : undefined,
+      books: hasBooking ? names(stream, entry.books) : noNames,
+      keepsFromMs: hasBooking ? stream.uint(entry.keepsFromMs) : 0,
     };
   },
 
@@ -183,7 +194,7 @@ export const recordFields = {
     serial: stream.uint(linger.serial),
     pool: poolOf(stream, linger.pool),
     grant: stream.uint(linger.grant),
-    key: stream.name(linger.key),
+    ...lingerKeys(stream, linger),
     user: stream.name(linger.user),
     host: stream.name(linger.host),
     count: stream.uint(linger.count),
@@ -272,15 +283,32 @@ export function readRecord(stream: FieldStream, kind: LedgerRecord['kind']): unk
   return recordFields[kind](stream, unread);
 }
 
-function flagsOf({ endingReason, endsOnDisconnect, isOverdraft, share, display, address, covered }: Grant): number {
+function flagsOf(grant: Grant): number {
+  const { endingReason, endsOnDisconnect, isOverdraft, share, display, address, covered, booking } = grant;
   return (
     (endingReason === undefined ? 0 : 2 + 2 * endReasons.indexOf(endingReason)) +
     (endsOnDisconnect ? 1 : 0) +
     (isOverdraft ? grantFlags.overdraft : 0) +
     (share === undefined ? 0 : grantFlags.shared) +
     (display === '' && address === '' ? 0 : grantFlags.where) +
-    (covered === undefined ? 0 : grantFlags.covered)
+    (covered === undefined ? 0 : grantFlags.covered) +
+    (booking === undefined ? 0 : grantFlags.booking)
   );
+}
+
+/** The holder's key is a JSON array. The key hash of a booking is appended to it. */
+function lingerKeys(stream: FieldStream, { key, booking = '' }: Linger): Pick<Linger, 'key' | 'booking'> {
+  const both = stream.name(key + booking);
+  const end = both.lastIndexOf(']') + 1;
+  return { key: both.slice(0, end), booking: both.slice(end) || undefined };
+}
+
+const noNames: readonly string[] = [];
+
+function names(stream: FieldStream, values = noNames): readonly string[] {
+  const streamed: string[] = [];
+  for (let at = 0, count = stream.uint(values.length); at < count; at++) streamed.push(stream.name(values[at] ?? ''));
+  return streamed;
 }
 
 function hasMoreFields({ releasedAt, display, shareKey, address, countMin, count }: QueuedCheckout): boolean {

@@ -48,12 +48,14 @@ export function viewGrant(grant: Grant): GrantView {
     grant.sinceMs < pool.expiresAtMs &&
     !grant.isOverdraft &&
     grant.share === undefined &&
+    grant.booking === undefined &&
     pool.vendorData === undefined &&
     covered === undefined
       ? view
       : {
           ...view,
           ...takenBy(grant),
+          ...viewBooking(grant),
           ...(grant.sinceMs < pool.expiresAtMs ? {} : { inGrace: true as const }),
           ...(grant.isOverdraft ? { overdraft: true as const } : {}),
           ...(pool.vendorData === undefined ? {} : { vendorData: pool.vendorData }),
@@ -61,6 +63,11 @@ export function viewGrant(grant: Grant): GrantView {
         };
   if (reason === undefined) return shown;
   return { ...shown, ending: note === '' ? { reason } : { reason, note } };
+}
+
+function viewBooking({ booking, booked, covered }: Grant): Pick<GrantView, 'booked' | 'fromBooking'> {
+  if (booked !== undefined) return { booked: { count: seatsAsked({ count: booked, covered }), seats: booked } };
+  return booking === undefined ? {} : { fromBooking: true };
 }
 
 /** Shows lingering seats as their former grant. */
@@ -118,6 +125,7 @@ export function viewQueuedCheckout(entry: QueuedCheckout): QueueView {
     checkoutSeq: entry.checkoutSeq,
     position: positionOf(entry),
     untilMs: entry.untilMs,
+    ...(entry.books.length > 1 && { isJoint: true }),
   };
   return entry.version === undefined ? view : { ...view, version: entry.version.text };
 }

@@ -88,6 +88,8 @@ export interface Pool extends RecordBase {
   /** Borrow records of the pool, and their seats. */
   borrows: number;
   borrowed: number;
+  /** Seats that bookings hold and no checkout uses. */
+  booked: number;
   /** Lingering records of the pool. */
   lingers: number;
   /** Known times at which seats of the pool will be free, the earliest first. */
@@ -113,6 +115,14 @@ export interface Pool extends RecordBase {
   isOfTokens: boolean;
   /** Number of queued checkouts that it could serve. */
   waiting: number;
+  /** Those of them that are parts of a booking of several features, each with the seats that it would take. */
+  readonly jointWaiting: Map<QueuedCheckout, number>;
+}
+
+/** The bookings and queue entries under the hash of one key, each oldest first. Derived. */
+export interface BookingKey {
+  readonly grants: Grant[];
+  readonly waiting: QueuedCheckout[];
 }
 
 /** The named seats of a pool. Derived, except for the seats themselves. */
@@ -196,6 +206,8 @@ export interface Linger extends RecordBase {
   count: number;
   readonly sinceMs: number;
   readonly untilMs: number;
+  /** The key hash of the booking to which the seats return. */
+  booking: string | undefined;
   // Derived.
   heapIndex: number;
   readonly inPool: KnownEnd;
@@ -292,8 +304,8 @@ export interface Grant extends RecordBase {
   readonly session: Session;
   readonly pool: Pool;
   readonly checkoutSeq: number;
-  /** Seats of the pool. */
-  readonly count: number;
+  /** Seats of the pool. It changes only in a booking, where it is the seats that no checkout uses. */
+  count: number;
   readonly sinceMs: number;
   readonly leaseMs: number;
   readonly holdMs: number;
@@ -310,6 +322,10 @@ export interface Grant extends RecordBase {
   readonly endsOnDisconnect?: boolean | undefined;
   /** This grant took the pool above its licensed count. */
   readonly isOverdraft?: boolean | undefined;
+  /** The key hash of this booking, or of the booking that the seats were drawn from. */
+  booking?: string | undefined;
+  /** Set for a booking: the seats of the pool that were booked. */
+  readonly booked?: number | undefined;
   /** Undefined while *active*. */
   endingReason?: EndReason | undefined;
   /** Undefined and '' are the same. */
@@ -335,7 +351,14 @@ export interface QueuedCheckout extends RecordBase {
   readonly untilMs: number;
   readonly leaseMs: number;
   readonly holdMs: number;
+  /** The hash of the key that the checkout shows, or books under. */
+  booking: string | undefined;
+  /** For a booking: all its features, in order. Otherwise empty. */
+  readonly books: readonly string[];
+  /** For a booking of several features: the license time from which free seats are kept for it. */
+  readonly keepsFromMs: number;
   // Derived.
+  readonly isBooking: boolean;
   readonly releasedAtMs: number | undefined;
   /** From the policy. A higher priority comes first. */
   priority: number;
@@ -393,9 +416,9 @@ export type LedgerRecord =
   | Consumption
   | DeniedCheckout;
 
-/** Converts `count` from seats of the pool to seats of the requested feature. */
+/** Converts `count` from seats of the pool to whole seats of the requested feature. */
 export function seatsAsked({ count, covered }: Pick<Grant, 'count' | 'covered'>): number {
-  return covered === undefined ? count : count / covered.price;
+  return covered === undefined ? count : Math.floor(count / covered.price);
 }
 
 /** The order of a queue: priority, then arrival. Negative: `a` comes first. */

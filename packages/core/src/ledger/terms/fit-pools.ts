@@ -171,6 +171,7 @@ function removePool(state: LedgerState, pool: Pool): void {
 
 /** Removes queued checkouts from the pool's holders, since new terms may change the holder keys. */
 function forgetWaiting(pool: Pool): void {
+  pool.jointWaiting.clear();
   for (const [key, holder] of pool.holders) {
     holder.waiting.length = 0;
     dropUnusedHolder(pool, key);

@@ -1,3 +1,4 @@
+import { returnToBooking, trimBookings } from '../bookings/booked-seats.ts';
 import { endBorrow } from '../borrows/borrow-records.ts';
 import { leaveQueue } from '../checkout/queue.ts';
 import { ledgerLimits } from '../contract/limits.ts';
@@ -22,6 +23,7 @@ export function advanceTime(state: LedgerState, at: number): void {
   let budget: number = ledgerLimits.endsPerCommandMax;
   for (let linger = dueLinger(state); linger !== undefined && budget > 0; linger = dueLinger(state)) {
     endLinger(state, linger);
+    returnToBooking(state, linger.booking, linger.pool, linger.count);
     budget--;
   }
   for (let borrow = dueBorrow(state); borrow !== undefined && budget > 0; borrow = dueBorrow(state)) {
@@ -33,6 +35,7 @@ export function advanceTime(state: LedgerState, at: number): void {
     budget--;
   }
   if (state.isSweepDue) sweep(state, budget);
+  if (state.areOffersOpen) trimBookings(state);
   recordRepeats(state, budget);
   forgetSessions(state);
   dropExpiredMeters(state);

@@ -1,3 +1,4 @@
+import { partsOf } from '../bookings/joint-bookings.ts';
 import { endGrant, makeEnding } from '../checkout/grants.ts';
 import { leaveQueue } from '../checkout/queue.ts';
 import { denyStranded } from '../denials/queue-denials.ts';
@@ -71,7 +72,10 @@ function sweepQueue(state: LedgerState, queue: Queue, budget: number): number {
   if (!queue.mayHaveStranded) return budget;
   const stranded = queue.checkouts.filter((entry) => !isServable(state, entry));
   queue.mayHaveStranded = stranded.length > budget;
-  for (const entry of stranded.slice(0, budget)) {
+  for (const found of stranded.slice(0, budget)) {
+    // The parts of a booking end together, with the denial of the first one that is stranded.
+    const entry = partsOf(found).find((part) => !isServable(state, part));
+    if (entry === undefined) continue;
     const { sources } = entry.feature;
     const why =
       sources.some(({ pool }) => pool.parts.some(({ endsAtMs }) => endsAtMs > state.timeMs)) || sources.length === 0

@@ -11,14 +11,14 @@ export class LedgerKeys {
   readonly #ids = new Map<Key, string>();
 
   /** Called with each command that a ledger has applied. */
-  learn(command: LedgerCommand, { reply, events }: LedgerResult): void {
+  learn(command: LedgerCommand, { events }: LedgerResult): void {
     for (const event of events) {
       if (event.kind === 'granted') this.#add(event.grant.id, keyOf(event.grant.session, event.grant.checkoutSeq));
+      if (event.kind === 'queued') this.#add(event.entry.id, keyOf(event.entry.session, event.entry.checkoutSeq));
       // The share of a named user's seat is named by its first use, which may be a borrow.
       if (event.kind === 'borrowed' && 'borrow' in command)
         this.#add(event.grant.id.replace('b', 'g'), keyOf(command.borrow, 0));
     }
-    if (reply.kind === 'queued') this.#add(reply.entry.id, keyOf(reply.entry.session, reply.entry.checkoutSeq));
   }
 
   /** An unknown id maps to an unknown key, and vice versa. */

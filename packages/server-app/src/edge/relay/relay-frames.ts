@@ -22,7 +22,7 @@ export const relayFrame = {
 } as const;
 
 /** `protocol`: the highest version of the client protocol that is understood there; null: no sessions are served. */
-export const servesSchema = z.object({ protocol: z.int().min(1).nullable() });
+export const servesSchema = z.object({ protocol: z.int().min(1).nullable(), bookings: z.boolean().optional() });
 
 /**
  * `remote`: the client's address as the relaying server saw it. `protocol`: the version that was negotiated with the

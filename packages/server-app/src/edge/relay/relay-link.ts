@@ -57,6 +57,7 @@ export class RelayLink {
   readonly #incoming = new Map<number, Incoming>();
   #lastRelay = 0;
   #announcedServing = false;
+  #knowsBookings = false;
 
   constructor(link: PeerLink, owner: RelayLinkOwner) {
     this.#link = link;
@@ -72,7 +73,8 @@ export class RelayLink {
   announceServing(isServing: boolean): void {
     if (isServing === this.#announcedServing) return;
     this.#announcedServing = isServing;
-    this.#link.send(encodeRelayJson(relayFrame.serves, 0, { protocol: isServing ? protocolVersions.max : null }));
+    const protocol = isServing ? protocolVersions.max : null;
+    this.#link.send(encodeRelayJson(relayFrame.serves, 0, { protocol, bookings: true }));
   }
 
   /** Relays a client's message. Returns false if too many bytes are already queued, and the message is dropped. */
@@ -80,7 +82,9 @@ export class RelayLink {
     const outgoing = this.#outgoing.get(client) ?? this.#open(client);
     if (outgoing === undefined || this.#outbox.waitingBytes(asked(outgoing.relay)) > limits.relays.requestsBytesMax)
       return false;
-    this.#outbox.add(asked(outgoing.relay), encodeRelayText('asked', outgoing.relay, encodeClientMessage(message)));
+    // An older leader has no bookings, and would refuse the key.
+    const known = message.t === 'checkout' && !this.#knowsBookings ? { ...message, booking: undefined } : message;
+    this.#outbox.add(asked(outgoing.relay), encodeRelayText('asked', outgoing.relay, encodeClientMessage(known)));
     return true;
   }
 
@@ -140,10 +144,13 @@ export class RelayLink {
   #receive(frame: RelayFrame): void {
     const { type, relay, body } = frame;
     switch (type) {
-      case relayFrame.serves:
-        this.protocolMax = readRelayJson(servesSchema, frame)?.protocol ?? null;
+      case relayFrame.serves: {
+        const serves = readRelayJson(servesSchema, frame);
+        this.protocolMax = serves?.protocol ?? null;
+        this.#knowsBookings = serves?.bookings === true;
         this.#owner.onServes();
         return;
+      }
       case relayFrame.open:
         this.#take(frame);
         return;

@@ -54,6 +54,7 @@ export async function makeWelcome(
     nonce: hello.nonce,
     server: { key: self, name: own?.name ?? '', rank: own?.rank ?? 0 },
     challenge: Buffer.from(runtime.random(challengeBytes)).toString('base64url'),
+    bookings: true,
     instance: peers.instance,
     bootId,
     state,

@@ -67,6 +67,7 @@ export function grantInReport(grant: GrantView, relayedBy?: string): StatusRepor
     since,
     state,
     ...given({ until, share, takes, session, inGrace, overdraft, relayedBy }),
+    ...given({ booked: grant.booked?.count, fromBooking: grant.fromBooking }),
   };
 }
 

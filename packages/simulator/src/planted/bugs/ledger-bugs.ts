@@ -223,4 +223,17 @@ export const ledgerBugs: readonly PlantedBug[] = [
       { file: `${ledger}/pools/shares.ts`, find: '    pool.inUse -= count;\n', replace: '    pool.inUse -= 1;\n' },
     ],
   },
+  {
+    name: 'booked-seat-drawn-twice',
+    what: 'A seat that is drawn from a booking leaves the count of its pool, but stays in the booking.',
+    breaks: ['I2'],
+    focus: { faults: [], actions: [], plan: { jobs: 3 } },
+    patches: [
+      {
+        file: `${ledger}/bookings/booked-seats.ts`,
+        find: 'booking.count += by;',
+        replace: 'booking.count += Math.max(0, by);',
+      },
+    ],
+  },
 ];

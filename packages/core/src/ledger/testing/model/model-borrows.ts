@@ -146,7 +146,7 @@ export class ModelBorrows extends ModelCheckouts {
     const floating = open.filter((pool) => !isNamed(pool));
     const unawaited = floating.filter((pool) => ask.pastQueue === true || this.rivals(pool).length === 0);
     const free = unawaited.filter((pool) => ask.count * pool.price <= this.#free(pool));
-    const found = free.find((pool) => ask.count * pool.price <= this.unreserved(pool.name, ask));
+    const found = free.find((pool) => ask.count * pool.price <= this.unreserved(pool, ask));
     if (found !== undefined) return found;
     const named = this.seatToName(open, ask);
     if (named !== undefined) return named.pool;

@@ -1,10 +1,11 @@
 import type { CheckoutCommand, CheckoutItem } from '../../commands/commands.ts';
+import { ledgerLimits } from '../../contract/limits.ts';
 import { ModelGrants, type Part } from './model-grants.ts';
 import type { Ask } from './model-policy.ts';
 import { denial } from './model-reasons.ts';
-import type { Client } from './model-records.ts';
+import type { Client, Held } from './model-records.ts';
 import { keyOf, type ModelDenial, type ModelGrant, type ModelReply, refused } from './model-replies.ts';
-import { holdOf, leaseOf, type ModelSource } from './model-terms.ts';
+import { holdOf, isNamed, leaseOf, type ModelSource } from './model-terms.ts';
 
 /** The model's decision on a checkout: seats, a queue entry, or a denial. */
 export class ModelCheckouts extends ModelGrants {
@@ -14,7 +15,7 @@ export class ModelCheckouts extends ModelGrants {
   readonly formedAtMs = this.timeMs;
 
   protected checkout(client: Client, command: CheckoutCommand): ModelReply {
-    const { feature, version, releasedAt, display, shareKey, countMin, seq, waitMs = 0 } = command;
+    const { seq, waitMs = 0, address, booking, book } = command;
     const { epoch } = client;
     const denied = (reason: ModelDenial): ModelReply => {
       const why = this.placed(reason);
@@ -23,66 +24,73 @@ export class ModelCheckouts extends ModelGrants {
     };
     const items = itemsOf(command);
     const isTwice = new Set(items.map((item) => item.feature)).size < items.length;
-    if (isTwice || (items.length > 1 && waitMs > 0)) return denied(denial('INVALID_REQUEST', command));
+    if (isTwice || (items.length > 1 && waitMs > 0 && book !== true)) return denied(denial('INVALID_REQUEST', command));
     const before = {
       held: this.held,
       lingering: this.lingering.map((one) => ({ ...one })),
       names: this.names.map((one) => ({ ...one })),
       changes: this.changes,
     };
-    this.held = [...this.held];
+    this.held = this.held.map((one) => ({ ...one }));
+    const asks = items.map((item) => ({ ...item, session: client.id, address, booking, book }));
     const taken: ModelGrant[] = [];
-    let wanted: Ask = command;
-    for (const item of items) {
-      const ask = { ...item, session: client.id, address: command.address };
-      const found = this.#decide(ask, command);
+    const replaced: Held[] = [];
+    for (const ask of asks) {
+      const found = this.#decide(ask, command, false);
       if ('part' in found) {
         taken.push(this.take(client, found.part, { ...ask, seq: seq + taken.length }));
+        if (found.part.replaces !== undefined) replaced.push(found.part.replaces);
         continue;
       }
       // All or nothing: the seats taken for the earlier items are given back.
       Object.assign(this, before);
-      if ('code' in found) return denied(found);
-      wanted = found.wanted;
+      const why = 'code' in found ? found : this.#enqueue(asks, command);
+      return why === undefined ? this.became(client, seq) : denied(why);
     }
-    if (taken.length === items.length) return granted(epoch, taken, command);
-    const leaseMs = leaseOf(this.fitting(command)[0]!, this.settings);
-    const key = keyOf(client.id, seq);
-    const untilMs = this.timeMs + Math.ceil(waitMs);
-    this.waiting.push({
-      key,
-      session: client.id,
-      seq,
-      feature,
-      version,
-      releasedAt,
-      display,
-      shareKey,
-      address: command.address,
-      count: wanted.count,
-      countMin,
-      untilMs,
-      leaseMs,
-      holdMs: holdOf(leaseMs, this.settings),
-    });
-    return this.became(client, seq);
+    for (const grant of replaced) this.remember(grant, 'superseded', true);
+    return granted(epoch, taken, command);
+  }
+
+  /** Queues all features of a checkout, or none if one of them is denied. */
+  #enqueue(asks: readonly Ask[], command: CheckoutCommand): ModelDenial | undefined {
+    const { waitMs = 0 } = command;
+    const keepsFromMs = this.timeMs + Math.min(ledgerLimits.bookingPassedMsMax, Math.ceil(waitMs / 2));
+    const joint = asks.length > 1 ? { features: asks.map(({ feature }) => feature), keepsFromMs } : undefined;
+    const before = this.waiting;
+    for (const [at, ask] of asks.entries()) {
+      const found = this.#decide(ask, command, true);
+      if (!('wanted' in found)) {
+        this.waiting = before;
+        return 'code' in found ? found : undefined;
+      }
+      const leaseMs = leaseOf(this.fitting(ask)[0]!, this.settings);
+      const seq = command.seq + at;
+      const times = { untilMs: this.timeMs + Math.ceil(waitMs), leaseMs, holdMs: holdOf(leaseMs, this.settings) };
+      this.waiting = [...this.waiting, { ...found.wanted, key: keyOf(ask.session, seq), seq, joint, ...times }];
+    }
+    return undefined;
   }
 
   /** Decides one feature: the seats to take, the request to queue, or the denial. */
-  #decide(ask: Ask, { pastQueue, waitMs = 0 }: CheckoutCommand): { part: Part } | { wanted: Ask } | ModelDenial {
+  #decide(ask: Ask, command: CheckoutCommand, mustWait: boolean): { part: Part } | { wanted: Ask } | ModelDenial {
+    const { pastQueue, waitMs = 0, takeOver = false } = command;
     if ((ask.countMin ?? 1) > ask.count) return denial('INVALID_REQUEST', ask);
     const unfit = this.unfit(ask);
     if (unfit !== null) return unfit;
     const leftMs = this.msUntilOpen();
     if (!this.isOpen) return denial('NOT_OPEN_YET', ask, { leftMs, earliestMs: this.timeMs + leftMs });
+    const booked = ask.book === true ? takeOver && this.replaced(ask) : this.allowedDraw(ask);
+    if (booked && !mustWait) return { part: booked };
     const barred = this.barred(ask) ?? this.narrowed(ask);
     if (barred !== null) return barred;
-    const wanted = this.#asFarAsLet(ask);
-    const exceeded = this.usable(ask).map((pool) => this.exceeded(pool, wanted));
-    const usable = this.usable(ask).filter((_, at) => exceeded[at] === undefined);
     const isLarge = (pool: ModelSource) => this.seatsAtMost(pool) >= (ask.countMin ?? ask.count);
+    const inForce = this.#inForce(ask);
+    if (ask.book === true && !inForce.some(isLarge)) return denial('INVALID_REQUEST', ask);
+    const wanted = this.#asFarAsLet(ask);
+    const exceeded = inForce.map((pool) => this.exceeded(pool, wanted));
+    const usable = inForce.filter((_, at) => exceeded[at] === undefined);
     if (!usable.some(isLarge)) {
-      const line = exceeded.find((one, at) => one !== undefined && isLarge(this.usable(ask)[at]!));
+      const line = exceeded.find((one, at) => one !== undefined && isLarge(inForce[at]!));
       return denial('MAX_REACHED', ask, { rule: `policy line ${line}` });
     }
     const open = usable.filter(
@@ -91,13 +99,18 @@ export class ModelCheckouts extends ModelGrants {
     const own = this.ownSeat(usable, wanted);
     const found = own?.count === wanted.count ? own : this.partFor(open, wanted, usable);
     const part = found ?? own ?? this.seatToName(usable, wanted);
-    if (part !== undefined) return { part };
+    if (part !== undefined && !mustWait) return { part };
     const unnamed = this.unnamed(usable, ask);
     if (unnamed !== null) return unnamed;
     if (waitMs === 0) return this.#denySeats(open, wanted, ask);
     // A queued checkout may be served from any of the sources, so it must obey the rules of all.
     const line = this.exceededWaiting(this.admitted(ask), wanted);
     return line === undefined ? { wanted } : denial('MAX_REACHED', ask, { rule: `policy line ${line}` });
+  }
+
+  /** The sources in force that may serve the request. Seats of named users can't be booked. */
+  #inForce(ask: Ask): readonly ModelSource[] {
+    return this.usable(ask).filter((pool) => ask.book !== true || !isNamed(pool));
   }
 
   protected msUntilOpen(): number {
@@ -134,7 +147,7 @@ export class ModelCheckouts extends ModelGrants {
   #asFarAsLet(ask: Ask): Ask {
     const least = Math.min(ask.count, ...this.lets(ask).map(({ left }) => left));
     // The highest count that the rules of any one pool allow.
-    const inPools = this.usable(ask).map((pool) => {
+    const inPools = this.#inForce(ask).map((pool) => {
       const lets = pool.as === null ? [] : this.lets({ ...ask, feature: pool.name });
       return Math.min(Number.POSITIVE_INFINITY, ...lets.map(({ left }) => Math.floor(left / pool.price)));
     });
@@ -158,8 +171,8 @@ export class ModelCheckouts extends ModelGrants {
   #denySeats(open: readonly ModelSource[], wanted: Ask, ask: Ask): ModelDenial {
     const line = this.reservation(open, ask);
     return line !== undefined && this.isOnlyReserved(open, wanted)
-      ? denial('RESERVED', ask, { rule: `policy line ${line}`, ...this.seats(ask) })
-      : denial('NO_SEATS', ask, this.seats(ask));
+      ? denial('RESERVED', ask, { rule: `policy line ${line}`, ...this.seats(ask, this.#inForce(ask)) })
+      : denial('NO_SEATS', ask, this.seats(ask, this.#inForce(ask)));
   }
 }
 

@@ -27,7 +27,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
     case 'checkout': {
       const { feature, version, releasedAt, display, shareKey, address, count, countMin, more, pastQueue } = step;
       // A checkout of several features can't be queued, but occasionally one asks for it anyway.
-      const waitMs = more.length > 0 && step.pick > 2 ? 0 : step.waitMs;
+      const waitMs = more.length > 0 && step.pick > 2 && step.booking !== 'book' ? 0 : step.waitMs;
       const request = requestOf(step, whereabouts);
       const opening = openingOf(step);
       const wanted = {
@@ -44,6 +44,8 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
         ...(display === undefined ? {} : { display }),
         ...(shareKey === undefined ? {} : { shareKey }),
         ...(address === undefined ? {} : { address }),
+        ...(step.booking === undefined ? {} : { booking: secretHash(step.pick % 7 === 0 ? 'other' : 'job') }),
+        ...(step.booking === 'book' ? { book: true, takeOver: step.pick % 2 === 0 } : {}),
       };
       return { kind: 'checkout', ...request, ...wanted, ...(request.seq === 1 && step.pick !== 1 ? { opening } : {}) };
     }

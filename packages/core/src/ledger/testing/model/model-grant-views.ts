@@ -24,6 +24,7 @@ export function viewHeld(grant: Held, { user, host }: Client, pool: ModelPool | 
     ...(grant.isOverdraft ? { overdraft: true as const } : {}),
     ...vendorDataOf(pool),
     ...shareOf(grant),
+    ...bookingOf(grant),
     ...(grant.ending === null ? {} : { ending: grant.ending }),
   };
 }
@@ -44,6 +45,11 @@ function vendorDataOf(pool: ModelPool | undefined): Pick<ModelGrant, 'vendorData
   return vendorData === undefined ? {} : { vendorData };
 }
 
+function bookingOf({ booking, booked, price }: Held): Pick<ModelGrant, 'booked' | 'fromBooking'> {
+  if (booked !== undefined) return { booked: { count: booked / price, seats: booked } };
+  return booking === undefined ? {} : { fromBooking: true };
+}
+
 function shareOf({ share }: Pick<Held, 'share'>): Pick<ModelGrant, 'share'> {
   return share === null ? {} : { share: share.first };
 }
@@ -53,5 +59,5 @@ function seatsOf({ pool, as, price, count }: Pick<Held, 'pool' | 'as' | 'price' 
   const [name = '', poolVersion = ''] = pool.split(' ');
   if (as === null) return { feature: name, version: poolVersion, count };
   const [feature = '', version = ''] = as.split(' ');
-  return { feature, version, count: count / price, takes: { feature: name, version: poolVersion, count } };
+  return { feature, version, count: Math.floor(count / price), takes: { feature: name, version: poolVersion, count } };
 }

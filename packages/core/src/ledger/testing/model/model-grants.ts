@@ -1,6 +1,6 @@
 import type { EndReason } from '../../contract/end-reasons.ts';
+import { ModelBookings } from './model-bookings.ts';
 import { viewHeld } from './model-grant-views.ts';
-import { ModelNames } from './model-names.ts';
 import type { Ask } from './model-policy.ts';
 import type { Client, Held, Past, Share, Waiting } from './model-records.ts';
 import { type Key, keyOf, type ModelGrant } from './model-replies.ts';
@@ -12,10 +12,12 @@ export interface Part {
   readonly pool: ModelSource;
   /** Seats of the requested feature. */
   readonly count: number;
+  readonly drawsFrom?: Held;
+  readonly replaces?: Held;
 }
 
 /** Begins and ends the model's grants and queue entries, and keeps their results. */
-export class ModelGrants extends ModelNames {
+export class ModelGrants extends ModelBookings {
   /** Without a reason: a session that never began. */
   readonly past = new Map<string, { readonly reason: EndReason | undefined; readonly untilMs: number }>();
   leaseExtensionMs = 0;
@@ -29,18 +31,21 @@ export class ModelGrants extends ModelNames {
   }
 
   protected serve(entry: Waiting, part: Part): ModelGrant {
-    this.leave(entry, null);
+    this.waiting = this.waiting.filter((one) => one !== entry);
     return this.take(this.clients.get(entry.session)!, part, entry);
   }
 
-  protected take(client: Client, { pool, count }: Part, request: Ask & { readonly seq: number }): ModelGrant {
+  protected take(client: Client, part: Part, request: Ask & { readonly seq: number }): ModelGrant {
+    const { pool, count, drawsFrom, replaces } = part;
     const ask = { ...request, count };
     const { seq } = ask;
     const leaseMs = leaseOf(pool, this.settings);
     const key = keyOf(client.id, seq);
-    this.assignSeatOnFirstUse(pool, client.user);
+    if (ask.book !== true) this.assignSeatOnFirstUse(pool, client.user);
+    if (drawsFrom !== undefined) drawsFrom.count -= this.needed(pool, ask);
+    if (replaces !== undefined) this.held = this.held.filter((one) => one !== replaces);
     const holder = this.holder(pool, ask);
-    const taken = this.unshared(pool, ask);
+    const taken = replaces?.count ?? this.unshared(pool, ask);
     const share = this.shareFor(pool, holder, key);
     this.#reuse(pool, holder?.terms, taken);
     const grant: Held = {
@@ -48,15 +53,17 @@ export class ModelGrants extends ModelNames {
       session: client.id,
       seq,
       pool: pool.key,
-      count: count * pool.price,
+      count: replaces?.count ?? count * pool.price,
+      booking: ask.book === true ? ask.booking : drawsFrom?.booking,
+      booked: ask.book === true ? count * pool.price : undefined,
       as: pool.as,
       price: pool.price,
       sinceMs: this.timeMs,
       leaseMs,
       holdMs: holdOf(leaseMs, this.settings),
-      reclaim: pool.parts[0]!.reclaim ?? 'lease',
-      display: ask.display,
-      address: ask.address,
+      reclaim: (ask.book !== true && pool.parts[0]!.reclaim) || 'lease',
+      display: (replaces ?? ask).display,
+      address: (replaces ?? ask).address,
       isOverdraft: this.overdraws(pool, taken),
       share,
       ending: null,
@@ -86,16 +93,25 @@ export class ModelGrants extends ModelNames {
     const before = this.inUse(grant.pool);
     this.held = this.held.filter((one) => one !== grant);
     const seats = before - this.inUse(grant.pool);
+    if (grant.booked !== undefined || this.#linger(grant, reason, seats)) return;
+    if (grant.ending === null) this.refill(grant.booking, grant.pool, seats);
+  }
+
+  /** Returns whether the seats linger. */
+  #linger(grant: Held, reason: EndReason, seats: number): boolean {
     const pool = this.pool(grant.pool);
-    if (!['checkedIn', 'sessionEnded', 'disconnected'].includes(reason) || pool === undefined || seats === 0) return;
+    if (!['checkedIn', 'sessionEnded', 'disconnected'].includes(reason) || pool === undefined || seats === 0)
+      return false;
     const { minimumSeconds = 0 } = pool.parts[0]!;
     const lingerMs = this.lingerMs(pool);
     const untilMs = Math.max(this.timeMs + lingerMs, grant.sinceMs + minimumSeconds * 1000);
-    if (lingerMs + minimumSeconds === 0 || untilMs <= this.timeMs || inForce(pool, this.timeMs).length === 0) return;
+    if (lingerMs + minimumSeconds === 0 || untilMs <= this.timeMs || inForce(pool, this.timeMs).length === 0)
+      return false;
     const { user, host } = this.clients.get(grant.session)!;
-    const { key, sinceMs } = grant;
+    const { key, sinceMs, booking } = grant;
     const holder = grant.share?.terms ?? `${user} on ${host}`;
-    this.lingering.push({ key, pool: grant.pool, holder, user, host, count: seats, sinceMs, untilMs });
+    this.lingering.push({ key, pool: grant.pool, holder, user, host, count: seats, sinceMs, untilMs, booking });
+    return true;
   }
 
   view(grant: Held): ModelGrant {
@@ -104,6 +120,11 @@ export class ModelGrants extends ModelNames {
 
   protected end(grant: Held, reason: EndReason, isUnreported: boolean): void {
     this.#free(grant, grant.ending?.reason ?? reason);
+    this.remember(grant, reason, isUnreported);
+  }
+
+  /** Keeps the end of a grant for its client. */
+  protected remember(grant: Held, reason: EndReason, isUnreported: boolean): void {
     const client = this.clients.get(grant.session)!;
     const unreportedSince = isUnreported ? 'never reported' : null;
     client.past.set(grant.seq, {
@@ -115,10 +136,15 @@ export class ModelGrants extends ModelNames {
     this.drop(client);
   }
 
-  protected leave(entry: Waiting, past: Past | null): void {
-    this.waiting = this.waiting.filter((one) => one !== entry);
-    const client = this.clients.get(entry.session)!;
-    if (past !== null) client.past.set(entry.seq, past);
+  /** The entries that are served or end together with this one. */
+  protected partsOf(entry: Waiting): readonly Waiting[] {
+    return this.waiting.filter((one) => one === entry || (entry.joint !== undefined && one.joint === entry.joint));
+  }
+
+  protected leave(entry: Waiting, past: Past): void {
+    const parts = this.partsOf(entry);
+    this.waiting = this.waiting.filter((one) => !parts.includes(one));
+    for (const { seq } of parts) this.clients.get(entry.session)!.past.set(seq, past);
   }
 
   protected endClient(client: Client, reason: EndReason): void {

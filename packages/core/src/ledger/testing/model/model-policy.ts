@@ -1,11 +1,17 @@
 import type { Asker, PolicyDocument, PolicyRule, SelectorKind } from '../../../policy/document.ts';
 import type { CheckoutItem } from '../../commands/commands.ts';
 import type { GrantView } from '../../contract/views.ts';
-import type { Borrowed, Client, Held, Share, Waiting } from './model-records.ts';
+import type { Borrowed, Client, Held, Joint, Share, Waiting } from './model-records.ts';
 import { sum } from './model-terms.ts';
 
 /** The request of a checkout or a queue entry. */
-export type Ask = CheckoutItem & { readonly session: string; readonly address?: string | undefined };
+export type Ask = CheckoutItem & {
+  readonly session: string;
+  readonly address?: string | undefined;
+  readonly booking?: string | undefined;
+  readonly book?: boolean | undefined;
+  readonly joint?: Joint | undefined;
+};
 
 type Counted = Pick<Held, 'count' | 'share'>;
 
@@ -121,7 +127,8 @@ export class ModelPolicy {
     });
   }
 
-  protected priorityOf(ask: Ask): number {
+  protected priorityOf({ joint, ...ask }: Ask): number {
+    if (joint !== undefined) return Math.min(...joint.features.map((feature) => this.priorityOf({ ...ask, feature })));
     const asker = this.askerOf(ask);
     const own = this.#of('priority', ask.feature, asker);
     const rules = own.length > 0 ? own : this.#of('priority', '*', asker);
@@ -154,7 +161,7 @@ export class ModelPolicy {
     );
     return [
       ...this.#takenOf(rule, feature, whose),
-      ...asIt.map(({ count, price, share }) => ({ count: count / price, share })),
+      ...asIt.map(({ count, price, share }) => ({ count: Math.floor(count / price), share })),
     ];
   }
 

@@ -69,7 +69,7 @@ export class ModelReasons extends ModelSeats {
         .slice(0, 10)
         .map((taken) => {
           const { user, host } = 'asker' in taken ? taken : this.clients.get(taken.session)!;
-          return { user, host, count: taken.count / taken.price, sinceMs: taken.sinceMs };
+          return { user, host, count: Math.floor(taken.count / taken.price), sinceMs: taken.sinceMs };
         }),
       ...this.#earliest(ask),
     };

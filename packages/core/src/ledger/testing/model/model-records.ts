@@ -19,8 +19,12 @@ export interface Held {
   readonly session: string;
   readonly seq: number;
   readonly pool: string;
-  /** Seats of the pool. */
-  readonly count: number;
+  /** Seats of the pool. For a booking: those that no checkout uses. */
+  count: number;
+  /** The key of this booking, or of the booking that the seats came from. */
+  readonly booking: string | undefined;
+  /** For a booking: the seats of the pool that were booked. */
+  readonly booked: number | undefined;
   /** The requested feature as `name version`, if it is not the pool's own, and its price in seats of the pool. */
   readonly as: string | null;
   readonly price: number;
@@ -47,6 +51,7 @@ export interface Lingering {
   count: number;
   readonly sinceMs: number;
   readonly untilMs: number;
+  readonly booking: string | undefined;
 }
 
 /** A seat of a named user. */
@@ -79,6 +84,12 @@ export interface Borrowed {
   readonly share: Share | null;
 }
 
+/** A waiting booking of several features. */
+export interface Joint {
+  readonly features: readonly string[];
+  readonly keepsFromMs: number;
+}
+
 /** A queue entry of the model. */
 export interface Waiting {
   readonly key: Key;
@@ -92,6 +103,10 @@ export interface Waiting {
   readonly address?: string | undefined;
   readonly count: number;
   readonly countMin?: number | undefined;
+  readonly booking?: string | undefined;
+  readonly book?: boolean | undefined;
+  /** For a booking of several features: the same object in all their entries. */
+  readonly joint?: Joint | undefined;
   readonly untilMs: number;
   readonly leaseMs: number;
   readonly holdMs: number;

@@ -51,6 +51,7 @@ export class ModelSeats extends ModelSources {
 
   /** The holder under which the request shares or reuses seats of the pool. Null if it does neither. */
   protected holder(pool: ModelPool, ask: Ask): SeatHolder | null {
+    if (ask.book === true) return null;
     const sharedBy = sharedByOf(pool);
     const { minimumSeconds = 0 } = pool.parts[0]!;
     const { user, host } = this.clients.get(ask.session)!;
@@ -107,7 +108,7 @@ export class ModelSeats extends ModelSources {
     const has = (seats: (pool: ModelPool, parts: readonly ModelFeature[]) => number) =>
       pools.filter(isFloating).find((pool) => {
         const free = seats(pool, inForce(pool, this.timeMs)) - this.inUse(pool.key);
-        return this.needed(pool, ask) <= Math.min(free, this.unreserved(pool.name, ask));
+        return this.needed(pool, ask) <= Math.min(free, this.unreserved(pool, ask));
       });
     return has((_, parts) => countOf(parts)) ?? has((pool, parts) => this.capacity(pool, parts));
   }
@@ -123,7 +124,7 @@ export class ModelSeats extends ModelSources {
           const needed = this.needed(pool, { ...ask, count });
           const parts = inForce(pool, this.timeMs);
           const free = (isOverdraft ? this.capacity(pool, parts) : countOf(parts)) - this.inUse(pool.key);
-          if (needed === 0 || needed <= Math.min(free, this.unreserved(pool.name, ask))) return { pool, count };
+          if (needed === 0 || needed <= Math.min(free, this.unreserved(pool, ask))) return { pool, count };
         }
     return undefined;
   }
@@ -158,8 +159,22 @@ export class ModelSeats extends ModelSources {
     return Math.max((parts[0]!.lingerSeconds ?? 0) * 1000, this.setting('linger', name)?.ms ?? 0);
   }
 
+  /** Free seats that neither reservations nor earlier bookings of several features keep from the request. */
+  protected unreserved(pool: ModelPool, ask: Ask): number {
+    const queue = this.queue();
+    const at = queue.findIndex((entry) => 'key' in ask && entry.key === ask.key);
+    const kept = sum(
+      (at < 0 ? queue : queue.slice(0, at))
+        .filter(({ joint }) => joint !== undefined && joint !== ask.joint && joint.keepsFromMs <= this.timeMs)
+        .map((entry) => entry.count * (this.admitted(entry).find(({ key }) => key === pool.key)?.price ?? 0)),
+    );
+    const free = this.capacity(pool, inForce(pool, this.timeMs)) - this.inUse(pool.key);
+    const unkept = kept === 0 ? Number.POSITIVE_INFINITY : Math.max(free - kept, this.reserved(pool.name, ask));
+    return Math.min(unkept, this.#unreservedOf(pool.name, ask));
+  }
+
   /** Free seats of the feature that nobody else has reserved. */
-  protected unreserved(feature: string, ask: Ask): number {
+  #unreservedOf(feature: string, ask: Ask): number {
     const kept = this.reserved(feature) - this.reserved(feature, ask);
     if (kept === 0) return Number.POSITIVE_INFINITY;
     const pools = poolsOf(this.features).filter((pool) => pool.name === feature && isFloating(pool));

@@ -121,9 +121,9 @@ export class ModelSources extends ModelPolicy {
     return Math.max(0, ...pools.map(({ price }) => entry.count * price));
   }
 
-  /** Queue entries that the pool could serve. */
+  /** Queue entries that the pool could serve, and that no new request may pass. */
   protected rivals(pool: ModelPool): readonly Waiting[] {
-    return this.waiting.filter((entry) => this.admitted(entry).some(({ key }) => key === pool.key));
+    return this.waiting.filter((entry) => !entry.joint && this.admitted(entry).some(({ key }) => key === pool.key));
   }
 
   /** A feature's queue. It includes entries for features that share a pool with it, directly or transitively. */

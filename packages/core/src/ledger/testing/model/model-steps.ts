@@ -5,6 +5,9 @@ import { policyArbitrary } from './model-policies.ts';
 /** The clients. */
 export const names = ['p', 'q', 'r'];
 
+/** What a checkout does with one of two keys. */
+const bookingUses = [undefined, undefined, undefined, undefined, undefined, 'draw', 'book'] as const;
+
 /** The kind of a random step. Its meaning depends on the current state. */
 const kindArbitrary = fc.oneof(
   { weight: 12, arbitrary: fc.constant('checkout' as const) },
@@ -61,6 +64,7 @@ const stepLike = <Kind, Policy>(
       { weight: 4, arbitrary: fc.constant<string[]>([]) },
       { weight: 1, arbitrary: fc.array(feature, { maxLength: 2 }) },
     ),
+    booking: fc.constantFrom(...bookingUses),
     as: fc.constantFrom(undefined, 'removed' as const, 'idle' as const),
     waitMs: fc.constantFrom(0, 5000, 60_000),
     pastQueue: fc.constantFrom(false, false, false, true),
@@ -125,5 +129,9 @@ export const namedStepArbitrary = fc.oneof(
   },
   { weight: 1, arbitrary: stepLike(namedFeature, naming) },
 );
+/** Most checkouts book or draw, on plain, shared, lingering and covered seats. */
+export const bookingStepArbitrary = fc
+  .tuple(stepOf(fc.constantFrom('a', 'a', 'b', 'h', 'l', 'v', 'w')), fc.constantFrom('book' as const, 'draw' as const))
+  .map(([step, use]) => (step.pick % 5 === 0 ? step : { ...step, booking: use, version: undefined }));
 /** One step of a random run. */
 export type Step = typeof stepArbitrary extends fc.Arbitrary<infer S> ? S : never;

@@ -7,8 +7,8 @@ import type {
 } from '../../commands/commands.ts';
 import { ModelAdministrators } from './model-administrators.ts';
 import { denial } from './model-reasons.ts';
-import type { Held } from './model-records.ts';
-import { type ModelReply, rejected } from './model-replies.ts';
+import type { Held, Waiting } from './model-records.ts';
+import { type ModelGrant, type ModelReply, rejected } from './model-replies.ts';
 import { ModelRequests } from './model-requests.ts';
 import { ahead, coveredBy, inForce, type ModelFeature, poolsOf } from './model-terms.ts';
 
@@ -37,17 +37,44 @@ export class ReferenceModel extends ModelRequests {
 
   apply(command: ModelCommand): ModelReply {
     const reply = this.#run(command);
-    // Once checkouts are open, a queued checkout that needs no seat of its own is granted at once.
-    for (const entry of this.isOpen ? this.queue() : []) {
-      const part = this.ownSeat(this.usable(entry), entry) ?? this.firstOffered(this.usable(entry), entry);
-      if (part !== undefined) this.serve(entry, part);
-    }
+    this.trim();
+    if (this.isOpen) this.#serveOffers();
     return reply;
+  }
+
+  /** A queued checkout that needs no free seat is granted at once. Others may share seats that one of them draws. */
+  #serveOffers(): void {
+    for (const entry of this.queue().filter(({ book }) => book !== true)) {
+      const [drawn] = this.draws(entry);
+      const part = drawn ?? this.ownSeat(this.usable(entry), entry) ?? this.firstOffered(this.usable(entry), entry);
+      if (part !== undefined) this.serve(entry, part);
+      if (drawn === undefined) continue;
+      this.#serveOffers();
+      return;
+    }
+  }
+
+  /** Serves an entry together with the other parts of its booking, or none of them. */
+  #assign(entry: Waiting, from: string | undefined): ModelGrant | undefined {
+    const before = { held: [...this.held], waiting: this.waiting };
+    const grants: ModelGrant[] = [];
+    for (const one of this.partsOf(entry)) {
+      const usable = this.usable(one);
+      const open = usable.filter(({ key }) => from === undefined || grants.length > 0 || key === from);
+      const part = this.partFor(open, one, usable);
+      if (part === undefined) {
+        Object.assign(this, before);
+        return undefined;
+      }
+      grants.push(this.serve(one, part));
+    }
+    return grants[0];
   }
 
   #run(command: ModelCommand): ModelReply {
     this.timeMs = Math.max(this.timeMs, Math.floor(command.at));
     this.#passTime();
+    this.trim();
     // Sessions are forgotten in the order of their ends, so one that ended during a lease extension delays the later
     // ones.
     for (const [id, ended] of this.past) {
@@ -71,11 +98,8 @@ export class ReferenceModel extends ModelRequests {
         const client = this.clients.get(entry.session)!;
         if (!this.isOpen) return rejected('NOT_OPEN_YET');
         if (client.epoch !== command.epoch) return rejected('SUPERSEDED');
-        const usable = this.usable(entry);
-        const open = usable.filter(({ key }) => command.from === undefined || key === command.from);
-        const part = this.partFor(open, entry, usable);
-        if (part === undefined) return rejected('NO_SEATS');
-        return { kind: 'granted', epoch: client.epoch, grant: this.serve(entry, part) };
+        const grant = this.#assign(entry, command.from);
+        return grant === undefined ? rejected('NO_SEATS') : { kind: 'granted', epoch: client.epoch, grant };
       }
       case 'reclaim': {
         const client = this.clients.get(command.session);
@@ -153,13 +177,16 @@ export class ReferenceModel extends ModelRequests {
   }
 
   #passTime(): void {
-    this.lingering = this.lingering.filter(({ untilMs }) => untilMs > this.timeMs);
+    for (const over of [...this.lingering].sort((a, b) => a.untilMs - b.untilMs)) {
+      if (over.untilMs > this.timeMs) continue;
+      this.lingering = this.lingering.filter((one) => one !== over);
+      this.refill(over.booking, over.pool, over.count);
+    }
     this.borrowed = this.borrowed.filter(({ untilMs }) => untilMs + this.borrowMarginMs > this.timeMs);
     for (const entry of [...this.waiting].sort((a, b) => a.untilMs - b.untilMs)) {
-      if (entry.untilMs > this.timeMs) continue;
-      this.leave(entry, null);
-      const over = this.placed(denial('WAIT_OVER', entry, this.seats(entry)));
-      this.clients.get(entry.session)!.past.set(entry.seq, { type: 'denied', denial: over });
+      if (entry.untilMs > this.timeMs || !this.waiting.includes(entry)) continue;
+      const facts = { ...this.seats(entry), queued: this.queueFor(entry.feature).length - 1 };
+      this.leave(entry, { type: 'denied', denial: this.placed(denial('WAIT_OVER', entry, facts)) });
     }
     for (const pool of poolsOf(this.features)) {
       const isOver = ahead(pool, this.timeMs).length < pool.parts.length && inForce(pool, this.timeMs).length === 0;

@@ -1,0 +1,36 @@
+import { type ClientOptions, createClient } from '@lic/client';
+import { runtime } from '@lic/runtime';
+import { heldOrRefused, requestsOf } from './client-seats.ts';
+import type { SeatSource } from './seat-source.ts';
+
+/** Generates the secret key of a booking. */
+export function newBookingKey(): string {
+  return Buffer.from(runtime.random(16)).toString('base64url');
+}
+
+/** Options of {@link bookingSource}. */
+export interface BookingOptions {
+  readonly key: string;
+  /** The first request replaces the equal booking that an earlier process made under this key. */
+  readonly takeOver?: boolean;
+  /** The terms of single features, in place of those of the request. */
+  readonly terms?: Readonly<Record<string, { readonly version?: string; readonly releasedAt?: string }>>;
+}
+
+/** A source that books seats under a key instead of checking them out. Disposing of it releases them. */
+export function bookingSource(options: ClientOptions, { key, takeOver = false, terms }: BookingOptions): SeatSource {
+  const client = createClient(options);
+  let isFirst = true;
+  return {
+    async take(wanted, { signal, onQueued }) {
+      const { waitMs: wait = 0 } = wanted;
+      const requests = requestsOf(wanted).map((request) => ({ ...request, ...terms?.[request.feature] }));
+      const how = { key, takeOver: takeOver && isFirst, wait, signal, onQueued };
+      isFirst = false;
+      const outcome = await heldOrRefused(() => client.book(requests, how), signal);
+      if (!('granted' in outcome) || !/Unrecognized key.*"book"/.test(outcome.message)) return outcome;
+      return { ...outcome, message: 'The servers are too old for bookings: upgrade all of them to 0.3.0 or later.' };
+    },
+    [Symbol.asyncDispose]: () => client.close(),
+  };
+}

@@ -1,0 +1,48 @@
+import type { Requester } from '../policy/access.ts';
+import { ownReserved } from '../policy/reserve-rules.ts';
+import { roomIn } from '../pools/free-seats.ts';
+import type { LedgerState } from '../state/ledger-state.ts';
+import { kinds } from '../state/record-kinds.ts';
+import { compareQueued, type Pool, type QueuedCheckout } from '../state/records.ts';
+
+// A booking of several features waits as one queue entry for each feature, its *parts*. They are served together.
+
+export function isJoint({ books }: QueuedCheckout): boolean {
+  return books.length > 1;
+}
+
+/** All entries that are served or end together with this one, in order. */
+export function partsOf(entry: QueuedCheckout): readonly QueuedCheckout[] {
+  if (!isJoint(entry)) return entry.isLive ? [entry] : [];
+  return entry.books.flatMap((_, at) => {
+    const part = entry.session.outcomes.get(firstSeqOf(entry) + at);
+    return part?.kind === kinds.queued ? [part] : [];
+  });
+}
+
+/** Whether checkouts wait for the pool that no new request may pass. Parts keep only their own seats. */
+export function isAwaited({ waiting, jointWaiting }: Pool): boolean {
+  return waiting > jointWaiting.size;
+}
+
+/**
+ * The free seats of the pool that the claim may take, besides those that are kept for parts ahead of it. A part keeps
+ * seats only after it has waited for some time: until then others use them, and from then on it can't starve. Infinity
+ * if none are kept. O(parts that wait for the pool).
+ */
+export function unkeptSeats(state: LedgerState, pool: Pool, claim: Requester | QueuedCheckout): number {
+  let kept = 0;
+  for (const [part, seats] of pool.jointWaiting)
+    if (part.keepsFromMs <= state.timeMs && (!('serial' in claim) || isAhead(part, claim))) kept += seats;
+  if (kept === 0) return Number.POSITIVE_INFINITY;
+  return Math.max(roomIn(pool) - kept, ownReserved(state, pool.featureName, claim));
+}
+
+function isAhead(part: QueuedCheckout, entry: QueuedCheckout): boolean {
+  const isSibling = part.session === entry.session && firstSeqOf(part) === firstSeqOf(entry);
+  return !isSibling && compareQueued(part, entry) < 0;
+}
+
+function firstSeqOf({ checkoutSeq, books, feature }: QueuedCheckout): number {
+  return checkoutSeq - Math.max(0, books.indexOf(feature.name));
+}
