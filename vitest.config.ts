@@ -8,7 +8,13 @@ import { SlowFirst } from './tooling/vitest/slow-first.ts';
 const conditions = ['@lic/source', 'module', 'node', 'development|production'];
 
 /** These start servers or etcd as processes of their own, and mostly wait for them. */
-const endToEnd = ['apps/server/e2e/**', 'packages/consensus-etcd/**', 'labs/fault-lab/**', 'labs/support/**'];
+const endToEnd = [
+  'apps/server/e2e/**',
+  'packages/consensus-etcd/**',
+  'labs/conformance/**',
+  'labs/fault-lab/**',
+  'labs/support/**',
+];
 const endToEndFiles = endToEnd.map((directory) => `${directory}/*.test.ts`);
 
 /** These build and install the whole repository. Servers of concurrent tests would miss their election timeouts. */

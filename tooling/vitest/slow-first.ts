@@ -2,6 +2,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** Test files that are slow for their size. */
 const slowFiles: readonly string[] = [
+  'labs/conformance/src/conformance.long.test.ts',
   'apps/server/e2e/windows/windows.long.test.ts',
   'apps/server/e2e/shared-log.long.test.ts',
   'apps/server/e2e/console/console.long.test.ts',

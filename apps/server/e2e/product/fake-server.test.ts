@@ -1,3 +1,4 @@
+// What is particular to the JavaScript client. The conformance suite has the attempts that all clients resist.
 import { type BorrowStore, type Client, createClient, openBorrow, openLicense, type Revoked } from '@lic/client';
 import { type LicenseFeature, signLicense } from '@lic/core';
 import { type Connection, type Frame, silentLogger, type Transport } from '@lic/interfaces';
@@ -19,7 +20,6 @@ const borrow = { longestSeconds: 7 * 86_400, countMax: 1 };
 const compare = { name: 'compare', version: '12.0', count: 1, borrow };
 const evaluation = [{ ...compare, expiresAt: '2020-12-31' }];
 const features = [compare, { name: 'merge', version: '12.0', count: 5 }];
-const metered = [{ name: 'scan', version: '12.0', count: 10, metered: 'once' } as const];
 
 async function listen(transport: Transport, address: string, options: FakeServerOptions) {
   const server = await FakeServer.create(options);
@@ -100,17 +100,6 @@ describe.each([
   ['from the queue', 'queue'],
   ['in the answer to a resume', 'resume'],
 ] as const)('a grant %s', (_, via) => {
-  it.each([
-    ['another feature', { feature: 'merge' }, {}, 'REQUEST'],
-    ['a lower version', {}, { version: '13.0' }, 'REQUEST'],
-    ['a higher count', { count: 2 }, {}, 'REQUEST'],
-    ['a version that is not licensed', { version: '13.0' }, {}, 'VERSION'],
-    ['more seats than are licensed', {}, { count: 500 }, 'COUNT'],
-  ])('is refused with %s', async (_, lie, options, reason) => {
-    const checkout = clientOf([await fake({ features, lie, via })]).checkout('compare', { wait: 60_000, ...options });
-    await expect(checkout).rejects.toMatchObject(notCovered(reason));
-  });
-
   it('has the values of the license, whatever the server says', async () => {
     const tokens = [{ name: 'compare', version: '12.0', tokens: 4 }];
     const credits = { name: 'credits', version: '1', count: 4, tokens, vendorData: 'basic', expiresAt: '2098-12-31' };
@@ -140,47 +129,6 @@ describe('a fake server with a license that has not expired', () => {
     expect(await client.checkout('merge')).toMatchObject({ holds: true });
   });
 
-  it.each([
-    ['an unlicensed one among them', [{ feature: 'compare' }, { feature: 'enterprise' }], {}, 'FEATURE'],
-    ['one id for both', [{ feature: 'compare' }, { feature: 'merge' }], { id: 'g1' }, 'REQUEST'],
-    ['one feature twice', [{ feature: 'merge' }, { feature: 'compare' }], { feature: 'merge' }, 'REQUEST'],
-  ])('gives none of several features with %s', async (_, wanted, lie, reason) => {
-    const client = clientOf([await fake({ features, lie })]);
-    await expect(client.checkoutAll(wanted)).rejects.toMatchObject(notCovered(reason));
-  });
-
-  it('grants no release from after the expiry of maintenance', async () => {
-    const client = clientOf([await fake({ features: [{ ...compare, supportedUntil: '2025-12-31' }] })]);
-    await expect(client.checkout('compare', { releasedAt: '2026-01-01' })).rejects.toMatchObject(notCovered('RELEASE'));
-  });
-
-  it('gives no more units than are licensed, nor those of another feature', async () => {
-    const client = clientOf([await fake({ features: metered })]);
-    await expect(client.consume('render')).rejects.toMatchObject(notCovered('FEATURE'));
-    await client.consume('scan', { count: 10 });
-    await expect(client.consume('scan')).rejects.toMatchObject(notCovered('COUNT'));
-    const other = clientOf([await fake({ features: metered, lie: { feature: 'scan' } })]);
-    await expect(other.consume('render')).rejects.toMatchObject(notCovered('REQUEST'));
-  });
-
-  it.each([
-    ['a longer time', 'compare', 8, {}, 'BORROW'],
-    ['a feature without the term', 'merge', 1, {}, 'BORROW'],
-    ['another feature than was asked for', 'enterprise', 1, { feature: 'compare' }, 'REQUEST'],
-  ])('lends nothing for %s, and no file stays', async (_, feature, days, lie, reason) => {
-    const store = storeWith();
-    const borrowed = clientOf([await fake({ features, lie })]).borrow(feature, { store, for: days * dayMs });
-    await expect(borrowed).rejects.toMatchObject(notCovered(reason));
-    expect(await store.load()).toBeUndefined();
-  });
-
-  it('puts no vendorData of its own into a borrow', async () => {
-    const store = await borrowFile(await fake({ features }), { vendorData: 'gold' });
-    await using open = await openBorrow({ store, vendorKey, host: 'desk' });
-    expect(open).toMatchObject({ holds: true, licensee: 'Contoso', licenseId: 'EVAL-1' });
-    expect(open.borrow.vendorData).toBeUndefined();
-  });
-
   it('grants nothing under a license that it names and does not show', async () => {
     const server = await fake({ features, adds: { licenseHash: 'f'.repeat(64) } });
     const options = { servers: [server.address], transports: [tls()], vendorKey, identity };
@@ -203,16 +151,6 @@ describe('a fake server with a license that has not expired', () => {
     await company.stop();
     await resumed;
     expect(held.map(({ holds, ended }) => ended?.code ?? holds)).toEqual([true, 'removed', 'removed']);
-  });
-
-  it('does not have its grant kept alive by a server that counts other seats under that id', async () => {
-    const grants: WireGrant[] = [];
-    const [own, company] = [await fake({ features, grants }), await fake({ features, grants })];
-    const held = await clientOf([own, company]).checkout('merge', { count: 5 });
-    Object.assign(grants[0]!, { count: 1 });
-    const ended = new Promise((resolve) => held.on('ended', resolve));
-    await own.stop();
-    expect(await ended).toMatchObject({ code: 'reclaimed' });
   });
 });
 

@@ -8,7 +8,8 @@ import * as z from 'zod';
 import { type Command, commandSchema, type Fields } from '../driver-protocol.ts';
 
 const clients = new Map<number, Client>();
-const seats = new Map<number, Grant | OpenBorrow>();
+const grants = new Map<number, Grant>();
+const borrows = new Map<number, OpenBorrow>();
 const checkouts = new Map<number, AbortController>();
 
 function write(line: object): void {
@@ -37,15 +38,15 @@ async function checkout(call: number, { client, requests, waitMs }: Fields<'chec
   const wanted = requests.map(({ seat: _, ...request }) => request);
   const onQueued = ({ position }: { position: number }): void => write({ event: 'queued', call, position });
   const [{ feature, ...options } = { feature: '' }] = wanted;
-  const grants =
+  const granted =
     wanted.length > 1
       ? await find(clients, client).checkoutAll(wanted)
       : [await find(clients, client).checkout(feature, { ...options, wait: waitMs, signal: abort.signal, onQueued })];
-  return { seats: grants.map((grant, at) => watch(requests[at]?.seat ?? 0, grant)) };
+  return { seats: granted.map((grant, at) => watch(requests[at]?.seat ?? 0, grant)) };
 }
 
 function watch(seat: number, grant: Grant): object {
-  seats.set(seat, grant);
+  grants.set(seat, grant);
   grant.on('lost', () => write({ event: 'lost', seat }));
   grant.on('resumed', () => write({ event: 'resumed', seat }));
   grant.on('ended', ({ code }) => write({ event: 'ended', seat, code }));
@@ -58,41 +59,38 @@ function watch(seat: number, grant: Grant): object {
 async function openFile(command: Fields<'openBorrow'>): Promise<object> {
   const { seat, file, host, releasedAt } = command;
   const opened = await openBorrow({ store: fileBorrowStore(file), host, releasedAt, ...trustOf(command) });
-  seats.set(seat, opened);
+  borrows.set(seat, opened);
   return { seats: [{ ...opened.borrow, licensee: opened.licensee, licenseId: opened.licenseId }] };
 }
 
-async function change(command: Command): Promise<void> {
-  if (command.do === 'open') open(command);
-  else if (command.do === 'cancel') find(checkouts, command.call).abort();
-  else if (command.do === 'close') await find(clients, command.client).close();
-  else if (command.do === 'return') await find(clients, command.client).returnBorrow(fileBorrowStore(command.file));
-  else if (command.do === 'borrow') {
-    const { client, feature, file, count, forMs } = command;
-    await find(clients, client).borrow(feature, { store: fileBorrowStore(file), count, for: forMs });
-  } else if (command.do === 'active' || command.do === 'checkin') {
-    const seat = find(seats, command.seat);
-    if ('borrow' in seat) await seat.close();
-    else if (command.do === 'active') seat.active();
-    else await seat.checkin();
-  }
-}
-
-async function carryOut(id: number, command: Command): Promise<object> {
+async function carryOut(id: number, command: Command): Promise<unknown> {
   switch (command.do) {
+    case 'open':
+      return open(command);
     case 'checkout':
       return checkout(id, command);
+    case 'cancel':
+      return find(checkouts, command.call).abort();
+    case 'holds':
+      return { holds: (borrows.get(command.seat) ?? find(grants, command.seat)).holds };
+    case 'active':
+      return find(grants, command.seat).active();
+    case 'checkin':
+      return borrows.get(command.seat)?.close() ?? find(grants, command.seat).checkin();
+    case 'consume': {
+      const { client, feature, count, countMin } = command;
+      return find(clients, client).consume(feature, { count, countMin });
+    }
+    case 'borrow': {
+      const { client, feature, file, count, forMs } = command;
+      return find(clients, client).borrow(feature, { store: fileBorrowStore(file), count, for: forMs });
+    }
     case 'openBorrow':
       return openFile(command);
-    case 'holds':
-      return { holds: find(seats, command.seat).holds };
-    case 'consume': {
-      const { count, countMin } = command;
-      return find(clients, command.client).consume(command.feature, { count, countMin });
-    }
-    default:
-      await change(command);
-      return {};
+    case 'return':
+      return find(clients, command.client).returnBorrow(fileBorrowStore(command.file));
+    case 'close':
+      return find(clients, command.client).close();
   }
 }
 
@@ -107,6 +105,6 @@ for await (const line of createInterface(process.stdin)) {
   const { id } = z.object({ id: z.int() }).parse(fields);
   void carryOut(id, commandSchema.parse(fields))
     .catch(failureOf)
-    .then((answer) => write({ ...answer, id }));
+    .then((answer) => write(Object.assign({}, answer, { id })));
 }
 await Promise.all([...clients.values()].map((client) => client.close()));

@@ -12,7 +12,6 @@ export const abilities = {
   consume: 'Metered units',
   borrow: 'Borrowing, offline use and return',
   finding: "Finding the site's servers",
-  booking: "A scheduler's booking key",
   failover: 'Failover, handover and relay',
   licenses: 'Add-ons, RSA and key changes',
   checks: 'Checks of servers, licenses and grants',

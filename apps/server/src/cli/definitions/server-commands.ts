@@ -92,4 +92,10 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('--json', 'print one line of JSON once it serves')
     .addOption(new Option('--exit-with-parent', 'exit when standard input closes').hideHelp())
     .action(runs(() => import('../servers/triad.ts'), 'triad'));
+  addCommand(
+    'test-server [features...]',
+    "run a server for a product's tests, with features written as NAME or NAME=COUNT",
+  )
+    .option('--terms <file>', 'also license the features of these terms, with all their fields')
+    .action(runs(() => import('../servers/test-server.ts'), 'testServer'));
 }

@@ -1,0 +1,35 @@
+import { expectGenerated } from '@lic/server/src/testing/generated-part.ts';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { javascriptClient } from './clients/javascript.ts';
+import { registeredClients } from './clients/registration.ts';
+import { capabilityTable, explanation } from './report.ts';
+import { type Result, runSuite } from './runner/run-suite.ts';
+import { scenarios } from './scenarios/scenarios.ts';
+
+/** Leaves time to report a client that fails many scenarios by not answering. */
+const suiteMsMax = 900_000;
+
+const directory = await TemporaryDirectory.make();
+const clients = [javascriptClient(directory.path), ...registeredClients()];
+let results: readonly Result[] = [];
+
+beforeAll(async () => {
+  results = await runSuite({ clients, scenarios });
+}, suiteMsMax);
+afterAll(() => directory[Symbol.asyncDispose]());
+
+describe.for(clients)('the client for $name', (client) => {
+  for (const scenario of scenarios)
+    it(scenario.name, ({ skip }) => {
+      const result = results.find((one) => one.client === client && one.scenario === scenario);
+      if (result?.outcome === 'skipped') skip(result.reason);
+      expect(result?.outcome, result && explanation(result)).toBe('passed');
+    });
+});
+
+it('docs/guides/product/clients.md has the table of these results', ({ skip }) => {
+  const skipped = results.find(({ outcome }) => outcome === 'skipped');
+  if (skipped !== undefined) skip(skipped.reason);
+  expectGenerated('guides/product/clients.md', 'capabilities', capabilityTable(clients, results));
+});
