@@ -47,7 +47,7 @@ async function configure(given: GivenLicense, options: SiteAddOptions) {
   const draft = await draftVendor(first, given, options);
   // The settings that are taken over may have secrets, such as the URL of a webhook.
   const { mode } = await stat(first);
-  const files = { config: draft.path, yaml: draft.yaml, licenseText: given.licenseText, mode };
+  const files = { ...draft, config: draft.path, licenseText: given.licenseText, mode };
   const written = await checkAndWrite(files, options);
   return written && { ...draft, ...written };
 }

@@ -4,6 +4,7 @@ import { errorMessage } from '@lic/interfaces';
 import { parseServerConfig } from '../../config/server-config.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { replaceFile } from '../../files/replace-file.ts';
+import { readPrivateKey } from '../../keys/key-files.ts';
 import { readLicenses } from '../../keys/license-input.ts';
 import { print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -17,20 +18,23 @@ export interface ServerFiles {
   readonly config: string;
   readonly yaml: string;
   readonly licenseText: string;
+  /** A key to check, and to copy to the configuration's `identity`. */
+  readonly identityFrom?: string;
   /** The mode of a new configuration. */
   readonly mode?: number;
 }
 
 /** Checks a new server's files and shows the findings. Writes the files, or else resolves to undefined. */
 export async function checkAndWrite(
-  { config, yaml, licenseText, mode }: ServerFiles,
+  { config, yaml, licenseText, identityFrom, mode }: ServerFiles,
   { force = false, json = false }: { readonly force?: boolean; readonly json?: boolean },
 ): Promise<{ readonly license: string; readonly findings: readonly Finding[] } | undefined> {
   const license = join(dirname(config), licenseName);
   if (!force && existsSync(license) && (await readLicenses([license])).trim() !== licenseText.trim())
     throw usageError(`${license} contains another license. Move it away, or replace it with --force.`);
 
-  const findings = await checkServer(parseServerConfig(yaml, config), licenseText);
+  const parsed = parseServerConfig(yaml, config);
+  const findings = await checkServer({ ...parsed, identity: identityFrom ?? parsed.identity }, licenseText);
   if (!json) printFindings(findings);
   if (hasErrors(findings) && !force) {
     if (json) print(JSON.stringify({ ok: false, findings }));
@@ -38,6 +42,8 @@ export async function checkAndWrite(
     return undefined;
   }
   await write(license, licenseText);
+  if (identityFrom !== undefined)
+    await write(parsed.identity, (await readPrivateKey(identityFrom)).privateKeyPem, 0o600);
   await write(config, yaml, mode);
   return { license, findings };
 }

@@ -98,13 +98,14 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     const path = site.at(1, 'globex', 'config.yaml');
     const config = await readServerConfig(path);
     expect(config).toMatchObject({
-      identity: site.at(1, 'identity.key'),
+      identity: site.at(1, 'globex', 'identity.key'),
       data: site.at(1, 'globex', 'data'),
       alerts: { after: 300_000, webhooks: [{ tokenFile: site.at(1, 'hook.token') }] },
       lease: 60_000,
     });
     expect(config.listen.map(portIn)).toEqual([port, port + 1]);
     expect([firstConfigPath(path, config), await modeOf(path)]).toEqual([first, 0o640]);
+    expect(await modeOf(config.identity)).toBe(0o600);
     expect(await readFile(first, 'utf8')).toBe(before);
     expect((await add()).stderr).toContain('exists already');
     expect((await add('--name', 'twice')).stderr).toContain('serves globex already');

@@ -43,9 +43,9 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
   if (!existsSync(path) && local.some((member) => isTriadOf(license, member)))
     throw usageError(`This machine serves ${license.vendor} already. Load the license there with lic license add.`);
 
-  const hasOwnKey = existsSync(join(directory, 'identity.key'));
-  const identity = hasOwnKey ? join(directory, 'identity.key') : site.identity;
-  const own = checkServerIdentity(license, await readIdentity(identity));
+  // The machine's key is copied, so that it can later be replaced for one vendor at a time.
+  const identityFrom = existsSync(join(directory, 'identity.key')) ? undefined : site.identity;
+  const own = checkServerIdentity(license, await readIdentity(identityFrom ?? join(directory, 'identity.key')));
   const hasWeb = site.listen.some((address) => address.startsWith('ws'));
   const { servers, isAgreed } =
     options.servers === undefined
@@ -60,14 +60,14 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
   const yaml = yamlOf({
     license: licenseName,
     vendorKey: vendorKey.includes('\n') ? vendorKey.split('\n') : vendorKey,
-    identity: hasOwnKey ? 'identity.key' : identity,
+    identity: 'identity.key',
     data: options.data ?? debianService(path)?.data ?? 'data',
     listen: addresses.map((address) => listenAddress(address, boundHost(site))),
     servers,
     site: { first: relative(directory, first) },
     ...shared,
   });
-  return { path, yaml, server: own.name, servers, isAgreed, takenOver: Object.keys(shared) };
+  return { path, yaml, identityFrom, server: own.name, servers, isAgreed, takenOver: Object.keys(shared) };
 }
 
 /** The first vendor's server has directories of these names where those of a further vendor are. */
