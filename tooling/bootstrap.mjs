@@ -43,6 +43,8 @@ const debianPackages = {
   strace: 'strace',
   faketime: 'faketime',
   chromium: 'chromium',
+  glewlwyd: 'glewlwyd',
+  sqlite3: 'sqlite3',
   mmdebstrap: 'mmdebstrap',
   buildah: 'buildah',
   wine: 'wine',

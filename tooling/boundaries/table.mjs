@@ -13,6 +13,7 @@ export const mayImport = {
   'packages/consensus': ['packages/interfaces', 'packages/replication'],
   'packages/consensus-etcd': ['packages/interfaces', 'packages/replication'],
   'packages/directory-ldap': ['packages/interfaces'],
+  'packages/oidc': ['packages/interfaces'],
   'packages/replication': ['packages/interfaces'],
   'packages/sockets': ['packages/interfaces', 'packages/overload'],
   'packages/transport-tcp': ['packages/interfaces', 'packages/sockets'],
@@ -156,7 +157,11 @@ export const importOrder = {
     'members',
   ],
   'packages/server-app/src/observe': ['watchers', ['status', 'alerts', 'metrics']],
-  'packages/server-app/src/admin': [['access', 'audit', 'backup', 'directory'], 'verbs', ['queries', 'recovery']],
+  'packages/server-app/src/admin': [
+    ['access', 'audit', 'backup', 'directory'],
+    'verbs',
+    ['queries', 'recovery', 'sign-in'],
+  ],
   'packages/server-app/src/lifecycle': [['log-backend', 'routing'], 'composition'],
 };
 

@@ -24,7 +24,14 @@ export { type JsonLimits, type JsonProblem, parseJson } from './json/parse-json.
 export { policyVersionProblem } from './ledger/apply/policy-command.ts';
 export { decodeCommand, encodeCommand } from './ledger/commands/command-codec.ts';
 export type * from './ledger/commands/commands.ts';
-export { type AdminRole, adminNamePattern, adminRoles, mayActAs } from './ledger/contract/admin-roles.ts';
+export {
+  type AdminRole,
+  adminNamePattern,
+  adminRoles,
+  hasPermission,
+  mayActAs,
+  type Permission,
+} from './ledger/contract/admin-roles.ts';
 export type * from './ledger/contract/denial.ts';
 export { type DenialCode, type DenialCodeEntry, denialCodes } from './ledger/contract/denial-codes.ts';
 export { wordedDenial } from './ledger/contract/denial-wording.ts';
@@ -42,6 +49,7 @@ export {
   leaseExtensionVersion,
   ledgerVersions,
   recoverVersion,
+  signInsVersion,
   termsVersion,
 } from './ledger/contract/ledger-versions.ts';
 export { ledgerLimits } from './ledger/contract/limits.ts';

@@ -1,5 +1,5 @@
-import { type AdminRole, mayActAs } from '@lic/core';
 import { type HttpExchange, LicError } from '@lic/interfaces';
+import { type AdminRequest, maySend, roleFor } from '@lic/protocol';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
 
 const loopback = /^(::1$|127\.)/;
@@ -41,11 +41,16 @@ export const originRefused = ({ headers }: HttpExchange): LicError =>
     `The web page ${headers['origin']} may not do this: add it to \`origins\` in the configuration of the servers.`,
   );
 
-/** Authenticates the caller, and checks the role if one is needed. A token that is sent is always checked. */
-export async function accessOf(backend: ApiBackend, exchange: HttpExchange, needed?: AdminRole): Promise<ApiAccess> {
+/** Authenticates the caller, and checks the role if a verb needs one. A token that is sent is always checked. */
+export async function accessOf(
+  backend: ApiBackend,
+  exchange: HttpExchange,
+  verb?: AdminRequest['verb'],
+): Promise<ApiAccess> {
   const access = await backend.access(exchange.address, secretOf(backend, exchange));
   const { name, role } = access.caller;
-  if (needed === undefined || (role !== null && mayActAs(role, needed))) return access;
+  if (verb === undefined || (role !== null && maySend(role, verb))) return access;
+  const needed = roleFor(verb);
   const details = { needed };
   if (role === null) throw new LicError('UNAUTHORIZED', `This needs the role ${needed}. ${howToSend}`, { details });
   throw new LicError('FORBIDDEN', `${name} has the role ${role}, and this needs ${needed}.`, { details });
@@ -53,7 +58,8 @@ export async function accessOf(backend: ApiBackend, exchange: HttpExchange, need
 
 const howToSend = 'Send the secret of an administrator as `Authorization: Bearer SECRET`.';
 
-function secretOf(backend: ApiBackend, exchange: HttpExchange): string | undefined {
+/** The bearer token of a request. Throws if others may have read it, or if the sending page may not send one. */
+export function secretOf(backend: ApiBackend, exchange: HttpExchange): string | undefined {
   const { authorization } = exchange.headers;
   if (authorization === undefined) return undefined;
   if (!maySendToken(exchange))

@@ -6,7 +6,8 @@ import type { Route } from './route.ts';
 /** The OpenAPI 3.1 document of these routes. */
 export function openApiOf(routes: readonly Route[], version: string) {
   const codes = Object.entries(statuses).map(([code, status]) => `${status} ${code}`);
-  const bearer = 'The secret of an administrator. It is taken only over TLS, or from the machine of the server.';
+  const bearer =
+    'The secret of an administrator or of a sign-in. It is taken only over TLS, or from the machine of the server.';
   return {
     openapi: '3.1.0',
     info: { title: 'lic', version, description: 'Every server of a triad answers. Answers may gain fields.' },
@@ -24,7 +25,7 @@ export function openApiOf(routes: readonly Route[], version: string) {
   };
 }
 
-function operationOf({ method, path, description, role, input, output, isProbe }: Route) {
+function operationOf({ method, path, description, roles, input, output, isProbe }: Route) {
   const content =
     typeof output === 'string'
       ? { [output]: { schema: { type: 'string' } } }
@@ -33,8 +34,8 @@ function operationOf({ method, path, description, role, input, output, isProbe }
   return {
     operationId: `${method}${name}`,
     summary: description.split('. ')[0],
-    description: `${description}.${role === undefined ? '' : ` Needs the role ${role}.`}`,
-    security: role === undefined ? [{}, { bearer: [] }] : [{ bearer: [role] }],
+    description: `${description}.${roles === undefined ? '' : ` Needs the role ${roles.join(' or ')}.`}`,
+    security: roles?.map((role) => ({ bearer: [role] })) ?? [{}, { bearer: [] }],
     ...(input && (method === 'get' ? { parameters: parametersOf(input) } : { requestBody: bodyOf(input) })),
     responses: {
       200: { description: 'OK', content },

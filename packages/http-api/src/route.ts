@@ -7,8 +7,8 @@ export interface Route {
   readonly method: 'get' | 'post';
   readonly path: string;
   readonly description: string;
-  /** Absent: everybody may ask. */
-  readonly role?: AdminRole | undefined;
+  /** The caller needs one of these roles, or a role that includes it. Absent: everybody may ask. */
+  readonly roles?: readonly AdminRole[] | undefined;
   /** The parameters of a GET, or the body of a POST. */
   readonly input?: z.ZodObject;
   /** The schema of an answer in JSON, or the media type of another one. */

@@ -1,16 +1,19 @@
+import { adminKeyOf } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import {
   type AdminRequest,
   adminRequestSchema,
   decodeAdminRequest,
+  decodeFields,
   isPublicVerb,
+  isSignInRequest,
   protocolLimits,
-  roleFor,
+  rolesFor,
   summaryTables,
 } from '@lic/protocol';
 import { type ApiBackend, resultSchemaOf, tablePageSchema } from '@lic/protocol/api';
 import * as z from 'zod';
-import { accessOf } from './access.ts';
+import { accessOf, secretOf } from './access.ts';
 import { outcomeSchema } from './answers.ts';
 import { readFields } from './body.ts';
 import type { ApiContext, Call } from './exchanges.ts';
@@ -48,15 +51,18 @@ export function verbRoutes({ backend }: ApiContext): Route[] {
   const verbs = adminRequestSchema.options.map(({ shape: { verb, ...fields }, description = '' }): Verb => {
     return { verb: verb.value, description, input: z.strictObject(fields) };
   });
-  return [...verbs.flatMap((verb) => queryRoutes(backend, verb)), ...verbs.map((verb) => adminRoute(backend, verb))];
+  const posts = verbs.map(({ verb, ...rest }) =>
+    (isSignInRequest({ verb }) ? signInRoute : adminRoute)(backend, { verb, ...rest }),
+  );
+  return [...verbs.flatMap((verb) => queryRoutes(backend, verb)), ...posts];
 }
 
 function queryRoutes(backend: ApiBackend, { verb, description, input }: Verb): Route[] {
   const path = queryPaths[verb];
   if (path === undefined) return [];
-  const role = isPublicVerb(verb) ? undefined : roleFor(verb);
+  const guarded = isPublicVerb(verb) ? undefined : verb;
   const ask = async (call: Call, fields: object) => {
-    const access = await accessOf(backend, call.exchange, role);
+    const access = await accessOf(backend, call.exchange, guarded);
     return (await access.run(checked(adminRequestSchema, { ...fields, verb }))).result;
   };
   const route: Route = {
@@ -64,7 +70,7 @@ function queryRoutes(backend: ApiBackend, { verb, description, input }: Verb): R
     output: resultSchemaOf(verb),
     method: 'get',
     description,
-    role,
+    roles: guarded && rolesFor(guarded),
     input,
     answer: async (call, parameters) => json(await ask(call, fieldsOf(input, parameters))),
   };
@@ -83,7 +89,7 @@ function csvRoute(backend: ApiBackend, summary: Route, summaryInput: z.ZodObject
     input,
     output: 'text/csv',
     async answer(call, parameters) {
-      const access = await accessOf(backend, call.exchange, summary.role);
+      const access = await accessOf(backend, call.exchange, 'usageTable');
       const { fewer: _fewer, detail: _detail, ...fields } = checked(input, fieldsOf(input, parameters));
       const read = async (after?: string) => {
         const request = checked(adminRequestSchema, { ...fields, verb: 'usageTable', ...(after && { after }) });
@@ -132,19 +138,43 @@ const badParameter = (path: string, why: string): LicError =>
   new LicError('BAD_MESSAGE', `Parameter "${path}": ${why}. See /api/v1/openapi.json.`, { details: { path } });
 
 function adminRoute(backend: ApiBackend, { verb, description, input }: Verb): Route {
-  const role = roleFor(verb);
   const bytesMax = 'license' in input.shape ? protocolLimits.reloadBytesMax : protocolLimits.messageBytesMax;
   return {
     method: 'post',
     path: `/api/v1/admin/${verb}`,
     description,
-    role,
+    roles: rolesFor(verb),
     input,
     output: outcomeSchema.extend({ result: resultSchemaOf(verb) }),
     async answer(call) {
-      const access = await accessOf(backend, call.exchange, role);
+      const access = await accessOf(backend, call.exchange, verb);
       const decode = (text: string) => decodeAdminRequest(verb, text, bytesMax);
       return json(await call.afterYield(access.run(await readFields(backend, call, { bytesMax, decode }))));
+    },
+  };
+}
+
+/**
+ * The bearer token is the new secret, and the server derives the verb's `key` from it, since not every browser has
+ * Ed25519. So a sign-in has the same rules for TLS and origins as every later request.
+ */
+function signInRoute(backend: ApiBackend, { verb, description, input }: Verb): Route {
+  const bytesMax = 2 * protocolLimits.signInCharsMax;
+  const body = input.omit({ key: true });
+  return {
+    method: 'post',
+    path: `/api/v1/admin/${verb}`,
+    description: `${description}. Send the new secret as the bearer token, in place of its key`,
+    input: body,
+    output: outcomeSchema.extend({ result: resultSchemaOf(verb) }),
+    async answer(call) {
+      const secret = secretOf(backend, call.exchange) ?? '';
+      if (!/^[\w-]{43}$/.test(secret))
+        throw new LicError('UNAUTHORIZED', 'Send a new secret, 32 random bytes in base64url, as the bearer token.');
+      const fields = await readFields(backend, call, { bytesMax, decode: (text) => decodeFields(body, text) });
+      const request = checked(adminRequestSchema, { ...fields, verb, key: (await adminKeyOf(secret)).publicKey });
+      const access = await backend.access(call.exchange.address, undefined);
+      return json(await call.afterYield(access.run(request)));
     },
   };
 }

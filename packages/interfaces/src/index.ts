@@ -51,6 +51,13 @@ export { errorCode, errorMessage, isLicError, LicError, type LicErrorOptions, to
 export type { FileSystem, OpenFile, OpenMode } from './file-system.ts';
 export { plain, visible } from './hidden-characters.ts';
 export { bodyTooLarge, type HttpExchange, type HttpHandler, type ReadBodyOptions } from './http-exchange.ts';
+export type {
+  DeviceAuthorization,
+  IdentityProvider,
+  RedirectRequest,
+  RedirectResponse,
+  VerifiedToken,
+} from './identity-provider.ts';
 export { type HeapItem, IndexedHeap } from './indexed-heap.ts';
 export type { LogEntry, LogStore, LogWrite, SnapshotMeta, StoreContents, StoreDamage, Vote } from './log-store.ts';
 export { type LogFields, type Logger, silentLogger } from './logger.ts';

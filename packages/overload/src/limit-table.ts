@@ -148,6 +148,10 @@ export const limitTable = {
     delayedMax: [128, 'delayed answers of all addresses, which count in `messages.inFlightMax`', busy],
     forgottenMs: [600_000, 'the time since the last failure of an address', 'its count starts again'],
   },
+  signIns: {
+    address: [{ perSecond: 2, burst: 60 }, 'requests of one address to start or finish a sign-in', busy],
+    pending: [{ allMax: 64, perKeyMax: 16, busyPerKeyMax: 2 }, 'those that wait for the identity provider', busy],
+  },
   borrows: {
     unknownPerAddressMax: [
       5_000,

@@ -16,13 +16,15 @@ const licenseChange = {
   dryRun: z.boolean().optional().describe('all servers verify the licenses, and nothing changes'),
   changeId: nameSchema.optional().describe('from a dry run: confirms that change, and refuses any other'),
 };
+const publicKey = () => z.string().regex(/^ed25519:[A-Za-z0-9_-]{43}$/);
+const signedIn = () => z.object({ name: z.string(), role: z.enum(adminRoles), until: facts.instant() });
 const yes = z.boolean().optional().describe('confirms any loss of seats or grants');
 
 interface Declaration<Fields, Result> {
   /** The verb's row in docs/reference/administration-requests.md and in the OpenAPI document. */
   readonly help: string;
-  /** The role that its sender needs. */
-  readonly role: AdminRole;
+  /** The role that its sender needs. verb-permissions.ts says what `helpdesk` may send. */
+  readonly role: Exclude<AdminRole, 'helpdesk'>;
   readonly fields: Fields;
   /** The schema of the verb's result, which types its handler. It is built on demand, since few programs need it. */
   readonly result: () => Result;
@@ -259,7 +261,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         }),
     }),
     verb('admins', {
-      help: 'All administrators',
+      help: 'All administrators, and who is signed in',
       role: 'viewer',
       fields: {},
       result: () =>
@@ -273,6 +275,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
               hasEnded: z.boolean().optional(),
             }),
           ),
+          signIns: z.array(signedIn().extend({ subject: z.string() })).optional(),
         }),
     }),
     verb('adminAdd', {
@@ -280,11 +283,8 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       role: 'admin',
       fields: {
         name: z.string().regex(adminNamePattern).describe('letters, digits, and `.`, `_`, `-`, `@` between them'),
-        key: z
-          .string()
-          .regex(/^ed25519:[A-Za-z0-9_-]{43}$/)
-          .describe('the public key of their secret'),
-        role: z.enum(adminRoles).describe('`viewer`, `operator` or `admin`'),
+        key: publicKey().describe('the public key of their secret'),
+        role: z.enum(adminRoles).describe('`viewer`, `helpdesk`, `operator` or `admin`'),
         forMs: z
           .int()
           .min(1)
@@ -295,10 +295,22 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: () => z.object({ name: z.string(), role: z.enum(adminRoles), until: facts.instant().optional() }),
     }),
     verb('adminRemove', {
-      help: 'Revokes the role of an administrator',
+      help: 'Revokes the role of an administrator, and ends the sign-ins with that name',
       role: 'admin',
       fields: { name: nameSchema },
       result: () => z.object({ name: z.string() }),
+    }),
+    verb('adminSignOut', {
+      help: 'Ends all sign-ins of a person',
+      role: 'admin',
+      fields: { name: nameSchema },
+      result: () => z.object({ name: z.string() }),
+    }),
+    verb('signOut', {
+      help: 'Ends the sign-in that sends it',
+      role: 'viewer',
+      fields: {},
+      result: () => z.object({}),
     }),
     verb('acknowledge', {
       help: 'Acknowledges a notice for everybody, until it changes',
@@ -415,6 +427,52 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
   ]),
 );
 
+/** Verbs for a sender who has no role yet. The asked server talks to the identity provider. */
+const signInRequestSchema = /* @__PURE__ */ ifUsed(() => {
+  const key = publicKey().describe('the public key of a new secret');
+  const uri = z.url({ protocol: /^https?$/ }).max(512);
+  const random = z.string().regex(/^[\w-]{43}$/);
+  const fromProvider = z.string().min(1).max(protocolLimits.signInCharsMax);
+  return z.discriminatedUnion('verb', [
+    verb('signInStart', {
+      help: 'Starts a sign-in at the identity provider',
+      role: 'viewer',
+      fields: {
+        key,
+        redirect: z
+          .strictObject({ uri, state: random, challenge: random })
+          .optional()
+          .describe('the redirect `uri`, a `state`, and the `challenge` of PKCE (S256); absent: the device flow'),
+      },
+      result: () =>
+        z.object({
+          url: z.url({ protocol: /^https?$/ }).describe('the page that the person opens'),
+          device: z
+            .object({ userCode: z.string(), ticket: z.string(), intervalMs: z.number(), expiresInMs: z.number() })
+            .optional()
+            .describe('`userCode`, `ticket`, `intervalMs` and `expiresInMs`'),
+        }),
+    }),
+    verb('signInFinish', {
+      help: 'Gives the key of `signInStart` the role of the person who has signed in',
+      role: 'viewer',
+      fields: {
+        key,
+        flow: z
+          .union([
+            z.strictObject({ uri, query: fromProvider, verifier: random }),
+            z.strictObject({ ticket: fromProvider }),
+          ])
+          .describe(
+            "the redirect's `uri` and `query`, and the `verifier`; or the `ticket`, at the server that gave it",
+          ),
+      },
+      result: () =>
+        z.union([signedIn(), z.object({ wait: z.enum(['pending', 'slowDown']).describe('repeat it after a pause') })]),
+    }),
+  ]);
+});
+
 /** Any server answers this itself. */
 const usageSchema = /* @__PURE__ */ ifUsed(() =>
   verb('usage', {
@@ -434,7 +492,13 @@ const usageSchema = /* @__PURE__ */ ifUsed(() =>
 
 /** All verbs but the queries. */
 export const declaredVerbs = /* @__PURE__ */ ifUsed(
-  () => [...controlRequestSchema.options, ...recoveryRequestSchema.options, usageSchema] as const,
+  () =>
+    [
+      ...controlRequestSchema.options,
+      ...recoveryRequestSchema.options,
+      ...signInRequestSchema.options,
+      usageSchema,
+    ] as const,
 );
 
 /** A request for an administrative verb. */
@@ -443,14 +507,19 @@ export const adminRequestSchema = /* @__PURE__ */ ifUsed(() =>
 );
 
 export type ControlRequest = z.infer<typeof controlRequestSchema>;
+export type SignInRequest = z.infer<typeof signInRequestSchema>;
 export type RecoveryRequest = z.infer<typeof recoveryRequestSchema>;
 
 const roles = /* @__PURE__ */ ifUsed(
   () =>
     new Map(
-      adminRequestSchema.options.map((schema) => [schema.shape.verb.value, schema.meta()?.['role'] as AdminRole]),
+      adminRequestSchema.options.map((schema) => [
+        schema.shape.verb.value,
+        schema.meta()?.['role'] as Declaration<never, never>['role'],
+      ]),
     ),
 );
 
-/** The role that an administrator needs for a verb. */
-export const roleFor = (verb: z.infer<typeof adminRequestSchema>['verb']): AdminRole => roles.get(verb) ?? 'admin';
+/** The lowest of `viewer`, `operator` and `admin` that may send a verb. `maySend` decides for any role. */
+export const roleFor = (verb: z.infer<typeof adminRequestSchema>['verb']): Exclude<AdminRole, 'helpdesk'> =>
+  roles.get(verb) ?? 'admin';

@@ -10,6 +10,7 @@ export {
   describeLicense,
   type License,
   type LicenseFeature,
+  mayActAs,
   paidCount,
 } from '@lic/core';
 export { actionText, describeActions, refusedVerb } from './api/action-text.ts';

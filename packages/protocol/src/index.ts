@@ -12,6 +12,7 @@ export {
   type RecoveryRequest,
   recoveryRequestSchema,
   roleFor,
+  type SignInRequest,
 } from './admin-verbs.ts';
 export {
   type AdminMessage,
@@ -132,4 +133,5 @@ export {
   type WireGrant,
   type WireQueuePlace,
 } from './values.ts';
+export { isSignInRequest, maySend, rolesFor } from './verb-permissions.ts';
 export { welcomeContext, welcomeText } from './welcome-text.ts';

@@ -32,6 +32,8 @@ export const protocolLimits = {
   moreFeaturesMax: 31,
   /** Grants in one list. */
   grantsMax: 10_000,
+  /** An identity provider's redirect query, or the ticket of a device sign-in. */
+  signInCharsMax: 8_192,
   /** A receipt, characters. */
   receiptCharsMax: 512,
 } as const;

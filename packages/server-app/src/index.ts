@@ -25,5 +25,6 @@ export type {
   ServerOptions,
   SharedServerOptions,
 } from './options/server-options.ts';
+export type { SignInOptions } from './options/sign-in-options.ts';
 export { type ChainEnd, endAt, followers, nextReadable } from './usage/hash-chain.ts';
 export { markOf, type UsageMark } from './usage/usage-mark.ts';

@@ -15,7 +15,7 @@ import type {
   UserPage,
 } from '@lic/http-api';
 import { LicError } from '@lic/interfaces';
-import type { ControlRequest } from '@lic/protocol';
+import type { ControlRequest, SignInRequest } from '@lic/protocol';
 import type { Estimate, Site, UsageCurve } from '@lic/protocol/api';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 
@@ -40,6 +40,9 @@ export interface Answers {
 
 /** URL parameters. Empty values are omitted, and a list repeats its name. */
 export type Query = Readonly<Record<string, string | number | readonly string[] | undefined>>;
+
+/** The server derives the key of a sign-in from the token. */
+type WithoutKey<Request> = Request extends unknown ? Omit<Request, 'key'> : never;
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
@@ -83,7 +86,7 @@ export class Endpoint {
     return (await this.#request(`usage.csv${queryText(query)}`, {})).blob();
   }
 
-  async admin({ verb, ...fields }: ControlRequest, signal?: AbortSignal): Promise<Outcome> {
+  async admin({ verb, ...fields }: ControlRequest | WithoutKey<SignInRequest>, signal?: AbortSignal): Promise<Outcome> {
     const body = new Blob([JSON.stringify(fields)], { type: 'application/json' });
     return bodyOf(await this.#request(`admin/${verb}`, { method: 'POST', body, signal }));
   }

@@ -1,29 +1,38 @@
 import type { Me } from '@lic/http-api';
 import type { Timer } from '@lic/interfaces';
+import { mayActAs } from '@lic/protocol/api';
 import { TriadConnection } from '../api/triad-connection.ts';
 import { clock } from './clock.ts';
 import { stored } from './stored.ts';
 
 export type Role = NonNullable<Me['role']>;
-const ranks: Record<Role, number> = { viewer: 1, operator: 2, admin: 3 };
 
 /** A tab that is hidden for this long closes its connection. */
 const hiddenMs = 10_000;
 const tokenSource = stored('sessionStorage', 'lic.tokenSource');
 
+/** Where the page was loaded from, with a slash at its end. */
+export const home = new URL('.', location.href).href;
+
+/** A proxy may serve the consoles of several triads from one origin. */
+const signedInKey = `lic.signIn ${home}`;
+/** The secret of a sign-in, which all tabs share. Unlike a pasted secret, it expires within days. */
+export const signedIn = stored('localStorage', signedInKey);
+export const signedInUntil = stored('localStorage', `lic.signInUntil ${home}`);
+
 /** The one connection of this tab. */
 export const connection = new TriadConnection({
-  home: new URL('.', location.href).href,
+  home,
   fetch: (url, init) => fetch(url, init),
   clock,
 });
 
 /**
- * Whether the user has this role or a higher one. This only decides what the page offers; the servers enforce roles.
+ * Whether the user has this role or one that includes it. This only decides what the page offers; the servers enforce roles.
  */
 export function hasRole(needed: Role): boolean {
   const { role } = connection.current.me;
-  return role !== null && ranks[role] >= ranks[needed];
+  return role !== null && mayActAs(role, needed);
 }
 
 /** Whether `lic console` serves the page. It passes its secret in the URL, lists no servers, and has a fixed role. */
@@ -31,11 +40,16 @@ export function isThroughCommand(): boolean {
   return tokenSource.read() === 'address' && connection.current.me.origins.length === 0;
 }
 
-/** Connects, with the token of this tab. */
+/** Connects, with the token of this tab, or else that of the browser's sign-in. */
 export function keepConnected(): void {
+  // Servers count an expired secret as a wrong one.
+  if (Date.parse(signedInUntil.read() ?? '') <= clock.now()) signedIn.write(undefined);
   const kept = stored('sessionStorage', 'lic.token');
-  connection.setToken(takeTokenFromAddress() ?? kept.read());
-  connection.token.subscribe(kept.write);
+  connection.setToken(takeTokenFromAddress() ?? kept.read() ?? signedIn.read());
+  connection.token.subscribe((token) => kept.write(token === signedIn.read() ? undefined : token));
+  addEventListener('storage', ({ key }) => {
+    if (key === signedInKey && kept.read() === undefined) connection.setToken(signedIn.read());
+  });
   addEventListener('hashchange', () => {
     const token = takeTokenFromAddress();
     if (token !== undefined) connection.setToken(token);

@@ -23,19 +23,20 @@ export const linkTo = (view: ViewName, query: Query = {}): string => `#/${view}$
 export function setParameters(changes: Query): void {
   const { view, parameters } = route.value;
   history.replaceState(null, '', `#/${view}${queryText({ ...parameters, ...changes })}`);
-  update();
+  updateRoute();
 }
 
 export function goTo(view: ViewName, query?: Query): void {
   history.pushState(null, '', linkTo(view, query));
-  update();
+  updateRoute();
 }
 
 export function followAddress(): void {
-  addEventListener('hashchange', update);
+  addEventListener('hashchange', updateRoute);
 }
 
-function update(): void {
+/** Reads the address again, after a change that fires no event. */
+export function updateRoute(): void {
   route.value = readAddress();
 }
 

@@ -1,12 +1,12 @@
-import { isPrivate } from '../api/endpoint.ts';
 import { connection, hasRole, isThroughCommand, type Role } from '../page/connection.ts';
+import { isSigningIn, maySignIn, signInAtProvider, signInFailure } from '../page/sign-in.ts';
 import type { Parent } from './blocks.tsx';
 import { type Action, ActionButton } from './confirmation.tsx';
 import { Icon } from './icon.tsx';
 
-export const signIn: Action = {
-  buttonText: 'Sign in',
-  title: 'Sign in',
+const pasteSecret = (buttonText: string): Action => ({
+  buttonText,
+  title: buttonText,
   effect: (
     <>
       Paste your secret from <code>lic admin add</code>, or the text of <code>admin.token</code> in the data directory
@@ -16,15 +16,33 @@ export const signIn: Action = {
   input: { label: 'Token', isSecret: true },
   async run(token) {
     await connection.signIn(token);
+    signInFailure.value = undefined;
     return undefined;
   },
-};
+});
 
-/** A token is asked for only if neither the page nor its requests can be read or changed in transit. */
-export function maySignIn(): boolean {
-  const { me, endpoint } = connection.current;
-  return me.maySendToken && isPrivate(location.href) && isPrivate(endpoint.address) && !isThroughCommand();
+/** Signs in at the identity provider if the servers have one, and with a secret in any case. */
+export function SignInButtons({ look }: { readonly look: 'small' | 'plain' }) {
+  const { signIn } = connection.current.me;
+  if (signIn === undefined) return <ActionButton action={pasteSecret('Sign in')} look={look} />;
+  return (
+    <>
+      <button
+        type="button"
+        class={look}
+        title={`At ${signIn.provider}`}
+        aria-disabled={isSigningIn.value}
+        onClick={() => void signInAtProvider()}
+      >
+        Sign in
+      </button>
+      <ActionButton action={pasteSecret('Use a secret')} look={look} />
+    </>
+  );
 }
+
+/** Whether the user's role is meant to see less than a viewer. Signing in again would not show more. */
+export const isHelpdesk = (): boolean => connection.current.me.role === 'helpdesk';
 
 /**
  * Shows its children to users with a role, and explains to others how to sign in. `to` ends the sentence "Sign in to
@@ -32,23 +50,29 @@ export function maySignIn(): boolean {
  */
 export function Restricted({ needs, to, children }: Parent & { readonly needs: Role; readonly to: string }) {
   if (hasRole(needs)) return <>{children}</>;
-  const who = needs === 'viewer' ? '' : ` as an ${needs}`;
   return (
     <div class="callout restricted" data-tone="neutral">
       <Icon name="lock" />
-      {maySignIn() ? (
-        <>
-          <p>
-            Sign in{who} to {to}.
-          </p>
-          <ActionButton action={signIn} />
-        </>
-      ) : (
-        <p>
-          Run <code>lic console --token-file FILE</code>
-          {who} to {to}.{!isThroughCommand() && ' This connection has no TLS, so the page asks for no token.'}
-        </p>
-      )}
+      <WayIn who={needs === 'viewer' ? '' : ` as an ${needs}`} to={to} />
     </div>
+  );
+}
+
+function WayIn({ who, to }: { readonly who: string; readonly to: string }) {
+  if (isHelpdesk()) return <p>The role helpdesk does not allow you to {to}.</p>;
+  if (maySignIn())
+    return (
+      <>
+        <p>
+          Sign in{who} to {to}.
+        </p>
+        <SignInButtons look="small" />
+      </>
+    );
+  return (
+    <p>
+      Run <code>lic console --token-file FILE</code>
+      {who} to {to}.{!isThroughCommand() && ' This connection has no TLS, so the page asks for no token.'}
+    </p>
   );
 }

@@ -2,6 +2,7 @@ import { plain } from '@lic/interfaces';
 import { useEffect, useErrorBoundary, useRef, useState } from 'preact/hooks';
 import { connection, isThroughCommand } from '../page/connection.ts';
 import { linkTo, route } from '../page/route.ts';
+import { isSigningIn, signInFailure, usesSignIn } from '../page/sign-in.ts';
 import { useLicenses } from '../page/use-answer.ts';
 import { Callout, type Parent } from '../parts/blocks.tsx';
 import { Confirmations } from '../parts/confirmation.tsx';
@@ -68,6 +69,7 @@ export function Shell() {
           )}
         </h1>
         <ConnectionTrouble />
+        <SignInProgress />
         {status && (
           // A change of role drops the data that was loaded with the earlier one.
           <Contained key={`${view.name} ${subject} ${connection.current.me.role}`}>
@@ -81,14 +83,17 @@ export function Shell() {
 }
 
 function Menu({ current }: { readonly current: View }) {
+  const isForHelpdesk = connection.session.value?.me.role === 'helpdesk';
   return (
     <nav class="menu" aria-label="Views">
-      {menu.map(({ name, label }) => (
-        <a key={name} href={linkTo(name)} aria-current={name === current.name ? 'page' : undefined}>
-          <Icon name={name} />
-          {label}
-        </a>
-      ))}
+      {menu
+        .filter(({ isForViewers }) => !(isForViewers && isForHelpdesk))
+        .map(({ name, label }) => (
+          <a key={name} href={linkTo(name)} aria-current={name === current.name ? 'page' : undefined}>
+            <Icon name={name} />
+            {label}
+          </a>
+        ))}
     </nav>
   );
 }
@@ -141,10 +146,31 @@ function ConnectionTrouble() {
     );
   if (me === undefined) return <p class="empty">Connecting…</p>;
   if (!connection.current.isTokenUnused) return null;
+  if (usesSignIn())
+    return (
+      <Callout tone="warning" isAlert>
+        <b>Your sign-in has ended, or is not valid at {me.server}.</b> Sign in again to see more than the public data.
+      </Callout>
+    );
   return (
     <Callout tone="warning" isAlert>
       <b>Your token is not valid at {me.server}.</b> An <code>admin.token</code> is valid only at its own server. A
       secret from <code>lic admin add</code> is valid at every server with TLS, until its role expires.
+    </Callout>
+  );
+}
+
+function SignInProgress() {
+  if (isSigningIn.value)
+    return (
+      <p class="muted" role="status">
+        Signing in…
+      </p>
+    );
+  if (signInFailure.value === undefined) return null;
+  return (
+    <Callout tone="critical" isAlert>
+      <Message text={signInFailure.value} />
     </Callout>
   );
 }

@@ -2,11 +2,11 @@ import type { StatusEvent } from '@lic/http-api';
 import { useEffect, useRef } from 'preact/hooks';
 import { connection, isThroughCommand } from '../page/connection.ts';
 import { goTo, linkTo, route, setParameters } from '../page/route.ts';
+import { maySignIn, signOut, usesSignIn } from '../page/sign-in.ts';
 import { switchTheme } from '../page/theme.ts';
 import { Badge } from '../parts/blocks.tsx';
-import { ActionButton } from '../parts/confirmation.tsx';
 import { Icon } from '../parts/icon.tsx';
-import { maySignIn, signIn } from '../parts/permissions.tsx';
+import { SignInButtons } from '../parts/permissions.tsx';
 import { LicenseBadge } from '../views/overview/license-badge.tsx';
 import { verdictOn } from '../views/overview/verdict.ts';
 
@@ -81,6 +81,7 @@ function enterResults(event: KeyboardEvent): void {
 
 function Account() {
   const { name, role } = connection.current.me;
+  const hasEnded = role === null && maySignIn() && usesSignIn();
   return (
     <>
       {role !== null && (
@@ -88,9 +89,9 @@ function Account() {
           <b>{name}</b> <small>{role}</small>
         </p>
       )}
-      {role === null && maySignIn() && <ActionButton action={signIn} look="plain" />}
-      {connection.token.value !== undefined && !isThroughCommand() && (
-        <button type="button" onClick={() => connection.setToken(undefined)}>
+      {role === null && maySignIn() && <SignInButtons look="plain" />}
+      {connection.token.value !== undefined && !hasEnded && !isThroughCommand() && (
+        <button type="button" onClick={() => void signOut()}>
           Sign out
         </button>
       )}

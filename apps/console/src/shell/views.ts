@@ -19,6 +19,8 @@ export interface View<Name extends ViewName = ViewName> {
   readonly label: string;
   /** Without one, the parameter `name` is the heading. */
   readonly heading?: string;
+  /** All of it needs the role `viewer`, so the menu of the help desk leaves it out. */
+  readonly isForViewers?: boolean;
   readonly Content: FunctionComponent<{ readonly status: StatusEvent }>;
 }
 
@@ -29,11 +31,11 @@ export const menu: readonly [MenuView, ...MenuView[]] = [
   { name: 'overview', label: 'Overview', heading: 'Is all well?', Content: OverviewView },
   { name: 'seats', label: 'Seats', heading: 'Is there a seat for me?', Content: SeatsView },
   { name: 'holders', label: 'Holders', heading: 'Who has it?', Content: HoldersView },
-  { name: 'usage', label: 'Usage', heading: 'Do we need more?', Content: UsageView },
+  { name: 'usage', label: 'Usage', heading: 'Do we need more?', Content: UsageView, isForViewers: true },
   { name: 'license', label: 'License', heading: 'License and policy', Content: LicenseView },
-  { name: 'groups', label: 'Groups', heading: 'Who belongs where?', Content: GroupsView },
+  { name: 'groups', label: 'Groups', heading: 'Who belongs where?', Content: GroupsView, isForViewers: true },
   { name: 'servers', label: 'Servers', heading: 'Servers', Content: ServersView },
-  { name: 'audit', label: 'Audit', heading: 'Who did what?', Content: AuditView },
+  { name: 'audit', label: 'Audit', heading: 'Who did what?', Content: AuditView, isForViewers: true },
 ];
 
 const pages: readonly View[] = [

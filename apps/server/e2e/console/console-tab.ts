@@ -71,8 +71,13 @@ export class ConsoleTab implements AsyncDisposable {
     await this.#openMenu();
     await this.confirm('Sign in', token);
     await this.card('Tools')
-      .getByText(/^(viewer|operator|admin)$/)
+      .getByText(/^(viewer|helpdesk|operator|admin)$/)
       .waitFor({ state: 'attached' });
+  }
+
+  /** Waits until the console shows that it acts as this person. */
+  signedInAs(name: string): Promise<void> {
+    return this.card('Tools').getByText(name, { exact: true }).waitFor({ state: 'attached' });
   }
 
   /** On a narrow screen, the views and the account are behind a button. */

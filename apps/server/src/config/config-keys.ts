@@ -8,6 +8,7 @@ import { consensusSchema } from './consensus-config.ts';
 import { directorySchema } from './directory-config.ts';
 import { durationSchema } from './duration.ts';
 import { originExpected, originFrom } from './origin.ts';
+import { signInSchema } from './sign-in-config.ts';
 import { siteConfigSchema } from './site-config.ts';
 
 /**
@@ -261,6 +262,11 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .optional()
         .describe(
           'The LDAP server or Active Directory that [groups of the policy](../guides/administrator/directory.md) come from. Use the same settings on all servers.',
+        ),
+      signIn: signInSchema(file)
+        .optional()
+        .describe(
+          '[Sign-in](../guides/administrator/sign-in.md) through an OpenID Connect provider. Use the same settings on all servers.',
         ),
       public: z
         .enum(['nothing', 'names'])

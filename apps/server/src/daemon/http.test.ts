@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { connectTo, createClient } from '@lic/client';
 import { type AdminRole, adminKeyOf } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
-import { adminRequestSchema, protocolLimits, roleFor } from '@lic/protocol';
+import { adminRequestSchema, isPublicVerb, isSignInRequest, protocolLimits, roleFor } from '@lic/protocol';
 import { seatVerbs, verbResults } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
 import { freeBasePort } from '@lic/support/free-ports';
@@ -78,6 +78,7 @@ beforeAll(async () => {
   served = await start();
   await appoint('vera', 'viewer');
   await appoint('otto', 'operator');
+  await appoint('hanna', 'helpdesk');
   const body = { text: '{ policy: 1, features: { compare: { exclude: [{ user: dennis }] } } }' };
   expect(await ask('admin/policyApply', { token: served.token, body })).toMatchObject({ status: 200 });
   await served.client('=holly').checkout('compare');
@@ -173,12 +174,64 @@ it('shows no name to other callers, not even through a search', async () => {
   await expect(wire.admin({ verb: 'acts' })).rejects.toMatchObject({ details: { code: 'UNAUTHORIZED' } });
 });
 
-it('refuses every verb without its role', async () => {
-  const tooLow = { viewer: undefined, operator: 'vera', admin: 'otto' };
-  for (const verb of adminRequestSchema.options.map(({ shape }) => shape.verb.value)) {
-    const token = tooLow[roleFor(verb)];
-    expect([verb, (await ask(`admin/${verb}`, { token, body: {} })).status]).toEqual([verb, token ? 403 : 401]);
+it('lets each role send exactly its verbs, and read exactly its paths', async () => {
+  const verbs = adminRequestSchema.options
+    .map(({ shape }) => shape.verb.value)
+    .filter((verb) => !isSignInRequest({ verb }));
+  const paths = Object.entries<{ get?: { security: object[] } }>((await read('openapi.json')).paths)
+    .filter(([, { get }]) => get?.security.every((one) => 'bearer' in one))
+    .map(([path]) => path.replace('/api/v1/', ''));
+  const upTo = (...roles: AdminRole[]) => verbs.filter((verb) => roles.includes(roleFor(verb)));
+  // The unknown field is refused only once the role is accepted, so nothing is carried out.
+  const accepted = async (targets: readonly string[], token?: string, body?: object) => {
+    const found: string[] = [];
+    for (const target of targets) {
+      const { status } = await ask(body ? `admin/${target}` : `${target}?unknown=1`, { token, body });
+      expect([target, status]).toEqual([target, expect.toBeOneOf([400, token ? 403 : 401])]);
+      if (status === 400) found.push(target);
+    }
+    return found.sort();
+  };
+  expect(paths).toEqual(expect.arrayContaining(['usage.csv', 'acts', 'groups', 'licenses/files']));
+  for (const [token, allowed, readable] of [
+    [undefined, [], []],
+    ['hanna', [...verbs.filter(isPublicVerb), 'names', 'revoke', 'remove', 'name', 'signOut'], []],
+    ['vera', upTo('viewer'), paths],
+    ['otto', upTo('viewer', 'operator'), paths],
+    [served.token, verbs, paths],
+  ] as const) {
+    expect(await accepted(verbs, token, { unknown: 1 })).toEqual([...allowed].sort());
+    expect(await accepted(paths, token)).toEqual([...readable].sort());
   }
+});
+
+it('shows the help desk who holds seats, but nothing of the policy or the usage record', async () => {
+  const text =
+    '{ policy: 1, groups: { design: ["=holly", idle] }, features: { compare: { exclude: [{ user: dennis }] } } }';
+  await ask('admin/policyApply', { token: served.token, body: { text } });
+  const asHanna = async (path: string) => (await ask(path, { token: 'hanna' })).body;
+  expect(await asHanna('me')).toMatchObject({ name: 'hanna', role: 'helpdesk', seesNames: true });
+  expect(JSON.stringify(await asHanna('status'))).toContain('=holly');
+  for (const path of ['grants', 'users']) {
+    expect(JSON.stringify(await read(path))).toContain('design');
+    expect(JSON.stringify(await asHanna(path))).toContain('=holly');
+    expect(JSON.stringify(await asHanna(path))).not.toMatch(/design|"idle",|paula/);
+  }
+  expect(await asHanna('grants?group=design')).toMatchObject({ total: 0 });
+});
+
+it('takes a sign-in only with a new secret, from its own pages, and of a limited size', async () => {
+  const token = 'n'.repeat(43);
+  const start = async (request: HttpRequest) => (await ask('admin/signInStart', { body: {}, ...request })).body;
+  expect(await start({ token })).toMatchObject({ details: { reason: 'SIGN_IN_NOT_CONFIGURED' } });
+  expect(await start({ token: 'guessable' })).toMatchObject({ code: 'UNAUTHORIZED' });
+  expect(await start({ token, headers: { origin: 'https://elsewhere.test' } })).toMatchObject({
+    code: 'ORIGIN_REFUSED',
+  });
+  const finish = async (chars: number) =>
+    (await ask('admin/signInFinish', { token, body: { flow: { ticket: 'x'.repeat(chars) } } })).body;
+  expect(await finish(protocolLimits.signInCharsMax + 1)).toMatchObject({ code: 'BAD_MESSAGE' });
+  expect(await finish(2 * protocolLimits.signInCharsMax)).toMatchObject({ code: 'BODY_TOO_LARGE' });
 });
 
 it('revokes a grant, and records who did it', async () => {

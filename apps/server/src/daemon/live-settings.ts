@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { createSecureContext } from 'node:tls';
 import { parseAddressRanges } from '@lic/core';
 import type { TransportFactory } from '@lic/interfaces';
-import type { AlertOptions, DirectoryOptions } from '@lic/server-app';
+import type { AlertOptions, DirectoryOptions, SignInOptions } from '@lic/server-app';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
@@ -15,6 +15,7 @@ import { readBytes } from '../files/read-file.ts';
 import { loadOrMakeCertificate } from '../keys/certificate.ts';
 import { readAlerts } from './alerts/read-alerts.ts';
 import { readDirectory } from './read-directory.ts';
+import { readSignIn } from './read-sign-in.ts';
 
 interface TlsFiles extends TlsSettings {
   /** The administrator's own certificate, PEM. */
@@ -23,7 +24,7 @@ interface TlsFiles extends TlsSettings {
 
 /**
  * Settings that a running server rereads on request: the admin token, its certificate, the web pages that may connect,
- * its alerts and its directory.
+ * its alerts, its directory and sign-in.
  */
 export class LiveSettings {
   readonly transports: readonly TransportFactory[];
@@ -35,10 +36,11 @@ export class LiveSettings {
   alerts: AlertOptions;
   directory: DirectoryOptions | undefined;
   diskFreeMiB: number;
+  signIn: SignInOptions | undefined;
 
   private constructor(
     config: ServerConfig,
-    { adminToken, tls, alerts, directory }: Awaited<ReturnType<typeof readFiles>>,
+    { adminToken, tls, alerts, directory, signIn }: Awaited<ReturnType<typeof readFiles>>,
   ) {
     this.#adminToken = adminToken;
     this.certificate = tls.certificate;
@@ -46,6 +48,7 @@ export class LiveSettings {
     this.alerts = alerts;
     this.directory = directory;
     this.diskFreeMiB = config.alerts.diskFreeMiB;
+    this.signIn = signIn;
     this.#tls = new RenewableTls(tls);
     const trustedProxies = config.trustedProxies && parseAddressRanges(config.trustedProxies);
     this.transports = [tcp, ws].map((make) => make({ tls: this.#tls, trustedProxies }));
@@ -62,8 +65,9 @@ export class LiveSettings {
 
   /** Throws like {@link LiveSettings.read}, in which case nothing changes. */
   async reload(config: ServerConfig): Promise<void> {
-    const { adminToken, tls, alerts, directory } = await readFiles(config);
+    const { adminToken, tls, alerts, directory, signIn } = await readFiles(config);
     this.#tls.renew(tls);
+    this.signIn = signIn;
     this.#adminToken = adminToken;
     this.certificate = tls.certificate;
     this.origins = config.origins;
@@ -77,6 +81,7 @@ async function readFiles(config: ServerConfig) {
   return {
     adminToken: await readAdminToken(config),
     tls: await readTls(config),
+    signIn: config.signIn && (await readSignIn(config.signIn)),
     alerts: await readAlerts(config.alerts),
     directory: await readDirectory(config.directory),
   };

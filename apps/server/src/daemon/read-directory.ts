@@ -3,9 +3,9 @@ import { runtime } from '@lic/runtime';
 import type { DirectoryOptions } from '@lic/server-app';
 import { asConfigError } from '../config/as-config-error.ts';
 import type { DirectoryConfig } from '../config/directory-config.ts';
+import { readSecret } from '../config/read-credentials.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readText } from '../files/read-file.ts';
-import { readSecret } from './alerts/read-alerts.ts';
 
 /** Creates the directory of a configuration, and reads its files. It connects to nothing. Throws `CONFIG_INVALID`. */
 export async function readDirectory(config: DirectoryConfig | undefined): Promise<DirectoryOptions | undefined> {

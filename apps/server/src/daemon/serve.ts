@@ -84,6 +84,9 @@ export async function composeServer(
     get adminToken() {
       return live.adminToken;
     },
+    get signIn() {
+      return live.signIn;
+    },
     areNamesPublic: config.public === 'names',
     timing: config.profile,
     settings: ledgerSettingsOf(config),

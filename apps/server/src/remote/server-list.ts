@@ -47,8 +47,17 @@ export type Access = TrustOptions & {
 /** The servers of a `lic triad` on this machine. */
 const defaultServers = ['tcp://127.0.0.1:7411', 'tcp://127.0.0.1:7421', 'tcp://127.0.0.1:7431'];
 
-/** The servers to ask: `--servers`, else the triad in `--dir`, else LIC_SERVERS, else the default ports on loopback. */
+/** {@link listServers}, with the secret of `lic login` for those that have no other. */
 export async function resolveServers(options: ServerListOptions): Promise<readonly KnownServer[]> {
+  const servers = await listServers(options);
+  if (servers.every(({ token }) => token !== undefined)) return servers;
+  const { findSignIn } = await import('./saved-sign-ins.ts');
+  const signIn = await findSignIn(servers.map(({ address }) => address));
+  return servers.map((server) => ({ ...server, token: server.token ?? signIn?.secret }));
+}
+
+/** The servers to ask: `--servers`, else the triad in `--dir`, else LIC_SERVERS, else the default ports on loopback. */
+export async function listServers(options: ServerListOptions): Promise<readonly KnownServer[]> {
   const { dir, servers, tokenFile } = options;
   const local = dir === undefined ? [] : await triadServers(dir);
   const given = servers ?? (dir === undefined ? serversFromEnvironment() : undefined);
@@ -160,7 +169,7 @@ export interface Purpose {
 
 /** The client options for these command-line options. */
 export async function clientOptions(options: ServerListOptions & Purpose): Promise<ClientOptions> {
-  const servers = (await resolveServers(options)).map(({ address }) => address);
+  const servers = (await listServers(options)).map(({ address }) => address);
   const identity = { user: userName(), host: hostname(), project: options.project, product: options.product };
   return { ...(await resolveAccess(options)), servers, identity, agent: 'lic' };
 }

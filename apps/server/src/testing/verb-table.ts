@@ -1,4 +1,4 @@
-import { adminSchema, isPublicVerb, roleFor } from '@lic/protocol';
+import { adminSchema, maySend, rolesFor } from '@lic/protocol';
 import { resultSchemaOf } from '@lic/protocol/api';
 import * as z from 'zod';
 
@@ -7,7 +7,8 @@ export function verbTable(): string {
   const rows = adminSchema.shape.request.options.map((schema) => {
     const result = resultText(resultSchemaOf(schema.shape.verb.value));
     const fields = Object.entries<z.ZodType>(schema.shape).filter(([name]) => name !== 'verb');
-    const role = isPublicVerb(schema.shape.verb.value) ? 'none' : `\`${roleFor(schema.shape.verb.value)}\``;
+    const verb = schema.shape.verb.value;
+    const role = maySend(null, verb) ? 'none' : `\`${rolesFor(verb).join('` or `')}\``;
     return `| \`${schema.shape.verb.value}\` | ${fields.map((field) => fieldText(field, false)).join(', ')} | ${role} | ${schema.description} | ${result} |`;
   });
   return ['| verb | fields | role | what it does | `result` |', '|---|---|---|---|---|', ...rows].join('\n');

@@ -6,6 +6,7 @@ import type { PolicyDocument } from '../policy/document.ts';
 import { administratorBy } from './apply/administrator-commands.ts';
 import { applyCommand, notFormed } from './apply/apply-command.ts';
 import { installable } from './apply/license-commands.ts';
+import { needsSignIns } from './apply/sign-in-commands.ts';
 import { withoutBookings } from './bookings/without-bookings.ts';
 import { borrowBy } from './borrows/borrow-records.ts';
 import { viewReturns } from './borrows/early-returns.ts';
@@ -21,6 +22,7 @@ import {
   knowsVersion,
   type LedgerVersionRange,
   ledgerVersions,
+  signInsVersion,
 } from './contract/ledger-versions.ts';
 import { ledgerLimits } from './contract/limits.ts';
 import { serialOf } from './contract/public-ids.ts';
@@ -197,6 +199,7 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews {
     shownDenial: (denial, attempt) => shownDenial(state, denial, attempt),
     administrators: () => sortedAdministrators(state.administrators),
     administratorBy: (key) => administratorBy(state, key),
+    signIns: () => [...state.signIns.values()].filter(({ untilMs }) => state.timeMs < untilMs),
     acknowledgements: () => [...state.acknowledgements.values()],
     policy: () =>
       state.policyJson === ''
@@ -233,6 +236,8 @@ function decode(state: LedgerState, bytes: Uint8Array): LedgerCommand | LicError
     if (command.kind === 'install' && exceedSizeLimitOf(state.version, command)) return licenseTooLarge();
     if (command.kind === 'incident' && state.version < incidentsVersion) return incidentTooEarly();
     if (command.kind === 'yield' && state.version < incidentsVersion) return incidentTooEarly();
+    if (state.version < signInsVersion && needsSignIns(command))
+      return new LicError('BAD_COMMAND', `Sign-ins and the role helpdesk need ledger version ${signInsVersion}.`);
     if (command.kind === 'notice' && state.version < acknowledgementsVersion)
       return new LicError('BAD_COMMAND', `Acknowledgements need ledger version ${acknowledgementsVersion}.`);
     if (command.kind === 'members' && state.version < directoryVersion)

@@ -16,6 +16,7 @@ import type {
   PoolView,
   QueueView,
   SessionView,
+  SignIn,
   SupersededLicense,
 } from './contract/views.ts';
 import type { Forecast, SupposedCheckout } from './queries/forecast.ts';
@@ -31,6 +32,7 @@ export interface Ledger extends StateMachine<LedgerResult> {
   /**
    * A snapshot, with its state hash, for a reader that knows ledger versions up to `versionMax`. A snapshot for version
    * 8 lacks the ids of superseded licenses and whether the ledger yields, and one for 8 or 9 lacks acknowledgements.
+   * One for a version before 11 lacks sign-ins, and administrators with the role `helpdesk`.
    * If the license needs a later version, the snapshot has the version in force.
    */
   snapshotFor(versionMax: number): { readonly hash: string; readonly chunks: AsyncIterable<Uint8Array> };
@@ -106,7 +108,9 @@ export interface Ledger extends StateMachine<LedgerResult> {
   shownDenial(denial: Denial, attempt: DeniedAttempt): Denial;
   /** All administrators sorted by name, including those whose role has expired. */
   administrators(): readonly Administrator[];
-  /** The administrator with this public key; undefined also if the role has expired. O(administrators). */
+  /** The sign-ins that have not expired, the oldest first. O(their number). */
+  signIns?(): readonly SignIn[];
+  /** The administrator or sign-in with this public key; undefined also if the role has expired. O(administrators). */
   administratorBy(key: string): Administrator | undefined;
   /** The acknowledged notices, the oldest first. O(their number). */
   acknowledgements(): readonly Acknowledgement[];

@@ -77,6 +77,17 @@ const wordings: Readonly<Record<string, Wording>> = {
     keys: ['name'],
     object: ({ name }) => (name ? `the administrator ${name}` : 'an administrator'),
   },
+  adminSignOut: {
+    forms: ['ended', 'end'],
+    keys: ['name'],
+    object: ({ name = 'a person' }) => `the sign-ins of ${name}`,
+  },
+  signIn: {
+    forms: ['signed', 'sign'],
+    keys: ['role', 'until', 'subject'],
+    object: ({ role }) => (role ? `in as ${role}` : 'in'),
+  },
+  signOut: { forms: ['signed', 'sign'], object: () => 'out' },
   acknowledge: {
     forms: ({ undo }) => (undo === 'true' ? ['withdrew', 'withdraw'] : ['acknowledged', 'acknowledge']),
     keys: ['notice', 'undo', 'note'],

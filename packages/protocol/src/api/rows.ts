@@ -13,6 +13,14 @@ export const callerSchema = z.object({
   role: z.enum(adminRoles).nullable(),
   seesNames: z.boolean().describe('otherwise users and hosts are `***`'),
   server: z.string().describe('the name of the server that answers'),
+  laterRole: z
+    .enum(adminRoles)
+    .optional()
+    .describe('the verb `me` has `helpdesk` here and null in `role`, since older commands refuse unknown roles'),
+  signIn: z
+    .object({ provider: z.string(), loginRedirect: z.string() })
+    .optional()
+    .describe('if people can sign in: the name of the `provider`, and the `loginRedirect` of `lic login`'),
 });
 
 export const licensesSchema = z.object({

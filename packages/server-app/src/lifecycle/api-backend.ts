@@ -1,5 +1,5 @@
 import { LicError } from '@lic/interfaces';
-import { type AdminRequest, isPublicVerb, type ServerMessage } from '@lic/protocol';
+import { type AdminRequest, maySend, type ServerMessage } from '@lic/protocol';
 import type { ApiBackend } from '@lic/protocol/api';
 import type { AdminOutcome } from '../admin/verbs/verbs.ts';
 import type { ComposedServer } from './composition/components.ts';
@@ -62,7 +62,7 @@ async function run(
   request: AdminRequest,
   { address, by }: { readonly address: string; readonly by: string | undefined },
 ): Promise<AdminOutcome> {
-  if (!isPublicVerb(request.verb)) administrators.checkRole(by, request.verb);
+  if (!maySend(null, request.verb)) administrators.checkRole(by, request.verb);
   return new Promise((resolve, reject) => {
     const send = (reply: ServerMessage): void => {
       if (reply.t === 'adminAnswer') resolve({ message: reply.message, result: reply.result });

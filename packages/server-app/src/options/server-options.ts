@@ -17,6 +17,7 @@ import type { LimitedOptions } from '../edge/client-limits.ts';
 import type { AlertOptions } from './alert-options.ts';
 import type { DirectoryOptions } from './directory-options.ts';
 import type { ServerMeter } from './server-meter.ts';
+import type { SignInOptions } from './sign-in-options.ts';
 
 /** Addresses that override those of the license, which binds only the key (docs/reference/configuration.md, Keys). */
 export interface ServerAddresses {
@@ -126,6 +127,8 @@ export interface CommonServerOptions extends LimitedOptions {
   readonly usage?: UsageOptions;
   /** The token that admin requests need. May be a getter: it is read each time. */
   readonly adminToken: string;
+  /** May be a getter: it is read each time. Default: there is no sign-in, only secrets. */
+  readonly signIn?: SignInOptions | undefined;
   /** Whether everybody sees who holds seats, in status and denials. Default: only administrators. */
   readonly areNamesPublic?: boolean;
   readonly timing: ConsensusTiming;

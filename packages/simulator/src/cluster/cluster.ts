@@ -27,7 +27,8 @@ import { type HelloOptions, ScriptedLink } from './scripted-link.ts';
 import { ScriptedSession } from './scripted-session.ts';
 
 /** Options of a {@link Cluster}. */
-export interface ClusterOptions extends Pick<ServerOptions, 'failback' | 'failbackAfterMs' | 'returnMsOfClient'> {
+export interface ClusterOptions
+  extends Pick<ServerOptions, 'failback' | 'failbackAfterMs' | 'returnMsOfClient' | 'signIn'> {
   readonly seed?: number | string;
   /** Default 3. */
   readonly servers?: number;
@@ -74,7 +75,7 @@ export class Cluster {
 
   /** Makes the servers; none is started. */
   static async make(options: ClusterOptions = {}): Promise<Cluster> {
-    const { failback, failbackAfterMs, returnMsOfClient } = options;
+    const { failback, failbackAfterMs, returnMsOfClient, signIn } = options;
     const world = createVirtualWorld({ seed: options.seed ?? 1 });
     const network = createMemoryNetwork({ world, latency: options.latency ?? { minMs: 1, maxMs: 2 } });
     const named = await nameServers(options.servers ?? 3);
@@ -92,6 +93,7 @@ export class Cluster {
         : {}),
       ...(options.wrapConsensus === undefined ? {} : { wrapConsensus: options.wrapConsensus }),
       more: {
+        signIn,
         ...(failback === undefined ? {} : { failback }),
         ...(failbackAfterMs === undefined ? {} : { failbackAfterMs }),
         ...(returnMsOfClient === undefined ? {} : { returnMsOfClient }),

@@ -1,5 +1,6 @@
 import type { GrantPage } from '@lic/http-api';
 import { plain } from '@lic/interfaces';
+import { hasRole } from '../../page/connection.ts';
 import { type Action, send } from '../../parts/confirmation.tsx';
 import { countText } from '../../text/numbers.ts';
 
@@ -7,9 +8,9 @@ export type Grant = GrantPage['rows'][number];
 
 const reasonLabel = 'Reason, shown to the user';
 
-/** The actions that an operator has for a grant in its state. */
+/** The actions that the user has for a grant in its state. */
 export function actionsOn(grant: Grant): readonly Action[] {
-  if (grant.state === 'borrowed') return [giveBack(grant)];
+  if (grant.state === 'borrowed') return hasRole('operator') ? [giveBack(grant)] : [];
   return grant.state === 'active' ? [revoke(grant), remove(grant)] : [];
 }
 

@@ -75,7 +75,7 @@ function actionColumns(width: string): readonly Column<Grant>[] {
       ))}
     </div>
   );
-  return hasRole('operator') ? [{ title: 'Actions', kind: 'actions', width, cell }] : [];
+  return hasRole('helpdesk') ? [{ title: 'Actions', kind: 'actions', width, cell }] : [];
 }
 
 export const grantColumns = (scope: Scope): readonly Column<Grant>[] => [

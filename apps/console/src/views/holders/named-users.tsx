@@ -6,7 +6,7 @@ import { useAnswer } from '../../page/use-answer.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
 import { Loaded } from '../../parts/loaded.tsx';
-import { Restricted } from '../../parts/permissions.tsx';
+import { isHelpdesk, Restricted } from '../../parts/permissions.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Moment, User } from '../../parts/texts.tsx';
 import { numberText } from '../../text/numbers.ts';
@@ -31,9 +31,9 @@ export function NamedUsers({ pool }: { readonly pool: Pool }) {
           another user before <Moment at={named.until} />.
         </>
       }
-      aside={hasRole('operator') && <ActionButton action={nameUser(pool)} look="plain" />}
+      aside={hasRole('helpdesk') && <ActionButton action={nameUser(pool)} look="plain" />}
     >
-      <Restricted needs="viewer" to="see the named users">
+      <Restricted needs={isHelpdesk() ? 'helpdesk' : 'viewer'} to="see the named users">
         <Owners pool={pool} />
       </Restricted>
     </Card>
@@ -61,7 +61,7 @@ function Owners({ pool }: { readonly pool: Pool }) {
           <Table
             label={`Named users of ${version}`}
             rows={seats.filter((seat) => seat.version === version && !seat.isFree)}
-            columns={hasRole('operator') ? [...columns, actions] : columns}
+            columns={hasRole('helpdesk') ? [...columns, actions] : columns}
             limit={10}
             keyOf={({ user }) => user}
             empty="No seat has a user yet."

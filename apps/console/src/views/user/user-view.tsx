@@ -130,7 +130,7 @@ function Facts({ known, hosts, isPending }: FactsProps) {
     <dl class="user-facts">
       {hasRole('viewer') && fact('Groups', groups.map(groupLink))}
       {directoryGroups.length > 0 && fact('Directory', directoryGroups.map(origin))}
-      {hasRole('viewer') && fact('Named seats', named.map(namedSeat))}
+      {connection.current.me.role !== null && fact('Named seats', named.map(namedSeat))}
       {hosts.length > 0 && fact('Hosts', hosts.map(hostName))}
     </dl>
   );

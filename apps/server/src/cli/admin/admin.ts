@@ -59,8 +59,13 @@ export async function administering(
 ): Promise<number> {
   const asked = servers ?? (await resolveServers(options));
   const access = await resolveAccess(options);
+  return reportingRefusals(options, () => work((request, signal) => askAdmin(asked, access, request, signal)));
+}
+
+/** Returns the exit code of `work`. With `--json` a refusal is printed as JSON. */
+export async function reportingRefusals(options: AdminOptions, work: () => Promise<number>): Promise<number> {
   try {
-    return await work((request, signal) => askAdmin(asked, access, request, signal));
+    return await work();
   } catch (error) {
     if (options.json !== true || !isLicError(error) || usageErrorCodes.has(error.code)) throw error;
     const { code, message, details } = error;

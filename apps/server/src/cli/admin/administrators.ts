@@ -84,15 +84,20 @@ interface AdministratorFacts {
 
 /** `lic admin list`. */
 export function listAdministrators(options: AdminOptions): Promise<number> {
-  return admin({ verb: 'admins' }, options, ({ administrators }) => {
-    if (!Array.isArray(administrators) || administrators.length === 0) return;
-    print('');
-    printTable(
-      ['NAME', 'ROLE', 'UNTIL'],
-      (administrators as AdministratorFacts[]).map(({ name, role, until, hasEnded }) => {
-        const end = until === undefined ? '-' : momentText(until);
-        return [plain(name), plain(role), hasEnded === true ? style('yellow', `expired ${end}`) : end];
-      }),
-    );
+  return admin({ verb: 'admins' }, options, ({ administrators, signIns }) => {
+    printRoles('NAME', administrators);
+    printRoles('SIGNED IN', signIns);
   });
+}
+
+function printRoles(title: string, rows: unknown): void {
+  if (!Array.isArray(rows) || rows.length === 0) return;
+  print('');
+  printTable(
+    [title, 'ROLE', 'UNTIL'],
+    (rows as AdministratorFacts[]).map(({ name, role, until, hasEnded }) => {
+      const end = until === undefined ? '-' : momentText(until);
+      return [plain(name), plain(role), hasEnded === true ? style('yellow', `expired ${end}`) : end];
+    }),
+  );
 }

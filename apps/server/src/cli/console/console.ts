@@ -33,7 +33,7 @@ export async function openConsole(options: ConsoleOptions): Promise<number> {
     print(`Console: ${style('cyan', local.url)}`);
     print(
       name === null
-        ? 'It shows only public data. To see more, use --token-file or LIC_ADMIN_TOKEN.'
+        ? 'It shows only public data. To see more, run lic login, or use --token-file or LIC_ADMIN_TOKEN.'
         : `It acts as ${plain(name)} (${role}) for whoever has this address on this machine.`,
     );
     print(style('dim', 'Ctrl-C ends it.'));

@@ -40,7 +40,9 @@ export async function serveLocally(http: HttpApiFactory, triad: TriadLink, port:
 
 async function callerAt(triad: TriadLink): Promise<Caller> {
   try {
-    return callerSchema.parse((await triad.run({ verb: 'me' })).result);
+    // The page can't sign in through this proxy: `lic login` does that.
+    const { laterRole, signIn: _, ...caller } = callerSchema.parse((await triad.run({ verb: 'me' })).result);
+    return { ...caller, role: laterRole ?? caller.role };
   } catch (cause) {
     if (!isLicError(cause, 'BAD_MESSAGE')) throw cause;
     throw new LicError('PROTOCOL_UNSUPPORTED', 'These servers are too old for the console: update one of them.', {

@@ -12,7 +12,8 @@ const openers: Partial<Record<NodeJS.Platform, string>> = { darwin: 'open', win3
 export async function openBrowser(url: string): Promise<AsyncDisposable> {
   const directory = await mkdtemp(join(tmpdir(), 'lic-console-'));
   const file = join(directory, 'console.html');
-  await writeFile(file, `<!doctype html><meta http-equiv="refresh" content="0;url=${url}">`, { mode: 0o600 });
+  const escaped = url.replaceAll(/[&"<>]/g, (character) => `&#${character.charCodeAt(0)};`);
+  await writeFile(file, `<!doctype html><meta http-equiv="refresh" content="0;url=${escaped}">`, { mode: 0o600 });
   const opener = process.env['BROWSER'] || (openers[process.platform] ?? 'xdg-open');
   const { LIC_ADMIN_TOKEN: _secret, ...env } = process.env;
   spawn(opener, [file], { env, stdio: 'ignore', detached: true })

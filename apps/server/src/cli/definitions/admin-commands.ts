@@ -2,10 +2,10 @@ import type { AdminRole } from '@lic/core';
 import type { AdminRequest } from '@lic/protocol';
 import { Argument, type Command, Option } from 'commander';
 import type { CommandLine } from './command-line.ts';
-import { ipAddress, withAdminOptions, withSeatOptions } from './options.ts';
+import { ipAddress, withAdminOptions, withClientOptions, withSeatOptions } from './options.ts';
 
 /** A copy of `adminRoles`, so that printing the help does not load `@lic/core`. */
-const roles = ['viewer', 'operator', 'admin'] satisfies AdminRole[];
+const roles = ['viewer', 'helpdesk', 'operator', 'admin'] satisfies AdminRole[];
 
 /**
  * Declares the administrative commands. A command that only sends a request and prints the answer's message is declared
@@ -83,17 +83,29 @@ export function addAdminCommands({ addCommand, runs }: CommandLine): void {
   const loadAdministrators = () => import('../admin/administrators.ts');
   adminCommand('add <name>', 'add an administrator on all servers, and print their secret')
     .addOption(
-      new Option('--role <role>', 'each role includes the permissions of the previous ones')
+      new Option('--role <role>', 'what the administrator may do (helpdesk: see names, revoke, remove, name users)')
         .choices(roles)
         .default('viewer'),
     )
     .option('--expires <duration>', 'how long the access lasts, such as 90d (default: no expiry)')
     .option('-o, --out <file>', 'a new file for the secret (default: it is printed)')
     .action(runs(loadAdministrators, 'addAdministrator'));
-  adminCommand('list', 'list the administrators').action(runs(loadAdministrators, 'listAdministrators'));
+  adminCommand('list', 'list the administrators, and who is signed in').action(
+    runs(loadAdministrators, 'listAdministrators'),
+  );
   adminCommand('remove <name>', 'remove an administrator from all servers').action(
     sends((name: string) => ({ verb: 'adminRemove', name })),
   );
+  adminCommand('sign-out <name>', 'end all sign-ins of a person').action(
+    sends((name: string) => ({ verb: 'adminSignOut', name })),
+  );
+
+  const loadLogin = () => import('../console/login.ts');
+  withClientOptions(addCommand('login', "sign in at the site's identity provider, so that commands need no secret"))
+    .option('--device', 'show a code to enter on another device, for a machine without a browser')
+    .option('--no-open', 'only print the address, and do not open a browser')
+    .action(runs(loadLogin, 'login'));
+  withClientOptions(addCommand('logout', 'end the sign-in of lic login')).action(runs(loadLogin, 'logout'));
 
   admin('acknowledge <notice>', 'acknowledge a notice (code or id) for everybody, until it changes')
     .option('--note <text>', 'why nothing is done about it')

@@ -64,6 +64,9 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
   'license get': { paths: ['admin/licenseFiles'], local: ['out'] },
   name: { paths: ['admin/name', 'admin/names'] },
   'admin add': { paths: ['admin/adminAdd'], as: { expires: 'forMs' }, local: ['out'] },
+  'admin sign-out': { paths: ['admin/adminSignOut'] },
+  login: { paths: ['admin/signInStart', 'admin/signInFinish'], as: { device: 'ticket' }, local: ['open'] },
+  logout: { paths: ['admin/signOut'] },
   'admin list': { paths: ['admin/admins'] },
   time: { paths: ['admin/time', 'admin/timeAccept'] },
   recover: {

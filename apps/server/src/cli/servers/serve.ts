@@ -105,7 +105,14 @@ interface Running {
   readonly logger: LevelledLogger;
 }
 
-const rereadKeys: ReadonlySet<keyof ServerConfig> = new Set(['logLevel', 'tls', 'origins', 'alerts', 'directory']);
+const rereadKeys: ReadonlySet<keyof ServerConfig> = new Set([
+  'logLevel',
+  'tls',
+  'origins',
+  'alerts',
+  'directory',
+  'signIn',
+]);
 
 /** Never rejects: an invalid configuration changes nothing. */
 async function reload(path: string, { config, live, logger }: Running): Promise<RereadOutcome> {

@@ -1,12 +1,7 @@
-import { X509Certificate } from 'node:crypto';
-import { createSecureContext, rootCertificates } from 'node:tls';
 import { sha256Hex } from '@lic/core';
-import { LicError } from '@lic/interfaces';
 import type { AlertChannel, AlertOptions } from '@lic/server-app';
 import type { AlertsConfig } from '../../config/alerts-config.ts';
-import { asConfigError } from '../../config/as-config-error.ts';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readText } from '../../files/read-file.ts';
+import { readSecret, readTrust } from '../../config/read-credentials.ts';
 import { mailAlert } from './email.ts';
 import { postAlert, type Webhook } from './webhook.ts';
 import { webhookFormats } from './webhook-formats.ts';
@@ -16,7 +11,7 @@ type Trust = Webhook['trust'];
 /** Creates the alert channels of a configuration, and reads their secrets. Throws `CONFIG_INVALID`. */
 export async function readAlerts(config: AlertsConfig): Promise<AlertOptions> {
   const { ca, after, ignore, poolFullFor, denials } = config;
-  const trust = ca === undefined ? {} : await asConfigError('alerts.ca', ca, 'certificates in PEM', readTrust(ca));
+  const trust = await readTrust('alerts.ca', ca);
   return {
     channels: [...(await webhookChannels(config, trust)), ...(await mailChannels(config, trust))],
     afterMs: after,
@@ -63,19 +58,3 @@ async function mailChannels({ email }: AlertsConfig, trust: Trust): Promise<read
 }
 
 const idOf = (receiver: string): string => sha256Hex(receiver).slice(0, 16);
-
-/** Reads the file that the configuration key `key` names. Throws `CONFIG_INVALID`. */
-export function readSecret(key: string, path: string): Promise<string> {
-  const reading = readText(path, fileKinds.password).then((text) => {
-    if (/^.+$/.test(text.trimEnd())) return text.trimEnd();
-    throw new LicError('CONFIG_INVALID', 'it is empty, or has several lines');
-  });
-  return asConfigError(key, path, 'a file with one line', reading);
-}
-
-async function readTrust(path: string): Promise<Trust> {
-  const pem = await readText(path, fileKinds.certificates);
-  // Throws if the file has no certificate. `createSecureContext` would silently ignore that.
-  void new X509Certificate(pem);
-  return { secureContext: createSecureContext({ ca: [...rootCertificates, pem] }) };
-}

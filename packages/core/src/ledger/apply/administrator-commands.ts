@@ -8,7 +8,9 @@ import type { Administrator } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 
 /** The part of the state that a change of administrators reads and writes. */
-type AdminState = Pick<LedgerState, 'administrators' | 'events' | 'timeMs' | 'version'>;
+type AdminState = Pick<LedgerState, 'administrators' | 'events' | 'timeMs' | 'version'> & {
+  readonly signIns: Pick<LedgerState['signIns'], 'has'>;
+};
 
 /** Grants or revokes an administrator's role. A new role replaces an existing one. */
 export function applyAdmin(state: AdminState, { name, right }: AdminCommand): LedgerReply {
@@ -30,7 +32,7 @@ export function applyAdmin(state: AdminState, { name, right }: AdminCommand): Le
         `${name} is the last administrator with the role admin ${what}: add another one first.`,
       );
   if (right !== undefined) {
-    if (others.some(({ key }) => key === right.key))
+    if (others.some(({ key }) => key === right.key) || state.signIns.has(right.key))
       return rejected('KEY_IN_USE', 'Another administrator has this key: each needs a secret of their own.');
     if (others.length >= ledgerLimits.administratorsMax)
       return rejected('TOO_MANY_ADMINISTRATORS', `There are ${others.length} administrators, which is the limit.`);
@@ -74,10 +76,11 @@ function serverBy({ license }: LedgerState, key: string): Administrator | undefi
   return server && { name: `admin.token of ${server.name}`, key, role: 'admin' };
 }
 
-/** The administrator with this key, unless the role has expired. */
+/** The administrator or sign-in with this key, unless the role has expired. */
 export function administratorBy(state: LedgerState, key: string): Administrator | undefined {
   for (const one of state.administrators.values()) if (one.key === key) return isInForce(state, one) ? one : undefined;
-  return undefined;
+  const signIn = state.signIns.get(key);
+  return signIn !== undefined && isInForce(state, signIn) ? signIn : undefined;
 }
 
 function isInForce({ timeMs }: AdminState, { untilMs }: Administrator): boolean {

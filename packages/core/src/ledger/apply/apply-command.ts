@@ -21,6 +21,7 @@ import { usageRecordOf } from './recorded-events.ts';
 import { applyResume } from './resume-command.ts';
 import { applyRequest } from './session-requests.ts';
 import { applySign } from './sign-command.ts';
+import { applySignIn, applySignOut } from './sign-in-commands.ts';
 import {
   applyDrain,
   applyEnableCheckouts,
@@ -103,6 +104,10 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
       return applyAdmin(state, command);
     case 'act':
       return applyAct(state, command);
+    case 'signIn':
+      return applySignIn(state, command);
+    case 'signOut':
+      return applySignOut(state, command);
     case 'notice':
       return applyNotice(state, command);
     case 'extendLeases':

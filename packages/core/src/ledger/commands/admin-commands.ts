@@ -118,6 +118,29 @@ export const adminCommandFields = {
   },
 
   /**
+   * Registers the key of a person whose token a server has verified. Answered `ok`, or `rejected`: `TOKEN_USED`,
+   * `KEY_IN_USE`, `TOO_MANY_SIGN_INS`. From ledger version 11 on.
+   */
+  signIn: {
+    /** Public key: requests are signed with the private one. */
+    key: name,
+    name: adminName,
+    subject: text(ledgerLimits.subjectCharsMax),
+    role,
+    /** License time at which the sign-in expires. */
+    untilMs: countable,
+    /** Identifies the token, which is refused from now until `tokenUntilMs`. */
+    token: hash,
+    tokenUntilMs: countable,
+  },
+
+  /**
+   * Ends the sign-in with this key, or all sign-ins with this name. Answered `ok`, or `rejected` as `NOT_SIGNED_IN`.
+   * From ledger version 11 on.
+   */
+  signOut: { key: optional(name), name: optional(name) },
+
+  /**
    * Acknowledges a notice, or forgets its acknowledgement. Answered `ok`, or `rejected`: `UNAUTHORIZED`,
    * `TOO_MANY_ACKNOWLEDGEMENTS`. From ledger version 10 on.
    */

@@ -58,6 +58,8 @@ export const borrowsWithinCountVersion = 10;
 export const directoryVersion = 11;
 /** A checkout may book seats under a key, or draw from such a booking. */
 export const bookingsVersion = 11;
+/** Sign-ins through an identity provider, and the role `helpdesk`. */
+export const signInsVersion = 11;
 
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];

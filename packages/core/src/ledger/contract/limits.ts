@@ -60,6 +60,14 @@ export const ledgerLimits = {
   consumptionRememberedMs: 300_000,
   /** Administrators at one time. */
   administratorsMax: 1_000,
+  /** Sign-ins at one time; one more is rejected `TOO_MANY_SIGN_INS`. */
+  signInsMax: 2_000,
+  /** Sign-ins of one person at one time; one more ends the person's oldest. */
+  signInsPerPersonMax: 10,
+  /** Tokens of sign-ins that are remembered until they expire. The oldest is forgotten first. */
+  usedTokensMax: 4_000,
+  /** An identity provider's id of a person (OpenID Connect Core, section 2). */
+  subjectCharsMax: 255,
   /** Notices that are acknowledged at one time; one more is rejected `TOO_MANY_ACKNOWLEDGEMENTS`. */
   acknowledgementsMax: 200,
   /** The id of an acknowledged notice. */

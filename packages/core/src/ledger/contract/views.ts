@@ -181,6 +181,13 @@ export interface Administrator {
   readonly untilMs?: number;
 }
 
+/** A role that a person has through an identity provider, in one browser or on one machine. */
+export interface SignIn extends Administrator {
+  /** The provider's id of the person. Unlike the name, it is unique and never changes. */
+  readonly subject: string;
+  readonly untilMs: number;
+}
+
 /** The packages, suite and tokens that the license relates to a pool. */
 export interface PoolOrigin {
   /** Seats from packages, by package. `count` includes them. */

@@ -1,5 +1,6 @@
-import { adminRoles } from '../contract/admin-roles.ts';
-import type { Acknowledgement, Administrator } from '../contract/views.ts';
+import { type AdminRole, adminRoles } from '../contract/admin-roles.ts';
+import { signInsVersion } from '../contract/ledger-versions.ts';
+import type { Acknowledgement, Administrator, SignIn } from '../contract/views.ts';
 import { type FieldStream, streamPairs } from './field-stream.ts';
 
 /** Administrators by name. */
@@ -11,18 +12,48 @@ export function sortedAdministrators(administrators: Administrators): readonly A
 }
 
 /** Streams all administrators. From `administratorsVersion` on they are part of the global state. */
-export function streamAdministrators(stream: FieldStream, administrators: Administrators): void {
-  const known = sortedAdministrators(administrators);
+export function streamAdministrators(stream: FieldStream, administrators: Administrators, version: number): void {
+  // A backup for an older reader leaves out the role that the reader does not know.
+  const known = sortedAdministrators(administrators).filter(
+    ({ role }) => role !== 'helpdesk' || version >= signInsVersion,
+  );
   for (let at = 0, count = stream.uint(known.length); at < count; at++) {
     const one = known[at];
     const name = stream.text(one?.name ?? '');
     const key = stream.text(one?.key ?? '');
-    const role = adminRoles[stream.uint(one === undefined ? 0 : adminRoles.indexOf(one.role))];
-    if (role === undefined) throw new RangeError('an administrator of an unknown role');
+    const role = streamRole(stream, one?.role);
     // 0: the role never expires.
     const untilMs = stream.uint(one?.untilMs ?? 0);
     administrators.set(name, { name, key, role, ...(untilMs === 0 ? {} : { untilMs }) });
   }
+}
+
+/** Streams the sign-ins and their used tokens, in the order of the maps. */
+export function streamSignIns(
+  stream: FieldStream,
+  signIns: Map<string, SignIn>,
+  usedTokens: Map<string, number>,
+): void {
+  const known = [...signIns.values()];
+  for (let at = 0, count = stream.uint(known.length); at < count; at++) {
+    const one = known[at];
+    const name = stream.text(one?.name ?? '');
+    const key = stream.text(one?.key ?? '');
+    const subject = stream.text(one?.subject ?? '');
+    const role = streamRole(stream, one?.role);
+    signIns.set(key, { key, name, subject, role, untilMs: stream.uint(one?.untilMs ?? 0) });
+  }
+  const tokens = [...usedTokens];
+  for (let at = 0, count = stream.uint(tokens.length); at < count; at++) {
+    const [token = '', untilMs = 0] = tokens[at] ?? [];
+    usedTokens.set(stream.text(token), stream.uint(untilMs));
+  }
+}
+
+function streamRole(stream: FieldStream, known: AdminRole | undefined): AdminRole {
+  const role = adminRoles[stream.uint(known === undefined ? 0 : adminRoles.indexOf(known))];
+  if (role === undefined) throw new RangeError('an administrator of an unknown role');
+  return role;
 }
 
 /** Streams the id of the last administrative action that each server carried out itself. */

@@ -19,11 +19,17 @@ import {
   leaseExtensionVersion,
   ledgerVersions,
   recoverVersion,
+  signInsVersion,
   supersededVersion,
   termsVersion,
 } from '../contract/ledger-versions.ts';
-import type { Acknowledgement, Administrator } from '../contract/views.ts';
-import { streamAcknowledgements, streamAdministrators, streamOwnActions } from './administrator-fields.ts';
+import type { Acknowledgement, Administrator, SignIn } from '../contract/views.ts';
+import {
+  streamAcknowledgements,
+  streamAdministrators,
+  streamOwnActions,
+  streamSignIns,
+} from './administrator-fields.ts';
 import { DirectoryGroups } from './directory-groups.ts';
 import { type FieldStream, streamPairs } from './field-stream.ts';
 import { flag, writeRecord } from './record-fields.ts';
@@ -129,6 +135,10 @@ export class LedgerState {
   readonly supersededBy = new Map<string, string>();
   /** Acknowledged notices by their id, the oldest first. From ledger version 10 on. */
   readonly acknowledgements = new Map<string, Acknowledgement>();
+  /** Sign-ins by their key, the oldest first. From ledger version 11 on. */
+  readonly signIns = new Map<string, SignIn>();
+  /** The license time until which each token of a sign-in is refused, the oldest first. From ledger version 11 on. */
+  readonly usedTokens = new Map<string, number>();
   /** The end of the usage record, from ledger version 5 on. */
   readonly usage = new UsageChain();
 
@@ -389,13 +399,14 @@ export function streamGlobals(stream: FieldStream, state: LedgerState): void {
   usage.unsigned = stream.uint(usage.unsigned);
   usage.unsignedSinceMs = stream.uint(usage.unsignedSinceMs);
   if (state.version >= administratorsVersion) {
-    streamAdministrators(stream, state.administrators);
+    streamAdministrators(stream, state.administrators, state.version);
     streamOwnActions(stream, state.ownActions);
   }
   if (state.version >= leaseExtensionVersion) state.leaseExtensionMs = stream.uint(state.leaseExtensionMs);
   if (state.version >= supersededVersion) streamPairs(stream, state.supersededBy, [...state.supersededBy]);
   if (state.version >= incidentsVersion) state.isYielding = flag(stream, state.isYielding);
   if (state.version >= acknowledgementsVersion) streamAcknowledgements(stream, state.acknowledgements);
+  if (state.version >= signInsVersion) streamSignIns(stream, state.signIns, state.usedTokens);
 }
 
 /** The error for a snapshot that a newer server has written. */

@@ -1,9 +1,10 @@
-import { type Administrator, adminKeyOf, decodeBase64url, mayActAs } from '@lic/core';
+import { type Administrator, adminKeyOf, decodeBase64url } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import {
   type AdminMessage,
   adminText,
   type LongSender,
+  maySend,
   type Notice,
   notice,
   roleFor,
@@ -97,10 +98,13 @@ export class Administrators {
 
   /** Throws `UNAUTHORIZED` unless this administrator may use the verb. */
   checkRole(by: string | undefined, verb: AdminMessage['request']['verb']): void {
-    const [sender, role] = [by === undefined ? undefined : this.find(by), roleFor(verb)];
+    const sender = by === undefined ? undefined : this.find(by);
     if (sender === undefined) throw new LicError('UNAUTHORIZED', wrongToken);
-    if (!mayActAs(sender.role, role))
-      throw new LicError('UNAUTHORIZED', `${sender.name} has the role ${sender.role}, and "${verb}" needs ${role}.`);
+    if (maySend(sender.role, verb)) return;
+    throw new LicError(
+      'UNAUTHORIZED',
+      `${sender.name} has the role ${sender.role}, and "${verb}" needs ${roleFor(verb)}.`,
+    );
   }
 
   /** Notices about wrong secrets, and about secrets that were sent in plain. */

@@ -25,7 +25,7 @@ export class BearerKeys {
     if (known !== undefined) return known;
     const { publicKey: key } = await this.#scheduler.run(address, () => adminKeyOf(secret));
     if (this.#hasRole(key)) this.#known.set(hash, key);
-    if (this.#known.size > ledgerLimits.administratorsMax)
+    if (this.#known.size > ledgerLimits.administratorsMax + ledgerLimits.signInsMax)
       this.#known.delete(this.#known.keys().next().value as string);
     return key;
   }

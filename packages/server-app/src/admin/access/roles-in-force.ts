@@ -2,10 +2,10 @@ import { type Administrator, administratorThroughout, decodeCommand, type Ledger
 import type { ServerContext } from '../../cluster/replica/context.ts';
 
 /**
- * Part of every encoded command that changes an administrator. Searching for it is much faster than decoding thousands
- * of entries.
+ * Parts of the encoded commands that can end a role. Searching for them is much faster than decoding thousands of
+ * entries.
  */
-const adminKind = Buffer.from('"kind":"admin"');
+const endingKinds = ['admin', 'signOut'].map((kind) => Buffer.from(`"kind":"${kind}"`));
 
 /**
  * The time by which roles expire. License time does not advance while the log is idle, and without a quorum it
@@ -16,7 +16,7 @@ export function roleTimeMs({ clock, runtime }: Pick<ServerContext, 'clock' | 'ru
 }
 
 /**
- * The roles of named administrators at this server. The ledger alone may be outdated: after a restart without a quorum
+ * The roles of named administrators and sign-ins at this server. The ledger alone may be outdated: after a restart without a quorum
  * it has the state of the last snapshot. So a role counts only if the ledger gives it, and neither a later entry of the
  * log nor the clock ends it.
  */
@@ -62,10 +62,10 @@ export class RolesInForce {
 /** Null if the commands can't be read. */
 type Commands = readonly LedgerCommand[] | null;
 
-/** The commands that change administrators, and the last command, which has the latest time. */
+/** The commands that can end a role, and the last command, which has the latest time. */
 function relevantCommands(encoded: readonly Uint8Array[]): Commands {
   const isRelevant = ({ buffer, byteOffset, length }: Uint8Array, at: number): boolean =>
-    at === encoded.length - 1 || Buffer.from(buffer, byteOffset, length).includes(adminKind);
+    at === encoded.length - 1 || endingKinds.some((kind) => Buffer.from(buffer, byteOffset, length).includes(kind));
   try {
     return encoded.filter(isRelevant).map(decodeCommand);
   } catch {

@@ -1,6 +1,6 @@
 import { type ActCommand, administratorsVersion, type Ledger, ledgerLimits, parseUsageLine } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
-import { type AdminRequest, roleFor } from '@lic/protocol';
+import { type AdminRequest, maySend, roleFor } from '@lic/protocol';
 import { refusedVerb } from '@lic/protocol/api';
 import type { Propose } from '../../cluster/replica/propose.ts';
 import { type SubjectParts, subjectOf } from './action-subject.ts';
@@ -8,6 +8,7 @@ import { type SubjectParts, subjectOf } from './action-subject.ts';
 /** Fields that have records of their own, or say nothing to people. */
 const leftOut = ['verb', 'license', 'text', 'key', 'forMs', 'ledgerVersionMax', 'changeId', 'ifRevision'];
 const subjectCharsMax = 120;
+const helpdesk = { role: 'helpdesk' } as const;
 
 /** Whether a request changes anything, so that the usage record has to say who sent it. */
 function isAction(request: AdminRequest): boolean {
@@ -35,7 +36,10 @@ export async function withRecord<Result>(
 ): Promise<Result> {
   const { ledger, propose } = parts;
   if (!isAction(request) || !areActionsRecorded(ledger)) return carryOut();
-  const { reply, lines } = await propose({ kind: 'act', ...actionOf(request, by, await subjectOf(parts, request)) });
+  // `helpdesk` includes no other role, so its actions are checked against that role itself.
+  const ownRole = ledger.administratorBy(by)?.role === 'helpdesk' && maySend('helpdesk', request.verb) ? helpdesk : {};
+  const action = actionOf(request, by, await subjectOf(parts, request));
+  const { reply, lines } = await propose({ kind: 'act', ...action, ...ownRole });
   if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
   try {
     return await carryOut();
@@ -45,7 +49,7 @@ export async function withRecord<Result>(
       const n = parseUsageLine(lines.at(-1)?.line ?? '')?.n;
       const about = `n: ${n}, code: ${typeof reason === 'string' && /^[A-Z_]+$/.test(reason) ? reason : error.code}`;
       // The sender needs the refusal itself, even if it can't be recorded.
-      await propose({ kind: 'act', by, verb: refusedVerb, role: 'viewer', about }).catch(() => {});
+      await propose({ kind: 'act', by, verb: refusedVerb, role: 'viewer', about, ...ownRole }).catch(() => {});
     }
     throw error;
   }

@@ -1,3 +1,4 @@
+import { adminRoles } from '@lic/core';
 import { errorCode, isLicError, type Timer } from '@lic/interfaces';
 import type { RecoveryRequest } from '@lic/protocol';
 import * as z from 'zod';
@@ -14,7 +15,7 @@ export const localActionSchema = z.strictObject({
   id: z.string(),
   by: z.string(),
   verb: z.string(),
-  role: z.enum(['viewer', 'operator', 'admin']),
+  role: z.enum(adminRoles),
   about: z.string(),
   doneMs: z.int().optional(),
 });

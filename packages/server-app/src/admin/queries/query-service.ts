@@ -1,4 +1,4 @@
-import { type LedgerResult, licenseFileText, summarizeLicenses } from '@lic/core';
+import { hasPermission, type LedgerResult, licenseFileText, summarizeLicenses } from '@lic/core';
 import { tooManyRequests } from '@lic/interfaces';
 import {
   type Clock,
@@ -47,7 +47,7 @@ const slowLanes: { readonly [Verb in QueryRequest['verb']]?: LaneName } = {
 };
 
 const needsRecordedUsers = (query: QueryRequest, { role }: Caller): boolean =>
-  query.verb === 'users' && query.user === undefined && role !== null;
+  query.verb === 'users' && query.user === undefined && hasPermission(role, 'read');
 
 export interface QueryServiceParts
   extends RecordQueriesParts,
@@ -96,7 +96,10 @@ export class QueryService {
   callerOf(by: string | undefined): Caller {
     const { administrators, options, roster, self } = this.#parts;
     const { name = null, role = null } = (by === undefined ? undefined : administrators.find(by)) ?? {};
-    return { name, role, seesNames: role !== null || options.areNamesPublic === true, server: roster.nameOf(self) };
+    const seesNames = hasPermission(role, 'seeNames') || options.areNamesPublic === true;
+    const { signIn } = options;
+    const offered = signIn && { signIn: { provider: signIn.provider.name, loginRedirect: signIn.loginRedirect } };
+    return { name, role, seesNames, server: roster.nameOf(self), ...offered };
   }
 
   /** The caller's permission must have been checked. Rejects with `BUSY` if too many queries wait. */
@@ -112,7 +115,7 @@ export class QueryService {
     const sliced = <Page>(work: Iterator<void, Page>) => inSlices(runtime, work, limits.lowPriority.searchSliceMsMax);
     switch (query.verb) {
       case 'me':
-        return caller;
+        return caller.role === 'helpdesk' ? { ...caller, role: null, laterRole: caller.role } : caller;
       case 'site':
         return this.#parts.options.site?.() ?? { triads: [] };
       case 'licenses':

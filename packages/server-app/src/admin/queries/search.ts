@@ -1,4 +1,4 @@
-import type { Ledger } from '@lic/core';
+import { hasPermission, type Ledger } from '@lic/core';
 import { type HeapItem, IndexedHeap } from '@lic/interfaces';
 import { type Query, queryLimits } from '@lic/protocol';
 import type { Caller } from '@lic/protocol/api';
@@ -104,14 +104,14 @@ export type Reader = Pick<Caller, 'role' | 'seesNames'>;
 
 /**
  * The filters and orders that all lists of requests have, limited to what the reader may see: neither a filter nor an
- * order may confirm a guess at a masked name. Groups are a part of the policy, which needs a role.
+ * order may confirm a guess at a masked name. Groups are a part of the policy, which not every role may read.
  */
 export function requestsFor(
   ledger: Pick<Ledger, 'groupsOf'>,
   { feature, user, group }: Pick<Query<'queue'>, 'feature' | 'user' | 'group'>,
   { role, seesNames }: Reader,
 ) {
-  const groupsOf = (row: Request) => (role === null ? [] : ledger.groupsOf(row.user));
+  const groupsOf = (row: Request) => (hasPermission(role, 'read') ? ledger.groupsOf(row.user) : []);
   return {
     namesOf: (row: Request): string => (seesNames ? `${row.user}@${row.host}` : ''),
     /** The field `groups` of a row. */

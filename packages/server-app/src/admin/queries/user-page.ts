@@ -1,4 +1,4 @@
-import { type DirectoryViews, foldCase, type Ledger, type NamedSeatView } from '@lic/core';
+import { type DirectoryViews, foldCase, hasPermission, type Ledger, type NamedSeatView } from '@lic/core';
 import type { Query } from '@lic/protocol';
 import type { UserPage } from '@lic/protocol/api';
 import { activeMembers } from '../directory/group-update.ts';
@@ -44,8 +44,8 @@ export function* userPage(sources: UserSources, query: Query<'users'>, reader: R
     if (host !== undefined && one.hosts.size < userHostsMax) one.hosts.add(host);
     if (named !== undefined) one.named.push(named);
   }
-  if (reader.role !== null && query.user === undefined) yield* addDirectoryMembers(ledger, known);
-  const groupsOf = (user: string) => (reader.role === null ? [] : [...ledger.groupsOf(user)]);
+  if (hasPermission(reader.role, 'read') && query.user === undefined) yield* addDirectoryMembers(ledger, known);
+  const groupsOf = (user: string) => (hasPermission(reader.role, 'read') ? [...ledger.groupsOf(user)] : []);
   const { rows, total } = yield* search(
     known.values(),
     { ...query, sort: query.sort ?? 'user' },
@@ -61,7 +61,9 @@ export function* userPage(sources: UserSources, query: Query<'users'>, reader: R
     if (pool.named !== undefined) licensed.add(`${pool.feature} ${pool.version}`);
   }
   const directoryGroupsOf = (user: string) => {
-    const found = reader.role === null ? [] : ledger.explainGroups(user).filter(({ directory }) => directory);
+    const found = hasPermission(reader.role, 'read')
+      ? ledger.explainGroups(user).filter(({ directory }) => directory)
+      : [];
     return found.length > 0 && { directoryGroups: found };
   };
   const shown = rows.map(({ user, hosts, seats, named }) => ({
@@ -105,6 +107,7 @@ function* sightings(
   yield* denied;
   if (role === null) return;
   for (const named of ledger.namedSeats()) if (named.isFree !== true) yield { user: named.user, named };
+  if (!hasPermission(role, 'read')) return;
   for (const user of recorded) yield { user };
   if (query.user !== undefined) {
     if (ledger.explainGroups(query.user).length > 0) yield { user: query.user };

@@ -1,7 +1,9 @@
+import { type Ledger, signInsVersion } from '@lic/core';
+import { LicError } from '@lic/interfaces';
 import { roleTimeMs } from '../access/roles-in-force.ts';
 import type { Verb } from './verbs.ts';
 
-/** Lists the administrators, as a quorum confirms them. */
+/** Lists the administrators and the sign-ins, as a quorum confirms them. */
 export const admins: Verb<'admins'> = async ({ ledger, consensus, clock, runtime }) => {
   await consensus.readBarrier();
   const nowMs = roleTimeMs({ clock, runtime });
@@ -10,14 +12,18 @@ export const admins: Verb<'admins'> = async ({ ledger, consensus, clock, runtime
     ...(untilMs === undefined ? {} : { until: new Date(untilMs).toISOString() }),
     ...(untilMs !== undefined && untilMs <= nowMs ? { hasEnded: true } : {}),
   }));
+  const signIns = (ledger.signIns?.() ?? [])
+    .filter(({ untilMs }) => nowMs < untilMs)
+    .map(({ name, role, subject, untilMs }) => ({ name, role, subject, until: new Date(untilMs).toISOString() }));
   const message =
     administrators.length === 0
       ? 'There are no named administrators. The admin.token of a server gives full access.'
       : `${administrators.length} administrator${administrators.length === 1 ? '' : 's'}. The admin.token of a server also gives full access.`;
-  return { message, result: { administrators } };
+  return { message, result: { administrators, ...(signIns.length > 0 && { signIns }) } };
 };
 
 export const adminAdd: Verb<'adminAdd'> = async ({ ledger, clock, commit }, { name, key, role, forMs }) => {
+  if (role === 'helpdesk') requireSignIns(ledger);
   const isReplaced = ledger.administrators().some((one) => one.name === name && one.key !== key);
   const untilMs = forMs === undefined ? undefined : Math.round(clock.stampMs()) + forMs;
   await commit({ kind: 'admin', name, right: { key, role, ...(untilMs === undefined ? {} : { untilMs }) } });
@@ -29,7 +35,40 @@ export const adminAdd: Verb<'adminAdd'> = async ({ ledger, clock, commit }, { na
   };
 };
 
-export const adminRemove: Verb<'adminRemove'> = async ({ commit }, { name }) => {
+export const adminRemove: Verb<'adminRemove'> = async ({ ledger, commit }, { name }) => {
+  const isNamed = (one: { readonly name: string }): boolean => one.name === name;
+  const isSignedIn = ledger.signIns?.().some(isNamed) === true;
+  if (isSignedIn && !ledger.administrators().some(isNamed))
+    throw new LicError(
+      'UNKNOWN_ADMINISTRATOR',
+      `${name} has a role from the identity provider. Take it away there, and then run "lic admin sign-out ${name}".`,
+    );
   await commit({ kind: 'admin', name });
+  if (isSignedIn) await commit({ kind: 'signOut', name });
   return { message: `${name} is no longer an administrator on any server.`, result: { name } };
 };
+
+export const adminSignOut: Verb<'adminSignOut'> = async ({ ledger, commit }, { name }) => {
+  requireSignIns(ledger);
+  await commit({ kind: 'signOut', name });
+  return {
+    message: `${name} is signed out everywhere, and can sign in again while the identity provider gives a role.`,
+    result: { name },
+  };
+};
+
+export const signOut: Verb<'signOut'> = async ({ ledger, commit }, _request, by) => {
+  requireSignIns(ledger);
+  await commit({ kind: 'signOut', key: by });
+  return { message: 'You are signed out.', result: {} };
+};
+
+/** Throws `LEDGER_VERSION` unless all servers know sign-ins and the role `helpdesk`. */
+export function requireSignIns(ledger: Pick<Ledger, 'summary'>): void {
+  const { ledgerVersion } = ledger.summary();
+  if (ledgerVersion >= signInsVersion) return;
+  throw new LicError(
+    'LEDGER_VERSION',
+    `Sign-ins and the role helpdesk need ledger version ${signInsVersion}: ${ledgerVersion} is in force. Update all servers first.`,
+  );
+}

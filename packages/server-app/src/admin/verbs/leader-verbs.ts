@@ -1,6 +1,6 @@
 import type { ControlRequest } from '@lic/protocol';
 import { acknowledge } from './acknowledge-verb.ts';
-import * as administratorVerbs from './administrator-verbs.ts';
+import { adminAdd, adminRemove, adminSignOut, admins, signOut } from './administrator-verbs.ts';
 import { alertsTest } from './alerts-test-verb.ts';
 import * as backupVerbs from './backup-verbs.ts';
 import * as directoryVerbs from './directory-verbs.ts';
@@ -13,7 +13,7 @@ import type { Verb } from './verbs.ts';
 
 /** The handler of each admin request at the leader. The functions have the names of the verbs. */
 export const leaderVerbs: { readonly [Name in ControlRequest['verb']]: Verb<Name> } = {
-  ...administratorVerbs,
+  ...{ adminAdd, adminRemove, adminSignOut, admins, signOut },
   ...backupVerbs,
   ...directoryVerbs,
   ...grantVerbs,

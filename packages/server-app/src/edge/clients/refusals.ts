@@ -12,7 +12,7 @@ export function errorReply(
 
 /** The text of `UNAUTHORIZED`. */
 export const wrongToken =
-  'No administrator has this secret, or the access has expired. The token of this server is in the file admin.token of its data directory.';
+  'No administrator has this secret, or the access has expired. If you were signed in, sign in again. The token of this server is in the file admin.token of its data directory.';
 
 /** The text of `ORIGIN_REFUSED`. */
 export function originRefused(origin: string): string {

@@ -4,12 +4,13 @@ import { LocalActions } from '../../admin/audit/local-actions.ts';
 import { BackupService } from '../../admin/backup/backup-service.ts';
 import { QueryService } from '../../admin/queries/query-service.ts';
 import { RecoveryService } from '../../admin/recovery/recovery-service.ts';
+import { SignInService } from '../../admin/sign-in/sign-in-service.ts';
 import { AdminService } from '../../admin/verbs/admin-service.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { BorrowService } from '../../sessions/borrow-service.ts';
 import type { AdminRoom, ComposedServer, Member, RoomParts } from './components.ts';
 
-/** Creates the admin components that work without a quorum: authentication, queries and recovery. */
+/** Creates the admin components of every server: authentication, queries, recovery and sign-in. */
 export function composeAdmin({ backend, recovery, context, usage, server }: RoomParts): AdminRoom {
   const administrators = new Administrators(context);
   const localActions = new LocalActions({
@@ -36,7 +37,8 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Room
       await member.duplicates.keep(peer, process);
     },
   });
-  return { administrators, localActions, queries, recoveries };
+  const signIns = new SignInService({ ...context, propose: () => server().member?.propose });
+  return { administrators, localActions, queries, recoveries, signIns };
 }
 
 /** Creates the service for the admin requests that the leader carries out. */

@@ -5,6 +5,7 @@ import type { DirectorySync } from '../../admin/directory/directory-sync.ts';
 import type { QueryService } from '../../admin/queries/query-service.ts';
 import type { RecoveryService } from '../../admin/recovery/recovery-service.ts';
 import type { RecoveryContext } from '../../admin/recovery/recovery-verbs.ts';
+import type { SignInService } from '../../admin/sign-in/sign-in-service.ts';
 import type { AdminService } from '../../admin/verbs/admin-service.ts';
 import type { FailbackController } from '../../cluster/leadership/failback-controller.ts';
 import type { DuplicateIdentityDetector } from '../../cluster/members/duplicate-identity-detector.ts';
@@ -77,6 +78,7 @@ export interface AdminRoom {
   readonly localActions: LocalActions;
   readonly queries: QueryService;
   readonly recoveries: RecoveryService;
+  readonly signIns: SignInService;
 }
 
 export interface EdgeRoom {

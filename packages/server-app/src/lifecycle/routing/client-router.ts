@@ -5,8 +5,9 @@ import {
   type ErrorCode,
   errorCodes,
   type HelloMessage,
-  isPublicVerb,
   isQuery,
+  isSignInRequest,
+  maySend,
   type RecoveryRequest,
   type StatusMessage,
 } from '@lic/protocol';
@@ -14,6 +15,7 @@ import type { Administrators } from '../../admin/access/administrators.ts';
 import type { LocalActions } from '../../admin/audit/local-actions.ts';
 import type { QueryService } from '../../admin/queries/query-service.ts';
 import type { RecoveryService } from '../../admin/recovery/recovery-service.ts';
+import type { SignInService } from '../../admin/sign-in/sign-in-service.ts';
 import type { AdminService } from '../../admin/verbs/admin-service.ts';
 import { type AdminOutcome, isRecoveryRequest } from '../../admin/verbs/verbs.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
@@ -30,6 +32,7 @@ export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logg
   readonly administrators: Pick<Administrators, 'check'>;
   readonly localActions: Pick<LocalActions, 'add'>;
   readonly queries: Pick<QueryService, 'run'>;
+  readonly signIns: Pick<SignInService, 'run'>;
   readonly reports: StatusService;
   /** Undefined while this server serves no sessions. */
   readonly sessions: () => SessionService | undefined;
@@ -151,14 +154,14 @@ export class ClientRouter {
   }
 
   async #runAdmin(link: ClientLink, message: AdminMessage): Promise<void> {
-    const isAnonymous = (message.token ?? message.proof) === undefined && isPublicVerb(message.request.verb);
+    const isAnonymous = (message.token ?? message.proof) === undefined && maySend(null, message.request.verb);
     const by = isAnonymous ? undefined : await this.#senderOf(link, message);
     if (isAnonymous || by !== undefined) await this.carryOut(link, message, by);
   }
 
   /**
    * Carries out a verb whose sender has permission for it, and sends the answer. `by`: as `Administrators.check` gives
-   * it; undefined for a public query.
+   * it; undefined for a public query or a sign-in.
    */
   async carryOut(
     link: Asker,
@@ -168,6 +171,8 @@ export class ClientRouter {
     const admin = this.#parts.admin();
     if (isQuery(request))
       await this.#run(link, id, request.verb, () => this.#parts.queries.run(request, link.address, by));
+    else if (isSignInRequest(request))
+      await this.#run(link, id, request.verb, () => this.#parts.signIns.run(request, link.address));
     else if (by === undefined) link.send(errorReply('UNAUTHORIZED', wrongToken, { id }));
     else if (request.verb === 'usage') await this.#run(link, id, request.verb, () => this.#readUsage(request.from));
     else if (isRecoveryRequest(request)) await this.#run(link, id, request.verb, () => this.#recover(request, by));
@@ -195,8 +200,9 @@ export class ClientRouter {
   }
 
   async #run(link: Asker, id: number, verb: string, carryOut: () => Promise<AdminOutcome>): Promise<void> {
-    // An open console sends queries all day.
-    if (!isQuery({ verb })) this.#parts.logger.info('an admin request', { remote: link.remote, verb });
+    // An open console sends queries all day, and anybody may ask for a sign-in.
+    if (!isQuery({ verb }) && !isSignInRequest({ verb }))
+      this.#parts.logger.info('an admin request', { remote: link.remote, verb });
     try {
       const { message, result } = await carryOut();
       link.send({ t: 'adminAnswer', id, message, result });

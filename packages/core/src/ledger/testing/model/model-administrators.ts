@@ -1,5 +1,5 @@
 import type { ActCommand, AdminCommand } from '../../commands/commands.ts';
-import { type AdminRole, adminRoles } from '../../contract/admin-roles.ts';
+import type { AdminRole } from '../../contract/admin-roles.ts';
 import { type ModelReply, rejected } from './model-replies.ts';
 
 type Permission = NonNullable<AdminCommand['right']> & { readonly name: string };
@@ -30,7 +30,7 @@ export class ModelAdministrators {
   act({ by, role, own, doneMs }: ActCommand, timeMs: number): ModelReply {
     if (this.#ownActions.some(({ server, id }) => server === own?.server && id === own.id)) return { kind: 'ok' };
     const has = this.#roleOf(by, timeMs);
-    const isAllowed = has !== undefined && adminRoles.indexOf(has) >= adminRoles.indexOf(role);
+    const isAllowed = has === role || has === 'admin' || (has === 'operator' && role !== 'admin');
     if (!isAllowed && doneMs === undefined) return rejected('UNAUTHORIZED');
     if (own !== undefined)
       this.#ownActions = [

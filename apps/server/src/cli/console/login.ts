@@ -1,0 +1,118 @@
+import type { ServerConnection } from '@lic/client';
+import { adminKeyOf } from '@lic/core';
+import { errorMessage, isLicError, LicError } from '@lic/interfaces';
+import type { AdminRequest } from '@lic/protocol';
+import { callerSchema } from '@lic/protocol/api';
+import { printError } from '../../output/print.ts';
+import { momentText } from '../../output/readable.ts';
+import { askAdmin, connect, isUnknownCommand, unwrapped } from '../../remote/requests.ts';
+import { findSignIn, forgetSignIn, type SavedSignIn, saveSignIn } from '../../remote/saved-sign-ins.ts';
+import { type Access, type KnownServer, listServers, resolveAccess } from '../../remote/server-list.ts';
+import { type AdminOptions, printAnswer, reportingRefusals } from '../admin/admin.ts';
+import { type LoginFlow, randomText, signInByDevice, signInByRedirect } from './login-flows.ts';
+
+/** Options of `lic login`. */
+export interface LoginOptions extends AdminOptions {
+  readonly device?: boolean;
+  readonly open: boolean;
+}
+
+/** `lic login`: signs in at the identity provider, and saves a new secret for the triad. */
+export async function login(options: LoginOptions): Promise<number> {
+  const [servers, access] = [await listServers(options), await resolveAccess(options)];
+  return reportingRefusals(options, async () => {
+    const { server, loginRedirect, known } = await findServer(servers, access);
+    const secret = randomText();
+    const flow: LoginFlow = {
+      key: (await adminKeyOf(secret)).publicKey,
+      ask: (request) => withConnection(server, access, (connection) => resultOf(connection, request)),
+    };
+    const { name, role, until } = await (options.device === true
+      ? signInByDevice(flow)
+      : signInByRedirect(flow, { loginRedirect, open: options.open }));
+    const addresses = [...new Set([server.address, ...known])];
+    const earlier = await findSignIn(addresses);
+    await saveSignIn({ secret, name, until, addresses });
+    // If this fails, the earlier sign-in expires by itself.
+    if (earlier !== undefined) await signOut([server], access, earlier).catch(() => {});
+    const message = `${name} is signed in as ${role} until ${momentText(until)}.`;
+    printAnswer({ message, result: { name, role, until } }, options, () => {});
+    if (servers.some(({ token }) => token !== undefined))
+      printError('Commands use the sign-in only without LIC_ADMIN_TOKEN, and without an admin.token in --dir.');
+    return 0;
+  });
+}
+
+/** `lic logout`: ends the sign-in at the servers, and deletes its secret even if they can't be reached. */
+export async function logout(options: AdminOptions): Promise<number> {
+  const [servers, access] = [await listServers(options), await resolveAccess(options)];
+  const addresses = servers.map(({ address }) => address);
+  const saved = await findSignIn(addresses);
+  await forgetSignIn(addresses);
+  return reportingRefusals(options, async () => {
+    if (saved !== undefined)
+      await signOut(servers, access, saved).catch((cause: unknown) => {
+        if (isLicError(cause, 'UNAUTHORIZED')) return;
+        const message = `The secret is deleted, but the sign-in may last until ${momentText(saved.until)}. ${errorMessage(cause)}`;
+        throw new LicError('ADMIN_FAILED', message, { cause });
+      });
+    const message = saved === undefined ? 'You are not signed in at these servers.' : `${saved.name} is signed out.`;
+    printAnswer({ message, result: { name: saved?.name ?? null } }, options, () => {});
+    return 0;
+  });
+}
+
+function signOut(servers: readonly KnownServer[], access: Access, { secret: token }: SavedSignIn) {
+  return askAdmin(
+    servers.map((server) => ({ ...server, token })),
+    access,
+    { verb: 'signOut' },
+  );
+}
+
+/** The first server that offers sign-in and knows a leader. The whole sign-in goes through it. */
+async function findServer(servers: readonly KnownServer[], access: Access) {
+  const errors: unknown[] = [];
+  for (const server of servers) {
+    try {
+      return { server, ...(await withConnection(server, access, offerOf)) };
+    } catch (error) {
+      errors.push(isUnknownCommand(error) ? notOffered() : error);
+    }
+  }
+  // An answer is more helpful than a failed connection.
+  throw (
+    errors.find((error) => isLicError(error, 'SIGN_IN_NOT_CONFIGURED') || isLicError(error, 'NO_QUORUM')) ?? errors[0]
+  );
+}
+
+async function offerOf(connection: ServerConnection) {
+  const { signIn } = callerSchema.parse(await resultOf(connection, { verb: 'me' }));
+  if (signIn === undefined) throw notOffered();
+  const { control, servers } = connection.welcome;
+  if (control === null)
+    throw new LicError('NO_QUORUM', 'A sign-in needs a server in control. See lic status, or use a secret.');
+  return { loginRedirect: signIn.loginRedirect, known: servers.flatMap(({ addresses }) => addresses) };
+}
+
+const notOffered = (): LicError =>
+  new LicError(
+    'SIGN_IN_NOT_CONFIGURED',
+    'These servers offer no sign-in: they have no `signIn` in their configuration, or are older than 0.3.0. Use --token-file.',
+  );
+
+async function resultOf(connection: ServerConnection, request: AdminRequest): Promise<unknown> {
+  return (await connection.admin(request)).result;
+}
+
+/** Each request has its own connection, since a person may take minutes between them. */
+async function withConnection<Result>(
+  server: KnownServer,
+  access: Access,
+  use: (connection: ServerConnection) => Promise<Result>,
+): Promise<Result> {
+  await using connection = await connect(server, access);
+  return await use(connection).catch((error: unknown) => {
+    throw unwrapped(error);
+  });
+}

@@ -1,0 +1,77 @@
+import * as z from 'zod';
+import { isLoopback } from './address.ts';
+import { durationSchema } from './duration.ts';
+
+/** A role that the provider takes away lasts until the sign-in ends: at most a week. */
+const lifetimeMsMax = 7 * 86_400_000;
+
+function isPlainUrl(text: string, isAllowed: (url: URL) => boolean): boolean {
+  if (!URL.canParse(text)) return false;
+  const url = new URL(text);
+  return url.username + url.password + url.search + url.hash === '' && isAllowed(url);
+}
+
+const isLocal = ({ protocol, hostname }: URL): boolean =>
+  protocol === 'http:' && isLoopback(hostname.replace(/^\[(.*)\]$/, '$1'));
+
+/** Whether `lic login` may listen for a redirect to this URL. */
+export const isLoginRedirect = (text: string): boolean => isPlainUrl(text, isLocal);
+
+const claimValues = (role: string) =>
+  z
+    .array(z.string().min(1))
+    .optional()
+    .meta({ type: 'list of texts', description: `The values that give the role \`${role}\`.` });
+
+/** The schema of the key `signIn`. `file` is the schema of a path. */
+export const signInSchema = (file: z.ZodType<string, string>) =>
+  z.strictObject({
+    issuer: z
+      .string()
+      .refine(
+        (text) =>
+          isPlainUrl(text, (url) => url.protocol === 'https:' || isLocal(url)) && !text.includes('/.well-known/'),
+        'expected an https URL without /.well-known/openid-configuration, such as https://login.example.com/realms/acme',
+      )
+      .meta({ type: 'URL', description: "The provider's issuer. It needs `https`, except on loopback." }),
+    clientId: z.string().min(1).describe('The id under which lic is registered at the provider.'),
+    clientSecretFile: file.optional().describe("A file with the client's secret, unless it is a public client."),
+    ca: file.optional().describe("Further CA certificates (PEM) that may have signed the provider's certificate."),
+    scopes: z
+      .array(z.string().regex(/^[!#-[\]-~]+$/, 'expected one scope, without spaces'))
+      .default(['profile'])
+      .meta({ type: 'list of texts', default: '`[profile]`', description: 'The scopes to request besides `openid`.' }),
+    nameClaim: z
+      .string()
+      .min(1)
+      .default('preferred_username')
+      .describe(
+        "The ID token's claim with the name that actions are recorded under. If a token lacks it, `sub` is used.",
+      ),
+    rolesClaim: z
+      .string()
+      .min(1)
+      .default('groups')
+      .describe("The ID token's claim with groups or roles. Dots lead into objects: `realm_access.roles`."),
+    roles: z
+      .strictObject({
+        admin: claimValues('admin'),
+        operator: claimValues('operator'),
+        helpdesk: claimValues('helpdesk'),
+        viewer: claimValues('viewer'),
+      })
+      .refine(
+        (roles) => Object.values(roles).flat().length > 0,
+        'expected at least one value, such as admin: [lic-admins]',
+      )
+      .describe('The values of that claim that give each role. A person with several roles gets the first of these.'),
+    lifetime: durationSchema(lifetimeMsMax).prefault('10h').describe('How long a sign-in lasts. At most `7d`.'),
+    loginRedirect: z
+      .string()
+      .refine(isLoginRedirect, 'expected an http URL on loopback, such as http://127.0.0.1:7400/callback')
+      .default('http://127.0.0.1/callback')
+      .meta({ type: 'URL', description: 'The redirect URI of `lic login`. Without a port, it takes a free one.' }),
+  });
+
+/** The checked key `signIn`. */
+export type SignInConfig = z.output<ReturnType<typeof signInSchema>>;

@@ -1,0 +1,42 @@
+import { LicError, type Runtime } from '@lic/interfaces';
+import { EncryptJWT, jwtDecrypt } from 'jose';
+
+const keyBytes = 32;
+
+/**
+ * Seals device codes. The tokens of the device flow have no nonce, so the binding is attached to the code instead: the
+ * client gets the code only encrypted, together with the binding, under a key that never leaves this object.
+ */
+export class DeviceTickets {
+  readonly #runtime: Pick<Runtime, 'now'>;
+  readonly #key: Uint8Array;
+
+  constructor(runtime: Pick<Runtime, 'now' | 'random'>) {
+    this.#runtime = runtime;
+    this.#key = runtime.random(keyBytes);
+  }
+
+  seal(binding: string, deviceCode: string, expiresInMs: number): Promise<string> {
+    return new EncryptJWT({ deviceCode })
+      .setProtectedHeader({ alg: 'dir', enc: 'A256GCM' })
+      .setSubject(binding)
+      .setExpirationTime(new Date(this.#runtime.now() + expiresInMs))
+      .encrypt(this.#key);
+  }
+
+  /** Resolves to the device code. Rejects with `SIGN_IN_REFUSED`. */
+  async open(binding: string, ticket: string): Promise<string> {
+    try {
+      const { payload } = await jwtDecrypt<{ deviceCode: string }>(ticket, this.#key, {
+        subject: binding,
+        currentDate: new Date(this.#runtime.now()),
+        // Other algorithms let the sender choose how much work the decryption takes.
+        keyManagementAlgorithms: ['dir'],
+      });
+      return payload.deviceCode;
+    } catch (cause) {
+      const message = 'This sign-in has expired, or was started with another key or server. Start again.';
+      throw new LicError('SIGN_IN_REFUSED', message, { cause });
+    }
+  }
+}

@@ -1,0 +1,107 @@
+import { runtime } from '@lic/runtime';
+import { describe, expect, it } from 'vitest';
+import { oidc } from './oidc.ts';
+import { providerLimits } from './provider-fetch.ts';
+import { startScriptedProvider } from './testing/scripted-provider.ts';
+
+const uri = 'http://127.0.0.1/callback';
+const request = { uri, state: 'state-1', challenge: 'challenge-1' };
+const response = { uri, query: 'code=code-1&state=state-1', verifier: 'verifier-1' };
+const refused = { code: 'SIGN_IN_REFUSED' };
+
+const plugIn = (issuer: string, clock = runtime) =>
+  oidc({ issuer, clientId: 'lic', scopes: ['groups'] })({ runtime: clock });
+
+describe('the code flow', () => {
+  it('asks for a code with PKCE and the binding as nonce, and verifies the token', async () => {
+    using provider = await startScriptedProvider();
+    const own = oidc({ issuer: provider.issuer, clientId: 'lic', clientSecret: 'hush', scopes: ['groups'] })({
+      runtime,
+    });
+    const { searchParams } = new URL(await own.startRedirect('bound', request));
+    expect(Object.fromEntries(searchParams)).toEqual({
+      ...{ tenant: '1', response_type: 'code', client_id: 'lic', scope: 'openid groups', redirect_uri: uri },
+      ...{ state: 'state-1', nonce: 'bound', code_challenge: 'challenge-1', code_challenge_method: 'S256' },
+    });
+    provider.script.claims = { nonce: 'bound', groups: ['desk'] };
+    const token = await own.finishRedirect('bound', response);
+    expect(token).toMatchObject({ subject: 'u-1', claims: { groups: ['desk'] } });
+    expect(provider.tokenRequests).toMatchObject([
+      { code: 'code-1', code_verifier: 'verifier-1', client_secret: 'hush' },
+    ]);
+
+    // A provider that redeems a code twice issues another token, which must count as the same.
+    await provider.changeKey();
+    expect((await own.finishRedirect('bound', response)).id).toBe(token.id);
+    expect((await own.finishRedirect('bound', { ...response, query: 'code=code-2' })).id).not.toBe(token.id);
+  });
+
+  it.each([
+    ['another binding', { claims: { nonce: 'other' } }, 'nonce'],
+    ['no binding', { claims: {} }, 'nonce'],
+    ['another audience', { claims: { nonce: 'bound', aud: 'mail' } }, 'aud'],
+    ['another issuer', { claims: { nonce: 'bound', iss: 'https://other.test' } }, 'iss'],
+    ['a past expiry', { claims: { nonce: 'bound', exp: 1 } }, 'exp'],
+    ['a wrong signature', { claims: { nonce: 'bound' }, isForged: true }, 'signature'],
+  ])('refuses a token with %s', async (_what, script, reason) => {
+    using provider = await startScriptedProvider();
+    Object.assign(provider.script, script);
+    const message = expect.stringContaining(reason);
+    await expect(plugIn(provider.issuer).finishRedirect('bound', response)).rejects.toMatchObject({
+      ...refused,
+      message,
+    });
+  });
+
+  it("passes on the provider's refusal as plain text", async () => {
+    using provider = await startScriptedProvider();
+    const query = 'error=access_denied&error_description=not%1B%5B2J+assigned';
+    const finishing = plugIn(provider.issuer).finishRedirect('bound', { ...response, query });
+    await expect(finishing).rejects.toThrow(/refused the sign-in: access_denied \(not\P{Cc}+ assigned\)/u);
+  });
+});
+
+describe('the device flow', () => {
+  it('waits for the person', async () => {
+    using provider = await startScriptedProvider();
+    const own = plugIn(provider.issuer);
+    const { ticket, ...shown } = await own.startDevice('bound');
+    expect(shown).toEqual({
+      url: `${provider.issuer}/enter`,
+      userCode: 'ABCD',
+      intervalMs: 5_000,
+      expiresInMs: 600_000,
+    });
+    const pollWith = (error: string) => {
+      provider.script.error = error;
+      return own.pollDevice('bound', ticket);
+    };
+    expect([await pollWith('authorization_pending'), await pollWith('slow_down')]).toEqual(['pending', 'slowDown']);
+    await expect(pollWith('access_denied')).rejects.toMatchObject(refused);
+    expect(await pollWith('')).toMatchObject({ subject: 'u-1' });
+  });
+
+  it('takes a ticket only with its binding, at its own server, and in time', async () => {
+    using provider = await startScriptedProvider();
+    let aheadMs = 0;
+    const own = plugIn(provider.issuer, { ...runtime, now: () => runtime.now() + aheadMs });
+    const { ticket } = await own.startDevice('bound');
+    await expect(own.pollDevice('other', ticket)).rejects.toMatchObject(refused);
+    await expect(own.pollDevice('bound', 'device-1')).rejects.toMatchObject(refused);
+    await expect(plugIn(provider.issuer).pollDevice('bound', ticket)).rejects.toMatchObject(refused);
+    aheadMs = 601_000;
+    await expect(own.pollDevice('bound', ticket)).rejects.toMatchObject(refused);
+    expect(provider.tokenRequests).toEqual([]);
+  });
+});
+
+it.each([
+  ['another issuer', { issuer: 'https://other.test' }, 'no metadata for the issuer'],
+  ['a page without TLS', { authorization_endpoint: 'javascript:alert(1)' }, 'no sign-in page with TLS'],
+  ['too much', { padding: 'x'.repeat(providerLimits.answerBytesMax) }, 'too long'],
+])('sends nobody to a provider whose metadata has %s', async (_what, metadata, reason) => {
+  using provider = await startScriptedProvider();
+  provider.script.metadata = metadata;
+  const error = { code: 'PROVIDER_UNREACHABLE', message: expect.stringContaining(reason) };
+  await expect(plugIn(provider.issuer).startRedirect('bound', request)).rejects.toMatchObject(error);
+});

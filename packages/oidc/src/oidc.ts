@@ -1,0 +1,182 @@
+import { createHash } from 'node:crypto';
+import type { SecureContext } from 'node:tls';
+import {
+  type DeviceAuthorization,
+  errorMessage,
+  type IdentityProvider,
+  isLicError,
+  LicError,
+  type RedirectRequest,
+  type RedirectResponse,
+  type Runtime,
+  type VerifiedToken,
+} from '@lic/interfaces';
+import { createRemoteJWKSet, customFetch, jwtVerify } from 'jose';
+import * as oauth from 'oauth4webapi';
+import { DeviceTickets } from './device-tickets.ts';
+import { refusing } from './failures.ts';
+import { isConfidential, type ProviderFetch, providerFetch, unreachable } from './provider-fetch.ts';
+
+/** Options of {@link oidc}. */
+export interface OidcOptions {
+  /** The provider's issuer URL: `https`, or `http` on loopback. */
+  readonly issuer: string;
+  readonly clientId: string;
+  /** Default: a public client. */
+  readonly clientSecret?: string | undefined;
+  /** Scopes besides `openid`. */
+  readonly scopes?: readonly string[];
+  /** The CAs that may have signed the provider's certificate. Default: Node's. */
+  readonly secureContext?: SecureContext | undefined;
+}
+
+/** How far the provider's clock may differ from the server's. */
+const clockToleranceSeconds = 120;
+/** RFC 8628, section 3.2. */
+const pollSecondsDefault = 5;
+
+/** An OpenID Connect provider, for the authorization code flow with PKCE and for the device flow. */
+export function oidc(options: OidcOptions): (context: { readonly runtime: Runtime }) => IdentityProvider {
+  return ({ runtime }) => new OidcProvider(options, runtime);
+}
+
+class OidcProvider implements IdentityProvider {
+  readonly name: string;
+  readonly #options: OidcOptions;
+  readonly #runtime: Runtime;
+  readonly #client: oauth.Client;
+  readonly #scope: string;
+  readonly #fetch: ProviderFetch;
+  readonly #tickets: DeviceTickets;
+  /** The provider's metadata, as of the latest start of a sign-in. */
+  #metadata: oauth.AuthorizationServer | undefined;
+
+  constructor(options: OidcOptions, runtime: Runtime) {
+    this.name = new URL(options.issuer).host;
+    this.#options = options;
+    this.#runtime = runtime;
+    this.#client = { client_id: options.clientId, [oauth.clockTolerance]: clockToleranceSeconds };
+    this.#scope = [...new Set(['openid', ...(options.scopes ?? [])])].join(' ');
+    this.#fetch = providerFetch(options.secureContext);
+    this.#tickets = new DeviceTickets(runtime);
+  }
+
+  async startRedirect(binding: string, { uri, state, challenge }: RedirectRequest): Promise<string> {
+    const url = new URL(this.#page((await this.#discover()).authorization_endpoint));
+    const parameters = {
+      response_type: 'code',
+      client_id: this.#client.client_id,
+      scope: this.#scope,
+      redirect_uri: uri,
+      state,
+      nonce: binding,
+      code_challenge: challenge,
+      code_challenge_method: 'S256',
+    };
+    for (const [name, value] of Object.entries(parameters)) url.searchParams.set(name, value);
+    return url.href;
+  }
+
+  finishRedirect(binding: string, { uri, query, verifier }: RedirectResponse): Promise<VerifiedToken> {
+    return refusing(async () => {
+      const server = this.#metadata ?? (await this.#discover());
+      const asClient = [server, this.#client, this.#authentication(server)] as const;
+      // Only the client knows the state that it expects.
+      const redirect = oauth.validateAuthResponse(
+        server,
+        this.#client,
+        new URLSearchParams(query),
+        oauth.skipStateCheck,
+      );
+      const answer = await oauth.authorizationCodeGrantRequest(...asClient, redirect, uri, verifier, this.#http());
+      const tokens = await oauth.processAuthorizationCodeResponse(server, this.#client, answer, {
+        expectedNonce: binding,
+      });
+      return this.#verify(server, tokens, redirect.get('code') ?? '');
+    });
+  }
+
+  startDevice(binding: string): Promise<DeviceAuthorization> {
+    return refusing(async () => {
+      const server = await this.#discover();
+      if (server.device_authorization_endpoint === undefined)
+        throw new LicError('SIGN_IN_REFUSED', `${this.name} does not offer the device flow.`);
+      const asClient = [server, this.#client, this.#authentication(server)] as const;
+      const answer = await oauth.deviceAuthorizationRequest(...asClient, { scope: this.#scope }, this.#http());
+      const device = await oauth.processDeviceAuthorizationResponse(server, this.#client, answer);
+      const expiresInMs = device.expires_in * 1_000;
+      return {
+        url: this.#page(device.verification_uri_complete ?? device.verification_uri),
+        userCode: device.user_code,
+        ticket: await this.#tickets.seal(binding, device.device_code, expiresInMs),
+        intervalMs: (device.interval ?? pollSecondsDefault) * 1_000,
+        expiresInMs,
+      };
+    });
+  }
+
+  pollDevice(binding: string, ticket: string): Promise<VerifiedToken | 'pending' | 'slowDown'> {
+    return refusing(async () => {
+      const code = await this.#tickets.open(binding, ticket);
+      const server = this.#metadata ?? (await this.#discover());
+      const asClient = [server, this.#client, this.#authentication(server)] as const;
+      const answer = await oauth.deviceCodeGrantRequest(...asClient, code, this.#http());
+      try {
+        return await this.#verify(server, await oauth.processDeviceCodeResponse(server, this.#client, answer), code);
+      } catch (error) {
+        if (error instanceof oauth.ResponseBodyError && error.error === 'authorization_pending') return 'pending';
+        if (error instanceof oauth.ResponseBodyError && error.error === 'slow_down') return 'slowDown';
+        throw error;
+      }
+    });
+  }
+
+  /** Each start reads the metadata anew, so that nobody is sent to a provider that is down. */
+  async #discover(): Promise<oauth.AuthorizationServer> {
+    const issuer = new URL(this.#options.issuer);
+    const answer = await oauth.discoveryRequest(issuer, this.#http());
+    this.#metadata = await oauth.processDiscoveryResponse(issuer, answer).catch((cause: unknown) => {
+      if (isLicError(cause)) throw cause;
+      const why = answer.ok ? errorMessage(cause) : `status ${answer.status}`;
+      throw unreachable(issuer.href, `it has no metadata for the issuer ${this.#options.issuer} (${why})`, cause);
+    });
+    return this.#metadata;
+  }
+
+  /** The keys are read for each token, so that a new key works at once. `code`: what the token was issued for. */
+  async #verify(
+    server: oauth.AuthorizationServer,
+    tokens: oauth.TokenEndpointResponse,
+    code: string,
+  ): Promise<VerifiedToken> {
+    if (tokens.id_token === undefined) throw new Error('it has no ID token');
+    const keys = createRemoteJWKSet(new URL(server.jwks_uri ?? ''), { [customFetch]: this.#fetch });
+    const { payload: claims } = await jwtVerify<{ sub: string; exp: number }>(tokens.id_token, keys, {
+      issuer: server.issuer,
+      audience: this.#client.client_id,
+      requiredClaims: ['sub', 'exp'],
+      currentDate: new Date(this.#runtime.now()),
+      clockTolerance: clockToleranceSeconds,
+    });
+    const id = createHash('sha256').update(code).digest('hex');
+    return { id, subject: claims.sub, claims, expiresAtMs: (claims.exp + clockToleranceSeconds) * 1_000 };
+  }
+
+  /** Basic is the default of OpenID Connect. Its encoding trips some providers, so it is used only where it must be. */
+  #authentication({ token_endpoint_auth_methods_supported: methods }: oauth.AuthorizationServer): oauth.ClientAuth {
+    const { clientSecret } = this.#options;
+    if (clientSecret === undefined) return oauth.None();
+    return (methods?.includes('client_secret_post') ? oauth.ClientSecretPost : oauth.ClientSecretBasic)(clientSecret);
+  }
+
+  /** A page where people enter their passwords. */
+  #page(url = ''): string {
+    if (URL.canParse(url) && isConfidential(url)) return url;
+    throw unreachable(this.#options.issuer, 'it names no sign-in page with TLS');
+  }
+
+  /** `providerFetch` requires TLS itself, except on loopback. */
+  #http() {
+    return { [oauth.customFetch]: this.#fetch, [oauth.allowInsecureRequests]: true };
+  }
+}

@@ -1,0 +1,73 @@
+import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+import type { SecureContext } from 'node:tls';
+import { errorMessage, LicError } from '@lic/interfaces';
+
+/** Limits of one request to the provider. */
+export const providerLimits = {
+  /** A sign-in takes up to three requests, and `lic` waits 15 s for a server. */
+  requestMsMax: 4_000,
+  /** A token with 200 groups has 11 kB. */
+  answerBytesMax: 1024 * 1024,
+} as const;
+
+interface ProviderRequest {
+  readonly method: string;
+  readonly headers: Headers | Record<string, string>;
+  readonly body?: URLSearchParams | undefined;
+}
+
+/** Sends one request, and follows no redirect. Rejects with `PROVIDER_UNREACHABLE`. */
+export type ProviderFetch = (url: string, request: ProviderRequest) => Promise<Response>;
+
+/** Whether nobody in the network can read or change the requests to a URL. */
+export function isConfidential(url: string): boolean {
+  const { protocol, hostname } = new URL(url);
+  return protocol === 'https:' || (protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname));
+}
+
+/** Node's own `fetch` can't trust a further CA, and has no limit for answers. */
+export function providerFetch(secureContext: SecureContext | undefined): ProviderFetch {
+  return async (url, request) => {
+    const signal = AbortSignal.timeout(providerLimits.requestMsMax);
+    try {
+      if (!isConfidential(url)) throw new Error('its address has no TLS');
+      return await read(await send(url, request, { signal, ...(secureContext && { secureContext }) }));
+    } catch (cause) {
+      const why = signal.aborted ? `no answer within ${providerLimits.requestMsMax / 1_000} s` : errorMessage(cause);
+      throw unreachable(url, why, cause);
+    }
+  };
+}
+
+/** The error for a provider that gives no usable answer. */
+export function unreachable(url: string, why: string, cause?: unknown): LicError {
+  const message = `The server can't use the identity provider ${new URL(url).host}: ${why}. Secrets still work.`;
+  return new LicError('PROVIDER_UNREACHABLE', message, { cause, retryable: true });
+}
+
+function send(
+  url: string,
+  { method, headers, body }: ProviderRequest,
+  options: { readonly signal: AbortSignal; readonly secureContext?: SecureContext },
+): Promise<IncomingMessage> {
+  const request = url.startsWith('https:') ? httpsRequest : httpRequest;
+  return new Promise((resolve, reject) => {
+    request(url, { method, headers: Object.fromEntries(new Headers(headers)), agent: false, ...options }, resolve)
+      .on('error', reject)
+      .end(body?.toString());
+  });
+}
+
+async function read(answer: IncomingMessage): Promise<Response> {
+  const { statusCode: status = 0, headers } = answer;
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of answer as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > providerLimits.answerBytesMax) throw new Error('its answer is too long');
+    chunks.push(chunk);
+  }
+  if (status >= 500) throw new Error(`it answers with status ${status}`);
+  return new Response(Buffer.concat(chunks), { status, headers: { 'content-type': headers['content-type'] ?? '' } });
+}

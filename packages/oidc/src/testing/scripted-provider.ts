@@ -1,0 +1,69 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { runtime } from '@lic/runtime';
+import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
+
+/** What the provider answers. Real providers don't issue wrong tokens on request. */
+interface Script {
+  claims: JWTPayload;
+  metadata: object;
+  /** The error of the token endpoint. */
+  error?: string;
+  /** Tokens are signed by a key that the provider does not publish. */
+  isForged?: boolean;
+}
+
+/** A provider on loopback whose answers a test sets. */
+export async function startScriptedProvider() {
+  const [forged, script] = [await generateKeyPair('ES256'), { claims: {}, metadata: {} } as Script];
+  let keys = await generateKeyPair('ES256');
+  const tokenRequests: Record<string, string>[] = [];
+  const tokens = async (): Promise<object> => {
+    const iat = Math.floor(runtime.now() / 1_000);
+    const claims = { iss: issuer, aud: 'lic', sub: 'u-1', iat, exp: iat + 300, ...script.claims };
+    const { privateKey } = script.isForged ? forged : keys;
+    const token = await new SignJWT(claims).setProtectedHeader({ alg: 'ES256' }).sign(privateKey);
+    return script.error ? { error: script.error } : { access_token: 'a', token_type: 'Bearer', id_token: token };
+  };
+  const answers: Record<string, () => Promise<object> | object> = {
+    '/.well-known/openid-configuration': () => ({
+      issuer,
+      authorization_endpoint: `${issuer}/authorize?tenant=1`,
+      device_authorization_endpoint: `${issuer}/device`,
+      token_endpoint: `${issuer}/token`,
+      jwks_uri: `${issuer}/keys`,
+      id_token_signing_alg_values_supported: ['ES256'],
+      token_endpoint_auth_methods_supported: ['client_secret_post'],
+      ...script.metadata,
+    }),
+    '/keys': async () => ({ keys: [await exportJWK(keys.publicKey)] }),
+    '/device': () => ({
+      device_code: 'device-1',
+      user_code: 'ABCD',
+      verification_uri: `${issuer}/enter`,
+      expires_in: 600,
+    }),
+    '/token': tokens,
+  };
+  const server = createServer().listen(0, '127.0.0.1');
+  server.on('request', (request, response) => {
+    void text(request).then(async (sent) => {
+      if (request.url === '/token') tokenRequests.push(Object.fromEntries(new URLSearchParams(sent)));
+      const body = (await answers[request.url ?? '']?.()) ?? { error: 'not_found' };
+      response.writeHead('error' in body ? 400 : 200, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+    });
+  });
+  await once(server, 'listening');
+  const issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return {
+    issuer,
+    script,
+    tokenRequests,
+    async changeKey(): Promise<void> {
+      keys = await generateKeyPair('ES256');
+    },
+    [Symbol.dispose]: () => server.close().closeAllConnections(),
+  };
+}

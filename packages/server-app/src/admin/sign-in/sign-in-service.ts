@@ -1,0 +1,143 @@
+import { adminRoles, sha256Hex } from '@lic/core';
+import { errorCode, errorMessage, isLicError, LicError, type PeerId, type VerifiedToken } from '@lic/interfaces';
+import type { SignInRequest } from '@lic/protocol';
+import * as z from 'zod';
+import type { ServerContext } from '../../cluster/replica/context.ts';
+import type { Propose } from '../../cluster/replica/propose.ts';
+import type { SignInOptions } from '../../options/sign-in-options.ts';
+import { requireSignIns } from '../verbs/administrator-verbs.ts';
+import type { AdminOutcome, OutcomeOf } from '../verbs/verbs.ts';
+import { personOf } from './person.ts';
+import { SignInLimiter } from './sign-in-limiter.ts';
+
+/** How long the leader may take to commit a sign-in, ms. */
+const registerMs = 5_000;
+/** How long the answer waits until this server has applied the sign-in, and how often it looks, ms. */
+const appliedMsMax = 2_000;
+const appliedEveryMs = 20;
+
+/** A verified sign-in, as a stand-by sends it to the leader. */
+const registrationSchema = z.strictObject({
+  key: z.string(),
+  name: z.string(),
+  subject: z.string(),
+  role: z.enum(adminRoles),
+  lifetimeMs: z.number(),
+  token: z.string(),
+  tokenUntilMs: z.number(),
+});
+type Registration = z.infer<typeof registrationSchema>;
+
+export interface SignInParts extends ServerContext {
+  /** Undefined until the server has joined its triad. */
+  readonly propose: () => Propose | undefined;
+}
+
+/**
+ * Signs people in. The asked server gets and verifies the provider's token, and the leader registers the client's key
+ * in the ledger. From then on the key is like an administrator's, so it needs neither the provider nor this leader.
+ */
+export class SignInService {
+  readonly #parts: SignInParts;
+  readonly #limiter: SignInLimiter;
+
+  constructor(parts: SignInParts) {
+    this.#parts = parts;
+    this.#limiter = new SignInLimiter(parts.runtime);
+    parts.calls.handle('admin.signIn', (params) => this.#commit(registrationSchema.parse(params)));
+  }
+
+  /** Throws `LicError`s: `BUSY`, `NO_QUORUM`, `SIGN_IN_NOT_CONFIGURED`, `NO_ROLE`, and those of the provider. */
+  run(request: SignInRequest, address: string): Promise<AdminOutcome> {
+    const { options, ledger, logger } = this.#parts;
+    return this.#limiter.admit(address, async () => {
+      const { signIn } = options;
+      if (signIn === undefined)
+        throw new LicError('SIGN_IN_NOT_CONFIGURED', 'This server has no `signIn` in its configuration. Use a secret.');
+      // A code works only once, so it is not redeemed unless the sign-in can be registered.
+      this.#leader();
+      requireSignIns(ledger);
+      try {
+        return await (request.verb === 'signInStart' ? this.#start(signIn, request) : this.#finish(signIn, request));
+      } catch (error) {
+        const level = isLicError(error, 'PROVIDER_UNREACHABLE') ? 'warn' : 'info';
+        logger[level]('a sign-in failed', { address, code: errorCode(error), reason: errorMessage(error) });
+        throw error;
+      }
+    });
+  }
+
+  async #start(
+    { provider }: SignInOptions,
+    { key, redirect }: Extract<SignInRequest, { verb: 'signInStart' }>,
+  ): Promise<OutcomeOf<'signInStart'>> {
+    const [binding, message] = [this.#bindingOf(key), `Sign in at ${provider.name}.`];
+    if (redirect !== undefined) return { message, result: { url: await provider.startRedirect(binding, redirect) } };
+    const { url, ...device } = await provider.startDevice(binding);
+    return { message, result: { url, device } };
+  }
+
+  async #finish(
+    signIn: SignInOptions,
+    { key, flow }: Extract<SignInRequest, { verb: 'signInFinish' }>,
+  ): Promise<OutcomeOf<'signInFinish'>> {
+    const { provider } = signIn;
+    const binding = this.#bindingOf(key);
+    const token = await ('ticket' in flow
+      ? provider.pollDevice(binding, flow.ticket)
+      : provider.finishRedirect(binding, flow));
+    if (typeof token === 'string') return { message: 'The person has not signed in yet.', result: { wait: token } };
+    const { name, role, untilMs } = await this.#register(signIn, key, token);
+    await this.#applied(key);
+    return {
+      message: `${name} is signed in as ${role}.`,
+      result: { name, role, until: new Date(untilMs).toISOString() },
+    };
+  }
+
+  /** Ties a token to this triad and to one key. It is a hash, because providers see it. */
+  #bindingOf(key: string): string {
+    return sha256Hex(`lic-sign-in-1\n${this.#parts.peers.instance}\n${key}`);
+  }
+
+  async #register(signIn: SignInOptions, key: string, token: VerifiedToken) {
+    const { self, calls } = this.#parts;
+    const person = personOf(token, signIn);
+    const { lifetimeMs } = signIn;
+    const registration = { ...person, key, lifetimeMs, token: token.id, tokenUntilMs: token.expiresAtMs };
+    const leader = this.#leader();
+    const answer = await (leader === self
+      ? this.#commit(registration)
+      : calls.call(leader, 'admin.signIn', registration, registerMs));
+    return { ...person, ...z.object({ untilMs: z.number() }).parse(answer) };
+  }
+
+  async #commit({ lifetimeMs, tokenUntilMs, ...signIn }: Registration): Promise<{ readonly untilMs: number }> {
+    const propose = this.#parts.propose();
+    if (propose === undefined) throw noLeader();
+    const untilMs = Math.round(this.#parts.clock.stampMs() + lifetimeMs);
+    const { reply } = await propose({ kind: 'signIn', ...signIn, untilMs, tokenUntilMs: Math.ceil(tokenUntilMs) });
+    if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
+    return { untilMs };
+  }
+
+  /** A stand-by applies an entry after the leader, and the client's next request comes to this server. */
+  async #applied(key: string): Promise<void> {
+    const { ledger, runtime } = this.#parts;
+    for (let ms = 0; ms < appliedMsMax && ledger.administratorBy(key) === undefined; ms += appliedEveryMs)
+      await new Promise<void>((resolve) => void runtime.setTimer(appliedEveryMs, resolve, { keepAlive: false }));
+  }
+
+  #leader(): PeerId {
+    const { self, status, ledger } = this.#parts;
+    const { state, leader } = status.view();
+    if (state === 'in-control') return self;
+    if (leader === null || leader === self || ledger.license() === null) throw noLeader();
+    return leader;
+  }
+}
+
+const noLeader = (): LicError =>
+  new LicError('NO_QUORUM', 'A sign-in needs a server in control, and none is known. Try again, or use a secret.', {
+    retryable: true,
+  });
