@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { needs } from './built-once.ts';
 import { missingForC, releaseBuildOfC } from './c-build.ts';
 import { buildJavaProgram, missingForJava } from './java-build.ts';
-import { builtPython } from './python-build.ts';
+import { builtPython, pythonInterpreter } from './python-build.ts';
 import { inRepository } from './repository.ts';
 
 /**
@@ -38,6 +38,6 @@ export const products: readonly Product[] = [
   {
     language: 'Python',
     missing: () => needs('python3'),
-    command: async () => ['python3', join(await builtPython(), 'hold.py')],
+    command: async () => [await pythonInterpreter(), join(await builtPython(), 'hold.py')],
   },
 ];

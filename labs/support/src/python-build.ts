@@ -13,3 +13,8 @@ export function builtPython(): Promise<string> {
     await outputOf(['python3', '-m', 'compileall', '-q', '.'], directory);
   });
 }
+
+/** The path of Python itself. `python3` may be a version manager's script, which costs more CPU time than a seat. */
+export async function pythonInterpreter(): Promise<string> {
+  return (await outputOf(['python3', '-c', 'import sys; print(sys.executable)'])).trim();
+}

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { builtOnce } from '@lic/support/built-once';
 import { buildJavaProgram } from '@lic/support/java-build';
+import { pythonInterpreter } from '@lic/support/python-build';
 import { inRepository } from '@lic/support/repository';
 import { outputOf } from '@lic/support/shell';
 
@@ -21,7 +22,7 @@ async function buildC(): Promise<readonly string[]> {
  */
 export const barePrograms: Readonly<Record<string, () => Promise<readonly string[]>>> = {
   JavaScript: async () => [process.execPath, inRepository(`${directory}/handshake.mjs`)],
-  Python: async () => ['python3', inRepository(`${directory}/handshake.py`)],
+  Python: async () => [await pythonInterpreter(), inRepository(`${directory}/handshake.py`)],
   C: buildC,
   Java: () => buildJavaProgram(`${directory}/Handshake.java`),
 };

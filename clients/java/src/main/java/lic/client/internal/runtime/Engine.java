@@ -132,7 +132,13 @@ public final class Engine {
   synchronized void watch(Holding holding, Consumer<Seat.State> listener) {
     listeners = listeners == null ? Threads.forListeners() : listeners;
     Executor executor = listeners;
-    post(() -> holding.watch(state -> executor.execute(() -> listener.accept(state))));
+    Consumer<Seat.State> tell = state -> executor.execute(() -> listener.accept(state));
+    if (holding.end() == null) {
+      post(() -> holding.watch(tell));
+    } else {
+      // The logic may have stopped.
+      tell.accept(Seat.State.ENDED);
+    }
   }
 
   /** Makes the logic look at the clocks. */

@@ -86,10 +86,11 @@ final class TlsConnection implements Connection {
 
   @Override
   public void abort() {
+    // First the flag, for a socket that the reader is about to make. Last the writer, which would
+    // send an end frame.
+    isEnded = true;
     closeSocket(true);
     end();
-    // The reader may have made the socket meanwhile.
-    closeSocket(true);
   }
 
   /** Makes both threads end. */
