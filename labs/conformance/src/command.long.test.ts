@@ -50,6 +50,11 @@ it.for<[string, object, RegExp]>([
     { driver: node("console.error('out of memory'); process.exit(7)") },
     /exited with code 7.*out of memory/s,
   ],
+  [
+    'a failure at the exit',
+    { driver: answering("(process.exitCode = 23, JSON.stringify({ id, error: 'CLOSED' }))") },
+    /Go failed "the driver exits cleanly"\n {2}The driver has exited with code 23 at the end of its input/,
+  ],
   ['a driver that is missing', { driver: ['./absent'] }, /could not be started/],
   ['a failed build', { build: [node("throw new Error('no compiler')")], driver: ['a'] }, /not built.*no compiler/s],
   [

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { javascriptClient } from './clients/javascript.ts';
 import { registeredClients } from './clients/registration.ts';
 import { capabilityTable, explanation } from './report.ts';
-import { type Result, runSuite } from './runner/run-suite.ts';
+import { exit, type Result, runSuite } from './runner/run-suite.ts';
 import { scenarios } from './scenarios/scenarios.ts';
 
 /** Leaves time to report a client that fails many scenarios by not answering. */
@@ -26,6 +26,11 @@ describe.for(clients)('the client for $name', (client) => {
       if (result?.outcome === 'skipped') skip(result.reason);
       expect(result?.outcome, result && explanation(result)).toBe('passed');
     });
+
+  it(exit.name, ({ skip }) => {
+    if (client.missing !== '') skip(client.missing);
+    expect(results.filter((one) => one.client === client && one.scenario === exit).map(explanation)).toEqual([]);
+  });
 });
 
 it('docs/guides/product/clients.md has the table of these results', ({ skip }) => {

@@ -34,7 +34,7 @@ export class Driver {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #calls = new Map<number, Call>();
   readonly #seats = new Map<number, Call>();
-  readonly #exited: Promise<number | null>;
+  readonly #exited: Promise<string>;
   #lastHandle = 0;
   #errorOutput = '';
   #isEnding = false;
@@ -52,8 +52,9 @@ export class Driver {
     createInterface(this.#child.stdout).on('line', (line) => this.#read(line));
     this.#exited = new Promise((resolve) =>
       this.#child.on('close', (code, signal) => {
-        if (!this.#isEnding) this.#fail(`has exited with ${signal ?? `code ${code}`}`);
-        resolve(code);
+        const exit = signal ?? `code ${code}`;
+        if (!this.#isEnding) this.#fail(`has exited with ${exit}`);
+        resolve(exit);
       }),
     );
   }
@@ -86,12 +87,14 @@ export class Driver {
     return call;
   }
 
-  /** Ends its input. Resolves to the exit code, or to null if it had to be killed. */
-  async end(): Promise<number | null> {
+  /** Ends its input. Throws unless it then exits with 0, since that is how a sanitizer reports a leak. */
+  async end(): Promise<void> {
     this.#isEnding = true;
     this.#child.stdin.end();
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), exitMsMax);
-    return this.#exited.finally(() => clearTimeout(timer));
+    const exit = await this.#exited.finally(() => clearTimeout(timer));
+    if (exit !== 'code 0' && !this.hasFailed)
+      throw new Error(`The driver has exited with ${exit} at the end of its input.\n${this.errorOutput}`);
   }
 
   #read(line: string): void {

@@ -5,13 +5,13 @@ import { Triad } from '../servers/triad.ts';
 import { Entrant } from './entrant.ts';
 import type { Player } from './player.ts';
 import { Rendezvous } from './rendezvous.ts';
-import type { Scenario, TriadScenario } from './scenario.ts';
+import type { Scenario, Subject, TriadScenario } from './scenario.ts';
 import { Trace } from './trace.ts';
 
 /** How one client did in one scenario. */
 export interface Result {
   readonly client: ClientUnderTest;
-  readonly scenario: Scenario;
+  readonly scenario: Subject;
   readonly outcome: 'passed' | 'failed' | 'skipped';
   /** Why it failed or was skipped. */
   readonly reason: string;
@@ -35,6 +35,9 @@ export const timeoutMsDefault = 60_000;
 /** How many scenarios against fake servers, or against the shared triad, run at once. */
 const concurrency = 5;
 const evidenceLines = 14;
+
+/** The subject of the extra result that a client gets if its driver fails at the very end. */
+export const exit: Subject = { name: 'the driver exits cleanly' };
 
 /** Builds the clients' drivers, and lets all of them play each scenario at the same time. */
 export async function runSuite(options: SuiteOptions): Promise<readonly Result[]> {
@@ -86,7 +89,9 @@ class Run {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.#entrants.map((entrant) => entrant.stop()));
+    const stop = (entrant: Entrant) =>
+      entrant.stop().catch((error: unknown) => this.#conclude([entrant.client], [exit], 'failed', errorMessage(error)));
+    await Promise.all(this.#entrants.map(stop));
   }
 
   async #playOnTriad(kind: TriadScenario['triad'], all: readonly TriadScenario[]): Promise<void> {
@@ -138,7 +143,7 @@ class Run {
     onResults?.(results);
   }
 
-  #conclude(clients: readonly ClientUnderTest[], all: readonly Scenario[], outcome: Result['outcome'], reason: string) {
+  #conclude(clients: readonly ClientUnderTest[], all: readonly Subject[], outcome: Result['outcome'], reason: string) {
     for (const client of clients)
       for (const scenario of all) this.results.push({ client, scenario, outcome, reason, evidence: [] });
   }

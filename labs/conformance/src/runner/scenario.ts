@@ -12,6 +12,7 @@ export const abilities = {
   consume: 'Metered units',
   borrow: 'Borrowing, offline use and return',
   finding: "Finding the site's servers",
+  booking: "A scheduler's booking key",
   failover: 'Failover, handover and relay',
   licenses: 'Add-ons, RSA and key changes',
   checks: 'Checks of servers, licenses and grants',
@@ -60,6 +61,9 @@ export interface TriadScenario extends Described {
   readonly features: Readonly<Record<string, FeatureTerms>>;
   play(player: Player, site: Site): Promise<void>;
 }
+
+/** What a result is about. */
+export type Subject = Pick<Described, 'name'> & Partial<Described>;
 
 /** What every client has to do. */
 export type Scenario = FakeScenario | TriadScenario;

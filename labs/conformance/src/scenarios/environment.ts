@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expectEqual, expectError, expectFields } from '../runner/expectations.ts';
+import { expectError, expectFields } from '../runner/expectations.ts';
 import type { Scenario } from '../runner/scenario.ts';
 import type { TlsFake } from '../servers/tls-fake.ts';
 import { features } from './terms.ts';
@@ -32,7 +32,7 @@ export const environmentScenarios: readonly Scenario[] = [
       const find = (vendor: string) => player.checkout({ vendorKeys: own.vendorKeys }, 'compare', { driver, vendor });
       expectFields('the seat of acme', (await find('acme')).facts, { licenseId: 'OWN' });
       expectFields('the seat of globex', (await find('globex')).facts, { licenseId: 'GENERAL' });
-      expectEqual("the driver's exit code", await driver.end(), 0);
+      await driver.end();
       await player.trace.until('a goodbye or checkin', () => own.heard.some(({ t }) => /goodbye|checkin/.test(t)));
     },
   },

@@ -80,6 +80,23 @@ export const failoverScenarios: readonly Scenario[] = [
     },
   },
   {
+    name: 'a request that a busy server has postponed is repeated',
+    ability: 'failover',
+    async play(player) {
+      const server = await player.fake({ features });
+      const product = await player.open(server);
+      await product.checkout('merge');
+      server.answers = (message) => {
+        if (message.t !== 'checkout' || server.all('checkout').length > 2) return true;
+        const busy = { t: 'error', id: message.id, seq: message.seq, code: 'BUSY', message: 'Busy.', retryable: true };
+        for (const socket of server.sockets) server.write(socket, JSON.stringify(busy));
+        return false;
+      };
+      await product.checkout('merge');
+      expectEqual('"seq" of the repeat', server.all('checkout').at(-1)?.seq, 2);
+    },
+  },
+  {
     name: 'a stand-by relays for a client that cannot reach the server in control',
     ability: 'failover',
     triad: 'shared',

@@ -148,10 +148,14 @@ export const grantScenarios: readonly FakeScenario[] = [
     ability: 'checks',
     async play(player) {
       const metered = [{ name: 'scan', version: '12.0', count: 10, metered: 'once' } as const];
-      const product = await player.open(await player.fake({ features: metered }));
+      const server = await player.fake({ features: metered });
+      const product = await player.open(server);
       await expectError(product.consume('render'), 'NOT_COVERED/FEATURE');
       await product.consume('scan', { count: 10 });
       await expectError(product.consume('scan'), 'NOT_COVERED/COUNT');
+      const { consumption } = await server.untilHeard('consume', 3);
+      const isRefunded = () => server.all('return').some(({ borrow }) => borrow === consumption);
+      await player.trace.until('the refund of the refused units', isRefunded);
       const other = await player.open(await player.fake({ features: metered, lie: { feature: 'scan' } }));
       await expectError(other.consume('render'), 'NOT_COVERED/REQUEST');
     },

@@ -10,17 +10,30 @@ const leaseMs = 2_000;
 const toleranceMs = 50;
 const tenYearsMs = 3_650 * dayMs;
 
-/** Takes a seat whose license is covered for a moment longer. A slow client gets a longer moment. */
-async function seatNearExpiry(player: Player, leftMs = 2_000): Promise<{ seat: Seat; endMs: number }> {
+/**
+ * Takes a seat whose license is covered for a moment longer. A slow client gets a longer moment. With `isRenewed` the
+ * server has a renewal from the checkout on.
+ */
+async function seatNearExpiry(
+  player: Player,
+  isRenewed: boolean,
+  leftMs = 2_000,
+): Promise<{ seat: Seat; endMs: number }> {
   const endMs = Date.now() + leftMs;
   const expiring = { ...compare, expiresAt: new Date(endMs - 2 * dayMs).toISOString() };
   const lies = { lie: { leaseMs: tenYearsMs }, adds: { leaseExtensionMs: tenYearsMs } };
+  const server = await player.fake({ features: [expiring], ...lies });
+  const renewal = await server.sign({ id: 'EVAL-2', features });
+  server.answers = ({ t }) => {
+    if (isRenewed && t === 'checkout') server.license = renewal;
+    return true;
+  };
   try {
-    return { endMs, seat: await player.checkout(await player.fake({ features: [expiring], ...lies }), 'compare') };
+    return { endMs, seat: await player.checkout(server, 'compare') };
   } catch (error) {
     const isLate = error instanceof Refusal && error.code === 'NOT_COVERED/EXPIRED' && Date.now() >= endMs;
     if (!isLate || leftMs > player.trace.timeoutMs) throw error;
-    return seatNearExpiry(player, 3 * leftMs);
+    return seatNearExpiry(player, isRenewed, 3 * leftMs);
   }
 }
 
@@ -74,10 +87,20 @@ export const leaseScenarios: readonly Scenario[] = [
     attempts: ['use an expired license, or a very long lease'],
     isSlow: true,
     async play(player) {
-      const { seat, endMs } = await seatNearExpiry(player);
+      const { seat, endMs } = await seatNearExpiry(player, false);
       await sleep(endMs + toleranceMs - Date.now());
       expectEqual('"holds" two days after the expiry', await seat.holds(), false);
       await seat.expectEnd('expired');
+    },
+  },
+  {
+    name: 'a seat outlasts its license if that was renewed meanwhile',
+    ability: 'licenses',
+    isSlow: true,
+    async play(player) {
+      const { seat, endMs } = await seatNearExpiry(player, true);
+      await sleep(endMs + toleranceMs - Date.now());
+      await seat.untilHolds(true);
     },
   },
   {

@@ -47,6 +47,20 @@ export const licenseScenarios: readonly TriadScenario[] = [
     play: addOn,
   },
   {
+    name: 'a seat ends if the new license lacks its feature',
+    ability: 'holds',
+    triad: 'exclusive',
+    features: { kept: { count: 1 }, dropped: { count: 1 } },
+    async play(player, { triad, feature, features, together }) {
+      const product = await player.open(triad);
+      const [kept, dropped] = [await product.checkout(feature('kept')), await product.checkout(feature('dropped'))];
+      const smaller = features('kept').map((name) => ({ name, version: '12.0', count: 1 }));
+      await together(async () => triad.load(await triad.sign('SMALLER', { features: smaller })));
+      await dropped.expectEnd('removed');
+      await kept.expectKept();
+    },
+  },
+  {
     name: 'a license with an RSA signature is accepted',
     ability: 'licenses',
     triad: 'exclusive',

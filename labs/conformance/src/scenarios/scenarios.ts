@@ -1,4 +1,5 @@
 import type { Scenario } from '../runner/scenario.ts';
+import { bookingScenarios } from './bookings.ts';
 import { borrowScenarios } from './borrows.ts';
 import { environmentScenarios } from './environment.ts';
 import { failoverScenarios } from './failover.ts';
@@ -20,4 +21,5 @@ export const scenarios: readonly Scenario[] = [
   ...failoverScenarios,
   ...wireScenarios,
   ...environmentScenarios,
+  ...bookingScenarios,
 ];

@@ -70,6 +70,22 @@ export const seatScenarios: readonly TriadScenario[] = [
     },
   },
   {
+    name: 'shared and named seats count once, and an overdraft adds seats',
+    ability: 'checks',
+    triad: 'shared',
+    features: {
+      shared: { count: 1, sharedBy: ['user', 'host'] },
+      named: { count: 1, named: { changesMax: 1, per: 'day' } },
+      overdrawn: { count: 1, overdraft: 2 },
+    },
+    async play(player, { triad, feature }) {
+      const product = await player.open(triad);
+      for (const name of ['shared', 'named', 'overdrawn'])
+        await Promise.all([1, 2, 3].map(() => product.checkout(feature(name))));
+      await triad.untilTaken(feature('shared'), 1);
+    },
+  },
+  {
     name: 'many threads share one client',
     ability: 'checkout',
     triad: 'shared',

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Client, connectTo, createClient, type ServerConnection } from '@lic/client';
+import { type BookingClient, connectTo, createClient, type ServerConnection } from '@lic/client';
 import { joinLicenses, type LicenseFeature, parseLicense, signLicense } from '@lic/core';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { builtRelease } from '@lic/support/build-release';
@@ -64,7 +64,7 @@ export class Triad implements AsyncDisposable {
   }
 
   /** A JavaScript client of another user. */
-  colleague(): Client {
+  colleague(): BookingClient {
     const identity = { user: 'bob', host: 'lab' };
     const access = { servers: this.addresses, transports: [tls()], vendorKey: this.#trusted };
     return createClient({ ...access, identity, controlWaitMs: 60_000 });
