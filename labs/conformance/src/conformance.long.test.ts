@@ -9,13 +9,15 @@ import { scenarios } from './scenarios/scenarios.ts';
 
 /** Leaves time to report a client that fails many scenarios by not answering. */
 const suiteMsMax = 900_000;
+/** Other test files run at the same time. */
+const timeoutMs = 120_000;
 
 const directory = await TemporaryDirectory.make();
 const clients = [javascriptClient(directory.path), ...registeredClients()];
 let results: readonly Result[] = [];
 
 beforeAll(async () => {
-  results = await runSuite({ clients, scenarios });
+  results = await runSuite({ clients, scenarios, timeoutMs });
 }, suiteMsMax);
 afterAll(() => directory[Symbol.asyncDispose]());
 

@@ -73,7 +73,10 @@ class Run {
     }
   }
 
-  /** Fake servers, the shared triad and the other triads run side by side, since scenarios mostly wait. */
+  /**
+   * Scenarios mostly wait, so they run side by side. The fake servers follow the shared triad: they keep this process
+   * busy, and its gates must pass a hello within the servers' timeout.
+   */
   async play(): Promise<void> {
     if (this.#entrants.length === 0) return;
     const { scenarios } = this.#options;
@@ -81,9 +84,10 @@ class Run {
     const onTriads = scenarios.filter((one) => one.triad !== undefined);
     const playOn = (kind: TriadScenario['triad']) => this.#playOnTriad(kind, onTriads);
     const releases = [...new Set(onTriads.map(({ triad }) => triad))].filter((kind) => typeof kind === 'object');
+    const playOnFakes = () =>
+      inParallel(onFakes, concurrency, (scenario) => this.#playAll(scenario, (player) => scenario.play(player)));
     await Promise.all([
-      inParallel(onFakes, concurrency, (scenario) => this.#playAll(scenario, (player) => scenario.play(player))),
-      playOn('shared').then(() => inParallel(releases, 1, playOn)),
+      playOn('shared').then(() => Promise.all([playOnFakes(), inParallel(releases, 1, playOn)])),
       playOn('exclusive'),
     ]);
   }

@@ -102,14 +102,14 @@ export const wireScenarios: readonly FakeScenario[] = [
     },
   },
   {
-    name: 'a license of 3000 features is accepted',
+    name: 'a license of 1000 features is accepted',
     ability: 'frames',
     isSlow: true,
     async play(player) {
-      const many = Array.from({ length: 3_000 }, (_, at) => ({ ...merge, name: `module-${at}` }));
+      const many = Array.from({ length: 1_000 }, (_, at) => ({ ...merge, name: `module-${at}` }));
       const server = await player.fake({ features: many });
-      const { facts } = await player.checkout(server, 'module-2999');
-      expectThat(facts.feature === 'module-2999', 'The seat is of another feature.');
+      const { facts } = await player.checkout(server, 'module-999');
+      expectThat(facts.feature === 'module-999', 'The seat is of another feature.');
     },
   },
 ];

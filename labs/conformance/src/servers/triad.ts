@@ -185,8 +185,9 @@ export class Triad implements AsyncDisposable {
 
 async function setUp(kind: TriadScenario['triad'], otherKeys: readonly string[]): Promise<Partial<ServersOptions>> {
   const settings = { failback: 'sticky' };
-  // The margin keeps a seat with a short lease while a busy machine delays its heartbeats.
-  if (kind === 'shared') return { scheme: 'wss', hiddenScheme: 'tls', settings: { ...settings, margin: '10s' } };
+  // On a busy machine the margin keeps a seat with a short lease, and the profile keeps the leader.
+  if (kind === 'shared')
+    return { scheme: 'wss', hiddenScheme: 'tls', settings: { ...settings, margin: '10s', profile: 'wan' } };
   if (kind === 'exclusive')
     return { scheme: 'tls', settings: { ...settings, vendorKey: ['../vendor/vendor.pub', ...otherKeys] } };
   const { lic } = await builtRelease(kind.commit);
