@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
-import { canonicalize, ed25519Scheme, rsaPssScheme } from '@lic/core';
+import { canonicalize, ed25519Scheme, licenseSchema, rsaPssScheme } from '@lic/core';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import * as z from 'zod';
 
 const directory = fileURLToPath(new URL('../../../clients/python', import.meta.url));
 const hasPython = spawnSync('python3', ['-c', 'import sys; sys.exit(sys.version_info < (3, 9))']).status === 0;
@@ -12,6 +13,7 @@ const hasPython = spawnSync('python3', ['-c', 'import sys; sys.exit(sys.version_
 function inPython(expression: string, cases: readonly unknown[]): unknown {
   const program = `import json, sys
 from lic_client._encoding import canonical
+from lic_client._licenses import KNOWN_KEYS
 from lic_client._trust import public_key
 print(json.dumps([${expression} for one in json.load(sys.stdin.buffer)]))`;
   const { stdout, stderr } = spawnSync('python3', ['-c', program], {
@@ -23,6 +25,14 @@ print(json.dumps([${expression} for one in json.load(sys.stdin.buffer)]))`;
   return JSON.parse(stdout);
 }
 
+/** The sorted keys of each object in a license, by the field that it is in. */
+function keysIn(schema: z.core.JSONSchema.JSONSchema, field = ''): [string, string[]][] {
+  if (schema.items !== undefined) return keysIn(schema.items as z.core.JSONSchema.JSONSchema, field);
+  const fields = Object.entries(schema.properties ?? {}) as [string, z.core.JSONSchema.JSONSchema][];
+  if (fields.length === 0) return [];
+  return [[field, fields.map(([key]) => key).sort()], ...fields.flatMap(([key, inner]) => keysIn(inner, key))];
+}
+
 describe.skipIf(!hasPython)(`a client in Python${hasPython ? '' : ' (needs python3, 3.9 or later)'}`, () => {
   it('passes its own tests: recorded conversations, coverage vectors and fake servers', { timeout: 60_000 }, () => {
     const { status, stderr } = spawnSync('python3', ['-m', 'unittest'], {
@@ -31,6 +41,12 @@ describe.skipIf(!hasPython)(`a client in Python${hasPython ? '' : ' (needs pytho
     });
     expect(status, stderr).toBe(0);
     expect(stderr).toMatch(/Ran [1-9]\d* tests/);
+  });
+
+  it('knows the same terms of a license as the servers', () => {
+    const keys = keysIn(z.toJSONSchema(licenseSchema, { io: 'input' }));
+    const known = inPython('{field: sorted(keys.split()) for field, keys in KNOWN_KEYS.items()}', [null]);
+    expect(known).toEqual([Object.fromEntries(keys)]);
   });
 
   it('makes the same canonical form as the servers', () => {

@@ -15,6 +15,19 @@ from .errors import LicenseError
 FILES_MAX = 32
 # Whether a signature of a message is valid.
 Verifier = Callable[[bytes, bytes], bool]
+# The keys of each object in a license, by the field that it is in.
+KNOWN_KEYS = {
+    "": "lic id vendor licensee issuedAt supersedes servers hostId features signature",
+    "servers": "rank name address key hostId",
+    "signature": "alg keyId value",
+    "features": "name version count package suite partOf tokens metered startsAt expiresAt days graceDays overdraft "
+    "sharedBy sharersMax named lingerSeconds minimumSeconds borrow supportedUntil leaseSeconds reclaim vendorData",
+    "package": "name version seats",
+    "suite": "name version",
+    "tokens": "name version tokens",
+    "named": "changesMax per",
+    "borrow": "longestSeconds countMax returnsMax returnsPer",
+}
 
 
 def verify_licenses(texts: Sequence[str], vendor_keys: Sequence[Verifier]) -> License:
@@ -33,6 +46,8 @@ def verify_licenses(texts: Sequence[str], vendor_keys: Sequence[Verifier]) -> Li
             signed = canonical(file).encode()
             if not any(verifies(signed, signature) for verifies in vendor_keys):
                 raise LicenseError("LICENSE_SIGNATURE", "its license is not signed by this product's vendor")
+            if file["lic"] != 1 or not _is_known(file, ""):
+                raise LicenseError("LICENSE_INVALID", "its license has terms that this product is too old for")
             files.append(file)
         of_set = _hash("".join(f"{one}\n" for one in sorted(hashes)))
         return _combine(files, hashes[0] if len(hashes) == 1 else of_set)
@@ -50,6 +65,16 @@ def _files_in(text: str) -> Iterator[Message]:
         file, end = decoder.raw_decode(text)
         text = text[end:]
         yield file
+
+
+def _is_known(value: object, field: str) -> bool:
+    """A newer term may restrict what the license allows, so it can't be ignored."""
+    if isinstance(value, list):
+        return all(_is_known(item, field) for item in value)
+    if not isinstance(value, dict):
+        return True
+    known = KNOWN_KEYS.get(field, "").split()
+    return all(key in known and _is_known(inner, key) for key, inner in value.items())
 
 
 def _combine(files: list[Message], license_hash: str) -> License:

@@ -58,6 +58,7 @@ def license_file(
     """One seat of "compare" 12.0, or what `compare` says, and other features."""
     compare = {"name": "compare", **compare}
     terms = given(
+        lic=1,
         id=id,
         vendor="acme",
         licensee="Contoso",

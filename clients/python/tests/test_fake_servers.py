@@ -78,6 +78,10 @@ class Lies(FakeServerCase):
         relay.in_welcome = {"certificateSha256": "0" * 64}
         self.assertRaisesRegex(NotTrusted, "certificate", self.client(relay).seat, "compare")
 
+    def test_a_license_with_a_newer_term_is_not_trusted(self) -> None:
+        for newer in (license_file(coresMax=4), license_file(borrow={"countMax": 1, "weekdays": True})):
+            self.assertRaisesRegex(NotTrusted, "too old", self.client(self.serve(newer)).seat, "compare")
+
     def test_a_revoked_license_may_stay_in_the_set_once_it_is_superseded(self) -> None:
         server = self.serve(license_file(), license_file(id="L2", supersedes=["L1"]))
         self.assertEqual(self.client(server, revoked_licenses="L1").seat("compare").license_id, "L2")

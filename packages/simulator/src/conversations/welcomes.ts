@@ -1,4 +1,12 @@
-import { ed25519Scheme, licenseHash, licenseSetHash, parseLicense, signLicense } from '@lic/core';
+import {
+  canonicalize,
+  ed25519Scheme,
+  licenseHash,
+  licenseSetHash,
+  parseLicense,
+  sha256Hex,
+  signLicense,
+} from '@lic/core';
 import { type ServerMessage, welcomeText } from '@lic/protocol';
 import { type KeyPair, keyPair, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
 import { licenseSets } from './license-sets.ts';
@@ -63,6 +71,20 @@ export async function welcomeVectors(lines: readonly ConversationLine[]): Promis
       license: await signFor(servers, { id: 'other' }),
     }),
     vector('with a license that has a key twice', false, { ...welcome, license: countTwice }),
+    vector('with a term that is not known yet', false, await signed(await withNewTerm(license), primary.identity)),
     ...(await Promise.all(ofSets)),
   ];
+}
+
+/** A license that the vendor has signed with a later version of the format. */
+async function withNewTerm(license: {
+  readonly signature: object;
+  readonly features: readonly object[];
+}): Promise<Pick<Welcome, 'license' | 'licenseHash'>> {
+  const { value: _, ...header } = license.signature as { readonly value: string };
+  const features = license.features.map((feature) => ({ ...feature, coresMax: 4 }));
+  const unsigned = { ...license, features, signature: header };
+  const bytes = await ed25519Scheme.sign(vendor.privateKeyPem, new TextEncoder().encode(canonicalize(unsigned)));
+  const text = canonicalize({ ...unsigned, signature: { ...header, value: Buffer.from(bytes).toString('base64url') } });
+  return { license: text, licenseHash: sha256Hex(text) };
 }
