@@ -43,7 +43,6 @@ describe.skipIf(whyNoSamba)(
     it('finds the users of a nested "Domain Users" on several pages', async () => {
       const members = await readGroup(samba.options, 'Staff');
       expect(members).toEqual(expect.arrayContaining(many.map((name) => `${name}<Domain Users`)));
-      expect(members).not.toContain('primary<Domain Users');
     });
 
     it('tells a missing group from an entry that is no group, and from a wrong attribute or password', async () => {

@@ -110,6 +110,8 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     expect(await site.triad.logs()).not.toContain('wrong-password');
 
     await reread(slapd.config);
+    const checked = await runLic(['serve', '--check', '-c', site.triad.servers[0]!.config]);
+    expect(checked.stdout).toContain(`${slapdBase} can be read`);
     await slapd.modify(`dn: cn=layout,${slapdBase}\nchangetype: delete\n`);
     const held = await lic('directory sync');
     expect(held).toMatchObject({ code: 1, stdout: expect.stringContaining('would lose 3 of its 4 members') });

@@ -24,7 +24,8 @@ function describe(issue: Issue, schema: z.ZodType, root: unknown): readonly stri
     return issue.keys.map((key) => {
       const path = [...issue.path, key];
       const value = valueAt(root, path);
-      const isSecret = path[0] === 'alerts' || misplacedSecret.test(JSON.stringify([key, value]));
+      const isSecret =
+        path[0] === 'alerts' || path[0] === 'directory' || misplacedSecret.test(JSON.stringify([key, value]));
       const got = isSecret ? '' : `, got ${excerpt(value)}`;
       return `${withoutUrlSecrets(pathText(path))}: unknown key${got}; expected one of ${known}`;
     });
@@ -38,7 +39,8 @@ function describe(issue: Issue, schema: z.ZodType, root: unknown): readonly stri
 }
 
 /** These lines reach the log, so they never quote a value that may contain a webhook's URL, a key or a password. */
-const secretKeys = /^alerts(?:\.email(?:\.server)?|\.webhooks(?:\[\d+\](?:\.url|\.routingKeyFile)?)?)?$/;
+const secretKeys =
+  /^directory(?:\.url.*)?$|^alerts(?:\.email(?:\.server)?|\.webhooks(?:\[\d+\](?:\.url|\.routingKeyFile)?)?)?$/;
 const misplacedSecret = /https?:|webhook|routing|password/i;
 
 const valueAt = (value: unknown, path: Path): unknown =>

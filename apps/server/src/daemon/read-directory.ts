@@ -1,22 +1,25 @@
 import { X509Certificate } from 'node:crypto';
-import { runtime } from '@lic/runtime';
 import type { DirectoryOptions } from '@lic/server-app';
 import { asConfigError } from '../config/as-config-error.ts';
 import type { DirectoryConfig } from '../config/directory-config.ts';
 import { readSecret } from '../config/read-credentials.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readText } from '../files/read-file.ts';
+import { type LdapSettings, processDirectory } from './directory-process.ts';
 
 /** Creates the directory of a configuration, and reads its files. It connects to nothing. Throws `CONFIG_INVALID`. */
 export async function readDirectory(config: DirectoryConfig | undefined): Promise<DirectoryOptions | undefined> {
   if (config === undefined) return undefined;
-  const { url: urls, base, bindDn: dn, passwordFile, userAttribute, every } = config;
+  return { source: processDirectory(await readLdapSettings(config)), everyMs: config.every };
+}
+
+/** Throws `CONFIG_INVALID`. */
+export async function readLdapSettings(config: DirectoryConfig): Promise<LdapSettings> {
+  const { url: urls, base, bindDn: dn, passwordFile, userAttribute } = config;
   const bind =
     dn && passwordFile ? { dn, password: await readSecret('directory.passwordFile', passwordFile) } : undefined;
   const ca = config.ca && (await asConfigError('directory.ca', config.ca, 'certificates in PEM', readCa(config.ca)));
-  // Most servers have no directory, and never load the LDAP client.
-  const { ldapDirectory } = await import('@lic/directory-ldap');
-  return { source: ldapDirectory({ runtime, urls, base, bind, ca, userAttribute }), everyMs: every };
+  return { urls, base, bind, ca, userAttribute };
 }
 
 async function readCa(path: string): Promise<string> {

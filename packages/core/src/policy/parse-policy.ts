@@ -150,13 +150,14 @@ class PolicyReader {
   #directoryGroup(group: string, map: YAMLMap, line: number): Node | null {
     let members: Node | null = null;
     let directory: unknown;
+    let isCut = false;
     for (const [key, value, at] of this.#pairs(map)) {
       if (key === 'directory') directory = textOf(value);
       else if (key === 'members') members = value;
-      else if (key.includes('='))
-        this.#fail(at, `put the distinguished name in quotes: a comma ends it before "${key}".`);
+      else if (key.includes('=')) isCut = true;
       else this.#fail(at, `"${key}" is unknown in a group. Known are directory and members.`);
     }
+    if (isCut) this.#fail(line, 'put the distinguished name in quotes: its first comma ends it.');
     this.directoryLines.set(group, line);
     if (isDirectoryName(directory)) this.#directoryGroups.set(group, directory);
     else this.#fail(line, `expected the name of one directory group, for example "${group}: { directory: Design }".`);

@@ -1,3 +1,5 @@
+import { encodeCommand } from '@lic/core';
+import { parsePolicy } from '@lic/core/policy-text';
 import { type Directory, type GroupReading, LicError } from '@lic/interfaces';
 import { type AdminRequest, noticesOf } from '@lic/protocol';
 import { expect, it } from 'vitest';
@@ -43,6 +45,11 @@ it('follows the directory through a failover, commits only changes, and keeps th
   const misspelled = await ask({ verb: 'policyApply', text: policy('Desing') });
   expect(misspelled).toMatchObject({ message: expect.stringContaining('line 3: the directory has no group "Desing"') });
   expect(await ask({ verb: 'policyApply', text: policy('Design') })).toMatchObject({ t: 'adminAnswer' });
+  const lines = [
+    expect.stringContaining('line 4: compare: include group design: includes ANN'),
+    expect.stringContaining('"Design"'),
+  ];
+  expect(await ask({ verb: 'policyExplain', user: 'ANN', feature: 'compare' })).toMatchObject({ result: { lines } });
   await cluster.run(everyMs);
   const hash = () => cluster.server(3).server.inspect().ledger.hash();
   const before = hash();
@@ -86,6 +93,20 @@ it('loses neither a slow sync nor an edit of the policy that overtakes it', asyn
   expect(inDesign('dee')).toBe(false);
   await cluster.until('the sync has ended', () => inDesign('dee'));
   expect(await ask({ verb: 'policyShow' })).toMatchObject({ result: { text } });
+});
+
+it('raises a notice for a group that was never read, as after restoring an older backup', async () => {
+  const { cluster, directory, ask, inDesign, notices } = await start();
+  await ask({ verb: 'policyShow' });
+  directory.isDown = true;
+  const text = policy('Design');
+  for (const { ledger } of cluster.servers.map(({ server }) => server.inspect()))
+    ledger.apply(0, encodeCommand({ kind: 'policy', text, document: parsePolicy(text), at: 0 }));
+  expect(await notices()).toContain('DIRECTORY_UNREAD');
+  directory.isDown = false;
+  await ask({ verb: 'directorySync' });
+  await cluster.until('the stand-by has the members', () => inDesign('ann'));
+  expect(await notices()).toEqual([]);
 });
 
 it.each([

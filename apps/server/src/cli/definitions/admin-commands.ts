@@ -155,6 +155,7 @@ export function addAdminCommands({ addCommand, runs }: CommandLine): void {
       'accept that these groups of the policy have vanished, or lost most of their members',
     )
     .action(runs(loadDirectory, 'syncDirectory'));
+  directory.command('read', { hidden: true }).action(runs(() => import('../servers/read-groups.ts'), 'readGroups'));
 
   withSeatOptions(
     admin(

@@ -1,4 +1,3 @@
-import { constants, setPriority } from 'node:os';
 import { createInterface } from 'node:readline';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
@@ -6,6 +5,7 @@ import { directoryReader, withEstimates } from '@lic/usage/node';
 import { type ReaderAnswer, type ReaderRequest, readerLimits } from '../../daemon/usage-process.ts';
 import { whyNoFile } from '../../files/read-file.ts';
 import { writeOut } from '../../output/print.ts';
+import { lowerOwnPriority } from '../../system/own-priority.ts';
 import { whenParentIsGone } from '../../system/parent-process.ts';
 
 /** The server passes each method the argument that it takes. */
@@ -17,11 +17,7 @@ type Methods = Readonly<Partial<Record<ReaderRequest['method'], (argument: never
  * one request as arguments.
  */
 export async function readUsage(directory: string, method?: ReaderRequest['method'], argument = '{}'): Promise<number> {
-  try {
-    setPriority(constants.priority.PRIORITY_BELOW_NORMAL);
-  } catch {
-    // The priority is lower already, or a sandbox does not let it be changed.
-  }
+  lowerOwnPriority();
   const reader = withEstimates(directoryReader(directory, { whyRefused: whyNoFile }), runtime);
   if (method !== undefined) {
     whenParentIsGone(() => process.exit(1));

@@ -10,7 +10,7 @@ import { readAlerts } from '../../daemon/alerts/read-alerts.ts';
 import { ListeningNotices } from '../../daemon/listening-notices.ts';
 import { readConfiguredTls, usesOwnCertificate } from '../../daemon/live-settings.ts';
 import { logOptions } from '../../daemon/log-options.ts';
-import { readDirectory } from '../../daemon/read-directory.ts';
+import { readLdapSettings } from '../../daemon/read-directory.ts';
 import { certificatePath } from '../../keys/certificate.ts';
 import { type IdentityFile, readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { readLicenses } from '../../keys/license-input.ts';
@@ -85,12 +85,14 @@ async function checkIdentity(identity: IdentityFile, license: License | undefine
 
 /** A server starts without its directory, so one that does not answer is only a warning. */
 async function checkDirectory({ directory }: ServerConfig): Promise<readonly Finding[]> {
-  const settings = await readDirectory(directory);
-  if (settings === undefined) return [];
-  return settings.source.read([], new AbortController().signal).then(
-    () => [passed('directory', `${directory?.base} can be read`)],
-    (error: unknown) => [warning('directory', errorMessage(error))],
-  );
+  if (directory === undefined) return [];
+  const { ldapDirectory } = await import('@lic/directory-ldap');
+  return ldapDirectory({ ...(await readLdapSettings(directory)), runtime })
+    .read([], new AbortController().signal)
+    .then(
+      () => [passed('directory', `${directory.base} can be read`)],
+      (error: unknown) => [warning('directory', errorMessage(error))],
+    );
 }
 
 async function checkTls(config: ServerConfig): Promise<readonly Finding[]> {

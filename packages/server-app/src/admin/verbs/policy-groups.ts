@@ -1,4 +1,4 @@
-import type { DirectoryViews, PolicyDocument, UserGroup } from '@lic/core';
+import { type DirectoryViews, type PolicyDocument, type PolicyRule, ruleText, type UserGroup } from '@lic/core';
 import { activeMembers, type GroupUpdate } from '../directory/group-update.ts';
 
 /** The groups that a policy links to a directory group, or no longer does, as lines of its preview. */
@@ -14,8 +14,26 @@ export function directoryChanges(ledger: DirectoryViews, document: PolicyDocumen
   return { added: onlyIn(after, before), removed: onlyIn(before, after) };
 }
 
-/** Says why the rules of a group apply to a user. */
-export function groupText(user: string, { name, directory, through, onlyExcludes }: UserGroup): string {
+/** Lines of `lic policy explain`: the groups through which a user is included in a feature, and why the user is in each. */
+export function groupLines(
+  rules: readonly PolicyRule[],
+  user: string,
+  feature: string,
+  groups: readonly UserGroup[],
+): string[] {
+  const includesOf = (name: string) => rules.filter((rule) => rule.kind === 'include' && rule.feature === name);
+  const own = includesOf(feature);
+  const memberOf = new Set(groups.flatMap(({ name, onlyExcludes }) => (onlyExcludes ? [] : name)));
+  const including = (own.length > 0 ? own : includesOf('*')).filter(
+    ({ by, name = '' }) => by === 'group' && memberOf.has(name),
+  );
+  return [
+    ...including.map((rule) => `  line ${rule.line}: ${ruleText(rule)}: includes ${user}`),
+    ...groups.map((group) => `  ${groupText(user, group)}`),
+  ];
+}
+
+function groupText(user: string, { name, directory, through, onlyExcludes }: UserGroup): string {
   if (directory === undefined) return `group ${name}: the policy lists ${user}`;
   if (onlyExcludes === 'unread')
     return `group ${name}: the directory group "${directory}" was never read, so its exclusions apply to everybody`;

@@ -13,7 +13,7 @@ import { LicError } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import { revisionOf } from '../audit/policy-revision.ts';
 import type { GroupUpdate } from '../directory/group-update.ts';
-import { directoryChanges, groupText } from './policy-groups.ts';
+import { directoryChanges, groupLines } from './policy-groups.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 
 export const policyCheck: Verb<'policyCheck'> = async (context, { text }) => {
@@ -69,7 +69,8 @@ export const policyExplain: Verb<'policyExplain'> = async ({ ledger }, request) 
   }
   const explanation = ledger.explainPolicy(feature, { user, host, display, address, project, product });
   const groups = ledger.explainGroups(user);
-  const lines = [...explain(explanation, user, feature), ...groups.map((group) => `  ${groupText(user, group)}`)];
+  const rules = groups.length === 0 ? [] : (ledger.policy()?.document.rules ?? []);
+  const lines = [...explain(explanation, user, feature), ...groupLines(rules, user, feature, groups)];
   return outcomeOf(lines, { user, feature, ...explanation, groups });
 };
 
