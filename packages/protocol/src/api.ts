@@ -46,8 +46,6 @@ export {
 } from './api/rows.ts';
 export { type SeatAnswer, type SeatRequest, type SeatVerb, seatVerbs } from './api/seats.ts';
 export {
-  endingText,
-  fullText,
   type Site,
   type SiteMember,
   type SiteTriad,
@@ -55,8 +53,8 @@ export {
   summarizeFailure,
   summarizeTriad,
   type TriadSummary,
-  triadHealths,
 } from './api/site.ts';
+export { endingText, fullText, triadHealths } from './api/site-texts.ts';
 export {
   type FeatureKind,
   type FeatureUse,

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { notice } from '../notices.ts';
 import type { StatusReport } from '../values.ts';
-import { endingText, fullFeaturesMax, fullText, summarizeTriad } from './site.ts';
+import { fullFeaturesMax, summarizeTriad } from './site.ts';
+import { endingText, fullText } from './site-texts.ts';
 
 type Pool = StatusReport['pools'][number];
 

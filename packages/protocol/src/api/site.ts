@@ -7,17 +7,6 @@ import { stepsOfPool } from './pool-timeline.ts';
 /** The most full features that a summary names. */
 export const fullFeaturesMax = 20;
 
-/** The words for each health of a triad, and whether it grants seats. */
-export const triadHealths = {
-  healthy: { text: 'In sync', grants: true },
-  degraded: { text: 'Degraded', grants: true },
-  opening: { text: 'Not open yet', grants: true },
-  unlicensed: { text: 'No valid feature', grants: false },
-  'no-quorum': { text: 'No quorum', grants: false },
-  unreachable: { text: 'Unreachable', grants: false },
-  unknown: { text: 'Unknown', grants: false },
-} as const;
-
 /** How a triad of the site is reached and verified. */
 const siteMemberSchema = z.object({
   vendor: z.string(),
@@ -29,7 +18,7 @@ const siteMemberSchema = z.object({
 });
 
 const triadSummarySchema = z.object({
-  health: z.enum(Object.keys(triadHealths) as (keyof typeof triadHealths)[]),
+  health: z.enum(['healthy', 'degraded', 'opening', 'unlicensed', 'no-quorum', 'unreachable', 'unknown']),
   problem: z
     .object({ severity: z.enum(['critical', 'warning']), text: z.string() })
     .optional()
@@ -105,16 +94,4 @@ function nextDropMs(pool: Pool, timeMs: number): number {
     return stepCount(step) < stepCount(before) || paidCount(step) < paidCount(before);
   });
   return drop?.fromMs ?? Infinity;
-}
-
-/** The first few full features, for people. */
-export function fullText({ full, fullCount }: TriadSummary): string {
-  const namesMax = 3;
-  const named = full.slice(0, namesMax).join(', ');
-  return fullCount > namesMax ? `${named} and ${fullCount - namesMax} more` : named;
-}
-
-/** The features that lose seats at the next end, for people. */
-export function endingText({ feature, count }: NonNullable<TriadSummary['nextEnd']>): string {
-  return count > 1 ? `${feature} and ${count - 1} more` : feature;
 }
