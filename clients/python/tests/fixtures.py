@@ -15,7 +15,6 @@ from lic_client._seat import Holding
 from lic_client._session import Session
 
 CONVERSATIONS = Path(__file__).parents[3] / "packages/protocol/conversations"
-BOOKING = "q0V3mJx1T8uYw5cN2rLk7A"
 SEAT: Message = {"feature": "compare", "version": "12.0", "count": 1}
 GRANT: Message = {**SEAT, "id": "g1", "leaseMs": 60_000, "state": "active", "checkoutSeq": 1}
 
@@ -29,10 +28,13 @@ def license_of(key: str = "key", **terms: object) -> License:
 
 class SessionCase(unittest.TestCase):
     maxDiff = None
+    booking: str | None = None
 
     def setUp(self) -> None:
         self.now = Instant(0, 1_800_000_000)
-        self.session = Session({"user": "user of ws-17", "host": "ws-17"}, lambda: self.now, self.generate_id, BOOKING)
+        self.session = Session(
+            {"user": "user of ws-17", "host": "ws-17"}, lambda: self.now, self.generate_id, self.booking
+        )
         self.calls = self.session.calls
         self.connect()
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from .fixtures import BOOKING, GRANT, ScriptedCase
+from .fixtures import GRANT, ScriptedCase
 
 
 class Sessions(ScriptedCase):
+    booking = "q0V3mJx1T8uYw5cN2rLk7A"
+
     def test_a_lease_counts_from_the_send_time(self) -> None:
         holding = self.take(answer_after=5)
         self.advance(54)
@@ -137,7 +139,7 @@ class Sessions(ScriptedCase):
     def test_only_a_server_that_knows_bookings_gets_the_key(self) -> None:
         self.session.connected({"protocol": 3, "settings": {"leaseMs": 60_000}, "bookings": True}, self.issuer)
         self.checkout()
-        self.assertEqual(self.sent("checkout")["booking"], BOOKING)
+        self.assertEqual(self.sent("checkout")["booking"], self.booking)
         self.connect()
         self.assertNotIn("booking", self.sent("checkout"))
 
