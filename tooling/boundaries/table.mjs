@@ -134,7 +134,7 @@ export const importOrder = {
     'definitions',
   ],
   'apps/server/src/daemon': [['alerts', 'logging', 'metrics']],
-  'apps/server/src/jobs': ['seats', ['agent', 'run']],
+  'apps/server/src/jobs': ['seats', ['agent', 'run'], 'slurm'],
   'apps/server/src/site': ['backup', 'setup', ['triad', 'vendors'], 'demo'],
   'packages/flexnet/src': ['conversion', 'license', 'options', 'status'],
   'packages/vendor/src': ['journal', 'input', 'issuing', 'customers', 'statements'],

@@ -1,11 +1,27 @@
+import { errorMessage } from '@lic/interfaces';
 import * as z from 'zod';
-import { withoutUrlSecrets } from '../files/parse-yaml.ts';
+import { parseYaml, withoutUrlSecrets } from '../files/parse-yaml.ts';
+import { usageError } from '../system/usage-error.ts';
 
 type Issue = z.core.$ZodIssue;
 type Path = readonly PropertyKey[];
 
+/** Validates the YAML or JSON of the file at `path`. Throws `CONFIG_INVALID` with a line for each problem. */
+export function parseConfig<Config>(schema: z.ZodType<Config>, text: string, path: string): Config {
+  let value: unknown;
+  try {
+    value = parseYaml(text);
+  } catch (error) {
+    throw usageError(`${path} is not YAML: ${errorMessage(error)}`, 'CONFIG_INVALID');
+  }
+  const result = schema.safeParse(value, { reportInput: true });
+  if (result.success) return result.data;
+  const lines = issueLines(result.error, schema, value).map((line) => `  ${line}`);
+  throw usageError(`${path} can't be used:\n${lines.join('\n')}`, 'CONFIG_INVALID');
+}
+
 /** One line for each problem of `value`: the key, its value, and what `schema` expects. */
-export function issueLines(error: z.ZodError, schema: z.ZodType, value: unknown): readonly string[] {
+function issueLines(error: z.ZodError, schema: z.ZodType, value: unknown): readonly string[] {
   return error.issues.flatMap(innermost).flatMap((issue) => describe(issue, schema, value));
 }
 
@@ -70,6 +86,7 @@ function firstSentence(description: string | undefined): string {
 function schemaAt(schema: z.ZodType, path: Path): z.ZodType | undefined {
   return path.reduce<z.ZodType | undefined>((outer, key) => {
     const bare = bareSchema(outer);
+    if (bare instanceof z.ZodRecord) return bare.valueType as z.ZodType;
     return bare instanceof z.ZodArray ? (bare.element as z.ZodType) : keysOf(bare)[String(key)];
   }, schema);
 }

@@ -1,11 +1,8 @@
 import { dirname, resolve } from 'node:path';
-import { errorMessage } from '@lic/interfaces';
 import type * as z from 'zod';
 import { fileKinds } from '../files/file-kinds.ts';
-import { parseYaml } from '../files/parse-yaml.ts';
 import { readText } from '../files/read-file.ts';
-import { usageError } from '../system/usage-error.ts';
-import { issueLines } from './config-issues.ts';
+import { parseConfig } from './config-issues.ts';
 import { configSchema } from './config-keys.ts';
 
 type Schema = ReturnType<typeof configSchema>;
@@ -21,15 +18,9 @@ export async function readServerConfig(path: string): Promise<ServerConfig> {
 
 /** Validates the text of a configuration. Relative paths in it are resolved against the directory of `path`. */
 export function parseServerConfig(text: string, path: string): ServerConfig {
-  let value: unknown;
-  try {
-    value = parseYaml(text);
-  } catch (error) {
-    throw usageError(`${path} is not YAML: ${errorMessage(error)}`, 'CONFIG_INVALID');
-  }
-  const schema = configSchema((file) => resolve(dirname(path), file));
-  const result = schema.safeParse(value, { reportInput: true });
-  if (result.success) return result.data;
-  const lines = issueLines(result.error, schema, value).map((line) => `  ${line}`);
-  throw usageError(`${path} can't be used:\n${lines.join('\n')}`, 'CONFIG_INVALID');
+  return parseConfig(
+    configSchema((file) => resolve(dirname(path), file)),
+    text,
+    path,
+  );
 }

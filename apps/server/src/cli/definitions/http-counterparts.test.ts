@@ -37,7 +37,7 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
   },
   checkout: { ...seats, local: ['agent'] },
   run: { ...seats, local: ['agent', 'onLost', 'grace', 'offline', 'verbose'] },
-  // A job shows its key over HTTP too, but only the protocol makes bookings.
+  // HTTP takes the key of a booking. Only the protocol makes one.
   book: seats,
   agent: { ...seats, local: ['socket', 'keep'] },
   borrow: { paths: ['borrow', 'present'], as: { for: 'inMs', until: 'atMs', present: 'token' }, local: ['file'] },

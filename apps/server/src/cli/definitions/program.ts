@@ -8,6 +8,7 @@ import { addOfficeCommands } from './office-commands.ts';
 import { addReportCommands } from './report-commands.ts';
 import { addSeatCommands } from './seat-commands.ts';
 import { addServerCommands } from './server-commands.ts';
+import { addSlurmCommands } from './slurm-commands.ts';
 
 /**
  * Builds the command line. `setExitCode` receives the exit code of the command; usage errors are thrown as
@@ -36,6 +37,7 @@ export function buildProgram(setExitCode: (code: number) => void): Command {
   addOfficeCommands(commandLine);
   addServerCommands(commandLine);
   addSeatCommands(commandLine);
+  addSlurmCommands(commandLine);
   addReportCommands(commandLine);
   addAdminCommands(commandLine);
   return program;

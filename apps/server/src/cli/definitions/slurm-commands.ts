@@ -1,0 +1,26 @@
+import type { Command } from 'commander';
+import type { CommandLine } from './command-line.ts';
+
+const withConfig = (command: Command): Command =>
+  command.option('-c, --config <file>', 'the vendors and their servers', '/etc/lic/slurm.yaml');
+
+const withMunge = (command: Command): Command =>
+  command.option('--munge-socket <path>', "the socket of munged, if it is not MUNGE's default");
+
+/** Declares the hooks and the loop for Slurm. */
+export function addSlurmCommands({ addCommand, runs }: CommandLine): void {
+  const load = () => import('../seats/slurm.ts');
+  const slurm = addCommand('slurm', 'book the seats of Slurm jobs before they start');
+  withConfig(slurm.command('loop'))
+    .description("hold the bookings of running jobs, and keep Slurm's counts of free seats true")
+    .action(runs(load, 'loop'));
+  withMunge(withConfig(slurm.command('prolog')))
+    .description("for PrologSlurmctld: wait until the job's seats are booked (exit code 1: they are not)")
+    .action(runs(load, 'prolog'));
+  withMunge(slurm.command('task-prolog'))
+    .description("for TaskProlog: set LIC_BOOKING in the task's environment")
+    .action(runs(() => import('../seats/slurm-task.ts'), 'taskProlog'));
+  withConfig(slurm.command('epilog'))
+    .description("for EpilogSlurmctld: release the job's seats")
+    .action(runs(load, 'epilog'));
+}

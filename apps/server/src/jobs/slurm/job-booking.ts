@@ -1,0 +1,100 @@
+import { once } from 'node:events';
+import type { ClientOptions } from '@lic/client';
+import { runtime } from '@lic/runtime';
+import { SeatSupervisor } from '../run/seat-supervisor.ts';
+import { bookingSource } from '../seats/booking-source.ts';
+import { isHeld } from '../seats/held-seats.ts';
+import type { JobAnswer, JobRequest } from './job-files.ts';
+import type { SlurmConfig } from './slurm-config.ts';
+import { licenseOf } from './slurm-licenses.ts';
+
+/** A job that has its nodes rather waits for an election or a restart than is requeued. */
+const controlWaitMs = 60_000;
+
+/** The dependencies of {@link JobBooking}. */
+export interface JobBookingParts {
+  readonly vendors: SlurmConfig['vendors'];
+  /** How to reach the servers of each vendor, in the order in which they are booked. */
+  readonly access: ReadonlyMap<string, ClientOptions>;
+  /** The run is over. */
+  readonly signal: AbortSignal;
+  /** Counts seats of a license of Slurm as booked, or with a negative number as released. */
+  count(license: string, seats: number): void;
+  log(text: string): void;
+}
+
+/** The bookings of one run of a job: one at each vendor, all under the job's key. */
+export class JobBooking {
+  readonly #request: JobRequest;
+  readonly #parts: JobBookingParts;
+  readonly #vendors: readonly string[];
+
+  constructor(request: JobRequest, parts: JobBookingParts) {
+    this.#request = request;
+    this.#parts = parts;
+    this.#vendors = [...parts.access.keys()].filter((vendor) => this.#licensesOf(vendor).length > 0);
+  }
+
+  /**
+   * Books at one vendor after the other, reports the outcome, and holds the seats until the run is over. All jobs use
+   * the same order of vendors, so no two wait for each other.
+   */
+  async book(answer: (outcome: JobAnswer) => Promise<void>): Promise<void> {
+    const bookFrom = async ([vendor, ...others]: readonly string[]): Promise<void> => {
+      if (vendor === undefined) return answer({}).then(() => this.#over());
+      const waitMs = Math.max(0, this.#request.untilMs - runtime.now());
+      const refusal = await this.#during(vendor, waitMs, () => bookFrom(others));
+      if (refusal !== undefined) await answer({ refusal });
+    };
+    const unknown = Object.keys(this.#request.seats).find((name) => !licenseOf(name, this.#parts.vendors));
+    if (unknown === undefined) await bookFrom(this.#vendors);
+    else await answer({ refusal: `The loop does not know the vendor of ${unknown}: restart it.` });
+  }
+
+  /** Takes over what an earlier loop has booked for this run, and holds it until the run is over. */
+  async takeOver(): Promise<void> {
+    await Promise.all(this.#vendors.map((vendor) => this.#during(vendor, 0, () => this.#over())));
+  }
+
+  /** Holds a vendor's seats during `work`. Returns the reason if they were not booked. */
+  async #during(vendor: string, waitMs: number, work: () => Promise<void>): Promise<string | undefined> {
+    const { access, signal, count, log } = this.#parts;
+    const { key, identity } = this.#request;
+    const licenses = this.#licensesOf(vendor);
+    const features = licenses.map(({ feature }) => feature);
+    const wanted = { features, count: 1, counts: licenses.map(({ seats }) => ({ count: seats })), waitMs };
+    const terms = Object.fromEntries(
+      licenses.map(({ feature, version, releasedAt }) => [feature, { version, releasedAt }]),
+    );
+    const options = { ...access.get(vendor)!, identity, controlWaitMs };
+    await using source = bookingSource(options, { key, takeOver: true, terms });
+    const what = licenses.map(({ name, seats }) => `${name}:${seats}`).join(',');
+    const held = await source.take(wanted, { signal, onQueued: () => log(`waits for ${what}`) });
+    if (!isHeld(held)) {
+      log(`no booking of ${what}: ${held.message} (${held.code})`);
+      return `${held.message} (${held.code})`;
+    }
+    log(`booked ${what} as ${held.grants.map(({ id }) => id).join(', ')}`);
+    const supervisor = new SeatSupervisor({ runtime, source, wanted, warn: log, note: () => {}, lost: log }, held);
+    for (const { name, seats } of licenses) count(name, seats);
+    try {
+      await work();
+    } finally {
+      await supervisor.giveBack();
+      for (const { name, seats } of licenses) count(name, -seats);
+      log(`released ${what}`);
+    }
+    return undefined;
+  }
+
+  #licensesOf(vendor: string) {
+    return Object.entries(this.#request.seats).flatMap(([name, seats]) => {
+      const license = licenseOf(name, this.#parts.vendors);
+      return license?.vendor === vendor ? [{ ...license, name, seats }] : [];
+    });
+  }
+
+  async #over(): Promise<void> {
+    if (!this.#parts.signal.aborted) await once(this.#parts.signal, 'abort');
+  }
+}

@@ -1,0 +1,95 @@
+import { readdir, readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { errorCode } from '@lic/interfaces';
+import { id128Schema } from '@lic/protocol';
+import { runtime } from '@lic/runtime';
+import * as z from 'zod';
+import { makeDirectory } from '../../files/make-directory.ts';
+import { replaceFile } from '../../files/replace-file.ts';
+
+const requestSchema = z.object({
+  key: id128Schema,
+  identity: z.object({ user: z.string(), host: z.string(), project: z.string().optional() }),
+  /** By the name of Slurm's license. */
+  seats: z.record(z.string(), z.int().min(1)),
+  /** When the wait for seats ends, UTC milliseconds. */
+  untilMs: z.number(),
+});
+
+/** Without `refusal`, the seats are booked. */
+const answerSchema = z.object({ refusal: z.string().optional() });
+
+/** What a prolog asks the loop to book. */
+export type JobRequest = z.infer<typeof requestSchema>;
+export type JobAnswer = z.infer<typeof answerSchema>;
+
+/** How often a prolog looks for its answer, and the loop for requests, ms. */
+export const pollMs = 200;
+
+/** The job of a run. */
+export const jobOf = (run: string): string => run.replace(/-.*/, '');
+
+/**
+ * The directory through which the hooks talk to the loop, and which lets either be killed at any time. A prolog writes
+ * `RUN.request` and the loop `RUN.answer`. The seats stay booked while the request exists. A *run* is a job's id and a
+ * random suffix, because a requeued job keeps its id.
+ */
+export class JobFiles {
+  readonly #directory: string;
+
+  private constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /** Creates the directory for its owner alone, unless it exists. */
+  static async open(directory: string): Promise<JobFiles> {
+    await makeDirectory(directory);
+    return new JobFiles(directory);
+  }
+
+  /** Replaces the earlier runs of the job. Returns the new run. */
+  async request(job: string, request: JobRequest): Promise<string> {
+    await this.remove((run) => jobOf(run) === job);
+    const run = `${job}-${Buffer.from(runtime.random(6)).toString('hex')}`;
+    await this.#write(`${run}.request`, request);
+    return run;
+  }
+
+  answer(run: string, answer: JobAnswer): Promise<void> {
+    return this.#write(`${run}.answer`, answer);
+  }
+
+  requestOf(run: string): Promise<JobRequest | undefined> {
+    return this.#read(`${run}.request`, requestSchema);
+  }
+
+  answerOf(run: string): Promise<JobAnswer | undefined> {
+    return this.#read(`${run}.answer`, answerSchema);
+  }
+
+  /** The runs that have a file of this kind. Default: of any kind. */
+  async runs(kind?: 'request'): Promise<ReadonlySet<string>> {
+    const names = (await readdir(this.#directory)).map((name) => /^(\d+-\w+)\.(request|answer)$/.exec(name) ?? []);
+    return new Set(names.flatMap(([, run, has]) => (run !== undefined && has === (kind ?? has) ? [run] : [])));
+  }
+
+  /** Removes the files of some runs, so that the loop releases their seats. */
+  async remove(isOver: (run: string) => boolean): Promise<void> {
+    for (const run of [...(await this.runs())].filter(isOver))
+      for (const kind of ['request', 'answer']) await rm(join(this.#directory, `${run}.${kind}`), { force: true });
+  }
+
+  #write(name: string, value: object): Promise<void> {
+    return replaceFile(join(this.#directory, name), JSON.stringify(value), 0o600);
+  }
+
+  async #read<Value>(name: string, schema: z.ZodType<Value>): Promise<Value | undefined> {
+    try {
+      return schema.parse(JSON.parse(await readFile(join(this.#directory, name), 'utf8')));
+    } catch (error) {
+      if (errorCode(error) === 'ENOENT') return undefined;
+      // The parser's message would quote the file, and so the key.
+      throw error instanceof SyntaxError ? new Error(`${name} is not JSON`) : error;
+    }
+  }
+}

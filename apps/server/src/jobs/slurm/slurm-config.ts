@@ -1,0 +1,46 @@
+import { dirname, resolve } from 'node:path';
+import { releaseSchema } from '@lic/core';
+import { protocolLimits } from '@lic/protocol';
+import * as z from 'zod';
+import { addressExpected, isDialable } from '../../config/address.ts';
+import { parseConfig } from '../../config/config-issues.ts';
+import { durationSchema } from '../../config/duration.ts';
+import { fileKinds } from '../../files/file-kinds.ts';
+import { readText } from '../../files/read-file.ts';
+
+const name = z.string().min(1).max(protocolLimits.nameCharsMax);
+
+function configSchema(base: string) {
+  const path = z
+    .string()
+    .min(1)
+    .transform((file) => resolve(base, file));
+  const vendor = z.strictObject({
+    servers: z.array(z.string().refine(isDialable, addressExpected)).min(1),
+    /** The vendor's public key, or its file. */
+    vendorKey: z.union([z.string().regex(/^(ed25519|rsa):/), path]),
+    ca: path.optional(),
+    /** What is booked for a license of Slurm, by its name before the `@`. Default: any version of that feature. */
+    licenses: z
+      .record(name, z.strictObject({ feature: name, version: name, releasedAt: releaseSchema }).partial())
+      .default({}),
+  });
+  return z.strictObject({
+    /** Where the hooks and the loop keep the keys of running jobs. */
+    directory: path,
+    /** How long a prolog waits for seats. */
+    wait: durationSchema(protocolLimits.waitMsMax).prefault('10m'),
+    /** How often the loop compares Slurm with the servers. */
+    interval: durationSchema(3_600_000).prefault('5s'),
+    /** By the name after the `@` of Slurm's licenses. */
+    vendors: z.record(name, vendor).refine((all) => Object.keys(all).length > 0, 'expected at least one vendor'),
+  });
+}
+
+/** The configuration of `lic slurm`, with absolute paths and durations in milliseconds. */
+export type SlurmConfig = z.output<ReturnType<typeof configSchema>>;
+
+/** Reads the configuration of `lic slurm`. Throws `CONFIG_INVALID`. */
+export async function readSlurmConfig(path: string): Promise<SlurmConfig> {
+  return parseConfig(configSchema(dirname(path)), await readText(path, fileKinds.configuration), path);
+}
