@@ -1,7 +1,7 @@
 import { errorMessage } from '@lic/interfaces';
 import { whyNotBuilt } from '@lic/support/build-release';
 import type { ClientUnderTest } from '../clients/client-under-test.ts';
-import { Triad } from '../servers/triad.ts';
+import { Triad, type TriadKind } from '../servers/triad.ts';
 import { Entrant } from './entrant.ts';
 import type { Player } from './player.ts';
 import { Rendezvous } from './rendezvous.ts';
@@ -82,7 +82,7 @@ class Run {
     const { scenarios } = this.#options;
     const onFakes = scenarios.filter((one) => one.triad === undefined);
     const onTriads = scenarios.filter((one) => one.triad !== undefined);
-    const playOn = (kind: TriadScenario['triad']) => this.#playOnTriad(kind, onTriads);
+    const playOn = (kind: TriadKind) => this.#playOnTriad(kind, onTriads);
     const releases = [...new Set(onTriads.map(({ triad }) => triad))].filter((kind) => typeof kind === 'object');
     const playOnFakes = () =>
       inParallel(onFakes, concurrency, (scenario) => this.#playAll(scenario, (player) => scenario.play(player)));
@@ -98,7 +98,7 @@ class Run {
     await Promise.all(this.#entrants.map(stop));
   }
 
-  async #playOnTriad(kind: TriadScenario['triad'], all: readonly TriadScenario[]): Promise<void> {
+  async #playOnTriad(kind: TriadKind, all: readonly TriadScenario[]): Promise<void> {
     const scenarios = all.filter(({ triad }) => triad === kind);
     if (scenarios.length === 0) return;
     const clients = this.#entrants.map(({ client }) => client);
@@ -125,9 +125,8 @@ class Run {
         );
       });
     } catch (error) {
-      const unplayed = scenarios.filter(
-        (one) => !this.results.some((r) => r.scenario === one && r.client === clients[0]),
-      );
+      const played = this.results.filter(({ client }) => clients.includes(client)).map(({ scenario }) => scenario);
+      const unplayed = scenarios.filter((scenario) => !played.includes(scenario));
       this.#conclude(clients, unplayed, 'failed', `The suite's own servers failed: ${errorMessage(error)}`);
     }
   }

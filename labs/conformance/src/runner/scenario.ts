@@ -1,6 +1,4 @@
-import type { LicenseFeature } from '@lic/core';
-import type { Release } from '@lic/support/releases';
-import type { Triad } from '../servers/triad.ts';
+import type { FeatureTerms, Triad, TriadKind } from '../servers/triad.ts';
 import type { Player } from './player.ts';
 
 /** What scenarios prove, as the rows of the table of clients. */
@@ -35,9 +33,6 @@ export interface FakeScenario extends Described {
   play(player: Player): Promise<void>;
 }
 
-/** The terms of a feature, version 12.0 unless they differ, and its rules in the policy. */
-export type FeatureTerms = Partial<LicenseFeature> & Pick<LicenseFeature, 'count'> & { readonly policy?: object };
-
 /** A player's view of the triad that all players share. */
 export interface Site {
   readonly triad: Triad;
@@ -51,12 +46,7 @@ export interface Site {
 
 /** A scenario against real servers. */
 export interface TriadScenario extends Described {
-  /**
-   * `shared`: scenarios run at once and leave the servers alone. Clients learn no address from these servers, so a
-   * gate can't be bypassed. `exclusive`: one scenario at a time, which may kill servers and load licenses. A release:
-   * the same with its servers.
-   */
-  readonly triad: 'shared' | 'exclusive' | Release;
+  readonly triad: TriadKind;
   /** What the triad's license has for each player. */
   readonly features: Readonly<Record<string, FeatureTerms>>;
   play(player: Player, site: Site): Promise<void>;

@@ -153,7 +153,7 @@ export const grantScenarios: readonly FakeScenario[] = [
       await expectError(product.consume('render'), 'NOT_COVERED/FEATURE');
       await product.consume('scan', { count: 10 });
       await expectError(product.consume('scan'), 'NOT_COVERED/COUNT');
-      const { consumption } = await server.untilHeard('consume', 3);
+      const consumption = server.all('consume').at(-1)?.consumption;
       const isRefunded = () => server.all('return').some(({ borrow }) => borrow === consumption);
       await player.trace.until('the refund of the refused units', isRefunded);
       const other = await player.open(await player.fake({ features: metered, lie: { feature: 'scan' } }));

@@ -4,12 +4,22 @@ import { type BookingClient, connectTo, createClient, type ServerConnection } fr
 import { joinLicenses, type LicenseFeature, parseLicense, signLicense } from '@lic/core';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { builtRelease } from '@lic/support/build-release';
+import type { Release } from '@lic/support/releases';
 import { adminTokenPath } from '@lic/support/triad-status';
 import { type ServersOptions, TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { tls } from '@lic/transport-tcp';
-import type { FeatureTerms, TriadScenario } from '../runner/scenario.ts';
 import { nextKey, rsaKey, type SigningKey, strangersKey } from './vendor-keys.ts';
+
+/**
+ * `shared`: scenarios run at once and leave the servers alone. Clients learn no address from these servers, so a gate
+ * can't be bypassed. `exclusive`: one scenario at a time, which may kill servers and load licenses. A release: the same
+ * with its servers.
+ */
+export type TriadKind = 'shared' | 'exclusive' | Release;
+
+/** The terms of a feature, version 12.0 unless they differ, and its rules in the policy. */
+export type FeatureTerms = Partial<LicenseFeature> & Pick<LicenseFeature, 'count'> & { readonly policy?: object };
 
 type NamedTerms = FeatureTerms & { readonly name: string };
 
@@ -35,7 +45,7 @@ export class Triad implements AsyncDisposable {
   }
 
   /** Starts the servers, and applies the features' rules as their policy. */
-  static async start(kind: TriadScenario['triad'], terms: readonly NamedTerms[]): Promise<Triad> {
+  static async start(kind: TriadKind, terms: readonly NamedTerms[]): Promise<Triad> {
     const otherKeys = kind === 'exclusive' ? [nextKey, strangersKey, await rsaKey()].map((key) => key.publicKey) : [];
     const features = terms.map(({ policy: _, ...feature }) => ({ version: '12.0', ...feature }));
     const triad = new Triad(
@@ -120,7 +130,7 @@ export class Triad implements AsyncDisposable {
     return signLicense({ terms, id, issuedAt, privateKeyPem: changes.key?.privateKeyPem ?? firstKey });
   }
 
-  /** Loads licenses in place of those in force, and waits until all servers have them. */
+  /** Loads licenses in place of those in force. */
   async load(...licenses: readonly string[]): Promise<void> {
     this.#hasOtherLicense = true;
     await this.#admin({ verb: 'reload', license: joinLicenses(licenses) });
@@ -183,7 +193,7 @@ export class Triad implements AsyncDisposable {
   }
 }
 
-async function setUp(kind: TriadScenario['triad'], otherKeys: readonly string[]): Promise<Partial<ServersOptions>> {
+async function setUp(kind: TriadKind, otherKeys: readonly string[]): Promise<Partial<ServersOptions>> {
   const settings = { failback: 'sticky' };
   // On a busy machine the margin keeps a seat with a short lease, and the profile keeps the leader.
   if (kind === 'shared')

@@ -34,7 +34,8 @@ export async function testServer(words: readonly string[], { terms }: TestServer
 async function featuresIn(path: string): Promise<readonly TestFeature[]> {
   const source = await readTermsFile(path);
   const terms = z.object({ features: z.unknown() }).safeParse(typeof source === 'string' ? parseYaml(source) : source);
-  return checkFeatures(terms.data?.features);
+  if (terms.data?.features === undefined) throw usageError(`The terms ${path} have no "features".`);
+  return checkFeatures(terms.data.features);
 }
 
 /** A shell gives a background job the null device as its input, whose end must not stop the server. */
