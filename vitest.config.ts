@@ -21,6 +21,7 @@ const endToEndFiles = endToEnd.map((directory) => `${directory}/*.test.ts`);
 const installations = [
   'apps/server/e2e/{installed,operations}/*.long.test.ts',
   'apps/server/e2e/python-package.long.test.ts',
+  'apps/server/e2e/c/*.long.test.ts',
 ];
 
 /** These run servers under a measured load, so no other test may run at the same time. */

@@ -6,6 +6,7 @@ import { serverDirectory } from '../bundle-command.mjs';
 import { manifestOf, packageDirectories } from '../packages.mjs';
 import { root, succeed } from '../process.mjs';
 import { binaryNotices, makeBinary } from './binary.mjs';
+import { packCClient, setCClientVersion } from './c-client.mjs';
 import { regroup } from './changelog.cjs';
 import { makeDeb } from './deb.mjs';
 import { endOfLifeWarning } from './embedded-node.mjs';
@@ -66,7 +67,7 @@ export const release = async (directory) => {
   const tarballs = await pack(directory);
   const executable = await binary(directory);
   const debs = process.platform === 'linux' ? [report(await makeDeb(directory, executable))] : [];
-  const clients = [...(await pythonClient(directory)), ...makeJavaClient(directory)];
+  const clients = [...(await pythonClient(directory)), ...makeJavaClient(directory), ...(await packCClient(directory))];
   const [license, notices, sbom] = [
     join(directory, 'LICENSE'),
     join(directory, 'THIRD-PARTY-LICENSES'),
@@ -98,5 +99,6 @@ export const bump = async () => {
   writeJson(join(root, 'package.json'), { ...manifestOf(root), version });
   write(join(root, 'clients/python/lic_client/_version.py'), `__version__ = "${version}"\n`);
   setJavaVersion(version);
+  setCClientVersion(version);
   console.log(`The version is ${version}. Add it to docs/reference/versions.md.`);
 };

@@ -40,6 +40,12 @@ test('the tests of released programs use the commits of the table', () => {
   expect(versions.slice(0, -1)).toMatchObject(listed.map(([, version, commit]) => ({ version, commit })));
 });
 
+test('the C client has the version of the packages', () => {
+  expect(declared(['clients/c/include/lic.h', 'define LIC_VERSION "[0-9.]+'], undefined)).toBe(
+    manifestOf(root).version,
+  );
+});
+
 test('the Java client has the version of the packages', () => {
   for (const [path, pattern] of javaVersions)
     expect(pattern.exec(readFileSync(path, 'utf8'))?.[0], path).toBe(manifestOf(root).version);

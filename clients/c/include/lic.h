@@ -240,7 +240,7 @@ LIC_API int64_t lic_seat_borrowed_until_ms(const lic_seat *seat);
 
 /**
  * Why the seat has ended, or NULL if it has not: `checkedIn`, `reclaimed`, `disconnected`, `revoked`, `removed`,
- * `idle`, `expired`, `sessionEnded`, `superseded`, `recovered`, or a reason of newer servers.
+ * `idle`, `expired`, `sessionEnded`, `superseded`, `recovered`, `forked`, or a reason of newer servers.
  */
 LIC_API const char *lic_seat_end_reason(const lic_seat *seat);
 

@@ -2,5 +2,19 @@ add_executable(hold ../examples/hold.c)
 target_link_libraries(hold lic::lic)
 
 # These also use the library's internals.
-add_executable(driver driver/main.c driver/commands.c)
-target_link_libraries(driver lic_objects)
+function(add_test_program name)
+  add_executable(${name} ${ARGN})
+  target_include_directories(${name} PRIVATE .)
+  target_link_libraries(${name} lic_objects)
+endfunction()
+
+file(GLOB unit_sources CONFIGURE_DEPENDS unit/*.c)
+file(GLOB api_sources CONFIGURE_DEPENDS api/*.c)
+add_test_program(driver driver/main.c driver/commands.c)
+add_test_program(unit ${unit_sources} scene.c)
+add_test_program(api ${api_sources})
+
+if(LIC_BUILD_FUZZERS)
+  add_test_program(fuzz fuzz/fuzz.c scene.c)
+  target_link_options(fuzz PRIVATE -fsanitize=fuzzer)
+endif()

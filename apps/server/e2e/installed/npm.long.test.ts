@@ -182,6 +182,15 @@ describe('a release', { timeout: buildMsMax }, () => {
     for (const end of ['class', 'java', 'html']) expect(listing).toContain(`lic/client/LicenseClient.${end}`);
   });
 
+  it('has the sources of the C client, and libraries that link', async () => {
+    await using directory = await TemporaryDirectory.make();
+    const name = `lic-c-${productVersion}`;
+    const built = `${name}-linux-${process.arch}`;
+    const script = `for archive in ${name} ${built}; do tar -xf ${await releaseDirectory()}/$archive.tar.gz; done
+      cc ${name}/examples/hold.c -I${built}/include ${built}/lib/liblic.a -o hold; ./hold 2>&1 || ls ${built}`;
+    expect(await sh(script, directory.path)).toMatch(/"vendor_keys" must be.*\bTHIRD-PARTY-LICENSES\b/s);
+  });
+
   it('has packages with a license text, a README that says how to install them, and no dead links', async () => {
     await using directory = await TemporaryDirectory.make();
     await sh(

@@ -123,7 +123,7 @@ void lic_checkin(lic_seat *seat) {
   if (seat == NULL || client_is_forked(seat->client)) return;
   lic_client *client = seat->client;
   client_lock(client);
-  bool may_wait = client->is_stopping || !thread_is_current(&client->thread);
+  bool may_wait = !thread_is_current(&client->thread);
   unlist(client, seat);
   end_seat(seat);
   while (may_wait && client->changing == seat) client_await_step(client, INFINITY);

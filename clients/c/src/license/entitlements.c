@@ -7,7 +7,7 @@
 #include "base/text.h"
 #include "license/dates.h"
 
-bool file_is_in_force(const struct json *files, const struct json *file) {
+bool is_in_force(const struct json *files, const struct json *file) {
   for (size_t i = 0; i < files->count; i++) {
     if (json_includes(json_list(&files->items[i], "supersedes"), json_text(file, "id"))) return false;
   }
@@ -102,7 +102,7 @@ static bool add_up(const struct part *one, const struct part *other) {
 bool entitlements_read(struct entitlements *entitlements, const struct json *files) {
   *entitlements = (struct entitlements){0};
   for (size_t i = 0; i < files->count; i++) {
-    if (file_is_in_force(files, &files->items[i]) && !add_parts(entitlements, &files->items[i])) return false;
+    if (is_in_force(files, &files->items[i]) && !add_parts(entitlements, &files->items[i])) return false;
   }
   if (entitlements->count == 0) return false;
   qsort(entitlements->parts, entitlements->count, sizeof *entitlements->parts, compare_parts);

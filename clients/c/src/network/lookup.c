@@ -2,6 +2,13 @@
 
 #include <stdlib.h>
 
+#ifdef _WIN32
+#include <ws2tcpip.h>
+#else
+#include <netdb.h>
+#include <sys/socket.h>
+#endif
+
 #include "base/text.h"
 #include "system/system.h"
 
@@ -56,12 +63,23 @@ struct lookup *lookup_start(const struct address *address, socket_handle waker) 
   return NULL;
 }
 
-bool lookup_is_done(struct lookup *lookup, const struct addrinfo **found) {
+bool lookup_is_done(struct lookup *lookup) {
   monitor_lock(&lookup->monitor);
   bool is_done = lookup->is_done;
-  *found = lookup->found;
   monitor_unlock(&lookup->monitor);
   return is_done;
+}
+
+size_t lookup_count(const struct lookup *lookup) {
+  size_t count = 0;
+  for (const struct addrinfo *address = lookup->found; address != NULL; address = address->ai_next) count++;
+  return count;
+}
+
+const struct addrinfo *lookup_address(const struct lookup *lookup, size_t index) {
+  const struct addrinfo *address = lookup->found;
+  for (; index > 0; index--) address = address->ai_next;
+  return address;
 }
 
 void lookup_free(struct lookup *lookup) {

@@ -13,8 +13,13 @@ struct lookup;
 /** Wakes `waker` when it is done. NULL if the system has no memory or no thread for it. */
 struct lookup *lookup_start(const struct address *address, socket_handle waker);
 
-/** Once it is done, `found` is the list of addresses, which the lookup owns, or NULL if there are none. */
-bool lookup_is_done(struct lookup *lookup, const struct addrinfo **found);
+bool lookup_is_done(struct lookup *lookup);
+
+/** How many addresses a lookup that is done has found. */
+size_t lookup_count(const struct lookup *lookup);
+
+/** It belongs to the lookup. */
+const struct addrinfo *lookup_address(const struct lookup *lookup, size_t index);
 
 /** It does not wait for the resolver. NULL is ignored. */
 void lookup_free(struct lookup *lookup);

@@ -17,7 +17,7 @@ void network_init(struct network *network, struct engine *engine, socket_handle 
 
 void network_free(struct network *network) {
   network_act(network);
-  SSL_CTX_free(network->context);
+  tls_free_context(network->context);
 }
 
 static void fail_link(struct link *link, const char *why) { link_fail(link, "NO_SERVER", why); }
@@ -27,29 +27,20 @@ static void close_socket(struct connection *connection, bool resets) {
   connection->socket = NO_SOCKET;
 }
 
-/** The next IP address to try, or NULL. Each dial begins with another, in case one of them drops packets. */
-static const struct addrinfo *next_address(struct connection *connection, const struct link *link,
-                                           const struct addrinfo *found) {
-  size_t count = 0;
-  for (const struct addrinfo *address = found; address != NULL; address = address->ai_next) count++;
-  if (connection->tried >= count) return NULL;
-  for (size_t skipped = (link->dials - 1 + connection->tried++) % count; skipped > 0; skipped--) found = found->ai_next;
-  return found;
-}
-
-/** `error` is that of the previous IP address, or 0. */
+/** Each dial begins with another IP address, in case one drops packets. `error` is that of the previous one, or 0. */
 static void connect_next(struct connection *connection, struct link *link, int error) {
-  const struct addrinfo *found = NULL;
-  if (!lookup_is_done(connection->lookup, &found)) return;
-  for (const struct addrinfo *address = NULL; (address = next_address(connection, link, found)) != NULL;) {
+  if (!lookup_is_done(connection->lookup)) return;
+  size_t count = lookup_count(connection->lookup);
+  while (connection->tried < count) {
+    size_t index = (link->dials - 1 + connection->tried++) % count;
     close_socket(connection, false);
-    error = socket_connect(&connection->socket, address);
+    error = socket_connect(&connection->socket, lookup_address(connection->lookup, index));
     if (error != 0) continue;
     link_connecting(link);
     clock_step_again(link->clock);
     return;
   }
-  fail_link(link, found == NULL ? "the host name was not found" : system_describe(error).text);
+  fail_link(link, count == 0 ? "the host name was not found" : system_describe(error).text);
 }
 
 static void dial(const struct network *network, struct connection *connection, struct link *link) {
@@ -76,7 +67,7 @@ static void flush(struct connection *connection, struct link *link) {
 static void close_connection(struct connection *connection, struct link *link) {
   if (connection->tls != NULL && !link->has_carried_session) flush(connection, link);
   close_socket(connection, link->has_carried_session);
-  SSL_free(connection->tls);
+  tls_free(connection->tls);
   lookup_free(connection->lookup);
   buffer_free(&connection->unsent);
   *connection = (struct connection){.socket = NO_SOCKET};

@@ -1,6 +1,7 @@
 #include "network/tls.h"
 
 #include <openssl/err.h>
+#include <openssl/ssl.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -18,6 +19,8 @@ SSL_CTX *tls_new_context(void) {
   return context;
 }
 
+void tls_free_context(SSL_CTX *context) { SSL_CTX_free(context); }
+
 /** A proxy may choose the server by its name. RFC 6066 allows no address there. */
 static bool announce_name(SSL *tls, const char *host) {
   bool is_address = strchr(host, ':') != NULL || text_consists_of(host, DIGITS ".");
@@ -33,6 +36,8 @@ SSL *tls_new(SSL_CTX *context, const char *host) {
   SSL_free(tls);
   return NULL;
 }
+
+void tls_free(SSL *tls) { SSL_free(tls); }
 
 bool tls_receive(SSL *tls, const char *bytes, size_t length, struct buffer *plain) {
   // SSL_get_error looks at the queue of errors, which belongs to the client's own thread.

@@ -2,17 +2,19 @@
 #ifndef LIC_NETWORK_TLS_H
 #define LIC_NETWORK_TLS_H
 
-#include <openssl/ssl.h>
+#include <openssl/types.h>
 #include <stdbool.h>
 
 #include "base/buffer.h"
 #include "license/crypto.h"
 
-/** Accepts any certificate: servers sign theirs in the welcome. Free it with SSL_CTX_free(). NULL after a failure. */
+/** Accepts any certificate: servers sign theirs in the welcome. NULL after a failure. */
 SSL_CTX *tls_new_context(void);
+void tls_free_context(SSL_CTX *context);
 
-/** Free it with SSL_free(). NULL after a failure. */
+/** NULL after a failure. */
 SSL *tls_new(SSL_CTX *context, const char *host);
+void tls_free(SSL *tls);
 
 /** Takes bytes from the socket, continues the handshake, and adds what they contain to `plain`. False if TLS ended. */
 bool tls_receive(SSL *tls, const char *bytes, size_t length, struct buffer *plain);

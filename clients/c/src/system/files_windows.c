@@ -1,7 +1,7 @@
 #include <stdlib.h>
+#include <windows.h>
 
 #include "system/files.h"
-#include "system/system.h"
 #include "system/wide.h"
 
 /** A virus scanner or an indexer may keep a new file open for a moment. */

@@ -5,18 +5,17 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #ifdef _WIN32
-#include <winsock2.h>
-#include <ws2tcpip.h>
-typedef SOCKET socket_handle;
-#define NO_SOCKET INVALID_SOCKET
+typedef uintptr_t socket_handle;
 #else
-#include <netdb.h>
-#include <sys/socket.h>
 typedef int socket_handle;
-#define NO_SOCKET (-1)
 #endif
+
+#define NO_SOCKET ((socket_handle)-1)
+
+struct addrinfo;
 
 enum {
   /** The most sockets that one wait can watch. */

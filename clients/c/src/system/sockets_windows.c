@@ -1,4 +1,6 @@
 #include <limits.h>
+#include <winsock2.h>
+#include <ws2tcpip.h>
 
 #include "base/instant.h"
 #include "system/sockets.h"

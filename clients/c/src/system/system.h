@@ -7,14 +7,8 @@
 #include "base/buffer.h"
 #include "base/instant.h"
 
-#ifdef _WIN32
-// Winsock has to come first.
-#include <winsock2.h>
-// The threads of Windows.
-#include <windows.h>
-#else
+#ifndef _WIN32
 #include <pthread.h>
-#include <sys/types.h>
 #endif
 
 /** The monotonic clock continues while the machine sleeps. */
@@ -36,8 +30,9 @@ struct system_message system_describe(int error_number);
 /** A mutex with a condition variable. */
 struct monitor {
 #ifdef _WIN32
-  SRWLOCK mutex;
-  CONDITION_VARIABLE condition;
+  // An SRWLOCK and a CONDITION_VARIABLE. Each is one pointer, which spares all users the slow windows.h.
+  void *mutex;
+  void *condition;
 #else
   pthread_mutex_t mutex;
   pthread_cond_t condition;
@@ -58,7 +53,7 @@ struct thread {
   void (*run)(void *argument);
   void *argument;
 #ifdef _WIN32
-  HANDLE handle;
+  void *handle;
   unsigned id;
 #else
   pthread_t handle;

@@ -1,5 +1,6 @@
 #include <process.h>
 #include <stdlib.h>
+#include <windows.h>
 
 #include "base/text.h"
 #include "system/system.h"
@@ -73,21 +74,23 @@ struct system_message system_describe(int error_number) {
 }
 
 void monitor_init(struct monitor *monitor) {
-  InitializeSRWLock(&monitor->mutex);
-  InitializeConditionVariable(&monitor->condition);
+  InitializeSRWLock((SRWLOCK *)&monitor->mutex);
+  InitializeConditionVariable((CONDITION_VARIABLE *)&monitor->condition);
 }
 
 void monitor_free(struct monitor *monitor) { (void)monitor; }
 
-void monitor_lock(struct monitor *monitor) { AcquireSRWLockExclusive(&monitor->mutex); }
+void monitor_lock(struct monitor *monitor) { AcquireSRWLockExclusive((SRWLOCK *)&monitor->mutex); }
 
-void monitor_unlock(struct monitor *monitor) { ReleaseSRWLockExclusive(&monitor->mutex); }
+void monitor_unlock(struct monitor *monitor) { ReleaseSRWLockExclusive((SRWLOCK *)&monitor->mutex); }
 
-void monitor_notify_all(struct monitor *monitor) { WakeAllConditionVariable(&monitor->condition); }
+void monitor_notify_all(struct monitor *monitor) {
+  WakeAllConditionVariable((CONDITION_VARIABLE *)&monitor->condition);
+}
 
 void monitor_wait(struct monitor *monitor, double timeout_ms) {
   DWORD wait_ms = (DWORD)lesser(greater(timeout_ms, 0), WAIT_MS_MAX) + 1;
-  SleepConditionVariableSRW(&monitor->condition, &monitor->mutex, wait_ms, 0);
+  SleepConditionVariableSRW((CONDITION_VARIABLE *)&monitor->condition, (SRWLOCK *)&monitor->mutex, wait_ms, 0);
 }
 
 static unsigned __stdcall run_thread(void *argument) {

@@ -1,0 +1,153 @@
+// The C client without servers: its unit tests, its fuzzer, and its formatter and linter.
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { canonicalize } from '@lic/core';
+import { cSources, missingForC, releaseBuildOfC } from '@lic/support/c-build';
+import { inRepository } from '@lic/support/repository';
+import { outputOf } from '@lic/support/shell';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import fc from 'fast-check';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { sanitizedBuild, titled } from './builds.ts';
+
+const vectors = {
+  coverage: inRepository('packages/core/vectors/coverage.json'),
+  welcomes: inRepository('packages/protocol/conversations/welcomes.json'),
+  tokens: inRepository('packages/protocol/conversations/borrow-tokens.json'),
+};
+const casesOf = (path: string): readonly Record<string, unknown>[] => JSON.parse(readFileSync(path, 'utf8'));
+
+const grant = (feature: string, checkoutSeq: number) => ({
+  ...{ id: `g${checkoutSeq}`, feature, version: '1', count: 1 },
+  ...{ leaseMs: 60_000, state: 'active', checkoutSeq },
+});
+
+/** Letters are actions of the product or the network: see clients/c/tests/fuzz/fuzz.c. */
+const sessions = [
+  [
+    ...['m', { t: 'granted', id: 1, seq: 1, epoch: 1, grant: grant('mesh', 1) }],
+    ...['s', { t: 'queued', id: 2, seq: 2, epoch: 1, place: { checkoutSeq: 2, position: 1 } }, 'x', 'p'],
+    { t: 'resumed', id: 3, epoch: 2, grants: [grant('mesh', 1), grant('solve', 2)], queue: [], ended: [] },
+    ...['pppppppp', { t: 'heartbeatAnswer', number: 1, leaseMs: 60_000, ending: [{ grant: 'g1', reason: 'idle' }] }],
+    ...[{ t: 'done', id: 4, epoch: 2 }, 'i', { t: 'ended', grants: [{ grant: 'g2', reason: 'expired' }] }],
+  ],
+  [
+    ...['r', { t: 'error', id: 1, code: 'BUSY', message: '', retryable: true }, 'p'],
+    { t: 'consumed', id: 2, epoch: 1, consumption: { feature: 'render', version: '1', count: 1, left: 9 } },
+    ...['m', { t: 'denied', id: 3, seq: 2, epoch: 1, denial: { code: 'NO_SEATS', message: '', holders: [] } }],
+    ...['s', 'a', { t: 'error', id: 4, code: 'ENDED', message: '', retryable: false }, 'p'],
+    { t: 'control', state: 'standby', term: 2, relays: true, control: { addresses: ['tls://[::1]:1'] } },
+  ],
+];
+
+/** Inputs for each target of the fuzzer, which the first letter selects. */
+function seeds(): readonly string[] {
+  const lineOf = (step: unknown) => (typeof step === 'string' ? step : JSON.stringify(step));
+  return [
+    'j{"a":[1.5e-7,true,null,"\\ud83d\\ude00\\u0000ä"],"b":{}}',
+    ...['atls://[::1]:1,7411@a:2@b # c', 'a2026-11-24T12:00:00.5Z', 'a12.0.1'],
+    'f\0\0\0\0\t\0\0\0\t\u0001{"t":"x"}\0\0\0\0\b',
+    `w${JSON.stringify(casesOf(vectors.welcomes)[0]?.['welcome'])}`,
+    `w${String(casesOf(vectors.tokens)[0]?.['token'])}`,
+    ...casesOf(vectors.coverage).map(({ licenses }) => `t${JSON.stringify(licenses)}`),
+    ...sessions.map((steps) => `s${steps.map(lineOf).join('\n')}`),
+  ];
+}
+
+const missingClang = missingForC('clang');
+
+describe.skipIf(missingClang !== '')(
+  titled('under AddressSanitizer and UndefinedBehaviorSanitizer', missingClang),
+  () => {
+    let programs: string;
+    beforeAll(async () => {
+      programs = join(await sanitizedBuild(), 'tests');
+    });
+    const unit = (...args: readonly string[]) => outputOf([join(programs, 'unit'), ...args]);
+
+    it.for(['json', 'text', 'arguments', 'engine'])('the C client passes its unit tests of %s', async (group) => {
+      expect(await unit(group)).toBe('');
+    });
+
+    it.for(Object.entries(vectors))('the C client agrees with the vectors of %s', async ([group, path]) => {
+      expect(await unit(group, path)).toBe('');
+    });
+
+    it('the C client writes the canonical form that servers sign', async () => {
+      await using directory = await TemporaryDirectory.make();
+      const random = fc.sample(fc.jsonValue({ stringUnit: 'binary' }), { seed: 1, numRuns: 300 });
+      const powers = Array.from({ length: 2_098 }, (_, index) => 2 ** (index - 1_074));
+      const values = [...random, ...powers, 1e21, 1e-7, 1e-6, { '\ufb33': 1, '😀': 2, '\0': 3, '': 4, '\u0001': 5 }];
+      const cases = values.map((value) => ({ text: JSON.stringify(value, null, 1), canonical: canonicalize(value) }));
+      writeFileSync(directory.at('cases'), JSON.stringify(cases));
+      expect(await unit('canonical', directory.at('cases'))).toBe('');
+    });
+
+    it("the C client's parsers and session withstand a fuzzer", { timeout: 300_000 }, async () => {
+      await using directory = await TemporaryDirectory.make();
+      mkdirSync(directory.at('corpus'));
+      for (const [index, seed] of seeds().entries()) writeFileSync(directory.at('corpus', String(index)), seed);
+      const runs = process.env.LIC_RUNS ?? '5000';
+      const fuzz = `'${join(programs, 'fuzz')}' -seed=1 -runs=${runs} -verbosity=0 -print_final_stats=1 corpus 2>&1`;
+      expect(await outputOf(['sh', '-c', fuzz], directory.path)).toContain(`number_of_executed_units: ${runs}`);
+    });
+  },
+);
+
+const missingLinters = missingForC('clang-format', 'clang-tidy');
+
+describe.skipIf(missingLinters !== '')(titled('the sources of the C client', missingLinters), () => {
+  const files = async (...patterns: readonly string[]) =>
+    (await outputOf(['git', 'ls-files', '-co', '--exclude-standard', ...patterns], cSources)).trim().split('\n');
+
+  it('pass clang-format', async () => {
+    const all = await files('*.c', '*.h', '*.cpp', '*.hpp');
+    expect(await outputOf(['clang-format', '--dry-run', '--Werror', ...all], cSources)).toBe('');
+  });
+
+  it('pass clang-tidy', { timeout: 600_000 }, async () => {
+    // The files for Windows get the warnings of mingw-w64 instead.
+    const forLinux = await files('*.c', ':!*windows.c');
+    const flags = ['-std=c11', '-D_DEFAULT_SOURCE', '-DLIC_BUNDLE_OPENSSL', '-Iinclude', '-Isrc', '-Itests'];
+    expect(await outputOf(['nice', 'clang-tidy', '--quiet', ...forLinux, '--', ...flags], cSources)).toBe('');
+  });
+});
+
+const missingTools = missingForC('nm', 'size');
+
+describe.skipIf(missingTools !== '')(titled('the libraries of the C client', missingTools), () => {
+  let build: string;
+  beforeAll(async () => {
+    build = await releaseBuildOfC();
+  });
+  const run = (script: string) => outputOf(['bash', '-ec', script], build);
+  const objects = 'CMakeFiles/lic_objects.dir/src/*/*.o';
+
+  it.for(['--dynamic prefix/lib/liblic.so', '--extern-only prefix/lib/liblic.a'])(
+    'show the functions of the header, and nothing else: nm %s',
+    async (library) => {
+      const declared = readFileSync(join(cSources, 'include/lic.h'), 'utf8').match(/(?<=^LIC_API .*?)lic_\w+(?=\()/gm);
+      const shown = await run(`nm --defined-only ${library}`);
+      expect(shown.match(/(?<=^\w+ \w )\S+/gm)?.toSorted()).toEqual(declared?.toSorted());
+    },
+  );
+
+  it('have no global variables', async () => {
+    const sizes = (await run(`size -A ${objects}`)).match(/(?<=^\.(?:t?data|t?bss)(?!\.rel\.ro)\S* +)\d+/gm);
+    expect(new Set(sizes)).toEqual(new Set(['0']));
+  });
+
+  it('call nothing that exits, prints or handles signals', async () => {
+    const called = (await run(`nm --undefined-only ${objects}`)).match(/(?<= U )\S+/g);
+    expect(called).toContain('pthread_create');
+    const forbidden = /^_*(at)?exit$|abort|assert|^(__)?v?f?printf|puts|perror|^std(out|err)$|^sig(nal|action)$|atfork/;
+    expect(called?.filter((name) => forbidden.test(name))).toEqual([]);
+  });
+
+  it('do no I/O in their logic', async () => {
+    const pure = 'CMakeFiles/lic_objects.dir/src/{base,json,license,logic}/*.o';
+    const outside = /^(system|socket|sockets|file|network|monitor|thread|tls|pthread)_|^(clock_gettime|time|getenv)$/;
+    const called = (await run(`nm --undefined-only ${pure}`)).match(/(?<= U )\S+/g);
+    expect(called?.filter((name) => outside.test(name))).toEqual([]);
+  });
+});

@@ -1,0 +1,169 @@
+// Programs that use the C client, against one real triad.
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { cSources, installedC, missingForC } from '@lic/support/c-build';
+import { freeBasePort } from '@lic/support/free-ports';
+import { runLic } from '@lic/support/run-lic';
+import { outputOf } from '@lic/support/shell';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { TriadUnderTest } from '@lic/support/triad-under-test';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Wine, windowsPath } from '../windows/wine.ts';
+import { missingForWindows, sanitizedBuild, threadsBuild, titled, windowsBuild, windowsOpenssl } from './builds.ts';
+
+const features = [
+  { name: 'solve', count: 5 },
+  { name: 'one', count: 1, leaseSeconds: 86_400 },
+  { name: 'many', count: 100, borrow: { longestSeconds: 86_400, countMax: 100 } },
+  { name: 'render', count: 1_000, metered: 'once' },
+  { name: 'brief', count: 1, leaseSeconds: 10 },
+].map((feature) => ({ version: '1.0', ...feature }));
+
+/** The shortest use of the client. Its `fail` is also a name inside the library. */
+const shortestProgram = `#include <lic.h>
+#include <stdio.h>
+#include <stdlib.h>
+void fail(const char *message) { puts(message); exit(1); }
+int more(void) { static int steps; return steps++ == 0; }
+void step(int cores) { printf("%d\\n", cores); }
+int main(void) {
+lic_client *client; lic_seat *seat; lic_error error;
+lic_options options = { .size = sizeof options, .vendor = "acme", .vendor_keys = KEY };
+lic_request request = { .size = sizeof request, .feature = "solve", .count = 8, .count_min = 2, .wait_ms = 60000 };
+if (lic_open(&options, &client, &error) || lic_checkout(client, &request, &seat, &error)) fail(error.message);
+while (more() && lic_holds(seat)) step(lic_seat_count(seat));
+lic_checkin(seat);
+}`;
+
+const readmeOutput = 'step 1 on 5 cores\nstep 2 on 5 cores\n';
+const missing = missingForC('clang', 'pkg-config');
+
+let directory: TemporaryDirectory;
+let triad: TriadUnderTest;
+let variables: Readonly<Record<string, string>>;
+
+/** Runs a script, whose standard error counts as output. */
+function run(script: string, more: Readonly<Record<string, string>> = {}): Promise<string> {
+  const assignments = Object.entries({ ...variables, ...more }).map(([name, value]) => `${name}=${value}`);
+  return outputOf(['env', ...assignments, 'bash', '-ec', `exec 2>&1; ${script}`], directory.path);
+}
+
+describe.skipIf(missing !== '')(titled('the C client', missing), () => {
+  beforeAll(async () => {
+    directory = await TemporaryDirectory.make();
+    // With long timeouts, leadership does not move on a busy machine.
+    triad = await TriadUnderTest.start(features, ['profile=wan'], 'tls');
+    writeFileSync(directory.at('policy'), JSON.stringify({ policy: 1, features: { brief: { idle: '1s' } } }));
+    await triad.healthyLeader();
+    const applied = await runLic(['policy', 'apply', directory.at('policy'), '--dir', triad.triadPath]);
+    expect(applied).toMatchObject({ code: 0 });
+    const [, program = ''] = /```c\n(.*?)```/s.exec(readFileSync(join(cSources, 'README.md'), 'utf8')) ?? [];
+    writeFileSync(directory.at('solver.c'), program.replace('ed25519:…', triad.vendorKey));
+    variables = {
+      LIC_SERVERS: triad.addresses('tls').join(','),
+      LIC_VENDOR_KEY: triad.vendorKey,
+      LIC_DEAD_SERVER: `127.0.0.1:${await freeBasePort()}`,
+    };
+  });
+  afterAll(async () => {
+    await triad[Symbol.asyncDispose]();
+    await directory[Symbol.asyncDispose]();
+  });
+
+  describe('once it is installed', () => {
+    let paths: Readonly<Record<string, string>>;
+    beforeAll(async () => {
+      const prefix = await installedC();
+      paths = { PKG_CONFIG_PATH: join(prefix, 'lib/pkgconfig'), LD_LIBRARY_PATH: join(prefix, 'lib') };
+      await run('cc -std=c11 -Wall -Wextra -Werror solver.c $(pkg-config --cflags --libs lic) -o solver', paths);
+      await run(`cmake -S '${cSources}/tests/host' -B host -G Ninja -DCMAKE_PREFIX_PATH='${prefix}'; ninja -C host`);
+    });
+
+    it('runs the program of its README', async () => {
+      expect(await run('./solver', paths)).toBe(readmeOutput);
+    });
+
+    it('needs no lic_close before a program exits', async () => {
+      writeFileSync(directory.at('shortest.c'), `#define KEY "${triad.vendorKey}"\n${shortestProgram}`);
+      const flags = '$(pkg-config --cflags lic) -Wl,-Bstatic $(pkg-config --static --libs lic) -Wl,-Bdynamic';
+      const script = `cc -std=c11 -Wall -Wextra -Wpedantic -Werror shortest.c ${flags} -o shortest; ./shortest; ./shortest`;
+      expect(await run(script, paths)).toBe('5\n5\n');
+    });
+
+    it('tells a user who names a server without TLS what to write', async () => {
+      const output = await run('./solver || echo exit $?', { ...paths, LIC_SERVERS: 'tcp://127.0.0.1' });
+      expect(output).toMatch(/only with TLS.* LIC_SERVERS\. \(ADDRESS_INVALID\)\nexit 4\n$/);
+    });
+
+    it('reads a list of servers that PowerShell has written, and no configuration of OpenSSL', async () => {
+      mkdirSync(directory.at('acme'));
+      writeFileSync(directory.at('acme/license-servers.conf'), `\ufeff${triad.basePort}@127.0.0.1\r\n`, 'utf16le');
+      // With this file, OpenSSL would find no algorithm.
+      writeFileSync(directory.at('ssl.cnf'), 'openssl_conf=a\n[a]\nalg_section=b\n[b]\ndefault_properties=fips=yes\n');
+      const settings = { LIC_SERVERS: '', XDG_CONFIG_HOME: directory.path, OPENSSL_CONF: 'ssl.cnf' };
+      expect(await run('./solver', { ...paths, ...settings })).toBe(readmeOutput);
+    });
+
+    it.for([
+      ['shares nothing with the OpenSSL of a program that links it dynamically', 'host-shared openssl'],
+      ['shares nothing with the OpenSSL of a program that links it statically', 'host-static openssl'],
+      ['has one thread, which takes no signals, and descriptors that are closed on exec', 'host-shared process'],
+      ["leaves the parent's seats alone in a forked child", 'host-shared fork'],
+      ['holds nothing after a suspend or a jump of the clock, and asks the servers at once', 'host-shared suspend'],
+    ])('%s', async ([, command]) => {
+      expect(await run(`host/${command}`)).toBe('');
+    });
+  });
+
+  describe.for([
+    ['AddressSanitizer and UndefinedBehaviorSanitizer', sanitizedBuild],
+    ['ThreadSanitizer', threadsBuild],
+  ] as const)('under %s', ([, build]) => {
+    let program: string;
+    beforeAll(async () => {
+      program = join(await build(), 'tests/api');
+    });
+
+    it.for(['threads', 'borrows'])('passes its tests of %s, with a host name to look up', async (group) => {
+      // The sanitizers of these compilers can crash where the kernel places mappings very randomly.
+      const command = `setarch --addr-no-randomize '${program}' ${group}`;
+      expect(await run(command, { LIC_SERVERS: `localhost:${triad.basePort}` })).toBe('');
+    });
+  });
+
+  const missingWine = missingForWindows();
+
+  describe.skipIf(missingWine !== '')(titled('on Windows, under Wine', missingWine), () => {
+    let build: string;
+    let wine: Wine;
+    beforeAll(async () => {
+      build = await windowsBuild();
+      mkdirSync(directory.at('wine'));
+      wine = new Wine(directory.at('wine'));
+      const path = [join(build, 'prefix/bin'), join(windowsOpenssl, 'bin')].map(windowsPath).join(';');
+      Object.assign(wine.env, variables, { WINEPATH: path, LIC_SERVERS: `localhost:${triad.basePort}` });
+      await wine.boot();
+    }, 900_000);
+    afterAll(() => wine.shutDown());
+
+    it.for([
+      ['the DLL', '$(pkg-config --libs lic)'],
+      ['the static library', '-Wl,-Bstatic $(pkg-config --static --libs lic)'],
+    ])('runs the program of its README with %s', async ([, libraries]) => {
+      const compile = `x86_64-w64-mingw32-gcc solver.c $(pkg-config --cflags lic) -L'${windowsOpenssl}/lib' ${libraries}`;
+      await run(`${compile} -o wine/solver.exe`, { PKG_CONFIG_PATH: join(build, 'prefix/lib/pkgconfig') });
+      expect(await wine.run('solver.exe')).toEqual({ code: 0, output: readmeOutput.replaceAll('\n', '\r\n') });
+    });
+
+    it('exports only its own functions', async () => {
+      const table = await run(`x86_64-w64-mingw32-objdump -p '${build}/prefix/bin/liblic.dll'`);
+      const names = table.match(/(?<=^\t\[ *\d+\] )[A-Za-z_]\w*$/gm);
+      expect(names).toContain('lic_open');
+      expect(names?.filter((name) => !name.startsWith('lic_'))).toEqual([]);
+    });
+
+    it.for(['threads', 'borrows'])('passes its tests of %s', async (group) => {
+      expect(await wine.run(join(build, 'tests/api.exe'), group)).toEqual({ code: 0, output: '' });
+    });
+  });
+});

@@ -1,0 +1,34 @@
+// Tests of the public functions against real servers, which LIC_SERVERS and LIC_VENDOR_KEY name. They have the features
+// `one` (1 seat), `many` (100 seats that may be borrowed), `render` (units) and `brief` (idle after a second).
+#ifndef LIC_TESTS_API_API_H
+#define LIC_TESTS_API_API_H
+
+#include "base/failure.h"
+#include "check.h"
+#include "lic.h"
+#include "system/system.h"
+
+/** A client that is patient with a busy machine. `servers` may be NULL. */
+lic_client *open_client(const char *servers);
+
+lic_request request_for(const char *feature);
+
+/** The checkout has to succeed. */
+lic_seat *take(lic_client *client, const lic_request *request);
+
+/** A count that other threads wait for. */
+struct signal {
+  struct monitor monitor;
+  int count;
+};
+
+void signal_init(struct signal *signal);
+void signal_raise(struct signal *signal);
+
+/** Waits for the count, and frees the signal. */
+void signal_await(struct signal *signal, int count);
+
+void test_threads(void);
+void test_borrows(void);
+
+#endif

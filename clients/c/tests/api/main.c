@@ -1,0 +1,46 @@
+// Runs one group of tests: api threads|borrows. It writes its files into the working directory.
+#include "api.h"
+
+lic_client *open_client(const char *servers) {
+  lic_options options = {.size = sizeof options, .vendor = "acme", .servers = servers, .timeout_ms = 60000};
+  options.vendor_keys = getenv("LIC_VENDOR_KEY");
+  lic_client *client = NULL;
+  lic_error error;
+  CHECK_FOR(error.message, lic_open(&options, &client, &error) == LIC_OK);
+  return client;
+}
+
+lic_request request_for(const char *feature) { return (lic_request){.size = sizeof(lic_request), .feature = feature}; }
+
+lic_seat *take(lic_client *client, const lic_request *request) {
+  lic_seat *seat = NULL;
+  lic_error error;
+  CHECK_FOR(error.message, lic_checkout(client, request, &seat, &error) == LIC_OK);
+  return seat;
+}
+
+void signal_init(struct signal *signal) {
+  monitor_init(&signal->monitor);
+  signal->count = 0;
+}
+
+void signal_raise(struct signal *signal) {
+  monitor_lock(&signal->monitor);
+  signal->count++;
+  monitor_notify_all(&signal->monitor);
+  monitor_unlock(&signal->monitor);
+}
+
+void signal_await(struct signal *signal, int count) {
+  monitor_lock(&signal->monitor);
+  while (signal->count < count) monitor_wait(&signal->monitor, INFINITY);
+  monitor_unlock(&signal->monitor);
+  monitor_free(&signal->monitor);
+}
+
+int main(int argc, char **argv) {
+  CHECK(argc == 2 && (text_equal(argv[1], "threads") || text_equal(argv[1], "borrows")));
+  if (text_equal(argv[1], "threads")) test_threads();
+  if (text_equal(argv[1], "borrows")) test_borrows();
+  return EXIT_SUCCESS;
+}

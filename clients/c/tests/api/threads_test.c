@@ -1,0 +1,108 @@
+#include "api.h"
+
+enum { THREADS = 8, ROUNDS = 4 };
+
+struct worker {
+  struct thread thread;
+  lic_client *client;
+  lic_seat *shared;
+  lic_canceller *canceller;
+  struct signal *signal;
+  lic_error error;
+};
+
+static void work(void *argument) {
+  const struct worker *worker = argument;
+  lic_request many = request_for("many");
+  lic_request render = request_for("render");
+  for (int round = 0; round < ROUNDS; round++) {
+    lic_seat *seat = take(worker->client, &many);
+    // The struct of a newer header, whose last member this library does not know.
+    struct {
+      lic_consumption known;
+      int64_t added;
+    } used = {{.size = sizeof used}, -1};
+    CHECK(lic_consume(worker->client, &render, &used.known, NULL) == LIC_OK && used.known.count == 1 &&
+          used.added == 0);
+    lic_seat_active(worker->shared);
+    CHECK(lic_holds(seat) && lic_holds(worker->shared) && lic_seat_end_reason(seat) == NULL);
+    lic_checkin(seat);
+  }
+}
+
+static void threads_share_a_client_and_a_seat(lic_client *client, lic_seat *shared) {
+  struct worker workers[THREADS];
+  for (size_t i = 0; i < THREADS; i++) {
+    workers[i] = (struct worker){.client = client, .shared = shared};
+    CHECK(thread_start(&workers[i].thread, work, &workers[i]));
+  }
+  for (size_t i = 0; i < THREADS; i++) thread_join(&workers[i].thread);
+}
+
+static void note_queued(void *signal, int32_t position) {
+  CHECK(position >= 1);
+  signal_raise(signal);
+}
+
+static void wait_in_queue(void *argument) {
+  struct worker *worker = argument;
+  lic_request request = request_for("one");
+  request.wait_ms = 600000;
+  request.canceller = worker->canceller;
+  request.on_queued = note_queued;
+  request.context = worker->signal;
+  lic_checkout(worker->client, &request, &worker->shared, &worker->error);
+}
+
+static void cancelling_and_closing_end_a_wait(void) {
+  struct signal queued;
+  signal_init(&queued);
+  lic_client *client = open_client(NULL);
+  struct worker workers[2] = {{.client = client, .signal = &queued, .canceller = lic_canceller_new(client)},
+                              {.client = client, .signal = &queued}};
+  for (size_t i = 0; i < 2; i++) CHECK(thread_start(&workers[i].thread, wait_in_queue, &workers[i]));
+  signal_await(&queued, 2);
+  lic_cancel(workers[0].canceller);
+  thread_join(&workers[0].thread);
+  lic_close(client);
+  thread_join(&workers[1].thread);
+  CHECK(failure_is(&workers[0].error, "CANCELLED") && failure_is(&workers[1].error, "CLOSED"));
+  lic_cancel(workers[0].canceller);
+  lic_canceller_free(workers[0].canceller);
+}
+
+static void check_in_when_ended(void *argument, lic_seat *seat, lic_state state) {
+  struct worker *worker = argument;
+  if (state != LIC_ENDED) return;
+  lic_request request = request_for("many");
+  CHECK(text_equal(lic_seat_end_reason(seat), "idle") && !lic_holds(seat));
+  CHECK(lic_checkout(worker->client, &request, &worker->shared, NULL) == LIC_INVALID);
+  lic_checkin(seat);
+  signal_raise(worker->signal);
+}
+
+static void a_callback_may_check_in_but_not_wait(lic_client *client) {
+  struct signal ended;
+  signal_init(&ended);
+  struct worker worker = {.client = client, .signal = &ended};
+  lic_request request = request_for("brief");
+  request.on_change = check_in_when_ended;
+  request.context = &worker;
+  lic_seat_active(take(client, &request));
+  signal_await(&ended, 1);
+}
+
+void test_threads(void) {
+  lic_client *client = open_client(NULL);
+  lic_request one = request_for("one");
+  one.wait_ms = 600000;
+  lic_seat *seat = take(client, &one);
+  threads_share_a_client_and_a_seat(client, seat);
+  cancelling_and_closing_end_a_wait();
+  a_callback_may_check_in_but_not_wait(client);
+  lic_close(client);
+  // A seat outlives its client.
+  CHECK(!lic_holds(seat) && text_equal(lic_seat_end_reason(seat), "checkedIn"));
+  CHECK(text_equal(lic_seat_feature(seat), "one") && lic_seat_licensee(seat)[0] != '\0');
+  lic_checkin(seat);
+}

@@ -1,0 +1,113 @@
+#include "scene.h"
+
+#include <string.h>
+
+#include "check.h"
+
+enum { HEADER_BYTES = 5, STEPS_MAX = 100 };
+
+static const char files[] =
+    "[{\"id\":\"L1\",\"licensee\":\"Contoso\",\"servers\":[{\"key\":\"server\"}],\"features\":["
+    "{\"name\":\"solve\",\"version\":\"1\",\"count\":4,\"sharedBy\":[\"display\"],\"sharersMax\":2},"
+    "{\"name\":\"mesh\",\"version\":\"1\",\"count\":2,\"expiresAt\":\"2030-01-01\"},"
+    "{\"name\":\"render\",\"version\":\"1\",\"count\":10,\"metered\":\"once\"}]}]";
+
+struct scene *scene_new(void) {
+  static const struct address_list addresses = {{{"lic1.example.com", 7411}}, 1};
+  static const struct identity identity = {.user = "ann", .host = "desk"};
+  struct scene *scene = calloc(1, sizeof *scene);
+  struct license *license = calloc(1, sizeof *license);
+  CHECK(scene != NULL && license != NULL);
+  CHECK(json_parse(&license->files, files, strlen(files), JSON_LICENSE));
+  CHECK(entitlements_read(&license->entitlements, &license->files));
+  scene->trust.licenses = license;
+  engine_init(&scene->engine, &scene->trust, &identity, &addresses);
+  scene->engine.clock.now = (struct instant){.monotonic_ms = 1e6, .wall_ms = 1.8e12};
+  return scene;
+}
+
+void scene_free(struct scene *scene) {
+  engine_free(&scene->engine);
+  trust_free(&scene->trust);
+  buffer_free(&scene->sent);
+  free(scene);
+}
+
+struct link *scene_link(struct scene *scene) {
+  return &scene->engine.servers.links[0];
+}
+
+static void read_outbox(struct scene *scene, struct buffer *outbox) {
+  while (outbox->length > 0) {
+    size_t length = 0;
+    for (size_t i = 0; i < 4; i++) length = length << 8U | (unsigned char)outbox->bytes[i];
+    buffer_add(&scene->sent, outbox->bytes + HEADER_BYTES, length);
+    buffer_add_char(&scene->sent, '\n');
+    buffer_drop(outbox, HEADER_BYTES + length);
+  }
+}
+
+/** Plays the network layer and the handshake. Other addresses never answer. */
+static void act(struct scene *scene, struct link *link) {
+  read_outbox(scene, &link->outbox);
+  if (link->stage == LINK_CLOSING) link_closed(link);
+  if (link->stage != LINK_DIALING || !address_equal(&link->address, &scene_link(scene)->address)) return;
+  link->stage = LINK_TRUSTED;
+  link->stage_until_ms = INFINITY;
+  link->view = (struct server_view){.key = "server",
+                                    .license = scene->trust.licenses,
+                                    .repeat_after_ms = 250,
+                                    .lease_ms = 60000,
+                                    .state = "in-control"};
+  link_forgive(link);
+  clock_step_again(link->clock);
+}
+
+void scene_step(struct scene *scene) {
+  struct engine *engine = &scene->engine;
+  buffer_free(&scene->sent);
+  int steps = 0;
+  do {
+    CHECK_FOR("the engine does not come to rest", steps++ < STEPS_MAX);
+    engine_step(engine);
+    for (size_t i = 0; i < engine_link_count(engine); i++) act(scene, engine_link(engine, i));
+  } while (engine->clock.wake_at_ms <= engine->clock.now.monotonic_ms);
+}
+
+void scene_pass(struct scene *scene, double ms) {
+  scene->engine.clock.now.monotonic_ms += ms;
+  scene->engine.clock.now.wall_ms += ms;
+  scene_step(scene);
+}
+
+void scene_receive(struct scene *scene, const char *message, size_t length) {
+  struct link *link = scene_link(scene);
+  unsigned char header[HEADER_BYTES] = {[4] = 1};
+  for (unsigned i = 0; i < 4; i++) header[i] = (unsigned char)(length >> (24 - 8 * i));
+  if (link->stage == LINK_TRUSTED) {
+    buffer_add(&link->inbox, header, sizeof header);
+    buffer_add(&link->inbox, message, length);
+    engine_link_received(&scene->engine, link);
+  }
+  scene_step(scene);
+}
+
+void scene_say(struct scene *scene, const char *message) {
+  struct buffer text = {0};
+  for (; *message != '\0'; message++) buffer_add(&text, *message == '\'' ? "\"" : message, 1);
+  scene_receive(scene, buffer_text(&text), text.length);
+  buffer_free(&text);
+}
+
+struct call *scene_call(struct scene *scene, enum call_kind kind, const char *feature, double wait_ms) {
+  struct call *call = call_new(kind, 1);
+  CHECK(call != NULL);
+  call->items[0].wanted = (struct wanted){.count = 1, .count_min = 1, .display = ":0"};
+  text_copy(call->items[0].wanted.feature, NAME_SIZE, feature);
+  call->has_caller = true;
+  call->timeout_ms = 10000;
+  call->wait_ms = wait_ms;
+  engine_begin(&scene->engine, call);
+  scene_step(scene);
+  return call;
+}

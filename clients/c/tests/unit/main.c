@@ -1,0 +1,44 @@
+// Runs one group of unit tests: unit GROUP [FILE_OF_VECTORS]
+#include "base/text.h"
+#include "check.h"
+#include "license/crypto.h"
+#include "system/files.h"
+#include "unit.h"
+
+enum { VECTOR_BYTES_MAX = 16 * 1024 * 1024 };
+
+static void test_cases(const char *path, void (*test_case)(const struct json *)) {
+  struct buffer text = {0};
+  struct json cases;
+  CHECK_FOR(path, file_read(path, VECTOR_BYTES_MAX, &text) == 0);
+  CHECK_FOR(path, json_parse(&cases, buffer_text(&text), text.length, JSON_MESSAGE) && cases.count > 0);
+  for (size_t i = 0; i < cases.count; i++) test_case(&cases.items[i]);
+  json_free(&cases);
+  buffer_free(&text);
+}
+
+int main(int argc, char **argv) {
+  static const struct {
+    const char *name;
+    void (*test)(void);
+    void (*test_case)(const struct json *);
+  } groups[] = {
+      {"json", test_json, NULL},
+      {"text", test_text, NULL},
+      {"arguments", test_arguments, NULL},
+      {"engine", test_engine, NULL},
+      {"canonical", NULL, test_canonical_case},
+      {"coverage", NULL, test_coverage_case},
+      {"welcomes", NULL, test_welcome_case},
+      {"tokens", NULL, test_token_case},
+  };
+  CHECK(crypto_start());
+  for (size_t i = 0; argc > 1 && i < sizeof groups / sizeof *groups; i++) {
+    if (!text_equal(groups[i].name, argv[1]) || argc != (groups[i].test == NULL ? 3 : 2)) continue;
+    if (groups[i].test != NULL) groups[i].test();
+    if (groups[i].test_case != NULL) test_cases(argv[2], groups[i].test_case);
+    return EXIT_SUCCESS;
+  }
+  fputs("Usage: unit GROUP [FILE_OF_VECTORS]\n", stderr);
+  return EXIT_FAILURE;
+}

@@ -1,0 +1,18 @@
+// The groups of unit tests. Those with an argument check the cases of a file of vectors.
+#ifndef LIC_TESTS_UNIT_UNIT_H
+#define LIC_TESTS_UNIT_UNIT_H
+
+#include "json/json.h"
+
+void test_json(void);
+void test_text(void);
+void test_arguments(void);
+void test_engine(void);
+
+/** Each case has a `text` and its `canonical` form. */
+void test_canonical_case(const struct json *vector);
+void test_coverage_case(const struct json *vector);
+void test_welcome_case(const struct json *vector);
+void test_token_case(const struct json *vector);
+
+#endif
