@@ -18,7 +18,7 @@ if(LIC_BUNDLE_OPENSSL)
   set(bundled "${OPENSSL_SSL_LIBRARY}" "${OPENSSL_CRYPTO_LIBRARY}")
 endif()
 if(WIN32)
-  # Without the directives that export the functions from a DLL.
+  # The directives would export the functions from the program. The linker needs mingw's .refptr symbols to be global.
   set(localize --remove-section=.drectve --keep-global-symbol=.refptr.*)
 else()
   # -d turns OpenSSL's common symbols into definitions, which can be local.

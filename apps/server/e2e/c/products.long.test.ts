@@ -148,7 +148,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
 
     it.for([
       ['the DLL', '$(pkg-config --libs lic)'],
-      ['the static library', '-Wl,-Bstatic $(pkg-config --static --libs lic)'],
+      ['the static library', '$(pkg-config --variable=libdir lic)/liblic.a $(pkg-config --static --libs lic)'],
     ])('runs the program of its README with %s', async ([, libraries]) => {
       const compile = `x86_64-w64-mingw32-gcc solver.c $(pkg-config --cflags lic) -L'${windowsOpenssl}/lib' ${libraries}`;
       await run(`${compile} -o wine/solver.exe`, { PKG_CONFIG_PATH: join(build, 'prefix/lib/pkgconfig') });

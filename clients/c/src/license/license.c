@@ -6,6 +6,7 @@
 #include "base/failure.h"
 #include "json/shape.h"
 #include "json/write.h"
+#include "license/known_keys.h"
 
 static const struct field server_shape[] = {{"key", FIELD_NAME, FIELD_REQUIRED, NULL}, {0}};
 static const struct field signature_shape[] = {{"value", FIELD_TEXT, FIELD_REQUIRED, NULL}, {0}};
@@ -30,7 +31,7 @@ static bool parse_files(struct json *files, const char *text) {
   while (files->count < LICENSE_FILES_MAX) {
     struct json *file = &files->items[files->count++];
     if (!json_parse_next(file, &text, end, JSON_LICENSE)) return false;
-    if (!json_has_shape(file, file_shape) || json_number(file, "lic") != 1) return false;
+    if (!json_has_shape(file, file_shape)) return false;
     if (text == end) return true;
   }
   return false;
@@ -98,6 +99,9 @@ static bool check_files(const struct json *files, const char *vendor_keys, lic_e
   for (size_t i = 0; i < files->count; i++) {
     if (!is_signed(&files->items[i], vendor_keys)) {
       return fail(error, "LICENSE_SIGNATURE", "its license is not signed by this product's vendor");
+    }
+    if (json_number(&files->items[i], "lic") != 1 || !known_keys_cover(&files->items[i])) {
+      return fail(error, "LICENSE_INVALID", "its license has terms that this product is too old for");
     }
     for (size_t j = 0; j < i; j++) {
       if (belong_together(&files->items[i], &files->items[j])) continue;

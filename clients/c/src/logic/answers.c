@@ -44,6 +44,13 @@ static void set_details(lic_error *error, const struct json *facts) {
   }
 }
 
+static void note_ending(struct holding *holding, const struct json *grant) {
+  if (!json_is(grant, "state", "ending")) return;
+  const struct json *why = json_member(grant, "ending");
+  holding->is_ending = true;
+  holding_end(holding, json_text(why, "reason"), json_text(why, "note"));
+}
+
 /** Returns false, with the cause in `error`, if the grant can't be kept. */
 static bool hold_grant(struct calls *calls, struct item *item, const struct json *grant, const struct origin *origin,
                        lic_error *error) {
@@ -53,11 +60,7 @@ static bool hold_grant(struct calls *calls, struct item *item, const struct json
   }
   item->holding = holdings_add(calls->holdings, &item->wanted, grant, origin);
   if (item->holding == NULL) return fail_without_memory(error);
-  if (json_is(grant, "state", "ending")) {
-    const struct json *why = json_member(grant, "ending");
-    item->holding->is_ending = true;
-    holding_end(item->holding, json_text(why, "reason"), json_text(why, "note"));
-  }
+  note_ending(item->holding, grant);
   return true;
 }
 
@@ -69,7 +72,7 @@ static struct item *item_of(struct call *call, const struct json *grant) {
 
 static bool has_all_grants(const struct call *call) {
   for (size_t i = 0; i < call->item_count; i++) {
-    if (call->items[i].holding == NULL) return false;
+    if (call->items[i].holding == NULL || call->items[i].holding->is_ending) return false;
   }
   return true;
 }
@@ -89,7 +92,7 @@ static void take_grants(struct calls *calls, struct call *call, const struct jso
     call->error = error;
     calls_abandon(calls, call);
   } else if (call->has_result || !has_all_grants(call)) {
-    // The answer to a repeat has only the grants that still exist.
+    // The answer to a repeat has only the grants that still exist, and those may be ending.
     calls_give_back(calls, call);
     calls_repeat(calls, call);
   } else {
@@ -232,10 +235,7 @@ static void resume_holding(const struct calls *calls, struct holding *holding, c
   if (named[0] == '\0') named = json_text(answer, "licenseHash");
   holding->origin = origin_of(calls->holdings->issuer, holding->cover.license == NULL ? named : NULL);
   holding->lease_ms = lesser(holding->lease_ms, json_number(grant, "leaseMs"));
-  if (!json_is(grant, "state", "ending")) return;
-  const struct json *why = json_member(grant, "ending");
-  holding->is_ending = true;
-  holding_end(holding, json_text(why, "reason"), json_text(why, "note"));
+  note_ending(holding, grant);
 }
 
 static void resume_queued(struct calls *calls, struct call *call, const struct json *answer) {

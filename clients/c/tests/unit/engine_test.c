@@ -92,6 +92,16 @@ static void a_grant_that_crosses_the_cancellation_is_given_back(struct scene *sc
   CHECK(has_sent(scene, "\"checkin\"") && has_sent(scene, "\"g1\""));
 }
 
+static void a_grant_that_arrives_as_ending_is_acknowledged_and_asked_for_again(struct scene *scene) {
+  const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 0);
+  scene_say(scene,
+            "{'t':'granted','id':1,'seq':1,'epoch':1,'grant':{'id':'g1','feature':'solve','version':'1','count':1,"
+            "'leaseMs':60000,'state':'ending','checkoutSeq':1}}");
+  CHECK(has_sent(scene, "\"acknowledge\""));
+  scene_say(scene, "{'t':'done','id':2,'seq':2,'epoch':1}");
+  CHECK(!call->has_result && has_sent(scene, "\"checkout\""));
+}
+
 static void a_checkout_waits_for_the_servers_to_open(struct scene *scene) {
   const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 60000);
   scene_say(scene,
@@ -140,6 +150,7 @@ void test_engine(void) {
       a_denial_extends_no_lease,
       a_grant_may_overtake_its_place_in_the_queue,
       a_grant_that_crosses_the_cancellation_is_given_back,
+      a_grant_that_arrives_as_ending_is_acknowledged_and_asked_for_again,
       a_checkout_waits_for_the_servers_to_open,
       a_busy_server_is_asked_again_and_keeps_its_connection,
       units_are_refunded_if_the_answer_comes_too_late,
