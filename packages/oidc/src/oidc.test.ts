@@ -1,8 +1,11 @@
-import { runtime } from '@lic/runtime';
+import { runtime as real } from '@lic/runtime';
 import { describe, expect, it } from 'vitest';
 import { oidc } from './oidc.ts';
 import { providerLimits } from './provider-fetch.ts';
 import { startScriptedProvider } from './testing/scripted-provider.ts';
+
+/** Its timers never fire, so a busy machine causes no timeout. */
+const runtime: typeof real = { ...real, setTimer: () => ({ cancel() {} }) };
 
 const uri = 'http://127.0.0.1/callback';
 const request = { uri, state: 'state-1', challenge: 'challenge-1' };
@@ -104,4 +107,14 @@ it.each([
   provider.script.metadata = metadata;
   const error = { code: 'PROVIDER_UNREACHABLE', message: expect.stringContaining(reason) };
   await expect(plugIn(provider.issuer).startRedirect('bound', request)).rejects.toMatchObject(error);
+});
+
+it('gives up on a provider that does not answer in time', async () => {
+  using provider = await startScriptedProvider();
+  const setTimer: typeof runtime.setTimer = (_delayMs, callback) => {
+    queueMicrotask(callback);
+    return { cancel() {} };
+  };
+  const starting = plugIn(provider.issuer, { ...runtime, setTimer }).startRedirect('bound', request);
+  await expect(starting).rejects.toThrow('no answer within 4 s. Secrets still work.');
 });

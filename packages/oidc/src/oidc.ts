@@ -57,7 +57,7 @@ class OidcProvider implements IdentityProvider {
     this.#runtime = runtime;
     this.#client = { client_id: options.clientId, [oauth.clockTolerance]: clockToleranceSeconds };
     this.#scope = [...new Set(['openid', ...(options.scopes ?? [])])].join(' ');
-    this.#fetch = providerFetch(options.secureContext);
+    this.#fetch = providerFetch(runtime, options.secureContext);
     this.#tickets = new DeviceTickets(runtime);
   }
 
@@ -175,7 +175,7 @@ class OidcProvider implements IdentityProvider {
     throw unreachable(this.#options.issuer, 'it names no sign-in page with TLS');
   }
 
-  /** `providerFetch` requires TLS itself, except on loopback. */
+  /** `providerFetch` requires TLS itself, except on loopback. The library's switch is deprecated only to stand out. */
   #http() {
     return { [oauth.customFetch]: this.#fetch, [oauth.allowInsecureRequests]: true };
   }

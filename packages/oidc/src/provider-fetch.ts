@@ -1,7 +1,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { SecureContext } from 'node:tls';
-import { errorMessage, LicError } from '@lic/interfaces';
+import { errorMessage, LicError, type Runtime } from '@lic/interfaces';
 
 /** Limits of one request to the provider. */
 export const providerLimits = {
@@ -27,15 +27,19 @@ export function isConfidential(url: string): boolean {
 }
 
 /** Node's own `fetch` can't trust a further CA, and has no limit for answers. */
-export function providerFetch(secureContext: SecureContext | undefined): ProviderFetch {
+export function providerFetch(runtime: Runtime, secureContext: SecureContext | undefined): ProviderFetch {
   return async (url, request) => {
-    const signal = AbortSignal.timeout(providerLimits.requestMsMax);
+    const late = new AbortController();
+    const { signal } = late;
+    const timer = runtime.setTimer(providerLimits.requestMsMax, () => late.abort());
     try {
       if (!isConfidential(url)) throw new Error('its address has no TLS');
       return await read(await send(url, request, { signal, ...(secureContext && { secureContext }) }));
     } catch (cause) {
       const why = signal.aborted ? `no answer within ${providerLimits.requestMsMax / 1_000} s` : errorMessage(cause);
       throw unreachable(url, why, cause);
+    } finally {
+      timer.cancel();
     }
   };
 }

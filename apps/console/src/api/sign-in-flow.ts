@@ -1,4 +1,4 @@
-import { LicError } from '@lic/interfaces';
+import { LicError, type Runtime } from '@lic/interfaces';
 import * as z from 'zod/mini';
 import { Endpoint, type Fetch } from './endpoint.ts';
 
@@ -19,16 +19,15 @@ function base64url(bytes: Uint8Array): string {
     .replaceAll('=', '');
 }
 
-const randomText = (): string => base64url(crypto.getRandomValues(new Uint8Array(32)));
-
 /**
  * Starts the authorization code flow with PKCE, and resolves to the provider's page. The server talks to the provider,
  * so the page needs no OpenID Connect library and never sees a token.
  */
-export async function startFlow({
-  home,
-  fetch,
-}: Home): Promise<{ readonly url: string; readonly pending: PendingSignIn }> {
+export async function startFlow(
+  { home, fetch }: Home,
+  random: Runtime['random'],
+): Promise<{ readonly url: string; readonly pending: PendingSignIn }> {
+  const randomText = (): string => base64url(random(32));
   const pending = { secret: randomText(), state: randomText(), verifier: randomText() };
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(pending.verifier));
   const redirect = { uri: home, state: pending.state, challenge: base64url(new Uint8Array(digest)) };

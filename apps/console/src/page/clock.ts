@@ -12,6 +12,9 @@ export const clock: Pick<Runtime, 'now' | 'setTimer'> = {
   },
 };
 
+/** The browser's randomness, for the same reason. */
+export const random: Runtime['random'] = (bytes) => crypto.getRandomValues(new Uint8Array(bytes));
+
 /** The time, for texts such as "for 5 min". */
 export const nowMs = signal(clock.now());
 setInterval(() => {

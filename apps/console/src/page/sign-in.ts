@@ -2,6 +2,7 @@ import { errorCode, errorMessage } from '@lic/interfaces';
 import { signal } from '@preact/signals';
 import { isPrivate } from '../api/endpoint.ts';
 import { finishFlow, type PendingSignIn, pendingSignInSchema, startFlow } from '../api/sign-in-flow.ts';
+import { random } from './clock.ts';
 import { connection, home, isThroughCommand, signedIn, signedInUntil } from './connection.ts';
 import { updateRoute } from './route.ts';
 import { stored } from './stored.ts';
@@ -29,7 +30,7 @@ export const usesSignIn = (): boolean =>
 /** Sends the browser to the identity provider. */
 export function signInAtProvider(): Promise<void> {
   return reportingFailure(async () => {
-    const started = await startFlow(server).catch((error: unknown) => {
+    const started = await startFlow(server, random).catch((error: unknown) => {
       const { address } = connection.current.endpoint;
       if (errorCode(error) !== 'NO_ANSWER' || address === home) throw error;
       // The server of this page is lost, so the provider has to return to another one.

@@ -2,7 +2,7 @@ import type { StatusEvent } from '@lic/http-api';
 import { type Pool, poolKey, poolOrders } from '../../api/pools.ts';
 import { useSorted } from '../../page/use-sorted.ts';
 import { Card } from '../../parts/blocks.tsx';
-import { Restricted } from '../../parts/permissions.tsx';
+import { isHelpdesk, Restricted } from '../../parts/permissions.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { featureColumn, timeLeftColumn, timelineText } from '../seats/pool-table.tsx';
 import { LicenseFiles } from './license-files.tsx';
@@ -33,6 +33,14 @@ export function LicenseView({ status: { pools } }: { readonly status: StatusEven
           empty="No license is in force yet."
         />
       </Card>
+      {!isHelpdesk() && <RestrictedCards />}
+    </>
+  );
+}
+
+function RestrictedCards() {
+  return (
+    <>
       <Card title="Terms" note="As the license files state them">
         <Restricted needs="viewer" to="see the terms">
           <LicenseTerms />

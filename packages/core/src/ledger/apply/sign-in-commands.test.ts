@@ -59,7 +59,7 @@ describe('a sign-in', () => {
     const fixture = new LedgerFixture(features);
     fixture.run(helpdesk);
     signIn(fixture, 'a');
-    for (const key of ['hal', 'a', serverKeys[0]!])
+    for (const key of ['hal', 'a', serverKeys[0]])
       expect(signIn(fixture, key, { token: sha256Hex('new') }).reply).toMatchObject({ code: 'KEY_IN_USE' });
     expect(fixture.reply({ ...helpdesk, right: { key: 'a', role: 'admin' } })).toMatchObject({ code: 'KEY_IN_USE' });
   });
@@ -109,7 +109,7 @@ describe('the role helpdesk', () => {
     const fixture = new LedgerFixture(features, { ledgerVersion: signInsVersion - 1 });
     const hash = fixture.ledger.hash();
     fixture.atMs += 1_000;
-    const act = { kind: 'act', by: serverKeys[0]!, verb: 'revoke', role: 'helpdesk', about: '' } as const;
+    const act = { kind: 'act', by: serverKeys[0], verb: 'revoke', role: 'helpdesk', about: '' } as const;
     const replies = [helpdesk, act, { kind: 'signOut', key: 'a' } as const].map((one) => fixture.reply(one));
     for (const reply of [...replies, signIn(fixture, 'a').reply]) expect(reply).toMatchObject({ code: 'BAD_COMMAND' });
     expect(fixture.ledger.hash()).toBe(hash);
