@@ -183,10 +183,8 @@ final class Calls {
       if (queued.containsKey(grant.checkoutSeq())) {
         granted(queued.remove(grant.checkoutSeq()), List.of(grant), issuer, now);
       }
-      if (grant.ending() != null) {
-        end(new Body.Ends(Map.of(grant.id(), grant.ending()), false));
-      }
     }
+    endIfEnding(answer.grants());
     for (Long seq : List.copyOf(queued.keySet())) {
       if (answer.queue().containsKey(seq)) {
         queued.get(seq).waitsAt(answer.queue().get(seq));
@@ -245,9 +243,19 @@ final class Calls {
     try {
       call.holdings = holdings.add(call.wanted, grants, issuer, now);
       call.deadlineMs = now.monotonicMs() + call.timeoutMs;
+      // A grant may have been revoked between a lost answer and its repeat.
+      endIfEnding(grants);
     } catch (LicenseException notCovered) {
       checkInUnheld(grants);
       refuse(call, notCovered);
+    }
+  }
+
+  private void endIfEnding(List<Grant> grants) {
+    for (Grant grant : grants) {
+      if (grant.ending() != null) {
+        end(new Body.Ends(Map.of(grant.id(), grant.ending()), false));
+      }
     }
   }
 

@@ -123,6 +123,16 @@ class ClientLogicTest {
   }
 
   @Test
+  void neverHoldsAGrantThatArrivesAsEnding() {
+    server.answerNext(
+        "checkout",
+        "{'t':'granted','grant':{'id':'g1','feature':'compare','version':'12.0','count':1,"
+            + "'leaseMs':60000,'state':'ending','checkoutSeq':1}}");
+    assertEquals("revoked", hold().end().code());
+    assertEquals(1, server.heard("acknowledge").size());
+  }
+
+  @Test
   void staysWithABusyServerAndSaysSoInTheEnd() {
     IntStream.range(0, 100).forEach(count -> server.answerNext("checkout", BUSY));
     assertEquals("BUSY", errorOf(checkout(TIMEOUT_MS)));
