@@ -97,7 +97,9 @@ it('loses neither a slow sync nor an edit of the policy that overtakes it', asyn
 
 it('raises a notice for a group that was never read, as after restoring an older backup', async () => {
   const { cluster, directory, ask, inDesign, notices } = await start();
-  await ask({ verb: 'policyShow' });
+  await cluster.until('all ledgers are initialized', () =>
+    cluster.servers.every(({ server }) => server.inspect().ledger.license() !== null),
+  );
   directory.isDown = true;
   const text = policy('Design');
   for (const { ledger } of cluster.servers.map(({ server }) => server.inspect()))
