@@ -783,6 +783,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@lic/overload':
+        specifier: workspace:*
+        version: link:../overload
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
