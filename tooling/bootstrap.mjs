@@ -77,8 +77,10 @@ const installForTests = () => {
   if (!existsSync('/usr/share/java/junit-platform-console.jar')) wanted.push('junit5');
   if (wanted.length === 0) return;
   console.log(`Installing ${wanted.join(', ')} for the tests`);
+  // slapd and glewlwyd would ask for passwords.
+  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
   const apt = (/** @type {string[]} */ ...args) =>
-    spawnSync('apt-get', ['-qq', '-y', ...args], { stdio: 'inherit' }).status;
+    spawnSync('apt-get', ['-qq', '-y', ...args], { stdio: 'inherit', env }).status;
   // Debian starts a package's service unless this file forbids it. Tests start their own, on loopback.
   const policy = '/usr/sbin/policy-rc.d';
   const addsPolicy = process.getuid?.() === 0 && !existsSync(policy);
