@@ -1,5 +1,5 @@
-import { joinLicenses } from '@lic/core';
-import type { FakeServerOptions } from '@lic/support/fake-server';
+import { canonicalize, ed25519Scheme, encodeBase64url, joinLicenses, parseLicense, sha256Hex } from '@lic/core';
+import { type FakeServerOptions, vendor } from '@lic/support/fake-server';
 import { expectEqual, expectError, expectFields } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';
 import type { Scenario } from '../runner/scenario.ts';
@@ -73,6 +73,20 @@ export const welcomeScenarios: readonly Scenario[] = [
       const addOn = await extended.sign({ id: 'OWN-1', features, privateKeyPem: strangersKey.privateKeyPem });
       extended.license = joinLicenses([extended.license, addOn]);
       await expectDistrust(player, extended, 'an add-on by another signer');
+    },
+  },
+  {
+    name: 'a license with a term that the client does not know is refused',
+    ability: 'checks',
+    async play(player) {
+      const server = await player.fake({ features });
+      const { signature, ...terms } = parseLicense(server.license);
+      const { alg, keyId } = signature;
+      const unsigned = { ...terms, features: [{ ...compare, expiresOn: '2020-12-31' }], signature: { alg, keyId } };
+      const value = await ed25519Scheme.sign(vendor.privateKeyPem, Buffer.from(canonicalize(unsigned)));
+      const license = canonicalize({ ...unsigned, signature: { alg, keyId, value: encodeBase64url(value) } });
+      server.options = { features, welcome: { licenseHash: sha256Hex(license) }, forges: { license } };
+      await expectDistrust(player, server, 'a misspelt expiry');
     },
   },
   {
