@@ -11,7 +11,7 @@ import { scenarios } from './scenarios/scenarios.ts';
 
 const page = (path: string): string => readFileSync(inRepository(`docs/guides/${path}`), 'utf8');
 
-it('the JavaScript client passes the scenarios that need neither a triad nor a wait', async () => {
+it('the JavaScript client passes the quick scenarios against fake servers', async () => {
   await using directory = await TemporaryDirectory.make();
   const clients = [javascriptClient(directory.path)];
   const quick = scenarios.filter((scenario) => scenario.triad === undefined && scenario.isSlow !== true);

@@ -28,8 +28,8 @@ interface Described {
 /** A scenario against fake servers, which each player starts for itself. */
 export interface FakeScenario extends Described {
   readonly triad?: undefined;
-  /** It waits for real time to pass, or starts drivers, so `npm test` leaves it out. */
-  readonly isSlow?: true;
+  /** It waits for real time to pass, or starts drivers or many servers, so `npm test` leaves it out. */
+  readonly isSlow?: boolean;
   play(player: Player): Promise<void>;
 }
 

@@ -25,6 +25,7 @@ const checkedGrants = ways.map(
     name: `a grant ${way} must match the request and the license`,
     ability: 'checks',
     attempts: [lying],
+    isSlow: via !== undefined,
     async play(player) {
       const check = async ([what, lie, request, reason]: (typeof wrongGrants)[number]): Promise<void> => {
         const server = await player.fake({ features, lie, via });
@@ -117,6 +118,7 @@ export const grantScenarios: readonly FakeScenario[] = [
   {
     name: 'overdrafts, packages, suites, tokens and grace periods cover their seats and no more',
     ability: 'checks',
+    isSlow: true,
     async play(player) {
       for (const [what, feature, count] of allowances) {
         const product = await player.open(await player.fake({ features: [feature] }));

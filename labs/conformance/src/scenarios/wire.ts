@@ -54,7 +54,7 @@ const rarely = { repeatAfterMs: 5_000, leaseMs: 3_600_000 };
 /** What a client makes of the bytes that it receives. */
 export const wireScenarios: readonly FakeScenario[] = [
   unreadable('oversized', oversized),
-  unreadable('malformed', malformed),
+  { ...unreadable('malformed', malformed), isSlow: true },
   {
     name: 'a peer that answers the hello with garbage counts as absent',
     ability: 'frames',
