@@ -109,7 +109,8 @@ describe('the ledger against its reference model', () => {
           const trial = new Trial();
           for (const step of sequence) await trial.step(step);
         }),
-        { numRuns: runs },
+        // The other sequences have some bookings too.
+        { numRuns: steps === bookingStepArbitrary ? Math.ceil(runs / 4) : runs },
       );
     },
   );

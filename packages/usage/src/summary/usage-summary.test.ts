@@ -69,6 +69,22 @@ describe('a report', () => {
     ]);
   });
 
+  it("counts booked seats for the booking's user while no checkout has drawn them", () => {
+    const { pools, users } = summary([
+      at(9, { kind: 'granted', ...seats('ana', 2, { count: 2 }), booked: 2 }),
+      at(10, { kind: 'booked', ...seats('ana', 2) }),
+      at(10, { kind: 'granted', ...seats('ben', 2), fromBooking: true }),
+      ended(11, 'ben', 2, 10),
+      at(11, { kind: 'booked', ...seats('ana', 2, { count: 2 }) }),
+      at(12, { kind: 'ended', ...seats('ana', 0, { count: 2 }), since: since(9), reason: 'checkedIn' }),
+    ]);
+    expect(pools).toMatchObject([{ peak: 2, seatMs: 6 * hourMs }]);
+    expect(users).toMatchObject([
+      { user: 'ana', seatMs: 5 * hourMs },
+      { user: 'ben', seatMs: hourMs },
+    ]);
+  });
+
   it('counts the seats held in a period, whenever their grants began or ended', () => {
     const span = { fromMs: Date.parse(since(11)), toMs: Date.parse(since(13)) };
     const { from, to, pools, users } = summary(day, { span });

@@ -18,7 +18,7 @@ function configSchema(base: string) {
   const vendor = z.strictObject({
     servers: z.array(z.string().refine(isDialable, addressExpected)).min(1),
     /** The vendor's public key, or its file. */
-    vendorKey: z.union([z.string().regex(/^(ed25519|rsa):/), path]),
+    vendorKey: z.union([z.string().regex(/^(ed25519|rsa):/), path], "expected the vendor's public key, or its file"),
     ca: path.optional(),
     /** What is booked for a license of Slurm, by its name before the `@`. Default: any version of that feature. */
     licenses: z

@@ -4,6 +4,7 @@ import type { AssignCommand } from '../commands/commands.ts';
 import { entryId, serialOf } from '../contract/public-ids.ts';
 import { type LedgerReply, rejected } from '../contract/replies.ts';
 import { sourcesFor } from '../policy/access.ts';
+import { countGrant, uncountGrant } from '../policy/tallies.ts';
 import { type Claim, claimOn, type Part } from '../pools/claims.ts';
 import { hasRoom } from '../pools/free-seats.ts';
 import { assignSeatOnFirstUse, ownSeat } from '../pools/named-seat-assignment.ts';
@@ -102,11 +103,14 @@ function seatsForAll(state: LedgerState, entries: readonly QueuedCheckout[], poo
   if (entry === undefined) return [];
   const part = seatsFor(state, entry, pool);
   if (part === undefined) return undefined;
-  // Another part may need the same pool.
-  const seats = claimOn(part.source, { ...entry, count: part.count }).count;
-  part.source.pool.inUse += seats;
+  if (others.length === 0) return [part];
+  // Another part may need the same pool, or the same reserved seats.
+  const taken = { ...claimOn(part.source, { ...entry, count: part.count }), ...part.source };
+  taken.pool.inUse += taken.count;
+  countGrant(state, taken);
   const rest = seatsForAll(state, others);
-  part.source.pool.inUse -= seats;
+  uncountGrant(state, taken);
+  taken.pool.inUse -= taken.count;
   return rest && [part, ...rest];
 }
 
