@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { type Client, createClient } from '@lic/client';
 import { ed25519Scheme, parseLicense, parseTerms, signLicense } from '@lic/core';
 import { type Site, siteSchema } from '@lic/protocol/api';
 import { LicProcess } from '@lic/support/lic-process';
@@ -7,10 +8,11 @@ import { type Outcome, runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
+import { tcp } from '@lic/transport-tcp';
 import { makeCertificate } from '../../src/keys/certificate.ts';
 
 /** What `lic site add --json` prints. */
-export interface AddedServer {
+interface AddedServer {
   readonly config: string;
   readonly servers: readonly { readonly addresses: readonly string[] }[];
   readonly takenOver: readonly string[];
@@ -25,6 +27,9 @@ export class Company implements AsyncDisposable {
   /** The servers of globex, by rank. */
   readonly globex: LicProcess[] = [];
   globexKey = '';
+  /** The addresses that `lic site add` has last printed. */
+  globexServers: readonly string[] = [];
+  readonly #clients: Client[] = [];
   readonly #files: TemporaryDirectory;
 
   private constructor(acme: TriadUnderTest, files: TemporaryDirectory) {
@@ -59,8 +64,35 @@ export class Company implements AsyncDisposable {
     const { code, stdout, stderr } = await runLic(['site', 'add', ...license, '-c', first, '--json', ...options]);
     if (code !== 0) throw new Error(`lic site add failed: ${stdout}${stderr}`);
     const added = JSON.parse(stdout) as AddedServer;
+    this.globexServers = added.servers.flatMap(({ addresses }) => addresses.slice(0, 1));
     this.globex.push(new LicProcess('serve', '-c', added.config, '--new'));
     return added;
+  }
+
+  /** Runs `lic` for globex, with the admin token of its first server. */
+  licOfGlobex(...args: readonly string[]): Promise<Outcome> {
+    const token = join(dirname(this.acme.servers[0]?.config ?? ''), 'globex', 'data', 'admin.token');
+    const [first = ''] = this.globexServers;
+    return runLic([...args, '--servers', first, '--vendor-key', this.globexKey, '--token-file', token]);
+  }
+
+  async applyGlobexPolicy(text: string): Promise<void> {
+    await writeFile(this.#files.at('policy.yaml'), text);
+    const { code, stderr } = await this.licOfGlobex('policy', 'apply', this.#files.at('policy.yaml'));
+    if (code !== 0) throw new Error(`The policy was refused: ${stderr}`);
+  }
+
+  /** A product of globex on a user's desk. */
+  globexClient(user: string): Client {
+    const identity = { user, host: `${user}-ws` };
+    const client = createClient({
+      servers: this.globexServers,
+      vendorKey: this.globexKey,
+      transports: [tcp()],
+      identity,
+    });
+    this.#clients.push(client);
+    return client;
   }
 
   /** Runs `lic` as on the admin machine, which knows only the addresses and the key of acme. */
@@ -80,6 +112,6 @@ export class Company implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const part of [...this.globex, this.acme, this.#files]) await part[Symbol.asyncDispose]();
+    for (const part of [...this.#clients, ...this.globex, this.acme, this.#files]) await part[Symbol.asyncDispose]();
   }
 }
