@@ -20,6 +20,7 @@ const endToEndFiles = endToEnd.map((directory) => `${directory}/*.test.ts`);
 /** These build and install the whole repository. Servers of concurrent tests would miss their election timeouts. */
 const installations = [
   'apps/server/e2e/{installed,operations}/*.long.test.ts',
+  'apps/server/e2e/bindings.long.test.ts',
   'apps/server/e2e/python-package.long.test.ts',
   'apps/server/e2e/c/*.long.test.ts',
 ];

@@ -1,7 +1,7 @@
 // Runs on a fresh clone, so it imports only Node's built-in modules.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { actionlint, javaLinters, windowsNode, windowsOpenssl } from './ci/conda-programs.mjs';
+import { actionlint, dotnetSdk, javaLinters, windowsNode, windowsOpenssl } from './ci/conda-programs.mjs';
 import { installNewerEtcd } from './ci/newer-etcd.mjs';
 import { installNewestNode } from './ci/newest-node.mjs';
 
@@ -22,6 +22,9 @@ const debianPackages = {
   'clang-format': 'clang-format',
   'clang-tidy': 'clang-tidy',
   'x86_64-w64-mingw32-gcc': 'gcc-mingw-w64-x86-64-posix',
+  'c++': 'g++',
+  gfortran: 'gfortran',
+  findent: 'findent',
   python3: 'python3',
   mypy: 'mypy',
   flake8: 'flake8',
@@ -97,6 +100,7 @@ export const bootstrap = () => {
   if (process.env.LIC_CI !== '1') return;
   installNewestNode();
   actionlint.install();
+  dotnetSdk.install();
   javaLinters.install();
   windowsNode.install();
   windowsOpenssl.install();

@@ -54,5 +54,13 @@ export const javaLinters = condaProgram({
   command: 'checkstyle',
 });
 
+/** Builds and checks the binding for .NET. */
+export const dotnetSdk = condaProgram({
+  title: 'the .NET SDK',
+  spec: 'dotnet-sdk=10.0',
+  command: 'dotnet',
+  directory: 'lib/dotnet',
+});
+
 /** Checks the workflow for GitHub Actions. */
 export const actionlint = condaProgram({ title: 'actionlint', spec: 'actionlint', command: 'actionlint' });

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { windowsOpenssl } from '../ci/conda-programs.mjs';
 import { manifestOf } from '../packages.mjs';
 import { root, succeed } from '../process.mjs';
-import { inTemporaryDirectory, write } from './files.mjs';
-import { writeManual } from './manual.mjs';
+import { archive, archiveSources } from './client-archive.mjs';
+import { write } from './files.mjs';
 
 const sources = join(root, 'clients/c');
 
@@ -16,28 +16,6 @@ OpenSSL is licensed under the Apache License 2.0, whose text is in LICENSE.
 
 /** @param {...string} commands */
 const areInstalled = (...commands) => commands.every((command) => spawnSync(command, ['--version']).status === 0);
-
-/**
- * Packs a directory of this name, which `fill` fills, with the manual.
- *
- * @param {string} directory
- * @param {string} name
- * @param {(tree: string) => Promise<void>} fill
- */
-const archive = (directory, name, fill) =>
-  inTemporaryDirectory(async (parent) => {
-    const path = join(directory, `${name}.tar.gz`);
-    await fill(join(parent, name));
-    writeManual(sources, join(parent, name));
-    await succeed('tar', ['-czf', path, '-C', parent, name]);
-    return path;
-  });
-
-/** @param {string} tree */
-const copySources = async (tree) => {
-  const files = await succeed('git', ['-C', sources, 'ls-files']);
-  for (const file of files.trim().split(/\r?\n/)) cpSync(join(sources, file), join(tree, file));
-};
 
 /** @param {string} tree @param {readonly string[]} options */
 const install = async (tree, options) => {
@@ -58,16 +36,14 @@ const installForWindows = async (tree) => {
 
 /** Resolves to the paths of the archives. @param {string} directory */
 export const packCClient = async (directory) => {
-  const name = `lic-c-${manifestOf(root).version}`;
-  const paths = [await archive(directory, name, copySources)];
+  const name = join(directory, `lic-c-${manifestOf(root).version}`);
+  const paths = [await archiveSources(sources, name)];
   const canBuild = process.platform === 'linux' && areInstalled('cmake', 'ninja');
   if (canBuild && areInstalled('cc') && existsSync('/usr/include/openssl/ssl.h'))
-    paths.push(
-      await archive(directory, `${name}-linux-${process.arch}`, (tree) => install(tree, ['--preset=release'])),
-    );
+    paths.push(await archive(sources, `${name}-linux-${process.arch}`, (tree) => install(tree, ['--preset=release'])));
   else console.error('The C libraries for Linux are left out: they need Linux, cmake, ninja, cc and libssl-dev.');
   if (canBuild && areInstalled('x86_64-w64-mingw32-gcc') && windowsOpenssl.missing() === '')
-    paths.push(await archive(directory, `${name}-windows-x64`, installForWindows));
+    paths.push(await archive(sources, `${name}-windows-x64`, installForWindows));
   else
     console.error(
       `The C libraries for Windows are left out: that build ${windowsOpenssl.missing() || 'needs cmake, ninja and mingw-w64'}`,

@@ -6,6 +6,7 @@ import { serverDirectory } from '../bundle-command.mjs';
 import { manifestOf, packageDirectories } from '../packages.mjs';
 import { root, succeed } from '../process.mjs';
 import { binaryNotices, makeBinary } from './binary.mjs';
+import { packBindings, setDotnetVersion } from './bindings.mjs';
 import { packCClient, setCClientVersion } from './c-client.mjs';
 import { regroup } from './changelog.cjs';
 import { makeDeb } from './deb.mjs';
@@ -68,6 +69,7 @@ export const release = async (directory) => {
   const executable = await binary(directory);
   const debs = process.platform === 'linux' ? [report(await makeDeb(directory, executable))] : [];
   const clients = [...(await pythonClient(directory)), ...makeJavaClient(directory), ...(await packCClient(directory))];
+  const bindings = await packBindings(directory);
   const [license, notices, sbom] = [
     join(directory, 'LICENSE'),
     join(directory, 'THIRD-PARTY-LICENSES'),
@@ -76,7 +78,7 @@ export const release = async (directory) => {
   cpSync(join(root, 'LICENSE'), license);
   write(notices, binaryNotices());
   writeSbom(sbom, { node: process.versions.node });
-  const sums = [...tarballs, executable, ...debs, ...clients, license, notices, sbom].map(
+  const sums = [...tarballs, executable, ...debs, ...clients, ...bindings, license, notices, sbom].map(
     (path) => `${createHash('sha256').update(readFileSync(path)).digest('hex')}  ${relative(directory, path)}\n`,
   );
   write(join(directory, 'SHA256SUMS'), sums.join(''));
@@ -100,5 +102,6 @@ export const bump = async () => {
   write(join(root, 'clients/python/lic_client/_version.py'), `__version__ = "${version}"\n`);
   setJavaVersion(version);
   setCClientVersion(version);
+  setDotnetVersion(version);
   console.log(`The version is ${version}. Add it to docs/reference/versions.md.`);
 };

@@ -55,3 +55,7 @@ test('the Python client has the version of the packages', () => {
   const python = declared(['clients/python/lic_client/_version.py', '__version__ = "[0-9.]+'], undefined);
   expect(python).toBe(manifestOf(root).version);
 });
+
+test('the binding for .NET has the version of the packages', () => {
+  expect(declared(['clients/dotnet/Lic/Lic.csproj', '<Version>[0-9.]+'], undefined)).toBe(manifestOf(root).version);
+});

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { cppProduct, dotnetProgram, fortranProduct, missingFor } from './bindings-build.ts';
 import { needs } from './built-once.ts';
 import { missingForC, releaseBuildOfC } from './c-build.ts';
 import { buildJavaProgram, missingForJava } from './java-build.ts';
@@ -24,6 +25,9 @@ export interface Product {
 /** One product in each language that can take a seat. */
 export const products: readonly Product[] = [
   { language: 'C', missing: missingForC, command: async () => [join(await releaseBuildOfC(), 'tests/hold')] },
+  { language: 'C++', missing: missingFor.cpp, command: cppProduct },
+  { language: 'C#', missing: missingFor.dotnet, command: () => dotnetProgram('Hold'), threads: /^(?!\.NET)/ },
+  { language: 'Fortran', missing: missingFor.fortran, command: fortranProduct },
   {
     language: 'JavaScript',
     missing: () => '',

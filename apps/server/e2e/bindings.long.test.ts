@@ -1,0 +1,153 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFile, writeFile } from 'node:fs/promises';
+import { createInterface } from 'node:readline';
+import type { Writable } from 'node:stream';
+import { compileCpp, compileFortran, dotnet, dotnetProgram, missingFor } from '@lic/support/bindings-build';
+import { needs } from '@lic/support/built-once';
+import { products } from '@lic/support/products';
+import { inRepository } from '@lic/support/repository';
+import { runLic } from '@lic/support/run-lic';
+import { outputOf } from '@lic/support/shell';
+import { TriadUnderTest } from '@lic/support/triad-under-test';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+
+const features = [
+  { name: 'compare', count: 1 },
+  { name: 'solve', count: 6 },
+  { name: 'one', count: 1 },
+  {
+    name: 'many',
+    count: 5,
+    vendorData: 'größe',
+    expiresAt: '2999-12-31',
+    borrow: { longestSeconds: 7200, countMax: 2 },
+  },
+  { name: 'render', count: 100, metered: 'once' },
+].map((feature) => ({ version: '12.0', ...feature }));
+
+const timeout = 600_000;
+let triad: TriadUnderTest;
+
+beforeAll(async () => {
+  // With long timeouts, the compilers can't cause a failover.
+  triad = await TriadUnderTest.start(features, ['profile=wan'], 'tls');
+}, timeout);
+afterAll(() => triad?.[Symbol.asyncDispose]());
+
+const inTemporary = (name: string): string => `${triad.directory}/${name}`;
+const revoke = (id: string) => runLic(['revoke', id, '--reason', 'for a test', '--dir', triad.triadPath]);
+
+/** Runs a program as a product. It may print `revoke ID`; `onLine` gets its other lines, and its input. */
+async function run(
+  [program = '', ...args]: readonly string[],
+  onLine?: (line: string, input: Writable) => Promise<void>,
+) {
+  const env = { ...process.env, LIC_SERVERS: triad.addresses('tls').join(), LIC_VENDOR_KEY: triad.vendorKey };
+  const child = spawn(program, args, { env });
+  const closed = once(child, 'close');
+  const lines: string[] = [];
+  const errors: string[] = [];
+  child.stderr.on('data', (text) => errors.push(String(text)));
+  for await (const line of createInterface({ input: child.stdout })) {
+    lines.push(line);
+    if (line.startsWith('revoke ')) await revoke(line.slice('revoke '.length));
+    else await onLine?.(line, child.stdin);
+  }
+  await closed;
+  return { code: child.exitCode, lines, stderr: errors.join('') };
+}
+
+/** The program in a binding's README. */
+async function readmeProgram(directory: string, language: string): Promise<string> {
+  const readme = await readFile(inRepository(`clients/${directory}/README.md`), 'utf8');
+  return new RegExp(`\`\`\`${language}\\n(.*?)\`\`\``, 's').exec(readme)?.[1] ?? '';
+}
+
+async function savedProgram(directory: string, language: string, file: string): Promise<string> {
+  await writeFile(inTemporary(file), (await readmeProgram(directory, language)).replace('ed25519:…', triad.vendorKey));
+  return inTemporary(file);
+}
+
+const passed = { code: 0, lines: expect.arrayContaining(['passed']), stderr: '' };
+
+describe('C++', { timeout }, () => {
+  const sources = ['clients/cpp/examples/hold.cpp', 'clients/cpp/tests/on_a_triad.cpp'];
+
+  it('runs the program of its README, and passes its tests under the sanitizers', async ({ skip }) => {
+    skip(missingFor.cpp() !== '', missingFor.cpp());
+    const readme = await compileCpp(await savedProgram('cpp', 'cpp', 'product.cpp'), inTemporary('product'));
+    expect(await run([readme])).toEqual({ code: 0, lines: ['working with compare 12.0'], stderr: '' });
+    const sanitizers = ['-fsanitize=address,undefined', '-fno-sanitize-recover=all'];
+    const tests = await compileCpp(inRepository('clients/cpp/tests/on_a_triad.cpp'), inTemporary('tests'), sanitizers);
+    expect(await run([tests, triad.vendorKey, inTemporary('cpp.borrow')])).toEqual(passed);
+  });
+
+  it("passes clang-format and clang-tidy with the C client's settings", async ({ skip }) => {
+    skip(needs('clang-format', 'clang-tidy') !== '', needs('clang-format', 'clang-tidy'));
+    const format = ['clang-format', '--style=file:clients/c/.clang-format', '--dry-run', '--Werror', ...sources];
+    expect(await outputOf(format, inRepository('.'))).toBe('');
+    // These checks look at every name in the standard library, which would take most of the time.
+    const slow = '--checks=-bugprone-reserved-identifier,-cert-dcl37-c,-cert-dcl51-cpp,-readability-identifier-naming';
+    const tidy = ['clang-tidy', '--quiet', '--config-file=clients/c/.clang-tidy', '--header-filter=lic\\.hpp'];
+    expect(
+      await outputOf([...tidy, slow, ...sources, '--', '-std=c++17', '-Iclients/c/include'], inRepository('.')),
+    ).toBe('');
+  });
+});
+
+describe('C#', { timeout }, () => {
+  it('builds without a warning of the analyzers, and passes its tests, which include its README', async ({ skip }) => {
+    skip(missingFor.dotnet() !== '', missingFor.dotnet());
+    const outcome = await run([...(await dotnetProgram('Tests')), triad.vendorKey, inTemporary('dotnet.borrow')]);
+    expect(outcome).toEqual(passed);
+    expect(outcome.lines[0]).toBe('working with compare 12.0');
+    const statements = (await readmeProgram('dotnet', 'csharp')).split('\n\n').at(-1) ?? '';
+    const tests = await readFile(inRepository('clients/dotnet/Tests/Program.cs'), 'utf8');
+    expect(tests).toContain(statements.replaceAll(/^(?=.)/gm, '    '));
+  });
+
+  it('passes dotnet format', async ({ skip }) => {
+    skip(missingFor.dotnet() !== '', missingFor.dotnet());
+    const format = [...dotnet, 'format', 'whitespace', '--folder', '--verify-no-changes'];
+    expect(await outputOf(format, inRepository('clients/dotnet'))).toBe('');
+  });
+});
+
+describe('Fortran', { timeout }, () => {
+  it('runs the program of its README', async ({ skip }) => {
+    skip(missingFor.fortran() !== '', missingFor.fortran());
+    const readme = await compileFortran(await savedProgram('fortran', 'fortran', 'solver.f90'), inTemporary('solver'));
+    expect(await run([readme])).toEqual({ code: 0, lines: ['solving on 6 cores'], stderr: '' });
+  });
+
+  it.for(['lic.f90', 'hold.f90'])('%s is formatted as findent does it', async (name, { skip }) => {
+    skip(needs('findent') !== '', needs('findent'));
+    const formatted = await outputOf(['sh', '-c', `findent -i2 -k2 -Rr <${name}`], inRepository('clients/fortran'));
+    expect(await readFile(inRepository(`clients/fortran/${name}`), 'utf8')).toBe(formatted);
+  });
+});
+
+const ofBindings = products.filter(({ language }) => ['C++', 'C#', 'Fortran'].includes(language));
+it.for(ofBindings)(
+  'the product in $language reports a denial, and a revoked seat',
+  { timeout },
+  async (product, { skip }) => {
+    skip(product.missing() !== '', product.missing());
+    const command = await product.command();
+    expect(await run([...command, 'absent'])).toEqual({
+      code: 1,
+      lines: [],
+      stderr: expect.stringContaining('UNKNOWN_FEATURE'),
+    });
+    const outcome = await run([...command, 'one'], async (line, input) => {
+      if (line.startsWith('granted')) input.write('\n');
+      else if (line === 'holding') {
+        for (const { id } of (await triad.status()).grants) await revoke(id);
+        input.write('\n');
+      } else input.end();
+    });
+    expect(outcome).toMatchObject({ code: 3, stderr: '' });
+    expect((await triad.status()).grants).toEqual([]);
+  },
+);

@@ -1,0 +1,323 @@
+/**
+ * @file
+ * The lic client for C++17: the library of lic.h with destructors, exceptions and standard types. lic.h describes each
+ * option and call in full.
+ */
+#ifndef LIC_HPP
+#define LIC_HPP
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <limits>
+#include <memory>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "lic.h"
+
+namespace lic {
+
+/** A point in time. A date beyond the range of the system clock becomes its last millisecond. */
+using Time = std::chrono::system_clock::time_point;
+
+/** Thrown by every call that fails. what() is one line for people. */
+class Error : public std::runtime_error {
+ public:
+  explicit Error(const lic_error &error)
+      : std::runtime_error(std::data(error.message)), error_(std::make_shared<lic_error>(error)) {}
+
+  /** The kind of the failure, such as LIC_DENIED. */
+  [[nodiscard]] lic_status status() const noexcept { return error_->status; }
+  /** A stable name, such as `NO_SEATS`. */
+  [[nodiscard]] std::string code() const { return std::data(error_->code); }
+  /** The failed check of `NOT_COVERED`, the server's code of `REFUSED`, or the argument of `INVALID_ARGUMENT`. */
+  [[nodiscard]] std::string reason() const { return std::data(error_->reason); }
+  /** The facts of a denial as a JSON object, or empty. */
+  [[nodiscard]] std::string details() const { return std::data(error_->details); }
+
+ private:
+  std::shared_ptr<const lic_error> error_;
+};
+
+/** The options of a Client. Empty texts select the defaults of lic_options. */
+struct Options {
+  /** The vendor's name as in its licenses, and the text of `vendor.pub`. */
+  std::string vendor{}, vendor_keys{};
+  std::string servers{}, user{}, host{}, project{}, product{}, revoked_licenses{}, revoked_server_keys{};
+  /** The key of a scheduler's booking. Default: the variable `LIC_BOOKING`. Empty: none. */
+  std::optional<std::string> booking{};
+  std::chrono::milliseconds timeout{};
+  bool offline = false;
+};
+
+class Canceller;
+
+/** A change of a seat's state. The texts are set if it has ended. */
+struct Change {
+  lic_state state;
+  std::string reason, note;
+};
+
+/** What a call asks for. Empty and zero members select the defaults of lic_request. */
+struct Request {
+  std::string feature{};
+  int32_t count = 1;
+  int32_t count_min = 0;
+  std::string version{}, released_at{}, display{}, share_key{}, borrow_file{};
+  std::chrono::milliseconds wait{};
+  bool fail_fast = false;
+  /** It must outlive the call. */
+  const Canceller *canceller = nullptr;
+  /** Called in the calling thread, with the position in the queue. It must not throw. */
+  std::function<void(int32_t)> on_queued{};
+  /** Called in the client's thread, and never after the seat's checkin. It must return soon, and must not throw. */
+  std::function<void(const Change &)> on_change{};
+};
+
+/** The result of Client::consume(). */
+struct Consumption {
+  int64_t count, left;
+  std::optional<Time> resets_at;
+};
+
+namespace detail {
+
+template <auto Free>
+struct Deleter {
+  template <typename Handle>
+  void operator()(Handle *handle) const noexcept {
+    Free(handle);
+  }
+};
+
+inline std::string text(const char *value) { return value == nullptr ? "" : value; }
+inline const char *or_default(const std::string &value) { return value.empty() ? nullptr : value.c_str(); }
+
+inline std::optional<Time> time(int64_t ms) {
+  const auto last = std::chrono::floor<std::chrono::milliseconds>(Time::duration::max());
+  return ms == 0 ? std::nullopt : std::optional(Time(std::min(std::chrono::milliseconds(ms), last)));
+}
+
+/** A duration beyond 32 bits must stay out of range, so that the library refuses it. */
+inline int32_t narrow(std::chrono::milliseconds duration) {
+  return static_cast<int32_t>(std::clamp<int64_t>(duration.count(), -1, std::numeric_limits<int32_t>::max()));
+}
+
+/** Calls a function of the library whose last parameter is the error. */
+template <typename Function, typename... Arguments>
+void call(Function function, Arguments... arguments) {
+  lic_error error{};
+  if (function(arguments..., &error) != LIC_OK) {
+    throw Error(error);
+  }
+}
+
+/** The callbacks of a request, at an address that stays the same when its seat is moved. */
+struct Callbacks : std::enable_shared_from_this<Callbacks> {
+  static std::shared_ptr<Callbacks> of(const Request &request) {
+    auto callbacks = std::make_shared<Callbacks>();
+    callbacks->on_queued = request.on_queued;
+    callbacks->on_change = request.on_change;
+    return callbacks;
+  }
+
+  static void queued(void *context, int32_t position) noexcept {
+    static_cast<Callbacks *>(context)->on_queued(position);
+  }
+
+  static void changed(void *context, lic_seat *seat, lic_state state) noexcept {
+    // The callback may destroy its own seat.
+    const auto self = static_cast<Callbacks *>(context)->weak_from_this().lock();
+    self->on_change({state, text(lic_seat_end_reason(seat)), text(lic_seat_end_note(seat))});
+  }
+
+  std::function<void(int32_t)> on_queued;
+  std::function<void(const Change &)> on_change;
+};
+
+/** Checks a seat in, and only then lets go of its callbacks. */
+class Checkin {
+ public:
+  Checkin() = default;
+  explicit Checkin(std::shared_ptr<Callbacks> callbacks) : callbacks_(std::move(callbacks)) {}
+  void operator()(lic_seat *seat) const noexcept { lic_checkin(seat); }
+
+ private:
+  std::shared_ptr<Callbacks> callbacks_;
+};
+
+}  // namespace detail
+
+/** Granted seats, which the destructor checks in. It may outlive its Client. An empty or moved seat holds nothing. */
+class Seat {
+ public:
+  Seat() = default;
+
+  /** Whether the seats are certainly yours now. Ask as often as you like. */
+  [[nodiscard]] bool holds() const noexcept { return state() == LIC_HOLDING; }
+  [[nodiscard]] lic_state state() const noexcept { return lic_seat_state(seat_.get()); }
+  /** Reports activity of the user. From the first call on, the policy may end the seat as idle. */
+  void active() noexcept {
+    if (seat_) {
+      lic_seat_active(seat_.get());
+    }
+  }
+  /** Gives the seats back now, and leaves this object empty. */
+  void checkin() noexcept { seat_.reset(); }
+
+  [[nodiscard]] int32_t count() const noexcept { return read(lic_seat_count); }
+  [[nodiscard]] std::string id() const { return detail::text(read(lic_seat_id)); }
+  [[nodiscard]] std::string feature() const { return detail::text(read(lic_seat_feature)); }
+  [[nodiscard]] std::string version() const { return detail::text(read(lic_seat_version)); }
+  [[nodiscard]] std::string licensee() const { return detail::text(read(lic_seat_licensee)); }
+  [[nodiscard]] std::string license_id() const { return detail::text(read(lic_seat_license_id)); }
+  [[nodiscard]] std::string vendor_data() const { return detail::text(read(lic_seat_vendor_data)); }
+  [[nodiscard]] std::optional<Time> expires_at() const { return detail::time(read(lic_seat_expires_at_ms)); }
+  [[nodiscard]] std::optional<Time> borrowed_until() const { return detail::time(read(lic_seat_borrowed_until_ms)); }
+  [[nodiscard]] bool in_grace() const noexcept { return read(lic_seat_in_grace) != 0; }
+  [[nodiscard]] bool overdraft() const noexcept { return read(lic_seat_overdraft) != 0; }
+  [[nodiscard]] std::string end_reason() const { return detail::text(read(lic_seat_end_reason)); }
+  [[nodiscard]] std::string end_note() const { return detail::text(read(lic_seat_end_note)); }
+
+ private:
+  friend class Client;
+  Seat(lic_seat *seat, std::shared_ptr<detail::Callbacks> callbacks)
+      : seat_(seat, detail::Checkin(std::move(callbacks))) {}
+
+  template <typename Value>
+  [[nodiscard]] Value read(Value (*getter)(const lic_seat *)) const noexcept {
+    return seat_ ? getter(seat_.get()) : Value{};
+  }
+
+  std::unique_ptr<lic_seat, detail::Checkin> seat_;
+};
+
+/** Cancels the calls whose Request names it. Client::canceller() makes one. */
+class Canceller {
+ public:
+  /** Pending and later calls throw `CANCELLED`. Any thread or a signal handler may call it. */
+  void cancel() const noexcept { lic_cancel(canceller_.get()); }
+
+ private:
+  friend class Client;
+  explicit Canceller(lic_canceller *canceller) : canceller_(canceller) {}
+
+  std::unique_ptr<lic_canceller, detail::Deleter<lic_canceller_free>> canceller_;
+};
+
+/** A session at the license servers, for any number of threads. The destructor gives all its seats back. */
+class Client {
+ public:
+  /** It connects at its first call. */
+  explicit Client(const Options &options) {
+    lic_options native{};
+    native.size = sizeof native;
+    native.vendor = detail::or_default(options.vendor);
+    native.vendor_keys = options.vendor_keys.c_str();
+    native.servers = detail::or_default(options.servers);
+    native.user = detail::or_default(options.user);
+    native.host = detail::or_default(options.host);
+    native.project = detail::or_default(options.project);
+    native.product = detail::or_default(options.product);
+    native.booking = options.booking ? options.booking->c_str() : nullptr;
+    native.revoked_licenses = detail::or_default(options.revoked_licenses);
+    native.revoked_server_keys = detail::or_default(options.revoked_server_keys);
+    native.timeout_ms = detail::narrow(options.timeout);
+    native.offline = options.offline ? 1 : 0;
+    lic_client *client = nullptr;
+    detail::call(lic_open, &native, &client);
+    client_.reset(client);
+  }
+
+  /** Blocks until the seats are granted or denied. */
+  [[nodiscard]] Seat checkout(const Request &request) { return take(lic_checkout, request); }
+
+  /** Takes seats of several features, all or none. */
+  [[nodiscard]] std::vector<Seat> checkout_all(const std::vector<Request> &requests) {
+    std::vector<std::shared_ptr<detail::Callbacks>> callbacks(requests.size());
+    std::vector<lic_request> natives(requests.size());
+    std::vector<lic_seat *> handles(requests.size());
+    std::vector<Seat> seats(requests.size());
+    for (std::size_t at = 0; at < requests.size(); ++at) {
+      callbacks[at] = detail::Callbacks::of(requests[at]);
+      natives[at] = native_of(requests[at], callbacks[at].get());
+    }
+    detail::call(lic_checkout_all, client_.get(), natives.data(), natives.size(), handles.data());
+    for (std::size_t at = 0; at < requests.size(); ++at) {
+      seats[at] = Seat(handles[at], std::move(callbacks[at]));
+    }
+    return seats;
+  }
+
+  /** Uses up units of a metered feature, exactly once. */
+  Consumption consume(const Request &request) {
+    const lic_request native = native_of(request, nullptr);
+    lic_consumption used{};
+    used.size = sizeof used;
+    detail::call(lic_consume, client_.get(), &native, &used);
+    return {used.count, used.left, detail::time(used.resets_at_ms)};
+  }
+
+  /** Borrows seats into Request::borrow_file. The borrow outlives the Seat, until it expires or is returned. */
+  Seat borrow(const Request &request, std::chrono::milliseconds duration) {
+    return take(lic_borrow, request, duration);
+  }
+  /** Holds the seats in Request::borrow_file, without a server. */
+  [[nodiscard]] Seat open_borrow(const Request &request) { return take(lic_open_borrow, request); }
+  /** Returns a borrow before it expires, and removes its file. */
+  void return_borrow(const std::string &file) { detail::call(lic_return_borrow, client_.get(), file.c_str()); }
+  /** Shows a borrow to servers that may have forgotten it in a recovery. */
+  void present_borrow(const std::string &file) { detail::call(lic_present_borrow, client_.get(), file.c_str()); }
+
+  /** Makes a canceller for calls of this client. */
+  [[nodiscard]] Canceller canceller() {
+    lic_canceller *canceller = lic_canceller_new(client_.get());
+    if (canceller == nullptr) {
+      throw std::bad_alloc();
+    }
+    return Canceller(canceller);
+  }
+
+ private:
+  Seat take(decltype(&lic_checkout) function, const Request &request, std::chrono::milliseconds borrow_for = {}) {
+    auto callbacks = detail::Callbacks::of(request);
+    lic_request native = native_of(request, callbacks.get());
+    native.borrow_ms = borrow_for.count();
+    lic_seat *seat = nullptr;
+    detail::call(function, client_.get(), &native, &seat);
+    return {seat, std::move(callbacks)};
+  }
+
+  /** The result points into `request`. */
+  static lic_request native_of(const Request &request, detail::Callbacks *callbacks) {
+    lic_request native{};
+    native.size = sizeof native;
+    native.feature = detail::or_default(request.feature);
+    native.version = detail::or_default(request.version);
+    native.released_at = detail::or_default(request.released_at);
+    native.count = request.count;
+    native.count_min = request.count_min;
+    native.wait_ms = detail::narrow(request.wait);
+    native.fail_fast = request.fail_fast ? 1 : 0;
+    native.display = detail::or_default(request.display);
+    native.share_key = detail::or_default(request.share_key);
+    native.canceller = request.canceller == nullptr ? nullptr : request.canceller->canceller_.get();
+    native.on_queued = callbacks != nullptr && request.on_queued ? detail::Callbacks::queued : nullptr;
+    native.on_change = callbacks != nullptr && request.on_change ? detail::Callbacks::changed : nullptr;
+    native.context = callbacks;
+    native.borrow_file = detail::or_default(request.borrow_file);
+    return native;
+  }
+
+  std::unique_ptr<lic_client, detail::Deleter<lic_close>> client_;
+};
+
+}  // namespace lic
+
+#endif

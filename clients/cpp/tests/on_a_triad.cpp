@@ -1,0 +1,118 @@
+// on_a_triad VENDOR_KEY BORROW_FILE: tests lic.hpp against the servers in LIC_SERVERS. It prints `revoke ID` when it
+// needs a grant to be revoked.
+#include <chrono>
+#include <exception>
+#include <future>
+#include <iostream>
+#include <lic.hpp>
+#include <stdexcept>
+#include <string>
+#include <type_traits>
+#include <utility>
+
+static_assert(!std::is_copy_constructible_v<lic::Seat> && std::is_nothrow_move_assignable_v<lic::Seat>);
+static_assert(std::is_nothrow_copy_constructible_v<lic::Error>);
+
+namespace {
+
+void expect(bool condition, const std::string &what) {
+  if (!condition) {
+    throw std::logic_error("expected: " + what);
+  }
+}
+
+template <typename Call>
+std::string code_of(Call call) {
+  try {
+    call();
+    return "no error";
+  } catch (const lic::Error &error) {
+    return error.code();
+  }
+}
+
+void frees_seats_when_they_go_out_of_scope(lic::Client &client) {
+  const lic::Request request{"one"};
+  lic::Seat outer;
+  expect(!outer.holds() && outer.id().empty() && outer.count() == 0, "an empty seat holds nothing");
+  {
+    lic::Seat inner = client.checkout(request);
+    outer = std::move(inner);
+  }
+  expect(outer.holds() && code_of([&] { return client.checkout(request); }) == "NO_SEATS", "a moved seat is kept");
+  outer = {};
+  const auto throws_with_a_seat = [&] {
+    const lic::Seat seat = client.checkout(request);
+    return client.checkout(lic::Request{"absent"});
+  };
+  expect(code_of(throws_with_a_seat) == "UNKNOWN_FEATURE", "a denial is thrown");
+  expect(client.checkout(request).holds(), "an exception frees the seat");
+}
+
+void reads_what_was_granted(lic::Client &client) {
+  lic::Request many{"many", 8};
+  many.count_min = 2;
+  const auto seats = client.checkout_all({lic::Request{"one"}, many});
+  const lic::Seat &seat = seats.at(1);
+  expect(seats.at(0).count() == 1 && seat.count() == 5 && seat.feature() == "many", "each feature has its count");
+  expect(seat.version() == "12.0" && seat.vendor_data() == "größe" && seat.licensee() == "Test", "the terms");
+  expect(seat.expires_at() > std::chrono::system_clock::now() && !seats.at(0).expires_at(), "the expiry");
+  const lic::Consumption used = client.consume(lic::Request{"render", 3});
+  expect(used.count == 3 && used.left > 0 && !used.resets_at, "units are consumed");
+}
+
+void cancels_a_wait(lic::Client &client) {
+  const lic::Seat taken = client.checkout(lic::Request{"one"});
+  const lic::Canceller canceller = client.canceller();
+  lic::Request request{"one"};
+  request.wait = std::chrono::hours(1);
+  request.canceller = &canceller;
+  request.on_queued = [&canceller](int /*position*/) { canceller.cancel(); };
+  expect(code_of([&] { return client.checkout(request); }) == "CANCELLED", "the wait is cancelled");
+  request.wait = std::chrono::milliseconds(0x1'0000'0001);
+  request.canceller = nullptr;
+  expect(code_of([&] { return client.checkout(request); }) == "INVALID_ARGUMENT", "a huge wait does not wrap");
+}
+
+void reports_a_revocation(lic::Client &client) {
+  std::promise<lic::Change> changed;
+  lic::Request request{"one"};
+  request.on_change = [&changed](const lic::Change &change) { changed.set_value(change); };
+  const lic::Seat seat = client.checkout(request);
+  std::cout << "revoke " << seat.id() << '\n' << std::flush;
+  const lic::Change change = changed.get_future().get();
+  expect(change.state == LIC_ENDED && change.reason == "revoked" && change.note == "for a test", "the change");
+  expect(!seat.holds() && seat.end_reason() == "revoked", "the seat has ended");
+}
+
+void borrows(lic::Client &client, lic::Options options, const std::string &file) {
+  lic::Request request{"many", 2};
+  request.borrow_file = file;
+  client.borrow(request, std::chrono::hours(1));
+  options.offline = true;
+  lic::Client offline(options);
+  const lic::Seat seat = offline.open_borrow(request);
+  expect(seat.holds() && seat.count() == 2 && seat.borrowed_until().has_value(), "the borrow works offline");
+  client.return_borrow(file);
+}
+
+}  // namespace
+
+int main(int argc, char **argv) try {
+  expect(argc == 3, "a key and a file");
+  const lic::Options options{"acme", argv[1]};
+  expect(code_of([] { return lic::Client({"acme", "no key"}); }) == "INVALID_ARGUMENT", "a bad key is refused");
+  const lic::Seat orphan = lic::Client(options).checkout(lic::Request{"one"});
+  expect(!orphan.holds() && orphan.feature() == "one", "a seat outlives its client");
+  lic::Client client(options);
+  frees_seats_when_they_go_out_of_scope(client);
+  reads_what_was_granted(client);
+  cancels_a_wait(client);
+  reports_a_revocation(client);
+  borrows(client, options, argv[2]);
+  std::cout << "passed\n";
+  return 0;
+} catch (const std::exception &error) {
+  std::cerr << error.what() << '\n';
+  return 1;
+}

@@ -1,0 +1,124 @@
+namespace Lic;
+
+/// <summary>
+/// A session at the license servers, for any number of threads. Its methods throw <see cref="LicenseException"/>, and
+/// <see cref="OperationCanceledException"/> for their token.
+/// </summary>
+public sealed unsafe class LicenseClient : IDisposable
+{
+    private readonly ClientHandle handle;
+
+    /// <summary>A handle is released only after its last call, so disposal has to end the calls that wait.</summary>
+    private readonly CancellationTokenSource closing = new();
+
+    private int isDisposed;
+
+    /// <summary>Makes a client, which connects at its first call.</summary>
+    public LicenseClient(LicenseOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        using var call = new NativeCall();
+        var native = call.OptionsOf(options);
+        Native.Error error;
+        Native.Check(Native.lic_open(&native, out handle, &error), &error);
+    }
+
+    private delegate int Function(Native.Request* requests, nint* seats, Native.Error* error);
+
+    /// <summary>Takes seats, and blocks until they are granted or denied.</summary>
+    public Seat Checkout(SeatRequest request, CancellationToken cancellation = default) =>
+        Call([request], (native, seat, error) => Native.lic_checkout(handle, native, seat, error), cancellation)[0];
+
+    /// <summary>Like <see cref="Checkout"/>, on a thread of its own, since a wait may take hours.</summary>
+    public Task<Seat> CheckoutAsync(SeatRequest request, CancellationToken cancellation = default) =>
+        Task.Factory.StartNew(
+            () => Checkout(request, cancellation),
+            cancellation,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+
+    /// <summary>Takes seats of several features, all or none. Dispose of each.</summary>
+    public IReadOnlyList<Seat> CheckoutAll(IEnumerable<SeatRequest> requests, CancellationToken cancellation = default)
+    {
+        SeatRequest[] all = [.. requests];
+        return Call(
+            all,
+            (native, seats, error) => Native.lic_checkout_all(handle, native, all.Length, seats, error),
+            cancellation);
+    }
+
+    /// <summary>Uses up units of a metered feature, exactly once.</summary>
+    public Consumption Consume(SeatRequest request, CancellationToken cancellation = default)
+    {
+        var result = new Consumption(0, 0, null);
+        int Run(Native.Request* native, nint* _, Native.Error* error)
+        {
+            var used = new Native.Consumption { Size = sizeof(Native.Consumption) };
+            var status = Native.lic_consume(handle, native, &used, error);
+            result = new Consumption(used.Count, used.Left, Native.TimeOf(used.ResetsAtMs));
+            return status;
+        }
+        Call([request], Run, cancellation);
+        return result;
+    }
+
+    /// <summary>Borrows seats into <see cref="SeatRequest.BorrowFile"/>. The borrow outlives the result.</summary>
+    public Seat Borrow(SeatRequest request, TimeSpan duration, CancellationToken cancellation = default)
+    {
+        int Run(Native.Request* native, nint* seat, Native.Error* error)
+        {
+            native->BorrowMs = (long)duration.TotalMilliseconds;
+            return Native.lic_borrow(handle, native, seat, error);
+        }
+        return Call([request], Run, cancellation)[0];
+    }
+
+    /// <summary>Holds the seats in <see cref="SeatRequest.BorrowFile"/>, without a server.</summary>
+    public Seat OpenBorrow(SeatRequest request) =>
+        Call([request], (native, seat, error) => Native.lic_open_borrow(handle, native, seat, error), default)[0];
+
+    /// <summary>Returns a borrow before it expires, and removes its file.</summary>
+    public void ReturnBorrow(string file)
+    {
+        Native.Error error;
+        Native.Check(Native.lic_return_borrow(handle, file, &error), &error);
+    }
+
+    /// <summary>Shows a borrow to servers that may have forgotten it in a recovery.</summary>
+    public void PresentBorrow(string file)
+    {
+        Native.Error error;
+        Native.Check(Native.lic_present_borrow(handle, file, &error), &error);
+    }
+
+    /// <summary>Cancels the pending checkouts, and gives all seats back.</summary>
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref isDisposed, 1) == 0)
+        {
+            closing.Cancel();
+            closing.Dispose();
+            handle.Dispose();
+        }
+    }
+
+    /// <summary>Calls a function that takes requests, and returns the seats that it has granted.</summary>
+    private List<Seat> Call(SeatRequest[] requests, Function function, CancellationToken cancellation)
+    {
+        ObjectDisposedException.ThrowIf(isDisposed != 0, this);
+        using var canceller = Native.lic_canceller_new(handle);
+        using var onCancel = cancellation.Register(() => Native.lic_cancel(canceller));
+        using var onClose = closing.Token.Register(() => Native.lic_cancel(canceller));
+        using var call = new NativeCall();
+        var natives = Array.ConvertAll(requests, request => call.RequestOf(request, canceller));
+        var seats = new nint[requests.Length];
+        Native.Error error;
+        fixed (Native.Request* first = natives)
+        fixed (nint* granted = seats)
+        {
+            Native.Check(function(first, granted, &error), &error, cancellation);
+        }
+        Seat SeatAt(nint seat, int at) => new(this, call.HandleOf(seat, natives[at]));
+        return [.. seats.Where(seat => seat != 0).Select(SeatAt)];
+    }
+}

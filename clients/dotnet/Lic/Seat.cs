@@ -1,0 +1,105 @@
+using System.Runtime.InteropServices;
+
+namespace Lic;
+
+/// <summary>The state of a seat.</summary>
+public enum SeatState
+{
+    /// <summary>The seat is certainly yours.</summary>
+    Holding,
+    /// <summary>The lease ran out. The client keeps trying, and one of the other states follows.</summary>
+    Lost,
+    /// <summary>Final. Stop using the seat, then dispose of it.</summary>
+    Ended,
+}
+
+/// <summary>A change of a seat's state.</summary>
+/// <param name="State">The new state.</param>
+/// <param name="Reason">Why the seat has ended, such as <c>revoked</c>; null if it has not.</param>
+/// <param name="Note">What the administrator wrote about the end, if anything.</param>
+public sealed record SeatChange(SeatState State, string? Reason, string? Note);
+
+/// <summary>Granted seats of one feature. Disposing of them checks them in. Any thread may use them.</summary>
+public sealed class Seat : IDisposable
+{
+    private readonly SeatHandle handle;
+
+    internal Seat(LicenseClient client, SeatHandle handle)
+    {
+        Client = client;
+        this.handle = handle;
+        var seat = handle.DangerousGetHandle();
+        Count = Native.lic_seat_count(seat);
+        Id = Marshal.PtrToStringUTF8(Native.lic_seat_id(seat)) ?? "";
+        Feature = Marshal.PtrToStringUTF8(Native.lic_seat_feature(seat)) ?? "";
+        Version = Marshal.PtrToStringUTF8(Native.lic_seat_version(seat)) ?? "";
+        Licensee = Marshal.PtrToStringUTF8(Native.lic_seat_licensee(seat)) ?? "";
+        LicenseId = Marshal.PtrToStringUTF8(Native.lic_seat_license_id(seat)) ?? "";
+        VendorData = Marshal.PtrToStringUTF8(Native.lic_seat_vendor_data(seat));
+        ExpiresAt = Native.TimeOf(Native.lic_seat_expires_at_ms(seat));
+        BorrowedUntil = Native.TimeOf(Native.lic_seat_borrowed_until_ms(seat));
+        InGrace = Native.lic_seat_in_grace(seat) != 0;
+        IsOverdraft = Native.lic_seat_overdraft(seat) != 0;
+    }
+
+    /// <summary>The client that holds the seats. This reference keeps it from being finalized meanwhile.</summary>
+    public LicenseClient Client { get; }
+
+    /// <summary>How many seats were granted.</summary>
+    public int Count { get; }
+
+    /// <summary>The id of the grant, as <c>lic status</c> shows it. Empty for borrowed seats.</summary>
+    public string Id { get; }
+
+    /// <summary>The name of the feature.</summary>
+    public string Feature { get; }
+
+    /// <summary>The licensed version, which may be higher than the requested one.</summary>
+    public string Version { get; }
+
+    /// <summary>The customer, from the verified license.</summary>
+    public string Licensee { get; }
+
+    /// <summary>The id of that license.</summary>
+    public string LicenseId { get; }
+
+    /// <summary>What the vendor wrote into the license for the product, if anything.</summary>
+    public string? VendorData { get; }
+
+    /// <summary>When the license expires; null if never.</summary>
+    public DateTimeOffset? ExpiresAt { get; }
+
+    /// <summary>When the borrow expires; null if the seats are not borrowed.</summary>
+    public DateTimeOffset? BorrowedUntil { get; }
+
+    /// <summary>The license has expired and is in its grace period: tell the user to renew it.</summary>
+    public bool InGrace { get; }
+
+    /// <summary>The seats are above the licensed count.</summary>
+    public bool IsOverdraft { get; }
+
+    /// <summary>Whether the seats are certainly yours now. Ask as often as you like.</summary>
+    public bool Holds => State == SeatState.Holding;
+
+    /// <summary>The state at this moment. Seats that were disposed of have ended.</summary>
+    public SeatState State
+    {
+        get
+        {
+            try
+            {
+                return handle.IsClosed ? SeatState.Ended : Native.lic_seat_state(handle);
+            }
+            catch (ObjectDisposedException)
+            {
+                return SeatState.Ended;
+            }
+        }
+    }
+
+    /// <summary>Reports activity of the user. From the first call on, the policy may end the seat as idle.</summary>
+    public void ReportActivity() => Native.lic_seat_active(handle);
+
+    /// <summary>Gives the seats back, and waits at most 2 s for the servers. A borrow is not returned.</summary>
+    public void Dispose() => handle.Dispose();
+}

@@ -1,0 +1,46 @@
+namespace Lic;
+
+/// <summary>What a checkout, a consumption or a borrow asks for.</summary>
+/// <param name="Feature">The name of the feature.</param>
+/// <param name="Count">How many seats or units.</param>
+public sealed record SeatRequest(string Feature, int Count = 1)
+{
+    /// <summary>If set, as many as are free between this number and <see cref="Count"/>.</summary>
+    public int? CountMin { get; init; }
+
+    /// <summary>The lowest acceptable version, such as <c>12.0</c>. Default: any.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>The release date of the product, for licenses that cover releases until a date.</summary>
+    public DateOnly? ReleasedAt { get; init; }
+
+    /// <summary>How long a checkout waits in the queue, at most a day. Default: it is denied at once.</summary>
+    public TimeSpan Wait { get; init; }
+
+    /// <summary>Fails as soon as every address has failed, instead of trying until the timeout.</summary>
+    public bool FailFast { get; init; }
+
+    /// <summary>A value by which the license may share seats.</summary>
+    public string? Display { get; init; }
+
+    /// <summary>A value by which the license may share seats.</summary>
+    public string? ShareKey { get; init; }
+
+    /// <summary>The file that keeps a borrow. A checkout falls back on it if no server answers.</summary>
+    public string? BorrowFile { get; init; }
+
+    /// <summary>Called with the position when the checkout enters the queue. It must not throw.</summary>
+    public Action<int>? OnQueued { get; init; }
+
+    /// <summary>
+    /// Called when the seat is lost, is held again, or is ended by the servers. It runs in the client's thread, so it
+    /// must return soon, and must neither throw nor dispose of the client.
+    /// </summary>
+    public Action<SeatChange>? OnChange { get; init; }
+}
+
+/// <summary>The result of <see cref="LicenseClient.Consume"/>.</summary>
+/// <param name="Count">The units that were used.</param>
+/// <param name="Left">The units that are left.</param>
+/// <param name="ResetsAt">When the counter is reset; null if never.</param>
+public sealed record Consumption(long Count, long Left, DateTimeOffset? ResetsAt);

@@ -1,0 +1,120 @@
+// Tests VENDOR_KEY BORROW_FILE: tests the binding against the servers in LIC_SERVERS. It prints `revoke ID` when it
+// needs a grant to be revoked.
+using System.Runtime.CompilerServices;
+using Lic;
+
+var options = new LicenseOptions("acme", args[0]);
+var one = new SeatRequest("one");
+using var client = new LicenseClient(options);
+
+RunsTheReadme(args[0]);
+FreesSeatsOnDisposal();
+FreesForgottenSeats();
+ReadsWhatWasGranted();
+CancelsWaits();
+ReportsARevocation();
+Borrows(args[1]);
+Console.Out.Write("passed\n");
+
+static void RunsTheReadme(string vendorKey)
+{
+    using var client = new LicenseClient(new("acme", vendorKey));
+    using var seat = client.Checkout(new("compare") { Wait = TimeSpan.FromMinutes(1) });
+    if (seat.Holds)
+    {
+        Console.WriteLine($"working with {seat.Feature} {seat.Version}");
+    }
+}
+
+void FreesSeatsOnDisposal()
+{
+    var seat = client.Checkout(one);
+    var denial = Thrown<LicenseException>(() => client.Checkout(one));
+    Expect(denial is { Kind: LicenseErrorKind.Denied, Code: "NO_SEATS", Details: ['{', ..] });
+    seat.Dispose();
+    seat.Dispose();
+    Expect(seat is { Holds: false, Feature: "one" });
+    using var other = new LicenseClient(options);
+    using var orphan = other.Checkout(one);
+    other.Dispose();
+    Expect(orphan.State == SeatState.Ended);
+    Thrown<ObjectDisposedException>(() => other.Checkout(one));
+    Thrown<ArgumentException>(() => client.Checkout(new("one\0more")));
+    Expect(Thrown<LicenseException>(() => new LicenseClient(new("acme", "no key"))).Kind == LicenseErrorKind.Invalid);
+}
+
+void FreesForgottenSeats()
+{
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    void Forget() => client.Checkout(one).ReportActivity();
+    Forget();
+    GC.Collect();
+    GC.WaitForPendingFinalizers();
+    using var seat = client.Checkout(one with { Wait = TimeSpan.FromSeconds(30) });
+}
+
+void ReadsWhatWasGranted()
+{
+    var seats = client.CheckoutAll([one, new("many", 8) { CountMin = 2, ReleasedAt = new DateOnly(2020, 1, 2) }]);
+    using Seat first = seats[0], second = seats[1];
+    Expect(first is { Count: 1, ExpiresAt: null, VendorData: null });
+    Expect(second is { Count: 5, Version: "12.0", VendorData: "größe", Licensee: "Test" });
+    Expect(second.ExpiresAt > DateTimeOffset.Now);
+    Expect(client.Consume(new("render", 3)) is { Count: 3, Left: > 0, ResetsAt: null });
+}
+
+void CancelsWaits()
+{
+    using var taken = client.Checkout(one);
+    using var cancellation = new CancellationTokenSource();
+    var waiting = one with { Wait = TimeSpan.FromHours(1), OnQueued = _ => cancellation.Cancel() };
+    Thrown<OperationCanceledException>(() => client.Checkout(waiting, cancellation.Token));
+
+    using var other = new LicenseClient(options);
+    var queued = new TaskCompletionSource<int>();
+    var pending = other.CheckoutAsync(waiting with { OnQueued = position => queued.TrySetResult(position) });
+    Expect(queued.Task.Result >= 1);
+    other.Dispose();
+    Expect(Thrown<LicenseException>(() => pending.GetAwaiter().GetResult()).Kind == LicenseErrorKind.Cancelled);
+}
+
+void ReportsARevocation()
+{
+    var changed = new TaskCompletionSource<SeatChange>();
+    using var seat = client.Checkout(one with { OnChange = changed.SetResult });
+    GC.Collect();
+    Console.WriteLine($"revoke {seat.Id}");
+    Expect(changed.Task.Result == new SeatChange(SeatState.Ended, "revoked", "for a test") && !seat.Holds);
+}
+
+void Borrows(string file)
+{
+    var request = new SeatRequest("many", 2) { BorrowFile = file };
+    client.Borrow(request, TimeSpan.FromHours(1)).Dispose();
+    using var offline = new LicenseClient(options with { Offline = true });
+    using var seat = offline.OpenBorrow(request);
+    Expect(seat is { Holds: true, Count: 2, BorrowedUntil: not null });
+    client.ReturnBorrow(file);
+    Expect(!File.Exists(file));
+}
+
+static void Expect(bool condition, [CallerArgumentExpression(nameof(condition))] string what = "")
+{
+    if (!condition)
+    {
+        throw new InvalidOperationException($"expected: {what}");
+    }
+}
+
+static TException Thrown<TException>(Func<IDisposable> call) where TException : Exception
+{
+    try
+    {
+        call().Dispose();
+    }
+    catch (TException error)
+    {
+        return error;
+    }
+    throw new InvalidOperationException($"expected: {typeof(TException).Name}");
+}

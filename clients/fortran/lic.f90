@@ -1,0 +1,225 @@
+!> Floating seats for Fortran 2018, through the part of lic.h that a solver needs. Copy this file into your program.
+module lic
+  use, intrinsic :: iso_c_binding, only: c_associated, c_char, c_f_pointer, c_funloc, c_funptr, c_int, c_int32_t, &
+    c_int64_t, c_loc, c_null_char, c_null_funptr, c_null_ptr, c_ptr, c_size_t, c_sizeof
+  implicit none(type, external)
+  private
+
+  !> The values of lic_error%status, which are those of lic_status.
+  integer, parameter, public :: lic_ok = 0, lic_denied = 1, lic_unavailable = 2, lic_not_trusted = 3, &
+    lic_invalid = 4, lic_cancelled = 5, lic_failed = 6
+
+  !> The result of a call. `code` is a stable name, such as NO_SEATS, and `message` is for people.
+  type, public :: lic_error
+    integer :: status = lic_ok
+    character(:), allocatable :: code, message
+  end type lic_error
+
+  !> A session at the license servers. It is a handle, like a unit number: close it once, whatever copies exist.
+  type, public :: lic_client
+    private
+    type(c_ptr) :: handle = c_null_ptr
+  contains
+    procedure :: open => open_client
+    procedure :: checkout
+    procedure :: close => close_client
+  end type lic_client
+
+  !> Granted seats. It is a handle too: check it in once.
+  type, public :: lic_seat
+    private
+    type(c_ptr) :: handle = c_null_ptr
+    !> Set by the thread of the library, so its address must not change.
+    integer(c_int), pointer :: has_changed => null()
+  contains
+    procedure :: holds
+    procedure :: was_lost
+    procedure :: count => seat_count
+    procedure :: checkin
+  end type lic_seat
+
+  type, bind(c) :: c_error
+    integer(c_int) :: status
+    character(kind=c_char) :: code(64), reason(64), message(1024), details(4096)
+  end type c_error
+
+  type, bind(c) :: c_options
+    integer(c_size_t) :: size = 0
+    type(c_ptr) :: vendor = c_null_ptr, vendor_keys = c_null_ptr, servers = c_null_ptr, user = c_null_ptr, &
+      host = c_null_ptr, project = c_null_ptr, product = c_null_ptr, booking = c_null_ptr, &
+      revoked_licenses = c_null_ptr, revoked_server_keys = c_null_ptr
+    integer(c_int32_t) :: timeout_ms = 0, offline = 0
+  end type c_options
+
+  type, bind(c) :: c_request
+    integer(c_size_t) :: size = 0
+    type(c_ptr) :: feature = c_null_ptr, version = c_null_ptr, released_at = c_null_ptr
+    integer(c_int32_t) :: count = 0, count_min = 0, wait_ms = 0, fail_fast = 0
+    type(c_ptr) :: display = c_null_ptr, share_key = c_null_ptr, canceller = c_null_ptr
+    type(c_funptr) :: on_queued = c_null_funptr, on_change = c_null_funptr
+    type(c_ptr) :: context = c_null_ptr, borrow_file = c_null_ptr
+    integer(c_int64_t) :: borrow_ms = 0, borrow_until_ms = 0
+  end type c_request
+
+  interface
+    integer(c_int) function c_open(options, client, error) bind(c, name='lic_open')
+      import :: c_error, c_int, c_options, c_ptr
+      type(c_options), intent(in) :: options
+      type(c_ptr), intent(out) :: client
+      type(c_error), intent(out) :: error
+    end function c_open
+
+    integer(c_int) function c_checkout(client, request, seat, error) bind(c, name='lic_checkout')
+      import :: c_error, c_int, c_ptr, c_request
+      type(c_ptr), value :: client
+      type(c_request), intent(in) :: request
+      type(c_ptr), intent(out) :: seat
+      type(c_error), intent(out) :: error
+    end function c_checkout
+
+    integer(c_int) function c_holds(seat) bind(c, name='lic_holds')
+      import :: c_int, c_ptr
+      type(c_ptr), value :: seat
+    end function c_holds
+
+    integer(c_int32_t) function c_seat_count(seat) bind(c, name='lic_seat_count')
+      import :: c_int32_t, c_ptr
+      type(c_ptr), value :: seat
+    end function c_seat_count
+
+    subroutine c_checkin(seat) bind(c, name='lic_checkin')
+      import :: c_ptr
+      type(c_ptr), value :: seat
+    end subroutine c_checkin
+
+    subroutine c_close(client) bind(c, name='lic_close')
+      import :: c_ptr
+      type(c_ptr), value :: client
+    end subroutine c_close
+  end interface
+
+contains
+
+  !> Makes the client, which connects at its first checkout. `vendor_keys` is the text of vendor.pub.
+  subroutine open_client(client, vendor, vendor_keys, error, servers)
+    class(lic_client), intent(out) :: client
+    character(*), intent(in) :: vendor, vendor_keys
+    type(lic_error), intent(out) :: error
+    character(*), intent(in), optional :: servers
+    character(kind=c_char, len=:), allocatable, target :: c_vendor, c_keys, c_servers
+    type(c_options) :: options
+    type(c_error) :: failure
+
+    options%size = c_sizeof(options)
+    call pass_text(vendor, c_vendor, options%vendor)
+    call pass_text(vendor_keys, c_keys, options%vendor_keys)
+    if (present(servers)) call pass_text(servers, c_servers, options%servers)
+    error%status = c_open(options, client%handle, failure)
+    call describe(error, failure)
+  end subroutine open_client
+
+  !> Takes `count` seats, or as many as are free from `count_min` on. It waits in the queue for up to `wait_ms`.
+  subroutine checkout(client, feature, seat, error, version, count, count_min, wait_ms)
+    class(lic_client), intent(in) :: client
+    character(*), intent(in) :: feature
+    type(lic_seat), intent(out) :: seat
+    type(lic_error), intent(out) :: error
+    character(*), intent(in), optional :: version
+    integer, intent(in), optional :: count, count_min, wait_ms
+    character(kind=c_char, len=:), allocatable, target :: c_feature, c_version
+    type(c_request) :: request
+    type(c_error) :: failure
+
+    request%size = c_sizeof(request)
+    call pass_text(feature, c_feature, request%feature)
+    if (present(version)) call pass_text(version, c_version, request%version)
+    if (present(count)) request%count = int(count, c_int32_t)
+    if (present(count_min)) request%count_min = int(count_min, c_int32_t)
+    if (present(wait_ms)) request%wait_ms = int(wait_ms, c_int32_t)
+    allocate (seat%has_changed, source=0_c_int)
+    request%on_change = c_funloc(note_change)
+    request%context = c_loc(seat%has_changed)
+    error%status = c_checkout(client%handle, request, seat%handle, failure)
+    call describe(error, failure)
+    if (error%status /= lic_ok) deallocate (seat%has_changed)
+  end subroutine checkout
+
+  !> Gives all seats back. They still need their checkin, which frees their memory.
+  subroutine close_client(client)
+    class(lic_client), intent(inout) :: client
+
+    call c_close(client%handle)
+    client%handle = c_null_ptr
+  end subroutine close_client
+
+  !> Whether the seats are certainly yours now. Ask as often as you like, from any thread.
+  logical function holds(seat)
+    class(lic_seat), intent(in) :: seat
+
+    holds = .false.
+    if (c_associated(seat%handle)) holds = c_holds(seat%handle) /= 0
+  end function holds
+
+  !> Whether the seats are not held now, or were not at some time since the checkout.
+  logical function was_lost(seat)
+    class(lic_seat), intent(in) :: seat
+    integer(c_int), pointer, volatile :: has_changed
+
+    was_lost = .not. seat%holds()
+    has_changed => seat%has_changed
+    if (.not. was_lost) was_lost = has_changed /= 0
+  end function was_lost
+
+  !> How many seats were granted; 0 after the checkin.
+  integer function seat_count(seat)
+    class(lic_seat), intent(in) :: seat
+
+    seat_count = 0
+    if (c_associated(seat%handle)) seat_count = c_seat_count(seat%handle)
+  end function seat_count
+
+  !> Gives the seats back. It does nothing after a failed checkout.
+  subroutine checkin(seat)
+    class(lic_seat), intent(inout) :: seat
+
+    call c_checkin(seat%handle)
+    seat%handle = c_null_ptr
+    if (associated(seat%has_changed)) deallocate (seat%has_changed)
+  end subroutine checkin
+
+  !> The callback `on_change`. State 0 is LIC_HOLDING.
+  recursive subroutine note_change(context, seat, state) bind(c, name='')
+    type(c_ptr), value :: context, seat
+    integer(c_int), value :: state
+    integer(c_int), pointer, volatile :: has_changed
+
+    call c_f_pointer(context, has_changed)
+    if (c_associated(seat) .and. state /= 0) has_changed = 1
+  end subroutine note_change
+
+  !> Copies a text without its trailing blanks into `storage`, which must live as long as `address` is used.
+  subroutine pass_text(text, storage, address)
+    character(*), intent(in) :: text
+    character(kind=c_char, len=:), allocatable, target, intent(out) :: storage
+    type(c_ptr), intent(out) :: address
+
+    storage = trim(text)//c_null_char
+    address = c_loc(storage)
+  end subroutine pass_text
+
+  subroutine describe(error, failure)
+    type(lic_error), intent(inout) :: error
+    type(c_error), intent(in) :: failure
+
+    error%code = text_of(failure%code)
+    error%message = text_of(failure%message)
+  end subroutine describe
+
+  pure function text_of(chars) result(text)
+    character(kind=c_char), intent(in) :: chars(:)
+    character(len=findloc(chars, c_null_char, dim=1) - 1) :: text
+
+    text = transfer(chars(:len(text)), text)
+  end function text_of
+
+end module lic

@@ -1,0 +1,35 @@
+import { cpSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { root, succeed } from '../process.mjs';
+import { inTemporaryDirectory } from './files.mjs';
+import { writeManual } from './manual.mjs';
+
+/**
+ * Packs a directory that `fill` fills, with the manual of the client in `sources`. Resolves to the archive's path.
+ *
+ * @param {string} sources
+ * @param {string} stem The archive's path without `.tar.gz`. Its last part names the packed directory.
+ * @param {(tree: string) => Promise<void>} fill
+ */
+export const archive = (sources, stem, fill) =>
+  inTemporaryDirectory(async (parent) => {
+    const tree = join(parent, basename(stem));
+    await fill(tree);
+    writeManual(sources, tree);
+    await succeed('tar', ['-czf', `${stem}.tar.gz`, '-C', parent, basename(stem)]);
+    return `${stem}.tar.gz`;
+  });
+
+/**
+ * Like {@link archive}, for the files that git has in `sources`.
+ *
+ * @param {string} sources
+ * @param {string} stem
+ * @param {readonly string[]} [more] Further files for the top of the archive, relative to the repository's root.
+ */
+export const archiveSources = (sources, stem, more = []) =>
+  archive(sources, stem, async (tree) => {
+    const files = await succeed('git', ['-C', sources, 'ls-files']);
+    for (const file of files.trim().split(/\r?\n/)) cpSync(join(sources, file), join(tree, file));
+    for (const file of more) cpSync(join(root, file), join(tree, basename(file)));
+  });
