@@ -34,7 +34,7 @@ export function firstConfigPath(path: string, { site }: Pick<ServerConfig, 'site
 
 /** The files that may be configurations of the site, the first vendor's first, each with the time of its last change. */
 export async function siteFiles(first: string): Promise<readonly { path: string; changedMs: number }[]> {
-  const names = await readdir(dirname(first)).catch(() => []);
+  const names = await readdir(dirname(first)).catch((): string[] => []);
   const paths = [first, ...names.sort().map((name) => join(dirname(first), name, vendorConfigName))];
   const found = paths.map((path) =>
     stat(path).then(
