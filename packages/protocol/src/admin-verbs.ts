@@ -1,13 +1,15 @@
 import { type AdminRole, adminNamePattern, adminRoles, ledgerLimits, licenseFilesMax, policyLimits } from '@lic/core';
 import * as z from 'zod';
 import { checkoutItem, moreItems } from './checkout-item.ts';
+import { type Declaration, publicKey, signedIn, verb } from './declare-verb.ts';
 import { ifUsed } from './if-used.ts';
 import { protocolLimits } from './limits.ts';
 import { querySchema } from './query-verbs.ts';
+import { recoveryRequestSchema } from './recovery-verbs.ts';
+import { signInRequestSchema } from './sign-in-verbs.ts';
 import { denialSchema, id128Schema, nameSchema } from './values.ts';
 import * as facts from './verb-facts.ts';
 
-const serverName = nameSchema.describe('a name or rank, by default the asked server');
 const drainedName = nameSchema.describe('a name or rank; needed if there are several servers');
 const policyText = z.string().max(protocolLimits.policyCharsMax).describe('the policy file');
 const reason = z.string().min(1).max(256).describe('sent to the clients');
@@ -16,28 +18,7 @@ const licenseChange = {
   dryRun: z.boolean().optional().describe('all servers verify the licenses, and nothing changes'),
   changeId: nameSchema.optional().describe('from a dry run: confirms that change, and refuses any other'),
 };
-const publicKey = () => z.string().regex(/^ed25519:[A-Za-z0-9_-]{43}$/);
-const signedIn = () => z.object({ name: z.string(), role: z.enum(adminRoles), until: facts.instant() });
 const yes = z.boolean().optional().describe('confirms any loss of seats or grants');
-
-interface Declaration<Fields, Result> {
-  /** The verb's row in docs/reference/administration-requests.md and in the OpenAPI document. */
-  readonly help: string;
-  /** The role that its sender needs. verb-permissions.ts says what `helpdesk` may send. */
-  readonly role: Exclude<AdminRole, 'helpdesk'>;
-  readonly fields: Fields;
-  /** The schema of the verb's result, which types its handler. It is built on demand, since few programs need it. */
-  readonly result: () => Result;
-}
-
-/** The schema of a verb's request, with the schema of its result attached. */
-function verb<const Name extends string, Fields extends z.ZodRawShape, Result extends z.ZodType>(
-  name: Name,
-  { help, role, fields, result }: Declaration<Fields, Result>,
-) {
-  const request = z.strictObject({ verb: z.literal(name), ...fields });
-  return Object.assign(request.describe(help).meta({ role }), { result });
-}
 
 /** Verbs that the leader carries out. Any other server forwards them to it. */
 export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
@@ -390,89 +371,6 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
   ]),
 );
 
-/** Verbs that the named server carries out itself, with or without a quorum. */
-export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
-  z.discriminatedUnion('verb', [
-    verb('repair', {
-      help: 'Resyncs a damaged server from the others, or reopens its disk',
-      role: 'operator',
-      fields: { server: serverName.optional() },
-      result: () => z.object({ server: z.string(), repair: z.enum(['refill', 'reopen']), why: z.string() }),
-    }),
-    verb('form', {
-      help: 'Forms a triad from the asked server and one other',
-      role: 'admin',
-      fields: {},
-      result: () => z.object({ absent: facts.texts().describe('names of servers') }),
-    }),
-    verb('recover', {
-      help: 'Lets a server continue alone after the others are lost for good; with `keep` nothing is recovered',
-      role: 'admin',
-      fields: {
-        server: serverName.optional(),
-        keep: z
-          .union([z.literal(true), id128Schema])
-          .optional()
-          .describe(
-            'if two processes have one identity: the boot id of the process to keep, or `true` for the asked process',
-          ),
-      },
-      result: () =>
-        z.object({
-          server: z.string(),
-          damage: z.object({ file: z.string(), offset: z.int(), what: z.string() }).nullable().optional(),
-          kept: z.string().optional().describe('with `keep`, in place of `damage`'),
-        }),
-    }),
-  ]),
-);
-
-/** Verbs for a sender who has no role yet. The asked server talks to the identity provider. */
-const signInRequestSchema = /* @__PURE__ */ ifUsed(() => {
-  const key = publicKey().describe('the public key of a new secret');
-  const uri = z.url({ protocol: /^https?$/ }).max(512);
-  const random = z.string().regex(/^[\w-]{43}$/);
-  const fromProvider = z.string().min(1).max(protocolLimits.signInCharsMax);
-  return z.discriminatedUnion('verb', [
-    verb('signInStart', {
-      help: 'Starts a sign-in at the identity provider',
-      role: 'viewer',
-      fields: {
-        key,
-        redirect: z
-          .strictObject({ uri, state: random, challenge: random })
-          .optional()
-          .describe('the redirect `uri`, a `state`, and the `challenge` of PKCE (S256); absent: the device flow'),
-      },
-      result: () =>
-        z.object({
-          url: z.url({ protocol: /^https?$/ }).describe('the page that the person opens'),
-          device: z
-            .object({ userCode: z.string(), ticket: z.string(), intervalMs: z.number(), expiresInMs: z.number() })
-            .optional()
-            .describe('`userCode`, `ticket`, `intervalMs` and `expiresInMs`'),
-        }),
-    }),
-    verb('signInFinish', {
-      help: 'Gives the key of `signInStart` the role of the person who has signed in',
-      role: 'viewer',
-      fields: {
-        key,
-        flow: z
-          .union([
-            z.strictObject({ uri, query: fromProvider, verifier: random }),
-            z.strictObject({ ticket: fromProvider }),
-          ])
-          .describe(
-            "the redirect's `uri` and `query`, and the `verifier`; or the `ticket`, at the server that gave it",
-          ),
-      },
-      result: () =>
-        z.union([signedIn(), z.object({ wait: z.enum(['pending', 'slowDown']).describe('repeat it after a pause') })]),
-    }),
-  ]);
-});
-
 /** Any server answers this itself. */
 const usageSchema = /* @__PURE__ */ ifUsed(() =>
   verb('usage', {
@@ -507,8 +405,6 @@ export const adminRequestSchema = /* @__PURE__ */ ifUsed(() =>
 );
 
 export type ControlRequest = z.infer<typeof controlRequestSchema>;
-export type SignInRequest = z.infer<typeof signInRequestSchema>;
-export type RecoveryRequest = z.infer<typeof recoveryRequestSchema>;
 
 const roles = /* @__PURE__ */ ifUsed(
   () =>

@@ -9,10 +9,7 @@ export {
   adminRequestSchema,
   type ControlRequest,
   controlRequestSchema,
-  type RecoveryRequest,
-  recoveryRequestSchema,
   roleFor,
-  type SignInRequest,
 } from './admin-verbs.ts';
 export {
   type AdminMessage,
@@ -81,6 +78,7 @@ export {
   type SummaryTable,
   summaryTables,
 } from './query-verbs.ts';
+export { type RecoveryRequest, recoveryRequestSchema } from './recovery-verbs.ts';
 export {
   adminAnswerSchema,
   borrowedMessageSchema,
@@ -106,6 +104,7 @@ export {
   type WelcomeMessage,
   welcomeSchema,
 } from './server-messages.ts';
+export type { SignInRequest } from './sign-in-verbs.ts';
 export {
   type ControlChange,
   type ControlHint,

@@ -1,7 +1,8 @@
 import { type AdminRole, hasPermission, type Permission } from '@lic/core';
-import { roleFor, type SignInRequest } from './admin-verbs.ts';
+import { roleFor } from './admin-verbs.ts';
 import type { AdminRequest } from './client-messages.ts';
 import { isPublicVerb } from './query-verbs.ts';
+import type { SignInRequest } from './sign-in-verbs.ts';
 
 type Verb = AdminRequest['verb'];
 

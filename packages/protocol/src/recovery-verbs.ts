@@ -1,0 +1,46 @@
+import * as z from 'zod';
+import { verb } from './declare-verb.ts';
+import { ifUsed } from './if-used.ts';
+import { id128Schema, nameSchema } from './values.ts';
+import * as facts from './verb-facts.ts';
+
+const serverName = nameSchema.describe('a name or rank, by default the asked server');
+
+/** Verbs that the named server carries out itself, with or without a quorum. */
+export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
+  z.discriminatedUnion('verb', [
+    verb('repair', {
+      help: 'Resyncs a damaged server from the others, or reopens its disk',
+      role: 'operator',
+      fields: { server: serverName.optional() },
+      result: () => z.object({ server: z.string(), repair: z.enum(['refill', 'reopen']), why: z.string() }),
+    }),
+    verb('form', {
+      help: 'Forms a triad from the asked server and one other',
+      role: 'admin',
+      fields: {},
+      result: () => z.object({ absent: facts.texts().describe('names of servers') }),
+    }),
+    verb('recover', {
+      help: 'Lets a server continue alone after the others are lost for good; with `keep` nothing is recovered',
+      role: 'admin',
+      fields: {
+        server: serverName.optional(),
+        keep: z
+          .union([z.literal(true), id128Schema])
+          .optional()
+          .describe(
+            'if two processes have one identity: the boot id of the process to keep, or `true` for the asked process',
+          ),
+      },
+      result: () =>
+        z.object({
+          server: z.string(),
+          damage: z.object({ file: z.string(), offset: z.int(), what: z.string() }).nullable().optional(),
+          kept: z.string().optional().describe('with `keep`, in place of `damage`'),
+        }),
+    }),
+  ]),
+);
+
+export type RecoveryRequest = z.infer<typeof recoveryRequestSchema>;
