@@ -4,6 +4,7 @@ import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { sleep, until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
+const languages = ['C', 'C#', 'C++', 'Fortran', 'Java', 'JavaScript', 'Python'];
 const leaseMs = 10_000;
 /** Heartbeats are a quarter of the lease apart. The rest of that time allows for a slow answer. */
 const quietMs = (leaseMs / 4) * 0.75;
@@ -49,7 +50,8 @@ describe.skipIf(missing !== '')(`a product in each language${missing && ` (${mis
 
   it('holds its seat through the same kill -9 of the leader', async () => {
     const before = await heldIds();
-    expect(before).toHaveLength(products.length);
+    expect(Object.keys(await byLanguage(() => true)).sort()).toEqual(languages);
+    expect(before).toHaveLength(languages.length);
     const leader = await triad.healthyLeader();
     triad.killServer(leader);
     // Only the next leader can keep a seat for longer than this.

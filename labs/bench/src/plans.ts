@@ -49,7 +49,7 @@ const quick: Plan = {
   coldStarts: parseLoads('tcp:1000,tls:400'),
   flood: { kinds: 5, rounds: 1 },
   jobs: { rounds: 2, firstCheckouts: 5 },
-  clients: { rounds: 7, cpuMsMin: 200, heartbeats: 4 },
+  clients: { rounds: 7, cpuMsMin: 200, heartbeats: 8 },
   ledgerGrants: [1_000, 100_000],
   usage: { ...full.usage, site: 'full', rounds: 3, seconds: 3 },
 };
