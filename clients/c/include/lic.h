@@ -17,7 +17,7 @@
 #include <stdint.h>
 
 /** The version of this header. lic_version() returns that of the library. */
-#define LIC_VERSION "0.2.0"
+#define LIC_VERSION "0.3.0"
 
 #if defined(_WIN32) && defined(LIC_BUILDING_DLL)
 #define LIC_API __declspec(dllexport)
