@@ -9,7 +9,8 @@ import { mayImport } from './table.mjs';
 test.each(['client', 'server-app'])(
   'the built @lic/%s imports no plug-in, only the packages of the import table',
   (name) => {
-    const allowed = mayImport[`packages/${name}`] as readonly string[];
+    const bundled = name === 'client' ? ['packages/core', 'packages/protocol'] : [];
+    const allowed = (mayImport[`packages/${name}`] as readonly string[]).filter((one) => !bundled.includes(one));
     const ours = builtImports(join(root, 'packages', name))
       .filter((target) => target.startsWith('@lic/'))
       .map((target) => target.split('/', 2).join('/'));

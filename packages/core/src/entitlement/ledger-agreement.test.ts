@@ -56,7 +56,8 @@ class CheckedLedger extends LedgerAndModel {
     const { vendorData, expiresAtMs, takes } = grant;
     expect(coverage).toMatchObject({ isCovered: true, vendorData, expiresAtMs, takes });
     if (!coverage.isCovered) return;
-    expect(coverage.use.share === undefined).toBe(grant.share === undefined);
+    // A booking shares no seats: only the checkouts that draw from it do.
+    if (grant.booked === undefined) expect(coverage.use.share === undefined).toBe(grant.share === undefined);
     held.add(coverage.use);
     this.#uses.set(grant.id, coverage.use);
   }

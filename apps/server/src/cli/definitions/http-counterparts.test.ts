@@ -63,6 +63,10 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
   'license list': { paths: ['admin/licenses'] },
   'license get': { paths: ['admin/licenseFiles'], local: ['out'] },
   name: { paths: ['admin/name', 'admin/names'] },
+  'directory sync': {
+    paths: ['admin/directorySync', 'admin/directoryConfirm'],
+    as: { confirm: 'admin/directoryConfirm' },
+  },
   'admin add': { paths: ['admin/adminAdd'], as: { expires: 'forMs' }, local: ['out'] },
   'admin sign-out': { paths: ['admin/adminSignOut'] },
   login: { paths: ['admin/signInStart', 'admin/signInFinish'], as: { device: 'ticket' }, local: ['open'] },
