@@ -218,6 +218,7 @@ function variantsOf(record: LedgerRecord): LedgerRecord[] {
     'leases',
     'releasedAtMs',
     'priority',
+    'isBooking',
   ];
   const derivedOf: Record<number, readonly string[]> = {
     [kinds.pool]: [
@@ -239,6 +240,7 @@ function variantsOf(record: LedgerRecord): LedgerRecord[] {
       'borrow',
       'borrows',
       'borrowed',
+      'booked',
       'vendorData',
       'leaseMs',
       'holdMs',
@@ -268,6 +270,9 @@ function variantsOf(record: LedgerRecord): LedgerRecord[] {
 function otherThan(record: LedgerRecord, field: string, value: unknown): unknown {
   // Only ends have a grant.
   if (record.kind === kinds.result && record.type !== 'ended' && field === 'grant') return undefined;
+  // Only a queue entry with a key has this field.
+  if (record.kind === kinds.queued && record.booking === undefined && field === 'keepsFromMs') return undefined;
+  if (field === 'booking') return 'f'.repeat(64);
   if (typeof value === 'number') return value + 1;
   if (typeof value === 'boolean') return !value;
   if (field === 'reason' || field === 'endingReason') return value === undefined ? undefined : 'idle';
