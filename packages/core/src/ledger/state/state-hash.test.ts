@@ -188,7 +188,7 @@ describe('the hash of one record', () => {
 /** The records of the first random run that has some of every kind at its end. */
 function recordsOfAllKinds(): LedgerRecord[] {
   // Few runs have all kinds, so the search begins at a seed that did.
-  for (let seed = 57; seed <= 500; seed++) {
+  for (let seed = 138; seed <= 500; seed++) {
     const random = new RandomRun();
     for (const event of fc.sample(eventArbitrary, { seed, numRuns: 300 })) random.apply(event);
     // Ensures that the run ends with a queued checkout.
