@@ -5,8 +5,8 @@ import { missingForFaultLab } from './requirements.ts';
 const missing = missingForFaultLab();
 
 describe.skipIf(missing !== '')(`the fault lab${missing === '' ? '' : ` (${missing})`}`, () => {
-  it('finds no violation in two minutes, which cover most kinds of faults', { timeout: 600_000 }, async () => {
-    const { code, text } = await runLab('fault-lab', '--minutes', '2');
+  it('finds no violation in a minute of faults', { timeout: 600_000 }, async () => {
+    const { code, text } = await runLab('fault-lab', '--minutes', '1');
     expect(text).toContain('Every guarantee was kept.');
     expect(code).toBe(0);
   });

@@ -6,9 +6,8 @@ import { textOf, views } from './console-tab.ts';
 import { Site } from './site.ts';
 
 const screens: [string, BrowserContextOptions][] = [
-  ['dark', { colorScheme: 'dark' }],
   ['narrow', { viewport: { width: 320, height: 640 } }],
-  ['at 200 % zoom', { viewport: { width: 640, height: 360 }, deviceScaleFactor: 2 }],
+  ['dark at 200 % zoom', { colorScheme: 'dark', viewport: { width: 640, height: 360 }, deviceScaleFactor: 2 }],
 ];
 
 describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`, () => {

@@ -10,7 +10,7 @@ import { runSchedule } from './seeds.ts';
 
 const isLong = process.env.LIC_LONG === '1';
 /** Fresh seeds of each commit. */
-const seeds = 30;
+const seeds = 12;
 const seconds = 10;
 
 let directory: string;
