@@ -52,6 +52,7 @@ export const mayImport = {
     'packages/interfaces',
     'packages/protocol',
     'packages/runtime',
+    'packages/testkit',
     'packages/transport-tcp',
     'packages/transport-ws',
   ],

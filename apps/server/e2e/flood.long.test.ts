@@ -4,6 +4,7 @@ import { createClient } from '@lic/client';
 import { askHttp } from '@lic/support/http-client';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { sleep } from '@lic/support/waiting';
+import { thirdOf } from '@lic/testkit';
 import { tcp } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';
 
@@ -58,7 +59,7 @@ async function open(port: number, greetings: readonly string[] = []): Promise<So
 }
 
 const cases = [
-  ...Object.entries(floods).map(([name, flood]) => [name, [flood]] as const),
+  ...thirdOf(process.env, Object.entries(floods)).map(([name, flood]) => [name, [flood]] as const),
   ['all kinds at once', Object.values(floods).map((flood) => ({ ...flood, connections: 500 }))] as const,
 ];
 

@@ -61,5 +61,6 @@ export type {
 } from './transport-suite/transport-world.ts';
 export { type GeneratedInput, generatedInput } from './virtual/generated-input.ts';
 export { type SeededRandom, seededRandom } from './virtual/random.ts';
+export { thirdOf } from './virtual/third-of.ts';
 export { type VirtualClockOptions, type VirtualRuntime, virtualEpochMs } from './virtual/virtual-runtime.ts';
 export { createVirtualWorld, type RunLimits, type VirtualWorld } from './virtual/virtual-world.ts';

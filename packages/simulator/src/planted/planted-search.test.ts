@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { thirdOf } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import type { PlantedBug } from './planted-bug.ts';
 import { plantedBugs } from './planted-bugs.ts';
@@ -8,7 +9,7 @@ import { plantedSeeds } from './planted-seeds.ts';
 /** One bug each in consensus, sessions and the ledger: enough to show that the search works. */
 const fewBugs = ['own-vote-before-persisted', 'heartbeat-without-round', 'seat-oversold'];
 const isLong = process.env.LIC_LONG === '1';
-const bugs = plantedBugs.filter(({ name }) => isLong || fewBugs.includes(name));
+const bugs = isLong ? thirdOf(process.env, plantedBugs) : plantedBugs.filter(({ name }) => fewBugs.includes(name));
 
 /**
  * The search starts at the recorded seed, which may miss the bug after the product has changed. Few bugs need more than
@@ -25,7 +26,7 @@ async function findAgain(bug: PlantedBug): Promise<string> {
   return foundAt === undefined ? `MISSED ${bug.name}` : `found ${bug.name} with seed ${foundAt}`;
 }
 
-it(`the simulator finds ${isLong ? 'every planted bug' : 'three planted bugs'} again`, {
+it(`the simulator finds ${bugs.length} planted bugs again`, {
   timeout: 1_200_000,
 }, async () => {
   const left = [...bugs];
@@ -35,6 +36,6 @@ it(`the simulator finds ${isLong ? 'every planted bug' : 'three planted bugs'} a
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
   process.stdout.write(`${lines.join('\n')}\n`);
-  expect(lines).toHaveLength(isLong ? plantedBugs.length : fewBugs.length);
+  expect(lines).toHaveLength(isLong ? bugs.length : fewBugs.length);
   expect(lines.filter((line) => !line.startsWith('found '))).toEqual([]);
 });
