@@ -2,7 +2,7 @@
 FROM node:26-bookworm AS build
 WORKDIR /src
 COPY . .
-RUN npm run release -- /release
+RUN npm run binary -- /release
 
 FROM debian:bookworm-slim
 RUN apt-get update && apt-get install -y --no-install-recommends libatomic1 && rm -rf /var/lib/apt/lists/*

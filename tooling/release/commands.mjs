@@ -1,4 +1,5 @@
 // The commands that make release artifacts. Each takes the output directory.
+import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -40,8 +41,20 @@ export const pack = async (directory) => {
   return tarballs;
 };
 
-/** @param {string} directory */
-export const binary = async (directory) => reportWithNode(await makeBinary(directory));
+/** The license texts that have to be distributed with the executable. @param {string} directory */
+const licenseTextsIn = (directory) => ({
+  license: join(directory, 'LICENSE'),
+  notices: join(directory, 'THIRD-PARTY-LICENSES'),
+});
+
+/** Makes the executable, with its license texts beside it. @param {string} directory */
+export const binary = async (directory) => {
+  const executable = await makeBinary(directory);
+  const { license, notices } = licenseTextsIn(directory);
+  cpSync(join(root, 'LICENSE'), license);
+  write(notices, binaryNotices());
+  return reportWithNode(executable);
+};
 
 /** Makes `lic.exe`, on any system. @param {string} directory */
 export const windowsBinary = async (directory) =>
@@ -52,6 +65,10 @@ export const deb = async (directory) => reportWithNode(await makeDeb(directory))
 
 /** Makes the wheel and the source archive of the Python client. @param {string} directory */
 const pythonClient = async (directory) => {
+  if (spawnSync('python3', ['--version']).status !== 0) {
+    console.error('This release lacks the Python client: it needs python3.');
+    return [];
+  }
   const names = await succeed('python3', [join(root, 'clients/python/build_backend.py'), directory]);
   return names
     .trim()
@@ -70,13 +87,8 @@ export const release = async (directory) => {
   const debs = process.platform === 'linux' ? [report(await makeDeb(directory, executable))] : [];
   const clients = [...(await pythonClient(directory)), ...makeJavaClient(directory), ...(await packCClient(directory))];
   const bindings = await packBindings(directory);
-  const [license, notices, sbom] = [
-    join(directory, 'LICENSE'),
-    join(directory, 'THIRD-PARTY-LICENSES'),
-    join(directory, 'lic.cdx.json'),
-  ];
-  cpSync(join(root, 'LICENSE'), license);
-  write(notices, binaryNotices());
+  const { license, notices } = licenseTextsIn(directory);
+  const sbom = join(directory, 'lic.cdx.json');
   writeSbom(sbom, { node: process.versions.node });
   const sums = [...tarballs, executable, ...debs, ...clients, ...bindings, license, notices, sbom].map(
     (path) => `${createHash('sha256').update(readFileSync(path)).digest('hex')}  ${relative(directory, path)}\n`,
