@@ -91,7 +91,7 @@ describe('a product that imports the client and both transports under Node', () 
   it(`loads at most ${filesMax} files, and neither ws nor the ledger`, () => {
     const files = loadedBy('ws();');
     expect(files.length).toBeLessThanOrEqual(filesMax);
-    expect(files.join()).not.toMatch(/node_modules|open-license/);
+    expect(files.join()).not.toMatch(/node_modules|\/open-license/);
   });
 
   it('loads ws and the ledger at their first use', () => {
@@ -99,6 +99,6 @@ describe('a product that imports the client and both transports under Node', () 
       const context = { runtime: (await import('../../packages/runtime/dist/node.js')).runtime };
       await ws()(context).dial('ws://127.0.0.1:1', { signal: AbortSignal.abort() }).catch(() => {});
       await openLicense({}).catch(() => {});`);
-    expect(files.join()).toMatch(/node_modules\/ws\/.*open-license/);
+    expect(files.join()).toMatch(/node_modules\/ws\/.*\/open-license/);
   });
 });

@@ -19,6 +19,9 @@ const slowFiles: readonly string[] = [
   'packages/simulator/src/planted/planted-search.test.ts',
   'packages/simulator/src/triad/reconnect-storm.test.ts',
   'tooling/models.test.ts',
+  'apps/server/e2e/company/company.long.test.ts',
+  'apps/server/e2e/installed/npm.long.test.ts',
+  'apps/server/e2e/operations/image.long.test.ts',
 ];
 
 /**

@@ -6,6 +6,7 @@
  */
 import type { FeatureRequest } from './options/options.ts';
 
+export { openLicense } from '#open-license';
 export type { NewBorrow } from './borrow/borrowing.ts';
 export type { EarlyReturn } from './borrow/early-return.ts';
 export { type Borrowed, type OpenBorrow, type OpenBorrowOptions, openBorrow } from './borrow/open-borrow.ts';
@@ -31,7 +32,6 @@ export type {
   SeatOptions,
   TrustOptions,
 } from './options/options.ts';
-export { openLicense } from './standalone/lazy-open-license.ts';
 export type { LicenseStore, Machine } from './standalone/license-store.ts';
 export type { Seats } from './standalone/local-calls.ts';
 export type { OpenLicense, OpenLicenseOptions } from './standalone/open-license.ts';
