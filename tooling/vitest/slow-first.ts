@@ -20,6 +20,8 @@ const slowFiles: readonly string[] = [
   'packages/simulator/src/triad/reconnect-storm.test.ts',
   'tooling/models.test.ts',
   'apps/server/e2e/company/company.long.test.ts',
+  'labs/fault-lab/src/fault-lab.long.test.ts',
+  'labs/fault-lab/src/matrix/matrix.long.test.ts',
   'apps/server/e2e/installed/npm.long.test.ts',
   'apps/server/e2e/operations/image.long.test.ts',
 ];
