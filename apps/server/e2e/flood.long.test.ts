@@ -4,7 +4,6 @@ import { createClient } from '@lic/client';
 import { askHttp } from '@lic/support/http-client';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { sleep } from '@lic/support/waiting';
-import { thirdOf } from '@lic/testkit';
 import { tcp } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';
 
@@ -59,7 +58,7 @@ async function open(port: number, greetings: readonly string[] = []): Promise<So
 }
 
 const cases = [
-  ...thirdOf(process.env, Object.entries(floods)).map(([name, flood]) => [name, [flood]] as const),
+  ...Object.entries(floods).map(([name, flood]) => [name, [flood]] as const),
   ['all kinds at once', Object.values(floods).map((flood) => ({ ...flood, connections: 500 }))] as const,
 ];
 

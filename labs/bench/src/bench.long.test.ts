@@ -1,22 +1,17 @@
 import { whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { RunningProcess } from '@lic/support/lic-process';
 import { labProgram } from '@lic/support/repository';
-import { thirdOf } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { parts } from './parts.ts';
 
 const needEtcd = ['throughput', 'on-etcd', 'kills'];
 
-it.for(thirdOf(process.env, Object.keys(parts)))(
-  'the part %s runs, and prints figures',
-  { timeout: 300_000 },
-  async (part, { skip }) => {
-    const missing = needEtcd.includes(part) ? whyNoLocalCluster() : undefined;
-    skip(missing !== undefined, missing);
-    await using bench = new RunningProcess(process.execPath, labProgram('bench', 'main'), '--tiny', '--only', part);
-    expect(await bench.ended(), bench.lines.join('\n')).toBe(0);
-    const figures = bench.lines.slice(2).join('\n');
-    expect(figures).toMatch(/\d/);
-    expect(figures).not.toContain('NaN');
-  },
-);
+it.for(Object.keys(parts))('the part %s runs, and prints figures', { timeout: 300_000 }, async (part, { skip }) => {
+  const missing = needEtcd.includes(part) ? whyNoLocalCluster() : undefined;
+  skip(missing !== undefined, missing);
+  await using bench = new RunningProcess(process.execPath, labProgram('bench', 'main'), '--tiny', '--only', part);
+  expect(await bench.ended(), bench.lines.join('\n')).toBe(0);
+  const figures = bench.lines.slice(2).join('\n');
+  expect(figures).toMatch(/\d/);
+  expect(figures).not.toContain('NaN');
+});

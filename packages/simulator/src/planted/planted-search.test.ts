@@ -1,5 +1,4 @@
 import { availableParallelism } from 'node:os';
-import { thirdOf } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import type { PlantedBug } from './planted-bug.ts';
 import { plantedBugs } from './planted-bugs.ts';
@@ -9,7 +8,7 @@ import { plantedSeeds } from './planted-seeds.ts';
 /** One bug each in consensus, sessions and the ledger: enough to show that the search works. */
 const fewBugs = ['own-vote-before-persisted', 'heartbeat-without-round', 'seat-oversold'];
 const isLong = process.env.LIC_LONG === '1';
-const bugs = isLong ? thirdOf(process.env, plantedBugs) : plantedBugs.filter(({ name }) => fewBugs.includes(name));
+const bugs = isLong ? plantedBugs : plantedBugs.filter(({ name }) => fewBugs.includes(name));
 
 /**
  * The search starts at the recorded seed, which may miss the bug after the product has changed. Few bugs need more than

@@ -1,4 +1,3 @@
-import { thirdOf } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { floodFaultKinds } from '../faults/fault-kinds.ts';
 import { type PeakLoadOptions, peakLoad } from './peak-load.test.fixture.ts';
@@ -53,7 +52,7 @@ if (isLong)
       expect(await outcomeOf({ ...load, faults })).toMatchObject({ broken: undefined, elections });
     });
 
-    it.each(thirdOf(process.env, otherFloods))('during a flood at the leader: %s', async (kind) => {
+    it.each(otherFloods)('during a flood at the leader: %s', async (kind) => {
       // Each second of a flooded queue costs ten times as much CPU time as that of another flood.
       const faults = [{ kind, atMs: 5_000, lastsMs: kind === 'floodQueue' ? 2_000 : 5_000 }];
       expect(await outcomeOf({ clients: 40, each: 20, seconds: 15, faults })).toMatchObject({

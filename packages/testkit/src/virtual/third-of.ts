@@ -1,6 +1,7 @@
 /**
  * The cases of a long list that a test runs: all of them, or every third one if `LIC_THIRD` is 0, 1 or 2.
  *
+ * @deprecated Run all cases. With a changing selection, a commit can fail for the fault of an earlier one.
  * @param env `process.env`.
  * @throws `RangeError` for any other value.
  */
