@@ -1,15 +1,10 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import { sourceFiles } from './source-files.mjs';
 
 const root = resolve(import.meta.dirname, '..');
-const documents = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '*.md'], {
-  cwd: root,
-  encoding: 'utf8',
-})
-  .split('\n')
-  .filter((path) => path !== '' && existsSync(join(root, path)));
+const documents = sourceFiles(/\.md$/);
 
 const linkPattern = /\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)]*))?\)/g;
 
@@ -39,12 +34,7 @@ it.each(documents)('%s has no dead link', (document) => {
   expect(dead.map(([link]) => link)).toEqual([]);
 });
 
-const sources = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '*.ts', '*.mjs', '*.pml', '*.py'], {
-  cwd: root,
-  encoding: 'utf8',
-})
-  .split('\n')
-  .filter((path) => path !== '' && existsSync(join(root, path)));
+const sources = sourceFiles(/\.(ts|mjs|pml|py)$/);
 
 it('comments and messages name only pages and headings that exist', () => {
   const wrong = sources.flatMap((path) => {

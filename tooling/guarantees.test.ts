@@ -1,7 +1,7 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import { sourceFiles } from './source-files.mjs';
 
 const root = resolve(import.meta.dirname, '..');
 const page = ['guarantees.md', 'cluster-guarantees.md']
@@ -15,12 +15,7 @@ for (const section of page.split(/^(?=##)/m)) {
   if (rule !== undefined) rules.set(rule, section);
 }
 
-const sources = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '*.ts', '*.mjs', '*.pml', '*.py'], {
-  cwd: root,
-  encoding: 'utf8',
-})
-  .split('\n')
-  .filter((path) => path !== '' && existsSync(join(root, path)));
+const sources = sourceFiles(/\.(ts|mjs|pml|py)$/);
 
 /** The matches of `pattern` in the sources for which `isWrong` holds, each with its file. A citation may be wrapped. */
 function wrongCitations(pattern: RegExp, isWrong: (found: string) => boolean): readonly string[] {

@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path/posix';
 import { describe, expect, test } from 'vitest';
 import { root } from './process.mjs';
+import { sourceFiles } from './source-files.mjs';
 
 /** A task in the output of `turbo run --dry=json`. */
 interface Task {
@@ -28,9 +29,7 @@ const run = (command: string, ...args: string[]): string =>
 const plan = run(join(root, 'node_modules/.bin/turbo'), 'run', 'test', '--dry=json');
 const { tasks } = JSON.parse(plan) as { readonly tasks: readonly Task[] };
 const cached = tasks.filter(({ task, resolvedTaskDefinition }) => task === 'test' && resolvedTaskDefinition.cache);
-const files = run('git', 'ls-files', '-co', '--exclude-standard')
-  .split('\n')
-  .filter((path) => path !== '' && existsSync(join(root, path)));
+const files = sourceFiles();
 
 /** A task, and all tasks whose hashes are a part of its hash. */
 function hashedWith(task: Task): readonly Task[] {

@@ -1,13 +1,16 @@
-import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../process.mjs';
+import { sourceFiles } from '../source-files.mjs';
 
 const directory = 'packages/sockets/src/node/private-apis';
-const privateNames = String.raw`\b_(handle|parent|socket|receiver|sender|consumed|(read|writ)ableState)\b|resetAnd(Closing)`;
+const privateNames = /\b_(handle|parent|socket|receiver|sender|consumed|(read|writ)ableState)\b|resetAnd(Closing)/;
 
 test(`private parts of Node and ws are used only in ${directory}`, () => {
-  const args = ['grep', '--untracked', '-lE', privateNames, '--', '*.ts', '*.tsx', '*.mjs', '*.cjs'];
-  const files = spawnSync('git', args, { cwd: root, encoding: 'utf8' }).stdout.trim().split('\n');
+  const files = sourceFiles(/\.(tsx?|[mc]js)$/).filter((path) =>
+    privateNames.test(readFileSync(join(root, path), 'utf8')),
+  );
   expect(files).toContain(`${directory}/socket-handle.ts`);
   expect(files.filter((file) => !file.startsWith(directory))).toEqual([]);
 });

@@ -4,23 +4,34 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { manifestOf } from '../packages.mjs';
 import { root } from '../process.mjs';
+import { sourceFiles } from '../source-files.mjs';
 import { javaVersions } from './java-client.mjs';
 import { missingCommit, versions } from './versions.mjs';
 
-/** Where the sources declare the number of each column: a pathspec, and a pattern that ends with the number. */
+/** Where the sources declare the number of each column: a part of the path, and a pattern that ends with the number. */
 const declarations = {
   'Client protocol': ['packages/protocol/src', 'const protocolVersions = . min: [0-9]+, max: [0-9]+'],
   'Peer protocol': ['packages/server-app/src', 'const peerProtocolVersion = [0-9]+'],
   'Ledger version': ['packages/core/src', 'const ledgerVersions = . min: [0-9]+, max: [0-9]+'],
   'Ledger snapshot': ['packages/core/src', 'const snapshotFormats = .*current: [0-9]+'],
   'Log segments': ['packages/consensus/src/log', 'const formatVersion = [0-9]+'],
-  'Backup file': ['*/backup-file.ts', 'const format = [0-9]+'],
+  'Backup file': ['/backup-file.ts', 'const format = [0-9]+'],
 } as const;
 
-/** The number at the end of a pattern's match in a commit, or else in the working tree. */
-function declared([path, pattern]: readonly [string, string], commit: string | undefined): string {
-  const args = ['grep', '-hoE', pattern, ...(commit === undefined ? [] : [commit]), '--', path];
-  return /[\d.]+$/m.exec(spawnSync('git', args, { cwd: root, encoding: 'utf8' }).stdout)?.[0] ?? 'none';
+/** The sources whose path contains `part`, in a commit, or else in the working tree. A commit gives only the matches. */
+function textOf([part, pattern]: readonly [string, string], commit: string | undefined): string {
+  if (commit === undefined) {
+    const paths = sourceFiles().filter((path) => path.includes(part));
+    return paths.map((path) => readFileSync(join(root, path), 'utf8')).join('\n');
+  }
+  const args = ['grep', '-hoE', pattern, commit, '--', `*${part}*`];
+  return spawnSync('git', args, { cwd: root, encoding: 'utf8', timeout: 60_000 }).stdout;
+}
+
+/** The number at the end of the pattern's first match. */
+function declared(where: readonly [string, string], commit: string | undefined): string {
+  const [match = ''] = new RegExp(where[1]).exec(textOf(where, commit)) ?? [];
+  return /[\d.]+$/.exec(match)?.[0] ?? 'none';
 }
 
 test.for(versions)('docs/reference/versions.md has the formats of $version', ({ commit, formats }, { skip }) => {
