@@ -239,9 +239,12 @@ export class Driver {
    */
   #arm(): void {
     const wakeMs = this.#parts.logic.nextWakeMs();
-    if (wakeMs >= this.#timerAtMs) return;
+    // The last timer of a closed client would keep the process alive.
+    const isDone = wakeMs === Infinity && this.#links.size === 0;
+    if (wakeMs >= this.#timerAtMs && !isDone) return;
     this.#timer?.cancel();
     this.#timerAtMs = wakeMs;
+    if (isDone) return;
     const { runtime } = this.#parts;
     const wake = (): void => {
       this.#timerAtMs = Infinity;
