@@ -7,6 +7,8 @@ import { type Demand, type Job, randomJob } from './demands.ts';
 import type { DemoDirectory } from './demo-directory.ts';
 import type { RunningJob } from './work.ts';
 
+type Site = Pick<DemoDirectory, 'running' | 'vendorKey'>;
+
 /** A client, and its job's seats once it has them. */
 interface Product {
   readonly client: Client;
@@ -23,15 +25,17 @@ const idleEvery = 12;
 
 /** Real clients that continue the jobs which run at the end of the demo's history. */
 export class LiveClients {
-  readonly #site: DemoDirectory;
+  readonly #site: Site;
   readonly #addresses: readonly string[];
   readonly #products: Product[] = [];
+  /** Every client from its creation until it has closed, also while its checkout is in flight. */
+  readonly #clients = new Set<Client>();
   readonly #random = seededRandom('live');
   #timer: Timer | undefined;
   #isClosed = false;
 
   /** @param addresses Where the site's servers listen. */
-  constructor(site: DemoDirectory, addresses: readonly string[]) {
+  constructor(site: Site, addresses: readonly string[]) {
     this.#site = site;
     this.#addresses = addresses;
   }
@@ -65,7 +69,12 @@ export class LiveClients {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#timer?.cancel();
-    await Promise.allSettled(this.#products.map(({ client }) => client.close()));
+    await Promise.allSettled([...this.#clients].map((client) => this.#close(client)));
+  }
+
+  async #close(client: Client): Promise<void> {
+    await client.close();
+    this.#clients.delete(client);
   }
 
   async #change(): Promise<void> {
@@ -74,7 +83,7 @@ export class LiveClients {
     const { client, demand } = products[index]!;
     const job = { ...randomJob(demand, random), waitMs: 0 };
     if (demand.isFixed) return this.#attempt(job);
-    await client.close();
+    await this.#close(client);
     if (!this.#isClosed) products[index] = await this.#begin({ job, demand });
   }
 
@@ -98,13 +107,14 @@ export class LiveClients {
 
   /** Asks for seats, and returns them at once. */
   async #attempt(job: Job): Promise<void> {
+    if (this.#isClosed) return;
     const client = this.#clientOf(job);
     await client.checkout(job.feature, { count: job.count }).catch(() => {});
-    await client.close();
+    await this.#close(client);
   }
 
   #clientOf({ user, host, project }: Job, entropy?: Uint8Array): Client {
-    return createClient({
+    const client = createClient({
       servers: this.#addresses,
       transports: transportsWith(),
       vendorKey: this.#site.vendorKey,
@@ -112,6 +122,8 @@ export class LiveClients {
       agent: 'lic demo',
       runtime: entropy === undefined ? runtime : beginningWith(entropy),
     });
+    this.#clients.add(client);
+    return client;
   }
 }
 
