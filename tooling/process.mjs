@@ -29,7 +29,8 @@ const forwardSignals = () => {
   // npm forwards SIGTERM to a shell, which dies without passing it on.
   const parent = process.ppid;
   setInterval(() => {
-    if (process.ppid !== parent) onTerminate();
+    // Only once: a second signal would cut a graceful stop short.
+    if (process.ppid !== parent && !stopping) onTerminate();
   }, 500).unref();
 };
 

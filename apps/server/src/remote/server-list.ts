@@ -16,7 +16,7 @@ import { usageError } from '../system/usage-error.ts';
 import { wsOnDemand } from './ws-on-demand.ts';
 
 /** Options of every command that connects to servers. */
-export interface ServerListOptions {
+export interface ConnectOptions {
   /** Comma-separated addresses. */
   readonly servers?: string;
   readonly vendorKey?: string;
@@ -26,6 +26,10 @@ export interface ServerListOptions {
   readonly ca?: string;
   /** The URL of an HTTP proxy. */
   readonly proxy?: string;
+}
+
+/** The same for a command that can also show an administrator's secret. */
+export interface ServerListOptions extends ConnectOptions {
   readonly tokenFile?: string;
 }
 

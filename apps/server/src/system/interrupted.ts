@@ -1,17 +1,81 @@
-import { LicError } from '@lic/interfaces';
+import { constants } from 'node:os';
+import { LicError, type Runtime } from '@lic/interfaces';
+import { runtime as systemRuntime } from '@lic/runtime';
 
 /** The signals that ask a process to end. SIGHUP also means a closed terminal, and SIGBREAK is Windows' Ctrl-Break. */
 export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const;
+type StopSignal = (typeof stopSignals)[number];
 
-/** Aborted when this process is asked to terminate. Pending operations then fail with `INTERRUPTED`. */
-export function untilInterrupted(): AbortSignal & Disposable {
-  const ending = new AbortController();
-  const abort = (signal: NodeJS.Signals): void =>
-    ending.abort(new LicError('INTERRUPTED', `${signal} came before the answer, so the outcome is unknown.`));
-  for (const signal of stopSignals) process.once(signal, abort);
-  return Object.assign(ending.signal, {
+/** How long a command may still clean up after a second signal. */
+export const graceMs = 1_000;
+/**
+ * `timeout`, npm and a closing terminal can deliver one request as two signals. So a signal this soon after the first
+ * leaves enough time for a graceful stop.
+ */
+export const duplicate = { withinMs: 200, graceMs: 10_000 } as const;
+
+interface StopOptions {
+  /** Default: {@link stopSignals}. */
+  readonly signals?: readonly StopSignal[];
+  /** Whether signals are forwarded to a program now, which then decides when the command ends. */
+  readonly isForwarding?: () => boolean;
+  /** Runs just before a second signal ends the process. */
+  readonly beforeForcedExit?: () => void;
+  readonly runtime?: Runtime;
+}
+
+/** The signals that a command has received. */
+interface Interruption extends Disposable {
+  /** Resolves at the first signal. */
+  readonly first: Promise<StopSignal>;
+  /** Aborted at the first signal. Pending operations then fail with `INTERRUPTED`. */
+  readonly signal: AbortSignal;
+  /** Aborted at the second signal, for a command that has a faster way to stop. */
+  readonly second: AbortSignal;
+}
+
+/** Handles a command's stop signals. The first asks it to stop, and a second ends the process even if it hangs. */
+export function untilInterrupted(options: StopOptions = {}): Interruption {
+  const { signals = stopSignals, isForwarding = () => false, runtime = systemRuntime } = options;
+  const [stopping, second] = [new AbortController(), new AbortController()];
+  let firstAtMs: number | undefined;
+  let resolveFirst: (signal: StopSignal) => void;
+  const force = (signal: StopSignal): void => {
+    if (isForwarding()) return;
+    options.beforeForcedExit?.();
+    exitBy(signal);
+  };
+  const onSignal = (signal: StopSignal): void => {
+    if (firstAtMs === undefined) {
+      firstAtMs = runtime.monotonic();
+      resolveFirst(signal);
+      stopping.abort(new LicError('INTERRUPTED', `${signal} came before the answer, so the outcome is unknown.`));
+    } else if (!isForwarding()) {
+      const delayMs = runtime.monotonic() - firstAtMs < duplicate.withinMs ? duplicate.graceMs : graceMs;
+      // The timer outlives the command, in case a leftover socket keeps the process alive.
+      runtime.setTimer(delayMs, () => force(signal), { keepAlive: false });
+      second.abort();
+    }
+  };
+  for (const signal of signals) process.on(signal, onSignal);
+  return {
+    first: new Promise((resolve) => (resolveFirst = resolve)),
+    signal: stopping.signal,
+    second: second.signal,
     [Symbol.dispose]() {
-      for (const signal of stopSignals) process.off(signal, abort);
+      for (const signal of signals) process.off(signal, onSignal);
     },
-  });
+  };
+}
+
+/** The exit code of a program that this signal ended, as in shells. */
+export function signalCode(signal: NodeJS.Signals): number {
+  return 128 + constants.signals[signal];
+}
+
+/** Runs the exit listeners, then dies of the signal: `process.exit` alone would wait for a disk that hangs. */
+function exitBy(signal: StopSignal): void {
+  if (process.platform !== 'win32')
+    process.once('exit', () => process.removeAllListeners(signal).kill(process.pid, signal));
+  process.exit(signalCode(signal));
 }

@@ -47,7 +47,7 @@ export async function addAdministrator(name: string, { role, expires, out, ...op
     using interrupted = untilInterrupted();
     // The secret is written first, so that no role is assigned to a secret that is then lost.
     if (out !== undefined) await writeNew(out, `${secret}\n`, 0o600);
-    const answer = await ask(request, interrupted).catch(async (error: unknown) => {
+    const answer = await ask(request, interrupted.signal).catch(async (error: unknown) => {
       if (!isOutcomeUnknown(error)) {
         if (out !== undefined) await rm(out, { force: true });
         throw error;

@@ -2,7 +2,7 @@ import { consoleFiles } from '@lic/console';
 import { httpApi } from '@lic/http-api';
 import { plain, print, style } from '../../output/print.ts';
 import { resolveAccess, resolveServers } from '../../remote/server-list.ts';
-import { stopSignals } from '../../system/interrupted.ts';
+import { untilInterrupted } from '../../system/interrupted.ts';
 import { productVersion } from '../../system/product-version.ts';
 import type { AdminOptions } from '../admin/admin.ts';
 import { TriadLink } from '../admin/triad-link.ts';
@@ -23,9 +23,7 @@ export async function openConsole(options: ConsoleOptions): Promise<number> {
     triad,
     options.port ?? 0,
   );
-  const stopped = new Promise((resolve) => {
-    for (const signal of stopSignals) process.once(signal, resolve);
-  });
+  using interrupted = untilInterrupted();
   await using _browser = options.open ? await openBrowser(local.url) : undefined;
   const { name, role } = local.caller;
   if (options.json === true) print(JSON.stringify({ url: local.url, name, role }));
@@ -38,6 +36,6 @@ export async function openConsole(options: ConsoleOptions): Promise<number> {
     );
     print(style('dim', 'Ctrl-C ends it.'));
   }
-  await stopped;
+  await interrupted.first;
   return 0;
 }

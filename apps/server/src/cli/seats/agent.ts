@@ -12,18 +12,22 @@ import { runAsProxy } from '../../jobs/run/proxy-process.ts';
 import { askAgentStatus } from '../../jobs/seats/agent-seats.ts';
 import { agentAddress, configuredSocketPath, defaultSocketPath } from '../../jobs/seats/agent-socket-path.ts';
 import { print, printTable, style } from '../../output/print.ts';
-import { clientOptions, type ServerListOptions } from '../../remote/server-list.ts';
-import { stopSignals } from '../../system/interrupted.ts';
+import { type ConnectOptions, clientOptions } from '../../remote/server-list.ts';
+import { untilInterrupted } from '../../system/interrupted.ts';
 
-/** Options of `lic agent` and `lic agent status`. */
-export interface AgentOptions extends ServerListOptions {
+/** Options of `lic agent status`. */
+interface AgentStatusOptions {
   readonly socket?: string;
-  /** Seconds. */
-  readonly keep: number;
   readonly json?: boolean;
 }
 
-const socketOf = ({ socket }: AgentOptions): string =>
+/** Options of `lic agent`. */
+export interface AgentOptions extends AgentStatusOptions, ConnectOptions {
+  /** Seconds. */
+  readonly keep: number;
+}
+
+const socketOf = ({ socket }: AgentStatusOptions): string =>
   agentAddress(socket ?? configuredSocketPath() ?? defaultSocketPath());
 
 /**
@@ -38,7 +42,7 @@ export async function agent(command: readonly string[], options: AgentOptions): 
     const { seatAgent, server } = await start(options, path);
     try {
       const program = await Program.start(command, { ...process.env, LIC_AGENT: path });
-      signals.passTo((signal) => program.signal(signal));
+      signals.passTo(program);
       return await program.ended;
     } finally {
       server.close();
@@ -64,7 +68,7 @@ async function start(
 
 async function serve(options: AgentOptions): Promise<number> {
   const path = socketOf(options);
-  const stop = stopRequests();
+  using stop = untilInterrupted();
   const { seatAgent, server } = await start(options, path);
   if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, socket: path }));
   else {
@@ -82,23 +86,8 @@ async function serve(options: AgentOptions): Promise<number> {
   return 0;
 }
 
-/** The first signal stops the agent gracefully, and the second stops it at once. */
-function stopRequests(): { readonly first: Promise<void>; readonly second: AbortSignal } {
-  const second = new AbortController();
-  let isStopping = false;
-  const first = new Promise<void>((resolve) => {
-    const take = (): void => {
-      if (isStopping) second.abort();
-      isStopping = true;
-      resolve();
-    };
-    for (const signal of stopSignals) process.on(signal, take);
-  });
-  return { first, second: second.signal };
-}
-
 /** `lic agent status`. */
-export async function agentStatus(options: AgentOptions): Promise<number> {
+export async function agentStatus(options: AgentStatusOptions): Promise<number> {
   const path = socketOf(options);
   const report = await askAgentStatus<AgentReport>(path);
   if (options.json === true) {

@@ -10,11 +10,11 @@ import { bookingSource, newBookingKey } from '../../jobs/seats/booking-source.ts
 import { isHeld } from '../../jobs/seats/held-seats.ts';
 import { type QueueOptions, seatRequestOf } from '../../jobs/seats/seat-options.ts';
 import { plain } from '../../output/print.ts';
-import { clientOptions, type Purpose, type ServerListOptions } from '../../remote/server-list.ts';
+import { type ConnectOptions, clientOptions, type Purpose } from '../../remote/server-list.ts';
 import { queueReporter, sayRefused, seatVariables } from './run.ts';
 
 /** Options of `lic book`. */
-export interface BookOptions extends ServerListOptions, Purpose, QueueOptions {
+export interface BookOptions extends ConnectOptions, Purpose, Omit<QueueOptions, 'countMin' | 'shareKey'> {
   readonly feature: readonly string[];
 }
 
@@ -39,7 +39,7 @@ async function runBooked(command: readonly string[], options: BookOptions, signa
   }
   signals.ended.throwIfAborted();
   const program = await Program.start(command, { ...process.env, ...seatVariables(seats), LIC_BOOKING: key });
-  signals.passTo((signal) => program.signal(signal));
+  signals.passTo(program);
   const warn = (text: string): void => say(plain(text));
   const lost = (text: string): void => warn(`${text}; the job continues without the booking`);
   const supervisor = new SeatSupervisor({ runtime, source, wanted, warn, note: () => {}, lost }, seats);

@@ -11,7 +11,7 @@ import { parseDurationMs } from '../../config/duration.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
 import { plain, print, printTable, style } from '../../output/print.ts';
-import { clientOptions, resolveAccess, type ServerListOptions } from '../../remote/server-list.ts';
+import { type ConnectOptions, clientOptions, resolveAccess, type ServerListOptions } from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { homeDirectory } from '../../system/own-user.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -19,7 +19,7 @@ import { admin } from '../admin/admin.ts';
 import { attempt, say } from './attempt.ts';
 
 /** Options that locate a borrow file: `--file`, else a file named after the feature in the borrow directory. */
-export interface BorrowFileOptions extends ServerListOptions {
+export interface BorrowFileOptions extends ConnectOptions {
   readonly file?: string;
   readonly json?: boolean;
 }
@@ -46,7 +46,7 @@ export function borrow(feature: string | undefined, options: BorrowCliOptions): 
  * `lic return FEATURE` returns a borrow of this machine. Given a borrow id from a report (`b12`), it returns a borrow
  * whose machine is lost.
  */
-export function giveBack(what: string, options: BorrowFileOptions): Promise<number> {
+export function giveBack(what: string, options: BorrowFileOptions & ServerListOptions): Promise<number> {
   if (/^b[1-9]\d*$/.test(what) && options.file === undefined) return admin({ verb: 'return', borrow: what }, options);
   return attempt(options, async () => {
     const store = fileBorrowStore(borrowPath(what, options));
@@ -60,14 +60,14 @@ export function giveBack(what: string, options: BorrowFileOptions): Promise<numb
 async function take(feature: string, options: BorrowCliOptions): Promise<void> {
   const seats = seatsAskedFor(options);
   const file = borrowPath(feature, options);
-  const signal = untilInterrupted();
+  using interrupted = untilInterrupted();
   await makeDirectory(dirname(file));
   await using client = createClient(await clientOptions(options));
   const borrowed = await client.borrow(feature, {
     ...seats,
     ...expiryOf(options),
     store: fileBorrowStore(file),
-    signal,
+    signal: interrupted.signal,
   });
   const { count, version, untilMs, earlyReturn } = borrowed;
   say(

@@ -13,7 +13,7 @@ import { type QueueOptions, seatRequestOf } from '../../jobs/seats/seat-options.
 import { type SeatSourceOptions, seatSource } from '../../jobs/seats/seat-source.ts';
 import { denialLines } from '../../output/denial.ts';
 import { plain, print, printError, style } from '../../output/print.ts';
-import { stopSignals } from '../../system/interrupted.ts';
+import { untilInterrupted } from '../../system/interrupted.ts';
 
 /** Options of `lic checkout`. */
 export interface CheckoutCliOptions extends SeatSourceOptions, QueueOptions {
@@ -28,8 +28,7 @@ const abandoned = new LicError('INTERRUPTED', 'Interrupted before a seat was gra
  */
 export async function checkout(features: readonly string[], options: CheckoutCliOptions): Promise<number> {
   const wanted = seatRequestOf(features, options);
-  const interrupted = new AbortController();
-  for (const signal of stopSignals) process.once(signal, () => interrupted.abort(new Error(signal)));
+  using interrupted = untilInterrupted();
   await using source = seatSource(options, printError);
   const onQueued = (place: QueuePlace): void => showQueued(place, options);
   const outcome = await source
@@ -43,7 +42,7 @@ export async function checkout(features: readonly string[], options: CheckoutCli
     return 1;
   }
   showGranted(outcome.grants, options);
-  const code = await Promise.race([untilEnded(outcome, options), untilAborted(interrupted.signal)]);
+  const code = await Promise.race([untilEnded(outcome, options), interrupted.first.then(() => 0)]);
   // Gives back the other grants when one has ended.
   await outcome.giveBack();
   return code;
@@ -99,13 +98,6 @@ function eventText(event: SeatEvent): string {
       if (event.code === 'checkedIn') return 'given back';
       return `ENDED: ${event.code}${event.note === undefined ? '' : ` (${plain(event.note)})`}`;
   }
-}
-
-function untilAborted(signal: AbortSignal): Promise<number> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve(0);
-    signal.addEventListener('abort', () => resolve(0));
-  });
 }
 
 /** Prints why nothing was granted, with the facts of a denial. */

@@ -2,12 +2,12 @@ import { createClient } from '@lic/client';
 import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
 import { plain, style } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
-import { clientOptions, type ServerListOptions } from '../../remote/server-list.ts';
+import { type ConnectOptions, clientOptions } from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { attempt, say } from './attempt.ts';
 
 /** Options of `lic consume`. */
-export interface ConsumeCliOptions extends ServerListOptions, Omit<SeatOptions, 'display' | 'shareKey'> {
+export interface ConsumeCliOptions extends ConnectOptions, Omit<SeatOptions, 'display' | 'shareKey'> {
   readonly json?: boolean;
 }
 
@@ -15,9 +15,9 @@ export interface ConsumeCliOptions extends ServerListOptions, Omit<SeatOptions, 
 export function consume(feature: string, options: ConsumeCliOptions): Promise<number> {
   return attempt(options, async () => {
     const units = seatsAskedFor(options);
-    const signal = untilInterrupted();
+    using interrupted = untilInterrupted();
     await using client = createClient(await clientOptions(options));
-    const used = await client.consume(feature, { ...units, signal });
+    const used = await client.consume(feature, { ...units, signal: interrupted.signal });
     const { count, left, resetsAt } = used;
     const until = resetsAt === undefined ? '' : ` until ${momentText(resetsAt.toISOString())}`;
     const beyond = used.overdraft ? ', more than licensed' : '';

@@ -52,7 +52,7 @@ async function runUnderSeat(
     await seats.giveBack();
     throw error;
   }
-  signals.passTo((signal) => program.signal(signal));
+  signals.passTo(program);
   // Awaited here, since the source is closed at the end of this function.
   return await supervise(program, { seats, source, wanted, options });
 }

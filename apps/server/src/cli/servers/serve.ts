@@ -16,6 +16,7 @@ import { processReader } from '../../daemon/usage-process.ts';
 import { fileRefusals } from '../../files/read-file.ts';
 import { print } from '../../output/print.ts';
 import { siteView } from '../../site/vendors/site-view.ts';
+import { untilInterrupted } from '../../system/interrupted.ts';
 import { whenParentIsGone } from '../../system/parent-process.ts';
 import { hasTerminal } from '../../system/terminal.ts';
 
@@ -88,8 +89,9 @@ export async function serve(options: ServeOptions): Promise<number> {
  */
 function stopSignal(exitWithParent: boolean, onHangUp: () => void): Promise<StopReason> {
   const hadTerminal = hasTerminal();
+  const { first } = untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
   return new Promise((resolve) => {
-    for (const signal of ['SIGTERM', 'SIGINT', 'SIGBREAK'] as const) process.on(signal, () => resolve(signal));
+    void first.then(resolve);
     process.on('SIGHUP', () => {
       // On Windows it only ever means that the console is being closed.
       if (process.platform === 'win32' || (hadTerminal && !hasTerminal())) resolve('SIGHUP');

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { fstatSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { errorCode, errorMessage } from '@lic/interfaces';
@@ -25,9 +24,9 @@ export async function testServer(words: readonly string[], { terms }: TestServer
   await using server = await startTestServer({ features });
   const { vendorKey, tlsServers, wssServers, servers, webServers, adminToken } = server;
   print(JSON.stringify({ ready: true, vendorKey, tlsServers, wssServers, servers, webServers, adminToken }));
-  if (interrupted.aborted) return 0;
-  if (hasNoInput()) await once(interrupted, 'abort');
-  else await answerCommands(new RemoteControl(server), interrupted);
+  if (interrupted.signal.aborted) return 0;
+  if (hasNoInput()) await interrupted.first;
+  else await answerCommands(new RemoteControl(server), interrupted.signal);
   return 0;
 }
 

@@ -14,7 +14,7 @@ import { parseOverrides } from '../../site/triad/overrides.ts';
 import { prepareTriadDirectory, type TriadDirectory } from '../../site/triad/triad-directory.ts';
 import { exists, triadPaths } from '../../site/triad/triad-license.ts';
 import { startServer, type TriadProcess } from '../../site/triad/triad-processes.ts';
-import { stopSignals } from '../../system/interrupted.ts';
+import { untilInterrupted } from '../../system/interrupted.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { whenParentIsGone } from '../../system/parent-process.ts';
 import { typed } from '../../system/shell-words.ts';
@@ -64,8 +64,13 @@ export async function triad(options: TriadOptions): Promise<number> {
     say(`${style('yellow', '!', options.json === true ? process.stderr : process.stdout)} ${text}`);
   for (const remark of prepared.remarks) warn(remark);
   const processes = prepared.servers.map((server) => startServer(server, prepared.isNew));
+  using interrupted = untilInterrupted({
+    beforeForcedExit() {
+      for (const running of processes) running.kill();
+    },
+  });
   const stopping = new AbortController();
-  for (const signal of stopSignals) process.on(signal, () => stopping.abort(signal));
+  void interrupted.first.then((signal) => stopping.abort(signal));
   if (options.exitWithParent === true) whenParentIsGone(() => stopping.abort('parent'));
   for (const running of processes) void watch(running, stopping.signal, warn);
 
@@ -77,8 +82,8 @@ export async function triad(options: TriadOptions): Promise<number> {
   }
   const clients =
     'running' in prepared ? new LiveClients(prepared, streamAddresses(prepared, shownAddress)) : undefined;
-  if (serving !== undefined) {
-    await Promise.race([clients?.start(), aborted(stopping.signal)]);
+  if (serving !== undefined) await Promise.race([clients?.start(), aborted(stopping.signal)]);
+  if (serving !== undefined && !stopping.signal.aborted) {
     clients?.keepBusy({ changesJobs: options.demo !== 'small' });
     if (options.json === true) print(readyLine(prepared, processes, shownAddress));
     else showReady(prepared, processes, { inControl: serving.inControl, shownAddress });

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { errorCode, LicError } from '@lic/interfaces';
-import { signalCode } from './signals.ts';
+import { signalCode } from '../../system/interrupted.ts';
 import { type Launch, windowsLaunch } from './windows-command.ts';
 
 /** How a program ended. */

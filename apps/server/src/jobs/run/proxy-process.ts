@@ -1,8 +1,9 @@
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
+import { signalCode } from '../../system/interrupted.ts';
 import { runCodes } from './exit-codes.ts';
 import type { ProgramEnd } from './program.ts';
 import { say } from './say.ts';
-import { SignalRelay, signalCode } from './signals.ts';
+import { SignalRelay } from './signals.ts';
 
 /**
  * Makes this process a proxy for the program that `work` starts. It forwards signals, and returns the program's exit

@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { runtime } from '@lic/runtime';
+import { expect, it, vi } from 'vitest';
 import { SignalRelay } from './signals.ts';
 
 it('aborts waiting before the program starts, and loses no signal during its start', () => {
@@ -8,7 +9,20 @@ it('aborts waiting before the program starts, and loses no signal during its sta
   process.emit('SIGTERM', 'SIGTERM');
   expect([relay.ended.aborted, relay.ended.reason]).toEqual([true, 'SIGTERM']);
   const passed: string[] = [];
-  relay.passTo((signal) => void passed.push(signal));
+  relay.passTo({ signal: (signal) => void passed.push(signal), ended: new Promise(() => {}) });
   process.emit('SIGUSR1', 'SIGUSR1');
   expect(passed).toEqual(['SIGTERM', 'SIGUSR1']);
+});
+
+it('forwards every signal while the program runs, and forces an exit only after that', async () => {
+  using setTimer = vi.spyOn(runtime, 'setTimer').mockReturnValue({ cancel() {} });
+  using relay = new SignalRelay();
+  const program = { signal: vi.fn(), ended: Promise.resolve({ code: 0, signal: null }) };
+  relay.passTo(program);
+  for (let sent = 0; sent < 3; sent++) process.emit('SIGTERM', 'SIGTERM');
+  expect(program.signal).toHaveBeenCalledTimes(3);
+  expect(setTimer).not.toHaveBeenCalled();
+  await program.ended;
+  process.emit('SIGTERM', 'SIGTERM');
+  expect(setTimer).toHaveBeenCalledOnce();
 });

@@ -1,6 +1,6 @@
-import { constants } from 'node:os';
-import { stopSignals } from '../../system/interrupted.ts';
+import { stopSignals, untilInterrupted } from '../../system/interrupted.ts';
 import { isInForeground } from '../../system/terminal.ts';
+import type { Program } from './program.ts';
 
 /** Signals that terminate a program unless it catches them. */
 const terminating: readonly NodeJS.Signals[] = [...stopSignals, 'SIGQUIT'];
@@ -8,17 +8,14 @@ const others: readonly NodeJS.Signals[] = ['SIGUSR1', 'SIGUSR2', 'SIGWINCH', 'SI
 /** A terminal sends these to the program as well, so they must not be relayed. */
 const terminalSignals: ReadonlySet<NodeJS.Signals> = new Set(['SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGWINCH', 'SIGTSTP']);
 
-/** The exit code of a program that this signal ended, as in shells. */
-export function signalCode(signal: NodeJS.Signals): number {
-  return 128 + constants.signals[signal];
-}
-
-/** Relays signals of this process to a program. */
+/** Relays signals of this process to a program. Before and after the program, a second signal ends this process. */
 export class SignalRelay implements Disposable {
   readonly #ended = new AbortController();
   #receiver: ((signal: NodeJS.Signals) => void) | undefined;
   #missed: NodeJS.Signals | undefined;
   #wasInterrupted = false;
+  #isProgramRunning = false;
+  readonly #interruption = untilInterrupted({ isForwarding: () => this.#isProgramRunning });
 
   constructor() {
     for (const signal of [...terminating, ...others]) process.on(signal, this.#onSignal);
@@ -35,13 +32,16 @@ export class SignalRelay implements Disposable {
   }
 
   /** The program has started. */
-  passTo(receiver: (signal: NodeJS.Signals) => void): void {
-    this.#receiver = receiver;
+  passTo(program: Pick<Program, 'signal' | 'ended'>): void {
+    this.#receiver = (signal) => program.signal(signal);
+    this.#isProgramRunning = true;
+    void program.ended.then(() => (this.#isProgramRunning = false));
     // The signal came while the program was starting.
-    if (this.#missed !== undefined) receiver(this.#missed);
+    if (this.#missed !== undefined) program.signal(this.#missed);
   }
 
   [Symbol.dispose](): void {
+    this.#interruption[Symbol.dispose]();
     for (const signal of [...terminating, ...others]) process.off(signal, this.#onSignal);
   }
 

@@ -13,6 +13,8 @@ export interface TriadProcess {
   readonly isRunning: boolean;
   /** Stops it, and resolves once it has ended. */
   stop(): Promise<void>;
+  /** Ends it at once, even if it hangs. */
+  kill(): void;
 }
 
 /** A server that has not stopped after this time is killed. */
@@ -49,6 +51,7 @@ export function startServer(server: TriadServer, isNew: boolean): TriadProcess {
       await ended;
       late.cancel();
     },
+    kill: () => void child.kill('SIGKILL'),
   };
 }
 
