@@ -6,6 +6,9 @@ settings:
 
 catalogs:
   default:
+    '@commander-js/extra-typings':
+      specifier: 14.0.0
+      version: 14.0.0
     '@types/node-forge':
       specifier: 1.3.14
       version: 1.3.14
@@ -85,6 +88,9 @@ importers:
 
   apps/server:
     dependencies:
+      '@commander-js/extra-typings':
+        specifier: 'catalog:'
+        version: 14.0.0(commander@14.0.3)
       '@lic/client':
         specifier: workspace:*
         version: link:../../packages/client
@@ -1190,6 +1196,11 @@ packages:
 
   '@changesets/write@0.4.0':
     resolution: {integrity: sha512-CdTLvIOPiCNuH71pyDu3rA+Q0n65cmAbXnwWH84rKGiFumFzkmHNT8KHTMEchcxN+Kl8I54xGUhJ7l3E7X396Q==}
+
+  '@commander-js/extra-typings@14.0.0':
+    resolution: {integrity: sha512-hIn0ncNaJRLkZrxBIp5AsW/eXEHNKYQBh0aPdoUqNgD+Io3NIykQqpKFyKcuasZhicGaEZJX/JBSIkZ4e5x8Dg==}
+    peerDependencies:
+      commander: ~14.0.0
 
   '@dmsnell/diff-match-patch@1.1.0':
     resolution: {integrity: sha512-yejLPmM5pjsGvxS9gXablUSbInW7H976c/FJ4iQxWIm7/38xBySRemTPDe34lhg1gVLbJntX0+sH0jYfU+PN9A==}
@@ -3951,6 +3962,10 @@ snapshots:
       fs-extra: 7.0.1
       human-id: 4.2.2
       prettier: 2.8.8
+
+  '@commander-js/extra-typings@14.0.0(commander@14.0.3)':
+    dependencies:
+      commander: 14.0.3
 
   '@dmsnell/diff-match-patch@1.1.0': {}
 

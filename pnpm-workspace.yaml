@@ -33,6 +33,7 @@ workspaceConcurrency: 1
 
 # One pin for each dependency that packages share: write "catalog:" in their package.json.
 catalog:
+  '@commander-js/extra-typings': 14.0.0
   '@types/node-forge': 1.3.14
   '@types/ws': 8.18.2
   canonicalize: 3.0.0

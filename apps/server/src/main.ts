@@ -3,9 +3,10 @@
  *
  * @packageDocumentation
  */
+
+import { CommanderError } from '@commander-js/extra-typings';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { CommanderError } from 'commander';
 import { argumentsForName } from './cli/definitions/other-names.ts';
 import { buildProgram } from './cli/definitions/program.ts';
 import { printError, style } from './output/print.ts';

@@ -1,4 +1,4 @@
-import { Command, type Option } from 'commander';
+import { Command, type CommandUnknownOpts, type Option } from '@commander-js/extra-typings';
 import { withAdminOptions } from '../cli/definitions/options.ts';
 import { buildProgram } from '../cli/definitions/program.ts';
 
@@ -18,7 +18,7 @@ export const commonOptions = withAdminOptions(new Command()).options;
 /** The references of all verbs and their subcommands. */
 export function verbReferences(): readonly VerbReference[] {
   const common = new Set(commonOptions.map(textOf));
-  const below = (parent: Command, path: string): readonly VerbReference[] =>
+  const below = (parent: CommandUnknownOpts, path: string): readonly VerbReference[] =>
     parent.commands
       .filter((command) => parent.createHelp().visibleCommands(parent).includes(command))
       .flatMap((command) => {

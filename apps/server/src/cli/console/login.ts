@@ -12,7 +12,7 @@ import { type AdminOptions, printAnswer, reportingRefusals } from '../admin/admi
 import { type LoginFlow, randomText, signInByDevice, signInByRedirect } from './login-flows.ts';
 
 /** Options of `lic login`. */
-export interface LoginOptions extends AdminOptions {
+export interface LoginOptions extends Omit<AdminOptions, 'tokenFile'> {
   readonly device?: boolean;
   readonly open: boolean;
 }
@@ -44,7 +44,7 @@ export async function login(options: LoginOptions): Promise<number> {
 }
 
 /** `lic logout`: ends the sign-in at the servers, and deletes its secret even if they can't be reached. */
-export async function logout(options: AdminOptions): Promise<number> {
+export async function logout(options: Omit<AdminOptions, 'tokenFile'>): Promise<number> {
   const [servers, access] = [await listServers(options), await resolveAccess(options)];
   const addresses = servers.map(({ address }) => address);
   const saved = await findSignIn(addresses);

@@ -1,47 +1,41 @@
+import { Argument, Option } from '@commander-js/extra-typings';
 import type { AdminRole } from '@lic/core';
-import type { AdminRequest } from '@lic/protocol';
-import { Argument, type Command, Option } from 'commander';
+import type { CommandUsage } from './command-groups.ts';
 import type { CommandLine } from './command-line.ts';
-import { ipAddress, withAdminOptions, withClientOptions, withSeatOptions } from './options.ts';
+import { ipAddress, optionSet, withAdminOptions, withClientOptions, withSeatOptions } from './options.ts';
 
 /** A copy of `adminRoles`, so that printing the help does not load `@lic/core`. */
 const roles = ['viewer', 'helpdesk', 'operator', 'admin'] satisfies AdminRole[];
 
 /**
  * Declares the administrative commands. A command that only sends a request and prints the answer's message is declared
- * with `sends`. The others have a function in `cli/admin`.
+ * with `send`. The others have a function in `cli/admin`.
  */
-export function addAdminCommands({ addCommand, runs }: CommandLine): void {
-  const admin = (usage: string, description: string): Command => withAdminOptions(addCommand(usage, description));
-  /** An action that builds a request from the arguments and options with `toRequest`, and sends it. */
-  const sends = (toRequest: (...args: never[]) => AdminRequest) =>
-    runs(async () => {
-      const { admin: send } = await import('../admin/admin.ts');
-      return {
-        send: (...args: never[]) => send(toRequest(...args), args.at(-2)!),
-      };
-    }, 'send');
+export function addAdminCommands({ addCommand, runs, send }: CommandLine): void {
+  const admin = <Usage extends CommandUsage>(usage: Usage, description: string) =>
+    withAdminOptions(addCommand(usage, description));
   const loadAdmin = () => import('../admin/admin.ts');
   const loadRecovery = () => import('../admin/recovery.ts');
   const loadPolicy = () => import('../admin/policy.ts');
 
   admin('drain <server>', 'keep a server (name or rank) from being in control until it is undrained').action(
-    sends((server: string) => ({ verb: 'drain', server })),
+    (server, options) => send({ verb: 'drain', server }, options),
   );
-  admin('undrain <server>', 'let a drained server take control again').action(
-    sends((server: string) => ({ verb: 'undrain', server })),
+  admin('undrain <server>', 'let a drained server take control again').action((server, options) =>
+    send({ verb: 'undrain', server }, options),
   );
-  admin('transfer [server]', 'hand control over, by default to the best other server').action(
-    sends((to?: string) => ({ verb: 'transfer', ...(to === undefined ? {} : { to }) })),
+  admin('transfer [server]', 'hand control over, by default to the best other server').action((to, options) =>
+    send({ verb: 'transfer', ...(to === undefined ? {} : { to }) }, options),
   );
 
   const licenses = addCommand('license', 'add, list, save and remove the licenses in force');
-  const licenseCommand = (usage: string, description: string): Command =>
+  const licenseCommand = <Usage extends string>(usage: Usage, description: string) =>
     withAdminOptions(licenses.command(usage).description(description));
-  const withChangeOptions = (command: Command): Command =>
+  const withChangeOptions = optionSet((command) =>
     command
       .option('--dry-run', 'change nothing: the servers check the change, and it is printed')
-      .option('--yes', 'make the change even if seats are lost or grants end');
+      .option('--yes', 'make the change even if seats are lost or grants end'),
+  );
   const loadChanges = () => import('../admin/license-changes.ts');
   const loadInForce = () => import('../admin/licenses-in-force.ts');
   withChangeOptions(licenseCommand('add <file...>', 'add licenses to those in force, on all servers')).action(
@@ -65,7 +59,7 @@ export function addAdminCommands({ addCommand, runs }: CommandLine): void {
 
   admin('revoke <grant...>', 'end grants')
     .option('--reason <text>', 'the reason shown to the client', 'revoked by an administrator')
-    .action(sends((grants: string[], { reason }: { reason: string }) => ({ verb: 'revoke', grants, reason })));
+    .action((grants, options) => send({ verb: 'revoke', grants, reason: options.reason }, options));
   admin('remove', 'end all grants of a dead holder: a session, a user, a host, or a user on a host')
     .option('--session <id>', "a client's session id, as shown by lic status --json with a token")
     .option('--user <user>', 'this user, on any host unless --host is given')
@@ -78,7 +72,7 @@ export function addAdminCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(() => import('../admin/name.ts'), 'name'));
 
   const administrators = addCommand('admin', 'show, add and remove administrators');
-  const adminCommand = (usage: string, description: string): Command =>
+  const adminCommand = <Usage extends string>(usage: Usage, description: string) =>
     withAdminOptions(administrators.command(usage).description(description));
   const loadAdministrators = () => import('../admin/administrators.ts');
   adminCommand('add <name>', 'add an administrator on all servers, and print their secret')
@@ -93,11 +87,11 @@ export function addAdminCommands({ addCommand, runs }: CommandLine): void {
   adminCommand('list', 'list the administrators, and who is signed in').action(
     runs(loadAdministrators, 'listAdministrators'),
   );
-  adminCommand('remove <name>', 'remove an administrator from all servers').action(
-    sends((name: string) => ({ verb: 'adminRemove', name })),
+  adminCommand('remove <name>', 'remove an administrator from all servers').action((name, options) =>
+    send({ verb: 'adminRemove', name }, options),
   );
-  adminCommand('sign-out <name>', 'end all sign-ins of a person').action(
-    sends((name: string) => ({ verb: 'adminSignOut', name })),
+  adminCommand('sign-out <name>', 'end all sign-ins of a person').action((name, options) =>
+    send({ verb: 'adminSignOut', name }, options),
   );
 
   const loadLogin = () => import('../console/login.ts');
@@ -110,13 +104,8 @@ export function addAdminCommands({ addCommand, runs }: CommandLine): void {
   admin('acknowledge <notice>', 'acknowledge a notice (code or id) for everybody, until it changes')
     .option('--note <text>', 'why nothing is done about it')
     .option('--undo', 'withdraw the acknowledgement')
-    .action(
-      sends((notice: string, { undo, note }: { undo?: true; note?: string }) => ({
-        verb: 'acknowledge',
-        notice,
-        ...(undo && { undo }),
-        ...(note !== undefined && { note }),
-      })),
+    .action((notice, { undo, note, ...options }) =>
+      send({ verb: 'acknowledge', notice, ...(undo && { undo }), ...(note !== undefined && { note }) }, options),
     );
 
   const alerts = addCommand('alerts', 'check the alerts by webhook and e-mail');
@@ -125,7 +114,7 @@ export function addAdminCommands({ addCommand, runs }: CommandLine): void {
   );
 
   const policy = addCommand('policy', 'show, check and change the policy: who may have how many seats');
-  const policyCommand = (usage: string, description: string): Command =>
+  const policyCommand = <Usage extends string>(usage: Usage, description: string) =>
     withAdminOptions(policy.command(usage).description(description));
   policyCommand('check <file>', 'print what a policy would change, and who would be denied now').action(
     runs(loadPolicy, 'checkPolicy'),

@@ -1,17 +1,56 @@
-import type { Command } from 'commander';
+import type { Command, InferCommandArguments } from '@commander-js/extra-typings';
+import type { AdminRequest } from '@lic/protocol';
+import type { AdminOptions } from '../admin/admin.ts';
+import type { CommandUsage } from './command-groups.ts';
 
-type Action = (...args: never[]) => Promise<number>;
+/** Fails to match, and names the options in the compiler's message, unless both sides have the same ones. */
+type SameKeys<Declared, Accepted> = [keyof Declared, keyof Accepted] extends [keyof Accepted, keyof Declared]
+  ? unknown
+  : { onlyInCommand: Exclude<keyof Declared, keyof Accepted>; onlyInAction: Exclude<keyof Accepted, keyof Declared> };
+
+/**
+ * Compares the options in what Commander passes (arguments, options, command) with those in an action's parameters.
+ * Assignability alone would miss a renamed optional option.
+ */
+type SameOptions<Given, Taken extends unknown[]> = Given extends [...infer Args, infer Declared, unknown]
+  ? SameKeys<Declared, Taken[Args['length']]>
+  : never;
 
 /** The functions that declare commands. */
 export interface CommandLine {
-  readonly addCommand: (usage: string, description: string) => Command;
+  /** Adds a command of `lic`. Its name must be in one of the groups of the help. */
+  readonly addCommand: <Usage extends CommandUsage>(
+    usage: Usage,
+    description: string,
+  ) => Command<[...InferCommandArguments<Usage>]>;
   /**
-   * Builds the action of a command from the exported function `name`, which receives the arguments and options and
-   * resolves to the exit code. Its module is loaded only when the command runs, since `lic run` may start thousands of
-   * times a minute.
+   * Builds the action of a command from the exported function `name`, which receives the arguments and exactly the
+   * declared options, and resolves to the exit code. Its module is loaded only when the command runs, since `lic run`
+   * may start thousands of times a minute.
    */
-  readonly runs: <Name extends string>(
-    load: () => Promise<{ readonly [Key in Name]: Action }>,
-    name: Name,
-  ) => (...args: unknown[]) => Promise<void>;
+  readonly runs: <
+    Given extends unknown[],
+    Name extends string,
+    Module extends Record<Name, (...args: Given) => Promise<number>>,
+  >(
+    load: () => Promise<Module>,
+    name: Name & NoInfer<SameOptions<Given, Parameters<Module[Name]>>>,
+  ) => (...args: Given) => Promise<void>;
+  /** The whole action of a command that only sends an administrative request, and prints the answer's message. */
+  readonly send: (request: AdminRequest, options: AdminOptions) => Promise<void>;
+}
+
+/** Declares commands on `program`. `setExitCode` receives the exit code of the command that ran. */
+export function commandLineOf(program: Command, setExitCode: (code: number) => void): CommandLine {
+  return {
+    addCommand: (usage, description) => program.command(usage).description(description).exitOverride(),
+    runs:
+      (load, name) =>
+      async (...args) =>
+        setExitCode(await (await load())[name](...args)),
+    async send(request, options) {
+      const { admin } = await import('../admin/admin.ts');
+      setExitCode(await admin(request, options));
+    },
+  };
 }

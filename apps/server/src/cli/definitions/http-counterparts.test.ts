@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { adminRequestSchema } from '@lic/protocol';
 import { seatVerbs } from '@lic/protocol/api';
-import type { Command } from 'commander';
 import { expect, it } from 'vitest';
 import * as z from 'zod';
 import { commonOptions } from '../../testing/command-reference.ts';
@@ -80,12 +80,12 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
   },
 };
 
-function commandsBelow(parent: Command, words: readonly string[] = []): [string, Command][] {
+function commandsBelow(parent: CommandUnknownOpts, words: readonly string[] = []): [string, CommandUnknownOpts][] {
   return parent
     .createHelp()
     .visibleCommands(parent)
     .filter((command) => parent.commands.includes(command))
-    .flatMap((command): [string, Command][] => {
+    .flatMap((command): [string, CommandUnknownOpts][] => {
       const name = [...words, command.name()];
       return [[name.join(' '), command], ...commandsBelow(command, name)];
     });
@@ -93,7 +93,7 @@ function commandsBelow(parent: Command, words: readonly string[] = []): [string,
 
 const commands = commandsBelow(buildProgram(() => {}));
 /** `lic init` has `--servers` too, for the configuration that it writes. */
-const talks = ({ options }: Command): boolean => options.some(({ long }) => long === '--ca');
+const talks = ({ options }: CommandUnknownOpts): boolean => options.some(({ long }) => long === '--ca');
 
 it.each(commands.filter(([, command]) => talks(command)))(
   'lic %s and its options have a counterpart in HTTP',

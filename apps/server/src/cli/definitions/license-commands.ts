@@ -1,4 +1,4 @@
-import { Option } from 'commander';
+import { Option } from '@commander-js/extra-typings';
 import type { CommandLine } from './command-line.ts';
 
 const keys = () => import('../licenses/keys.ts');

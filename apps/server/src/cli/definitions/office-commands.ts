@@ -1,6 +1,6 @@
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { CommandLine } from './command-line.ts';
-import { collect, withAdminOptions } from './options.ts';
+import { collect, optionSet, withAdminOptions } from './options.ts';
 
 /** Collects `NAME=QUANTITY`. */
 function quantity(text: string, before: Readonly<Record<string, number>> = {}): Readonly<Record<string, number>> {
@@ -21,10 +21,11 @@ function month(text: string): string {
 }
 
 /** Adds the option that names a vendor's office. */
-export const withOfficeOption = (command: Command): Command =>
+export const withOfficeOption = optionSet((command) =>
   command.addOption(
     new Option('--office <dir>', "the vendor's office (LIC_OFFICE)").env('LIC_OFFICE').default('.', 'this directory'),
-  );
+  ),
+);
 
 const office = () => import('../office/office.ts');
 

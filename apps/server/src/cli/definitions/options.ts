@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, type OptionValues } from '@commander-js/extra-typings';
 import type { CountArgument, CountOptions } from '../../jobs/seats/feature-counts.ts';
 
 /** Parses a whole number from 1. */
@@ -31,10 +31,18 @@ export const ipAddress = (text: string): string => {
 };
 
 /** Collects the values of a repeatable option. */
-export const collect = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
+export const collect = (text: string, before: readonly string[] = []): string[] => [...before, text];
+
+/** Declares options that several commands share. The result adds them to a command, and to its type. */
+export function optionSet<Added extends OptionValues>(add: (command: Command) => Command<[], Added>) {
+  // A command is changed in place and keeps what it had, which the type of `add` can't say.
+  return add as <Args extends unknown[], Own extends OptionValues, Inherited extends OptionValues>(
+    command: Command<Args, Own, Inherited>,
+  ) => Command<Args, Own & Added, Inherited>;
+}
 
 /** Options of a command that connects to servers. */
-export const withServerOptions = (command: Command): Command =>
+export const withServerOptions = optionSet((command) =>
   command
     .option('--servers <list>', 'addresses, comma-separated (LIC_SERVERS; else ports 7411, 7421, 7431 on this machine)')
     .option('--vendor-key <key>', "the vendor's public key, or its file (LIC_VENDOR_KEY)")
@@ -46,37 +54,41 @@ export const withServerOptions = (command: Command): Command =>
       '--ca <file>',
       'CA certificates (PEM) that must have signed the certificates of tls and wss servers (LIC_CA)',
     )
-    .option('--proxy <url>', 'connect through this HTTP proxy: http://[user:password@]host:port (LIC_PROXY)');
+    .option('--proxy <url>', 'connect through this HTTP proxy: http://[user:password@]host:port (LIC_PROXY)'),
+);
 
 /** {@link withServerOptions}, plus `--json`. */
-export const withClientOptions = (command: Command): Command =>
-  withServerOptions(command).option('--json', 'one line of JSON');
+export const withClientOptions = optionSet((command) =>
+  withServerOptions(command).option('--json', 'one line of JSON'),
+);
 
 /** {@link withClientOptions}, plus `--token-file`. */
-export const withAdminOptions = (command: Command): Command =>
+export const withAdminOptions = optionSet((command) =>
   withClientOptions(command).option(
     '--token-file <file>',
     "a file with an administrator's secret or the server's admin token (LIC_ADMIN_TOKEN)",
-  );
+  ),
+);
 
 /** Options of a request for seats of one user. */
-export const withOwnSeatOptions = (command: Command): Command =>
+export const withOwnSeatOptions = optionSet((command) =>
   command
     .option('--count <n>', 'the number of seats', wholeNumber, 1)
     .option('--version <version>', 'the lowest acceptable version (default: any)')
     .option('--released-at <date>', 'the release date of the product, for licenses with supportedUntil')
-    .option('--display <display>', "the display of the user's session, for licenses and policies that use it");
+    .option('--display <display>', "the display of the user's session, for licenses and policies that use it"),
+);
 
 /** Records the order of `--feature`, `--count` and `--count-min` in the option `countArguments`, for `featureCounts`. */
-export function withCountOrder(command: Command): Command {
+export const withCountOrder = optionSet<Pick<CountOptions, 'countArguments'>>((command) => {
   const given: CountArgument[] = [];
   for (const option of ['feature', 'count', 'count-min'] as const)
     command.on(`option:${option}`, (value: string) => given.push({ option, value }));
   return command.setOptionValue('countArguments' satisfies keyof CountOptions, given);
-}
+});
 
 /** Options of a request for seats that may be partial or shared. */
-export const withSeatOptions = (command: Command): Command =>
+export const withSeatOptions = optionSet((command) =>
   withCountOrder(withOwnSeatOptions(command))
     .option(
       '--count-min <n>',
@@ -86,4 +98,5 @@ export const withSeatOptions = (command: Command): Command =>
     .option(
       '--share-key <key>',
       'a value chosen by the product, such as a project or document, for licenses that share seats by key',
-    );
+    ),
+);

@@ -1,8 +1,9 @@
-import { Command } from 'commander';
+import { Command } from '@commander-js/extra-typings';
 import { writeError, writeOut } from '../../output/print.ts';
 import { productVersion } from '../../system/product-version.ts';
 import { addAdminCommands } from './admin-commands.ts';
-import type { CommandLine } from './command-line.ts';
+import { commandLineOf } from './command-line.ts';
+import { addHelp } from './help.ts';
 import { addLicenseCommands } from './license-commands.ts';
 import { addOfficeCommands } from './office-commands.ts';
 import { addReportCommands } from './report-commands.ts';
@@ -24,15 +25,7 @@ export function buildProgram(setExitCode: (code: number) => void): Command {
     .exitOverride()
     .configureOutput({ writeOut, writeErr: writeError })
     .showHelpAfterError('See lic --help, or lic help COMMAND.');
-  const commandLine: CommandLine = {
-    addCommand: (usage, description) => program.command(usage).description(description).exitOverride(),
-    runs:
-      (load, name) =>
-      async (...args) => {
-        const action: (...args: never[]) => Promise<number> = (await load())[name];
-        setExitCode(await action(...(args as never[])));
-      },
-  };
+  const commandLine = commandLineOf(program, setExitCode);
   addLicenseCommands(commandLine);
   addOfficeCommands(commandLine);
   addServerCommands(commandLine);
@@ -40,5 +33,6 @@ export function buildProgram(setExitCode: (code: number) => void): Command {
   addSlurmCommands(commandLine);
   addReportCommands(commandLine);
   addAdminCommands(commandLine);
+  addHelp(program);
   return program;
 }

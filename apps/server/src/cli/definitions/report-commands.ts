@@ -1,24 +1,27 @@
-import { type Command, Option } from 'commander';
+import { Argument, Option } from '@commander-js/extra-typings';
 import { sortColumns } from '../reports/feature-order.ts';
 import type { CommandLine } from './command-line.ts';
-import { collect, port, wholeNumber, withAdminOptions } from './options.ts';
+import { collect, optionSet, port, wholeNumber, withAdminOptions } from './options.ts';
 
-const withSourceOptions = (command: Command): Command =>
+const withSourceOptions = optionSet((command) =>
   withAdminOptions(command).option(
     '--license <file>',
     'the license in force before the first record, if older records were deleted (repeatable)',
     collect,
-  );
-const withSpanOptions = (command: Command): Command =>
+  ),
+);
+const withSpanOptions = optionSet((command) =>
   command
     .option('--from <date>', 'from this day, or from a timestamp such as 2026-12-17T08:00Z')
     .option('--to <date>', 'until the end of this day, or until a timestamp')
-    .option('--zone <zone>', 'the time zone of days, such as Europe/Berlin (default: UTC)');
+    .option('--zone <zone>', 'the time zone of days, such as Europe/Berlin (default: UTC)'),
+);
 const csvFile = 'the CSV file to write (default: standard output)';
-const withSelectionOptions = (command: Command): Command =>
+const withSelectionOptions = optionSet((command) =>
   withSpanOptions(withSourceOptions(command))
     .option('--feature <feature>', 'this feature only (repeatable)', collect)
-    .option('--mask', 'replace user and host names with pseudonyms');
+    .option('--mask', 'replace user and host names with pseudonyms'),
+);
 
 /** Declares the commands that show how the licenses are used. */
 export function addReportCommands({ addCommand, runs }: CommandLine): void {
@@ -78,7 +81,10 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     .option('-o, --out <file>', 'the file to write (default: standard output)')
     .action(runs(load, 'exportReport'));
   report
-    .command('read <directory> [method] [argument]', { hidden: true })
+    .command('read <directory>', { hidden: true })
+    // Only servers of 0.1.0 pass these.
+    .addArgument(new Argument('[method]').choices(['summary', 'history', 'acts']))
+    .argument('[argument]')
     .action(runs(() => import('../reports/read-usage.ts'), 'readUsage'));
   withAdminOptions(
     addCommand('console', 'open the console in a browser on this machine, through a verified connection'),

@@ -1,8 +1,9 @@
-import { type Command, CommanderError, Option } from 'commander';
+import { CommanderError, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
 import { runCodes } from '../../jobs/run/exit-codes.ts';
 import type { CommandLine } from './command-line.ts';
 import {
   collect,
+  optionSet,
   seconds,
   wholeNumber,
   withAdminOptions,
@@ -13,30 +14,33 @@ import {
   withServerOptions,
 } from './options.ts';
 
-const withPolicyOptions = (command: Command): Command =>
+const withPolicyOptions = optionSet((command) =>
   command
     .option('--project <project>', 'the project that the seats are for, matched by policy rules')
-    .option('--product <product>', 'the product that uses the seats, matched by policy rules');
+    .option('--product <product>', 'the product that uses the seats, matched by policy rules'),
+);
 
 /** A command that runs a program exits with a code of its own after a usage error, which programs rarely use. */
-const asProxy = (command: Command): Command =>
+const asProxy = <Declared extends CommandUnknownOpts>(command: Declared): Declared =>
   command.passThroughOptions().exitOverride((error) => {
     throw new CommanderError(error.exitCode === 0 ? 0 : runCodes.failed, error.code, error.message);
   });
 
-const withPurposeOptions = (command: Command): Command =>
+const withPurposeOptions = optionSet((command) =>
   withPolicyOptions(command)
     .option(
       '--agent',
       'use the local agent at its default socket; an agent named in LIC_AGENT is used without this option',
     )
-    .option('--wait <seconds>', 'wait in the queue if too few seats are free; not with several features', seconds);
+    .option('--wait <seconds>', 'wait in the queue if too few seats are free; not with several features', seconds),
+);
 
-const withBorrowFile = (command: Command): Command =>
+const withBorrowFile = optionSet((command) =>
   command.option(
     '--file <file>',
     'the borrow file (default: a file named after the feature, in the directory LIC_BORROWS)',
-  );
+  ),
+);
 
 /** Declares the commands that show, take and return seats. */
 export function addSeatCommands({ addCommand, runs }: CommandLine): void {

@@ -1,4 +1,4 @@
-import { Option } from 'commander';
+import { Option } from '@commander-js/extra-typings';
 import { debianFirstConfig } from '../../config/debian-service.ts';
 import type { CommandLine } from './command-line.ts';
 import { collect, ipAddress, port } from './options.ts';

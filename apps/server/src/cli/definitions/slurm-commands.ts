@@ -1,11 +1,13 @@
-import type { Command } from 'commander';
 import type { CommandLine } from './command-line.ts';
+import { optionSet } from './options.ts';
 
-const withConfig = (command: Command): Command =>
-  command.option('-c, --config <file>', 'the vendors and their servers', '/etc/lic/slurm.yaml');
+const withConfig = optionSet((command) =>
+  command.option('-c, --config <file>', 'the vendors and their servers', '/etc/lic/slurm.yaml'),
+);
 
-const withMunge = (command: Command): Command =>
-  command.option('--munge-socket <path>', "the socket of munged, if it is not MUNGE's default");
+const withMunge = optionSet((command) =>
+  command.option('--munge-socket <path>', "the socket of munged, if it is not MUNGE's default"),
+);
 
 /** Declares the hooks and the loop for Slurm. */
 export function addSlurmCommands({ addCommand, runs }: CommandLine): void {

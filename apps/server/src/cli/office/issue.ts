@@ -20,6 +20,7 @@ export interface IssueOptions extends OfficeOptions, Omit<Order, 'customer' | 'r
   readonly out?: string;
   readonly dryRun?: boolean;
   readonly yes?: boolean;
+  readonly json?: boolean;
 }
 
 /** `lic issue CUSTOMER`. Exits with 2 if the plan has warnings that are not confirmed. */

@@ -6,7 +6,6 @@ import { plain, print, printError, printTable, writeOut } from '../../output/pri
 /** The options of every command that works in a vendor's office. */
 export interface OfficeOptions {
   readonly office: string;
-  readonly json?: boolean;
 }
 
 /** `lic office init --vendor NAME`. */
@@ -23,6 +22,7 @@ export interface CustomersOptions extends OfficeOptions {
   readonly ending?: number;
   readonly csv?: boolean;
   readonly revoked?: boolean;
+  readonly json?: boolean;
 }
 
 /** `lic customers`: lists the customers, or what is revoked. */

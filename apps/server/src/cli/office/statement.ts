@@ -64,7 +64,10 @@ async function bestStatement(month: string, options: ServerListOptions): Promise
 }
 
 /** `lic statement check FILE`. Exits with 1 if there are findings. */
-export async function checkStatement(file: string, { office, json }: OfficeOptions): Promise<number> {
+export async function checkStatement(
+  file: string,
+  { office, json }: OfficeOptions & { readonly json?: boolean },
+): Promise<number> {
   const checked = await new Office(office).checkStatement(await readText(file, fileKinds.statement), file);
   const { customer, statement, path, repeated, findings, notes } = checked;
   const ok = findings.length === 0;

@@ -16,7 +16,9 @@ const figures = {
 } satisfies Record<string, (use: FeatureUse, cents: number | undefined) => number>;
 
 export type SortColumn = keyof typeof figures;
-export const sortColumns = Object.keys(figures).sort();
+export const sortColumns = Object.keys(figures)
+  .filter((name): name is SortColumn => name in figures)
+  .sort();
 
 /** Equal rows are ordered by name. */
 export function sortedBy(

@@ -20,7 +20,7 @@ export interface ReportOptions extends SelectionOptions {
   readonly sort: SortColumn;
   readonly user?: string;
   readonly group?: string;
-  readonly csv?: SummaryTable;
+  readonly csv?: string;
   readonly out?: string;
   /** Whether all records are read and verified. Default: for JSON, and if the record is small. */
   readonly verify?: boolean;
@@ -51,11 +51,16 @@ export async function report(paths: readonly string[], options: ReportOptions): 
   return exitCodeOf(verdict);
 }
 
+function tableOf({ csv }: ReportOptions): SummaryTable | undefined {
+  const table = summaryTables.find((name) => name === csv);
+  if (table !== csv) throw usageError(`--csv takes one of ${summaryTables.join(', ')}, not ${JSON.stringify(csv)}.`);
+  return table;
+}
+
 function selectionOf(options: ReportOptions): Selection {
-  const { from, to, zone, per, user, group, feature = [], csv, out, json, mask } = options;
+  const { from, to, zone, per, user, group, feature = [], out, json, mask } = options;
   parseSelection(options);
-  if (csv !== undefined && !summaryTables.includes(csv))
-    throw usageError(`--csv takes one of ${summaryTables.join(', ')}, not ${JSON.stringify(csv)}.`);
+  const csv = tableOf(options);
   if (csv !== undefined && json === true) throw usageError('Use either --csv or --json.');
   if (csv === undefined && out !== undefined) throw usageError('-o is for a table, so it needs --csv TABLE.');
   if (csv === 'heat' && feature.length !== 1) throw usageError('--csv heat needs one --feature.');
@@ -75,7 +80,8 @@ const unlessOlder =
 
 /** Returns false, and prints nothing, if the chain is broken: only the records can say where. */
 async function quickReport(source: FigureSource, selection: Selection, options: ReportOptions): Promise<boolean> {
-  const { csv: table, out } = options;
+  const table = tableOf(options);
+  const { out } = options;
   const usage = await source.summary({ ...selection, check: 'chain', ...(table === undefined && { detail: 'all' }) });
   if (usage.isChainBroken === true) return false;
   if (table === undefined) await show(usage, { selection }, options);
@@ -121,7 +127,8 @@ async function show(
   { selection, verdict }: { readonly selection: Selection; readonly verdict?: UsageVerdict },
   options: ReportOptions,
 ): Promise<void> {
-  const { csv: table, out, json, feature = [] } = options;
+  const table = tableOf(options);
+  const { out, json, feature = [] } = options;
   const unknown = feature.filter((name) => !usage.features?.some((use) => use.feature === name));
   if (unknown.length > 0 && usage.from !== null)
     printError(`Not licensed in that period: ${plain(unknown.join(', '))}.`);

@@ -11,7 +11,7 @@ import { SlurmLoop } from '../../jobs/slurm/slurm-loop.ts';
 import { plain, print } from '../../output/print.ts';
 
 /** Options of the commands of `lic slurm` that run on the controller. */
-export interface SlurmOptions extends MungeOptions {
+export interface SlurmOptions {
   readonly config: string;
 }
 
@@ -24,7 +24,7 @@ export async function loop({ config }: SlurmOptions): Promise<number> {
 }
 
 /** `lic slurm prolog`: ends once the job's seats are booked. If it fails, Slurm does not start the job. */
-export async function prolog(options: SlurmOptions): Promise<number> {
+export async function prolog(options: SlurmOptions & MungeOptions): Promise<number> {
   const job = jobVariable('SLURM_JOB_ID');
   try {
     await bookForJob(job, options);
@@ -44,7 +44,7 @@ export async function epilog({ config }: SlurmOptions): Promise<number> {
   return 0;
 }
 
-async function bookForJob(job: string, options: SlurmOptions): Promise<void> {
+async function bookForJob(job: string, options: SlurmOptions & MungeOptions): Promise<void> {
   const licenses = process.env['SLURM_JOB_LICENSES'] ?? '';
   // A mistake in the configuration must not stop jobs that need no seats.
   if (!licenses.includes('@')) return;

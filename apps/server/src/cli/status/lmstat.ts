@@ -13,6 +13,8 @@ interface LmstatOptions extends ServerListOptions {
   readonly license?: string;
   readonly feature?: string | true;
   readonly info?: string | true;
+  /** Accepted for FlexNet's scripts, and ignored. */
+  readonly server?: string | true;
   readonly vendor?: string | true;
   /** Seconds. */
   readonly timeout?: number;

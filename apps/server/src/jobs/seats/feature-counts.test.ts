@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command } from '@commander-js/extra-typings';
 import { expect, it } from 'vitest';
 import { collect, withSeatOptions } from '../../cli/definitions/options.ts';
 import { type CountOptions, featureCounts } from './feature-counts.ts';
@@ -6,7 +6,7 @@ import { seatRequestOf } from './seat-options.ts';
 
 function parsed(line: string): readonly [readonly string[], CountOptions] {
   const command = withSeatOptions(new Command().argument('[features...]').option('--feature <feature>', '', collect));
-  const options = command.parse(line.split(' '), { from: 'user' }).opts<CountOptions & { feature?: string[] }>();
+  const options = command.parse(line.split(' '), { from: 'user' }).opts();
   return [options.feature ?? command.args, options];
 }
 

@@ -1,5 +1,5 @@
 import { errorMessage, isLicError } from '@lic/interfaces';
-import type { Purpose, ServerListOptions } from '../../remote/server-list.ts';
+import type { ConnectOptions, Purpose } from '../../remote/server-list.ts';
 import { takeFromAgent } from './agent-seats.ts';
 import { agentAddress, configuredSocketPath, defaultSocketPath } from './agent-socket-path.ts';
 import type { SeatClient } from './client-seats.ts';
@@ -7,7 +7,7 @@ import type { HeldSeats, Refusal, TakeOptions } from './held-seats.ts';
 import type { SeatRequest } from './seat-options.ts';
 
 /** Options of commands that take seats from an agent or the servers. */
-export interface SeatSourceOptions extends ServerListOptions, Purpose {
+export interface SeatSourceOptions extends ConnectOptions, Purpose {
   /** Use the agent at `LIC_AGENT`, or else at the default socket. */
   readonly agent?: boolean;
 }

@@ -1,0 +1,89 @@
+/** The commands of `lic` by task, in the order of the help. Each has a summary that fits a line of 80 columns. */
+export const commandGroups = {
+  'Trying it out': {
+    triad: 'run three servers on this machine; --demo adds a made-up site',
+  },
+  Seats: {
+    status: 'show the servers, the seats and who holds them',
+    checkout: 'take seats and hold them until interrupted',
+    run: 'run any program under a seat',
+    borrow: 'borrow seats for offline use, or list the borrows',
+    return: 'return a borrow',
+    consume: 'use up units of a metered feature',
+    book: 'book seats, then run a job that takes them',
+    agent: 'hold seats for short-lived programs',
+    slurm: 'book the seats of Slurm jobs before they start',
+    lmstat: "answer like FlexNet's lmstat, for schedulers and monitors",
+  },
+  'Running servers': {
+    identity: "generate or show this server's key and host id",
+    init: 'check and write the configuration of a server',
+    serve: 'run one server',
+    form: 'form a triad with two of three servers',
+    site: 'serve several vendors on the same machines',
+    drain: 'keep a server from being in control, for maintenance',
+    undrain: 'let a drained server take control again',
+    transfer: 'hand control over to another server',
+    backup: "copy the running servers' data into one file",
+    alerts: 'check the alerts by webhook and e-mail',
+    admin: 'show, add and remove administrators',
+    login: "sign in at the site's identity provider",
+    logout: 'end the sign-in of lic login',
+  },
+  'Licenses and policy': {
+    request: 'write a request for a license, to send to the vendor',
+    inspect: 'show and verify license files',
+    license: 'add, list, save and remove the licenses in force',
+    reload: 'replace all licenses in force',
+    policy: 'show, check and change who may have how many seats',
+    directory: 'show and sync groups from LDAP or Active Directory',
+    name: 'list or change the owners of named seats',
+    import: "convert FlexNet's license and options files",
+  },
+  Reports: {
+    console: 'open the console in a browser',
+    report: 'summarize usage: what to cancel or buy, and who pays',
+    statement: "write or check a month's signed totals for the vendor",
+  },
+  'When something breaks': {
+    explain: 'explain a denial, or predict the result of a checkout',
+    remove: 'free the seats of a dead session, user or host',
+    revoke: 'end grants by their ids',
+    acknowledge: 'acknowledge a notice for everybody',
+    time: "show license time and the servers' clocks, or accept a jump",
+    repair: 'resync a server whose log is damaged',
+    recover: "let one server continue alone if the others' disks are lost",
+    restore: 'restore a server from a backup if all data is lost',
+  },
+  'For vendors': {
+    keygen: "generate a vendor's key pair",
+    sign: 'sign terms into a license file',
+    office: "create a vendor's office, or record a revocation in it",
+    issue: "sign and record a customer's first or next license file",
+    customers: 'list who has which products until when',
+    'test-server': "run a server for a product's tests",
+  },
+} as const;
+
+type Groups = typeof commandGroups;
+type CommandName = { [Heading in keyof Groups]: keyof Groups[Heading] }[keyof Groups];
+
+/** The name of a command that has a group, and its arguments. */
+export type CommandUsage = CommandName | `${CommandName} ${string}`;
+
+/** The commands that most people need. With their headings they fit a terminal of 24 lines. */
+export const commonCommands: ReadonlySet<string> = new Set<CommandName>([
+  'triad',
+  'status',
+  'checkout',
+  'run',
+  'init',
+  'serve',
+  'backup',
+  'license',
+  'policy',
+  'console',
+  'report',
+  'explain',
+  'remove',
+]);

@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import { lic } from '../../testing/printed.ts';
+import { commonCommands } from './command-groups.ts';
+import { buildProgram } from './program.ts';
+
+const names = buildProgram(() => {}).commands.map((command) => command.name());
+const listed = (help: string): string[] => help.match(/(?<=^ {2})\S+/gm) ?? [];
+
+it('shows the common commands on a screen of 80 by 24, with a line left for the prompt', async () => {
+  const { stdout } = await lic('--help');
+  expect(new Set(listed(stdout))).toEqual(commonCommands);
+  expect(stdout).toContain('lic help --all');
+  expect(stdout).not.toMatch(/.{81}/);
+  expect(stdout.trimEnd().split('\n').length).toBeLessThan(24);
+  expect(await lic('help')).toMatchObject({ code: 0, stdout });
+  expect(await lic()).toMatchObject({ code: 2, stderr: stdout });
+});
+
+it('lists every command in exactly one group with --all', async () => {
+  const { stdout } = await lic('help', '--all');
+  expect([...listed(stdout), 'help'].sort()).toEqual(names.toSorted());
+  expect(stdout).not.toMatch(/.{81}/);
+});
+
+it('has the help of every command, and of subcommands', async () => {
+  for (const name of [...names, 'policy apply'])
+    expect(await lic('help', ...name.split(' '))).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining(`Usage: lic ${name} `),
+    });
+});
+
+it.each(['keygne', 'help keygne'])('suggests a command that the first screen omits for lic %s', async (line) => {
+  expect(await lic(...line.split(' '))).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('Did you mean keygen?'),
+  });
+});
