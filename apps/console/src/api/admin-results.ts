@@ -1,76 +1,26 @@
-import * as z from 'zod/mini';
+// The protocol declares the results. The page imports only their types, since their schemas need all of zod.
+import type { Outcome } from '@lic/http-api';
+import { isLicError } from '@lic/interfaces';
+import type { AdminRequest } from '@lic/protocol';
+import type { ReloadPreview, TimelineChange, VerbResult } from '@lic/protocol/api';
 
-// The fields of results that the page reads. The protocol's own schemas need all of zod, which is larger than this
-// page.
+/** The answer to an admin request. */
+export type OutcomeOf<Verb extends AdminRequest['verb']> = Omit<Outcome, 'result'> & {
+  readonly result: VerbResult<Verb>;
+};
 
-const seats = z.union([z.number(), z.literal('uncounted')]);
-const texts = z.array(z.string());
-const holder = { user: z.string(), host: z.string(), feature: z.string() };
+export type PolicyInForce = VerbResult<'policyShow'>;
+export type PolicyPreview = VerbResult<'policyCheck'>;
+export type PolicyIssues = PolicyPreview['remarks'];
+export type ChangePreview = ReloadPreview & TimelineChange;
 
-/** The result of `licenseAdd` or `licenseRemove` with `dryRun`, unless nothing would change. */
-export const reloadPreviewSchema = z.object({
-  added: texts,
-  replaced: texts,
-  removed: texts,
-  pools: z.array(
-    z.object({
-      feature: z.string(),
-      version: z.string(),
-      before: seats,
-      after: seats,
-      inUse: z.number(),
-      over: z.number(),
-      ends: z.optional(z.boolean()),
-      inGrace: z.optional(z.boolean()),
-      drops: z.optional(texts),
-    }),
-  ),
-  timelines: z.array(z.object({ feature: z.string(), version: z.string(), before: z.string(), after: z.string() })),
-  losses: z.array(z.object({ feature: z.string(), text: z.string() })),
-  lossCount: z.number(),
-  advice: texts,
-  changeId: z.string(),
-  grantsEnding: z.number(),
-  holders: z.array(z.object({ ...holder, count: z.number() })),
-});
+type LicenseChange = VerbResult<'licenseAdd' | 'licenseRemove'>;
 
-export const policyIssuesSchema = z.array(z.object({ line: z.number(), message: z.string() }));
+/** Whether a change of licenses has a preview. A dry run has all its fields, unless nothing would change. */
+export const hasPreview = (result: LicenseChange): result is LicenseChange & ChangePreview => result.dryRun === true;
 
-/** The result of `policyCheck`. */
-export const policyPreviewSchema = z.object({
-  added: texts,
-  removed: texts,
-  areGroupsChanged: z.boolean(),
-  prices: z._default(z.object({ added: texts, removed: texts }), { added: [], removed: [] }),
-  directoryGroups: z._default(z.object({ added: texts, removed: texts }), { added: [], removed: [] }),
-  groups: z.optional(z.array(z.object({ kind: z.string(), name: z.string(), joins: texts, leaves: texts }))),
-  denied: z.array(z.object({ ...holder, rule: z.object({ line: z.number(), text: z.string() }) })),
-  deniedCount: z.number(),
-  remarks: z._default(policyIssuesSchema, []),
-});
-
-/** The result of `policyShow`. */
-export const policySchema = z.object({
-  text: z.nullable(z.string()),
-  revision: z.optional(z.string()),
-  rules: z.optional(z.array(z.object({ line: z.number(), text: z.string() }))),
-});
-
-/** The result of `explain`. It has a code if the checkout would be denied. */
-export const forecastSchema = z.object({
-  code: z.optional(z.string()),
-  rule: z.optional(z.object({ source: z.string(), where: z.string(), text: z.string() })),
-});
-
-/** The result of `names`. */
-export const namedSeatsSchema = z.object({
-  seats: z.array(
-    z.object({ version: z.string(), user: z.string(), since: z.string(), isFree: z.optional(z.boolean()) }),
-  ),
-  cut: z.boolean(),
-});
-
-export type ReloadPreview = z.infer<typeof reloadPreviewSchema>;
-export type PolicyInForce = z.infer<typeof policySchema>;
-export type PolicyPreview = z.infer<typeof policyPreviewSchema>;
-export type PolicyIssues = z.infer<typeof policyIssuesSchema>;
+/** The errors for which a policy was refused; undefined for any other failure. They have the type of remarks. */
+export function policyIssuesOf(error: unknown): PolicyIssues | undefined {
+  const issues = isLicError(error) && error.code === 'POLICY_INVALID' ? error.details['issues'] : undefined;
+  return Array.isArray(issues) ? issues : undefined;
+}

@@ -8,7 +8,6 @@ import type {
   LicenseFiles,
   Licenses,
   Me,
-  Outcome,
   QueuePage,
   Usage,
   UserHistory,
@@ -18,6 +17,7 @@ import { LicError } from '@lic/interfaces';
 import type { ControlRequest, SignInRequest } from '@lic/protocol';
 import type { Estimate, Site, UsageCurve } from '@lic/protocol/api';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
+import type { OutcomeOf } from './admin-results.ts';
 
 /** The response type of each path of the API. */
 export interface Answers {
@@ -43,6 +43,7 @@ export type Query = Readonly<Record<string, string | number | readonly string[] 
 
 /** The server derives the key of a sign-in from the token. */
 type WithoutKey<Request> = Request extends unknown ? Omit<Request, 'key'> : never;
+type PageRequest = ControlRequest | WithoutKey<SignInRequest>;
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
@@ -86,7 +87,10 @@ export class Endpoint {
     return (await this.#request(`usage.csv${queryText(query)}`, {})).blob();
   }
 
-  async admin({ verb, ...fields }: ControlRequest | WithoutKey<SignInRequest>, signal?: AbortSignal): Promise<Outcome> {
+  async admin<Verb extends PageRequest['verb']>(
+    { verb, ...fields }: PageRequest & { readonly verb: Verb },
+    signal?: AbortSignal,
+  ): Promise<OutcomeOf<Verb>> {
     const body = new Blob([JSON.stringify(fields)], { type: 'application/json' });
     return bodyOf(await this.#request(`admin/${verb}`, { method: 'POST', body, signal }));
   }

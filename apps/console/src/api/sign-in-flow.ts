@@ -32,7 +32,7 @@ export async function startFlow(
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(pending.verifier));
   const redirect = { uri: home, state: pending.state, challenge: base64url(new Uint8Array(digest)) };
   const { result } = await new Endpoint(fetch, home, pending.secret).admin({ verb: 'signInStart', redirect });
-  return { url: z.object({ url: z.string() }).parse(result).url, pending };
+  return { url: result.url, pending };
 }
 
 /** Finishes the flow with the query of the provider's redirect. Resolves to the secret, which has a role for now. */
@@ -46,5 +46,7 @@ export async function finishFlow(
     throw new LicError('SIGN_IN_REFUSED', 'This sign-in was not started in this tab. Sign in again.');
   const flow = { uri: home, query: String(query), verifier: pending.verifier };
   const { result } = await new Endpoint(fetch, home, pending.secret).admin({ verb: 'signInFinish', flow });
-  return { secret: pending.secret, ...z.object({ until: z.string() }).parse(result) };
+  // Only the device flow is told to wait.
+  if ('wait' in result) throw new LicError('SIGN_IN_REFUSED', 'The sign-in is not finished. Sign in again.');
+  return { secret: pending.secret, until: result.until };
 }

@@ -1,7 +1,8 @@
-import type { Me, Outcome, StatusEvent } from '@lic/http-api';
+import type { Me, StatusEvent } from '@lic/http-api';
 import { errorCode, errorMessage, LicError, type Runtime, type Timer } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
 import { batch, computed, signal } from '@preact/signals';
+import type { OutcomeOf } from './admin-results.ts';
 import { Endpoint, type Fetch } from './endpoint.ts';
 import { withChangedPools } from './pools.ts';
 
@@ -103,8 +104,10 @@ export class TriadConnection {
   }
 
   /** Sends an admin request once. It is not repeated at another server, since it may have been carried out. */
-  admin(request: ControlRequest): Promise<Outcome> {
-    return this.current.endpoint.admin(request, this.current.signal);
+  admin<Verb extends ControlRequest['verb']>(
+    request: ControlRequest & { readonly verb: Verb },
+  ): Promise<OutcomeOf<Verb>> {
+    return this.current.endpoint.admin<Verb>(request, this.current.signal);
   }
 
   /** The latest session. Throws `NO_ANSWER` before the first one. */

@@ -1,4 +1,3 @@
-import { policySchema } from '../../api/admin-results.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { Loaded } from '../../parts/loaded.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
@@ -26,8 +25,9 @@ const columns: readonly Column<Rule>[] = [
 
 /** The policy's rules for these features, and then those for every feature. */
 export function FeatureRules({ features }: { readonly features: readonly string[] }) {
-  const answer = useAnswer('rules', async (endpoint, signal) =>
-    policySchema.parse((await endpoint.admin({ verb: 'policyShow' }, signal)).result),
+  const answer = useAnswer(
+    'rules',
+    async (endpoint, signal) => (await endpoint.admin({ verb: 'policyShow' }, signal)).result,
   );
   return (
     <Loaded answer={answer}>

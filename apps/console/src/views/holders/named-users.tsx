@@ -1,5 +1,4 @@
 import { plain } from '@lic/interfaces';
-import { namedSeatsSchema } from '../../api/admin-results.ts';
 import { type Pool, poolKey } from '../../api/pools.ts';
 import { hasRole } from '../../page/connection.ts';
 import { useAnswer } from '../../page/use-answer.ts';
@@ -42,8 +41,9 @@ export function NamedUsers({ pool }: { readonly pool: Pool }) {
 
 function Owners({ pool }: { readonly pool: Pool }) {
   const { feature, version } = pool;
-  const answer = useAnswer(feature, async (endpoint, signal) =>
-    namedSeatsSchema.parse((await endpoint.admin({ verb: 'names', feature }, signal)).result),
+  const answer = useAnswer(
+    feature,
+    async (endpoint, signal) => (await endpoint.admin({ verb: 'names', feature }, signal)).result,
   );
   const actions: SeatColumn = {
     title: 'Actions',

@@ -1,6 +1,6 @@
 import { isLicError } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
-import { type ReloadPreview, reloadPreviewSchema } from '../../api/admin-results.ts';
+import { type ChangePreview, hasPreview } from '../../api/admin-results.ts';
 import { connection } from '../../page/connection.ts';
 import type { Task } from '../../page/use-task.ts';
 import { Callout } from '../../parts/blocks.tsx';
@@ -16,12 +16,12 @@ export interface DryRun {
   readonly request: ChangeRequest;
   readonly message: string;
   /** Absent if nothing would change. */
-  readonly preview?: ReloadPreview;
+  readonly preview?: ChangePreview;
 }
 
 export async function dryRun(request: ChangeRequest): Promise<DryRun> {
   const { message, result } = await connection.admin({ ...request, dryRun: true });
-  return { request, message, preview: result['dryRun'] === true ? reloadPreviewSchema.parse(result) : undefined };
+  return { request, message, preview: hasPreview(result) ? result : undefined };
 }
 
 /** Shows a dry run, and makes exactly that change once it is confirmed. */
@@ -50,7 +50,7 @@ export function LicenseChange({ task }: { readonly task: Task<DryRun> }) {
   );
 }
 
-function actionOf(request: ChangeRequest, preview: ReloadPreview, task: Task<DryRun>): Action {
+function actionOf(request: ChangeRequest, preview: ChangePreview, task: Task<DryRun>): Action {
   const title = request.verb === 'licenseAdd' ? 'Load the license' : 'Remove the license';
   const loss = lossText(preview);
   return {

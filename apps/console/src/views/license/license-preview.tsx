@@ -1,11 +1,11 @@
-import type { ReloadPreview } from '../../api/admin-results.ts';
+import type { ChangePreview } from '../../api/admin-results.ts';
 import { Badge, Callout } from '../../parts/blocks.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Message, Name, Person } from '../../parts/texts.tsx';
 import { countText, numberText } from '../../text/numbers.ts';
 import { Changes } from './changes.tsx';
 
-type PoolChange = ReloadPreview['pools'][number];
+type PoolChange = ChangePreview['pools'][number];
 
 const featureColumn: Column<{ readonly feature: string; readonly version: string }> = {
   title: 'Feature',
@@ -30,21 +30,21 @@ const poolColumns: readonly Column<PoolChange>[] = [
 /** The most losses that the warning lists. The table of timelines marks the others. */
 const namedLossesMax = 5;
 
-const timelineColumns: readonly Column<ReloadPreview['timelines'][number] & { readonly isLoss: boolean }>[] = [
+const timelineColumns: readonly Column<ChangePreview['timelines'][number] & { readonly isLoss: boolean }>[] = [
   featureColumn,
   { title: 'Before', kind: 'prose', cell: ({ before }) => before },
   { title: 'Afterwards', kind: 'prose', cell: ({ after }) => <b>{after}</b> },
   { title: 'Effect', cell: ({ isLoss }) => isLoss && <Badge tone="warning">Fewer seats</Badge> },
 ];
 
-const holderColumns: readonly Column<ReloadPreview['holders'][number]>[] = [
+const holderColumns: readonly Column<ChangePreview['holders'][number]>[] = [
   { title: 'User and host', kind: 'name', cell: ({ user, host }) => <Person user={user} host={host} /> },
   { title: 'Feature', kind: 'name', cell: ({ feature }) => <Name text={feature} /> },
   { title: 'Seats', cell: ({ count }) => numberText(count) },
 ];
 
 /** The preview of a change of licenses, as `lic license add --dry-run` prints it. */
-export function LicensePreview({ preview }: { readonly preview: ReloadPreview }) {
+export function LicensePreview({ preview }: { readonly preview: ChangePreview }) {
   const { pools, holders, timelines, losses, advice, added, replaced, removed } = preview;
   const losing = new Set(losses.map(({ feature }) => feature));
   const rows = timelines.map((timeline) => ({ ...timeline, isLoss: losing.has(timeline.feature) }));
@@ -89,7 +89,7 @@ export function LicensePreview({ preview }: { readonly preview: ReloadPreview })
 }
 
 /** Says what a change takes away; undefined if nothing. */
-export function lossText(preview: ReloadPreview): string | undefined {
+export function lossText(preview: ChangePreview): string | undefined {
   const {
     losses: [first],
     lossCount,
@@ -99,7 +99,7 @@ export function lossText(preview: ReloadPreview): string | undefined {
   return [first && `Afterwards ${first.text}${more}.`, endingText(preview)].filter(Boolean).join(' ') || undefined;
 }
 
-function endingText({ grantsEnding, added, replaced }: ReloadPreview): string {
+function endingText({ grantsEnding, added, replaced }: ChangePreview): string {
   const cause = added.length + replaced.length > 0 ? 'license' : 'removal';
   return grantsEnding === 0 ? '' : `This ${cause} ends ${countText(grantsEnding, 'grant')} in use.`;
 }

@@ -28,9 +28,12 @@ const groupColumns: readonly Column<NonNullable<PolicyPreview['groups']>[number]
   { title: 'Leaves', kind: 'prose', cell: ({ leaves }) => <Name text={leaves.join(', ') || '–'} /> },
 ];
 
+const unchanged = { added: [], removed: [] } as const;
+
 /** The preview of a policy, as `lic policy check` prints it. */
 export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
-  const { added, removed, areGroupsChanged, groups, directoryGroups, prices, denied, remarks } = preview;
+  const { added, removed, areGroupsChanged, groups, denied, remarks } = preview;
+  const { directoryGroups = unchanged, prices = unchanged } = preview;
   return (
     <>
       <Callout tone={denied.length > 0 ? 'warning' : 'good'} isAlert>

@@ -1,13 +1,6 @@
-import { isLicError } from '@lic/interfaces';
 import { signal } from '@preact/signals';
 import { useMemo, useRef } from 'preact/hooks';
-import {
-  type PolicyInForce,
-  type PolicyPreview,
-  policyIssuesSchema,
-  policyPreviewSchema,
-  policySchema,
-} from '../../api/admin-results.ts';
+import { type PolicyInForce, type PolicyPreview, policyIssuesOf } from '../../api/admin-results.ts';
 import { connection, hasRole } from '../../page/connection.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { useTask } from '../../page/use-task.ts';
@@ -30,8 +23,9 @@ const draft = signal<{ readonly text: string; readonly base: PolicyInForce } | u
 
 /** The policy in force, to be edited, tried and applied. */
 export function Policy() {
-  const answer = useAnswer('policy', async (endpoint, signal) =>
-    policySchema.parse((await endpoint.admin({ verb: 'policyShow' }, signal)).result),
+  const answer = useAnswer(
+    'policy',
+    async (endpoint, signal) => (await endpoint.admin({ verb: 'policyShow' }, signal)).result,
   );
   return <Loaded answer={answer}>{(current) => <PolicyForm current={current} />}</Loaded>;
 }
@@ -54,10 +48,10 @@ function PolicyForm({ current }: { readonly current: PolicyInForce }) {
   const check = () =>
     trial.run(async () => ({
       text,
-      preview: policyPreviewSchema.parse((await connection.admin({ verb: 'policyCheck', text })).result),
+      preview: (await connection.admin({ verb: 'policyCheck', text })).result,
     }));
   const preview = trial.value?.text === text ? trial.value.preview : undefined;
-  const issues = isLicError(trial.error) ? policyIssuesSchema.safeParse(trial.error.details['issues']).data : undefined;
+  const issues = policyIssuesOf(trial.error);
   return (
     <div class="halves">
       <Editor text={text} onEdit={edit} />

@@ -1,5 +1,4 @@
 import { useId, useState } from 'preact/hooks';
-import { forecastSchema } from '../../api/admin-results.ts';
 import { route, setParameters } from '../../page/route.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { useFeatureNames } from '../../page/use-feature-names.ts';
@@ -78,16 +77,17 @@ interface Supposed {
 
 function Forecast({ user, host, feature, project, count }: Supposed) {
   const request = { verb: 'explain', user, host, feature, project, count } as const;
-  const answer = useAnswer(JSON.stringify(request), async (endpoint, signal) => {
-    const { message, result } = await endpoint.admin(request, signal);
-    return { ...forecastSchema.parse(result), message };
-  });
+  const answer = useAnswer(JSON.stringify(request), (endpoint, signal) => endpoint.admin(request, signal));
   return (
     <Loaded answer={answer}>
-      {({ code, message, rule }) => (
-        <Callout tone={code === undefined ? 'good' : 'warning'}>
-          <b>{code === undefined ? 'Yes.' : 'No.'}</b>{' '}
-          {code === undefined ? <Message text={message} /> : <DenialReason code={code} message={message} rule={rule} />}
+      {({ message, result }) => (
+        <Callout tone={result.granted ? 'good' : 'warning'}>
+          <b>{result.granted ? 'Yes.' : 'No.'}</b>{' '}
+          {result.granted ? (
+            <Message text={message} />
+          ) : (
+            <DenialReason code={result.code} message={message} rule={result.rule} />
+          )}
         </Callout>
       )}
     </Loaded>
