@@ -1,7 +1,8 @@
 // Stands in for `zod` in the client's bundle. It is `zod/mini`, which is a third of the size, with the few methods that
 // the schemas of licenses and server messages call. Those schemas can't be written for `zod/mini` themselves, because
 // `@lic/core` and `@lic/protocol` export them with all of zod's methods. The bundle has its own copy of `zod/mini`, so
-// the added methods don't reach a product's zod. `small-zod.test.ts` holds the bundle's results to those of the sources.
+// the added methods don't reach a product's zod. `small-zod.test.ts` holds the bundle's results to those of the sources,
+// and `check-schemas.ts` fails the build if a schema needs more.
 import * as mini from 'zod/mini';
 import english from 'zod/v4/locales/en.js';
 
@@ -55,16 +56,17 @@ const methods = {
   describe(description) {
     return Object.assign(this.clone(), { description });
   },
-  /** @param {number} least */
-  min(least) {
-    return this.check(isNumber(this) ? mini.gte(least) : mini.minLength(least));
+  /** @param {number} least @param {string} [message] */
+  min(least, message) {
+    return this.check(isNumber(this) ? mini.gte(least, message) : mini.minLength(least, message));
   },
-  /** @param {number} most */
-  max(most) {
-    return this.check(isNumber(this) ? mini.lte(most) : mini.maxLength(most));
+  /** @param {number} most @param {string} [message] */
+  max(most, message) {
+    return this.check(isNumber(this) ? mini.lte(most, message) : mini.maxLength(most, message));
   },
-  positive() {
-    return this.check(mini.gt(0));
+  /** @param {string} [message] */
+  positive(message) {
+    return this.check(mini.gt(0, message));
   },
   /** @param {RegExp} pattern @param {string} [message] */
   regex(pattern, message) {
