@@ -43,7 +43,7 @@ catalogs:
       specifier: 4.6.7
       version: 4.6.7
 
-pnpmfileChecksum: sha256-Qz8LWH6TqApHf3jEDA/Pm7z7wZLKLUhN/fjqGDN6f88=
+pnpmfileChecksum: sha256-ODn+q1XH5GxD63N5wZUK55RlGlT1UFUWxLKX1EWPAzY=
 
 importers:
 
@@ -206,6 +206,18 @@ importers:
       ws:
         specifier: 'catalog:'
         version: 8.23.0
+
+  clients/c: {}
+
+  clients/cpp: {}
+
+  clients/dotnet: {}
+
+  clients/fortran: {}
+
+  clients/java: {}
+
+  clients/python: {}
 
   examples/browser-compare:
     dependencies:

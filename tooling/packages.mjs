@@ -8,6 +8,12 @@ export const packageDirectories = () =>
     .flatMap((parent) => readdirSync(join(root, parent)).map((name) => join(root, parent, name)))
     .filter((directory) => existsSync(join(directory, 'package.json')));
 
+/** The clients in other languages. Each has a package.json only so that changesets can name it. */
+export const clientDirectories = () =>
+  readdirSync(join(root, 'clients'), { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => join(root, 'clients', name));
+
 /** @typedef {Record<string, string>} Dependencies */
 
 /** @typedef {string | { [condition: string]: Target }} Target The target of an entry in `exports` or `imports`. */

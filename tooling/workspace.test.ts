@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { mayImport, testsMayImport, testsOfExamplesMayImport } from './boundaries/table.mjs';
-import { manifestOf, packageDirectories } from './packages.mjs';
+import { clientDirectories, manifestOf, packageDirectories } from './packages.mjs';
 import { root } from './process.mjs';
 
 const directoryOf = new Map(
@@ -26,6 +26,15 @@ test.each([...directoryOf.values(), 'tooling'])('%s has the scripts that turbo a
   expect(Object.keys(scripts)).toEqual(expect.arrayContaining(['build', 'test', 'typecheck', 'lint']));
   // Without `--passWithNoTests`, vitest fails if it finds no test.
   expect(scripts.test).toBe('vitest run');
+});
+
+test.each(clientDirectories().map((path) => basename(path)))('changesets can name the client %s', (language) => {
+  const { version } = read('package.json');
+  expect(read(`clients/${language}/package.json`)).toMatchObject({
+    name: `@lic/client-${language}`,
+    version,
+    private: true,
+  });
 });
 
 describe.each([...directoryOf])('%s', (name, directory) => {

@@ -45,10 +45,10 @@ final class Build {
     // a product starts.
     run("javac", FROM_SOURCES + checks + " -g -XDstringConcat=inline -d", classes.getParent());
     Files.createDirectories(classes.resolve("META-INF"));
-    Files.copy(
-        Path.of("LICENSE"),
-        classes.resolve("META-INF/LICENSE"),
-        StandardCopyOption.REPLACE_EXISTING);
+    for (String name : List.of("LICENSE", "CHANGELOG.md")) {
+      Path copy = classes.resolve("META-INF").resolve(name);
+      Files.copy(Path.of(name), copy, StandardCopyOption.REPLACE_EXISTING);
+    }
     run("jar", "--create --file", stem + ".jar", "-C", classes, ".");
     if (List.of(args).contains("--all")) {
       Path pages = directory.resolve("apidocs");

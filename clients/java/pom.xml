@@ -45,6 +45,7 @@
         <targetPath>META-INF</targetPath>
         <includes>
           <include>LICENSE</include>
+          <include>CHANGELOG.md</include>
         </includes>
       </resource>
     </resources>

@@ -30,6 +30,7 @@ Description-Content-Type: text/markdown
 {(ROOT / "README.md").read_text("utf-8")}""".encode()
 WHEEL = b"Wheel-Version: 1.0\nGenerator: lic\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
 PACKAGE = ("lic_client/*.py", "lic_client/py.typed")
+NOTICES = ("LICENSE", "CHANGELOG.md")
 
 
 def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: object = None) -> str:
@@ -41,7 +42,7 @@ def build_editable(wheel_directory: str, config_settings: object = None, metadat
 
 
 def build_sdist(sdist_directory: str, config_settings: object = None) -> str:
-    files = {**_read(*PACKAGE, "pyproject.toml", "build_backend.py", "README.md", "LICENSE"), "PKG-INFO": METADATA}
+    files = {**_read(*PACKAGE, "pyproject.toml", "build_backend.py", "README.md", *NOTICES), "PKG-INFO": METADATA}
     path = Path(sdist_directory, f"{STEM}.tar.gz")
     with tarfile.open(path, "w:gz") as archive:
         for name, content in files.items():
@@ -57,7 +58,7 @@ def _read(*patterns: str) -> dict[str, bytes]:
 
 
 def _write_wheel(directory: str, package: dict[str, bytes]) -> str:
-    about = {"METADATA": METADATA, "WHEEL": WHEEL, **_read("LICENSE")}
+    about = {"METADATA": METADATA, "WHEEL": WHEEL, **_read(*NOTICES)}
     files = {**package, **{f"{STEM}.dist-info/{name}": content for name, content in about.items()}}
     record = f"{STEM}.dist-info/RECORD"
     rows = "".join(f"{name},sha256={_digest(content)},{len(content)}\n" for name, content in files.items())

@@ -1,4 +1,4 @@
-import { cpSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { root, succeed } from '../process.mjs';
 import { inTemporaryDirectory } from './files.mjs';
@@ -15,6 +15,7 @@ export const archive = (sources, stem, fill) =>
   inTemporaryDirectory(async (parent) => {
     const tree = join(parent, basename(stem));
     await fill(tree);
+    rmSync(join(tree, 'package.json'), { force: true });
     writeManual(sources, tree);
     await succeed('tar', ['-czf', `${stem}.tar.gz`, '-C', parent, basename(stem)]);
     return `${stem}.tar.gz`;

@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { serverDirectory } from '../bundle-command.mjs';
-import { manifestOf, packageDirectories } from '../packages.mjs';
-import { root, succeed } from '../process.mjs';
+import { clientDirectories, manifestOf, packageDirectories, publishedDirectories } from '../packages.mjs';
+import { root, StepError, succeed } from '../process.mjs';
 import { binaryNotices, makeBinary } from './binary.mjs';
 import { packBindings, setDotnetVersion } from './bindings.mjs';
 import { packCClient, setCClientVersion } from './c-client.mjs';
@@ -16,6 +16,8 @@ import { write, writeJson } from './files.mjs';
 import { makeJavaClient, setJavaVersion } from './java-client.mjs';
 import { packAll, tarballsNeeded } from './pack.mjs';
 import { writeSbom } from './sbom.mjs';
+import { assertDescribedSince } from './undescribed-changes.mjs';
+import { lastRelease, missingCommit } from './versions.mjs';
 import { windowsTarget } from './windows-target.mjs';
 
 export { assembleAllInOne as prepare } from './all-in-one.mjs';
@@ -82,6 +84,10 @@ const pythonClient = async (directory) => {
  * @param {string} directory
  */
 export const release = async (directory) => {
+  // Packagers build from shallow clones. `bump` has refused to work without the history.
+  const missing = missingCommit(lastRelease().commit);
+  if (missing === '') await assertDescribedSince(lastRelease());
+  else console.error(`The changelogs are not checked: that ${missing}`);
   const tarballs = await pack(directory);
   const executable = await binary(directory);
   const debs = process.platform === 'linux' ? [report(await makeDeb(directory, executable))] : [];
@@ -100,15 +106,19 @@ export const release = async (directory) => {
     console.log(`It contains unreleased changes since ${version}. Before you publish: npm run bump`);
 };
 
-/** Turns the changesets into the next version and the changelogs of the published packages. */
+/** Turns the changesets into the next version and the changelogs of the published packages and the clients. */
 export const bump = async () => {
+  const missing = missingCommit(lastRelease().commit);
+  if (missing !== '') throw new StepError(`Checking the changesets ${missing}`);
+  await assertDescribedSince(lastRelease());
   await succeed('changeset', ['version']);
-  for (const directory of packageDirectories()) {
+  for (const directory of packageDirectories())
+    if (manifestOf(directory).private === true) rmSync(join(directory, 'CHANGELOG.md'), { force: true });
+  for (const directory of [...publishedDirectories(), ...clientDirectories()]) {
     const changelog = join(directory, 'CHANGELOG.md');
-    if (manifestOf(directory).private === true) rmSync(changelog, { force: true });
-    else write(changelog, regroup(readFileSync(changelog, 'utf8')));
+    write(changelog, regroup(readFileSync(changelog, 'utf8')));
   }
-  // Changesets knows neither the root's manifest nor the Python client.
+  // Changesets knows neither the root's manifest nor the sources of the clients.
   const { version } = manifestOf(serverDirectory);
   writeJson(join(root, 'package.json'), { ...manifestOf(root), version });
   write(join(root, 'clients/python/lic_client/_version.py'), `__version__ = "${version}"\n`);

@@ -15,6 +15,12 @@ export const versions = rows.map((cells) => ({
   formats: Object.fromEntries(header.map((column, index) => [column, cells[index]]).slice(2)),
 }));
 
+/** The newest version that has a commit. */
+export const lastRelease = () => {
+  const { version = '', commit = '' } = versions.findLast((row) => row.commit !== undefined) ?? {};
+  return { version, commit };
+};
+
 /** The reason for skipping a test of that commit. Empty if this clone has it. @param {string} commit */
 export const missingCommit = (commit) =>
   spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).status === 0

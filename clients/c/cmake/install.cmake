@@ -5,7 +5,7 @@ include(CMakePackageConfigHelpers)
 set(package_directory "${CMAKE_INSTALL_LIBDIR}/cmake/lic")
 install(TARGETS lic lic_static EXPORT lic-targets)
 install(DIRECTORY include/ TYPE INCLUDE)
-install(FILES LICENSE README.md TYPE DOC)
+install(FILES CHANGELOG.md LICENSE README.md TYPE DOC)
 install(EXPORT lic-targets NAMESPACE lic:: DESTINATION "${package_directory}")
 
 configure_file(cmake/lic-config.cmake.in lic-config.cmake @ONLY)
