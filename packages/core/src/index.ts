@@ -24,6 +24,7 @@ export { type JsonLimits, type JsonProblem, parseJson } from './json/parse-json.
 export { policyVersionProblem } from './ledger/apply/policy-command.ts';
 export { decodeCommand, encodeCommand } from './ledger/commands/command-codec.ts';
 export type * from './ledger/commands/commands.ts';
+export type { ActionFields, ActionValue } from './ledger/contract/action-fields.ts';
 export {
   type AdminRole,
   adminNamePattern,
@@ -39,6 +40,7 @@ export { type EndReason, endReasons } from './ledger/contract/end-reasons.ts';
 export type * from './ledger/contract/events.ts';
 export {
   acknowledgementsVersion,
+  actionFieldsVersion,
   administratorsVersion,
   bookingsVersion,
   directoryVersion,
@@ -162,6 +164,7 @@ export { foldCase } from './policy/fold-case.ts';
 export { type GroupChange, type GroupKind, groupChanges, groupFields, groupKinds } from './policy/group-changes.ts';
 export { type Price, type PriceList, priceOf } from './policy/prices.ts';
 export type { DirectoryLookup, UserGroup } from './policy/user-groups.ts';
+export { parseActionFields } from './usage/action-fields.ts';
 export { type UnsignedReason, type UsageBreak, type UsageBreakCode, usageBreakCodes } from './usage/breaks.ts';
 export { type AddedLine, type ChainedLine, chainRecord, chainStart, hashesOf } from './usage/chain.ts';
 export {

@@ -141,6 +141,11 @@ export type UsageRecord =
       readonly by: string;
       readonly verb: string;
       readonly about: string;
+      /**
+       * The request's fields as JSON, from ledger version 12 on: see `parseActionFields`. They contain names, and
+       * `lic report --mask` up to 0.3.0 removes `text` but keeps any key that it does not know.
+       */
+      readonly text?: string;
       readonly done?: string;
     }
   /**

@@ -47,7 +47,7 @@ const fields: { readonly [Of in Kind]: Readonly<Record<Field<Of>, 1>> } = {
   unconsumed: { feature: 1, version: 1, count: 1 },
   seatNamed: { feature: 1, version: 1, user: 1, from: 1 },
   seatFreed: { feature: 1, version: 1, user: 1 },
-  act: { by: 1, verb: 1, about: 1, done: 1 },
+  act: { by: 1, verb: 1, about: 1, text: 1, done: 1 },
   administrator: { name: 1, role: 1, key: 1, until: 1 },
   drain: { server: 1, key: 1, on: 1 },
   recovered: {},

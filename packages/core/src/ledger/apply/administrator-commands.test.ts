@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AdminRole } from '../contract/admin-roles.ts';
-import { administratorsVersion } from '../contract/ledger-versions.ts';
+import { actionFieldsVersion, administratorsVersion } from '../contract/ledger-versions.ts';
+import { ledgerLimits } from '../contract/limits.ts';
 import { createLedger } from '../create-ledger.ts';
 import { LedgerFixture, serverKeys } from '../testing/ledger-fixture.ts';
 
@@ -118,4 +119,25 @@ it('an action without a quorum is recorded once, with its time, however often it
   expect(did('1', 'ed25519:ann', doneMs)).toMatchObject({ reply: { kind: 'ok' }, events: [], lines: [] });
   const [line] = did('2', other, doneMs).lines;
   expect(JSON.parse(line!.line)).toMatchObject({ kind: 'act', done: new Date(doneMs).toISOString() });
+});
+
+describe('the fields of an action', () => {
+  const revoke = { kind: 'act', by: serverKeys[0], verb: 'revoke', role: 'operator', about: '' } as const;
+
+  it('are recorded once all servers know them', () => {
+    const fixture = opened(actionFieldsVersion - 1);
+    const fields = { grants: ['g1'], grantsOmitted: 2, reason: 'gone', yes: true };
+    const recorded = (): unknown => JSON.parse(fixture.run({ ...revoke, fields }).lines.at(-1)!.line);
+    expect(recorded()).not.toHaveProperty('text');
+    fixture.run({ kind: 'raiseVersion', ledgerVersion: actionFieldsVersion });
+    expect(recorded()).toHaveProperty('text', JSON.stringify(fields));
+  });
+
+  it.each([
+    ['text', { reason: 'x'.repeat(ledgerLimits.noteCharsMax + 1) }],
+    ['list', { grants: Array.from({ length: ledgerLimits.actionItemsMax + 1 }, () => 'g1') }],
+    ['number', Object.fromEntries(Array.from({ length: ledgerLimits.actionFieldsMax + 1 }, (_, at) => [`f${at}`, 1]))],
+  ])('are limited: %s', (_, fields) => {
+    expect(opened().reply({ ...revoke, fields })).toMatchObject({ code: 'BAD_COMMAND' });
+  });
 });

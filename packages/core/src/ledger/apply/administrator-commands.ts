@@ -1,6 +1,7 @@
 import type { ActCommand, AdminCommand } from '../commands/commands.ts';
+import type { ActionFields } from '../contract/action-fields.ts';
 import { mayActAs } from '../contract/admin-roles.ts';
-import { administratorsVersion } from '../contract/ledger-versions.ts';
+import { actionFieldsVersion, administratorsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
@@ -47,7 +48,7 @@ export function applyAdmin(state: AdminState, { name, right }: AdminCommand): Le
  * Records an administrative action before it begins. So every action has a record, and the revocation of a role takes
  * effect at the same log index on all servers.
  */
-export function applyAct(state: LedgerState, { by, verb, role, about, own, doneMs }: ActCommand): LedgerReply {
+export function applyAct(state: LedgerState, { by, verb, role, about, fields, own, doneMs }: ActCommand): LedgerReply {
   if (state.version < administratorsVersion) return rejectVersion(state);
   if (own !== undefined && state.ownActions.get(own.server) === own.id) return ok;
   const who = senderBy(state, by);
@@ -61,8 +62,23 @@ export function applyAct(state: LedgerState, { by, verb, role, about, own, doneM
       if (serverBy(state, server) === undefined) state.ownActions.delete(server);
     state.ownActions.set(own.server, own.id);
   }
-  state.events.push({ kind: 'act', by: who?.name ?? by, verb, about, ...(doneMs === undefined ? {} : { doneMs }) });
+  state.events.push({
+    kind: 'act',
+    by: who?.name ?? by,
+    verb,
+    about,
+    ...recordedFields(state, fields),
+    ...(doneMs === undefined ? {} : { doneMs }),
+  });
   return ok;
+}
+
+/** The `fields` of an action's event. Servers of earlier ledger versions record none. */
+export function recordedFields(
+  { version }: Pick<LedgerState, 'version'>,
+  fields: ActionFields | undefined,
+): { readonly fields?: ActionFields } {
+  return fields === undefined || version < actionFieldsVersion ? {} : { fields };
 }
 
 /** The sender of a request: an administrator, or the holder of a server's `admin.token`. */

@@ -103,11 +103,12 @@ const recordOf: Recording = {
     const server = license!.servers.find((one) => one.key === key)?.name ?? '';
     return { kind: 'drain', server, key, on };
   },
-  act: ({ kind, by, verb, about, doneMs }) => ({
+  act: ({ kind, by, verb, about, fields, doneMs }) => ({
     kind,
     by,
     verb,
     about,
+    ...(fields === undefined ? {} : { text: JSON.stringify(fields) }),
     ...(doneMs === undefined ? {} : { done: instant(doneMs) }),
   }),
   administrator: ({ kind, name, role, key, untilMs }) => ({

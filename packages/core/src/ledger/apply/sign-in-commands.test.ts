@@ -24,7 +24,8 @@ describe('a sign-in', () => {
   it("acts under the person's name, within its role, until it expires", () => {
     const fixture = new LedgerFixture(features);
     const about = expect.stringMatching(/^role: helpdesk, until: .*Z, subject: u-1$/);
-    expect(signIn(fixture, 'a').events).toEqual([{ kind: 'act', by: 'ann', verb: 'signIn', about }]);
+    const fields = { role: 'helpdesk', until: expect.stringMatching(/Z$/), subject: 'u-1' };
+    expect(signIn(fixture, 'a').events).toEqual([{ kind: 'act', by: 'ann', verb: 'signIn', about, fields }]);
     const act = { kind: 'act', by: 'a', verb: 'revoke', about: '' } as const;
     expect(fixture.run({ ...act, role: 'helpdesk' }).events).toMatchObject([{ by: 'ann', verb: 'revoke' }]);
     expect(fixture.reply({ ...act, role: 'operator' })).toMatchObject({ code: 'UNAUTHORIZED' });

@@ -4,7 +4,7 @@ import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import type { SignIn } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
-import { senderBy } from './administrator-commands.ts';
+import { recordedFields, senderBy } from './administrator-commands.ts';
 
 /** Registers a sign-in, and records it as an action of the person. */
 export function applySignIn(state: LedgerState, command: SignInCommand): LedgerReply {
@@ -21,8 +21,15 @@ export function applySignIn(state: LedgerState, command: SignInCommand): LedgerR
   signIns.set(key, { key, name, subject, role, untilMs });
   usedTokens.set(token, command.tokenUntilMs);
   if (usedTokens.size > ledgerLimits.usedTokensMax) usedTokens.delete(usedTokens.keys().next().value!);
-  const about = `role: ${role}, until: ${instant(untilMs)}, subject: ${subject}`;
-  state.events.push({ kind: 'act', by: name, verb: 'signIn', about });
+  const until = instant(untilMs);
+  const about = `role: ${role}, until: ${until}, subject: ${subject}`;
+  state.events.push({
+    kind: 'act',
+    by: name,
+    verb: 'signIn',
+    about,
+    ...recordedFields(state, { role, until, subject }),
+  });
   return ok;
 }
 
@@ -39,7 +46,8 @@ export function applySignOut(state: LedgerState, command: SignOutCommand): Ledge
     );
   for (const { key, name } of ended) {
     state.signIns.delete(key);
-    if (key === command.key) state.events.push({ kind: 'act', by: name, verb: 'signOut', about: '' });
+    if (key === command.key)
+      state.events.push({ kind: 'act', by: name, verb: 'signOut', about: '', ...recordedFields(state, {}) });
   }
   return ok;
 }

@@ -2,7 +2,19 @@ import { isDirectoryName, isMemberName, isPolicyDocument } from '../../policy/ch
 import { policyLimits } from '../../policy/document.ts';
 import { type AdminRole, adminRoles } from '../contract/admin-roles.ts';
 import { ledgerLimits } from '../contract/limits.ts';
-import { adminName, boolean, check, countable, hash, list, name, object, optional, text } from './field-checks.ts';
+import {
+  actionFields,
+  adminName,
+  boolean,
+  check,
+  countable,
+  hash,
+  list,
+  name,
+  object,
+  optional,
+  text,
+} from './field-checks.ts';
 
 const license = text(ledgerLimits.licenseCharsMax);
 
@@ -162,6 +174,8 @@ export const adminCommandFields = {
     role,
     /** A human-readable summary of the request. */
     about: text(ledgerLimits.noteCharsMax),
+    /** The request as data. Recorded from ledger version 12 on. */
+    fields: optional(actionFields),
     /**
      * Deduplicates an action that a server carries out itself, since its record may be proposed several times. Each
      * server proposes such actions one at a time.

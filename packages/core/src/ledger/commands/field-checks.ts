@@ -1,3 +1,4 @@
+import type { ActionFields } from '../contract/action-fields.ts';
 import { adminNamePattern } from '../contract/admin-roles.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 
@@ -34,6 +35,17 @@ export const name = text(ledgerLimits.nameCharsMax);
 
 /** An administrator's name: no spaces, so that it can't be taken for the `admin.token` of a server. */
 export const adminName = check<string>((value) => typeof value === 'string' && adminNamePattern.test(value));
+
+export function actionFields(fields: unknown): fields is ActionFields {
+  if (!isObject(fields) || Array.isArray(fields)) return false;
+  const note = text(ledgerLimits.noteCharsMax);
+  const checks = [note, epoch, boolean, list(note, ledgerLimits.actionItemsMax)];
+  const entries = Object.entries(fields);
+  return (
+    entries.length <= ledgerLimits.actionFieldsMax &&
+    entries.every(([key, value]) => name(key) && checks.some((passes) => passes(value)))
+  );
+}
 
 /** A lone surrogate has no UTF-8 encoding, so a state that holds one could not be restored from a snapshot. */
 export function text(charsMax: number): Check<string> {

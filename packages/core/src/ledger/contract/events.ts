@@ -1,3 +1,4 @@
+import type { ActionFields } from './action-fields.ts';
 import type { Denial, DeniedRequest } from './denial.ts';
 import type { EndReason } from './end-reasons.ts';
 import type { Administrator, ConsumptionView, GrantView, NamedSeatView, QueueView } from './views.ts';
@@ -67,6 +68,7 @@ export type LedgerEvent =
       readonly by: string;
       readonly verb: string;
       readonly about: string;
+      readonly fields?: ActionFields;
       readonly doneMs?: number;
     }
   | { readonly kind: 'incident'; readonly code: string; readonly text: string }

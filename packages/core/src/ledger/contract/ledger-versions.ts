@@ -8,7 +8,7 @@ export interface LedgerVersionRange {
  * The ledger versions that this code knows. The version in force is in the log (guarantee M8 Ledger
  * versions).
  */
-export const ledgerVersions = { min: 1, max: 11, current: 11 } as const satisfies LedgerVersionRange & {
+export const ledgerVersions = { min: 1, max: 12, current: 12 } as const satisfies LedgerVersionRange & {
   /** The version of a new triad, if all its servers know it. */
   readonly current: number;
 };
@@ -60,6 +60,9 @@ export const directoryVersion = 11;
 export const bookingsVersion = 11;
 /** Sign-ins through an identity provider, and the role `helpdesk`. */
 export const signInsVersion = 11;
+
+/** The usage record has the fields of each administrative action as data. */
+export const actionFieldsVersion = 12;
 
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];

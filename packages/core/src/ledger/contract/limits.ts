@@ -84,6 +84,10 @@ export const ledgerLimits = {
   nameCharsMax: 128,
   /** The operator's note on a revoke. */
   noteCharsMax: 256,
+  /** The recorded fields of an administrative action. Each text in them may be as long as a note. */
+  actionFieldsMax: 16,
+  /** The items of a list in those fields. */
+  actionItemsMax: 20,
   /** The text of an incident. */
   incidentCharsMax: 1000,
   /** License files besides the first. */
