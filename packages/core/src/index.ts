@@ -24,6 +24,7 @@ export { type JsonLimits, type JsonProblem, parseJson } from './json/parse-json.
 export { policyVersionProblem } from './ledger/apply/policy-command.ts';
 export { decodeCommand, encodeCommand } from './ledger/commands/command-codec.ts';
 export type * from './ledger/commands/commands.ts';
+export { isActionFields } from './ledger/commands/field-checks.ts';
 export type { ActionFields, ActionValue } from './ledger/contract/action-fields.ts';
 export {
   type AdminRole,

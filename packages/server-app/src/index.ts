@@ -7,6 +7,7 @@
 
 export { inSlices, SharedWork } from '@lic/overload';
 export type { UsageReader } from '@lic/usage';
+export { actionDetails } from './admin/audit/action-details.ts';
 export { type Restored, type RestoreOptions, restoreDataFolder } from './admin/backup/restore-data-directory.ts';
 export { clockRules } from './cluster/clock/license-time.ts';
 export { type FormFromLedgerOptions, formFromLedger } from './cluster/forming/form-from-ledger.ts';

@@ -373,7 +373,7 @@ it('adds and removes an administrator, and lists the recorded actions', {
   const { acts } = JSON.parse((await lic('report', '--acts', '--json', ...here())).stdout) as { acts: object[] };
   expect(acts.slice(-4)).toMatchObject([
     { by: 'admin.token of only', verb: 'adminAdd', about: expect.stringContaining('name: ann') as string },
-    { by: 'ann', verb: 'undrain', about: 'server: only' },
+    { by: 'ann', verb: 'undrain', about: 'server: only', fields: { server: 'only' } },
     { by: 'admin.token of only', verb: 'adminAdd' },
     { by: 'admin.token of only', verb: 'adminRemove', about: 'name: ann' },
   ]);

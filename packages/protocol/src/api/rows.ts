@@ -110,6 +110,10 @@ export const actPageSchema = pageOf(
     by: z.string(),
     verb: z.string(),
     about: z.string(),
+    fields: z
+      .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.readonly(z.array(z.string()))]))
+      .optional()
+      .describe('the request as data, from ledger version 12 on'),
     done: z.string().optional().describe('when it was done, if it was recorded later'),
     text: z.string().optional().describe("a sentence, such as `revoked ann's seat of cad`; absent before 0.2.0"),
     refused: z.string().optional().describe('the code with which it was refused'),

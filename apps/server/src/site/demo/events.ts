@@ -1,5 +1,6 @@
-import type { AdminRole, InstallCommand } from '@lic/core';
+import type { ActionFields, AdminRole, InstallCommand } from '@lic/core';
 import { parsePolicy } from '@lic/core/policy-text';
+import { actionDetails } from '@lic/server-app';
 import { dayMs, hourMs, localMs, minuteMs, weekdayOf } from './calendar.ts';
 import { vaultOwners } from './demands.ts';
 import { demoPolicy } from './policy.ts';
@@ -22,14 +23,16 @@ const reorganizationDaysAgo = 21;
 /** Schedules what the administrators do: the set-up now, and later a reorganization, a purchase and a revocation. */
 export function scheduleAdministration(stage: Stage, keys: AdministratorKeys, purchased: LicenseFields): void {
   const { triad, people, nowMs } = stage;
-  const act = (by: keyof AdministratorKeys, verb: string, about: string): void =>
-    void triad.apply({ kind: 'act', by: keys[by], role: by === 'rolf' ? 'operator' : 'admin', verb, about });
+  const act = (by: keyof AdministratorKeys, verb: string, fields: ActionFields, subject?: string): void => {
+    const details = actionDetails(triad.ledger.summary().ledgerVersion, fields, subject);
+    triad.apply({ kind: 'act', by: keys[by], role: by === 'rolf' ? 'operator' : 'admin', verb, ...details });
+  };
   const addAdministrator = (name: 'olga' | 'rolf', role: AdminRole): void => {
-    act('primary', 'adminAdd', `name: ${name}, role: ${role}`);
+    act('primary', 'adminAdd', { name, role });
     triad.apply({ kind: 'admin', name, right: { key: keys[name], role } });
   };
   const applyPolicy = (text: string, what: string): void => {
-    act('olga', 'policyApply', `what: "${what}"`);
+    act('olga', 'policyApply', {}, what);
     triad.apply({ kind: 'policy', text, document: parsePolicy(text) });
   };
 
@@ -41,18 +44,14 @@ export function scheduleAdministration(stage: Stage, keys: AdministratorKeys, pu
     applyPolicy(demoPolicy(people, 'after'), 'the policy of the reorganization'),
   );
   triad.at(localMs(nowMs, purchaseDaysAgo, 7.5), () => {
-    act('olga', 'licenseAdd', 'what: "license DEMO-0057"');
+    act('olga', 'licenseAdd', {}, 'license DEMO-0057');
     triad.apply({ kind: 'install', ...purchased });
   });
   triad.at(localMs(nowMs, 3, 6), () =>
     triad.checkout(plainJob(personNamed(people, 'farid'), 'solver'), (grant) => {
       triad.at(triad.nowMs + 9.2 * hourMs, () => {
         const reason = 'Left open since the morning';
-        act(
-          'rolf',
-          'revoke',
-          `what: "farid's seat of solver", grants: ${JSON.stringify([grant.id])}, reason: ${reason}`,
-        );
+        act('rolf', 'revoke', { grants: [grant.id], reason }, "farid's seat of solver");
         triad.apply({ kind: 'revoke', grants: [grant.id], reason });
         triad.checkin(grant);
       });

@@ -3,12 +3,12 @@ import { policyLimits } from '../../policy/document.ts';
 import { type AdminRole, adminRoles } from '../contract/admin-roles.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import {
-  actionFields,
   adminName,
   boolean,
   check,
   countable,
   hash,
+  isActionFields,
   list,
   name,
   object,
@@ -175,7 +175,7 @@ export const adminCommandFields = {
     /** A human-readable summary of the request. */
     about: text(ledgerLimits.noteCharsMax),
     /** The request as data. Recorded from ledger version 12 on. */
-    fields: optional(actionFields),
+    fields: optional(isActionFields),
     /**
      * Deduplicates an action that a server carries out itself, since its record may be proposed several times. Each
      * server proposes such actions one at a time.

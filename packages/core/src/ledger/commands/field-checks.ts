@@ -36,7 +36,8 @@ export const name = text(ledgerLimits.nameCharsMax);
 /** An administrator's name: no spaces, so that it can't be taken for the `admin.token` of a server. */
 export const adminName = check<string>((value) => typeof value === 'string' && adminNamePattern.test(value));
 
-export function actionFields(fields: unknown): fields is ActionFields {
+/** Whether the ledger takes this as the fields of an administrative action. */
+export function isActionFields(fields: unknown): fields is ActionFields {
   if (!isObject(fields) || Array.isArray(fields)) return false;
   const note = text(ledgerLimits.noteCharsMax);
   const checks = [note, epoch, boolean, list(note, ledgerLimits.actionItemsMax)];

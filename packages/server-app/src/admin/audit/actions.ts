@@ -1,13 +1,11 @@
-import { type ActCommand, administratorsVersion, type Ledger, ledgerLimits, parseUsageLine } from '@lic/core';
+import { type ActCommand, administratorsVersion, type Ledger, parseUsageLine } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { type AdminRequest, maySend, roleFor } from '@lic/protocol';
 import { refusedVerb } from '@lic/protocol/api';
 import type { Propose } from '../../cluster/replica/propose.ts';
+import { actionDetails } from './action-details.ts';
 import { type SubjectParts, subjectOf } from './action-subject.ts';
 
-/** Fields that have records of their own, or say nothing to people. */
-const leftOut = ['verb', 'license', 'text', 'key', 'forMs', 'ledgerVersionMax', 'changeId', 'ifRevision'];
-const subjectCharsMax = 120;
 const helpdesk = { role: 'helpdesk' } as const;
 
 /** Whether a request changes anything, so that the usage record has to say who sent it. */
@@ -38,7 +36,7 @@ export async function withRecord<Result>(
   if (!isAction(request) || !areActionsRecorded(ledger)) return carryOut();
   // `helpdesk` includes no other role, so its actions are checked against that role itself.
   const ownRole = ledger.administratorBy(by)?.role === 'helpdesk' && maySend('helpdesk', request.verb) ? helpdesk : {};
-  const action = actionOf(request, by, await subjectOf(parts, request));
+  const action = actionOf(ledger, { request, by }, await subjectOf(parts, request));
   const { reply, lines } = await propose({ kind: 'act', ...action, ...ownRole });
   if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
   try {
@@ -47,9 +45,10 @@ export async function withRecord<Result>(
     if (isLicError(error) && !undecided.includes(error.code)) {
       const { reason } = error.details;
       const n = parseUsageLine(lines.at(-1)?.line ?? '')?.n;
-      const about = `n: ${n}, code: ${typeof reason === 'string' && /^[A-Z_]+$/.test(reason) ? reason : error.code}`;
+      const code = typeof reason === 'string' && /^[A-Z_]+$/.test(reason) ? reason : error.code;
+      const details = actionDetails(ledger.summary().ledgerVersion, { n, code });
       // The sender needs the refusal itself, even if it can't be recorded.
-      await propose({ kind: 'act', by, verb: refusedVerb, role: 'viewer', about, ...ownRole }).catch(() => {});
+      await propose({ kind: 'act', by, verb: refusedVerb, role: 'viewer', ...details, ...ownRole }).catch(() => {});
     }
     throw error;
   }
@@ -57,28 +56,10 @@ export async function withRecord<Result>(
 
 /** A request as the ledger records it. `subject`: see `subjectOf`. */
 export function actionOf(
-  request: AdminRequest,
-  by: string,
+  ledger: Pick<Ledger, 'summary'>,
+  { request, by }: { readonly request: AdminRequest; readonly by: string },
   subject?: string,
-): Pick<ActCommand, 'by' | 'verb' | 'role' | 'about'> {
+): Pick<ActCommand, 'by' | 'verb' | 'role' | 'about' | 'fields'> {
   const { verb } = request;
-  return { by, verb, role: roleFor(verb), about: aboutOf(request, subject) };
-}
-
-/** `actionText` reads this format. The request's fields are in the order of its schema. */
-function aboutOf(request: AdminRequest, subject: string | undefined): string {
-  const shown: [string, unknown][] = Object.entries(request).filter(([name]) => !leftOut.includes(name));
-  if (subject !== undefined) shown.unshift(['what', JSON.stringify(shortened(subject))]);
-  const text = shown.map(([name, value]) => `${name}: ${typeof value === 'string' ? value : JSON.stringify(value)}`);
-  // A cut may leave half of a surrogate pair, which the log does not take.
-  return text
-    .join(', ')
-    .slice(0, ledgerLimits.noteCharsMax)
-    .replaceAll(/\p{Cs}/gu, '');
-}
-
-/** Leaves room for the request's own fields. */
-function shortened(subject: string): string {
-  const characters = [...subject];
-  return characters.length <= subjectCharsMax ? subject : `${characters.slice(0, subjectCharsMax).join('')}…`;
+  return { by, verb, role: roleFor(verb), ...actionDetails(ledger.summary().ledgerVersion, request, subject) };
 }

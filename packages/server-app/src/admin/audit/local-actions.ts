@@ -1,4 +1,4 @@
-import { adminRoles } from '@lic/core';
+import { type ActionFields, adminRoles, isActionFields } from '@lic/core';
 import { errorCode, isLicError, type Timer } from '@lic/interfaces';
 import type { RecoveryRequest } from '@lic/protocol';
 import * as z from 'zod';
@@ -17,11 +17,12 @@ export const localActionSchema = z.strictObject({
   verb: z.string(),
   role: z.enum(adminRoles),
   about: z.string(),
+  fields: z.custom<ActionFields>(isActionFields).exactOptional(),
   doneMs: z.int().optional(),
 });
 export type LocalAction = z.infer<typeof localActionSchema>;
 
-export interface LocalActionsParts extends Pick<ServerContext, 'runtime' | 'logger' | 'options'> {
+export interface LocalActionsParts extends Pick<ServerContext, 'runtime' | 'logger' | 'options' | 'ledger'> {
   /** Asks the leader to record an action. Idempotent. Rejects if no leader has recorded it. */
   readonly record: (action: LocalAction) => Promise<void>;
 }
@@ -63,8 +64,8 @@ export class LocalActions {
    * that can be known.
    */
   add(request: RecoveryRequest, by: string): Promise<void> {
-    const { runtime, record, logger } = this.#parts;
-    const action: LocalAction = { id: generateId(runtime), ...actionOf(request, by) };
+    const { runtime, record, logger, ledger } = this.#parts;
+    const action: LocalAction = { id: generateId(runtime), ...actionOf(ledger, { request, by }) };
     return this.#serially(async () => {
       await this.#read();
       if (this.#waiting.length === 0)

@@ -2,7 +2,7 @@ import { foldCase, type LedgerResult, type PriceList, parseUsageLine } from '@li
 import { errorMessage, LicError } from '@lic/interfaces';
 import { type Query, queryLimits } from '@lic/protocol';
 import type { ActPage, Estimate, History, TablePage, Usage, UsageCurve, UserHistory } from '@lic/protocol/api';
-import { type InForce, type RecordContext, TablePages, type UsageReader } from '@lic/usage';
+import { adminActionOf, type InForce, type RecordContext, TablePages, type UsageReader } from '@lic/usage';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { activeMembers } from '../directory/group-update.ts';
@@ -59,9 +59,8 @@ export class RecordQueries {
     }
     if (!events.some(({ kind }) => kind === 'act')) return;
     for (const record of lines.map(({ line }) => parseUsageLine(line))) {
-      if (record?.kind !== 'act') continue;
-      const { n, at, by, verb, about, done } = record;
-      if (this.#appliedActions.push({ n, at, by, verb, about, done }) > actionsMax) this.#appliedActions.shift();
+      const action = record && adminActionOf(record);
+      if (action && this.#appliedActions.push(action) > actionsMax) this.#appliedActions.shift();
     }
   }
 
