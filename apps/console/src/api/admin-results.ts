@@ -21,6 +21,6 @@ export const hasPreview = (result: LicenseChange): result is LicenseChange & Cha
 
 /** The errors for which a policy was refused; undefined for any other failure. They have the type of remarks. */
 export function policyIssuesOf(error: unknown): PolicyIssues | undefined {
-  const issues = isLicError(error) && error.code === 'POLICY_INVALID' ? error.details['issues'] : undefined;
+  const issues = isLicError(error) ? error.details['issues'] : undefined;
   return Array.isArray(issues) ? issues : undefined;
 }
