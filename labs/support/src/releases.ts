@@ -12,4 +12,5 @@ export const releases: readonly Release[] = [
   { version: '0.0.0', commit: '2bdd233df199728e985bf163e0c27d901dd33f25', ledgerVersion: 5 },
   { version: '0.1.0', commit: 'af396807331ab5590aceebd0e1da9ab18df274a2', ledgerVersion: 8 },
   { version: '0.2.0', commit: 'd762ab83a8402ec9ac18f9a5fd509a112e5b8bde', ledgerVersion: 10 },
+  { version: '0.3.0', commit: 'c198c2b83ba42713a662ad62870d7d703f06ce78', ledgerVersion: 11 },
 ];

@@ -1,10 +1,19 @@
 import { existsSync } from 'node:fs';
-import { cp, readFile, rm } from 'node:fs/promises';
+import { cp, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { openBorrow, openLicense } from '@lic/client';
 import { fileBorrowStore, fileLicenseStore } from '@lic/client/node';
 import { fileLogStore } from '@lic/consensus';
-import { checkUsage, createLedger, type Ledger, type UsageLine, verifyLicense, verifyLicenses } from '@lic/core';
+import {
+  adminKeyOf,
+  checkUsage,
+  createLedger,
+  type Ledger,
+  parseLicense,
+  type UsageLine,
+  verifyLicense,
+  verifyLicenses,
+} from '@lic/core';
 import type { LogEntry } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
@@ -12,29 +21,43 @@ import { freeBasePort } from '@lic/support/free-ports';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
 import { linesOfPaths } from '@lic/usage/node';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { readServerConfig } from '../../src/config/server-config.ts';
 import { readIdentity } from '../../src/keys/key-files.ts';
+import { findSignIn } from '../../src/remote/saved-sign-ins.ts';
+import { readBackup } from '../../src/site/backup/read-backup.ts';
 import { prepareTriadDirectory } from '../../src/site/triad/triad-directory.ts';
 import { lic } from '../../src/testing/printed.ts';
 import { unpackLogs } from './packed-logs.ts';
 import { nameOf, releases, versionOf } from './releases.ts';
-import { writeSample } from './write-sample.ts';
+import { writeOffice } from './write-office.ts';
 
 const dayMs = 86_400_000;
-/** Writing a sample waits for the signature of the usage record. */
-const writingMsMax = 1_200_000;
+/** Writing a sample builds its release first. */
+const writingMsMax = 600_000;
+
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllEnvs();
+});
 
 describe.each(releases.map((release) => ({ ...release, name: nameOf(release) })))(
   'what $name has stored',
   (release) => {
     const sample = join(import.meta.dirname, 'samples', release.name);
+    const office = join(sample, 'office');
+    const hasOffice = release.ledgerVersion >= 10;
     /** The last output of the release's own `lic status`. */
     let status: StatusReport;
     let vendorKey: string;
 
     beforeAll(async () => {
-      if (process.env.LIC_GENERATE === '1' && !existsSync(sample)) await writeSample(await versionOf(release), sample);
+      if (process.env.LIC_GENERATE === '1') {
+        // Imported only here, because it loads a browser's driver and an identity provider.
+        const { writeSample } = await import('./write-sample.ts');
+        if (!existsSync(sample)) await writeSample(await versionOf(release), sample);
+        if (hasOffice && !existsSync(office)) await writeOffice(await versionOf(release), office);
+      }
       status = JSON.parse(await readFile(join(sample, 'status.json'), 'utf8'));
       vendorKey = (await readFile(join(sample, 'triad/vendor/vendor.pub'), 'utf8')).trim();
     }, writingMsMax);
@@ -196,6 +219,54 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       }
       await using expired = await openAfter(31);
       await expect(expired.checkout('compare')).rejects.toMatchObject({ code: 'EXPIRED' });
+    });
+
+    if (!hasOffice) return;
+
+    it('opens as an office, which knows its orders, statements and revocations, and renews a license', async () => {
+      await using directory = await TemporaryDirectory.make();
+      await cp(office, directory.path, { recursive: true });
+      const read = (path: string): Promise<string> => readFile(directory.at(path), 'utf8');
+      const ask = async (...args: readonly string[]): Promise<unknown> =>
+        JSON.parse((await lic(...args, '--office', directory.path, '--json')).stdout);
+      vi.setSystemTime(Date.parse(parseLicense(await read('licenses/test/test-0004.lic')).issuedAt) + dayMs);
+
+      expect(await ask('customers')).toMatchObject(JSON.parse(await read('customers.json')));
+      expect(await ask('customers', '--revoked')).toEqual({ licenses: ['test-0001'], serverKeys: [] });
+      const [statement = ''] = await readdir(directory.at('statements/test'));
+      expect(await ask('statement', 'check', directory.at('statements/test', statement))).toMatchObject({
+        customer: 'test',
+        repeated: true,
+      });
+      await ask('issue', 'test', '--renew', '1y', '--yes', '-k', directory.at('vendor.key'));
+      const { supersedes, features } = parseLicense(await read('licenses/test/test-0005.lic'));
+      expect(supersedes).toContain('test-0004');
+      expect(features).toContainEqual(expect.objectContaining({ name: 'compare', count: 25, expiresAt: '2100-12-31' }));
+    });
+
+    if (release.ledgerVersion < 11) return;
+
+    it('is read as a configuration with a directory and an identity provider', async () => {
+      expect(await readServerConfig(join(sample, 'triad/primary/config.yaml'))).toMatchObject({
+        directory: { base: 'dc=lic,dc=test' },
+        signIn: { clientId: 'lic', roles: { helpdesk: ['lic-helpdesk'] } },
+      });
+    });
+
+    it('has the members of a group, a booking, and the sign-in that lic login has saved', async () => {
+      const { ledger } = await readBackup(join(sample, 'triad.backup'));
+      expect(['cleo', 'dora'].map((user) => ledger.groupsOf(user))).toEqual([[], ['analysis']]);
+      expect([...ledger.grants()].filter(({ feature }) => feature === 'solver')).toMatchObject([
+        { count: 2, booked: { count: 3 } },
+        { count: 1, fromBooking: true },
+      ]);
+
+      vi.setSystemTime(status.licenseTime ?? '');
+      vi.stubEnv('XDG_STATE_HOME', join(sample, 'state'));
+      const { servers } = parseLicense(await readFile(join(sample, 'triad/license.json'), 'utf8'));
+      const saved = await findSignIn(servers.map(({ address }) => address));
+      const { publicKey } = await adminKeyOf(saved?.secret ?? '');
+      expect(ledger.administratorBy(publicKey)).toMatchObject({ name: 'hanna', role: 'helpdesk' });
     });
   },
 );

@@ -13,6 +13,9 @@ const play = async (client: Version, servers: Version, scheme: Scheme, release: 
   await useSeats(client, triad, scheme);
   await administer(client, triad);
   if (release.ledgerVersion < firstBackupVersion) return;
+  const masked = await runLic(['report', 'export', '--mask', '--dir', triad.triadPath], {}, '', client.lic);
+  const drain = masked.stdout.split('\n').find((line) => line.includes('"verb":"drain"'));
+  expect(drain, 'a masked action has nothing of its request').not.toMatch('primary');
   const file = join(triad.directory, 'triad.backup');
   expect(await runLic(['backup', file, '--dir', triad.triadPath], {}, '', client.lic)).toMatchObject({ code: 0 });
   expect(await runLic(['restore', file, '--check'])).toMatchObject({ code: 0 });

@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Client } from '@lic/client';
-import { ledgerVersions } from '@lic/core';
+import { administratorsVersion, ledgerVersions } from '@lic/core';
 import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
@@ -73,6 +73,9 @@ describeEachRelease((released, { ledgerVersion }) => {
       await triad.healthyLeader();
       await load.completes(clients.length);
       expect(await heldIn(triad)).toEqual(held);
+      // The state hash covers the usage record, so servers of both versions must record this action alike.
+      if (ledgerVersion >= administratorsVersion)
+        expect(await runLic(['undrain', 'primary', '--dir', triad.triadPath])).toMatchObject({ code: 0 });
     }
     if (ledgerVersions.max > ledgerVersion) {
       await until('the rules of today are in force', async () =>

@@ -1,15 +1,17 @@
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseLicense } from '@lic/core';
+import { RunningProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
+import { startSlapd } from '@lic/support/slapd';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
+import { launchChromium } from '../browser/chromium.ts';
+import { TestProvider } from '../sign-in/test-provider.ts';
 import { packLogs } from './packed-logs.ts';
 import type { Version } from './releases.ts';
 
 const dayMs = 86_400_000;
-/** Servers sign the usage record ten minutes after its first record. */
-const signedMsMax = 720_000;
 
 /** A feature for each kind of license term. */
 const features = [
@@ -25,6 +27,7 @@ const features = [
   { name: 'render', version: '1.0', count: 100, metered: 'once' },
   { name: 'studio', version: '1.0', count: 2, suite: [{ name: 'view', version: '1.0' }] },
   { name: 'units', version: '1.0', count: 10, overdraft: 1, tokens: [{ name: 'mesh', version: '4.0', tokens: 3 }] },
+  { name: 'solver', version: '1.0', count: 4 },
   { name: 'starter', version: '1.0', count: 2, package: [{ name: 'plot', version: '1.0', seats: 2 }] },
 ];
 
@@ -53,7 +56,11 @@ const policy = `policy: 1
 ignoreCase: true
 groups:
   design: [ann, ben]
+  analysis: { directory: analysis }
 features:
+  solver:
+    reserve:
+      - { group: analysis, count: 1 }
   compare:
     reserve:
       - { group: design, count: 1 }
@@ -74,9 +81,12 @@ const trialFeatures = [
   { name: 'render', version: '1.0', count: 10, days: 30, metered: 'once' },
 ];
 
-/** Writes the newest release's stored data into `directory`, as `samples/README.md` lists it. Takes ten minutes. */
+/** Writes the newest release's stored data into `directory`, as `samples/README.md` lists it. */
 export async function writeSample({ lic, library }: Version, directory: string): Promise<void> {
-  await using triad = await TriadUnderTest.start(features, settings, 'tls', {}, lic);
+  await using slapd = await startSlapd({ groups: { analysis: ['ann', 'cleo'] } });
+  await using provider = await TestProvider.start();
+  const services = [`directory=${JSON.stringify(slapd.config)}`, `signIn=${JSON.stringify(provider.settings)}`];
+  await using triad = await TriadUnderTest.start(features, [...settings, ...services], 'tls', {}, lic);
   const run = async (...args: readonly string[]): Promise<string> => {
     const { code, stdout, stderr } = await runLic([...args, '--json'], {}, '', lic);
     if (code !== 0) throw new Error(`lic ${args.join(' ')}: ${stdout}${stderr}`);
@@ -105,10 +115,13 @@ export async function writeSample({ lic, library }: Version, directory: string):
   await ask('admin', 'add', 'vera', '--expires', '90d', '-o', join(triad.directory, 'vera.secret'));
   await ask('admin', 'add', 'rolf', '--role', 'operator', '-o', join(directory, 'rolf.secret'));
   await ask('admin', 'remove', 'rolf');
+  await ask('admin', 'add', 'hal', '--role', 'helpdesk', '-o', join(triad.directory, 'hal.secret'));
+  await signIn(triad, provider, join(directory, 'state'));
 
   const { createClient, tcp, fileBorrowStore } = library;
-  const clientOf = (user: string) =>
+  const clientOf = (user: string, options: { readonly booking?: string } = {}) =>
     createClient({
+      ...options,
       servers: triad.addresses('tls'),
       transports: [tcp()],
       vendorKey: triad.vendorKey,
@@ -119,6 +132,13 @@ export async function writeSample({ lic, library }: Version, directory: string):
   const policyPath = join(triad.directory, 'policy.yaml');
   await writeFile(policyPath, policy);
   await ask('policy', 'apply', policyPath);
+  await slapd.addMember('analysis', 'dora');
+  await slapd.removeMember('analysis', 'cleo');
+  await ask('directory', 'sync');
+  const booking = 'A'.repeat(22);
+  await ann.book([{ feature: 'solver', count: 3 }], { key: booking });
+  await using job = clientOf('ann', { booking });
+  await job.checkout('solver');
   for (const feature of ['compare', 'cad', 'view', 'mesh', 'plot']) {
     await ann.checkout(feature);
     await ben.checkout(feature);
@@ -139,8 +159,8 @@ export async function writeSample({ lic, library }: Version, directory: string):
   await ann.returnBorrow(store);
   await ann.borrow('compare', { store, for: 365 * dayMs });
   await ask('drain', 'secondary-2', '--token-file', join(directory, 'olga.secret'));
-  const isSigned = async () => ((await ask('report', 'verify')).includes('"signed":{') ? true : undefined);
-  await until('the signature of the usage record', isSigned, { boundMs: signedMsMax });
+  // An export makes the servers sign the usage record.
+  await runLic(['report', 'export', '--dir', triad.triadPath], {}, '', lic);
 
   await ask('backup', join(directory, 'triad.backup'));
   await triad.agreed();
@@ -152,6 +172,18 @@ export async function writeSample({ lic, library }: Version, directory: string):
   const filter = (path: string): boolean => !/\.(?:log|gitignore)$/.test(path);
   await cp(triad.triadPath, join(directory, 'triad'), { recursive: true, filter });
   await packLogs(directory);
+}
+
+/** Signs hanna in with `lic login`, which saves her secret under `stateHome`. */
+async function signIn(triad: TriadUnderTest, provider: TestProvider, stateHome: string): Promise<void> {
+  const access = ['--servers', triad.addresses('tls').join(), '--vendor-key', triad.vendorKey];
+  const command = [process.execPath, triad.lic, 'login', '--no-open', ...access];
+  await using browser = await launchChromium();
+  await using login = new RunningProcess('env', `XDG_STATE_HOME=${stateHome}`, ...command);
+  const page = await browser.newPage();
+  await page.goto(await login.line('://127.0.0.1'));
+  await provider.signIn(page, 'hanna');
+  if ((await login.ended()) !== 0) throw new Error(`lic login: ${login.lines.join('\n')}`);
 }
 
 /** Writes the `store` of a product that has used 4 units and died while it held the trial's seat. */

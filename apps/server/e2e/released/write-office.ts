@@ -1,0 +1,42 @@
+import { cp, readFile, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { parseLicense } from '@lic/core';
+import { runLic } from '@lic/support/run-lic';
+import { TriadUnderTest } from '@lic/support/triad-under-test';
+import type { Version } from './releases.ts';
+
+/** Writes a vendor's office with each kind of journal entry into `directory`, as `samples/README.md` lists it. */
+export async function writeOffice({ lic }: Version, directory: string): Promise<void> {
+  await using triad = await TriadUnderTest.start([{ name: 'compare', version: '12.0', count: 1 }], [], 'tls', {}, lic);
+  const at = (name: string): string => join(triad.directory, name);
+  const run = async (args: readonly string[], expectedCode = 0): Promise<string> => {
+    const { code, stdout, stderr } = await runLic(args, { LIC_OFFICE: at('office') }, '', lic);
+    if (code !== expectedCode) throw new Error(`lic ${args.join(' ')}: ${stdout}${stderr}`);
+    return stdout;
+  };
+  const site = ['--dir', triad.triadPath];
+  const key = at('triad/vendor/vendor.key');
+  const issue = (...args: readonly string[]) =>
+    run(['issue', 'test', '-k', key, '-o', at('new.lic'), '--yes', ...args]);
+  const { id, vendor, licensee } = parseLicense(await readFile(at('triad/license.json'), 'utf8'));
+
+  await run(['office', 'init', '--vendor', vendor]);
+  await run(['request', '-o', at('request.json'), ...site]);
+  const customer = ['--request', at('request.json'), '--licensee', licensee, '--supersedes', id, '--no-bind-hosts'];
+  await issue(...customer, '--product', 'studio=25', '--for', '2098-12-31', '--reference', 'order-1');
+  await issue('--add', 'render=1');
+  await issue('--renew', '1y');
+  await run(['reload', at('new.lic'), ...site]);
+  const month = (await triad.status()).licenseTime?.slice(0, 7) ?? '';
+  // Both commands report that the month is not over.
+  await run(['statement', '--month', month, '-o', at('statement.json'), ...site], 1);
+  await run(['statement', 'check', at('statement.json')], 1);
+  await run(['request', '--identity', at('spare'), '--address', 'tls://spare.example:7411', '-o', at('spare.json')]);
+  await issue('--rehost', at('spare.json'), '--replaces', 'secondary-2');
+  await run(['office', 'revoke', 'test', '--license', 'test-0001', '--reason', 'leaked', '--yes']);
+
+  // The office's .gitignore would keep the key out of git, and .lic has only locks.
+  await cp(at('office'), directory, { recursive: true, filter: (path) => !basename(path).startsWith('.') });
+  await cp(key, join(directory, 'vendor.key'));
+  await writeFile(join(directory, 'customers.json'), await run(['customers', '--json']));
+}
