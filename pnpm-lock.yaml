@@ -981,6 +981,9 @@ importers:
       '@lic/server':
         specifier: workspace:*
         version: link:../apps/server
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../labs/support
       '@types/cross-spawn':
         specifier: 6.0.6
         version: 6.0.6

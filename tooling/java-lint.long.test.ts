@@ -1,5 +1,5 @@
-import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { execFileSync, spawnSync } from '@lic/support/children';
 import { expect, it } from 'vitest';
 import { javaLinters } from './ci/conda-programs.mjs';
 import { root } from './process.mjs';

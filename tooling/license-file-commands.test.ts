@@ -1,8 +1,8 @@
-import { execFileSync, spawnSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { keyIdOf, licenseHash, parseLicense, publicKeyFromPem, signLicense } from '@lic/core';
+import { execFileSync, spawnSync } from '@lic/support/children';
 import { describe, expect, it } from 'vitest';
 import { root } from './process.mjs';
 import { inTemporaryDirectory } from './release/files.mjs';

@@ -1,7 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { spawnSync } from '@lic/support/children';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { browserPackages } from './boundaries/table.mjs';
 import { root } from './process.mjs';

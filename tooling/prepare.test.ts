@@ -1,5 +1,5 @@
-import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { spawnSync } from '@lic/support/children';
 import { expect, it } from 'vitest';
 
 it('builds nothing while npm installs the dependencies of a clone, because it builds when npm packs the clone', () => {

@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path/posix';
+import { execFileSync } from '@lic/support/children';
 import { describe, expect, test } from 'vitest';
 import { root } from './process.mjs';
 import { sourceFiles } from './source-files.mjs';

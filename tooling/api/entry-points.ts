@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { execFileSync } from '@lic/support/children';
 import ts from 'typescript';
 import { manifestOf, type Target } from '../packages.mjs';
 import { root } from '../process.mjs';

@@ -1,6 +1,6 @@
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { spawnSync } from '@lic/support/children';
 import { expect, test } from 'vitest';
 import { manifestOf } from '../packages.mjs';
 import { root } from '../process.mjs';

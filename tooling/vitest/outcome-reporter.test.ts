@@ -1,7 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { spawnSync } from '@lic/support/children';
 import { expect, onTestFinished, test } from 'vitest';
 import { root } from '../process.mjs';
 

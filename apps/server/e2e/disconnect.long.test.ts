@@ -1,7 +1,8 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
+import { spawnSync } from '@lic/support/children';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { InProcessTriad } from '../src/testing/in-process-triad.ts';
 

@@ -1,8 +1,7 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { chmod, copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
-import { promisify } from 'node:util';
+import { execFileAsync, exitCodeOf } from '@lic/support/children';
 import { freeBasePort } from '@lic/support/free-ports';
 import { lic } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -24,7 +23,7 @@ it('docs/guides/getting-started.md leads to three servers that grant seats', { t
   await chmod(directory.at('lic'), 0o755);
   const env = { ...process.env, PATH: `${directory.path}:${process.env.PATH}`, NO_COLOR: '1' };
   const run = (name: string, cwd = directory.path) =>
-    promisify(execFile)('sh', ['-ec', here(block(name))], { cwd, env, encoding: 'utf8' });
+    execFileAsync('sh', ['-ec', here(block(name))], { cwd, env, encoding: 'utf8' });
 
   await run('keys');
   let terms = here(block('terms'));
@@ -53,8 +52,7 @@ it('docs/guides/getting-started.md leads to three servers that grant seats', { t
   } finally {
     await Promise.all(
       servers.map(async (server) => {
-        const ended = once(server, 'exit');
-        if (server.kill()) await ended;
+        if (server.kill()) await exitCodeOf(server);
       }),
     );
   }

@@ -1,11 +1,10 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { promisify } from 'node:util';
 import type { Runtime } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { execFileAsync, exitCodeOf } from '@lic/support/children';
 import { freeBasePort } from '@lic/support/free-ports';
 import { lic } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -77,7 +76,7 @@ export class GuideStage implements AsyncDisposable {
   /** Runs a script in a party's directory, and resolves to its standard output. Rejects if a command fails. */
   async sh(party: string, script: string): Promise<string> {
     const options = { cwd: this.folder.at(party), env: this.env };
-    const { stdout } = await promisify(execFile)('sh', ['-ec', this.local(script)], options).catch((error: unknown) => {
+    const { stdout } = await execFileAsync('sh', ['-ec', this.local(script)], options).catch((error: unknown) => {
       throw Object.assign(error as Error, { message: `${String(error)}\n${(error as { stdout: string }).stdout}` });
     });
     return stdout;
@@ -101,7 +100,7 @@ export class GuideStage implements AsyncDisposable {
 
   async stop(machine: string, signal: NodeJS.Signals): Promise<void> {
     const server = this.#servers.get(machine);
-    if (server?.kill(signal) === true) await once(server, 'exit');
+    if (server?.kill(signal) === true) await exitCodeOf(server);
     this.#servers.delete(machine);
   }
 

@@ -1,7 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { canonicalize, ed25519Scheme, licenseSchema, rsaPssScheme } from '@lic/core';
+import { spawnSync } from '@lic/support/children';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';

@@ -1,8 +1,7 @@
-import { execFile, spawnSync } from 'node:child_process';
 import { cp, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { execFileAsync, spawnSync } from '@lic/support/children';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -30,18 +29,17 @@ describe.skipIf(!hasVenv)(
   () => {
     let directory: TemporaryDirectory;
     let triad: TriadUnderTest;
-    const run = promisify(execFile);
     const python = (args: readonly string[], env: NodeJS.ProcessEnv = {}) =>
-      run(directory.at('venv/bin/python'), args, {
+      execFileAsync(directory.at('venv/bin/python'), args, {
         cwd: directory.path,
         env: { ...process.env, PIP_NO_INDEX: '1', ...env },
       });
 
     beforeAll(async () => {
       directory = await TemporaryDirectory.make();
-      await run('python3', ['-m', 'venv', directory.at('venv')]);
+      await execFileAsync('python3', ['-m', 'venv', directory.at('venv')]);
       // pip builds the wheel from the source archive, so this tests both files of a release.
-      await run('python3', [join(sources, 'build_backend.py'), directory.path]);
+      await execFileAsync('python3', [join(sources, 'build_backend.py'), directory.path]);
       const [archive = ''] = (await readdir(directory.path)).filter((name) => name.endsWith('.tar.gz'));
       await python(['-m', 'pip', 'install', archive]);
       // With long timeouts, a busy machine causes no election.
@@ -52,9 +50,9 @@ describe.skipIf(!hasVenv)(
       await directory[Symbol.asyncDispose]();
     });
 
-    it('has its types and its license, and needs no other package', async () => {
+    it('has its types, its license and its changelog, and needs no other package', async () => {
       const { stdout } = await python(['-m', 'pip', 'show', '--files', 'lic-client']);
-      for (const line of [/^Requires: *$/m, /lic_client\/py\.typed/, /dist-info\/LICENSE/])
+      for (const line of [/^Requires: *$/m, /lic_client\/py\.typed/, /dist-info\/LICENSE/, /dist-info\/CHANGELOG/])
         expect(stdout).toMatch(line);
     });
 

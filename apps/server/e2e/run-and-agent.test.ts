@@ -1,8 +1,9 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { spawnSync } from '@lic/support/children';
 import { isAlive, LicProcess, lic } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';

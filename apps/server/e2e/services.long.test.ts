@@ -1,8 +1,9 @@
 // `lic` with the users, volumes and signals that container platforms and service managers give it.
-import { spawnSync } from 'node:child_process';
+
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { parseLicense } from '@lic/core';
+import { spawnSync } from '@lic/support/children';
 import { freeBasePort } from '@lic/support/free-ports';
 import { lic, RunningProcess } from '@lic/support/lic-process';
 import { sh } from '@lic/support/shell';

@@ -8,7 +8,12 @@ const directory = join(import.meta.dirname, '..');
 function node(...args: string[]): { readonly status: number | null; readonly output: string } {
   // Under `node --test`, the child would otherwise report in the runner's internal format.
   const { NODE_TEST_CONTEXT: _, NODE_OPTIONS: __, ...env } = process.env;
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: directory, env, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+    cwd: directory,
+    env,
+    encoding: 'utf8',
+    timeout: 120_000,
+  });
   return { status, output: stdout + stderr };
 }
 

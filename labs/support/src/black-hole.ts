@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { fromChild } from './children.ts';
 
 /** Listens with a backlog of one, and accepts nothing. */
 const listens = `require('node:net').createServer().listen({ port: Number(process.argv[1]), host: process.argv[2], backlog: 1 }, () => console.log('up'))`;
@@ -28,8 +29,9 @@ export class BlackHole implements Disposable {
       child.kill('SIGKILL');
       for (const socket of sockets) socket.destroy();
     });
-    const first = await Promise.race([once(child.stdout, 'data'), once(child, 'exit').then(() => undefined)]);
-    if (first === undefined) throw new Error(`port ${port} of ${host} can't be bound`);
+    const started = Promise.race([once(child.stdout, 'data'), once(child, 'exit').then(() => undefined)]);
+    if ((await fromChild(child, 'the start', started)) === undefined)
+      throw new Error(`port ${port} of ${host} can't be bound`);
     child.kill('SIGSTOP');
     for (let at = 0; at < connectionsToFill; at++) {
       const socket = connect({ port, host }).on('error', () => {});

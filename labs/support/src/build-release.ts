@@ -1,15 +1,13 @@
-import { execFile, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { promisify } from 'node:util';
 import { bundleRelease, libraryPath } from './bundle-release.ts';
+import { execFileAsync, spawnSync } from './children.ts';
 import { inRepository } from './repository.ts';
 
-const run = promisify(execFile);
 const root = inRepository('.');
 
 /** Why a commit can't be built here, as the reason of a skipped test. Undefined if it can be built. */
@@ -50,8 +48,8 @@ async function buildInto(directory: string, commit: string): Promise<void> {
 /** Checks the commit out through a separate index, so this repository's work tree and index stay unchanged. */
 async function extract(commit: string, tree: string): Promise<void> {
   const options = { cwd: root, env: { ...process.env, GIT_INDEX_FILE: join(tree, '.git-index') } };
-  await run('git', ['read-tree', commit], options);
-  await run('git', [`--work-tree=${tree}`, 'checkout-index', '--all'], options);
+  await execFileAsync('git', ['read-tree', commit], options);
+  await execFileAsync('git', [`--work-tree=${tree}`, 'checkout-index', '--all'], options);
 }
 
 /** Installs the dependencies of command and client from the commit's own lockfile. */
@@ -60,7 +58,11 @@ async function install(tree: string): Promise<void> {
   const args = ['install', '--frozen-lockfile', '--prod', '--ignore-scripts', '--filter', '@lic/server...'];
   // `global-setup.ts` has set these certificates aside.
   const env = { NODE_EXTRA_CA_CERTS: process.env.LIC_REGISTRY_CA_CERTS, ...process.env };
-  await run('npx', ['-y', String(packageManager), ...args], { cwd: tree, env, shell: process.platform === 'win32' });
+  await execFileAsync('npx', ['-y', String(packageManager), ...args], {
+    cwd: tree,
+    env,
+    shell: process.platform === 'win32',
+  });
 }
 
 async function manifestIn(directory: string): Promise<Readonly<Record<string, unknown>>> {

@@ -1,7 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { spawnSync } from './children.ts';
 import { isAlive } from './lic-process.ts';
 import { inRepository } from './repository.ts';
 import { outputOf } from './shell.ts';

@@ -1,10 +1,9 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { copyFile, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
 import { build } from 'esbuild';
+import { execFileAsync } from './children.ts';
 import { inRepository } from './repository.ts';
 
 /** What tests import from a release. */
@@ -39,7 +38,7 @@ async function runOwnBundler(tree: string, directory: string): Promise<void> {
   for (const name of ['esbuild', 'cross-spawn'])
     await symlink(dirname(resolve(`${name}/package.json`)), join(tree, 'tooling/node_modules', name), 'junction');
   const script = "import { bundleCommand } from './tooling/bundle-command.mjs'; await bundleCommand(process.argv[1]);";
-  await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', script, directory], { cwd: tree });
+  await execFileAsync(process.execPath, ['--input-type=module', '--eval', script, directory], { cwd: tree });
 }
 
 async function bundleModules(server: string, directory: string, entryPoints: string[]): Promise<void> {

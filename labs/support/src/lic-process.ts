@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { fromChild, programMsMax } from './children.ts';
 import { inRepository } from './repository.ts';
 
 /** The path of the `lic` command: the bundle that vitest's global setup has made, or else the build. */
@@ -43,11 +44,12 @@ export class RunningProcess implements AsyncDisposable {
     return !this.#hasEnded;
   }
 
-  /**
-   * Waits for a line that contains `text`. Throws if the process ends without one. The timeout of the test limits the
-   * wait.
-   */
-  async line(text: string): Promise<string> {
+  /** Waits for a line that contains `text`. Throws if the process ends without one. */
+  line(text: string): Promise<string> {
+    return fromChild(this.#child, `a line with ${text}`, this.#line(text), programMsMax);
+  }
+
+  async #line(text: string): Promise<string> {
     for (;;) {
       const found = this.lines.find((line) => line.includes(text));
       if (found !== undefined) return found;
@@ -60,7 +62,7 @@ export class RunningProcess implements AsyncDisposable {
 
   /** Waits for the exit code; null if a signal ended the process. */
   ended(): Promise<number | null> {
-    return this.#ended;
+    return fromChild(this.#child, 'the exit', this.#ended, programMsMax);
   }
 
   /** Sends a signal, without waiting. */
@@ -71,7 +73,7 @@ export class RunningProcess implements AsyncDisposable {
   /** Sends a signal, and waits for the exit code. */
   stop(signal: NodeJS.Signals): Promise<number | null> {
     this.#child.kill(signal);
-    return this.#ended;
+    return fromChild(this.#child, `the exit after ${signal}`, this.#ended);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,5 +1,5 @@
-import { execFileSync, spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
+import { execFileSync, spawnSync } from './children.ts';
 import { type LabHost, missingForNetworkLab, NetworkLab } from './network-lab.ts';
 
 const missing = missingForNetworkLab();

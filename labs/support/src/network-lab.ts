@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from './children.ts';
 import { isAlive } from './lic-process.ts';
 
 /** The requirements of a {@link NetworkLab} that this machine lacks. Empty if there are none. */

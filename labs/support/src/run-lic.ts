@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { execFile } from './children.ts';
 import { lic } from './lic-process.ts';
 
 /** The result of a `lic` command. */

@@ -1,6 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { fromChild } from './children.ts';
 import { wakeUpsOf } from './process-usage.ts';
 import type { Product } from './products.ts';
 import type { TriadUnderTest } from './triad-under-test.ts';
@@ -61,13 +62,13 @@ export class RunningProduct implements AsyncDisposable {
   /** Ends its input. Resolves to its exit code. */
   async end(): Promise<number | null> {
     this.#child.stdin.end();
-    await this.#ended;
+    await fromChild(this.#child, 'the exit', this.#ended);
     return this.#child.exitCode;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#child.kill('SIGKILL');
-    await this.#ended;
+    await fromChild(this.#child, 'the exit', this.#ended);
   }
 
   #line(index: number): Promise<string> {

@@ -1,5 +1,5 @@
-import { execFile } from 'node:child_process';
 import { delimiter, dirname } from 'node:path';
+import { execFile } from './children.ts';
 
 /**
  * The environment without the variables that npm, vitest and this repository have added. Settings of the package

@@ -1,7 +1,7 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
+import { exitCodeOf, spawnSync } from './children.ts';
 import { freeBasePort } from './free-ports.ts';
 import { writeLdapCertificates } from './ldap-certificates.ts';
 import { outputOf } from './shell.ts';
@@ -53,10 +53,9 @@ export async function startSlapd(options: SlapdOptions = {}): Promise<Slapd> {
   const [url, ldapsUrl] = [`ldap://127.0.0.1:${port}`, `ldaps://127.0.0.1:${port + 1}`];
   const args = ['-d', '0', '-f', directory.at('slapd.conf'), '-h', `${url} ${ldapsUrl}`];
   const child = spawn('/usr/sbin/slapd', args, { stdio: 'ignore' });
-  const exited = once(child, 'exit');
   const stop = async () => {
     child.kill('SIGKILL');
-    await exited;
+    await exitCodeOf(child);
   };
   let changes = 0;
   const modify = async (ldif: string) => {

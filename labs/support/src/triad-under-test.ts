@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { StatusReport } from '@lic/protocol';
+import { exitCodeOf, fromChild, programMsMax } from './children.ts';
 import { freeBasePort } from './free-ports.ts';
 import { isAlive, lic, licCommand, RunningProcess } from './lic-process.ts';
 import type { NetworkLab } from './network-lab.ts';
@@ -195,7 +196,10 @@ export class TriadUnderTest implements AsyncDisposable {
     child.stderr.pipe(createWriteStream(join(this.directory, 'triad.log'), { flags: 'a' }));
     this.#triad = child;
     const lines = createInterface({ input: child.stdout });
-    const first = await Promise.race([once(lines, 'line'), once(child, 'exit').then(() => undefined)]);
+    const started = Promise.race([once(lines, 'line'), once(child, 'exit').then(() => undefined)]);
+    // A demo first generates its record, which can take ten minutes.
+    const boundMs = this.#settings.includes('--demo') ? programMsMax : formedMsMax;
+    const first = await fromChild(child, 'the ready line', started, boundMs);
     if (first === undefined) throw new Error(`lic triad ended before it served:\n${await this.logs()}`);
     const ready = JSON.parse(String(first[0])) as {
       readonly servers: readonly ReadyServer[];
@@ -222,10 +226,8 @@ export class TriadUnderTest implements AsyncDisposable {
   async #endOf(end: (child: ChildProcess) => void): Promise<number | null> {
     const child = this.#triad;
     if (child === undefined || child.exitCode !== null) return child?.exitCode ?? null;
-    const ended = once(child, 'exit');
     end(child);
-    await ended;
-    return child.exitCode;
+    return exitCodeOf(child);
   }
 
   /** `kill -9`. */
@@ -252,7 +254,8 @@ export class TriadUnderTest implements AsyncDisposable {
   async stopServer(id: ServerId, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     const pid = this.pidOf(id);
     if (this.isUp(id)) process.kill(pid, signal);
-    if (signal === 'SIGKILL') await this.#children.get(pid)?.ended;
+    const own = this.#children.get(pid);
+    if (signal === 'SIGKILL' && own !== undefined) await fromChild(own.child, 'the exit', own.ended);
     await until(`server ${id} has ended`, async () => (this.isUp(id) ? undefined : true));
   }
 
@@ -348,10 +351,13 @@ export class TriadUnderTest implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.stopAll();
-    for (const { child } of this.#children.values()) child.kill('SIGKILL');
-    for (const { ended } of this.#children.values()) await ended;
-    await rm(this.directory, { recursive: true, force: true });
+    try {
+      await this.stopAll();
+    } finally {
+      for (const { child } of this.#children.values()) child.kill('SIGKILL');
+      for (const { child, ended } of this.#children.values()) await fromChild(child, 'the exit', ended);
+      await rm(this.directory, { recursive: true, force: true });
+    }
   }
 
   /** Writes the directory that `lic triad` would, with the addresses and data directories of the placement. */

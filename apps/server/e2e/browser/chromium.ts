@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { spawnSync } from '@lic/support/children';
 import { type Browser, chromium } from 'playwright-core';
 
 const path = spawnSync('which', ['chromium'], { encoding: 'utf8' }).stdout.trim();

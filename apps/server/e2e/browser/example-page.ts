@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { exitCodeOf, fromChild } from '@lic/support/children';
 import type { TriadUnderTest } from '@lic/support/triad-under-test';
 
 const main = fileURLToPath(new URL('../../../../examples/browser-compare/dist/main.js', import.meta.url));
@@ -17,13 +18,12 @@ export async function serveExamplePage(triad: TriadUnderTest): Promise<ServedPag
     env: { ...process.env, PORT: '0', LIC_VENDOR_KEY: triad.vendorKey, LIC_SERVERS: triad.addresses('ws').join() },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
+  const line = String(await fromChild(child, 'the URL', once(createInterface({ input: child.stdout }), 'line')));
   return {
     url: line.slice(line.indexOf('http')),
     async [Symbol.asyncDispose]() {
-      const ended = once(child, 'exit');
       child.kill();
-      await ended;
+      await exitCodeOf(child);
     },
   };
 }

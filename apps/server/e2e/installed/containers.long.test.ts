@@ -1,8 +1,9 @@
 // No container engine takes part: the image's last stage is built in a chroot, and each service runs there with its
 // volumes.
-import { spawnSync } from 'node:child_process';
+
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { spawnSync } from '@lic/support/children';
 import { sh } from '@lic/support/shell';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';

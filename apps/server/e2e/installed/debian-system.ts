@@ -1,8 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
+import { spawnSync } from '@lic/support/children';
 import { RunningProcess } from '@lic/support/lic-process';
 import { outputOf, sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

@@ -1,5 +1,5 @@
 // Buildah builds the Dockerfile, since it needs neither a daemon nor cgroups. No registry of images is asked: the base images are made here.
-import { spawnSync } from 'node:child_process';
+import { spawnSync } from '@lic/support/children';
 import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';

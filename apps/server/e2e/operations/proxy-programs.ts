@@ -1,8 +1,9 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
+import { fromChild, spawnSync } from '@lic/support/children';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 
@@ -56,7 +57,7 @@ export async function startProxy(
   return {
     async [Symbol.asyncDispose]() {
       child.kill('SIGKILL');
-      await ended;
+      await fromChild(child, 'the exit', ended);
     },
   };
 }

@@ -1,7 +1,7 @@
-import { execFileSync, spawnSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
+import { execFileSync, spawnSync } from '@lic/support/children';
 import { freeBasePort } from '@lic/support/free-ports';
 import { askHttp } from '@lic/support/http-client';
 import { RunningProcess } from '@lic/support/lic-process';

@@ -1,8 +1,7 @@
-import { execFile, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { promisify } from 'node:util';
+import { execFileAsync, spawnSync } from '@lic/support/children';
 import { licCommand, RunningProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
@@ -66,7 +65,7 @@ export class SlurmCluster implements AsyncDisposable {
   /** Runs a command beside the controller, and returns its output. Rejects if it fails. */
   async run(...command: readonly string[]): Promise<string> {
     const [program, ...args] = this.#inside(...command);
-    return (await promisify(execFile)(program, args, { cwd: this.files.path })).stdout.trim();
+    return (await execFileAsync(program, args, { cwd: this.files.path })).stdout.trim();
   }
 
   /** The shell words of `lic run` under seats of one vendor. The program's words follow them. */

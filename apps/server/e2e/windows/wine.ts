@@ -1,9 +1,8 @@
-import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
+import { execFileAsync, exitCodeOf, programMsMax, spawnSync } from '@lic/support/children';
 import { inRepository } from '@lic/support/repository';
 import { until } from '@lic/support/waiting';
 
@@ -26,14 +25,12 @@ const boundMs = 120_000;
 export class WineProcess {
   readonly #child: ChildProcess;
   readonly #log: string;
-  readonly #exit: Promise<unknown>;
 
   constructor(command: readonly string[], directory: string, env: NodeJS.ProcessEnv) {
     this.#log = join(directory, `${randomUUID()}.log`);
     const output = openSync(this.#log, 'a');
     this.#child = spawn('wine', command, { cwd: directory, env, stdio: ['ignore', output, output] });
     closeSync(output);
-    this.#exit = once(this.#child, 'exit');
   }
 
   get output(): string {
@@ -47,7 +44,7 @@ export class WineProcess {
   }
 
   async ended(): Promise<{ readonly code: number | null; readonly output: string }> {
-    await this.#exit;
+    await exitCodeOf(this.#child, programMsMax);
     return { code: this.#child.exitCode, output: this.output };
   }
 
@@ -79,7 +76,7 @@ export class Wine {
 
   async boot(): Promise<void> {
     // Otherwise Wine shuts down whenever no program runs.
-    await once(spawn('wineserver', ['--persistent=60'], { env: this.env, stdio: 'ignore' }), 'exit');
+    await exitCodeOf(spawn('wineserver', ['--persistent=60'], { env: this.env, stdio: 'ignore' }));
     const { code, output } = await this.run('winecfg', '-v', 'win10');
     if (code !== 0) throw new Error(`Wine did not start:\n${output}`);
   }
@@ -96,6 +93,6 @@ export class Wine {
   async shutDown(): Promise<void> {
     // Both fail if it is down already.
     for (const flag of ['--kill', '--wait'])
-      await promisify(execFile)('wineserver', [flag], { env: this.env }).catch(() => {});
+      await execFileAsync('wineserver', [flag], { env: this.env }).catch(() => {});
   }
 }

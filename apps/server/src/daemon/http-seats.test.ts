@@ -1,9 +1,9 @@
-import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { adminKeyOf } from '@lic/core';
+import { spawnSync } from '@lic/support/children';
 import { askHttp, type HttpRequest } from '@lic/support/http-client';
 import { outputOf } from '@lic/support/shell';
 import { until as eventually } from '@lic/support/waiting';

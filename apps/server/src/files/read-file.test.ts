@@ -1,5 +1,5 @@
-import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
+import { execFileSync } from '@lic/support/children';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { fileKinds } from './file-kinds.ts';

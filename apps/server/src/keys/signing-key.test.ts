@@ -1,7 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { chmod, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { PassThrough } from 'node:stream';
+import { spawnSync } from '@lic/support/children';
 import { modeOf, TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { lic } from '../testing/printed.ts';

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { exitCodeOf } from '@lic/support/children';
 import { childrenCpuMs } from '@lic/support/process-usage';
 import { products } from '@lic/support/products';
 import { spread } from '@lic/support/quantiles';
@@ -64,7 +64,7 @@ async function cpuMsOf([command = '', ...args]: readonly string[], env: NodeJS.P
   const beforeMs = childrenCpuMs();
   let runs = 0;
   for (; childrenCpuMs() - beforeMs < msMin; runs++) {
-    const [code] = await once(spawn(command, args, { stdio: ['ignore', 'ignore', 'inherit'], env }), 'exit');
+    const code = await exitCodeOf(spawn(command, args, { stdio: ['ignore', 'ignore', 'inherit'], env }));
     if (code !== 0) throw new Error(`${command} ${args.join(' ')} ended with ${code}`);
   }
   return (childrenCpuMs() - beforeMs) / runs;

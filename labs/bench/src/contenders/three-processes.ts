@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { exitCodeOf, fromChild } from '@lic/support/children';
 import { labProgram } from '@lic/support/repository';
 
 /** Three processes of one script, each with its own file. Clients connect to the first. */
@@ -34,10 +35,8 @@ export class ThreeProcesses implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const running = this.#processes.filter((child) => child.exitCode === null && child.signalCode === null);
-    const ended = running.map((child) => once(child, 'exit'));
-    for (const child of running) child.stdin?.end();
-    await Promise.all(ended);
+    for (const child of this.#processes) child.stdin?.end();
+    await Promise.all(this.#processes.map((child) => exitCodeOf(child)));
     await rm(this.#directory, { recursive: true, force: true });
   }
 
@@ -46,7 +45,7 @@ export class ThreeProcesses implements AsyncDisposable {
       stdio: ['pipe', 'pipe', 'inherit'],
     });
     this.#processes.push(child);
-    const [port] = (await once(child.stdout, 'data')) as [Buffer];
+    const [port] = (await fromChild(child, 'the port', once(child.stdout, 'data'))) as [Buffer];
     return Number(String(port));
   }
 }

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { fromChild } from '@lic/support/children';
 import { spread } from '@lic/support/quantiles';
 import { labProgram } from '@lic/support/repository';
 import type { TriadUnderTest } from '@lic/support/triad-under-test';
@@ -45,12 +46,13 @@ export async function startFloods(triad: TriadUnderTest, kinds: readonly FloodKi
   for (const kind of kinds) args.push(new URL(await addressToFlood(triad, kind)).port, kind.name);
   const flooder = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const lines = createInterface({ input: flooder.stdout })[Symbol.asyncIterator]();
-  if ((await lines.next()).value !== 'begun') throw new Error('the flood has ended before it began');
+  if ((await fromChild(flooder, 'the start', lines.next())).value !== 'begun')
+    throw new Error('the flood has ended before it began');
   return {
     /** Resolves to the number of messages that were sent. */
     async stop(): Promise<number> {
       flooder.stdin.end();
-      return Number((await lines.next()).value);
+      return Number((await fromChild(flooder, 'the count', lines.next())).value);
     },
   };
 }

@@ -1,5 +1,4 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { execFileAsync } from '@lic/support/children';
 
 /** The CPU time in which a new Node process imports these modules, ms. */
 export async function importCpuMs(urls: readonly string[]): Promise<number> {
@@ -8,6 +7,6 @@ export async function importCpuMs(urls: readonly string[]): Promise<number> {
     for (const url of process.argv.slice(1)) await import(url);
     const { user, system } = process.cpuUsage(before);
     console.log((user + system) / 1000);`;
-  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program, ...urls]);
+  const { stdout } = await execFileAsync(process.execPath, ['--input-type=module', '-e', program, ...urls]);
   return Number(stdout);
 }

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { exitCodeOf, fromChild } from '@lic/support/children';
 import { lic } from '@lic/support/lic-process';
 import { childrenCpuMs } from '@lic/support/process-usage';
 import { spread } from '@lic/support/quantiles';
@@ -24,7 +25,7 @@ async function costOf(args: readonly string[], env: NodeJS.ProcessEnv): Promise<
   const [startedMs, usedMs] = [performance.now(), childrenCpuMs()];
   for (let done = 0; done < jobsPerRound; done++) {
     const child = spawn(process.execPath, args, { stdio: 'inherit', env: { ...process.env, ...env } });
-    const [code] = await once(child, 'exit');
+    const code = await exitCodeOf(child);
     if (code !== 0) throw new Error(`${args.join(' ')} ended with ${code}`);
   }
   return {
@@ -51,7 +52,7 @@ export async function measureShortJobs(triad: TriadUnderTest, rounds: number, re
     stdio: ['ignore', 'pipe', 'inherit'],
     env: { ...process.env, ...serversOf(triad) },
   });
-  await once(agent.stdout, 'data');
+  await fromChild(agent, 'the ready line', once(agent.stdout, 'data'));
   const ways = ['node -e 0', 'lic run', 'lic run, agent'] as const;
   const costs: Record<(typeof ways)[number], Cost>[] = [];
   while (costs.length < rounds)
@@ -61,7 +62,7 @@ export async function measureShortJobs(triad: TriadUnderTest, rounds: number, re
       'lic run, agent': await costOf([lic, ...job], { LIC_AGENT: socket }),
     });
   agent.kill('SIGTERM');
-  await once(agent, 'exit');
+  await exitCodeOf(agent);
   for (const { key, what, goal } of measures) {
     for (const of of ways) report.add({ what, of, unit: 'ms', ...spread(costs.map((round) => round[of][key])) });
     const ratios = costs.map((round) => round['lic run'][key] / round['node -e 0'][key]);

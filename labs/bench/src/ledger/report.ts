@@ -1,5 +1,4 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { execFileAsync } from '@lic/support/children';
 import { ownBuild } from '../build.ts';
 import type { LedgerCost } from './cost.ts';
 
@@ -25,12 +24,7 @@ export async function printLedgerCosts(grantCounts: readonly number[], print: (l
 
 /** Runs in a fresh process, so that no heap or compiled code is left from another size. */
 export async function measureLedger(grants: number, rules: number, { ledgerScript } = ownBuild): Promise<LedgerCost> {
-  const { stdout } = await promisify(execFile)(process.execPath, [
-    '--expose-gc',
-    ledgerScript,
-    `${grants}`,
-    `${rules}`,
-  ]);
+  const { stdout } = await execFileAsync(process.execPath, ['--expose-gc', ledgerScript, `${grants}`, `${rules}`]);
   return JSON.parse(stdout) as LedgerCost;
 }
 

@@ -1,5 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
+import { fromChild } from '@lic/support/children';
 import { cpuMs } from '@lic/support/process-usage';
 import { labProgram } from '@lic/support/repository';
 import { builtModule } from '../build.ts';
@@ -128,5 +129,5 @@ async function ask<Kind extends FleetEvent['event']>(
     child.on('message', onMessage);
   });
   child.send(command);
-  return Promise.race([received, ended]);
+  return fromChild(child, `the message ${event}`, Promise.race([received, ended]));
 }

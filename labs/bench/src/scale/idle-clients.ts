@@ -1,7 +1,7 @@
-import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import type { Client } from '@lic/client';
+import { execFileSync } from '@lic/support/children';
 import { cpuMs, residentBytes } from '@lic/support/process-usage';
 import { spread } from '@lic/support/quantiles';
 import { labProgram } from '@lic/support/repository';

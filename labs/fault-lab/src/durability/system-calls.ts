@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { spawnSync } from '@lic/support/children';
 
 /** A system call, as `strace` recorded it. */
 export interface SystemCall {

@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync } from '@lic/support/children';
 
 /** The resource limits for file size and for open files. */
 export type LimitedThing = 'fsize' | 'nofile';

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { exitCodeOf } from '@lic/support/children';
 import { sleep } from '@lic/support/waiting';
 
 /** Every error that `systemErrorKind` counts as temporary. */
@@ -89,13 +89,12 @@ export class RefusedCalls {
   async #refuse(pid: number, pairs: readonly string[], isOver: () => boolean): Promise<void> {
     const file = this.#newFile();
     const tracer = spawn('strace', [...tracing(file, pairs), '-p', String(pid)], { stdio: 'ignore' });
-    const ended = once(tracer, 'exit');
     for (let waitedMs = 0; waitedMs < awaitedMsMax && !isOver(); waitedMs += lookEveryMs) {
       await sleep(lookEveryMs);
       if (tracer.exitCode !== null || new Set(refusedIn(file)).size === pairs.length) break;
     }
     tracer.kill('SIGINT');
-    await ended;
+    await exitCodeOf(tracer);
     this.#count(file);
   }
 

@@ -1,8 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorCode } from '@lic/interfaces';
+import { spawnSync } from '@lic/support/children';
 import { isAlive } from '@lic/support/lic-process';
 
 /** The prefix of all mount directories. The id of the process that created them follows. */

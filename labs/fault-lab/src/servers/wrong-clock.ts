@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from '@lic/support/children';
 
 /** Why a process can't be given a wrong clock here. Empty if it can. */
 export function missingForWrongClock(): string {

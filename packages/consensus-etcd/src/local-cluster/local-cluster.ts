@@ -46,7 +46,7 @@ const portsTriedMax = 5;
 
 /** Why no cluster can be started here, as the reason of a skipped test; undefined if one can. */
 export function whyNoLocalCluster(): string | undefined {
-  const { status } = spawnSync('etcd', ['--version'], { stdio: 'ignore' });
+  const { status } = spawnSync('etcd', ['--version'], { stdio: 'ignore', timeout: 60_000 });
   return status === 0 ? undefined : 'needs etcd-server';
 }
 

@@ -1,9 +1,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { PeerId } from '@lic/interfaces';
+import { exitCodeOf } from '@lic/support/children';
 import { until } from '@lic/support/waiting';
 import { build } from 'tsup';
 import type { EtcdOptions } from '../options.ts';
@@ -70,7 +70,7 @@ export class EngineProcesses implements AsyncDisposable {
   async kill(id: PeerId): Promise<void> {
     const { child } = this.#engines.get(id)!;
     child.kill('SIGKILL');
-    if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
+    await exitCodeOf(child);
   }
 
   /** SIGSTOP: the process's links stay open, but it sends nothing. */

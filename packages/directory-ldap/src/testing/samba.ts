@@ -1,7 +1,8 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
+import { fromChild, spawnSync } from '@lic/support/children';
 import { writeLdapCertificates } from '@lic/support/ldap-certificates';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
@@ -65,7 +66,7 @@ export async function startSamba(ldif: string, commands: string): Promise<Samba>
   const dispose = async () => {
     for (const relay of [plain, secure]) relay[Symbol.dispose]();
     child.kill('SIGKILL');
-    await closed;
+    await fromChild(child, 'the exit', closed);
     await directory[Symbol.asyncDispose]();
   };
   try {

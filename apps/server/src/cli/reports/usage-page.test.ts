@@ -1,8 +1,8 @@
-import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { parsePolicy } from '@lic/core/policy-text';
+import { execFileSync } from '@lic/support/children';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { adviceReasons, recordCsvColumns, summaryColumns, summaryTables } from '@lic/usage';
 import { describe, expect, it } from 'vitest';
