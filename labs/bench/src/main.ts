@@ -1,4 +1,5 @@
 /** `npm run bench`: measures the triad, etcd and the floor of this disk in one run. See labs/bench/README.md. */
+
 import { writeFileSync } from 'node:fs';
 import { errorMessage } from '@lic/interfaces';
 import { compareWith } from './against/against.ts';
@@ -8,8 +9,9 @@ import { clientModules } from './peak-load/fleet.ts';
 import { parseLoads } from './peak-load/loads.ts';
 import { plans } from './plans.ts';
 import { renderDocs, saveRun } from './report/docs.ts';
-import { assertQuiet, commitMeasured, machineFacts } from './report/machine.ts';
+import { assertQuiet, assertShippedNode, commitMeasured, machineFacts } from './report/machine.ts';
 import { Report } from './report/report.ts';
+import { negotiatedTlsGroup } from './report/tls-group.ts';
 
 async function main(): Promise<void> {
   const { plan, writesDocs, rendersOnly, only, json, against, clients, clientBuild } = parseOptions(
@@ -17,13 +19,17 @@ async function main(): Promise<void> {
   );
   if (rendersOnly) return renderDocs();
   const [machine, commit] = [machineFacts(), commitMeasured()];
-  if (plan === 'docs') assertQuiet(machine);
-  const facts = Object.entries(machine).map(([name, value]) => `${name} ${value}`);
+  if (plan === 'docs') {
+    assertShippedNode(machine.node);
+    assertQuiet(machine);
+  }
+  const tlsGroup = await negotiatedTlsGroup();
+  const facts = Object.entries({ ...machine, tlsGroup }).map(([name, value]) => `${name} ${value}`);
   console.log(`${commit} on ${facts.join(', ')}\n`);
   const isQuick = plan === 'quick' || plan === 'tiny';
   const writeJson = (measured: object): void => {
     if (json !== undefined)
-      writeFileSync(json, `${JSON.stringify({ machine, commit, isQuick, ...measured }, null, 2)}\n`);
+      writeFileSync(json, `${JSON.stringify({ machine, tlsGroup, commit, isQuick, ...measured }, null, 2)}\n`);
   };
   if (against !== undefined)
     return writeJson({ pairs: await compareWith(against, { quick: isQuick, only }, console.log) });
@@ -31,10 +37,13 @@ async function main(): Promise<void> {
   const loads = clients === undefined ? undefined : parseLoads(clients);
   const sizes = { ...plans[plan], ...(loads && { peakLoads: loads, coldStarts: loads }) };
   const report = new Report(console.log);
-  for (const measure of choose(parts, only)) await measure(sizes, report, clientModules(clientBuild));
-  writeJson({ results: report.results, ratios: report.ratios });
+  for (const measure of choose(parts, only)) {
+    await measure(sizes, report, clientModules(clientBuild));
+    // After each part, so that a failure late in a long run does not lose the rest.
+    writeJson({ results: report.results, ratios: report.ratios });
+  }
   if (!writesDocs) return;
-  saveRun({ machine, commit, plan, rows: report.rows });
+  saveRun({ machine, tlsGroup, commit, plan, rows: report.rows });
   renderDocs();
 }
 

@@ -18,14 +18,14 @@ export const benchOptions = {
 const optionAliases = { house: { type: 'string' }, 'house-client': { type: 'string' } } as const;
 const partAliases: Readonly<Record<string, string>> = { house: 'peak-load', monday: 'cold-start' };
 
-/** The parts that docs/internals/benchmarks.md shows. */
-const docsParts = 'throughput,kills,handovers,idle,peak-load,grants';
+/** The parts that docs/internals/benchmarks.md and docs/operations/sizing.md show. */
+const docsParts = 'throughput,kills,handovers,idle,sizing,peak-load,grants,clients';
 
 /** Parses the command line. Throws if an option is unknown, or if options exclude each other. */
 export function parseOptions(args: readonly string[]) {
   const { values } = parseArgs({ args: [...args], options: { ...benchOptions, ...optionAliases } });
   const { 'write-docs': writesDocs = false, tiny, quick } = values;
-  const other = Object.keys(values).find((name) => name !== 'write-docs' && name !== 'tiny');
+  const other = Object.keys(values).find((name) => !['write-docs', 'tiny', 'json'].includes(name));
   if (writesDocs && other !== undefined)
     throw new Error(`--write-docs writes the whole page from one run, so it can't be combined with --${other}`);
   const plan: PlanName = tiny ? 'tiny' : writesDocs ? 'docs' : quick ? 'quick' : 'full';

@@ -23,6 +23,7 @@ import type { Plan } from './plans.ts';
 import type { Report } from './report/report.ts';
 import { measureIdleCore, measureIdleMemory } from './scale/idle-clients.ts';
 import { measureManyGrants } from './scale/million-grants.ts';
+import { measureUnitCosts } from './scale/unit-costs.ts';
 import { measureLogStore, measureOnEtcd } from './throughput/log-backends.ts';
 import { measureThroughput } from './throughput/throughput.ts';
 import { measureUsageReports } from './usage/usage-reports.ts';
@@ -81,6 +82,7 @@ export const parts: Readonly<Record<string, Part>> = {
       if (cpu) await measureIdleCore(scheme, clients, report);
     }
   },
+  sizing: ({ sizing }, report) => measureUnitCosts(sizing, report),
   'peak-load': ({ peakLoads }, report, client) => measurePeakFailovers(peakLoads, client, report),
   'cold-start': ({ coldStarts }, report, client) => measureColdStarts(coldStarts, client, report),
   flood: ({ flood }, report) => measureFloods(floodKinds.slice(0, flood.kinds), flood.rounds, report),

@@ -1,5 +1,6 @@
 import type { ClientsPlan } from './clients/client-costs.ts';
 import { coldStartLoads, failoverLoads, type PeakLoad, parseLoads } from './peak-load/loads.ts';
+import type { SizingPlan } from './scale/unit-costs.ts';
 import type { ThroughputPlan } from './throughput/throughput.ts';
 import type { UsagePlan } from './usage/usage-reports.ts';
 
@@ -12,6 +13,7 @@ export interface Plan {
   readonly handovers: number;
   /** `cpu` adds two minutes for each transport, and its goal is meant for 20 000 clients. */
   readonly idle: { readonly clients: number; readonly cpu: boolean };
+  readonly sizing: SizingPlan;
   readonly peakLoads: readonly PeakLoad[];
   readonly coldStarts: readonly PeakLoad[];
   readonly flood: { readonly kinds: number; readonly rounds: number };
@@ -28,6 +30,7 @@ const full: Plan = {
   kills: 100,
   handovers: 30,
   idle: { clients: 20_000, cpu: true },
+  sizing: { clients: 3_000, periodMs: 15_000 },
   peakLoads: failoverLoads,
   coldStarts: coldStartLoads,
   flood: { kinds: Number.POSITIVE_INFINITY, rounds: 5 },
@@ -54,7 +57,7 @@ const quick: Plan = {
   usage: { ...full.usage, site: 'full', rounds: 3, seconds: 3 },
 };
 
-/** The run for docs/internals/benchmarks.md. */
+/** The run for docs/internals/benchmarks.md and docs/operations/sizing.md. */
 const docs: Plan = {
   ...quick,
   throughput: { rounds: 7, seconds: 0.5, loads: full.throughput.loads, perSecond: 0 },
@@ -71,6 +74,7 @@ const tiny: Plan = {
   kills: 2,
   handovers: 1,
   idle: { clients: 20, cpu: false },
+  sizing: { clients: 20, periodMs: 100 },
   peakLoads: parseLoads('tls:20'),
   coldStarts: parseLoads('tls:20'),
   flood: { kinds: 1, rounds: 1 },

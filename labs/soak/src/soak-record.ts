@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { Machine } from '@lic/bench/report/machine';
+import type { DiskFacts } from '@lic/bench/scale/disk-usage';
 import type { TallyLine } from '@lic/fault-lab/clients/tally';
-import type { DiskFacts, LedgerFacts } from './watch/disk-watch.ts';
+import type { LedgerFacts } from './watch/ledger-watch.ts';
 import type { ProcessFacts } from './watch/process-watch.ts';
 
 /** The phases of a soak. Servers may be killed only in the first and the last, so that leaks add up in between. */

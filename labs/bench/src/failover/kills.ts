@@ -46,6 +46,7 @@ async function killEtcdLeader(cluster: LocalCluster): Promise<number> {
   const killedMs = performance.now();
   let tookMs: number | undefined;
   for (let attempt = 0; tookMs === undefined; attempt++) {
+    if (performance.now() - killedMs > healthyWithinMs) throw new Error('etcd has not failed over');
     others[attempt % others.length]?.put('failover', value).then(
       () => {
         tookMs ??= performance.now() - killedMs;
@@ -60,8 +61,8 @@ async function killEtcdLeader(cluster: LocalCluster): Promise<number> {
   return tookMs;
 }
 
-/** The goal: a third less than etcd. */
-const shareOfEtcd = 2 / 3;
+/** The goals, as shares of etcd's time. */
+const shareOfEtcd = { median: 1 / 2, worst: 2 / 3 } as const;
 
 /**
  * Alternately kills the leaders of the triads and of etcd. The goals compare medians and worst rounds with an etcd that
@@ -91,8 +92,8 @@ export async function measureKills(
     report.add({ of: 'triad', ...kill, transport, ...own, samples });
     const compare = (what: string, value: number, atMost: number, unit = ''): void =>
       report.compare({ what: `kill -9 → next checkout${what}`, transport, unit }, spread([value]), { atMost });
-    compare(' ÷ etcd, median', own.median / etcd.median, shareOfEtcd);
-    compare(' ÷ etcd, worst', own.max / etcd.max, shareOfEtcd);
+    compare(' ÷ etcd, median', own.median / etcd.median, shareOfEtcd.median);
+    compare(' ÷ etcd, worst', own.max / etcd.max, shareOfEtcd.worst);
     compare(', median', own.median, 100, 'ms');
     compare(', worst', own.max, 300, 'ms');
   }

@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { cpus, loadavg, release, tmpdir, totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import { execFileSync } from '@lic/support/children';
 
 /** The machine of a run. */
 export interface Machine {
@@ -47,6 +47,18 @@ export function machineFacts(): Machine {
 export function commitMeasured(): string {
   const commit = firstLine('git', 'rev-parse', '--short=12', 'HEAD');
   return firstLine('git', 'status', '--porcelain', '--untracked-files=no') === '' ? commit : `${commit}+`;
+}
+
+/** The major version of the Node in the executable and the Debian package. */
+const shippedNodeMajor = 26;
+
+/** Throws unless customers run this version of Node, since figures differ much between versions. */
+export function assertShippedNode(version: string): void {
+  if (version.startsWith(`v${shippedNodeMajor}.`)) return;
+  throw new Error(
+    `--write-docs needs Node ${shippedNodeMajor}, which releases contain, and this is ${version}. ` +
+      'Put PATH=$(node tooling/ci/newest-node.mjs):$PATH before the command.',
+  );
 }
 
 /** Throws if the machine is too busy for this run's figures to be published. */

@@ -17,6 +17,9 @@ export interface Result extends Subject, Spread {
   readonly unit: string;
   /** The value of each round, where their distribution matters. */
   readonly samples?: readonly number[];
+  /** The goal for the median, if there is one. */
+  readonly goal?: number;
+  readonly bound?: Ratio['bound'];
 }
 
 /** A goal's bound. `below` is exclusive, and `atMost` inclusive. */
@@ -44,9 +47,9 @@ export class Report {
     this.#print = print;
   }
 
-  /** All measured values, without their goals. */
+  /** All measured values. */
   get rows(): readonly Result[] {
-    const reached = this.ratios.map(({ goal: _goal, bound: _bound, met: _met, ...row }) => ({
+    const reached = this.ratios.map(({ met: _met, ...row }) => ({
       of: 'triad',
       unit: '',
       ...row,

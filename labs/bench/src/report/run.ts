@@ -5,6 +5,8 @@ import { type Result, shownNumber, subject } from './report.ts';
 /** The run that the docs show, as docs/internals/benchmarks/results.json stores it. */
 export interface Run {
   readonly machine: Machine;
+  /** The key exchange group that clients and servers negotiated. */
+  readonly tlsGroup: string;
   readonly commit: string;
   readonly plan: PlanName;
   readonly rows: readonly Result[];

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Machine } from '@lic/bench/report/machine';
-import type { CommandBytes, Point } from './point.ts';
+import type { CommandBytes } from '@lic/bench/scale/disk-usage';
+import type { Point } from './point.ts';
 
 /** One line of the record that the curves are drawn from. */
 export type CurvesLine =

@@ -1,14 +1,14 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type CommandBytes, commandBytes } from '@lic/bench/scale/disk-usage';
 import { connectIdle, connectionsAllowed } from '@lic/bench/scale/idle-clients';
 import { heldFeature, plant, workUntilSnapshot } from '@lic/bench/scale/million-grants';
 import type { Client } from '@lic/client';
 import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { sleep, until } from '@lic/support/waiting';
-import { entryBytesIn, watchDisk } from '../watch/disk-watch.ts';
 import { watchProcess } from '../watch/process-watch.ts';
-import { type CommandBytes, type CurveName, measureWork, type Point } from './point.ts';
+import { type CurveName, measureWork, type Point } from './point.ts';
 
 /** The quantities that are varied, and their limits. Many machines allow a process only 20 000 connections. */
 export const curveSizes: Readonly<Record<CurveName, readonly number[]>> = {
@@ -72,13 +72,6 @@ export const measureCurve: Readonly<Record<CurveName, (onMeasured: OnMeasured) =
     }
   },
 };
-
-/** Valid while the log has been compacted at most once. */
-async function commandBytes(triad: TriadUnderTest): Promise<CommandBytes> {
-  const { servers } = await triad.status();
-  const data = join(triad.triadPath, servers[0]?.name ?? '', 'data');
-  return { log: entryBytesIn(join(data, 'log')), usage: watchDisk(data).usageBytes / (servers[0]?.lastApplied ?? 0) };
-}
 
 /** Signs a license with these features, and has the servers load it. */
 async function license(triad: TriadUnderTest, names: readonly string[]): Promise<void> {

@@ -28,14 +28,6 @@ export interface Point {
   readonly snapshotBytes?: number;
 }
 
-/** The average disk space of a committed command on each server, bytes. */
-export interface CommandBytes {
-  /** In the log, until that is compacted. */
-  readonly log: number;
-  /** In the usage record, which stays. */
-  readonly usage: number;
-}
-
 /** The number of active clients. The others only hold their seats. */
 const clientsAtWork = 16;
 const rounds = 5;

@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
+import { watchDisk } from '@lic/bench/scale/disk-usage';
 import type { ClientHosts } from '@lic/fault-lab/clients/client-processes';
 import type { TallyLine } from '@lic/fault-lab/clients/tally';
 import { sharedMs } from '@lic/support/process-usage';
 import { serverNames, type TriadUnderTest } from '@lic/support/triad-under-test';
 import type { SoakLine } from '../soak-record.ts';
-import { LedgerWatch, watchDisk } from './disk-watch.ts';
+import { LedgerWatch } from './ledger-watch.ts';
 import { watchProcess } from './process-watch.ts';
 
 /** The sampling interval. */
