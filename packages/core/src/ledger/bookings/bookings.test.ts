@@ -56,6 +56,17 @@ describe('a booking', () => {
     expect(job.checkout('cad', { count: 6, countMin: 1, booking })).toMatchObject({ grant: { count: 2 } });
   });
 
+  it.each([
+    [11, noSeats],
+    [12, { grant: { count: 1, fromBooking: true } }],
+  ])('serves a count that a max rule has lowered, from ledger version 12 on: %i', (ledgerVersion, reply) => {
+    const fixture = new LedgerFixture([cad], { ledgerVersion });
+    fixture.client('booker', { user: 'ann' }).take('cad', { count: 4, ...book });
+    applyPolicy(fixture, 'max: [{ user: bob, count: 1 }]');
+    const job = fixture.client('job', { user: 'bob' });
+    expect(job.checkout('cad', { count: 3, countMin: 1, booking })).toMatchObject(reply);
+  });
+
   it('serves a queued checkout of its job with the seats that another returns', () => {
     const { fixture, job, desktop } = booked([{ ...cad, count: 2 }]);
     const grant = job.take('cad', { count: 2, booking });

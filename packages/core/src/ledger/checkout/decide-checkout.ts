@@ -3,7 +3,7 @@ import { findDraw, findReplaced } from '../bookings/draws.ts';
 import { isAwaited } from '../bookings/joint-bookings.ts';
 import type { CheckoutCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
-import { recoverVersion } from '../contract/ledger-versions.ts';
+import { loweredDrawsVersion, recoverVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { withRule } from '../denials/deciding-rule.ts';
 import { deny, policyRule, seatFacts } from '../denials/deny.ts';
@@ -88,6 +88,13 @@ function decide(
 
   const candidates = narrowByPolicy(state, session, command, feature, need);
   if ('code' in candidates) return denied(candidates);
+
+  // The booking may have been passed over only because it has more seats than a `max` rule allows.
+  const { count } = candidates.claim;
+  if (count < command.count && command.book !== true && state.version >= loweredDrawsVersion) {
+    const drawn = findDraw(state, session, { ...command, count }, { feature, need });
+    if (drawn !== undefined) return { kind: 'take', ...drawn };
+  }
 
   return (mustWait ? undefined : findSeats(state, candidates)) ?? queueOrDeny(state, command, candidates);
 }

@@ -63,6 +63,8 @@ export const signInsVersion = 11;
 
 /** The usage record has the fields of each administrative action as data. */
 export const actionFieldsVersion = 12;
+/** A checkout whose count a `max` rule lowers draws that count from its booking. */
+export const loweredDrawsVersion = 12;
 
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
