@@ -1,15 +1,18 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { commandFields } from './commands/commands.ts';
 import { createLedger } from './create-ledger.ts';
 import type { Ledger } from './ledger.ts';
 import { LedgerAndModel } from './testing/ledger-and-model.ts';
-import { anyHash, licenseText, serverKeys } from './testing/ledger-fixture.ts';
+import { anyHash, licenseText, secretHash, serverKeys, sessionId } from './testing/ledger-fixture.ts';
 import { commandOf } from './testing/model/model-commands.ts';
 import { features } from './testing/model/model-licenses.ts';
 import { withoutIds } from './testing/model/model-replies.ts';
 import {
+  administratorStepArbitrary,
   bookingStepArbitrary,
   coveredStepArbitrary,
+  directoryStepArbitrary,
   namedStepArbitrary,
   type Step,
   sharingStepArbitrary,
@@ -63,7 +66,7 @@ class Trial extends LedgerAndModel {
     expect(this.twin.assignable(() => true)).toEqual(this.ledger.assignable(() => true));
     expect(this.twin.summary()).toEqual(this.ledger.summary());
     // I7.
-    expect(this.ledger.summary().licenseTimeMs).toBe(Math.max(before, this.atMs));
+    expect(this.ledger.summary().licenseTimeMs).toBe(command.kind === 'open' ? before : Math.max(before, this.atMs));
     this.#compareViews();
   }
 
@@ -93,13 +96,15 @@ class Trial extends LedgerAndModel {
 
 describe('the ledger against its reference model', () => {
   it.each([
-    ['any', stepArbitrary],
-    ['shared and lingering', sharingStepArbitrary],
-    ['suite and token', coveredStepArbitrary],
-    ['named', namedStepArbitrary],
-    ['booked', bookingStepArbitrary],
+    ['any seats', stepArbitrary],
+    ['shared and lingering seats', sharingStepArbitrary],
+    ['suite and token seats', coveredStepArbitrary],
+    ['named seats', namedStepArbitrary],
+    ['booked seats', bookingStepArbitrary],
+    ['directory groups', directoryStepArbitrary],
+    ['roles and sign-ins', administratorStepArbitrary],
   ])(
-    'gives the same replies, queues and state for any command sequence, with %s seats',
+    'gives the same replies, queues and state for any command sequence, with %s',
     {
       timeout: 30_000 + 1000 * runs,
     },
@@ -109,11 +114,53 @@ describe('the ledger against its reference model', () => {
           const trial = new Trial();
           for (const step of sequence) await trial.step(step);
         }),
-        // The other sequences have some bookings too.
-        { numRuns: steps === bookingStepArbitrary ? Math.ceil(runs / 4) : runs },
+        // The other sequences have some of these steps too.
+        {
+          numRuns: steps === bookingStepArbitrary || steps === administratorStepArbitrary ? Math.ceil(runs / 4) : runs,
+        },
       );
     },
   );
+
+  it('has a generator for every kind of command', () => {
+    const both = new LedgerAndModel();
+    const kinds = fc.sample(stepArbitrary, { numRuns: 2000, seed: 1 }).map((step) => commandOf(step, both).kind);
+    expect(new Set(kinds)).toEqual(new Set(Object.keys(commandFields)));
+  });
+
+  const jointBooking = { book: true, waitMs: 5000, more: [{ feature: 'b', count: 1 }] };
+  it.each([
+    ['exclude', 'a waiting booking', jointBooking, 'EXCLUDED', 'queued'],
+    ['max', 'a waiting booking', jointBooking, 'MAX_REACHED', 'queued'],
+    ['max', 'a draw', {}, 'MAX_REACHED', 'granted'],
+  ] as const)('applies %s for the address * to %s only if it has an IP address', (kind, _, request, code, outcome) => {
+    const both = new LedgerAndModel();
+    const checkout = (user: string, fields: object) => {
+      const opening = { user, host: 'h', secretHash: anyHash };
+      const first = { at: both.atMs, session: sessionId(user), seq: 1, awaited: 1, attempt: 1, epoch: 0, opening };
+      const wanted = { feature: 'g', count: 2, booking: secretHash('job'), ...fields };
+      const { result, modelReply } = both.apply({ kind: 'checkout', ...first, ...wanted });
+      expect(withoutIds(result.reply, both.keys.keyOf)).toEqual(modelReply);
+      return modelReply;
+    };
+    checkout('scheduler', { book: true });
+    const rule = {
+      line: 1,
+      feature: 'g',
+      kind,
+      by: 'address',
+      name: '*',
+      ...(kind === 'max' && { count: 1 }),
+    } as const;
+    both.apply({
+      kind: 'policy',
+      at: both.atMs,
+      text: 'policy',
+      document: { groups: {}, hostGroups: {}, rules: [rule] },
+    });
+    expect(checkout('remote', { ...request, address: '10.1.2.3' })).toMatchObject({ denial: { code } });
+    expect(checkout('local', { ...request, address: '/run/lic.sock' }).kind).toBe(outcome);
+  });
 
   it('refuses an action by the admin.token of a server that a reload has just replaced', () => {
     const both = new LedgerAndModel();

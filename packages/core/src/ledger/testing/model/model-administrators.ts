@@ -1,16 +1,60 @@
-import type { ActCommand, AdminCommand } from '../../commands/commands.ts';
+import type {
+  ActCommand,
+  AdminCommand,
+  NoticeCommand,
+  SignInCommand,
+  SignOutCommand,
+} from '../../commands/commands.ts';
 import type { AdminRole } from '../../contract/admin-roles.ts';
+import { ledgerLimits } from '../../contract/limits.ts';
 import { type ModelReply, rejected } from './model-replies.ts';
 
 type Permission = NonNullable<AdminCommand['right']> & { readonly name: string };
 
-/** The model's administrators: those with a name, and the holders of the servers' `admin.token`. */
+/** The model's administrators: those with a name, those who have signed in, and the holders of the servers' `admin.token`. */
 export class ModelAdministrators {
   /** The identity keys in the license in force. */
   servers: readonly string[] = [];
   #permissions: readonly Permission[] = [];
   /** The last action that each server has carried out itself. */
   #ownActions: readonly NonNullable<ActCommand['own']>[] = [];
+  #signIns: readonly SignInCommand[] = [];
+  /** All sign-ins that ever succeeded. */
+  readonly #accepted: SignInCommand[] = [];
+  /** The ids of the acknowledged notices. */
+  readonly acknowledged = new Set<string>();
+
+  /** The valid sign-ins, oldest first. */
+  signInsAt(timeMs: number): readonly SignInCommand[] {
+    return this.#signIns.filter((one) => isValid(one, timeMs));
+  }
+
+  signIn(command: SignInCommand, timeMs: number): ModelReply {
+    this.#signIns = this.signInsAt(timeMs);
+    if (this.#accepted.some(({ token, tokenUntilMs }) => token === command.token && timeMs < tokenUntilMs))
+      return rejected('TOKEN_USED');
+    const keys = [...this.#permissions, ...this.#signIns].map(({ key }) => key);
+    if ([...this.servers, ...keys].includes(command.key)) return rejected('KEY_IN_USE');
+    const displaced = this.#signIns
+      .filter(({ subject }) => subject === command.subject)
+      .at(-ledgerLimits.signInsPerPersonMax);
+    this.#signIns = [...this.#signIns.filter((one) => one !== displaced), command];
+    this.#accepted.push(command);
+    return { kind: 'ok' };
+  }
+
+  signOut({ key, name }: SignOutCommand, timeMs: number): ModelReply {
+    const before = this.signInsAt(timeMs);
+    this.#signIns = before.filter((one) => one.key !== key && one.name !== name);
+    return this.#signIns.length < before.length ? { kind: 'ok' } : rejected('NOT_SIGNED_IN');
+  }
+
+  notice({ id, acknowledged }: NoticeCommand, timeMs: number): ModelReply {
+    if (acknowledged === undefined) this.acknowledged.delete(id);
+    else if (this.#roleOf(acknowledged.by, timeMs) === undefined) return rejected('UNAUTHORIZED');
+    else this.acknowledged.add(id);
+    return { kind: 'ok' };
+  }
 
   admin({ name, right }: AdminCommand, timeMs: number): ModelReply {
     const before = this.#permissions;
@@ -22,7 +66,8 @@ export class ModelAdministrators {
     // The last valid admin must stay, and so must the last admin whose role never expires.
     if ([timeMs, Number.MAX_VALUE].some((atMs) => hasAdminAt(before, atMs) && !hasAdminAt(after, atMs)))
       return rejected('LAST_ADMINISTRATOR');
-    if (others.some(({ key }) => key === right?.key)) return rejected('KEY_IN_USE');
+    // The key of an expired sign-in stays taken until the next sign-in or sign-out.
+    if ([...others, ...this.#signIns].some(({ key }) => key === right?.key)) return rejected('KEY_IN_USE');
     this.#permissions = after;
     return { kind: 'ok' };
   }
@@ -42,7 +87,7 @@ export class ModelAdministrators {
 
   #roleOf(key: string, timeMs: number): AdminRole | undefined {
     if (this.servers.includes(key)) return 'admin';
-    return this.#permissions.find((one) => one.key === key && isValid(one, timeMs))?.role;
+    return [...this.#permissions, ...this.#signIns].find((one) => one.key === key && isValid(one, timeMs))?.role;
   }
 }
 

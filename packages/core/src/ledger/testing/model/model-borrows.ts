@@ -40,10 +40,8 @@ export class ModelBorrows extends ModelCheckouts {
         client.past.set(seq, { type: 'denied', denial: why });
         return { kind: 'denied', epoch, denial: why };
       };
-      const unfit = this.unfit(ask);
+      const unfit = this.unfit(ask) ?? this.closed(ask);
       if (unfit !== null) return denied(unfit);
-      const leftMs = this.msUntilOpen();
-      if (!this.isOpen) return denied(denial('NOT_OPEN_YET', ask, { leftMs, earliestMs: this.timeMs + leftMs }));
       const pool = this.#lender(ask, command.untilMs - this.timeMs);
       if ('code' in pool) return denied(pool);
       const untilMs = Math.min(

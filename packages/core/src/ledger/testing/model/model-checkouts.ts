@@ -10,6 +10,7 @@ import { holdOf, isNamed, leaseOf, type ModelSource } from './model-terms.ts';
 /** The model's decision on a checkout: seats, a queue entry, or a denial. */
 export class ModelCheckouts extends ModelGrants {
   isOpen = true;
+  protected isYielding = false;
   recoveredAtMs: number | null = null;
   /** The license time of the first entry. */
   readonly formedAtMs = this.timeMs;
@@ -75,10 +76,8 @@ export class ModelCheckouts extends ModelGrants {
   #decide(ask: Ask, command: CheckoutCommand, mustWait: boolean): { part: Part } | { wanted: Ask } | ModelDenial {
     const { pastQueue, waitMs = 0, takeOver = false } = command;
     if ((ask.countMin ?? 1) > ask.count) return denial('INVALID_REQUEST', ask);
-    const unfit = this.unfit(ask);
+    const unfit = this.unfit(ask) ?? this.closed(ask);
     if (unfit !== null) return unfit;
-    const leftMs = this.msUntilOpen();
-    if (!this.isOpen) return denial('NOT_OPEN_YET', ask, { leftMs, earliestMs: this.timeMs + leftMs });
     const booked = ask.book === true ? takeOver && this.replaced(ask) : this.allowedDraw(ask);
     if (booked && !mustWait) return { part: booked };
     const barred = this.barred(ask) ?? this.narrowed(ask);
@@ -93,6 +92,8 @@ export class ModelCheckouts extends ModelGrants {
       const line = exceeded.find((one, at) => one !== undefined && isLarge(inForce[at]!));
       return denial('MAX_REACHED', ask, { rule: `policy line ${line}` });
     }
+    const drawn = ask.book === true ? undefined : this.allowedDraw(wanted);
+    if (drawn !== undefined) return { part: drawn };
     const open = usable.filter(
       (pool) => pastQueue === true || this.rivals(pool).length === 0 || this.#isOwnReserved(pool, wanted),
     );
@@ -113,8 +114,12 @@ export class ModelCheckouts extends ModelGrants {
     return this.usable(ask).filter((pool) => ask.book !== true || !isNamed(pool));
   }
 
-  protected msUntilOpen(): number {
-    return Math.max(0, (this.recoveredAtMs ?? this.formedAtMs) + this.longestHoldMs() - this.timeMs);
+  /** The denial while the servers grant nothing new. */
+  protected closed(ask: Ask): ModelDenial | null {
+    if (this.isYielding) return denial('OTHER_INSTANCE', ask);
+    if (this.isOpen) return null;
+    const leftMs = Math.max(0, (this.recoveredAtMs ?? this.formedAtMs) + this.longestHoldMs() - this.timeMs);
+    return denial('NOT_OPEN_YET', ask, { leftMs, earliestMs: this.timeMs + leftMs });
   }
 
   /** The current outcome of a request. */

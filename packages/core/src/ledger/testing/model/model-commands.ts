@@ -1,6 +1,8 @@
 import type { LedgerCommand, SessionOpening, SessionRequest } from '../../commands/commands.ts';
-import { adminRoles } from '../../contract/admin-roles.ts';
-import { anyHash, licenseText, secretHash, serverKeys, sessionId } from '../ledger-fixture.ts';
+import { ledgerVersions } from '../../contract/ledger-versions.ts';
+import type { Ledger } from '../../ledger.ts';
+import { anyHash, initializeCommand, licenseText, secretHash, serverKeys, sessionId } from '../ledger-fixture.ts';
+import { administratorCommandOf } from './model-administrator-commands.ts';
 import { licenses, more, policies } from './model-licenses.ts';
 import { keyOf } from './model-replies.ts';
 import { names, type Step } from './model-steps.ts';
@@ -9,6 +11,7 @@ import type { ReferenceModel } from './reference-model.ts';
 /** The current state of a random run. */
 export interface Whereabouts {
   readonly model: ReferenceModel;
+  readonly ledger: Pick<Ledger, 'usage'>;
   readonly atMs: number;
   /** The index of the newest entry. */
   readonly index: number;
@@ -178,32 +181,50 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
     case 'extendLeases':
       // With these extensions, the longer silences still fall just after the end of some hold.
       return { kind: 'extendLeases', at, byMs: 10_000 * (step.pick % 3) };
-    case 'admin': {
-      const until = step.pick % 2 === 0 ? {} : { untilMs: at + step.silentMs };
-      const right = { key: `key-${step.pick % 4}`, role: adminRoles[step.count - 1]!, ...until };
-      return { kind: 'admin', at, name: `admin-${step.who}`, ...(step.pick % 5 === 0 ? {} : { right }) };
+    case 'members':
+      return membersOf(step, at);
+    case 'admin':
+    case 'act':
+    case 'signIn':
+    case 'signOut':
+    case 'notice':
+      return administratorCommandOf(step.kind, step, at);
+    case 'open':
+      return initializeCommand([], { at });
+    case 'raiseVersion':
+      return { kind: 'raiseVersion', at, ledgerVersion: ledgerVersions.current + (step.pick % 2) };
+    case 'drain':
+      return { kind: 'drain', at, server: serverKeys[step.pick % 4] ?? 'unknown', on: step.isProper };
+    case 'sign': {
+      const { records, hash, unsigned } = whereabouts.ledger.usage();
+      const key = unsigned > 0 && step.isProper ? serverKeys[step.who]! : 'unknown';
+      return { kind: 'sign', at, signed: records, head: hash, key, signature: 'A'.repeat(86) };
     }
-    case 'act': {
-      const server = serverKeys[step.who]!;
-      return {
-        kind: 'act',
-        at,
-        by: step.pick % 5 === 0 ? server : `key-${step.pick % 4}`,
-        verb: 'drain',
-        role: adminRoles[step.count - 1]!,
-        about: '',
-        ...(step.pick % 3 === 0 ? { own: { server, id: `act-${step.pick % 2}` } } : {}),
-        ...(step.isProper ? {} : { doneMs: at }),
-      };
-    }
+    case 'yield':
+      return { kind: 'yield', at, on: step.pick % 5 === 3 };
     case 'incident':
       return { kind: 'incident', at, code: 'OTHER_INSTANCE', text: `incident ${step.pick}` };
     case 'recover':
     case 'opened':
+    case 'acceptTime':
+    case 'tick':
       return { kind: step.kind, at };
-    default:
+    case 'snapshot':
       return { kind: 'tick', at };
   }
+}
+
+function membersOf({ who, pick, count, isProper }: Step, at: number): LedgerCommand {
+  const userAt = (offset: number) => `${pick % 3 === 0 ? 'USER' : 'user'}-${(who + offset) % names.length}`;
+  const member = { user: userAt(0), ...(pick % 5 === 1 && { isDisabled: true as const, through: 'Nested' }) };
+  return {
+    kind: 'members',
+    at,
+    group: pick % 2 === 0 ? 'Design' : 'External',
+    set: pick % 7 === 6 ? [] : [member],
+    remove: pick < 7 ? [] : [userAt(count)],
+    isLast: isProper,
+  };
 }
 
 function openingOf(step: Step): SessionOpening {

@@ -79,10 +79,8 @@ export class ModelMeters extends ModelBorrows {
   }
 
   #unitsFor(ask: Ask, countMin: number): { readonly pool: ModelPool; readonly count: number } | ModelDenial {
-    const unfit = this.unfitTerms(ask, true);
+    const unfit = this.unfitTerms(ask, true) ?? this.closed(ask);
     if (unfit !== null) return unfit;
-    const leftMs = this.msUntilOpen();
-    if (!this.isOpen) return denial('NOT_OPEN_YET', ask, { leftMs, earliestMs: this.timeMs + leftMs });
     const barred = this.barred(ask);
     if (barred !== null) return barred;
     const pools = this.usable(ask);

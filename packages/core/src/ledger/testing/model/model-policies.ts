@@ -57,16 +57,44 @@ const ruleArbitrary = fc.record({
 });
 
 /** Policies of up to ten rules. No two of one kind have the same subject, because it is unspecified which would win. */
-export const policyArbitrary: fc.Arbitrary<PolicyDocument> = fc
-  .uniqueArray(ruleArbitrary, {
-    maxLength: 10,
-    selector: ({ feature, said: { kind, by, name } }) => `${kind} ${feature} ${by} ${name}`,
-  })
-  .map((rules) => ({
-    groups,
-    hostGroups,
-    rules: rules.flatMap(({ feature, said }, at) =>
-      // A reservation for `*` is not valid.
-      said.kind === 'reserve' && said.name === '*' ? [] : [{ line: at + 5, feature, ...said }],
-    ),
-  }));
+const policiesOf = (rule: fc.Arbitrary<{ feature: string; said: Said }>, minLength = 0): fc.Arbitrary<PolicyDocument> =>
+  fc
+    .uniqueArray(rule, {
+      minLength,
+      maxLength: 10,
+      selector: ({ feature, said: { kind, by, name } }) => `${kind} ${feature} ${by} ${name}`,
+    })
+    .map((rules) => ({
+      groups,
+      hostGroups,
+      rules: rules.flatMap(({ feature, said }, at) =>
+        // A reservation for `*` is not valid.
+        said.kind === 'reserve' && said.name === '*' ? [] : [{ line: at + 5, feature, ...said }],
+      ),
+    }));
+
+const withDirectory = (policy: PolicyDocument): PolicyDocument => ({
+  ...policy,
+  groups: { d: [], e: groups.e },
+  directoryGroups: { d: 'Design', e: 'External' },
+});
+
+/** Any rules, for any feature. */
+export const policyArbitrary = fc.oneof(policiesOf(ruleArbitrary), policiesOf(ruleArbitrary).map(withDirectory));
+
+const contestedRuleArbitrary = fc.record({
+  feature: fc.constantFrom('a', 'b', 'h', 't', '*', '*'),
+  said: fc
+    .tuple(
+      saidArbitrary,
+      fc.constantFrom<Pick<PolicyRule, 'by' | 'name'>>(
+        { by: 'group', name: 'd' },
+        { by: 'group', name: 'e' },
+        { by: 'address', name: '*' },
+      ),
+    )
+    .map(([said, whom]) => (said.by === undefined ? said : { ...said, ...whom })),
+});
+
+/** Many rules for a few features, whose subjects change during a session: directory groups and addresses. */
+export const directoryPolicyArbitrary = policiesOf(contestedRuleArbitrary, 5).map(withDirectory);

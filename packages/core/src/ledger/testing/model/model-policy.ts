@@ -1,6 +1,7 @@
 import type { Asker, PolicyDocument, PolicyRule, SelectorKind } from '../../../policy/document.ts';
 import type { CheckoutItem } from '../../commands/commands.ts';
 import type { GrantView } from '../../contract/views.ts';
+import { ModelDirectory } from './model-directory.ts';
 import type { Borrowed, Client, Held, Joint, Share, Waiting } from './model-records.ts';
 import { sum } from './model-terms.ts';
 
@@ -13,11 +14,14 @@ export type Ask = CheckoutItem & {
   readonly joint?: Joint | undefined;
 };
 
+const ipAddress = /^(\d+(\.\d+){3}|[\da-f]*(:[\da-f]*){2,7})$/;
+
 type Counted = Pick<Held, 'count' | 'share'>;
 
 /** The model's policy. It searches the rules linearly, and counts seats by scanning all holders. */
 export class ModelPolicy {
   policy: PolicyDocument | null = null;
+  protected readonly directory = new ModelDirectory();
   held: Held[] = [];
   /** Keyed by arrival. */
   waiting: Waiting[] = [];
@@ -38,10 +42,14 @@ export class ModelPolicy {
     return [...named, ...each];
   }
 
-  #isNamed({ by, name }: PolicyRule, asker: Asker): boolean {
+  #isNamed({ kind, by, name }: PolicyRule, asker: Asker): boolean {
     switch (by as SelectorKind) {
-      case 'group':
+      case 'group': {
+        const linked = this.policy!.directoryGroups?.[name!];
+        const rules = linked === undefined ? 'none' : this.directory.rulesFor(linked, asker.user);
+        if (rules === 'all' || (rules === 'exclusions' && kind === 'exclude')) return true;
         return this.policy!.groups[name!]!.includes(asker.user);
+      }
       case 'hostGroup':
         return this.policy!.hostGroups[name!]!.includes(asker.host);
       case 'address':
@@ -53,7 +61,8 @@ export class ModelPolicy {
 
   protected askerOf({ session, display = '', address = '' }: Pick<Ask, 'session' | 'display' | 'address'>): Asker {
     const { user, host, project = '', product = '' } = this.clients.get(session)!;
-    return { user, host, project, product, display, address };
+    // Rules know only IP addresses, so a client of another transport has none.
+    return { user, host, project, product, display, address: ipAddress.test(address) ? address : '' };
   }
 
   protected setting(kind: PolicyRule['kind'], feature: string): PolicyRule | undefined {
@@ -114,7 +123,7 @@ export class ModelPolicy {
   }
 
   /** The feature's unused reserved seats. With `ask`, only those reserved for it. */
-  protected reserved(feature: string, ask?: Ask): number {
+  reserved(feature: string, ask?: Ask): number {
     return sum(this.unusedReservations(feature, ask).map(({ unused }) => unused));
   }
 

@@ -116,6 +116,7 @@ const wheres: Partial<Record<DenialCode, (feature: string) => string>> = {
   NOT_NAMED: (name) => `license features[${name}].named`,
   CHANGES_USED: (name) => `license features[${name}].named.changesMax`,
   NOT_OPEN_YET: () => 'server opening',
+  OTHER_INSTANCE: () => 'server instance',
   INVALID_REQUEST: () => 'server request',
 };
 

@@ -1,12 +1,16 @@
 import fc from 'fast-check';
 import type { PolicyDocument } from '../../../policy/document.ts';
-import { policyArbitrary } from './model-policies.ts';
+import { adminRoles } from '../../contract/admin-roles.ts';
+import { directoryPolicyArbitrary, policyArbitrary } from './model-policies.ts';
 
 /** The clients. */
 export const names = ['p', 'q', 'r'];
 
 /** What a checkout does with one of two keys. */
 const bookingUses = [undefined, undefined, undefined, undefined, undefined, 'draw', 'book'] as const;
+
+export const administratorKinds = ['admin', 'act', 'signIn', 'signOut', 'notice'] as const;
+const triadKinds = ['open', 'raiseVersion', 'drain', 'sign', 'acceptTime', 'yield'] as const;
 
 /** The kind of a random step. Its meaning depends on the current state. */
 const kindArbitrary = fc.oneof(
@@ -21,7 +25,9 @@ const kindArbitrary = fc.oneof(
   { weight: 1, arbitrary: fc.constant('acceptBorrow' as const) },
   { weight: 3, arbitrary: fc.constant('consume' as const) },
   { weight: 2, arbitrary: fc.constant('name' as const) },
-  { weight: 2, arbitrary: fc.constantFrom('admin' as const, 'act' as const) },
+  { weight: 2, arbitrary: fc.constantFrom(...administratorKinds) },
+  { weight: 1, arbitrary: fc.constantFrom(...triadKinds) },
+  { weight: 1, arbitrary: fc.constant('members' as const) },
   {
     weight: 1,
     arbitrary: fc.constantFrom(
@@ -55,7 +61,9 @@ const stepLike = <Kind, Policy>(
     releasedAt: fc.constantFrom(undefined, '2025-12-31', '2026-01-01T00:00:00Z', '2026-03-31', '2026-04-01'),
     display: fc.constantFrom(undefined, ':0', ':0', ':1'),
     shareKey: fc.constantFrom(undefined, 'k'),
-    address: fc.constantFrom(undefined, '10.1.2.3', '10.1.9.9', '192.168.0.1'),
+    role: fc.constantFrom(...adminRoles),
+    // Not every transport has IP addresses.
+    address: fc.constantFrom(undefined, '10.1.2.3', '10.1.9.9', '192.168.0.1', '/run/lic.sock'),
     count: fc.constantFrom(1, 1, 1, 1, 2, 3),
     // A minimum above the count is invalid.
     countMin: fc.constantFrom(undefined, undefined, 1, 1, 2),
@@ -133,5 +141,15 @@ export const namedStepArbitrary = fc.oneof(
 export const bookingStepArbitrary = fc
   .tuple(stepOf(fc.constantFrom('a', 'a', 'b', 'h', 'l', 'v', 'w')), fc.constantFrom('book' as const, 'draw' as const))
   .map(([step, use]) => (step.pick % 5 === 0 ? step : { ...step, booking: use, version: undefined }));
+const stepsOfKind = <Kind>(...kinds: Kind[]) =>
+  stepLike(fc.constant('a'), { ...usual, kind: fc.constantFrom(...kinds) });
+/** Members of directory groups change while their seats are held, booked and waited for. */
+export const directoryStepArbitrary = fc.oneof(
+  { weight: 12, arbitrary: bookingStepArbitrary.filter(({ kind }) => !['policy', 'recover', 'yield'].includes(kind)) },
+  { weight: 4, arbitrary: stepsOfKind('members' as const, 'members' as const, 'assign' as const) },
+  { weight: 1, arbitrary: stepLike(fc.constant('a'), { ...drawnPolicy, policy: directoryPolicyArbitrary }) },
+);
+/** Roles, sign-ins, and the actions that need them. */
+export const administratorStepArbitrary = stepsOfKind(...administratorKinds, 'snapshot' as const);
 /** One step of a random run. */
 export type Step = typeof stepArbitrary extends fc.Arbitrary<infer S> ? S : never;

@@ -5,6 +5,9 @@ import { keyOf, withoutId } from './model-replies.ts';
 import { coveredBy, isMetered, poolsOf } from './model-terms.ts';
 import type { ReferenceModel } from './reference-model.ts';
 
+/** An asker whom no rule names. */
+const nobody = { user: '', host: '', project: '', product: '', display: '', address: '' };
+
 /** The views of the model's state. */
 export function viewsOfModel(model: ReferenceModel) {
   return {
@@ -18,6 +21,9 @@ export function viewsOfModel(model: ReferenceModel) {
     queues: featuresOf(model).map((name) => model.queueFor(name).map(({ key }) => key)),
     sessions: [...model.clients.keys()].sort(),
     inUse: poolsOf(model.features).map((pool) => (isMetered(pool) ? model.usedOf(pool) : model.inUse(pool.key))),
+    reserved: reservedFeatures(model).map((name) => model.reserved(name)),
+    signIns: model.administrators.signInsAt(model.timeMs).map(({ key, role }) => `${key} ${role}`),
+    acknowledged: [...model.administrators.acknowledged],
   };
 }
 
@@ -33,7 +39,14 @@ export function viewsOfLedger(ledger: Ledger, model: ReferenceModel, { keyOf: ke
     ),
     sessions: [...ledger.sessionIds()].sort(),
     inUse: poolsOf(model.features).map(({ key }) => pools.get(key)?.inUse),
+    reserved: reservedFeatures(model).map((name) => ledger.explainPolicy(name, nobody).keptForOthers),
+    signIns: ledger.signIns?.().map(({ key, role }) => `${key} ${role}`),
+    acknowledged: ledger.acknowledgements().map(({ id }) => id),
   };
+}
+
+function reservedFeatures({ policy }: ReferenceModel): readonly string[] {
+  return policy?.rules.flatMap(({ kind, feature }) => (kind === 'reserve' && feature !== '*' ? feature : [])) ?? [];
 }
 
 /** All features that can have a queue. */

@@ -5,6 +5,7 @@ import type {
   LedgerCommand,
   RevokeCommand,
 } from '../../commands/commands.ts';
+import { ledgerVersions } from '../../contract/ledger-versions.ts';
 import { ModelAdministrators } from './model-administrators.ts';
 import { denial } from './model-reasons.ts';
 import type { Held, Waiting } from './model-records.ts';
@@ -27,18 +28,22 @@ export type ModelCommand = Exclude<LedgerCommand, AssignCommand> | (AssignComman
  * state. It has no limits, and ends everything due at once. Ids in commands are keys.
  */
 export class ReferenceModel extends ModelRequests {
-  readonly #administrators = new ModelAdministrators();
+  readonly administrators = new ModelAdministrators();
+  #version: number;
 
   constructor(command: InitializeCommand) {
     super(featuresOf(command), Math.floor(command.at), command.settings);
     this.isOpen = command.isNew;
-    this.#administrators.servers = serversOf(command);
+    this.#version = command.ledgerVersion;
+    this.administrators.servers = serversOf(command);
   }
 
   apply(command: ModelCommand): ModelReply {
+    // A second `open` does not even advance license time.
+    if (command.kind === 'open') return rejected('FORMED_ALREADY');
     const reply = this.#run(command);
     this.trim();
-    if (this.isOpen) this.#serveOffers();
+    if (this.isOpen && !this.isYielding) this.#serveOffers();
     return reply;
   }
 
@@ -71,7 +76,7 @@ export class ReferenceModel extends ModelRequests {
     return grants[0];
   }
 
-  #run(command: ModelCommand): ModelReply {
+  #run(command: Exclude<ModelCommand, InitializeCommand>): ModelReply {
     this.timeMs = Math.max(this.timeMs, Math.floor(command.at));
     this.#passTime();
     this.trim();
@@ -96,7 +101,7 @@ export class ReferenceModel extends ModelRequests {
         const entry = this.waiting.find(({ key }) => key === command.entry);
         if (entry === undefined) return rejected('UNKNOWN_ENTRY');
         const client = this.clients.get(entry.session)!;
-        if (!this.isOpen) return rejected('NOT_OPEN_YET');
+        if (!this.isOpen || this.isYielding) return rejected('NOT_OPEN_YET');
         if (client.epoch !== command.epoch) return rejected('SUPERSEDED');
         const grant = this.#assign(entry, command.from);
         return grant === undefined ? rejected('NO_SEATS') : { kind: 'granted', epoch: client.epoch, grant };
@@ -136,7 +141,7 @@ export class ReferenceModel extends ModelRequests {
         return this.giveBack(command.borrow);
       case 'install': {
         this.features = featuresOf(command);
-        this.#administrators.servers = serversOf(command);
+        this.administrators.servers = serversOf(command);
         for (const grant of this.held) if (!this.#isLicensed(grant)) grant.ending ??= { reason: 'removed' };
         this.lingering = this.lingering.filter((one) => this.pool(one.pool) !== undefined);
         this.#passTime();
@@ -144,6 +149,11 @@ export class ReferenceModel extends ModelRequests {
       }
       case 'policy':
         this.policy = command.document;
+        this.directory.keepFor(command.document);
+        this.#passTime();
+        return { kind: 'ok' };
+      case 'members':
+        this.directory.change(command);
         this.#passTime();
         return { kind: 'ok' };
       case 'name': {
@@ -152,10 +162,20 @@ export class ReferenceModel extends ModelRequests {
         return reply;
       }
       case 'admin':
-        return this.#administrators.admin(command, this.timeMs);
+        return this.administrators.admin(command, this.timeMs);
       case 'act':
-        return this.#administrators.act(command, this.timeMs);
+        return this.administrators.act(command, this.timeMs);
+      case 'signIn':
+        return this.administrators.signIn(command, this.timeMs);
+      case 'signOut':
+        return this.administrators.signOut(command, this.timeMs);
+      case 'notice':
+        return this.administrators.notice(command, this.timeMs);
+      case 'yield':
+        this.isYielding = command.on;
+        return { kind: 'ok' };
       case 'recover':
+        this.isYielding = false;
         this.isOpen = false;
         this.recoveredAtMs = this.timeMs;
         return { kind: 'ok' };
@@ -165,9 +185,29 @@ export class ReferenceModel extends ModelRequests {
       case 'opened':
         this.isOpen = true;
         return { kind: 'ok' };
-      default:
+      case 'raiseVersion':
+        return this.#raiseVersion(command.ledgerVersion);
+      case 'drain':
+        return this.#needServer(command.server);
+      // The model has no usage record, so it judges only the signer.
+      case 'sign':
+        return this.#needServer(command.key);
+      case 'tick':
+      case 'acceptTime':
+      case 'incident':
         return { kind: 'ok' };
     }
+  }
+
+  #raiseVersion(version: number): ModelReply {
+    if (version > ledgerVersions.max) return rejected('LEDGER_VERSION');
+    if (version <= this.#version) return rejected('VERSION_IN_FORCE');
+    this.#version = version;
+    return { kind: 'ok' };
+  }
+
+  #needServer(key: string): ModelReply {
+    return this.administrators.servers.includes(key) ? { kind: 'ok' } : rejected('UNKNOWN_SERVER');
   }
 
   #isLicensed({ pool: key, as }: Held): boolean {
