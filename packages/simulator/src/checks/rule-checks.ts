@@ -10,14 +10,7 @@ import type { Fail } from './violation.ts';
 /**
  * Commands that servers may reject for reasons outside the licensing rules, such as the servers that a license names.
  */
-const administrative: ReadonlySet<LedgerCommand['kind']> = new Set([
-  'open',
-  'install',
-  'policy',
-  'drain',
-  'raiseVersion',
-  'sign',
-]);
+const administrative: ReadonlySet<LedgerCommand['kind']> = new Set(['install', 'policy', 'raiseVersion', 'sign']);
 
 /**
  * Compares the ledger with the reference model of its rules: both apply the same log, and must give the same replies

@@ -35,7 +35,7 @@ export interface ClusterServerParts {
   readonly wrapStore?: (store: LogStore, server: ClusterServer) => LogStore;
   /** The shared log; undefined: each server has the log on its own disk. */
   readonly service?: MemoryConsensusService;
-  readonly more: Pick<ServerOptions, 'failback' | 'failbackAfterMs' | 'returnMsOfClient' | 'signIn'>;
+  readonly more: Pick<ServerOptions, 'failback' | 'failbackAfterMs' | 'returnMsOfClient' | 'signIn' | 'directory'>;
 }
 
 /** The log's segment size. It is small, so that a run uses many segments. */

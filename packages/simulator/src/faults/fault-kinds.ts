@@ -58,10 +58,23 @@ export type FaultKind = (typeof faultKinds)[number];
 export const usualActions = ['revoke', 'drain', 'undrain', 'transfer', 'reload', 'timeAccept', 'repair'] as const;
 
 /**
+ * Actions about accounts. `groupPolicy`: rules for directory groups. `members`: the directory changes. `signIn`: a person
+ * signs in, acts, and may sign out. `role`: an administrator is added, removed or signed out.
+ */
+export const accountActions = ['groupPolicy', 'members', 'signIn', 'role'] as const;
+
+/** One of {@link accountActions}. */
+export type AccountAction = (typeof accountActions)[number];
+
+export function isAccountAction(kind: ActionKind): kind is AccountAction {
+  return accountActions.some((one) => one === kind);
+}
+
+/**
  * All actions of an operator. `exchange`: a license that replaces one machine. `policy`: new rules. `ask`: a read-only
  * request.
  */
-export const actionKinds = [...usualActions, 'exchange', 'policy', 'ask'] as const;
+export const actionKinds = [...usualActions, 'exchange', 'policy', 'ask', ...accountActions] as const;
 
 /** One of {@link actionKinds}. */
 export type ActionKind = (typeof actionKinds)[number];

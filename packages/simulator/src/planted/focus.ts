@@ -1,5 +1,5 @@
 import { type SeededRandom, seededRandom } from '@lic/testkit';
-import type { ActionKind, FaultKind } from '../faults/fault-kinds.ts';
+import { type ActionKind, type FaultKind, isAccountAction } from '../faults/fault-kinds.ts';
 import type { Plan } from '../simulation/plan.ts';
 import { generateSchedule, type Schedule } from '../simulation/schedule.ts';
 
@@ -11,7 +11,7 @@ export interface Focus {
   readonly everyMs?: number;
   /** How long temporary faults last, ms. Default 20 – 1500. */
   readonly lastsMs?: readonly [number, number];
-  /** The only actions of the operator. Default: whatever the seed has generated. */
+  /** The only actions of the operator. Default: whatever the seed has generated, except those about accounts. */
   readonly actions?: readonly ActionKind[];
   readonly plan?: Partial<Omit<Plan, 'raft'>>;
   readonly raft?: Plan['raft'];
@@ -53,7 +53,7 @@ export function focusedSchedule(seed: number, seconds: number, focus: Focus): Sc
           })),
     actions:
       actions === undefined
-        ? drawn.actions
+        ? drawn.actions.filter(({ kind }) => !isAccountAction(kind))
         : times(actions, actionEveryMs).map((each) => ({ ...each, kind: random.pick(actions), server: server() })),
   };
 }

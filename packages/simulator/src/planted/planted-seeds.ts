@@ -67,6 +67,7 @@ export const plantedSeeds: Readonly<Record<string, RecordedSeed>> = {
   'reservation-ignored': { seed: 1, seconds: 8, seeds: 1, promise: 'rules' },
   'waiting-not-counted': { seed: 2, seconds: 8, seeds: 2, promise: 'rules' },
   'priority-not-sorted': { seed: 2, seconds: 8, seeds: 2, promise: 'rules' },
+  'bookings-not-recounted': { seed: 2, seconds: 8, seeds: 2, promise: 'rules' },
   'policy-widens': { seed: 1, seconds: 8, seeds: 1, promise: 'rules' },
   'license-not-fetched': { seed: 1, seconds: 8, seeds: 1, promise: 'C1' },
   'clock-without-tolerance': { seed: 1, seconds: 8, seeds: 1, promise: 'C1' },

@@ -72,10 +72,26 @@ export class LogPaths {
       this.#parts.coverage.sometimes('reclaimBesideResume');
   }
 
+  #synced(group: string, { result: { events }, ledger, term }: AppliedCommand): void {
+    const { coverage } = this.#parts;
+    if (!Object.values(ledger.policy()?.document.directoryGroups ?? {}).includes(group)) return;
+    const users = new Set(
+      events.flatMap((event) => (event.kind === 'members' ? [...event.joined, ...event.left] : [])),
+    );
+    const sessions = [...ledger.sessionIds()].filter((id) => users.has(ledger.session(id)!.user));
+    const grants = sessions.flatMap((id) => ledger.grantsOf(id));
+    if (grants.some(({ booked }) => booked !== undefined)) coverage.sometimes('bookingRecounted');
+    if (sessions.some((id) => ledger.queueOf(id).length > 0)) coverage.sometimes('queueRecounted');
+    if (grants.some(({ session, checkoutSeq }) => (this.#grantedIn.get(`${session}/${checkoutSeq}`) ?? term) < term))
+      coverage.sometimes('recountedAfterFailover');
+  }
+
   applied(entry: AppliedCommand): void {
     const { coverage } = this.#parts;
     const { command, result, term } = entry;
     const { reply, events } = result;
+    coverage.sometimes(`${command.kind}Applied`);
+    if (command.kind === 'members') this.#synced(command.group, entry);
     if (reply.kind === 'refused' && reply.code === 'SUPERSEDED') coverage.sometimes('superseded');
     for (const event of events) {
       if (event.kind !== 'granted') continue;

@@ -1,8 +1,10 @@
+import { commandPaths } from './command-paths.ts';
+
 /**
  * Rare paths that are prone to bugs. Each is recognised by what servers, clients and disks do, so the product needs no
  * hook. A path that many seeds never reach is a failure of the workload.
  */
-export const rarePaths = {
+const namedPaths = {
   snapshotInPartition: 'a snapshot was installed while links were cut',
   deposedInFlight: 'a leader was deposed with entries in flight',
   twoInControl: 'a deposed leader believed for a while that it still leads',
@@ -81,6 +83,12 @@ export const rarePaths = {
   borrowExpired: 'borrowed seats came free without a return',
   drawn: 'a checkout drew seats from a booking',
   bookedFromQueue: 'a booking was served from the queue',
+  reservationRecounted: 'a sync of the directory changed how many reserved seats are unused',
+  bookingRecounted: 'a sync changed the groups of a user who had booked seats',
+  queueRecounted: 'a sync changed the groups of a user who waited in a queue',
+  recountedAfterFailover: 'a sync changed the groups of a user whose seat was granted in an earlier term',
+  excludedBySync: 'a sync denied a queued checkout',
+  tokenReplayed: 'the token of a sign-in was refused the second time',
   consumed: 'units of a metered feature were used',
   usedUp: 'too few units of a metered feature were left',
   consumptionRepeated: 'a consumption was asked for again and cost nothing more',
@@ -99,6 +107,9 @@ export const rarePaths = {
   leapPending: 'license time would have leapt, and waited',
   leapAccepted: 'an operator accepted the leap',
 } as const;
+
+/** The description of each rare path. */
+export const rarePaths: typeof namedPaths & typeof commandPaths = { ...namedPaths, ...commandPaths };
 
 /** One of {@link rarePaths}. */
 export type RarePath = keyof typeof rarePaths;

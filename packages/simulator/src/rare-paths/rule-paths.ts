@@ -35,6 +35,8 @@ export class RulePaths {
   readonly #waited = new Map<string, number>();
   /** Keyed by grant: until when its seats linger, in license time. */
   readonly #lingering = new Map<string, number>();
+  /** The unused seats of the policy's reservations after the last entry. */
+  #reserved = '';
 
   constructor(coverage: Coverage) {
     this.#coverage = coverage;
@@ -57,6 +59,9 @@ export class RulePaths {
       this.#reach('policyBesideGrants');
       if (model.isBeyondLimits()) this.#reach('policyBelowUse');
     }
+    const reserved = rules.flatMap(({ kind, feature }) => (kind === 'reserve' ? model?.reserved(feature) : [])).join();
+    if (command.kind === 'members' && reserved !== this.#reserved) this.#reach('reservationRecounted');
+    this.#reserved = reserved;
     if (reply.kind === 'queued') this.#waited.set(keyOf(reply.entry), reply.entry.count);
     for (const event of events) this.#note(event, entry, rules.length > 0 ? model : undefined);
   }
@@ -79,7 +84,8 @@ export class RulePaths {
         this.#lingering.delete(event.grant.id);
         return;
       case 'unqueued':
-        if (['EXCLUDED', 'NOT_INCLUDED'].includes(event.denial?.code ?? '')) this.#reach('excludedFromQueue');
+        if (['EXCLUDED', 'NOT_INCLUDED'].includes(event.denial?.code ?? ''))
+          this.#reach(command.kind === 'members' ? 'excludedBySync' : 'excludedFromQueue');
         return;
       case 'seatNamed': {
         const { seat, from } = event;

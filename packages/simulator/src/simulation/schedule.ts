@@ -1,6 +1,6 @@
 import { type SeededRandom, seededRandom } from '@lic/testkit';
 import * as z from 'zod';
-import { actionKinds, faultKinds } from '../faults/fault-kinds.ts';
+import { accountActions, actionKinds, faultKinds } from '../faults/fault-kinds.ts';
 import { generateHabits, generatePlan, type Plan, pickMs, planSchema, type RangeMs } from './plan.ts';
 
 const scheduledSchema = z.strictObject({
@@ -45,6 +45,11 @@ const exchangeShare = 0.2;
 const exchangeMsMax = 8_000;
 const exchangeId = 1_000_000;
 
+/** Share of the seeds with a directory and sign-ins, the time between their actions, and the number of the first. */
+const accountsShare = 0.3;
+const accountActionEvery = { minMs: 100, maxMs: 900 };
+const firstAccountActionId = 2_000_000;
+
 /**
  * Share of the seeds in which all clients together take about 2 s to reconnect, so that leases of 2 s are extended by a
  * few seconds.
@@ -78,11 +83,14 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
   };
   const { faults, faultEvery, faultLasts, actions, actionEvery } = profile;
   const forFaults = random.fork('faults');
+  const forAccounts = random.fork('accounts');
+  const hasAccounts = forAccounts.chance(accountsShare);
   const forActions = random.fork('deeds');
   return {
     seed,
     seconds,
-    plan,
+    // Syncs should meet bookings.
+    plan: hasAccounts ? { ...plan, jobs: Math.max(1, plan.jobs) } : plan,
     clients: Array.from({ length: profile.clients }, (_, at) => at + 1),
     faults: timesUntil(seconds, faults.length === 0 ? undefined : faultEvery, random.fork('fault times')).map(
       (atMs, at) => ({
@@ -104,7 +112,8 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
           server: generateServer(forActions, plan.servers),
         }),
       ),
-    ],
+      ...(hasAccounts ? generateAccountActions(forAccounts, seconds) : []),
+    ].sort((a, b) => a.atMs - b.atMs),
   };
 }
 
@@ -137,6 +146,16 @@ function generateExchange(random: SeededRandom, servers: number, seconds: number
   const atMs = Math.round(random.float() * exchangeMsMax);
   if (servers < 3 || !random.chance(exchangeShare) || atMs > seconds * 1_000) return [];
   return [{ id: exchangeId, atMs, kind: 'exchange', server: random.between(1, servers) }];
+}
+
+/** Policies come first, since nothing is synced without one. After them, half of the actions change members. */
+function generateAccountActions(random: SeededRandom, seconds: number): ScheduledAction[] {
+  return timesUntil(seconds, accountActionEvery, random.fork('times')).map((atMs, at) => ({
+    id: firstAccountActionId + at,
+    atMs,
+    kind: at < 3 ? 'groupPolicy' : random.pick([...accountActions, 'members', 'members'] as const),
+    server: 'in-control',
+  }));
 }
 
 /** Reads a schedule from the text of a file. Throws an error that says what is wrong with it, at which field. */

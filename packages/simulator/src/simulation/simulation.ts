@@ -4,12 +4,14 @@ import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type Virtu
 import { type Feature, nameServers, signFor } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import { copiesOf } from '../faults/copies.ts';
+import { isAccountAction } from '../faults/fault-kinds.ts';
 import { FaultTracker } from '../faults/fault-tracker.ts';
 import { Faults } from '../faults/faults.ts';
 import { LogPaths } from '../rare-paths/log-paths.ts';
 import { operatorPaths } from '../rare-paths/operator-paths.ts';
 import { Coverage } from '../rare-paths/rare-paths.ts';
 import { ServerPaths } from '../rare-paths/server-paths.ts';
+import { Accounts } from '../workload/accounts.ts';
 import { askable, owned } from '../workload/covering.ts';
 import { addressOf } from '../workload/identities.ts';
 import { Operator } from '../workload/operator.ts';
@@ -45,6 +47,7 @@ export class Simulation {
   readonly #checks: RunChecks;
   readonly #tracker: FaultTracker;
   readonly #faults: Faults;
+  readonly #accounts: Accounts;
   readonly #operator: Operator;
   readonly #successors: Successors;
   readonly #liveness: Liveness;
@@ -123,17 +126,20 @@ export class Simulation {
       },
     });
     const standing = (): readonly string[] => log.standing().map(({ id }) => id);
+    const pools = (): readonly Feature[] => owned(this.#features);
+    this.#accounts = new Accounts({ world, pools, fail });
     this.#operator = new Operator({
       ...tools,
       seed,
       scheduled: actions,
+      accounts: this.#accounts,
       answered: (request, outcome) => operatorPaths(coverage, request, outcome),
       actions: new OperatorActions({
         servers,
         standing,
         abandoned: () => standing().filter((id) => !checks.beliefs.isHeld(id)),
         features: () => askable(this.#features),
-        pools: () => owned(this.#features),
+        pools,
         says: plan.says,
         sign: (id, changes) =>
           signFor(
@@ -201,13 +207,14 @@ export class Simulation {
   }
 
   async #setUp(): Promise<void> {
-    const { plan, clients } = this.#schedule;
+    const { plan, clients, actions } = this.#schedule;
     const all = await nameServers(plan.servers);
     const license = await signFor(all, { features: [...plan.features, ...plan.metered, ...plan.held] });
     const parts = {
       world: this.#world,
       network: this.#network,
       plan,
+      accountOptions: actions.some(({ kind }) => isAccountAction(kind)) ? this.#accounts.serverOptions : {},
       fail: this.#checks.fail,
       note: (who: string, what: string) => this.#trace.add(who, what),
       serverPaths: this.#serverPaths,

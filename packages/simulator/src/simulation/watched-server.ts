@@ -1,4 +1,5 @@
 import { errorCode, errorMessage } from '@lic/interfaces';
+import type { ServerOptions } from '@lic/server-app';
 import type { MemoryNetwork, VirtualWorld } from '@lic/testkit';
 import type { ConsensusChecks } from '../checks/consensus-checks.ts';
 import { watchForDamage } from '../checks/store-checks.ts';
@@ -15,6 +16,7 @@ export interface WatchedServerParts {
   readonly world: VirtualWorld;
   readonly network: MemoryNetwork;
   readonly plan: Plan;
+  readonly accountOptions: Pick<ServerOptions, 'directory' | 'signIn'>;
   readonly fail: Fail;
   readonly note: (who: string, what: string) => void;
   readonly serverPaths: ServerPaths;
@@ -41,7 +43,12 @@ export function watchedServer(named: NamedServer, license: string, parts: Watche
     raft,
     syncMs: () => pickMs(random, sync),
     ...(costs === undefined ? {} : { costs }),
-    more: { failback, failbackAfterMs, ...(returnMsOfClient !== undefined && { returnMsOfClient }) },
+    more: {
+      ...parts.accountOptions,
+      failback,
+      failbackAfterMs,
+      ...(returnMsOfClient !== undefined && { returnMsOfClient }),
+    },
     wrapStore: (store, booted) => {
       const watched = serverPaths.watchStore(store, booted);
       return watchForDamage(watched, { server: booted.name, disk: booted.disk, fail });

@@ -30,6 +30,8 @@ const otherHosts: readonly (readonly [host: RegExp, net: number])[] = [
   [/^traveller-(\d+)\.(\d+)$/, 2],
   [/^consumer-(\d+)\.(\d+)$/, 3],
   [/^drafter-(\d+)()$/, 4],
+  // The third job has no IP address, like a client on a Unix socket.
+  [/^job-([12])()(?:-scheduler-.)?$/, 5],
 ];
 
 /** The address of a host that requests seats; undefined for others. Every third client has an IPv6 address. */

@@ -3,7 +3,7 @@ import type { AdminRequest } from '@lic/protocol';
 import type { SeededRandom } from '@lic/testkit';
 import { type Feature, keyPair, type LicenseChanges, nextVendor } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
-import type { ActionKind } from '../faults/fault-kinds.ts';
+import type { AccountAction, ActionKind } from '../faults/fault-kinds.ts';
 import { generateFeatures } from '../simulation/plan.ts';
 import { type Attribute, displays, generateUse, identityOf } from './identities.ts';
 import { generatePolicy } from './policies.ts';
@@ -54,7 +54,7 @@ export class OperatorActions {
   }
 
   /** Undefined: there is nothing to do. */
-  async requestOf(kind: ActionKind, details: ActionDetails): Promise<AdminRequest | undefined> {
+  async requestOf(kind: Exclude<ActionKind, AccountAction>, details: ActionDetails): Promise<AdminRequest | undefined> {
     const { id, server, random } = details;
     switch (kind) {
       case 'revoke':

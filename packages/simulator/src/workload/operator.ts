@@ -1,4 +1,4 @@
-import { connectTo } from '@lic/client';
+import { type AdminResult, connectTo } from '@lic/client';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { type MemoryNetwork, seededRandom, type VirtualRuntime, type VirtualWorld } from '@lic/testkit';
@@ -6,9 +6,10 @@ import type { Fail } from '../checks/violation.ts';
 import { vendorKeys } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import { leaderOf } from '../faults/fault.ts';
-import type { ActionKind } from '../faults/fault-kinds.ts';
+import { type ActionKind, isAccountAction } from '../faults/fault-kinds.ts';
 import type { ScheduledAction } from '../simulation/schedule.ts';
 import { sleep } from '../simulation/sleep.ts';
+import type { Accounts } from './accounts.ts';
 import type { OperatorActions } from './operator-actions.ts';
 import { noPolicy } from './policies.ts';
 
@@ -21,6 +22,7 @@ export interface OperatorParts {
   readonly note: (who: string, what: string) => void;
   readonly fail: Fail;
   readonly actions: OperatorActions;
+  readonly accounts: Accounts;
   /** Called with each request and its outcome: `done`, or an error code. */
   readonly answered: (request: AdminRequest, outcome: string) => void;
 }
@@ -30,6 +32,8 @@ interface Question {
   readonly request: AdminRequest;
   readonly asked: ClusterServer;
   readonly what: string;
+  /** Default: the server's `admin.token`. Null: none. */
+  readonly secret?: string | null | undefined;
 }
 
 const host = 'operator';
@@ -99,31 +103,27 @@ export class Operator {
 
   async #do(action: ScheduledAction): Promise<void> {
     this.#inFlight++;
-    const question = await this.#questionOf(action);
-    if (question !== undefined && (await this.#ask(question)))
-      this.counts.set(action.kind, (this.counts.get(action.kind) ?? 0) + 1);
+    if (await this.#carryOut(action)) this.counts.set(action.kind, (this.counts.get(action.kind) ?? 0) + 1);
     this.#inFlight--;
   }
 
-  async #questionOf({ id, kind, server: drawn }: ScheduledAction): Promise<Question | undefined> {
+  /** Returns whether the action succeeded. */
+  async #carryOut({ id, kind, server: drawn }: ScheduledAction): Promise<boolean> {
     const { servers, seed } = this.#parts;
     const random = seededRandom(seed).fork(`deed/${id}`);
     const named = drawn === 'in-control' ? leaderOf(servers) : servers.find(({ rank }) => rank === drawn);
     const server = named ?? random.pick(servers);
+    const ask = (request: AdminRequest, secret?: string | null) => {
+      const asked = random.pick(servers);
+      return this.#ask({ request, asked, secret, what: `${JSON.stringify(briefOf(request, id))} at ${asked.name}` });
+    };
+    if (isAccountAction(kind)) return this.#parts.accounts.do(kind, { id, random, ask });
     const request = await this.#actions.requestOf(kind, { id, server, random });
-    if (request === undefined) return undefined;
-    const asked = random.pick(servers);
-    const brief =
-      'license' in request
-        ? { ...request, license: `license-${id}` }
-        : 'text' in request
-          ? { ...request, text: `policy-${id}` }
-          : request;
-    return { request, asked, what: `${JSON.stringify(brief)} at ${asked.name}` };
+    return request !== undefined && (await ask(request)) !== undefined;
   }
 
-  /** Returns whether the request succeeded. */
-  async #ask({ request, asked, what }: Question): Promise<boolean> {
+  /** Undefined if the request failed. */
+  async #ask({ request, asked, what, secret = asked.adminToken }: Question): Promise<AdminResult | undefined> {
     const { network, note, fail } = this.#parts;
     try {
       const connection = await connectTo(asked.address, {
@@ -132,10 +132,10 @@ export class Operator {
         runtime: this.#runtime,
       });
       try {
-        const { message } = await connection.admin(request, asked.adminToken);
-        note(host, `${what}: ${message}`);
+        const answer = await connection.admin(request, secret ?? undefined);
+        note(host, `${what}: ${answer.message}`);
         this.#parts.answered(request, 'done');
-        return true;
+        return answer;
       } finally {
         connection.close();
       }
@@ -144,9 +144,15 @@ export class Operator {
       note(host, `${what}: ${code}`);
       this.#parts.answered(request, code);
       if (code === 'INTERNAL') fail('bug', `${what}: ${errorMessage(error)}`);
-      return false;
+      return undefined;
     }
   }
+}
+
+/** The request without its long texts, for the trace. */
+function briefOf(request: AdminRequest, id: number): object {
+  if ('license' in request) return { ...request, license: `license-${id}` };
+  return 'text' in request ? { ...request, text: `policy-${id}` } : request;
 }
 
 /** The codes of an error: its own, and the request's failure reason. */

@@ -1,6 +1,7 @@
 import type { SeededRandom } from '@lic/testkit';
 import { countedSeats, type Feature } from '../cluster/cluster-license.ts';
 import { addressOf, displays, productNames, projects } from './identities.ts';
+import { directoryGroups } from './simulated-directory.ts';
 
 /** The clients that rules may name, and their first successors. */
 const named = [1, 2, 3, 4, 5, 6].flatMap((slot) => [`client-${slot}`, `client-${slot}.2`]);
@@ -41,6 +42,29 @@ export function generatePolicy(random: SeededRandom, features: readonly Feature[
   if (random.chance(shares.every)) drawn.push(...generateRules(random, "'*'", features));
   if (random.chance(shares.unknown)) drawn.push('  compair:', '    idle: 1s');
   return [...lines, ...(drawn.length > 0 ? ['features:', ...drawn] : [])].join('\n');
+}
+
+/** Generates a policy whose rules are for directory groups, with a reservation of each feature. */
+export function generateGroupPolicy(random: SeededRandom, features: readonly Feature[]): string {
+  const rules = [...new Set(features.map(({ name }) => name))].flatMap((name) => {
+    const favored = random.pick(directoryGroups);
+    const others = directoryGroups.filter((group) => group !== favored).map((group) => `group: ${group}`);
+    const whom = [`group: ${favored}`];
+    const isLimitable = of(features, name).some((feature) => countedSeats(feature) > 1);
+    return [
+      `  ${name}:`,
+      ...list('reserve', whom, () => ', count: 1'),
+      ...(random.chance(shares.priority) ? list('priority', whom, () => ', level: 1') : []),
+      ...random.pick([
+        [],
+        list('exclude', others),
+        list('include', whom),
+        isLimitable ? list('max', others, () => ', count: 1') : [],
+      ]),
+    ];
+  });
+  const groups = directoryGroups.map((name) => `  ${name}: { directory: ${name} }`);
+  return [noPolicy, 'groups:', ...groups, 'features:', ...rules].join('\n');
 }
 
 /** Generates the rules of one feature, or those for all features. */

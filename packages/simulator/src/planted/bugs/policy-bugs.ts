@@ -87,6 +87,23 @@ export const policyBugs: readonly PlantedBug[] = [
     patches: [{ file: `${ledger}/terms/group-queues.ts`, find: '.sort(compareQueued)', replace: '' }],
   },
   {
+    name: 'bookings-not-recounted',
+    what: 'A sync of the directory leaves booked seats in the reservations and limits of their former groups.',
+    breaks: ['rules'],
+    focus: {
+      faults: [],
+      actions: ['groupPolicy', 'members', 'members'],
+      plan: { ...busy, grantsPerClient: 1, jobs: 3 },
+    },
+    patches: [
+      {
+        file: `${ledger}/apply/members-command.ts`,
+        find: '...countedGrants(state),',
+        replace: '...[...countedGrants(state)].filter(({ booked }) => !booked),',
+      },
+    ],
+  },
+  {
     name: 'policy-widens',
     what: "A policy's limit of the overdraft is mistaken for additional seats.",
     breaks: ['rules'],

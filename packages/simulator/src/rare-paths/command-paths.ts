@@ -1,0 +1,21 @@
+import type { LedgerCommand } from '@lic/core';
+import { commandFields } from '../../../core/src/ledger/commands/commands.ts';
+
+/**
+ * Commands that need what no schedule has: a lost quorum of disks, a second triad, or servers of different versions.
+ * The ledger's random runs generate them.
+ */
+const unsimulated: ReadonlySet<string> = new Set<LedgerCommand['kind']>([
+  'recover',
+  'acceptBorrow',
+  'yield',
+  'incident',
+  'raiseVersion',
+]);
+
+/** A rare path for each other kind of command, so that a kind without a generator fails a long search. */
+export const commandPaths: Readonly<Record<`${string}Applied`, string>> = Object.fromEntries(
+  Object.keys(commandFields)
+    .filter((kind) => !unsimulated.has(kind))
+    .map((kind) => [`${kind}Applied`, `the ledger applied the command "${kind}"`]),
+);
