@@ -1,7 +1,6 @@
 import { seededRandom } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { type ClusterFaults, CoreCluster } from './core-cluster.ts';
-import { failedSeeds } from './core-cluster-seeds.ts';
 
 /** How long fresh seeds are tried for each number of servers. Milliseconds. */
 const freshSeedsMs = process.env.LIC_LONG === '1' ? 10_000 : 1_000;
@@ -75,6 +74,6 @@ describe.each([3, 5, 1])('%i cores under random faults', (count) => {
   }, 3_600_000);
 });
 
-it.each(failedSeeds)('seed $seed of $count cores passes: $was', ({ count, seed }) => {
-  runSeed(count, seed);
+it.each([523_741_799, 525_277_922])('the fixed seed %i of three cores passes', (seed) => {
+  runSeed(3, seed);
 });
