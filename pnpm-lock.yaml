@@ -329,9 +329,6 @@ importers:
       '@lic/support':
         specifier: workspace:*
         version: link:../support
-      '@lic/testkit':
-        specifier: workspace:*
-        version: link:../../packages/testkit
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp

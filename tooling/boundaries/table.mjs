@@ -52,7 +52,6 @@ export const mayImport = {
     'packages/interfaces',
     'packages/protocol',
     'packages/runtime',
-    'packages/testkit',
     'packages/transport-tcp',
     'packages/transport-ws',
   ],
