@@ -17,12 +17,11 @@ const endToEnd = [
 ];
 const endToEndFiles = endToEnd.map((directory) => `${directory}/*.test.ts`);
 
-/** These build and install the whole repository. Servers of concurrent tests would miss their election timeouts. */
+/** These run compilers or install the repository. Servers of concurrent tests would miss their election timeouts. */
 const installations = [
   'apps/server/e2e/{installed,operations}/*.long.test.ts',
-  'apps/server/e2e/bindings.long.test.ts',
-  'apps/server/e2e/python-package.long.test.ts',
-  'apps/server/e2e/c/*.long.test.ts',
+  'apps/server/e2e/{bindings,python-package}.ci.test.ts',
+  'apps/server/e2e/c/*.ci.test.ts',
 ];
 
 /** These run servers under a measured load, so no other test may run at the same time. */
@@ -36,13 +35,16 @@ const floods = [
 const { NODE_EXTRA_CA_CERTS } = process.env;
 const registryCertificates = NODE_EXTRA_CA_CERTS === undefined ? {} : { NODE_EXTRA_CA_CERTS };
 
-const isLong = process.env.LIC_LONG === '1';
+/** `npm run test:ci` and `npm run test:long` select their files themselves: see `tooling/vitest/runs.mjs`. */
+const isShort = process.env.LIC_LONG !== '1' && process.env.LIC_ALL_FILES !== '1';
 
-/** Only `npm run test:long` runs the `*.long.test.ts` files. */
-const exclude = [...configDefaults.exclude, ...(isLong ? [] : ['**/*.long.test.ts'])];
+const exclude = [...configDefaults.exclude, ...(isShort ? ['**/*.{ci,long}.test.ts'] : [])];
 
-/** Hooks of long tests build the whole repository. */
-const hangMs = isLong ? 360_000 : 120_000;
+/** Hooks of the other tests run compilers, or build the whole repository. */
+const hangMs = isShort ? 120_000 : 360_000;
+
+/** Some tests wait for sockets or processes, so one more worker keeps all CPUs busy. */
+const workers = availableParallelism() + 1;
 
 /** The package whose `test` script runs, such as `packages/core/`. Empty at the root, where all tests run. */
 const scope = `${relative(import.meta.dirname, process.cwd()).replaceAll(sep, '/')}/`.replace(/^\/$/, '');
@@ -87,23 +89,24 @@ export default defineConfig({
     // Tests keep no state between files, so files can share a process. Importing everything for each file would double
     // the time.
     isolate: false,
+    setupFiles: [join(import.meta.dirname, 'tooling/vitest/seeds.ts')],
+    // Simulations allocate many short-lived objects, and no CPU is free for the collector's threads.
+    execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64', '--single-threaded-gc'],
     // All projects and the next run share the transformed sources.
     experimental: { fsModuleCache: true },
     // The timeout is only for tests that hang, so it is long enough for a busy machine. A search with LIC_RUNS has no
     // limit.
     testTimeout: process.env.LIC_RUNS === undefined ? 120_000 : 0,
     hookTimeout: hangMs,
-    projects: [
-      // Five workers are quicker, and three make timeouts less likely where time matters less.
-      group('end-to-end', 0, isLong || process.env.LIC_CI === '1' ? 3 : 5, endToEndFiles, [
-        ...installations,
-        ...floods,
-      ]),
-      // Some of these wait for sockets or processes, so one more worker keeps all CPUs busy.
-      group('unit', 1, availableParallelism() + 1, ['**/*.test.ts'], [...endToEnd, ...floods]),
-      group('installations', 2, 3, installations, floods, registryCertificates),
-      group('floods', 3, 1, floods, []),
-    ],
+    // Each worker has to load and compile the sources, so the short tests are one group.
+    projects: isShort
+      ? [group('short', 0, workers, ['**/*.test.ts'], [])]
+      : [
+          group('end-to-end', 0, 3, endToEndFiles, [...installations, ...floods]),
+          group('unit', 1, workers, ['**/*.test.ts'], [...endToEnd, ...floods]),
+          group('installations', 2, 3, installations, floods, registryCertificates),
+          group('floods', 3, 1, floods, []),
+        ],
     coverage: { provider: 'v8', include: ['packages/*/src/**', 'apps/*/src/**'], exclude: testFileGlobs },
   },
 });

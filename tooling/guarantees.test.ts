@@ -27,7 +27,7 @@ function wrongCitations(pattern: RegExp, isWrong: (found: string) => boolean): r
 
 it('every guarantee names a test of `npm test` that proves it', () => {
   expect(rules.size).toBeGreaterThan(9);
-  const unproved = [...rules].filter(([, section]) => !/\]\([^)]+(?<!\.long)\.test\.ts\)/.test(section));
+  const unproved = [...rules].filter(([, section]) => !/\]\([^)]+(?<!\.long|\.ci)\.test\.ts\)/.test(section));
   expect(unproved.map(([rule]) => rule)).toEqual([]);
 });
 

@@ -66,50 +66,30 @@ const conformance = async (...args) => {
 const notBuilt = { passed: 0, failed: [{ name: 'the build: its output is above', message: '' }], skipped: [] };
 
 /**
- * Runs all checks, and then all tests: running both at once could make the tests' servers time out.
+ * A command that builds, runs tests, and prints their outcome.
  *
- * @returns {Promise<Outcome>}
+ * @param {string} name
+ * @param {'ciRun' | 'longRun'} [run] Without it, the arguments are passed to vitest, which runs the short tests.
+ * @returns {(...args: string[]) => Promise<number>}
  */
-const checkAndTest = async () => {
-  const { runChecks } = await import('./checks.mjs');
-  const { runTests } = await import('./vitest/tests.mjs');
-  if ((await bundle()) !== 0) return notBuilt;
-  const checks = await runChecks([]);
-  const outcome = await runTests([]);
-  return { ...outcome, failed: [...checks, ...outcome.failed] };
-};
-
-/** @param {readonly string[]} args @returns {Promise<Outcome>} */
-const testLong = async (args) => {
-  const { runLongTests } = await import('./vitest/tests.mjs');
-  return (await bundle()) === 0 ? runLongTests(args) : notBuilt;
-};
-
-/** Prints the outcome of each command, and returns the exit code. @param {Record<string, Outcome>} outcomes */
-const report = async (outcomes) => {
-  const { summary } = await import('./vitest/tests.mjs');
-  for (const [name, outcome] of Object.entries(outcomes)) console.log(`\n${summary(name, outcome)}`);
-  // The end of a long log must name all failures.
-  const failures = Object.values(outcomes).flatMap(({ failed }) => failed);
-  if (failures.length > 1) console.log(`\n${failures.map(({ name }) => `FAILED ${name}`).join('\n')}`);
-  return Object.values(outcomes).every(({ passed, failed }) => failed.length === 0 && passed > 0) ? 0 : 1;
-};
+const testing =
+  (name, run) =>
+  async (...args) => {
+    const { runVitest, summary } = await import('./vitest/tests.mjs');
+    const runs = await import('./vitest/runs.mjs');
+    const test = () => (run === undefined ? runVitest(args) : runs.runParts(runs[run], args));
+    const outcome = (await bundle()) === 0 ? await test() : notBuilt;
+    console.log(`\n${summary(name, outcome)}`);
+    // The end of a long log must name all failures.
+    if (outcome.failed.length > 1) console.log(`\n${outcome.failed.map((one) => `FAILED ${one.name}`).join('\n')}`);
+    return outcome.failed.length === 0 && outcome.passed > 0 ? 0 : 1;
+  };
 
 /** Runs the named checks, or all of them. @param {readonly string[]} names */
 const check = async (...names) => {
   const { runChecks } = await import('./checks.mjs');
   const needsBundles = names.length === 0 || names.includes('packaging');
   return (needsBundles && (await bundle()) !== 0) || (await runChecks(names)).length > 0 ? 1 : 0;
-};
-
-/**
- * Passes the arguments to vitest. Without arguments, runs all tests but the long ones.
- *
- * @param {readonly string[]} args
- */
-const test = async (...args) => {
-  const { runTests } = await import('./vitest/tests.mjs');
-  return report({ 'npm test': (await bundle()) === 0 ? await runTests(args) : notBuilt });
 };
 
 /**
@@ -143,9 +123,9 @@ const artifact =
 /** @type {Record<string, (...args: string[]) => Promise<number>>} */
 const commands = {
   start,
-  test,
-  'test:long': async (...args) => report({ 'npm run test:long': await testLong(args) }),
-  ci: async () => report({ 'npm test': await checkAndTest(), 'npm run test:long': await testLong([]) }),
+  test: testing('npm test'),
+  'test:ci': testing('npm run test:ci', 'ciRun'),
+  'test:long': testing('npm run test:long', 'longRun'),
   // One compiler process writes the declarations in half the time that the packages' `typecheck` tasks take.
   build: async (...args) => (await turbo('build', ...args)) || check('types'),
   bundle,

@@ -33,7 +33,7 @@ const condaProgram = ({ title, spec, command, platform, directory = platform ===
 /** Node for Windows, with npm: for `lic.exe` and the tests under Wine. Node 26 crashes under Debian 12's Wine. */
 export const windowsNode = condaProgram({
   title: 'Node 22 for Windows',
-  spec: 'nodejs=22',
+  spec: 'nodejs=22.22.2',
   command: 'node.exe',
   platform: 'win-64',
 });
@@ -41,7 +41,7 @@ export const windowsNode = condaProgram({
 /** OpenSSL for Windows, with its headers: for the C client. */
 export const windowsOpenssl = condaProgram({
   title: 'OpenSSL 3 for Windows',
-  spec: 'openssl=3',
+  spec: 'openssl=3.6.4',
   command: 'openssl.exe',
   platform: 'win-64',
   directory: 'Library/bin',
@@ -57,10 +57,10 @@ export const javaLinters = condaProgram({
 /** Builds and checks the binding for .NET. */
 export const dotnetSdk = condaProgram({
   title: 'the .NET SDK',
-  spec: 'dotnet-sdk=10.0',
+  spec: 'dotnet-sdk=10.0.401',
   command: 'dotnet',
   directory: 'lib/dotnet',
 });
 
 /** Checks the workflow for GitHub Actions. */
-export const actionlint = condaProgram({ title: 'actionlint', spec: 'actionlint', command: 'actionlint' });
+export const actionlint = condaProgram({ title: 'actionlint', spec: 'actionlint=1.7.12', command: 'actionlint' });

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 
 /** The newest major version of Node that is tested. */
 export const newestNodeMajor = 26;
+const version = `${newestNodeMajor}.15.1`;
 
 /** It has the official build. That of conda-forge can't be made a single executable. */
 const name = `node-${process.platform}-${process.arch}`;
@@ -24,7 +25,7 @@ export const installNewestNode = () => {
   if (missingNewestNode() === '') return;
   console.error(`Installing Node ${newestNodeMajor}`);
   const args = ['install', '--prefix', prefix, '--ignore-scripts', '--no-audit', '--no-fund'];
-  spawnSync('npm', [...args, `${name}@${newestNodeMajor}`], { stdio: ['ignore', 'ignore', 'inherit'] });
+  spawnSync('npm', [...args, `${name}@${version}`], { stdio: ['ignore', 'ignore', 'inherit'] });
   if (missingNewestNode() !== '') console.error(`Installing Node ${newestNodeMajor} failed.`);
 };
 

@@ -1,14 +1,13 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
-import { missingNewerEtcd, newerEtcdDirectory } from '../ci/newer-etcd.mjs';
-import { missingNewestNode, newestNodeDirectory, newestNodeMajor } from '../ci/newest-node.mjs';
-import { attach, root } from '../process.mjs';
+import { join } from 'node:path';
+import { attach } from '../process.mjs';
 
 /** @typedef {import('./outcome-reporter.ts').Outcome} Outcome */
 /** @typedef {import('./outcome-reporter.ts').Failure} Failure */
 
-const isCi = process.env.LIC_CI === '1';
+/** Whether every program that tests need must be installed. */
+export const isCi = process.env.LIC_CI === '1';
 
 /**
  * Turns invalid skips into failures. A skip must give its reason. In CI (LIC_CI) every program is installed, so a skip
@@ -32,52 +31,6 @@ export const failInvalidSkips = ({ passed, failed, skipped }, { ci, filtered }) 
   };
 };
 
-/** Tests that depend on Node's crypto, sockets, HTTP, TLS, timers and child processes, and one whole triad. */
-const testsOnNewestNode = [
-  'packages/runtime',
-  'packages/core/src/crypto',
-  'packages/sockets/src/node',
-  'packages/transport-tcp',
-  'packages/transport-ws',
-  'packages/client/src/client.test.ts',
-  'apps/server/src/daemon/usage-process.test.ts',
-  'apps/server/e2e/http.test.ts',
-  'apps/server/e2e/triad.test.ts',
-];
-
-/** The floods that depend most on Node, all floods at once, and the Debian package's executable. */
-const longTestsOnNewestNode = [
-  'apps/server/e2e/flood.long.test.ts',
-  'apps/server/e2e/installed/debian.long.test.ts',
-  '--testNamePattern=checkouts: (pipelined|uploads|ws|all kinds)|has one executable',
-];
-
-/** Tests that depend on etcd's version: its error format and its permissions. */
-const testsOnNewerEtcd = ['packages/consensus-etcd/src/gateway'];
-
-/**
- * Lists the test files under a directory. A recursive `readdir` would follow the links in `node_modules`, which form
- * cycles.
- *
- * @param {string} directory Relative to the root.
- * @returns {string[]}
- */
-const testFilesUnder = (directory) =>
-  readdirSync(join(root, directory), { withFileTypes: true }).flatMap((entry) => {
-    const path = join(directory, entry.name);
-    if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : testFilesUnder(path);
-    return path.endsWith('.test.ts') ? [path] : [];
-  });
-
-/** The test files that search longer with LIC_LONG, or run only with it. */
-export const longTests = () =>
-  ['packages', 'apps', 'labs', 'tooling']
-    .flatMap(testFilesUnder)
-    .filter(
-      (path) =>
-        path.endsWith('.long.test.ts') || readFileSync(join(root, path), 'utf8').includes('process.env.LIC_LONG'),
-    );
-
 /**
  * Runs vitest and returns its outcome.
  *
@@ -85,7 +38,7 @@ export const longTests = () =>
  * @param {{ node?: string; env?: Record<string, string> }} [on] The Node binary, and additional environment variables.
  * @returns {Promise<Outcome>}
  */
-const runVitest = async (args, { node = process.execPath, env = {} } = {}) => {
+export const runVitest = async (args, { node = process.execPath, env = {} } = {}) => {
   const directory = mkdtempSync(join(tmpdir(), 'lic-tests-'));
   const file = join(directory, 'outcome.json');
   const reporters = ['--reporter=default', '--reporter=./tooling/vitest/outcome-reporter.ts'];
@@ -94,7 +47,8 @@ const runVitest = async (args, { node = process.execPath, env = {} } = {}) => {
       LIC_OUTCOME: file,
       ...env,
     });
-    const outcome = failInvalidSkips(JSON.parse(readFileSync(file, 'utf8')), { ci: isCi, filtered: args.length > 0 });
+    const filtered = args.some((arg) => /^(-t|--test-?name-?pattern)|:\d+$/i.test(arg));
+    const outcome = failInvalidSkips(JSON.parse(readFileSync(file, 'utf8')), { ci: isCi, filtered });
     // Vitest can fail although no test did.
     return code !== 0 && outcome.failed.length === 0
       ? { ...outcome, failed: [{ name: `vitest exited with ${code}`, message: '' }] }
@@ -104,58 +58,6 @@ const runVitest = async (args, { node = process.execPath, env = {} } = {}) => {
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
-};
-
-/**
- * Runs some tests again on a newer version of a program.
- *
- * @param {string} what
- * @param {string} reason Why the tests can't run here. Empty if they can.
- * @param {Parameters<typeof runVitest>} run
- */
-const runAgain = async (what, reason, run) => {
-  const name = `the tests on ${what}`;
-  if (reason !== '')
-    return failInvalidSkips({ passed: 0, failed: [], skipped: [{ name, reason }] }, { ci: isCi, filtered: false });
-  console.log(`\nRunning some tests again on ${what}`);
-  const outcome = await runVitest(...run);
-  return { ...outcome, failed: outcome.failed.map((test) => ({ ...test, name: `${what}: ${test.name}` })) };
-};
-
-/** The PATH with this directory first. @param {string} directory */
-const pathWith = (directory) => [directory, process.env.PATH].join(delimiter);
-
-/** @param {readonly string[]} args @param {Record<string, string>} [env] */
-const runOnNewestNode = (args, env) =>
-  runAgain(`Node ${newestNodeMajor}`, missingNewestNode(), [
-    args,
-    { node: join(newestNodeDirectory, 'node'), env: { ...env, PATH: pathWith(newestNodeDirectory) } },
-  ]);
-
-/** Runs all tests, or those that `args` select. @param {readonly string[]} args */
-export const runTests = (args) => runVitest(args);
-
-/**
- * Runs the long searches, and some tests on the newest Node and a newer etcd. With `args`, runs only the selected
- * searches.
- *
- * @param {readonly string[]} args
- * @returns {Promise<Outcome>}
- */
-export const runLongTests = async (args) => {
-  const env = { LIC_LONG: '1' };
-  if (args.length > 0) return runVitest(args, { env });
-  const outcomes = [
-    await runVitest(longTests(), { env }),
-    await runOnNewestNode(testsOnNewestNode),
-    await runOnNewestNode(longTestsOnNewestNode, env),
-    await runAgain('etcd 3.5', missingNewerEtcd(), [testsOnNewerEtcd, { env: { PATH: pathWith(newerEtcdDirectory) } }]),
-  ];
-  return {
-    passed: outcomes.reduce((sum, { passed }) => sum + passed, 0),
-    failed: outcomes.flatMap(({ failed }) => failed),
-    skipped: outcomes.flatMap(({ skipped }) => skipped),
-  };
 };
 
 /** Only the end of a failure's message is printed, because a program's output ends with the reason. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failInvalidSkips, longTests, summary } from './tests.mjs';
+import { failInvalidSkips, summary } from './tests.mjs';
 
 const everything = { ci: false, filtered: false };
 const aTest = { name: 'core: a test', message: 'expected 1 to be 2' };
@@ -46,12 +46,4 @@ test('in CI every program is installed, so a skip for a missing program is a fai
     failed,
     skipped: [],
   });
-});
-
-test('the long tests are found without following the links between packages', () => {
-  const paths = longTests().map((path) => path.replaceAll('\\', '/'));
-  expect(paths).toContain('apps/server/e2e/flood.long.test.ts');
-  expect(paths).toContain('packages/simulator/src/seeds/seeds.test.ts');
-  expect(paths).not.toContain('packages/client/src/client.test.ts');
-  expect(paths.filter((path) => path.includes('node_modules'))).toEqual([]);
 });

@@ -112,7 +112,9 @@ it('passes signals on, and the seat outlives the leader', { timeout }, async () 
   await held(0);
 });
 
-it('leaves Ctrl-C to the terminal, which sends it once, and ends a loop of programs', { timeout }, async () => {
+it('leaves Ctrl-C to the terminal, which sends it once, and ends a loop of programs', { timeout }, async ({ skip }) => {
+  // The `script` of macOS has other options.
+  skip(spawnSync('script', ['-qec', 'bash -c true', '/dev/null']).status !== 0, 'needs bash, and script of util-linux');
   const program = `trap "echo INT; trap - INT; kill -INT \\$\\$" INT; echo ready; while :; do sleep 0.05; done`;
   const loop = `for i in 1 2; do '${process.execPath}' '${lic}' run --feature build -- sh -c '${program}'; done; echo went on`;
   // Runs a command in its own pseudo-terminal.

@@ -19,7 +19,7 @@ it('the JavaScript client passes the quick scenarios against fake servers', asyn
   expect(summary(clients, results)).toBe(`JavaScript: ${quick.length} passed, 0 failed`);
 });
 
-it.for(registeredClients())('the client for $name is in the table that the long tests check', (client, { skip }) => {
+it.for(registeredClients())('the client for $name is in the table that CI checks', (client, { skip }) => {
   if (client.missing !== '') skip(client.missing);
   expect(/^\| Capability \|.*/m.exec(page('product/clients.md'))?.[0]).toContain(`| ${client.name} |`);
 });

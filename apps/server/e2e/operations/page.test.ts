@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { blocks, spans } from './page.ts';
 
 const tests = [
-  ...readdirSync(import.meta.dirname).filter((file) => file.endsWith('.long.test.ts')),
+  ...readdirSync(import.meta.dirname).filter((file) => /\.(ci|long)\.test\.ts$/.test(file)),
   'site.ts',
   '../installed/artifacts.ts',
 ]

@@ -8,7 +8,7 @@ const buildMsMax = 180_000;
 /** Defines the tests of one release; `version` gives it within a test. */
 type DefineTests = (version: () => Version, release: Release) => void;
 
-/** Defines tests for each release. They belong in a long test file, because the release is built first. */
+/** Defines tests for each release. They don't belong in `npm test`, because the release is built first. */
 export function describeEachRelease(define: DefineTests): void {
   describeReleases(releases, define);
 }

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { cp, readdir, readFile, rm } from 'node:fs/promises';
+import { cp, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { openBorrow, openLicense } from '@lic/client';
 import { fileBorrowStore, fileLicenseStore } from '@lic/client/node';
@@ -17,19 +17,18 @@ import {
 import type { LogEntry } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
-import { freeBasePort } from '@lic/support/free-ports';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
+import { serverNames } from '@lic/support/triad-under-test';
 import { linesOfPaths } from '@lic/usage/node';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { readServerConfig } from '../../src/config/server-config.ts';
 import { readIdentity } from '../../src/keys/key-files.ts';
 import { findSignIn } from '../../src/remote/saved-sign-ins.ts';
 import { readBackup } from '../../src/site/backup/read-backup.ts';
-import { prepareTriadDirectory } from '../../src/site/triad/triad-directory.ts';
 import { lic } from '../../src/testing/printed.ts';
 import { unpackLogs } from './packed-logs.ts';
 import { nameOf, releases, versionOf } from './releases.ts';
+import { copyOf, readSample, sampleOf } from './sample.ts';
 import { writeOffice } from './write-office.ts';
 
 const dayMs = 86_400_000;
@@ -44,7 +43,7 @@ afterEach(() => {
 describe.each(releases.map((release) => ({ ...release, name: nameOf(release) })))(
   'what $name has stored',
   (release) => {
-    const sample = join(import.meta.dirname, 'samples', release.name);
+    const sample = sampleOf(release.name);
     const office = join(sample, 'office');
     const hasOffice = release.ledgerVersion >= 10;
     /** The last output of the release's own `lic status`. */
@@ -58,15 +57,9 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
         if (!existsSync(sample)) await writeSample(await versionOf(release), sample);
         if (hasOffice && !existsSync(office)) await writeOffice(await versionOf(release), office);
       }
-      status = JSON.parse(await readFile(join(sample, 'status.json'), 'utf8'));
-      vendorKey = (await readFile(join(sample, 'triad/vendor/vendor.pub'), 'utf8')).trim();
+      ({ status, vendorKey } = await readSample(sample));
     }, writingMsMax);
 
-    const copyOfSample = async (): Promise<TemporaryDirectory> => {
-      const directory = await TemporaryDirectory.make();
-      await cp(sample, directory.path, { recursive: true });
-      return directory;
-    };
     const newLedger = (): Ledger =>
       createLedger({
         async verifyLicense(text) {
@@ -138,15 +131,6 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       await expect(at(until)).rejects.toMatchObject({ code: 'BORROW_OVER' });
     });
 
-    it('starts three current servers', { timeout: 60_000 }, async () => {
-      const directory = await copyOfSample();
-      await unpackLogs(directory.path);
-      await using triad = await TriadUnderTest.reopen(directory.path, 'tls');
-      await triad.healthyLeader();
-      const { grants, licenseHash } = await triad.status();
-      expect({ grants, licenseHash }).toEqual({ grants: status.grants, licenseHash: status.licenseHash });
-    });
-
     // Version 0.0.0 has none of the following.
     if (release.ledgerVersion < 8) return;
 
@@ -178,35 +162,8 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       );
     });
 
-    it('is restored from its backup, with licenses, policy, administrators and usage record', {
-      timeout: 60_000,
-    }, async () => {
-      const directory = await copyOfSample();
-      for (const server of serverNames) await rm(directory.at('triad', server, 'data'), { recursive: true });
-      // A restore asks the configured servers, so they get ports that no other test uses.
-      await prepareTriadDirectory({ directory: directory.at('triad'), basePort: await freeBasePort(), overrides: {} });
-      const config = directory.at('triad/primary/config.yaml');
-      const restored = await lic('restore', directory.at('triad.backup'), '-c', config, '--yes', '--json');
-      expect(restored).toMatchObject({ code: 0, stderr: '' });
-
-      await using triad = await TriadUnderTest.reopen(directory.path, 'tls');
-      await triad.healthyLeader();
-      const { grants, licenseHash } = await triad.status();
-      expect({ grants, licenseHash }).toEqual({ grants: status.grants, licenseHash: status.licenseHash });
-      const access = ['--servers', triad.addresses('tls').join(), '--vendor-key', vendorKey, '--json'];
-      const as = async (name: string, ...args: readonly string[]): Promise<unknown> =>
-        JSON.parse((await lic(...args, ...access, '--token-file', directory.at(`${name}.secret`))).stdout);
-      expect(await as('olga', 'policy', 'show')).toMatchObject({ text: expect.stringContaining('includeBorrow') });
-      expect(await as('rolf', 'policy', 'show')).toMatchObject({ code: 'UNAUTHORIZED' });
-      const { last } = await checkUsage(linesOfPaths([join(sample, 'triad/primary/data')]), { vendorKey });
-      expect(await as('olga', 'report', 'verify', '--known', `${last?.record}:${last?.hash}`)).toMatchObject({
-        broken: null,
-        first: { record: 1 },
-      });
-    });
-
     it('opens as the store of a trial, with its first use and used units', async () => {
-      await using directory = await copyOfSample();
+      await using directory = await copyOf(sample);
       const text = await readFile(directory.at('trial.lic'), 'utf8');
       const issuedMs = Date.parse((await verifyLicense(text, vendorKey)).issuedAt);
       const store = fileLicenseStore(directory.at('trial.store'));

@@ -2,14 +2,11 @@ import { seededRandom } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { type ClusterFaults, CoreCluster } from './core-cluster.ts';
 
-/** How long fresh seeds are tried for each number of servers. Milliseconds. */
-const freshSeedsMs = process.env.LIC_LONG === '1' ? 10_000 : 1_000;
+const isLong = process.env.LIC_LONG === '1';
 
-// RAFT_SEEDS=5000 runs that many seeds for each number of servers, however long it takes; RAFT_SEED=… RAFT_SEEDS=1
-// repeats one.
-const seeds = Number(process.env.RAFT_SEEDS ?? Number.POSITIVE_INFINITY);
-const first = Number(process.env.RAFT_SEED ?? Date.now() % 1_000_000_000);
-const isTimed = process.env.RAFT_SEEDS === undefined;
+// RAFT_SEEDS=5000 runs that many seeds for each number of servers; RAFT_SEED=… RAFT_SEEDS=1 repeats one.
+const seeds = Number(process.env.RAFT_SEEDS ?? (isLong ? 300 : 20));
+const first = Number(process.env.RAFT_SEED ?? (isLong ? Date.now() % 1_000_000_000 : 1));
 
 /** Faults differ from seed to seed: what finds one bug hides another (swarm testing). */
 function faultsOf(random: () => number, count: number): ClusterFaults {
@@ -60,17 +57,13 @@ function runSeed(count: number, seed: number): CoreCluster['reached'] {
 
 describe.each([3, 5, 1])('%i cores under random faults', (count) => {
   it('keep all safety properties of Raft at every step, and recover', () => {
-    const started = performance.now();
     const reached: Record<string, number> = {};
-    let ran = 0;
     for (let seed = first; seed < first + seeds; seed += 1) {
-      if (isTimed && performance.now() - started > freshSeedsMs) break;
       for (const [name, times] of Object.entries(runSeed(count, seed))) reached[name] = (reached[name] ?? 0) + times;
-      ran += 1;
     }
     // Faults that never occur prove nothing.
     const wanted = count === 1 ? ['reads'] : ['wipes', 'admissions', 'changes', 'restores', 'reads'];
-    if (ran >= 20) expect(wanted.filter((name) => reached[name] === 0)).toEqual([]);
+    if (seeds >= 20) expect(wanted.filter((name) => reached[name] === 0)).toEqual([]);
   }, 3_600_000);
 });
 

@@ -9,8 +9,8 @@ import { generateSchedule } from '../simulation/schedule.ts';
 import { runSchedule } from './seeds.ts';
 
 const isLong = process.env.LIC_LONG === '1';
-/** Fresh seeds of each commit. */
-const seeds = 12;
+/** With this many, the simulator also checks that every rare path is reached. */
+const seeds = 300;
 const seconds = 10;
 
 let directory: string;
@@ -54,7 +54,7 @@ it('runs a seed again exactly, here and in another process', { timeout: 120_000 
 
 if (isLong)
   it('keeps all invariants over fresh seeds with random faults, and recovers once they are healed', {
-    timeout: 600_000,
+    timeout: 1_800_000,
   }, async () => {
     const { text, code } = await simulate('--seed', freshSeed(), '--seeds', seeds, '--seconds', seconds);
     process.stdout.write(text);

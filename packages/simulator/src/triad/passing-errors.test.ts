@@ -70,8 +70,8 @@ const purposeOf = ({ kind, name }: DiskCall): string =>
 
 describe.each([
   ['the primary', 1, 0],
-  ['a stand-by', 3, 1],
-])('a temporary error at the first or last call of its kind that %s makes', (_, rank, half) => {
+  ['a stand-by', 3, 4],
+])('a temporary error at the first or last call of its kind that %s makes', (_, rank, offset) => {
   it('leaves all servers in sync, with every grant', { timeout: 600_000 }, async () => {
     const calls: DiskCall[] = [];
     await live(rank, (call) => calls.push(call) === 0, '');
@@ -79,8 +79,8 @@ describe.each([
     for (const [at, call] of calls.entries()) spots.set(purposeOf(call), [...(spots.get(purposeOf(call)) ?? []), at]);
     expect(spots.size).toBeGreaterThan(20);
     let turn = 0;
-    // A short run has each kind of call at one of the two servers.
-    for (const [purpose, at] of [...spots].filter((__, index) => isLong || index % 2 === half))
+    // A short run has a sample of the kinds. `disk/passing-errors.test.ts` fails every call of the log store alone.
+    for (const [purpose, at] of [...spots].filter((__, index) => isLong || index % 8 === offset))
       for (const spot of new Set(isLong ? [at[0], at.at(-1)] : [at[0]])) {
         const code = codes[turn++ % codes.length]!;
         let call = 0;

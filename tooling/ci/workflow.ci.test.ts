@@ -11,6 +11,10 @@ test('the workflow calls .ci/run, with the whole git history', () => {
   expect(readFileSync(workflow, 'utf8')).toMatch(/fetch-depth: 0$.*- run: \.ci\/run$/ms);
 });
 
+test('the workflow runs the long tests on a schedule', () => {
+  expect(readFileSync(workflow, 'utf8')).toMatch(/- cron: .*npm run test:long\s+if: github.event_name == 'schedule'/s);
+});
+
 test('actionlint accepts the workflow', ({ skip }) => {
   skip(actionlint.missing() !== '', actionlint.missing());
   expect(spawnSync(actionlint.path, [workflow], { encoding: 'utf8' })).toMatchObject({ stdout: '', status: 0 });

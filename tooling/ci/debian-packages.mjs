@@ -1,0 +1,85 @@
+// Runs before anything is installed, so it imports only Node's built-in modules.
+import { spawnSync } from 'node:child_process';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+
+/** The Debian package for each command that some tests need. Without the command, those tests are skipped. */
+const debianPackages = {
+  spin: 'spin',
+  cc: 'gcc',
+  cmake: 'cmake',
+  ninja: 'ninja-build',
+  'pkg-config': 'pkg-config',
+  clang: 'clang',
+  'clang-format': 'clang-format',
+  'clang-tidy': 'clang-tidy',
+  'x86_64-w64-mingw32-gcc': 'gcc-mingw-w64-x86-64-posix',
+  'c++': 'g++',
+  gfortran: 'gfortran',
+  findent: 'findent',
+  python3: 'python3',
+  mypy: 'mypy',
+  flake8: 'flake8',
+  black: 'black',
+  javac: 'openjdk-17-jdk-headless',
+  promtool: 'prometheus',
+  'prometheus-alertmanager': 'prometheus-alertmanager',
+  socat: 'socat',
+  haproxy: 'haproxy',
+  nginx: 'nginx',
+  tinyproxy: 'tinyproxy-bin',
+  curl: 'curl',
+  openssl: 'openssl',
+  jq: 'jq',
+  xxd: 'xxd',
+  etcd: 'etcd-server',
+  etcdctl: 'etcd-client',
+  ip: 'iproute2',
+  munged: 'munge',
+  slurmctld: 'slurmctld',
+  slurmd: 'slurmd',
+  sbatch: 'slurm-client',
+  strace: 'strace',
+  faketime: 'faketime',
+  chromium: 'chromium',
+  glewlwyd: 'glewlwyd',
+  sqlite3: 'sqlite3',
+  mmdebstrap: 'mmdebstrap',
+  buildah: 'buildah',
+  wine: 'wine',
+  slapd: 'slapd',
+  ldapmodify: 'ldap-utils',
+  ldbadd: 'ldb-tools',
+  'docker-compose': 'docker-compose',
+};
+
+/**
+ * Installs the programs that tests need, because CI allows no skips. If an installation fails, its tests fail later.
+ */
+export const installDebianPackages = () => {
+  const wanted = Object.entries(debianPackages)
+    .filter(([command]) => spawnSync('which', [command], { stdio: 'ignore' }).status !== 0)
+    .map(([, name]) => name);
+  // Debian's Python can't make an environment with pip without this package, which has no command.
+  if (spawnSync('python3', ['-c', 'import ensurepip'], { stdio: 'ignore' }).status !== 0) wanted.push('python3-venv');
+  if (!existsSync('/usr/lib/nginx/modules/ngx_stream_module.so')) wanted.push('libnginx-mod-stream');
+  if (!existsSync('/usr/include/openssl/ssl.h')) wanted.push('libssl-dev');
+  // libFuzzer and the sanitizers of clang.
+  if (spawnSync('dpkg', ['-s', 'libclang-rt-dev'], { stdio: 'ignore' }).status !== 0) wanted.push('libclang-rt-dev');
+  // A domain controller needs packages that Samba only recommends.
+  if (!existsSync('/usr/sbin/samba') || !existsSync('/usr/share/samba/setup'))
+    wanted.push('samba', 'samba-ad-provision', 'samba-dsdb-modules', 'samba-vfs-modules');
+  if (!existsSync('/usr/share/java/junit-platform-console.jar')) wanted.push('junit5');
+  if (wanted.length === 0) return;
+  console.log(`Installing ${wanted.join(', ')} for the tests`);
+  // slapd and glewlwyd would ask for passwords.
+  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
+  const apt = (/** @type {string[]} */ ...args) =>
+    spawnSync('apt-get', ['-qq', '-y', ...args], { stdio: 'inherit', env }).status;
+  // Debian starts a package's service unless this file forbids it. Tests start their own, on loopback.
+  const policy = '/usr/sbin/policy-rc.d';
+  const addsPolicy = process.getuid?.() === 0 && !existsSync(policy);
+  if (addsPolicy) writeFileSync(policy, '#!/bin/sh\nexit 101\n', { mode: 0o755 });
+  if (apt('update') !== 0 || apt('install', '--no-install-recommends', ...wanted) !== 0)
+    console.error(`Installing ${wanted.join(', ')} failed: the tests that need it will be skipped, which fails them.`);
+  if (addsPolicy) rmSync(policy);
+};

@@ -1,0 +1,122 @@
+// Which tests `npm run test:ci` and `npm run test:long` run: see docs/internals/testing.md.
+import { readFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { missingNewerEtcd, newerEtcdDirectory } from '../ci/newer-etcd.mjs';
+import { missingNewestNode, newestNodeDirectory, newestNodeMajor } from '../ci/newest-node.mjs';
+import { root } from '../process.mjs';
+import { sourceFiles } from '../source-files.mjs';
+import { failInvalidSkips, isCi, runVitest } from './tests.mjs';
+
+/** @typedef {import('./outcome-reporter.ts').Outcome} Outcome */
+/**
+ * @typedef {object} Run
+ * @property {Record<string, string>} env
+ * @property {Record<string, (env: Record<string, string>) => Promise<Outcome>>} parts By name, in their order.
+ */
+
+/** Tests that depend on Node's crypto, sockets, HTTP, TLS, timers and child processes, and one whole triad. */
+const testsOnNewestNode = [
+  'packages/runtime',
+  'packages/core/src/crypto',
+  'packages/sockets/src/node',
+  'packages/transport-tcp',
+  'packages/transport-ws',
+  'packages/client/src/client.test.ts',
+  'apps/server/src/daemon/usage-process.test.ts',
+  'apps/server/e2e/http.test.ts',
+  'apps/server/e2e/triad.test.ts',
+];
+
+/** The floods that depend most on Node, all floods at once, and the Debian package's executable. */
+const longTestsOnNewestNode = [
+  'apps/server/e2e/flood.long.test.ts',
+  'apps/server/e2e/installed/debian.long.test.ts',
+  '--testNamePattern=checkouts: (pipelined|uploads|ws|all kinds)|has one executable',
+];
+
+/** Tests that depend on etcd's version: its error format and its permissions. */
+const testsOnNewerEtcd = ['packages/consensus-etcd/src/gateway'];
+
+/** What shows that a test searches longer, or with other seeds, under LIC_LONG. */
+const searchPattern = /process\.env\W+LIC_LONG|\bgeneratedInput\(process|from 'fast-check'/;
+
+/** The test files that run only with LIC_LONG, or search further with it. */
+export const longTests = () =>
+  sourceFiles(/\.test\.ts$/).filter(
+    (path) => path.endsWith('.long.test.ts') || searchPattern.test(readFileSync(join(root, path), 'utf8')),
+  );
+
+/**
+ * Runs some tests again on a newer version of a program.
+ *
+ * @param {string} what
+ * @param {string} reason Why the tests can't run here. Empty if they can.
+ * @param {Parameters<typeof runVitest>} run
+ */
+const runAgain = async (what, reason, run) => {
+  const name = `the tests on ${what}`;
+  if (reason !== '')
+    return failInvalidSkips({ passed: 0, failed: [], skipped: [{ name, reason }] }, { ci: isCi, filtered: false });
+  console.log(`\nRunning some tests again on ${what}`);
+  const outcome = await runVitest(...run);
+  return { ...outcome, failed: outcome.failed.map((test) => ({ ...test, name: `${what}: ${test.name}` })) };
+};
+
+/** The PATH with this directory first. @param {string} directory */
+const pathWith = (directory) => [directory, process.env.PATH].join(delimiter);
+
+/** @param {readonly string[]} args @param {Record<string, string>} [env] */
+const runOnNewestNode = (args, env) =>
+  runAgain(`Node ${newestNodeMajor}`, missingNewestNode(), [
+    args,
+    { node: join(newestNodeDirectory, 'node'), env: { ...env, PATH: pathWith(newestNodeDirectory) } },
+  ]);
+
+/** The long tests of one project of `vitest.config.ts`. @param {string} name @returns {Run['parts'][string]} */
+const longProject = (name) => (env) => runVitest([`--project=${name}`, ...longTests()], { env });
+
+/** @type {Run} */
+export const ciRun = {
+  env: { LIC_ALL_FILES: '1' },
+  parts: {
+    integrations: (env) => runVitest(['.ci.test.ts'], { env }),
+    'newest-node': (env) => runOnNewestNode(testsOnNewestNode, env),
+    'newer-etcd': (env) =>
+      runAgain('etcd 3.5', missingNewerEtcd(), [
+        testsOnNewerEtcd,
+        { env: { ...env, PATH: pathWith(newerEtcdDirectory) } },
+      ]),
+  },
+};
+
+/** @type {Run} */
+export const longRun = {
+  env: { LIC_LONG: '1' },
+  parts: {
+    installations: longProject('installations'),
+    'end-to-end': longProject('end-to-end'),
+    searches: longProject('unit'),
+    floods: longProject('floods'),
+    'newest-node': (env) => runOnNewestNode(longTestsOnNewestNode, env),
+  },
+};
+
+/**
+ * Runs the parts that `args` name, or all parts. Other arguments, such as paths, are passed to vitest.
+ *
+ * @param {Run} run
+ * @param {readonly string[]} args
+ * @returns {Promise<Outcome>}
+ */
+export const runParts = async ({ env, parts }, args) => {
+  if (!args.every((arg) => Object.hasOwn(parts, arg))) return runVitest(args, { env });
+  /** @type {Outcome[]} */
+  const outcomes = [];
+  for (const [name, part] of Object.entries(parts))
+    if (args.length === 0 || args.includes(name)) outcomes.push(await part(env));
+  return {
+    passed: outcomes.reduce((sum, { passed }) => sum + passed, 0),
+    failed: outcomes.flatMap(({ failed }) => failed),
+    skipped: outcomes.flatMap(({ skipped }) => skipped),
+  };
+};
