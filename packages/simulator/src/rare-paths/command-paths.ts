@@ -16,6 +16,7 @@ const unsimulated: ReadonlySet<string> = new Set<LedgerCommand['kind']>([
 /** A rare path for each other kind of command, so that a kind without a generator fails a long search. */
 export const commandPaths: Readonly<Record<`${string}Applied`, string>> = Object.fromEntries(
   Object.keys(commandFields)
-    .filter((kind) => !unsimulated.has(kind))
+    // `reclaim` nearly always comes before `settle`, so the path `endingSettled` counts both.
+    .filter((kind) => !unsimulated.has(kind) && kind !== 'settle')
     .map((kind) => [`${kind}Applied`, `the ledger applied the command "${kind}"`]),
 );

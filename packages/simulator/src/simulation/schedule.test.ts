@@ -25,6 +25,12 @@ describe('a schedule', () => {
     expect(new Set(kinds.map((each) => [...each].sort().join())).size).toBeGreaterThan(30);
   });
 
+  it('gives tens of clients on slow disks a log that can commit within a lease', () => {
+    const plans = Array.from({ length: 300 }, (_, seed) => generateSchedule(seed, 1).plan);
+    const unbatched = plans.filter(({ raft }) => raft.inFlightMax !== undefined && raft.appendEntriesMax === 1);
+    expect(new Set(unbatched.map(({ raft }) => raft.appendsInFlightMax))).toEqual(new Set([8]));
+  });
+
   it('explains what is wrong with an invalid file', () => {
     const schedule = generateSchedule(5, 30);
     expect(() => parseSchedule(JSON.stringify({ ...schedule, seconds: 0 }))).toThrow('seconds');
