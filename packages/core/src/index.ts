@@ -63,6 +63,7 @@ export type { DirectoryViews, Ledger, LedgerSummary } from './ledger/ledger.ts';
 export type { Forecast, ForeseenSeats, SupposedCheckout } from './ledger/queries/forecast.ts';
 export type { PolicyDenial, PolicyExplanation, PolicyPreview } from './ledger/queries/policy-report.ts';
 export type { DeniedAttempt } from './ledger/queries/shown-denial.ts';
+export { versionNeededBy } from './ledger/terms/required-ledger-version.ts';
 export { supersededText } from './ledger/terms/superseded-licenses.ts';
 export { administratorThroughout } from './ledger/unapplied-administrators.ts';
 export { addLicenses, type DroppedLicense, type LicenseAddition, licenseEndMs } from './license/add-licenses.ts';

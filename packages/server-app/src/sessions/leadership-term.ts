@@ -1,4 +1,4 @@
-import { ledgerVersions, recoverVersion } from '@lic/core';
+import { parseLicense, recoverVersion, versionNeededBy } from '@lic/core';
 import { errorCode, LicError, type Timer } from '@lic/interfaces';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
 import type { RivalWatch } from '../cluster/rivals/rival-watch.ts';
@@ -115,14 +115,17 @@ export class LeadershipTerm {
     const ledgerVersion = await versionKnownByAll();
     if (ledgerVersion === null && ++this.#versionAsks < versionAsksMax)
       throw new LicError('NOT_READY', 'Another server has not said yet which ledger versions it knows.', retryable);
+    const texts = licensesOf(license.initial);
+    const licenses = license.initial.texts.map((text) => parseLicense(text));
     await propose({
       kind: 'open',
-      ...licensesOf(license.initial),
+      ...texts,
       settings: options.settings,
       isNew,
+      // A server that does not know the version that the license needs could not serve it anyway.
       // The version is raised once all servers have announced a higher one (guarantee M8 Ledger
       // versions).
-      ledgerVersion: ledgerVersion ?? ledgerVersions.min,
+      ledgerVersion: ledgerVersion ?? versionNeededBy(texts, licenses),
     });
     if (ledger.summary().licenseHash === null)
       throw new LicError('NOT_OPENED', 'The ledger refused its first entry.', retryable);

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type LedgerCommand, type LedgerReply, termsVersion } from '@lic/core';
+import { type LedgerCommand, type LedgerReply, ledgerVersions } from '@lic/core';
 import { LedgerKeys } from '../../../core/src/ledger/testing/ledger-keys.ts';
 import { withoutIds } from '../../../core/src/ledger/testing/model/model-replies.ts';
 import { viewsOfLedger, viewsOfModel } from '../../../core/src/ledger/testing/model/model-views.ts';
@@ -38,7 +38,8 @@ export class RuleChecks {
     const { reply } = result;
     this.#keys.learn(command, result);
     if (this.#model === undefined) {
-      const isKnown = command.kind === 'open' && reply.kind === 'ok' && command.ledgerVersion >= termsVersion;
+      const isKnown =
+        command.kind === 'open' && reply.kind === 'ok' && command.ledgerVersion === ledgerVersions.current;
       if (isKnown) this.#model = new ReferenceModel(command);
       return;
     }

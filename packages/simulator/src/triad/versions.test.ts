@@ -71,6 +71,15 @@ describe('the ledger version', () => {
     expect(cluster.servers.map(versionAt)).toEqual(cluster.servers.map(() => ledgerVersions.current));
   });
 
+  it('begins with the one that the license needs if a server dies right after forming', async () => {
+    const cluster = await Cluster.make({ features: [{ name: 'compare', version: '1.0', count: 2, overdraft: 1 }] });
+    await cluster.during(Promise.all(cluster.servers.map((server) => server.start())));
+    await cluster.until('an election', () => (cluster.server(1).server.inspect().consensus?.term ?? 0) > 0);
+    cluster.server(3).kill();
+    await cluster.until('the first entry', () => versionAt(cluster.server(1)) > 0, 10_000);
+    expect(versionAt(cluster.server(1))).toBe(5);
+  });
+
   it('is not raised while one server can not be asked', async () => {
     const cluster = await start();
     for (const rank of [3, 2]) await upgrade(cluster, cluster.server(rank));
