@@ -27,7 +27,11 @@ function wrongCitations(pattern: RegExp, isWrong: (found: string) => boolean): r
 
 it('every guarantee names a test of `npm test` that proves it', () => {
   expect(rules.size).toBeGreaterThan(9);
-  const unproved = [...rules].filter(([, section]) => !/\]\([^)]+(?<!\.long|\.ci)\.test\.ts\)/.test(section));
+  const promises = /^\| Promise .*\n.*\n((?:\|.*\n)+)/m.exec(page)?.[1]?.trim().split('\n') ?? [];
+  expect(promises.length).toBeGreaterThan(5);
+  const unproved = [...rules, ...promises.map((row) => [row, row] as const)].filter(
+    ([, section]) => !/\]\([^)]+(?<!\.long|\.ci)\.test\.ts\)/.test(section),
+  );
   expect(unproved.map(([rule]) => rule)).toEqual([]);
 });
 

@@ -1,7 +1,7 @@
 // Stands in for `zod` in the client's bundle. It is `zod/mini`, which is a third of the size, with the few methods that
 // the schemas of licenses and server messages call. Those schemas can't be written for `zod/mini` themselves, because
 // `@lic/core` and `@lic/protocol` export them with all of zod's methods. The bundle has its own copy of `zod/mini`, so
-// the added methods don't reach a product's zod. `small-zod.test.ts` holds the bundle's results to those of the sources,
+// the added methods don't reach a product's zod. `small-zod.ci.test.ts` holds the bundle's results to those of the sources,
 // and `check-schemas.ts` fails the build if a schema needs more.
 import * as mini from 'zod/mini';
 import english from 'zod/v4/locales/en.js';

@@ -23,7 +23,7 @@ const testsOnNewestNode = [
   'packages/transport-ws',
   'packages/client/src/client.test.ts',
   'apps/server/src/daemon/usage-process.test.ts',
-  'apps/server/e2e/http.test.ts',
+  'apps/server/e2e/http.ci.test.ts',
   'apps/server/e2e/triad.test.ts',
 ];
 

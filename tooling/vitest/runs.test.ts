@@ -7,7 +7,7 @@ import { ciRun, longRun, longTests, runParts } from './runs.mjs';
 test('the long tests are the long files and all searches', () => {
   const paths = longTests();
   expect(paths).toContain('apps/server/e2e/flood.long.test.ts');
-  expect(paths).toContain('packages/simulator/src/seeds/seeds.test.ts');
+  expect(paths).toContain('packages/simulator/src/seeds/seeds.ci.test.ts');
   expect(paths).toContain('packages/usage/src/node/independent-count.test.ts');
   expect(paths).toContain('packages/core/src/json/parse-json.test.ts');
   expect(paths).not.toContain('packages/client/src/client.test.ts');

@@ -15,7 +15,7 @@ const slowFiles: readonly string[] = [
   'apps/server/e2e/borrow.ci.test.ts',
   'apps/server/e2e/getting-started.ci.test.ts',
   'apps/server/e2e/released/side-by-side.ci.test.ts',
-  'packages/simulator/src/seeds/seeds.test.ts',
+  'packages/simulator/src/seeds/seeds.ci.test.ts',
   'packages/simulator/src/planted/planted-search.test.ts',
   'packages/simulator/src/triad/reconnect-storm.test.ts',
   'tooling/models.ci.test.ts',

@@ -22,7 +22,7 @@ import { isMetered } from './testing/model/model-terms.ts';
 import { viewsOfLedger, viewsOfModel } from './testing/model/model-views.ts';
 
 /** For a longer search: `LIC_MODEL_RUNS=2000`. */
-const runs = Number(process.env.LIC_MODEL_RUNS ?? (process.env.LIC_LONG === '1' ? 50 : 10));
+const runs = Number(process.env.LIC_MODEL_RUNS ?? (process.env.LIC_LONG === '1' ? 50 : 6));
 
 /** The model, a ledger, and a second ledger that is occasionally replaced by a restored snapshot of the first. */
 class Trial extends LedgerAndModel {

@@ -2,7 +2,7 @@ import { runtime } from '@lic/runtime';
 import { describe, expect, it } from 'vitest';
 import { StoreStress, type StressCounts } from './store-stress.ts';
 
-/** Seeds that once found a bug. The git history of this line names the bugs. */
+/** The seeds of every run. */
 const recordedSeeds: readonly number[] = [574, 2609, 2925, 4839, 1_221_791_460, 1_204_702_075, 234_226_970];
 /** How long fresh seeds are tried, ms. */
 const freshMs = Number(process.env.LIC_STORE_STRESS_MS ?? 3_000);

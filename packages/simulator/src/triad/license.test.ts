@@ -1,19 +1,12 @@
 import { connectTo } from '@lic/client';
-import { joinLicenses, licenseLimits } from '@lic/core';
-import { commandBytesMax } from '@lic/interfaces';
+import { joinLicenses } from '@lic/core';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import { keyPair, signFor, vendor } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
-
-const more = [{ name: 'compare', version: '12.0', count: 5, leaseSeconds: 10 }];
+import { more, reload } from './license.test.fixture.ts';
 
 const hashOf = (server: ClusterServer): string | null => server.server.inspect().ledger.summary().licenseHash;
-
-async function reload(cluster: Cluster, at: ClusterServer, license?: string) {
-  const request = license === undefined ? { verb: 'reload' as const } : { verb: 'reload' as const, license };
-  return (await cluster.link(at)).admin(at.adminToken, request);
-}
 
 describe('a reload', () => {
   it('is verified by every reachable server, takes effect on all, and updates their files', async () => {
@@ -109,72 +102,6 @@ describe('a reload', () => {
     expect(await session.checkout()).toMatchObject({ t: 'denied', denial: { code: 'NO_SEATS' } });
     await session.checkin(grants[1]?.id ?? '');
     expect(await session.checkout()).toMatchObject({ t: 'granted' });
-  });
-});
-
-describe('licenses with the maximum number of features', () => {
-  const count = licenseLimits.featuresMax;
-  const features = Array.from({ length: count }, (_, at) => ({
-    name: `feature-${at + 1}`,
-    version: '12.0',
-    count: 25,
-    expiresAt: '2029-12-31',
-  }));
-  const last = { feature: `feature-${count}` };
-
-  it('are loaded from one file through a stand-by, are in force on all and are reported', async () => {
-    const cluster = await Cluster.start();
-    const license = await cluster.signLicense({ id: 'license-2', features });
-    expect(await reload(cluster, cluster.server(2), license)).toMatchObject({ result: { changed: true } });
-    await cluster.run(200);
-    for (const server of cluster.servers) expect(server.licenseFile).toBe(license);
-    expect(await (await cluster.session(cluster.server(1))).checkout(last)).toMatchObject({ t: 'granted' });
-    for (const server of cluster.servers) {
-      const report = await cluster.status(server);
-      expect(report).toMatchObject({ stale: false, pools: { length: count } });
-      expect(report.pools.at(-1)).toMatchObject({ ...last, inUse: 1 });
-    }
-    // A client reads the license that comes with the welcome.
-    const client = cluster.client();
-    expect(await cluster.during(client.checkout('feature-1'))).toMatchObject({ feature: 'feature-1' });
-  });
-
-  it('are loaded from several files', async () => {
-    const cluster = await Cluster.start();
-    const parts = [0, 1, 2, 3].map((part) => features.slice((part * count) / 4, ((part + 1) * count) / 4));
-    const licenses = await Promise.all(
-      parts.map((some, at) => cluster.signLicense({ id: `part-${at}`, features: some })),
-    );
-    expect(await reload(cluster, cluster.server(1), joinLicenses(licenses))).toMatchObject({ t: 'adminAnswer' });
-    expect(await (await cluster.session(cluster.server(1))).checkout(last)).toMatchObject({ t: 'granted' });
-  });
-
-  it('are refused if too long for the log, with the limit in the error', async () => {
-    const cluster = await Cluster.start();
-    const license = await cluster.signLicense({ id: 'license-2', features: more });
-    // JSON escapes each line end, which adds a character.
-    const long = license + '\n'.repeat(commandBytesMax / 2);
-    expect(await reload(cluster, cluster.server(1), long)).toMatchObject({
-      t: 'error',
-      message: expect.stringContaining(`at most ${commandBytesMax}`),
-      details: { reason: 'REJECTED' },
-    });
-    const longer = license + ' '.repeat(licenseLimits.textBytesMax);
-    expect(await reload(cluster, cluster.server(1), longer)).toMatchObject({
-      code: 'LICENSE_REFUSED',
-      message: expect.stringContaining(`at most ${licenseLimits.textBytesMax} bytes`),
-    });
-  });
-
-  it('wait until all servers know them', async () => {
-    const cluster = await Cluster.make();
-    for (const server of cluster.servers) server.ledgerVersions = { min: 1, max: 2 };
-    await cluster.startAll();
-    const license = await cluster.signLicense({ id: 'license-2', features });
-    expect(await reload(cluster, await cluster.leader(), license)).toMatchObject({
-      t: 'error',
-      details: { reason: 'LEDGER_VERSION' },
-    });
   });
 });
 

@@ -1,4 +1,4 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,8 +9,8 @@ import { generateSchedule } from '../simulation/schedule.ts';
 import { runSchedule } from './seeds.ts';
 
 const isLong = process.env.LIC_LONG === '1';
-/** With this many, the simulator also checks that every rare path is reached. */
-const seeds = 300;
+/** From 300 seeds on, the simulator also checks that every rare path is reached. Without `--seed` they are fresh. */
+const seeds = isLong ? ['--seeds', 300] : ['--seeds', 20, '--seed', 1];
 const seconds = 10;
 
 let directory: string;
@@ -22,16 +22,6 @@ beforeAll(async () => {
 });
 
 afterAll(() => rm(directory, { recursive: true }));
-
-/** Derives the first seed from the packages' Git tree, so that a failure is repeatable. Random without a commit. */
-function freshSeed(): number {
-  try {
-    const tree = execFileSync('git', ['rev-parse', 'HEAD:packages'], { encoding: 'utf8', stdio: 'pipe' });
-    return Number.parseInt(tree.slice(0, 7), 16);
-  } catch {
-    return Date.now() % 2 ** 28;
-  }
-}
 
 /** Runs the simulator in processes of its own; returns its output. */
 function simulate(...args: readonly (string | number)[]): Promise<{ readonly text: string; readonly code: unknown }> {
@@ -52,12 +42,11 @@ it('runs a seed again exactly, here and in another process', { timeout: 120_000 
   expect((await runSchedule(generateSchedule(8, 2))).traceHash).not.toBe(first.traceHash);
 });
 
-if (isLong)
-  it('keeps all invariants over fresh seeds with random faults, and recovers once they are healed', {
-    timeout: 1_800_000,
-  }, async () => {
-    const { text, code } = await simulate('--seed', freshSeed(), '--seeds', seeds, '--seconds', seconds);
-    process.stdout.write(text);
-    expect(code, text).toBe(0);
-    expect(text).toMatch(/^seeds from \d+ on/);
-  });
+it('keeps all invariants under random faults, and recovers once they are healed', {
+  timeout: 1_800_000,
+}, async () => {
+  const { text, code } = await simulate(...seeds, '--seconds', seconds);
+  process.stdout.write(text);
+  expect(code, text).toBe(0);
+  expect(text).toMatch(/^seeds from \d+ on/);
+});

@@ -20,7 +20,7 @@ test('every failure is counted with its message, and a skip carries its reason',
   ];
   spawnSync(join(root, 'node_modules/.bin/vitest'), args, { cwd: fixture, env: { ...process.env, LIC_OUTCOME: file } });
 
-  const message = 'expected by outcome-reporter.test.ts';
+  const message = 'expected by outcome-reporter.ci.test.ts';
   expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual({
     passed: 2,
     failed: [
