@@ -16,7 +16,7 @@ async function runSeed(seed: number): Promise<StressCounts> {
 }
 
 describe('the log under crashes, faults and corruption', () => {
-  it('passes the seeds that once failed', async () => {
+  it('passes the fixed seeds', async () => {
     for (const seed of recordedSeeds) await runSeed(seed);
   });
 
