@@ -4,8 +4,10 @@ import { charts } from './charts.ts';
 import { withHeadlines } from './headlines.ts';
 import { withTables } from './page.ts';
 import type { Run } from './run.ts';
+import { costsOf, withSizing } from './sizing.ts';
 
 const page = 'docs/internals/benchmarks.md';
+const sizing = 'docs/operations/sizing.md';
 const directory = 'docs/internals/benchmarks';
 const results = `${directory}/results.json`;
 
@@ -24,12 +26,15 @@ export function storedRun(): Run {
   return JSON.parse(read(results)) as Run;
 }
 
-/** The files that show a run, by their path in the repository. A trial run leaves README.md alone. */
+/** The files that show a run, by their path in the repository. A trial run changes only the benchmarks' page. */
 export function renderedFiles(run: Run): Readonly<Record<string, string>> {
   return {
     [page]: withTables(read(page), run),
     ...Object.fromEntries(Object.entries(charts(run)).map(([name, svg]) => [`${directory}/${name}.svg`, svg])),
-    ...(run.plan !== 'tiny' && { 'README.md': withHeadlines(read('README.md'), run) }),
+    ...(run.plan !== 'tiny' && {
+      'README.md': withHeadlines(read('README.md'), run),
+      [sizing]: withSizing(read(sizing), costsOf(run)),
+    }),
   };
 }
 

@@ -1,18 +1,34 @@
+import { barePrograms } from '../clients/bare-programs.ts';
 import { contenders, kill } from './charts.ts';
 import { table, withPart } from './markdown.ts';
 import { shownNumber, shownSpread } from './report.ts';
-import { figure, type RowQuery, type Run, rowOf } from './run.ts';
+import { figure, type RowQuery, type Run, rowOf, rowsOf } from './run.ts';
 
 /** Replaces the generated parts of docs/internals/benchmarks.md. Throws if the page lacks their markers. */
 export function withTables(page: string, run: Run): string {
-  const parts = { origin, throughput, failover, 'peak-load': peakLoad, memory, grants };
+  const parts = { origin, goals, throughput, failover, 'peak-load': peakLoad, memory, grants, clients };
   return Object.entries(parts).reduce((text, [name, render]) => withPart(text, name, render(run)), page);
 }
 
-function origin({ commit, plan, machine }: Run): string {
+function origin({ commit, plan, machine, tlsGroup }: Run): string {
   const { processors, model, memoryGiB, kernel, node, etcd } = machine;
-  const text = `Commit ${commit}, on ${processors} CPUs (${model}) with ${memoryGiB} GiB, Linux ${kernel}, Node ${node} and etcd ${etcd}.`;
+  const text = `Commit ${commit}, on ${processors} CPUs (${model}) with ${memoryGiB} GiB, Linux ${kernel}, Node ${node} and etcd ${etcd}.\nTLS negotiated the key exchange group ${tlsGroup}.`;
   return plan === 'tiny' ? `**This is a trial run with \`--tiny\`: its figures mean nothing.** ${text}` : text;
+}
+
+function goals(run: Run): string {
+  const ratios = {
+    '`kill -9` to the next checkout': 'kill -9 → next checkout ÷ etcd, median',
+    'commands per second of 64 clients': 'checkouts/s ÷ etcd puts/s',
+    'median latency of one client': 'p50 ÷ etcd p50',
+  };
+  return table(
+    ['lic over TLS ÷ etcd without TLS', 'median (range)', 'goal'],
+    Object.entries(ratios).map(([label, what]) => {
+      const row = rowOf(run, { what, transport: 'tls' });
+      return [label, shownSpread(row), `${row.bound} ${row.goal}`];
+    }),
+  );
 }
 
 function throughput(run: Run): string {
@@ -68,5 +84,15 @@ function grants(run: Run): string {
   return table(
     ['Held grants', 'snapshot size', 'from a power cut to the next checkout'],
     [[shownNumber(rowOf(run, snapshot).grants ?? 0), figure(run, snapshot), figure(run, restart)]],
+  );
+}
+
+/** Leaves out the languages whose tools the machine lacked. */
+function clients(run: Run): string {
+  const seat = (language: string): RowQuery => ({ what: `a seat ÷ a bare handshake in ${language}` });
+  const languages = Object.keys(barePrograms).filter((language) => rowsOf(run, seat(language)).length > 0);
+  return table(
+    ['', 'CPU time of a seat ÷ that of a bare handshake', 'wake-ups of an idle client for each heartbeat'],
+    languages.map((of) => [of, figure(run, seat(of)), figure(run, { what: 'wake-ups for each heartbeat', of })]),
   );
 }

@@ -1,9 +1,10 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { inRepository } from '@lic/support/repository';
 import type { SoakReport } from './soak-report.ts';
 
 /** Writes a report and its plots into labs/soak/reports. */
 export function writeReport(name: 'soak' | 'curves', { text, plots }: SoakReport): void {
+  mkdirSync(inRepository('labs/soak/reports'), { recursive: true });
   const write = (file: string, content: string): void =>
     writeFileSync(inRepository(`labs/soak/reports/${file}`), content);
   write(`${name}.md`, `${text}\n`);
