@@ -61,6 +61,7 @@ export type {
 } from './transport-suite/transport-world.ts';
 export { type GeneratedInput, generatedInput } from './virtual/generated-input.ts';
 export { type SeededRandom, seededRandom } from './virtual/random.ts';
+// oxlint-disable-next-line typescript/no-deprecated -- Version 0.3.0 exports it.
 export { thirdOf } from './virtual/third-of.ts';
 export { type VirtualClockOptions, type VirtualRuntime, virtualEpochMs } from './virtual/virtual-runtime.ts';
 export { createVirtualWorld, type RunLimits, type VirtualWorld } from './virtual/virtual-world.ts';

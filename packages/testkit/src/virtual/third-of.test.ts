@@ -1,3 +1,4 @@
+// oxlint-disable typescript/no-deprecated -- A released export keeps its test.
 import { expect, it } from 'vitest';
 import { thirdOf } from './third-of.ts';
 
