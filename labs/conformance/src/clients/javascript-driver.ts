@@ -57,8 +57,8 @@ function watch(seat: number, grant: Grant): object {
 }
 
 async function openFile(command: Fields<'openBorrow'>): Promise<object> {
-  const { seat, file, host, releasedAt } = command;
-  const opened = await openBorrow({ store: fileBorrowStore(file), host, releasedAt, ...trustOf(command) });
+  const { seat, file, host, feature, releasedAt } = command;
+  const opened = await openBorrow({ store: fileBorrowStore(file), host, feature, releasedAt, ...trustOf(command) });
   borrows.set(seat, opened);
   return { seats: [{ ...opened.borrow, licensee: opened.licensee, licenseId: opened.licenseId }] };
 }

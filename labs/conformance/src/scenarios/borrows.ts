@@ -109,6 +109,8 @@ export const borrowScenarios: readonly Scenario[] = [
       await expectError(open(server, { untilMs }), 'NOT_COVERED/BORROW');
       await expectError(open(server, { count: 2 }), ['NOT_COVERED/BORROW', 'NOT_COVERED/COUNT']);
       await expectError(open(server, {}, '2026-01-01'), 'NOT_COVERED/RELEASE');
+      const file = await borrowFile(player, server, {});
+      await expectError(player.openBorrow(server, { file, feature: 'enterprise' }), 'NOT_COVERED/REQUEST');
       expectFields('the borrow', (await open(server, { vendorData: 'gold' })).facts, { vendorData: undefined });
     },
   },

@@ -71,6 +71,17 @@ async function borrowed() {
 }
 
 describe('a borrow without any server', () => {
+  test('opens only for its feature, up to its version', async () => {
+    const { store, runtime } = await borrowed();
+    const open = (feature: string, version: string) =>
+      openBorrow({ store, vendorKey: vendor.publicKey, host: 'laptop', runtime, feature, version });
+    const refused = { code: 'NOT_COVERED', details: { reason: 'REQUEST' } };
+    await expect(open('enterprise', '12.0')).rejects.toMatchObject(refused);
+    await expect(open('compare', '12.1')).rejects.toMatchObject(refused);
+    await expect(open('', '12.0')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+    for (const version of ['11.5', '12']) expect(await open('compare', version)).toMatchObject({ holds: true });
+  });
+
   test('holds until it expires, and reports that once', async () => {
     const { pass, open } = await borrowed();
     const borrow = await open();

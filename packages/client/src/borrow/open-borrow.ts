@@ -2,7 +2,7 @@ import { type BorrowToken, borrowTimeMs, type VendorKeys } from '@lic/core';
 import { LicError, type Runtime, type Timer } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { clockedAbort } from '../clocked-abort.ts';
-import { checkRelease, checkStore } from '../options/arguments.ts';
+import { checkName, checkRelease, checkStore } from '../options/arguments.ts';
 import type { Revoked } from '../options/options.ts';
 import { checkedRevoked } from '../options/revoked.ts';
 import { checkedKeys } from '../options/vendor-keys.ts';
@@ -18,6 +18,10 @@ export interface OpenBorrowOptions {
   readonly revoked?: Revoked;
   /** The name of this host. The borrow must name it, in any case and domain. */
   readonly host: string;
+  /** The feature that the product needs. Products must pass it: without it, a borrow of any feature is opened. */
+  readonly feature?: string;
+  /** The lowest version that the product needs, as in a checkout. Default: any. */
+  readonly version?: string;
   /** The release date of the product, as in a checkout. Default: the license's `supportedUntil` is not checked. */
   readonly releasedAt?: string;
   /** Default: the platform's, of `@lic/runtime`. */
@@ -69,13 +73,16 @@ export async function stopUsing(store: BorrowStore): Promise<void> {
  * errors of `verifyBorrowToken`.
  */
 export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow> {
-  const { store, host, releasedAt, runtime = platformRuntime } = options;
+  const { store, host, feature, version, releasedAt, runtime = platformRuntime } = options;
   checkStore(store);
   const vendorKey = checkedKeys(options.vendorKey);
   const revoked = checkedRevoked(options.revoked);
+  if (feature !== undefined) checkName(feature, 'feature');
+  if (version !== undefined) checkName(version, 'version');
   if (releasedAt !== undefined) checkRelease(releasedAt);
   const { token: text, markMs } = await tokenIn(store);
-  const verified = await verifiedBorrow(text, { vendorKey, revoked, host, request: { releasedAt } });
+  const request = { ...(feature !== undefined && { feature }), version, releasedAt };
+  const verified = await verifiedBorrow(text, { vendorKey, revoked, host, request });
   const { token, coverage } = verified;
   const startMs = Math.max(markMs, token.sinceMs);
   const openedMs = runtime.monotonic();
