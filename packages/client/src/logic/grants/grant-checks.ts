@@ -44,11 +44,11 @@ export function isCountedAs({ takes, share }: WireGrant, coverage: Covered, requ
 }
 
 /**
- * Checks grants that arrive together, counting the held grants and the earlier offers. Empty if the client trusts any
+ * Checks the grants of one request, counting the held grants and the earlier offers. Empty if the client trusts any
  * server.
  */
 export function checkOffers(offers: readonly Offer[], holdings: Holdings, check: AnswerCheck): Licensed[] | NotCovered {
-  const { seats } = holdings;
+  const seats = holdings.seatsBeside(offers[0]?.request);
   const context = { nowMs: check.wallMs, held: seats };
   const covered: Licensed[] = [];
   const isSingle = offers.length === 1;
@@ -117,7 +117,7 @@ export function recheckHoldings(holdings: Holdings, link: ServerLink): Holding[]
       foreign.has(holding) && request !== undefined
         ? { kind: 'grant', request, answer: holding }
         : { kind: 'renewal', answer: holding };
-    const coverage = checkCoverage(inForce.entitlements, claim, { nowMs, held: holdings.seats });
+    const coverage = checkCoverage(inForce.entitlements, claim, { nowMs, held: holdings.seatsBeside(request) });
     // The ledger keeps counting a grant by the terms of its checkout.
     if (coverage.isCovered)
       holdings.relicense(holding, {

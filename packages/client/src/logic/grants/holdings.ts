@@ -19,8 +19,8 @@ export interface Offer {
  * client's side.
  */
 export class Holdings {
-  /** The seats that the grants take, by their licenses. */
-  readonly seats = new SeatTally();
+  readonly #seats = new SeatTally();
+  #booked: SeatTally | undefined;
   readonly #active = new SmallMap<string, Holding>();
   readonly #emit: Emit;
   /** When the newest answered heartbeat or command was sent, monotonic ms. */
@@ -86,6 +86,16 @@ export class Holdings {
     return this.#validUntilMs;
   }
 
+  /**
+   * The seats that count against the license together with those of this request. Bookings are counted apart, because
+   * checkouts draw from them, and no product works under a booking itself.
+   */
+  seatsBeside(request: Holding['request']): SeatTally {
+    if (request?.book === undefined) return this.#seats;
+    this.#booked ??= new SeatTally();
+    return this.#booked;
+  }
+
   get(id: string): Holding | undefined {
     return this.#active.get(id);
   }
@@ -107,11 +117,12 @@ export class Holdings {
 
   /** Counts the grant under this license from now on, or under none. */
   relicense(holding: Holding, licensed: Licensed | undefined): void {
-    if (holding.licensed !== undefined) this.seats.remove(holding.licensed.coverage.use);
+    const seats = this.seatsBeside(holding.request);
+    if (holding.licensed !== undefined) seats.remove(holding.licensed.coverage.use);
     if (holding.validUntilMs === this.#validUntilMs && holding.validUntilMs < Infinity) this.#validUntilMs = undefined;
     holding.licensed = licensed;
     if (licensed === undefined) return;
-    this.seats.add(licensed.coverage.use);
+    seats.add(licensed.coverage.use);
     holding.validUntilMs = licensed.coverage.validUntilMs;
     if (this.#validUntilMs !== undefined) this.#validUntilMs = Math.min(this.#validUntilMs, holding.validUntilMs);
   }
