@@ -10,6 +10,7 @@ import {
 import { type ServerMessage, welcomeText } from '@lic/protocol';
 import { type KeyPair, keyPair, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
 import { licenseSets } from './license-sets.ts';
+import { licenseWithAllTerms, withUnknownTerms } from './license-terms.ts';
 import type { ConversationLine } from './recorder.ts';
 
 type Welcome = Extract<ServerMessage, { t: 'welcome' }>;
@@ -47,7 +48,7 @@ export async function welcomeVectors(lines: readonly ConversationLine[]): Promis
     welcome: said,
   });
   const strange = { server: { ...welcome.server, key: impostor.publicKey } };
-  const license = JSON.parse(welcome.license) as { readonly signature: object; readonly features: readonly object[] };
+  const license = JSON.parse(welcome.license) as { readonly features: readonly object[] };
   const more = { ...license, features: license.features.map((feature) => ({ ...feature, count: 1_000 })) };
   const { lic: _, id, issuedAt, signature: __, ...terms } = parseLicense(welcome.license);
   const forged = await signLicense({ terms, id, issuedAt, privateKeyPem: otherVendor.privateKeyPem });
@@ -55,6 +56,11 @@ export async function welcomeVectors(lines: readonly ConversationLine[]): Promis
     const hash = licenseSetHash(files.map((text) => licenseHash(parseLicense(text))));
     return vector(name, isValid, await signed({ license: files.join(''), licenseHash: hash }, primary.identity));
   });
+  const complete = canonicalize(JSON.parse(await licenseWithAllTerms(servers)));
+  const ofTerms = [{ name: 'with every known term', license: complete }, ...(await withUnknownTerms(complete))].map(
+    async ({ name, license: text }) =>
+      vector(name, text === complete, await signed({ license: text, licenseHash: sha256Hex(text) }, primary.identity)),
+  );
   const countTwice = welcome.license.replace('"count":', '"count": 1000, "count":');
   return [
     vector('as it was said', true, welcome),
@@ -71,20 +77,7 @@ export async function welcomeVectors(lines: readonly ConversationLine[]): Promis
       license: await signFor(servers, { id: 'other' }),
     }),
     vector('with a license that has a key twice', false, { ...welcome, license: countTwice }),
-    vector('with a term that is not known yet', false, await signed(await withNewTerm(license), primary.identity)),
+    ...(await Promise.all(ofTerms)),
     ...(await Promise.all(ofSets)),
   ];
-}
-
-/** A license that the vendor has signed with a later version of the format. */
-async function withNewTerm(license: {
-  readonly signature: object;
-  readonly features: readonly object[];
-}): Promise<Pick<Welcome, 'license' | 'licenseHash'>> {
-  const { value: _, ...header } = license.signature as { readonly value: string };
-  const features = license.features.map((feature) => ({ ...feature, coresMax: 4 }));
-  const unsigned = { ...license, features, signature: header };
-  const bytes = await ed25519Scheme.sign(vendor.privateKeyPem, new TextEncoder().encode(canonicalize(unsigned)));
-  const text = canonicalize({ ...unsigned, signature: { ...header, value: Buffer.from(bytes).toString('base64url') } });
-  return { license: text, licenseHash: sha256Hex(text) };
 }

@@ -65,6 +65,11 @@ public final class JsonObject {
     return value.equals(members.get(name));
   }
 
+  /** A member of any type, or null. */
+  public Object value(String name) {
+    return members.get(name);
+  }
+
   /** A required string. */
   public String text(String name) {
     return cast(members.get(name), String.class, name);

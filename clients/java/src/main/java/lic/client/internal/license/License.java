@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
@@ -61,6 +62,18 @@ public record License(
           "reclaim",
           "vendorData");
   static final int FILES_MAX = 32;
+
+  /** The keys of each object in a file, by the member that it is in. */
+  private static final Map<String, Set<String>> TERMS =
+      Map.of(
+          "servers", Set.of("rank", "name", "address", "key", "hostId"),
+          "signature", Set.of("alg", "keyId", "value"),
+          "features", FEATURE_TERMS,
+          "package", Set.of("name", "version", "seats"),
+          "suite", Set.of("name", "version"),
+          "tokens", Set.of("name", "version", "tokens"),
+          "named", Set.of("changesMax", "per"),
+          "borrow", Set.of("longestSeconds", "countMax", "returnsMax", "returnsPer"));
 
   /**
    * Verifies the files of a license set, and refuses what servers would not load together: a file
@@ -122,13 +135,24 @@ public record License(
 
   /** A newer term may restrict the license, so it can't be ignored. */
   private static void checkTerms(JsonObject file) {
-    boolean isKnown = file.number("lic") == 1 && FILE_TERMS.containsAll(file.names());
-    for (JsonObject feature : file.objects("features")) {
-      isKnown &= FEATURE_TERMS.containsAll(feature.names());
-    }
-    if (!isKnown) {
+    if (file.number("lic") != 1 || !isKnown(file, FILE_TERMS)) {
       throw new MalformedException("it has terms that this version of the product does not know");
     }
+  }
+
+  private static boolean isKnown(Object value, Set<String> terms) {
+    boolean isKnown = true;
+    if (value instanceof List<?> list) {
+      for (Object item : list) {
+        isKnown &= isKnown(item, terms);
+      }
+    } else if (value instanceof JsonObject object) {
+      for (String name : object.names()) {
+        Set<String> innerTerms = TERMS.getOrDefault(name, Set.of());
+        isKnown &= terms.contains(name) && isKnown(object.value(name), innerTerms);
+      }
+    }
+    return isKnown;
   }
 
   private static Set<String> serverKeysOf(JsonObject file) {
