@@ -119,20 +119,22 @@ contains
   end subroutine open_client
 
   !> Takes `count` seats, or as many as are free from `count_min` on. It waits in the queue for up to `wait_ms`.
-  subroutine checkout(client, feature, seat, error, version, count, count_min, wait_ms)
+  !> `released_at` is the product's release date, such as '2026-03-31', for a license with `supportedUntil`.
+  subroutine checkout(client, feature, seat, error, version, count, count_min, wait_ms, released_at)
     class(lic_client), intent(in) :: client
     character(*), intent(in) :: feature
     type(lic_seat), intent(out) :: seat
     type(lic_error), intent(out) :: error
-    character(*), intent(in), optional :: version
+    character(*), intent(in), optional :: version, released_at
     integer, intent(in), optional :: count, count_min, wait_ms
-    character(kind=c_char, len=:), allocatable, target :: c_feature, c_version
+    character(kind=c_char, len=:), allocatable, target :: c_feature, c_version, c_released_at
     type(c_request) :: request
     type(c_error) :: failure
 
     request%size = c_sizeof(request)
     call pass_text(feature, c_feature, request%feature)
     if (present(version)) call pass_text(version, c_version, request%version)
+    if (present(released_at)) call pass_text(released_at, c_released_at, request%released_at)
     if (present(count)) request%count = int(count, c_int32_t)
     if (present(count_min)) request%count_min = int(count_min, c_int32_t)
     if (present(wait_ms)) request%wait_ms = int(wait_ms, c_int32_t)

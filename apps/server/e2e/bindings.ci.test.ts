@@ -14,7 +14,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const features = [
   { name: 'compare', count: 1 },
-  { name: 'solve', count: 6 },
+  { name: 'solve', count: 6, supportedUntil: '2026-12-31' },
   { name: 'one', count: 1 },
   {
     name: 'many',
