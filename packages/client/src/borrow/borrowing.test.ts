@@ -308,7 +308,8 @@ test('the README shows a product that borrows, and every code of an error', asyn
       await client.borrow('compare', { store, for: 5 * 86_400_000 }).catch(() => undefined);
       await client.borrow('compare', { store, for: hourMs });
       {
-        await using borrow = await openBorrow({ store, vendorKey, host: 'laptop' });
+        const needed = { feature: 'compare', version: '12.0' };
+        await using borrow = await openBorrow({ ...needed, store, vendorKey, host: 'laptop' });
         borrow.signal.addEventListener('abort', () => save());
         if (borrow.holds) work();
         await client.returnBorrow(store);
