@@ -120,7 +120,10 @@ it('names the key of a configuration whose file is missing', async () => {
   };
   const serve = async (more: object) => {
     await writeFile(directory.at('lic.yaml'), JSON.stringify({ ...config, ...more }));
-    return lic('serve', '-c', directory.at('lic.yaml'));
+    const handlers = process.listenerCount('SIGTERM');
+    const printed = await lic('serve', '-c', directory.at('lic.yaml'));
+    expect(process.listenerCount('SIGTERM'), 'a failed start leaves no stop handler').toBe(handlers);
+    return printed;
   };
   const cases: readonly (readonly [object, string])[] = [
     [

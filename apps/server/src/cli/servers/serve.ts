@@ -40,7 +40,8 @@ export async function serve(options: ServeOptions): Promise<number> {
   const config = await readServerConfig(options.config);
   const logger = createPinoLogger(config.logLevel);
   let live: LiveSettings | undefined;
-  const stopped = stopSignal(options.exitWithParent === true, () => {
+  using interrupted = untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
+  const stopped = stopSignal(interrupted.first, options.exitWithParent === true, () => {
     if (live !== undefined) void reload(options.config, { config, live, logger });
   });
   process.on('uncaughtException', (error) => {
@@ -87,9 +88,8 @@ export async function serve(options: ServeOptions): Promise<number> {
  * Resolves at the first SIGTERM or SIGINT, when the terminal closes, or when the parent process is gone. Any other
  * SIGHUP calls `onHangUp`, which rereads the configuration.
  */
-function stopSignal(exitWithParent: boolean, onHangUp: () => void): Promise<StopReason> {
+function stopSignal(first: Promise<StopReason>, exitWithParent: boolean, onHangUp: () => void): Promise<StopReason> {
   const hadTerminal = hasTerminal();
-  const { first } = untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
   return new Promise((resolve) => {
     void first.then(resolve);
     process.on('SIGHUP', () => {
