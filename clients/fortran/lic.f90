@@ -162,7 +162,7 @@ contains
     if (c_associated(seat%handle)) holds = c_holds(seat%handle) /= 0
   end function holds
 
-  !> Whether the seats are not held now, or were not at some time since the checkout.
+  !> Whether the seats are not held now, or were reported as lost at some time since the checkout.
   logical function was_lost(seat)
     class(lic_seat), intent(in) :: seat
     integer(c_int), pointer, volatile :: has_changed

@@ -75,7 +75,7 @@ class Holdings:
         for holding in self._held:
             expiry_s = (holding.valid_until_ms - wall_ms) / 1000
             coming = (expiry_s - RENEWAL_LEAD_MS / 1000, holding.lease_s - holding.lease.age_s())
-            due_s = min(due_s, expiry_s, *(one for one in coming if one > 0))
+            due_s = min(due_s, expiry_s, *(one for one in (*coming, holding.skew_grace_s()) if one > 0))
         return due_s
 
     def _follow_server(self, holding: Holding) -> bool:

@@ -8,6 +8,8 @@ from typing import Callable, NamedTuple
 
 # If the two clocks diverge by more, the machine slept or a clock was set.
 CLOCK_PARTING_S_MAX = 1
+# After that, the servers get this long to answer before a loss is reported.
+SKEW_GRACE_S = 5
 # Servers extend a lease by at most this much.
 EXTENSION_S_MAX = 600
 
@@ -39,15 +41,25 @@ class Lease:
     def __init__(self, clock: Clock) -> None:
         self.clock = clock
         self._start: Instant | None = None
+        self._skewed_since = math.inf
 
     def confirm(self, sent: Instant, extension_s: float) -> None:
         """A quorum has answered a message that was sent at `sent`."""
         extension_s = min(extension_s, EXTENSION_S_MAX)
         start = Instant(sent.monotonic + extension_s, sent.wall + extension_s)
         if self._start is None or start > self._start or start.is_skewed_from(self._start):
-            self._start = start
+            self._start, self._skewed_since = start, math.inf
 
     def age_s(self) -> float:
         """How much of the leases is used up. Infinite after a sleep, which the monotonic clock may have missed."""
         start, now = self._start, self.clock()
         return math.inf if start is None or now.is_skewed_from(start) else now.monotonic - start.monotonic
+
+    def skew_grace_s(self, lease_s: float) -> float:
+        """For how much longer skewed clocks are not reported as a loss. Only the client's thread may call it."""
+        start, now = self._start, self.clock()
+        if start is None or not now.is_skewed_from(start):
+            self._skewed_since = math.inf
+            return 0
+        self._skewed_since = min(self._skewed_since, now.monotonic)
+        return max(0, min(self._skewed_since + SKEW_GRACE_S, start.monotonic + lease_s) - now.monotonic)

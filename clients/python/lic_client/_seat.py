@@ -54,6 +54,9 @@ class Holding:
         is_held = self.lease.age_s() < self.lease_s and self.lease.clock().wall_ms < self.valid_until_ms
         return "holding" if is_held else "lost"
 
+    def skew_grace_s(self) -> float:
+        return self.lease.skew_grace_s(self.lease_s)
+
     def end(self, reason: str, note: str | None = None) -> None:
         if self.ended is None:
             self.note, self.ended = note, reason
@@ -68,6 +71,8 @@ class Seat:
     def __init__(self, holding: Holding, release: Callable[[Holding], None], wake: Callable[[], None]) -> None:
         self._holding, self._release, self._wake = holding, release, wake
         self._last_state: State = "holding"
+        # Then the program may wait for a callback with `holding`, even if it had none with `lost`.
+        self._was_seen_lost = False
         assert holding.cover is not None
         grant, terms = holding.grant, holding.cover.terms
         self.id: str = grant["id"]
@@ -89,7 +94,8 @@ class Seat:
     def state(self) -> State:
         """`lost`: the lease expired without an answer. The client keeps trying, and `holding` or `ended` follows."""
         before, self._last_state = self._last_state, (state := self._holding.state)
-        if state == "lost" and before != "lost":
+        if state == "lost" and (before != "lost" or not self._was_seen_lost):
+            self._was_seen_lost = True
             # After the machine has slept, the client's thread would notice that only at its next heartbeat.
             self._wake()
         return state
@@ -122,6 +128,17 @@ class Seat:
         """Gives the seats back. Waits at most 2 s, then continues in the background. Idempotent; never raises."""
         self._holding.end("checkedIn")
         self._release(self._holding)
+
+    def _change_since(self, reported: State) -> State | None:
+        """The state for which a callback is due, if any. Only the client's thread may call it."""
+        # In this order, since the state must be newer than the loss that the program has seen.
+        was_seen_lost, state = self._was_seen_lost, self._holding.state
+        if self._holding.skew_grace_s() > 0 and state == "lost":
+            return None
+        if state == reported and not (state == "holding" and was_seen_lost):
+            return None
+        self._was_seen_lost = False
+        return state
 
     def __enter__(self) -> Seat:
         return self

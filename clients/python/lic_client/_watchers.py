@@ -27,12 +27,14 @@ class Watchers:
 
     def poll(self) -> None:
         for seat, (reported, on_change) in list(self._watched.items()):
-            state = seat.state
+            state = seat._change_since(reported)
+            if state is None:
+                continue
             self._watched[seat] = (state, on_change)
             if state == "ended":
                 del self._watched[seat]
             # The program needs no notification of its own checkins.
-            if state != reported and seat.ended != "checkedIn":
+            if seat.ended != "checkedIn":
                 self._due.put(partial(on_change, seat))
 
     def stop(self) -> None:
@@ -42,5 +44,6 @@ class Watchers:
         while (callback := self._due.get()) is not None:
             try:
                 callback()
-            except Exception:
+            except BaseException:
+                # `sys.exit()` would end only this thread, and with it all later callbacks.
                 log_exception("on_change has raised an exception")

@@ -170,6 +170,11 @@ class Expiry(FakeServerCase):
 
     def test_a_renewed_license_is_fetched_in_time(self) -> None:
         self.server.files = (license_file(id="L2", expiresAt="2031-06-01"),)
-        self.set_clock("2030-06-04T00:00:00")
-        self.holder._driver.post(lambda: None)
+
+        def expire() -> None:
+            self.set_clock("2030-06-04T00:00:00")
+            self.states.put(self.seat.state)
+
+        self.holder._driver.post(expire)
+        self.await_state("lost")
         self.await_state("holding")

@@ -19,6 +19,7 @@ lic_seat *seat_new(const lic_request *request, lic_error *error) {
 static void publish(lic_seat *seat) {
   struct clock *clock = &seat->client->engine.clock;
   if (seat->holding != NULL ? holding_has_ended(seat->holding) : seat->borrowed->end_reason != NULL) {
+    seat->defers_loss = false;
     atomic_store(&seat->state, LIC_ENDED);
     return;
   }
@@ -29,6 +30,7 @@ static void publish(lic_seat *seat) {
   atomic_store(&seat->clock_offset_ms, term.clock_offset_ms);
   bool holds = !clock_reached(clock, term.until_monotonic_ms) && term_lasts(term, clock->now);
   atomic_store(&seat->state, holds ? LIC_HOLDING : LIC_LOST);
+  seat->defers_loss = seat->holding != NULL && holding_defers_loss(seat->holding, clock);
 }
 
 static void open_seat(lic_seat *seat, lic_client *client) {
@@ -68,9 +70,15 @@ void seats_publish(lic_client *client) {
   }
 }
 
+static bool has_change_to_announce(lic_seat *seat) {
+  if (seat->on_change == NULL || seat->defers_loss) return false;
+  // The product may have seen the loss after the last step, so the clocks are read again.
+  return seat->announced != atomic_load(&seat->state) || (atomic_load(&seat->was_seen_lost) && lic_holds(seat));
+}
+
 static lic_seat *first_changed(const lic_client *client) {
   lic_seat *seat = client->seats;
-  while (seat != NULL && (seat->on_change == NULL || seat->announced == atomic_load(&seat->state))) seat = seat->next;
+  while (seat != NULL && !has_change_to_announce(seat)) seat = seat->next;
   return seat;
 }
 
@@ -78,6 +86,7 @@ void seats_announce_changes(lic_client *client) {
   // The callback may check any seat in, so the search begins again after each.
   for (lic_seat *seat = NULL; !client->is_closed && (seat = first_changed(client)) != NULL;) {
     lic_state state = seat->announced = atomic_load(&seat->state);
+    atomic_store(&seat->was_seen_lost, false);
     client->changing = seat;
     monitor_unlock(&client->monitor);
     seat->on_change(seat->context, seat, state);

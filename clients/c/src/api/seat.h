@@ -21,6 +21,8 @@ struct lic_seat {
   // Guarded by the client's lock.
   lic_seat *next;
   lic_state announced;
+  /** The seat is lost, but `on_change` is not told yet. */
+  bool defers_loss;
 
   /** As of the last step. A seat that is held then is held as long as its term lasts. */
   _Atomic lic_state state;
@@ -29,6 +31,8 @@ struct lic_seat {
   _Atomic double clock_offset_ms;
   /** Written by the product. */
   _Atomic double active_at_ms;
+  /** The product has asked for the state while the seat was lost, so it may wait for LIC_HOLDING in `on_change`. */
+  atomic_bool was_seen_lost;
 };
 
 /** Made before a call, so that nothing can fail after it. Open it, or free() it. NULL, with an error, without memory.

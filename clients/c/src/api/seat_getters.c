@@ -1,15 +1,20 @@
 // What the product reads of a seat, from any thread and without a lock.
 #include "api/seat.h"
 
+/** No seat is a constant object, so the cast is safe. Returns whether the note is new. */
+static bool note_seen_loss(const lic_seat *seat) { return !atomic_exchange(&((lic_seat *)seat)->was_seen_lost, true); }
+
 lic_state lic_seat_state(const lic_seat *seat) {
   if (seat == NULL || client_is_forked(seat->client)) return LIC_ENDED;
   lic_state published = atomic_load(&seat->state);
+  if (published == LIC_LOST && note_seen_loss(seat)) waker_wake(seat->client->waker);
   if (published != LIC_HOLDING) return published;
   struct term term;
   term.clock_offset_ms = atomic_load(&seat->clock_offset_ms);
   term.until_wall_ms = atomic_load(&seat->until_wall_ms);
   term.until_monotonic_ms = atomic_load(&seat->until_monotonic_ms);
   if (term_lasts(term, system_now())) return LIC_HOLDING;
+  note_seen_loss(seat);
   // After a suspend or a jump of the clock, the client's thread would sleep on until its next heartbeat.
   waker_wake(seat->client->waker);
   return LIC_LOST;

@@ -9,6 +9,8 @@ enum {
   RENEWAL_LEAD_MS = 60000,
   /** An expired grant stays lost for at most this long while its license can't be fetched. */
   RENEWAL_WAIT_MS = 10000,
+  /** After a step of the clock, the servers get this long to confirm a grant before it is reported as lost. */
+  SKEW_GRACE_MS = 5000,
 };
 
 /** All units that the client has used of one pool in one period. */
@@ -56,6 +58,7 @@ struct holding *holdings_add(struct holdings *holdings, const struct wanted *wan
       .origin = *origin,
       .lease_ms = json_number(grant, "leaseMs"),
       .lease.start_ms = -INFINITY,
+      .skewed_since_ms = INFINITY,
       .active_at_ms = -INFINITY,
   };
   text_copy(holding->id, sizeof holding->id, json_text(grant, "id"));
@@ -218,4 +221,14 @@ struct term holding_term(const struct holding *holding) {
 bool term_lasts(struct term term, struct instant now) {
   return now.monotonic_ms < term.until_monotonic_ms && now.wall_ms < term.until_wall_ms &&
          !instant_is_skewed(now, term.clock_offset_ms);
+}
+
+bool holding_defers_loss(struct holding *holding, struct clock *clock) {
+  struct term term = holding_term(holding);
+  if (!instant_is_skewed(clock->now, term.clock_offset_ms)) {
+    holding->skewed_since_ms = INFINITY;
+    return false;
+  }
+  holding->skewed_since_ms = lesser(holding->skewed_since_ms, clock->now.monotonic_ms);
+  return !clock_reached(clock, lesser(holding->skewed_since_ms + SKEW_GRACE_MS, term.until_monotonic_ms));
 }

@@ -44,6 +44,8 @@ struct holding {
   struct renewal renewal;
   double lease_ms;
   struct lease lease;
+  /** When the clocks were first seen skewed from the lease, monotonic; INFINITY while they are not. */
+  double skewed_since_ms;
   /** The binding whose server has passed the check for this grant. Only that server extends its lease. */
   unsigned binding;
   /** Monotonic; -INFINITY if the product reports no activity. */
@@ -114,5 +116,8 @@ struct term {
 struct term holding_term(const struct holding *holding);
 
 bool term_lasts(struct term term, struct instant now);
+
+/** Whether only skewed clocks void the lease, and it is too early to report that (guarantee L4 Lost). */
+bool holding_defers_loss(struct holding *holding, struct clock *clock);
 
 #endif

@@ -21,6 +21,7 @@ enum { DESCRIPTORS_MAX = 256 };
 static _Atomic long monotonic_jump_s;
 static _Atomic long wall_jump_s;
 static _Atomic(lic_canceller *) canceller;
+static _Atomic int losses;
 static sem_t held_again;
 
 /** Replaces the function of the C library, so that the test can move the clocks. */
@@ -37,6 +38,7 @@ void json_parse(void) { abort(); }
 static void note_change(void *context, lic_seat *seat, lic_state state) {
   (void)context;
   (void)seat;
+  if (state == LIC_LOST) losses++;
   if (state == LIC_HOLDING) sem_post(&held_again);
 }
 
@@ -145,10 +147,10 @@ static void a_child_leaves_the_seat_alone(lic_client *client, lic_seat *seat) {
 /** The lease is a day, so the client's thread would not wake by itself. */
 static void notices_jumps_of_the_clocks(const lic_seat *seat) {
   wall_jump_s += 10;
-  CHECK(!lic_holds(seat) && sem_wait(&held_again) == 0 && lic_holds(seat));
+  CHECK(!lic_holds(seat) && sem_wait(&held_again) == 0 && lic_holds(seat) && losses == 0);
   wall_jump_s += 90000;
   monotonic_jump_s += 90000;
-  CHECK(!lic_holds(seat) && sem_wait(&held_again) == 0);
+  CHECK(!lic_holds(seat) && sem_wait(&held_again) == 0 && losses == 1);
 }
 
 int main(int argc, char **argv) {

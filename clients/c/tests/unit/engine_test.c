@@ -54,6 +54,23 @@ static void nothing_is_held_after_a_sleep_until_a_later_message_is_answered(stru
   CHECK(holds(scene, holding));
 }
 
+static void a_step_of_the_clock_is_reported_after_five_seconds_without_an_answer(struct scene *scene) {
+  struct holding *holding = take_seat(scene);
+  struct clock *clock = &scene->engine.clock;
+  clock->now.wall_ms += 2000;
+  scene_step(scene);
+  CHECK(!holds(scene, holding) && holding_defers_loss(holding, clock));
+  scene_say(scene, "{'t':'heartbeatAnswer','number':1,'epoch':1,'leaseMs':60000,'ending':[]}");
+  CHECK(holds(scene, holding) && !holding_defers_loss(holding, clock));
+  scene_pass(scene, 1000);
+  clock->now.wall_ms -= 2000;
+  CHECK(holding_defers_loss(holding, clock));
+  scene_pass(scene, 4999);
+  CHECK(holding_defers_loss(holding, clock) && sleep_ms(scene) == 1);
+  scene_pass(scene, 1);
+  CHECK(!holds(scene, holding) && !holding_defers_loss(holding, clock));
+}
+
 static void an_extension_is_at_most_ten_minutes(struct scene *scene) {
   const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 0);
   scene_say(scene, "{'t':'granted','id':1,'seq':1,'epoch':1,'leaseExtensionMs':1e12,'grant':" GRANT "}");
@@ -146,6 +163,7 @@ void test_engine(void) {
   static void (*const tests[])(struct scene *) = {
       an_idle_client_wakes_only_for_its_heartbeat,
       nothing_is_held_after_a_sleep_until_a_later_message_is_answered,
+      a_step_of_the_clock_is_reported_after_five_seconds_without_an_answer,
       an_extension_is_at_most_ten_minutes,
       a_denial_extends_no_lease,
       a_grant_may_overtake_its_place_in_the_queue,

@@ -29,6 +29,7 @@ final class GrantedSeat extends LicensedSeat {
     State state = holding.state(Clocks.SYSTEM.now());
     // After a sleep of the machine, the logic would notice only at its next heartbeat.
     if (state == State.LOST && holding.reported() == State.HOLDING) {
+      holding.seenLost(Clocks.SYSTEM.now());
       engine.wake();
     }
     return state;

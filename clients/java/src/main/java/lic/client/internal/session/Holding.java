@@ -24,6 +24,7 @@ public final class Holding {
   private volatile double leaseMs;
   private volatile double activeMs = Double.NaN;
   private volatile Seat.State reported = Seat.State.HOLDING;
+  private volatile double seenLostMs = Double.POSITIVE_INFINITY;
   private final List<Consumer<Seat.State>> listeners = new ArrayList<>();
 
   Holding(Grant grant, Claim claim, Cover cover, Lease lease) {
@@ -56,9 +57,14 @@ public final class Holding {
     return isHeld ? Seat.State.HOLDING : Seat.State.LOST;
   }
 
-  /** The state that the logic has seen last. */
+  /** The state that the logic has reported last. */
   public Seat.State reported() {
     return reported;
+  }
+
+  /** The product has seen a loss that is not reported, so it may wait to hear of its end. */
+  public void seenLost(Moment now) {
+    seenLostMs = now.monotonicMs();
   }
 
   /** Why the grant has ended, or null. */
@@ -91,7 +97,10 @@ public final class Holding {
       step.reached(lease.startMs(step.now()) + leaseMs);
       step.reachedWall(terms().validUntilMs());
     }
-    if (state != reported) {
+    boolean isDeferred = lease.defersLoss(step, leaseMs) && state == Seat.State.LOST;
+    boolean isHeldAgain = state == Seat.State.HOLDING && step.nowMs() >= seenLostMs;
+    if (state != reported && !isDeferred || isHeldAgain) {
+      seenLostMs = Double.POSITIVE_INFINITY;
       reported = state;
       for (Consumer<Seat.State> listener : listeners) {
         listener.accept(state);

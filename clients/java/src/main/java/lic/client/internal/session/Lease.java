@@ -1,6 +1,7 @@
 package lic.client.internal.session;
 
 import lic.client.internal.time.Moment;
+import lic.client.internal.time.Step;
 
 /**
  * The moment from which the leases of a session count (guarantees L1 Lease and L4 Lost). Any thread
@@ -10,9 +11,15 @@ final class Lease {
   /** Servers extend a lease by at most this much. */
   private static final double EXTENSION_MS_MAX = 600_000;
 
+  /** After a step of the clock, the servers get this long to answer before a loss is reported. */
+  private static final double SKEW_GRACE_MS = 5000;
+
   private record Start(Moment sent, double extendedMs) {}
 
   private volatile Start start;
+
+  /** When the clocks were first seen skewed from the start, monotonic. */
+  private double skewedSinceMs = Double.POSITIVE_INFINITY;
 
   /**
    * A quorum has answered a message that was sent at {@code sent}.
@@ -24,6 +31,7 @@ final class Lease {
     Start old = start;
     if (old == null || isNewServer || sent.isSkewedFrom(old.sent)) {
       start = new Start(sent, extendedMs);
+      skewedSinceMs = Double.POSITIVE_INFINITY;
     } else {
       Moment newest = sent.monotonicMs() > old.sent.monotonicMs() ? sent : old.sent;
       start = new Start(newest, Math.max(extendedMs, old.extendedMs));
@@ -39,6 +47,16 @@ final class Lease {
     return read == null || now.isSkewedFrom(read.sent)
         ? Double.NEGATIVE_INFINITY
         : read.sent.monotonicMs();
+  }
+
+  /** Only in the thread of the logic. Whether skewed clocks are too recent to report a loss. */
+  boolean defersLoss(Step step, double leaseMs) {
+    if (start == null || !step.now().isSkewedFrom(start.sent)) {
+      skewedSinceMs = Double.POSITIVE_INFINITY;
+      return false;
+    }
+    skewedSinceMs = Math.min(skewedSinceMs, step.nowMs());
+    return !step.reached(Math.min(skewedSinceMs + SKEW_GRACE_MS, start.extendedMs + leaseMs));
   }
 
   /** Like {@link #confirmedMs}, with the extension. */

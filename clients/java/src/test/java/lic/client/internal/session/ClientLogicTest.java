@@ -85,8 +85,24 @@ class ClientLogicTest {
     Holding holding = hold();
     server.clocks.shiftWall(2000);
     assertEquals(LOST, holding.state(server.clocks.now()));
+    holding.seenLost(server.clocks.now());
     server.run(0);
     assertEquals(HOLDING, holding.state(server.clocks.now()));
+    assertEquals(List.of(HOLDING), changes);
+  }
+
+  @Test
+  void reportsAStepOfTheClockAfterFiveSecondsWithoutAnAnswer() {
+    hold();
+    server.clocks.shiftWall(2000);
+    server.run(1000);
+    server.isDown = true;
+    server.disconnect();
+    server.clocks.shiftWall(-2000);
+    server.run(4999);
+    assertEquals(List.of(), changes);
+    server.run(1);
+    assertEquals(List.of(LOST), changes);
   }
 
   @Test
