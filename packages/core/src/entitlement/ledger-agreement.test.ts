@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { LedgerCommand } from '../ledger/commands/commands.ts';
 import type { LedgerEvent } from '../ledger/contract/events.ts';
+import type { GrantView } from '../ledger/contract/views.ts';
 import { LedgerAndModel } from '../ledger/testing/ledger-and-model.ts';
 import { commandOf } from '../ledger/testing/model/model-commands.ts';
 import {
@@ -35,7 +36,7 @@ class CheckedLedger extends LedgerAndModel {
   #take(event: LedgerEvent, command: LedgerCommand): void {
     if (event.kind === 'queued' && command.kind === 'checkout') this.#queued.set(event.entry.id, command);
     if (event.kind === 'granted') this.#granted(event, command);
-    if (event.kind === 'ended') this.#tallyOf(event.grant.session).remove(this.#uses.get(event.grant.id)!);
+    if (event.kind === 'ended') this.#tallyOf(event.grant).remove(this.#uses.get(event.grant.id)!);
     if (event.kind === 'consumed' && command.kind === 'consume')
       expect(this.#check({ kind: 'consumption', request: command, answer: event.consumption })).toMatchObject({
         isCovered: true,
@@ -51,10 +52,15 @@ class CheckedLedger extends LedgerAndModel {
       place === undefined && command.kind === 'checkout'
         ? [command, ...(command.more ?? [])][grant.checkoutSeq - command.seq]!
         : this.#queued.get(place!)!;
-    const held = this.#tallyOf(grant.session);
+    const held = this.#tallyOf(grant);
     const coverage = this.#check({ kind: 'grant', request, answer: grant }, held);
     const { vendorData, expiresAtMs, takes } = grant;
-    expect(coverage).toMatchObject({ isCovered: true, vendorData, expiresAtMs, takes });
+    expect(coverage, JSON.stringify({ coverage, grant })).toMatchObject({
+      isCovered: true,
+      vendorData,
+      expiresAtMs,
+      takes,
+    });
     if (!coverage.isCovered) return;
     // A booking shares no seats: only the checkouts that draw from it do.
     if (grant.booked === undefined) expect(coverage.use.share === undefined).toBe(grant.share === undefined);
@@ -68,9 +74,11 @@ class CheckedLedger extends LedgerAndModel {
     return checkCoverage(entitlements, claim, { nowMs: this.ledger.summary().licenseTimeMs + clockAheadMsMax, held });
   }
 
-  #tallyOf(session: string): SeatTally {
-    if (!this.#tallies.has(session)) this.#tallies.set(session, new SeatTally());
-    return this.#tallies.get(session)!;
+  /** As in the client, bookings are counted apart from the seats that may be drawn from them. */
+  #tallyOf({ session, booked }: GrantView): SeatTally {
+    const key = booked === undefined ? session : `${session} booked`;
+    if (!this.#tallies.has(key)) this.#tallies.set(key, new SeatTally());
+    return this.#tallies.get(key)!;
   }
 }
 
