@@ -114,8 +114,8 @@ export const rarePaths: typeof namedPaths & typeof commandPaths = { ...namedPath
 /** One of {@link rarePaths}. */
 export type RarePath = keyof typeof rarePaths;
 
-/** This many seeds must reach every rare path, or the workload is too weak. */
-export const seedsForAllPaths = 300;
+/** This many seeds must reach every rare path, or the workload is too weak. About one seed in 150 reaches the rarest. */
+export const seedsForAllPaths = 1_000;
 
 /** Counts how often each rare path was reached. */
 export class Coverage {

@@ -5,12 +5,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { noBug } from '../planted/planted-bug.ts';
 import { bundleWith } from '../planted/planted-bundle.ts';
+import { seedsForAllPaths } from '../rare-paths/rare-paths.ts';
 import { generateSchedule } from '../simulation/schedule.ts';
 import { runSchedule } from './seeds.ts';
 
 const isLong = process.env.LIC_LONG === '1';
-/** From 300 seeds on, the simulator also checks that every rare path is reached. Without `--seed` they are fresh. */
-const seeds = isLong ? ['--seeds', 300] : ['--seeds', 20, '--seed', 1];
+/** The long search also checks that every rare path is reached. Without `--seed` they are fresh. */
+const seeds = isLong ? ['--seeds', seedsForAllPaths] : ['--seeds', 20, '--seed', 1];
 const seconds = 10;
 
 let directory: string;
@@ -43,7 +44,7 @@ it('runs a seed again exactly, here and in another process', { timeout: 120_000 
 });
 
 it('keeps all invariants under random faults, and recovers once they are healed', {
-  timeout: 1_800_000,
+  timeout: 5_400_000,
 }, async () => {
   const { text, code } = await simulate(...seeds, '--seconds', seconds);
   process.stdout.write(text);
