@@ -98,6 +98,23 @@ public final class Servers {
     return false;
   }
 
+  /**
+   * When a connected leader has last sent its welcome, monotonic. Infinite while a server has
+   * accepted a connection and owes the welcome, which is a sign of load.
+   */
+  public double welcomedMs() {
+    double latestMs = Double.NEGATIVE_INFINITY;
+    for (Server server : servers.values()) {
+      Link link = server.link;
+      if (link != null && link.isAccepted() && !link.isReady()) {
+        return Double.POSITIVE_INFINITY;
+      } else if (server.isReady() && link.control().isLeader()) {
+        latestMs = Math.max(latestMs, link.dialled().monotonicMs() + link.handshakeMs());
+      }
+    }
+    return latestMs;
+  }
+
   /** Dials the next address, if that is due. */
   public void search(Step step, Pace pace) {
     Server next = null;

@@ -56,6 +56,9 @@ public final class Call {
   /** The servers remember a consumption for 5 minutes. A later repeat would use the units twice. */
   private static final double CONSUME_MS_MAX = 120_000;
 
+  /** Multiplies the timeout while a server is slow to welcome (guarantee F4 Finding control). */
+  private static final int BUSY_WAIT_FACTOR = 3;
+
   final Type type;
   final JsonObject fields;
   final List<Claim.Wanted> wanted;
@@ -135,6 +138,14 @@ public final class Call {
   /** For the caller's thread. */
   public BlockingQueue<Update> updates() {
     return updates;
+  }
+
+  /** The deadline while a server is slow to welcome. */
+  double busyDeadlineMs() {
+    double longerMs = BUSY_WAIT_FACTOR * timeoutMs;
+    return deadlineMs
+        - timeoutMs
+        + (type == Type.CONSUME ? Math.min(longerMs, CONSUME_MS_MAX) : longerMs);
   }
 
   double waitEndMs() {

@@ -2,7 +2,6 @@ package lic.client.internal.session;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,6 +42,15 @@ final class Calls {
   /** Checkouts that wait for the servers to open. Each is repeated at its deadline. */
   private final Set<Call> postponed = new HashSet<>();
 
+  /** When a server last decided a call. */
+  private double answeredMs = Double.NEGATIVE_INFINITY;
+
+  /**
+   * A checkin has waited in vain, and no server has answered since. Further ones don't wait, or a
+   * program would take 2 s for each seat to quit.
+   */
+  private boolean isStalled;
+
   boolean isAwaited() {
     return awaited.size() > postponed.size();
   }
@@ -63,6 +71,22 @@ final class Calls {
     if (!call.isAbandoned) {
       call.deadlineMs = Math.min(call.deadlineMs, now.monotonicMs() + call.timeoutMs);
       unsent.add(call);
+    }
+  }
+
+  /** Replaces a request that has ended, unless it only gave back what has ended with it. */
+  void askAgain(Call call, Moment now) {
+    if (call.type.givesBack()) {
+      finish(call, new Body.Empty());
+    } else {
+      ask(call, now);
+    }
+  }
+
+  /** Sends these calls before all others, in their order. */
+  void putBack(List<Call> calls) {
+    for (int at = calls.size() - 1; at >= 0; at--) {
+      unsent.addFirst(calls.get(at));
     }
   }
 
@@ -123,12 +147,20 @@ final class Calls {
     }
   }
 
-  /** Hands out the grants that have a confirmed lease, and ends the calls that are overdue. */
-  void poll(Step step, boolean isBound, Supplier<LicenseException> unavailable) {
+  /**
+   * Hands out the grants that have a confirmed lease, and ends the calls that are overdue.
+   *
+   * @param welcomedMs when a leader has last sent its welcome; infinite while one is awaited
+   */
+  void poll(Step step, boolean isBound, double welcomedMs, Supplier<LicenseException> unavailable) {
     for (Call call : List.copyOf(awaited)) {
+      if (!call.wasSent && !call.type.givesBack()) {
+        // The time behind other calls does not count while the server answers those.
+        call.deadlineMs = Math.max(call.deadlineMs, answeredMs + call.timeoutMs);
+      }
       if (isConfirmed(call.holdings, step.now())) {
         finish(call, new Body.Empty());
-      } else if (step.reached(call.deadlineMs)) {
+      } else if (isOverdue(call, welcomedMs, step)) {
         overdue(call, isBound, unavailable, step.now());
         step.again();
       }
@@ -136,6 +168,8 @@ final class Calls {
   }
 
   void answered(Call call, ServerMessage answer, Issuer issuer, Moment now) {
+    answeredMs = now.monotonicMs();
+    isStalled = false;
     Body body = answer.body();
     if (call.type == Call.Type.CANCEL) {
       Call checkout = queued.remove(call.fields.whole("checkoutSeq"));
@@ -177,7 +211,8 @@ final class Calls {
 
   /** The answer lists everything that still exists. */
   void resumed(Body.Resumed answer, Issuer issuer, Moment now) {
-    keepListed(answer);
+    isStalled = false;
+    holdings.keepListed(answer);
     recheck(issuer, now);
     for (Grant grant : answer.grants()) {
       if (queued.containsKey(grant.checkoutSeq())) {
@@ -202,9 +237,7 @@ final class Calls {
   }
 
   void sessionEnded(String reason, Moment now) {
-    for (Holding holding : holdings.all()) {
-      holdings.remove(holding, new Seat.End(reason, ""));
-    }
+    holdings.removeAll(new Seat.End(reason, ""));
     for (Call call : List.copyOf(unsent)) {
       if (call.type.givesBack()) {
         unsent.remove(call);
@@ -215,22 +248,6 @@ final class Calls {
       ask(call, now);
     }
     queued.clear();
-  }
-
-  private void keepListed(Body.Resumed answer) {
-    var listed = new HashMap<String, Grant>();
-    for (Grant grant : answer.grants()) {
-      listed.put(grant.id(), grant);
-    }
-    for (Holding holding : holdings.all()) {
-      String id = holding.grant().id();
-      Grant grant = listed.get(id);
-      if (grant != null && grant.seats().hasSeatsOf(holding.grant().seats())) {
-        holding.limitLease(grant.leaseMs());
-      } else {
-        holdings.remove(holding, answer.ended().getOrDefault(id, new Seat.End("reclaimed", "")));
-      }
-    }
   }
 
   private void granted(Call call, List<Grant> grants, Issuer issuer, Moment now) {
@@ -305,6 +322,16 @@ final class Calls {
     }
   }
 
+  private boolean isOverdue(Call call, double welcomedMs, Step step) {
+    if (call.type.givesBack()) {
+      return isStalled || step.reached(call.deadlineMs);
+    }
+    return step.reached(call.deadlineMs)
+        && (postponed.contains(call)
+            || queued.containsValue(call)
+            || step.reached(Math.min(call.busyDeadlineMs(), welcomedMs + call.timeoutMs)));
+  }
+
   private void overdue(
       Call call, boolean isBound, Supplier<LicenseException> unavailable, Moment now) {
     if (postponed.remove(call)) {
@@ -312,6 +339,7 @@ final class Calls {
       ask(call, now);
     } else if (call.type.givesBack()) {
       // The request continues in the background.
+      isStalled = true;
       finish(call, new Body.Empty());
     } else if (isBound && queued.containsValue(call)) {
       String feature = call.wanted.get(0).feature();

@@ -88,9 +88,7 @@ public final class ClientLogic {
   public void sayGoodbye(Call goodbye, Supplier<LicenseException> closed) {
     calls.failAll(closed);
     boolean hasServer = session.isBound() || session.needsServer();
-    for (Holding holding : calls.holdings.all()) {
-      calls.holdings.remove(holding, Seat.End.CHECKED_IN);
-    }
+    calls.holdings.removeAll(Seat.End.CHECKED_IN);
     begin(goodbye);
     if (!hasServer) {
       calls.unsent.clear();
@@ -129,7 +127,7 @@ public final class ClientLogic {
     if (servers.haveFailedPermanently(searchFromMs)) {
       calls.failAll(servers::failure);
     }
-    calls.poll(step, session.isBound(), this::unavailable);
+    calls.poll(step, session.isBound(), servers.welcomedMs(), this::unavailable);
     use(servers.best(step, isRelayed ? link : null, searchFromMs), step);
     if (link != null) {
       gate.watchExpiry(step);

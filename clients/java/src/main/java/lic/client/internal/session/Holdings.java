@@ -16,6 +16,7 @@ import lic.client.internal.license.Use;
 import lic.client.internal.license.Verdict;
 import lic.client.internal.time.Moment;
 import lic.client.internal.time.Step;
+import lic.client.internal.wire.Body;
 import lic.client.internal.wire.Grant;
 
 /**
@@ -67,6 +68,29 @@ final class Holdings {
   boolean remove(Holding holding, Seat.End why) {
     holding.end(why);
     return byId.remove(holding.grant().id(), holding) && removed.add(holding);
+  }
+
+  void removeAll(Seat.End why) {
+    for (Holding holding : all()) {
+      remove(holding, why);
+    }
+  }
+
+  /** Ends the grants that a resume does not list as they were granted. */
+  void keepListed(Body.Resumed answer) {
+    var listed = new HashMap<String, Grant>();
+    for (Grant grant : answer.grants()) {
+      listed.put(grant.id(), grant);
+    }
+    for (Holding holding : all()) {
+      String id = holding.grant().id();
+      Grant grant = listed.get(id);
+      if (grant != null && grant.seats().hasSeatsOf(holding.grant().seats())) {
+        holding.limitLease(grant.leaseMs());
+      } else {
+        remove(holding, answer.ended().getOrDefault(id, new Seat.End("reclaimed", "")));
+      }
+    }
   }
 
   /** Counts consumed units, or takes them back with a sign of -1. */

@@ -151,10 +151,7 @@ final class LicenseGate {
    * it is outdated.
    */
   private boolean suggestsReload(ServerMessage message, Moment now) {
-    Call asked =
-        message.id() == ServerMessage.ABSENT
-            ? session.calls.queued.get(message.seq())
-            : session.inFlight();
+    Call asked = session.callOf(message);
     List<Use> uses = session.calls.holdings.uses();
     if (message.body() instanceof Body.Resumed resumed) {
       return resumed.grants().stream()

@@ -11,58 +11,42 @@ import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.MalformedException;
 import lic.client.internal.license.Encodings;
 import lic.client.internal.license.Issuer;
+import lic.client.internal.session.Requests.Pending;
 import lic.client.internal.time.Moment;
 import lic.client.internal.time.Step;
 import lic.client.internal.wire.Body;
 import lic.client.internal.wire.ServerMessage;
 
 /**
- * Sequence numbers, repeats and resumes (guarantee I5 Exactly once). One request is in flight at a
- * time. When the servers end the session, it restarts under a new id.
+ * Sequence numbers, repeats and resumes (guarantee I5 Exactly once). When the servers end the
+ * session, it restarts under a new id.
  */
 final class Session {
   private static final double PAUSE_MS_MIN = 20;
   private static final double PAUSE_MS_MAX = 1000;
   private static final int EARLY_NOTICES_MAX = 1024;
 
-  /**
-   * The request in flight, with the fields that all its copies share. {@code call} is null for a
-   * resume.
-   */
-  private static final class Pending {
-    final Call call;
-    final JsonObject fields;
-    final double sinceMs;
-    int attempt;
-
-    Pending(Call call, JsonObject fields, double sinceMs) {
-      this.call = call;
-      this.fields = fields;
-      this.sinceMs = sinceMs;
-    }
-  }
+  /** A notice that may have overtaken the answer to a request with an id up to {@code lastId}. */
+  private record EarlyNotice(ServerMessage message, long lastId) {}
 
   final Calls calls = new Calls();
   final Heartbeats heartbeats;
 
   private final Identity identity;
   private final Random random;
-
-  /** Notices that may have overtaken the answer that names their queue entry or grant. */
-  private final List<ServerMessage> earlyNotices = new ArrayList<>();
+  private final Requests requests = new Requests();
+  private final List<EarlyNotice> earlyNotices = new ArrayList<>();
 
   private Body.Welcome server;
   private String id;
   private String secret;
   private long epoch;
-  private long seq;
   private long lastId;
   private boolean isBound;
-  private Pending request;
   private Pending resume;
 
-  /** When the message with {@link #lastId} was sent. Null once it is answered. */
-  private Moment sent;
+  /** When the oldest request was last answered. A server that works off a backlog is not silent. */
+  private double progressMs = Double.NEGATIVE_INFINITY;
 
   private double refusedSinceMs = Double.POSITIVE_INFINITY;
   private double pauseMs = PAUSE_MS_MIN;
@@ -86,20 +70,24 @@ final class Session {
   }
 
   boolean needsServer() {
-    return request != null || calls.needsServer();
+    return requests.oldest() != null || calls.needsServer();
   }
 
-  /** The call whose request is in flight, or null. */
-  Call inFlight() {
-    return request == null ? null : request.call;
+  /** The call that a message answers, or null. */
+  Call callOf(ServerMessage message) {
+    Pending request = requests.awaiting(message.id());
+    return request == null ? calls.queued.get(message.seq()) : request.call;
   }
 
-  /** When the oldest unanswered message was sent, monotonic. Infinite if there is none. */
+  /** Since when the server owes an answer, monotonic. Infinite if it owes none. */
   double silentSinceMs() {
+    Pending request = oldestInFlight();
     Moment heartbeat = heartbeats.sent();
-    return Math.min(
-        sent == null ? Double.POSITIVE_INFINITY : sent.monotonicMs(),
-        heartbeat == null ? Double.POSITIVE_INFINITY : heartbeat.monotonicMs());
+    return Math.max(
+        progressMs,
+        Math.min(
+            request == null ? Double.POSITIVE_INFINITY : request.sent.monotonicMs(),
+            heartbeat == null ? Double.POSITIVE_INFINITY : heartbeat.monotonicMs()));
   }
 
   /** Like {@link #silentSinceMs}, but a server that has no quorum or control has not answered. */
@@ -123,11 +111,14 @@ final class Session {
     pausedUntilMs = Double.NEGATIVE_INFINITY;
   }
 
-  /** Ignores outstanding answers. The request in flight is repeated after a resume. */
+  /** Ignores outstanding answers. Their requests are repeated after a resume. */
   void unbind() {
     isBound = false;
     isBusy = false;
-    sent = null;
+    if (resume != null) {
+      resume.sent = null;
+    }
+    requests.repeatAll();
     heartbeats.forget();
     earlyNotices.clear();
   }
@@ -139,10 +130,10 @@ final class Session {
       refusedSinceMs = Double.POSITIVE_INFINITY;
       return messages;
     }
-    JsonObject next = sent == null && step.reached(pausedUntilMs) ? nextRequest(step.now()) : null;
-    if (next != null) {
-      sent = step.now();
-      messages.add(next.with("id", ++lastId));
+    if (step.reached(pausedUntilMs)) {
+      for (Pending request : needsResume() ? dueResume(step.now()) : dueRequests(step.now())) {
+        messages.add(nextCopy(request, step.now()));
+      }
     }
     JsonObject heartbeat = isBound ? heartbeats.next(step) : null;
     if (heartbeat != null) {
@@ -168,8 +159,11 @@ final class Session {
       }
     } else if (message.id() == ServerMessage.ABSENT) {
       notice(message, issuer, now);
-    } else if (sent != null && message.id() == lastId) {
-      answered(message, issuer, now);
+    } else {
+      Pending request = needsResume() ? oldestInFlight() : requests.awaiting(message.id());
+      if (request != null && request.id == message.id()) {
+        answered(request, message, issuer, now);
+      }
     }
   }
 
@@ -181,46 +175,65 @@ final class Session {
     if (isBound || !message.isGranting()) {
       calls.notice(message, issuer, now);
     }
-    if (sent != null && earlyNotices.size() < EARLY_NOTICES_MAX) {
-      earlyNotices.add(message);
+    Pending oldest = oldestInFlight();
+    earlyNotices.add(new EarlyNotice(message, lastId));
+    earlyNotices.removeIf(notice -> oldest == null || notice.lastId < oldest.id);
+    if (earlyNotices.size() > EARLY_NOTICES_MAX) {
+      // A resume says all that they do.
+      unbind();
     }
+  }
+
+  private Pending oldestInFlight() {
+    Pending oldest = needsResume() ? resume : requests.oldest();
+    return oldest == null || oldest.sent == null ? null : oldest;
   }
 
   private boolean needsResume() {
     return epoch > 0 && !isBound;
   }
 
-  private JsonObject nextRequest(Moment now) {
-    if (needsResume()) {
-      if (resume == null) {
-        JsonObject fields =
-            JsonObject.EMPTY
-                .with("t", "resume")
-                .with("session", id)
-                .with("secret", secret)
-                .with("epoch", epoch)
-                .with("request", Encodings.randomId(random, 16));
-        resume = new Pending(null, fields, now.monotonicMs());
-      }
-      return resume.fields.with("attempt", ++resume.attempt);
+  private List<Pending> dueResume(Moment now) {
+    if (resume == null) {
+      JsonObject fields =
+          JsonObject.EMPTY
+              .with("t", "resume")
+              .with("secret", secret)
+              .with("request", Encodings.randomId(random, 16));
+      resume = new Pending(null, fields, 0, now.monotonicMs());
     }
-    if (epoch == 0 && request != null && now.monotonicMs() > request.sinceMs + server.leaseMs()) {
+    return resume.sent == null ? List.of(resume) : List.of();
+  }
+
+  private List<Pending> dueRequests(Moment now) {
+    Pending first = requests.oldest();
+    if (first != null
+        && first.seq == 1
+        && first.sent == null
+        && now.monotonicMs() > first.sinceMs + server.leaseMs()) {
       // The servers may have forgotten the session, and would carry out a repeat a second time.
       restart("reclaimed", now);
     }
-    while (request == null && !calls.unsent.isEmpty()) {
+    while (!calls.unsent.isEmpty() && requests.admits(calls.unsent.peek())) {
       begin(calls.unsent.remove(), now);
     }
-    if (request == null || request.call.type == Call.Type.RETURN) {
-      return request == null ? null : request.fields;
+    return requests.due();
+  }
+
+  private JsonObject nextCopy(Pending request, Moment now) {
+    request.id = ++lastId;
+    request.sent = now;
+    JsonObject head = JsonObject.EMPTY.with("id", request.id);
+    if (request.seq > 0 || request == resume) {
+      head = head.with("session", id).with("attempt", ++request.attempt).with("epoch", epoch);
     }
-    // An older server would refuse the field, so each copy decides for itself.
-    boolean isBooked = request.call.type == Call.Type.CHECKOUT && server.hasBookings();
-    return request
-        .fields
-        .with("attempt", ++request.attempt)
-        .with("epoch", epoch)
-        .with("booking", isBooked ? identity.booking() : null);
+    if (request.seq > 0) {
+      head = head.with("seq", request.seq).with("awaited", requests.oldest().seq);
+      // An older server would refuse the field, so each copy decides for itself.
+      boolean isBooked = request.call.type == Call.Type.CHECKOUT && server.hasBookings();
+      head = head.with("booking", isBooked ? identity.booking() : null);
+    }
+    return request.fields.with(head);
   }
 
   private void begin(Call call, Moment now) {
@@ -229,39 +242,33 @@ final class Session {
       return;
     }
     JsonObject fields = call.fields;
-    if (call.type != Call.Type.RETURN) {
-      if (seq == 0) {
-        id = Encodings.randomId(random, 16);
-        secret = Encodings.randomId(random, 32);
-        fields = fields.with("opening", identity.opening().with("secret", secret));
-      }
-      fields = fields.with("session", id).with("seq", seq + 1).with("awaited", seq + 1);
-      seq += Math.max(1, call.wanted.size());
+    if (call.type.takes() && requests.isUnused()) {
+      id = Encodings.randomId(random, 16);
+      secret = Encodings.randomId(random, 32);
+      fields = fields.with("opening", identity.opening().with("secret", secret));
     }
     if (call.waitMs > 0) {
       fields = fields.with("waitMs", Math.max(1, Math.round(call.waitEndMs() - now.monotonicMs())));
     }
     call.wasSent = true;
-    request = new Pending(call, fields, now.monotonicMs());
+    requests.add(call, fields, now.monotonicMs());
   }
 
-  private void answered(ServerMessage answer, Issuer issuer, Moment now) {
-    checkFits(answer);
-    Moment asked = sent;
-    sent = null;
-    roundTripMs = now.monotonicMs() - asked.monotonicMs();
-    List<ServerMessage> notices = List.copyOf(earlyNotices);
-    earlyNotices.clear();
+  private void answered(Pending request, ServerMessage answer, Issuer issuer, Moment now) {
+    roundTripMs = now.monotonicMs() - request.sent.monotonicMs();
+    progressMs = request == requests.oldest() ? now.monotonicMs() : progressMs;
     if (answer.body() instanceof Body.Refusal refusal) {
-      refused(refusal, now);
+      refused(request, refusal, now);
       return;
     }
-    accept(answer, issuer, now);
-    for (ServerMessage notice : notices) {
-      calls.notice(notice, issuer, now);
+    accept(request, answer, issuer, now);
+    for (EarlyNotice notice : earlyNotices) {
+      if (notice.lastId >= request.id) {
+        calls.notice(notice.message, issuer, now);
+      }
     }
     // Last, so that no other thread sees a new lease on a grant that has ended.
-    confirm(answer, asked);
+    confirm(answer, request.sent);
     if (answer.epoch() == 0) {
       // A first request that is denied leaves no session.
       restart("reclaimed", now);
@@ -271,25 +278,21 @@ final class Session {
     }
   }
 
-  private void checkFits(ServerMessage answer) {
-    List<String> fitting = needsResume() ? List.of("resumed") : request.call.type.answers;
-    if (!answer.type().equals("error") && !fitting.contains(answer.type())) {
+  private void accept(Pending request, ServerMessage answer, Issuer issuer, Moment now) {
+    List<String> fitting = request == resume ? List.of("resumed") : request.call.type.answers;
+    if (!fitting.contains(answer.type())) {
       throw new MalformedException("the answer does not fit the request");
     }
-  }
-
-  private void accept(ServerMessage answer, Issuer issuer, Moment now) {
     if (answer.body() instanceof Body.Resumed resumed) {
       resume = null;
       calls.resumed(resumed, issuer, now);
       return;
     }
-    Call call = request.call;
-    request = null;
+    requests.remove(request);
     if (answer.body() instanceof Body.Queued) {
       heartbeats.queueEntered();
     }
-    calls.answered(call, answer, issuer, now);
+    calls.answered(request.call, answer, issuer, now);
   }
 
   private void confirm(ServerMessage answer, Moment asked) {
@@ -301,11 +304,11 @@ final class Session {
     }
   }
 
-  private void refused(Body.Refusal refusal, Moment now) {
+  private void refused(Pending request, Body.Refusal refusal, Moment now) {
     String code = refusal.code();
     boolean isAboutSession = Set.of("ENDED", "SUPERSEDED", "UNKNOWN_SESSION").contains(code);
     if (refusal.isRetryable()) {
-      postpone(code, now);
+      repeatLater(request, code, now);
     } else if (needsResume() || isAboutSession && epoch == 0) {
       restart(
           Objects.requireNonNullElse(
@@ -314,22 +317,40 @@ final class Session {
     } else if (isAboutSession) {
       // Either the session has ended, or only what the request had obtained. A resume shows which.
       if (code.equals("ENDED")) {
-        askAgain(now);
+        requests.remove(request);
+        calls.askAgain(request.call, now);
       }
       unbind();
+    } else if (request.seq > requests.oldest().seq) {
+      // It may only have come too early. A real refusal is given again.
+      repeatLater(request, "BUSY", now);
     } else {
-      giveUp(refusal);
+      giveUp(request, refusal);
     }
   }
 
-  private void giveUp(Body.Refusal refusal) {
-    // Any other error is given before the log, so the request's numbers are still free.
-    if (request.fields.has("seq") && (epoch == 0 || !refusal.code().equals("REFUSED"))) {
-      seq = request.fields.whole("seq") - 1;
-    }
+  private void giveUp(Pending request, Body.Refusal refusal) {
+    requests.remove(request);
     Map<String, Object> details = refusal.details().with("code", refusal.code()).toMap();
     calls.refuse(request.call, new LicenseException("REFUSED", refusal.message(), details));
-    request = null;
+    // Any other error is given before the log, so this number and all later ones are still free.
+    if (request.seq > 0 && (epoch == 0 || !refusal.code().equals("REFUSED"))) {
+      List<Call> later = requests.rewindTo(request.seq);
+      calls.putBack(later);
+      if (!later.isEmpty()) {
+        // The next epoch fences their copies with the old numbers.
+        unbind();
+      }
+    }
+  }
+
+  private void repeatLater(Pending request, String code, Moment now) {
+    if (request == resume) {
+      resume.sent = null;
+    } else {
+      requests.repeatFrom(request);
+    }
+    postpone(code, now);
   }
 
   private void postpone(String code, Moment now) {
@@ -343,24 +364,10 @@ final class Session {
     }
   }
 
-  /**
-   * Makes a new request in place of the one in flight, unless that only gave back what has ended
-   * anyway.
-   */
-  private void askAgain(Moment now) {
-    if (request != null && request.call.type.givesBack()) {
-      calls.finish(request.call, new Body.Empty());
-    } else if (request != null) {
-      calls.ask(request.call, now);
-    }
-    request = null;
-  }
-
   private void restart(String reason, Moment now) {
-    askAgain(now);
+    requests.rewindTo(1).forEach(call -> calls.askAgain(call, now));
     calls.sessionEnded(reason, now);
     epoch = 0;
-    seq = 0;
     resume = null;
     unbind();
   }

@@ -1,0 +1,119 @@
+package lic.client.internal.session;
+
+import java.util.ArrayList;
+import java.util.List;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.time.Moment;
+
+/** The unanswered requests of a session, in the order of their sequence numbers. */
+final class Requests {
+  /** Further calls wait in the client, since the servers remember a limited number of results. */
+  static final int IN_FLIGHT_MAX = 512;
+
+  /** A request, which is repeated until it is answered. */
+  static final class Pending {
+    /** Null for a resume. */
+    final Call call;
+
+    /** What all copies share. */
+    final JsonObject fields;
+
+    /** 0 for a resume and a return, which have no number. */
+    final long seq;
+
+    final double sinceMs;
+    int attempt;
+
+    /** The id of the newest copy. Answers to older copies are ignored. */
+    long id;
+
+    /** When the newest copy was sent. Null while another copy is needed. */
+    Moment sent;
+
+    Pending(Call call, JsonObject fields, long seq, double sinceMs) {
+      this.call = call;
+      this.fields = fields;
+      this.seq = seq;
+      this.sinceMs = sinceMs;
+    }
+  }
+
+  private final List<Pending> unanswered = new ArrayList<>();
+  private long nextSeq = 1;
+
+  /** Null if all requests are answered. */
+  Pending oldest() {
+    return unanswered.isEmpty() ? null : unanswered.get(0);
+  }
+
+  /** Whether the next numbered request begins a session. */
+  boolean isUnused() {
+    return nextSeq == 1;
+  }
+
+  /**
+   * Whether a call may be sent behind the unanswered requests. The first request of a session goes
+   * alone, because its answer has the epoch. Returns don't mix with numbered requests, because a
+   * return could overtake the borrow or consumption that it undoes.
+   */
+  boolean admits(Call call) {
+    Pending oldest = oldest();
+    if (oldest == null) {
+      return true;
+    }
+    return call.type == Call.Type.RETURN
+        ? oldest.seq == 0 && unanswered.size() < IN_FLIGHT_MAX
+        : oldest.seq > 1 && nextSeq - oldest.seq < IN_FLIGHT_MAX;
+  }
+
+  /** Numbers a call that is about to be sent. A checkout takes one number for each feature. */
+  void add(Call call, JsonObject fields, double nowMs) {
+    boolean isNumbered = call.type != Call.Type.RETURN;
+    unanswered.add(new Pending(call, fields, isNumbered ? nextSeq : 0, nowMs));
+    nextSeq += isNumbered ? Math.max(1, call.wanted.size()) : 0;
+  }
+
+  /** The requests that need a copy. They are always the newest ones. */
+  List<Pending> due() {
+    int from = unanswered.size();
+    while (from > 0 && unanswered.get(from - 1).sent == null) {
+      from--;
+    }
+    return unanswered.subList(from, unanswered.size());
+  }
+
+  /** The request that waits for the answer with this id, or null. */
+  Pending awaiting(long id) {
+    for (Pending request : unanswered) {
+      if (request.sent != null && request.id == id) {
+        return request;
+      }
+    }
+    return null;
+  }
+
+  void remove(Pending request) {
+    unanswered.remove(request);
+  }
+
+  /** Repeats a request, and all later ones, which the server refuses as too early. */
+  void repeatFrom(Pending first) {
+    for (Pending request : unanswered.subList(unanswered.indexOf(first), unanswered.size())) {
+      request.sent = null;
+    }
+  }
+
+  void repeatAll() {
+    if (!unanswered.isEmpty()) {
+      repeatFrom(oldest());
+    }
+  }
+
+  /** Forgets all requests, and continues with this number. Returns their calls in order. */
+  List<Call> rewindTo(long seq) {
+    List<Call> calls = unanswered.stream().map(request -> request.call).toList();
+    unanswered.clear();
+    nextSeq = seq;
+    return calls;
+  }
+}
