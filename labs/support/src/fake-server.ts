@@ -15,6 +15,7 @@ import {
   type CheckoutMessage,
   type ClientMessage,
   decodeClientMessage,
+  type StatusReport,
   type WireGrant,
   welcomeText,
 } from '@lic/protocol';
@@ -46,6 +47,8 @@ export interface FakeServerOptions extends Omit<FakeLicense, 'features'> {
   readonly lie?: { readonly leaseMs?: number; readonly [field: string]: unknown };
   /** Is added to each answer that grants or extends a lease. */
   readonly adds?: object;
+  /** How far the license time in its reports is behind the real time. */
+  readonly clockBehindMs?: number;
   /** How a checkout gets its grant. Default: in its answer. */
   readonly via?: 'queue' | 'resume';
   /** The grants that a resume lists. Two servers may share them. Default: those of the session. */
@@ -146,6 +149,10 @@ export class FakeServer {
       }
       case 'borrow':
         return [{ t: 'borrowed', ...head, ...(await this.#borrow(message)), ...adds }];
+      case 'status':
+        return [
+          { t: 'statusAnswer', id: message.id, report: emptyReport(Date.now() - (this.options.clockBehindMs ?? 0)) },
+        ];
       case 'return':
         return [{ t: 'returned', id: message.id }];
       default:
@@ -220,4 +227,12 @@ export class FakeServer {
 /** The fields with which the answer to a request of a session begins. Each copy of the first one raises the epoch. */
 function headOf(message: ClientMessage): { readonly id?: number; readonly seq?: number; readonly epoch?: number } {
   return 'seq' in message ? { id: message.id, seq: message.seq, epoch: message.epoch || message.attempt } : {};
+}
+
+/** Clients read the license time from a report before they borrow. */
+function emptyReport(timeMs: number): StatusReport {
+  const state = { quorum: true, stale: false, degraded: false, open: true, inControl: 1, term: 1, sessions: 0 };
+  const hashes = { licenseHash: null, stateHash: null, hashIndex: null };
+  const lists = { servers: [], pools: [], grants: [], grantsCut: false, notices: [] };
+  return { ...state, ...hashes, ...lists, licenseTime: new Date(timeMs).toISOString() };
 }

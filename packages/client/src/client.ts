@@ -83,8 +83,8 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
   /**
    * Takes seats until a time, for use without a server, and keeps them in `store`; see `openBorrow`. A store never
    * borrows twice, even after a crash. Rejects like {@link Client.checkout}, with `BORROW_EXISTS` if the store has an
-   * unexpired borrow, and with errors of the store. After an error other than a denial the outcome is unknown, and the
-   * next call for the store first returns what may have been borrowed.
+   * unexpired borrow, with `BORROW_INVALID` if it is damaged, with `CLOCK_AHEAD`, and with errors of the store. If the
+   * outcome is unknown, the next call for the store first returns what may have been borrowed.
    */
   borrow(feature: string, options: BorrowOptions): Promise<NewBorrow>;
   /**
@@ -173,6 +173,10 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
       ask: (wanted, signal) =>
         this.#call<string>((call) => this.#driver.input({ kind: 'checkout', call, wanted }), { signal }),
       send: (body) => this.#ask(body),
+      licenseTime: async (signal) => {
+        const message = await this.#ask({ t: 'status' }, { signal });
+        return message.t === 'statusAnswer' ? message.report.licenseTime : null;
+      },
     });
     this.#borrowedGrants = new BorrowedGrants({
       runtime,
@@ -320,8 +324,8 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
     throw invalid('vendorKey', message);
   }
 
-  #ask(body: SessionlessRequest): Promise<Extract<CallOutput, { kind: 'answered' }>['message']> {
-    return this.#call((call) => this.#driver.input({ kind: 'ask', call, body }));
+  #ask(body: SessionlessRequest, options?: CallOptions): Promise<Extract<CallOutput, { kind: 'answered' }>['message']> {
+    return this.#call((call) => this.#driver.input({ kind: 'ask', call, body }), options);
   }
 
   /** Starts a call, which the logic settles by its id. */

@@ -1,5 +1,5 @@
 import { type DenialCodeEntry, denialCodes } from '@lic/core';
-import { isLicError, LicError } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { WireDenial } from '@lic/protocol';
 import { type ClientErrorCode, clientErrorCodes } from './error-codes.ts';
 import type { Failure } from './logic/outputs.ts';
@@ -36,6 +36,13 @@ export class DenialError extends LicError {
 /** Whether `error` is a {@link DenialError}, also from another copy of this package. */
 export function isDenialError(error: unknown): error is DenialError {
   return isLicError(error) && error.name === 'DenialError' && 'denial' in error;
+}
+
+/** Throws an error of a store as `STORE_FAILED`, unless it has a code of lic. */
+export function throwStoreFailed(cause: unknown): never {
+  if (isLicError(cause)) throw cause;
+  const message = `The store can't be read or written (${errorMessage(cause)}). Check its disk and permissions.`;
+  throw new LicError('STORE_FAILED', message, { cause });
 }
 
 /** The error that a call is rejected with. */

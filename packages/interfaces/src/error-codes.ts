@@ -30,6 +30,7 @@ export const errorCodes = [
   'CHANNEL_NAME',
   'CHANNEL_OVERRUN',
   'CLOCKS_DISAGREE',
+  'CLOCK_AHEAD',
   'CLOCK_SET_BACK',
   'CLOSED',
   'CONFIG_INVALID',

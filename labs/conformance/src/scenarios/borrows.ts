@@ -92,6 +92,35 @@ export const borrowScenarios: readonly Scenario[] = [
     },
   },
   {
+    name: 'a wrong clock or a damaged file costs no seat',
+    ability: 'borrow',
+    async play(player) {
+      const server = await player.fake({ features, clockBehindMs: 3 * 3_600_000 });
+      const product = await player.open(server);
+      const borrow = { file: await player.file('a.borrow'), feature: 'compare' };
+      await expectError(product.borrow({ ...borrow, forMs: dayMs }), 'CLOCK_AHEAD');
+      await product.borrow({ ...borrow, forMs: 2 * dayMs });
+      await writeFile(borrow.file, (await readFile(borrow.file, 'utf8')).slice(0, 200));
+      await expectError(product.borrow({ ...borrow, forMs: 2 * dayMs }), 'BORROW_INVALID');
+      const ids = new Set(server.heard.flatMap((message) => (message.t === 'borrow' ? [message.borrow] : [])));
+      expectThat(ids.size === 1, 'A borrow that was refused has reached the server.');
+    },
+  },
+  {
+    name: "a time is recorded only up to 30 days past a borrow's end",
+    ability: 'borrow',
+    async play(player) {
+      const server = await player.fake({ features });
+      for (const days of [29, 31]) {
+        const untilMs = Date.now() - days * dayMs;
+        const file = await borrowFile(player, server, { sinceMs: untilMs - dayMs, markMs: untilMs - dayMs, untilMs });
+        await expectError(player.openBorrow(server, { file, feature: 'compare' }), 'BORROW_OVER');
+        const { markMs } = JSON.parse(await readFile(file, 'utf8')) as { readonly markMs: number };
+        expectFields(`the file, ${days} days after its end`, { isOver: markMs >= untilMs }, { isOver: days < 30 });
+      }
+    },
+  },
+  {
     name: 'a forged borrow gets nothing beyond the license',
     ability: 'checks',
     attempts: ['sign a borrow until 2099'],

@@ -5,7 +5,7 @@ import { type Holding, newHolding } from '../logic/grants/holding.ts';
 import type { WantedFeature } from '../logic/inputs.ts';
 import type { Revoked } from '../options/options.ts';
 import { type OpenBorrow, openBorrow, tokenIn } from './open-borrow.ts';
-import type { BorrowStore } from './stored-borrow.ts';
+import { type BorrowStore, claimedEndMs } from './stored-borrow.ts';
 import { type VerifiedBorrow, verifiedBorrow } from './verified-borrow.ts';
 
 export interface BorrowedGrantsParts {
@@ -60,10 +60,12 @@ export class BorrowedGrants {
   async #borrowFor(store: BorrowStore, wanted: WantedFeature): Promise<VerifiedBorrow | undefined> {
     const { feature, version, releasedAt } = wanted;
     const stored = await tokenIn(store);
+    const endMs = claimedEndMs(stored.token);
+    if (stored.markMs >= endMs) return undefined;
+    // Opening an expired borrow records its expiry, and throws.
+    if (this.#parts.runtime.now() >= endMs) await (await openBorrow({ ...this.#parts, store })).close();
     const borrow = await verifiedBorrow(stored.token, { ...this.#parts, request: { feature, version, releasedAt } });
-    const { token } = borrow;
-    const isOver = Math.max(stored.markMs, this.#parts.runtime.now()) >= token.untilMs;
-    return !isOver && this.#seatsFor(token, wanted) > 0 ? borrow : undefined;
+    return this.#seatsFor(borrow.token, wanted) > 0 ? borrow : undefined;
   }
 
   /** How many seats the request would get; 0 if too few are left. */
@@ -99,8 +101,7 @@ export class BorrowedGrants {
       holding.end = { code };
       this.#grants.delete(grant);
       grant.handle({ type: 'ended', code });
-      // Closing only saves the latest time, so a failure is harmless.
-      await open.close().catch(() => undefined);
+      await open.close();
     };
     const holds = (): boolean => holding.end === null && open.holds;
     const grant = new HeldGrant(holding, {

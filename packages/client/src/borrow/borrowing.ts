@@ -6,9 +6,18 @@ import { base64url } from '../logic/entropy.ts';
 import type { SessionlessRequest, Wanted, WantedFeature } from '../logic/inputs.ts';
 import type { Revoked } from '../options/options.ts';
 import { runSerially } from '../run-serially.ts';
+import { type BorrowEnd, checkClock } from './clock-check.ts';
 import { type EarlyReturn, earlyReturnOf } from './early-return.ts';
-import { type Borrowed, describe, stopUsing, tokenIn } from './open-borrow.ts';
-import { type BorrowStore, loadBorrow, type StoredBorrow, saveBorrow } from './stored-borrow.ts';
+import { type Borrowed, believedWallMs, describe, stopUsing, tokenIn } from './open-borrow.ts';
+import {
+  type BorrowStore,
+  claimedEndMs,
+  damagedError,
+  loadBorrow,
+  removeBorrow,
+  type StoredBorrow,
+  saveBorrow,
+} from './stored-borrow.ts';
 import { type VerifiedBorrow, verifiedBorrow } from './verified-borrow.ts';
 
 export interface BorrowingParts {
@@ -21,13 +30,15 @@ export interface BorrowingParts {
   readonly ask: (wanted: Wanted, signal: AbortSignal | undefined) => Promise<string>;
   /** Sends a request without a session to the leader. */
   readonly send: (body: SessionlessRequest) => Promise<unknown>;
+  /** Asks a server for the license time, as an ISO time. Null if it has none. */
+  readonly licenseTime: (signal?: AbortSignal) => Promise<string | null>;
 }
 
 /** A requested borrow, and its store. */
 export interface BorrowRequest {
   readonly store: BorrowStore;
   readonly wanted: WantedFeature;
-  readonly ends: { readonly inMs: number } | { readonly atMs: number };
+  readonly ends: BorrowEnd;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -35,7 +46,14 @@ export interface BorrowRequest {
 export interface NewBorrow extends Borrowed {
   /** Absent if the borrow can be returned at any time. */
   readonly earlyReturn?: EarlyReturn;
+  /** How far this machine's clock is ahead of the servers', if they differ by more than ten minutes. Negative: behind. */
+  readonly clockAheadMs?: number;
+  /** With `clockAheadMs`: how long the borrow really lasts on this machine. */
+  readonly leftMs?: number;
 }
+
+/** Returns what a store has, if anything must be returned before it takes a new borrow. */
+type Emptying = (() => Promise<void>) | undefined;
 
 /**
  * Borrows and returns seats so that a crash at any point costs no second seat: a request is saved in the store before
@@ -54,9 +72,29 @@ export class Borrowing {
   }
 
   async #borrow(request: BorrowRequest): Promise<NewBorrow> {
+    const { runtime } = this.#parts;
+    const empty = await this.#planEmptying(request.store);
+    // Before anything changes, so that a wrong clock neither takes a seat nor returns a valid borrow.
+    const serversMs = await this.#serversMs(request.signal);
+    const clockAheadMs = serversMs === undefined ? undefined : checkClock(runtime.now(), serversMs, request.ends);
+    const borrow = await this.#replace(request, empty);
+    if (clockAheadMs === undefined) return borrow;
+    return { ...borrow, clockAheadMs, leftMs: Math.max(0, borrow.untilMs - Math.max(borrow.sinceMs, runtime.now())) };
+  }
+
+  /** The servers' time; undefined if a server is there, but does not tell it. */
+  async #serversMs(signal?: AbortSignal): Promise<number | undefined> {
+    signal?.throwIfAborted();
+    const time = await this.#parts.licenseTime(signal).catch((error: unknown) => {
+      if (!isLicError(error, 'REFUSED')) throw error;
+    });
+    return Date.parse(time ?? '') || undefined;
+  }
+
+  async #replace(request: BorrowRequest, empty: Emptying): Promise<NewBorrow> {
     const { store, signal } = request;
     try {
-      await this.#empty(store);
+      await empty?.();
     } catch (error) {
       if (!isLicError(error, 'BORROW_NOT_RETURNABLE')) throw error;
       return this.#fetchUnanswered(request, error);
@@ -66,7 +104,7 @@ export class Borrowing {
     await saveBorrow(store, { pending: borrow });
     if (signal?.aborted === true) {
       // Nothing was sent yet.
-      await store.remove();
+      await removeBorrow(store);
       signal.throwIfAborted();
     }
     return this.#take(request, borrow);
@@ -113,14 +151,26 @@ export class Borrowing {
     const borrow = await this.#idOf(stored);
     const before =
       'token' in stored ? stored : 'disabled' in stored ? { token: stored.disabled, markMs: stored.markMs } : undefined;
-    await saveBorrow(store, { returning: borrow, ...(before && { disabled: before.token, markMs: before.markMs }) });
+    await this.#disable(store, { returning: borrow, ...(before && { disabled: before.token, markMs: before.markMs }) });
     try {
       await this.#return(borrow, { hasToken: before !== undefined });
     } catch (error) {
       if (isLicError(error, 'BORROW_NOT_RETURNABLE')) await saveBorrow(store, before ?? { pending: borrow });
       throw error;
     }
-    await store.remove();
+    await removeBorrow(store);
+  }
+
+  /** Records a return before it is sent. On a full disk, removing the borrow disables it, and usually makes room. */
+  async #disable(store: BorrowStore, returning: StoredBorrow): Promise<void> {
+    try {
+      await saveBorrow(store, returning);
+    } catch {
+      // The id may be lost with the file, so don't begin while no server is reachable.
+      await this.#serversMs();
+      await removeBorrow(store);
+      await saveBorrow(store, returning).catch(() => undefined);
+    }
   }
 
   /**
@@ -132,7 +182,7 @@ export class Borrowing {
     const token = stored && (await this.#verify(stored.token).catch(() => undefined));
     if (stored === undefined || token === undefined || earlyReturnOf(token) !== 'never') return;
     const { feature, count, untilMs } = token;
-    if (Math.max(stored.markMs, this.#parts.runtime.now()) >= untilMs) return;
+    if (Math.max(stored.markMs, believedWallMs(token, this.#parts.runtime)) >= untilMs) return;
     throw new LicError(
       'BORROW_NOT_RETURNABLE',
       `The license allows no early return of this borrow of "${feature}". It stays valid until ${new Date(untilMs).toISOString()}.`,
@@ -170,26 +220,23 @@ export class Borrowing {
     await this.#parts.send({ t: 'present', token: stored.token });
   }
 
-  /** Empties the store for a new borrow. An unanswered earlier request is returned first, in case it was granted. */
-  async #empty(store: BorrowStore): Promise<void> {
-    const stored = await loadBorrow(store).catch((error: unknown) => {
-      // A damaged borrow can't be used, so it may be replaced.
-      if (isLicError(error, 'BORROW_INVALID')) return undefined;
-      throw error;
+  /** Changes nothing. Throws `BORROW_EXISTS` or `BORROW_INVALID` if the store may have a borrow that takes seats. */
+  async #planEmptying(store: BorrowStore): Promise<Emptying> {
+    const { host, runtime } = this.#parts;
+    const stored = await loadBorrow(store);
+    if (stored === undefined) return undefined;
+    // An unanswered earlier request may have been granted.
+    if (!('token' in stored)) return () => this.#giveBack(store);
+    const isOver = Math.max(stored.markMs, runtime.now()) >= claimedEndMs(stored.token);
+    const token = await this.#verify(stored.token).catch((error: unknown) => {
+      // An expired token may be of a vendor key that was retired since.
+      if (!isOver) throw damagedError(error);
     });
-    if (stored === undefined) return;
-    if ('token' in stored) {
-      const { host, runtime } = this.#parts;
-      // Several hosts may share the directory: another host's borrow must not be lost.
-      const token = await this.#verify(stored.token).catch(() => undefined);
-      // The token belongs to another vendor, so there is no server to return it to.
-      if (token === undefined) return;
-      if (Math.max(stored.markMs, runtime.now()) < token.untilMs) throw this.#existsError(token);
-      // Only that host can know whether the borrow is in use. Its seats become free when it expires.
-      if (!isSameHostName(token.host, host)) return;
-      // The servers keep the seats for some time after the borrow expires.
-      await this.#giveBackIfAllowed(store);
-    } else await this.#giveBack(store);
+    if (token === undefined) return undefined;
+    // Several hosts may share the directory: another host's borrow must not be lost.
+    if (!isOver) throw this.#existsError(token);
+    // The servers keep the seats for some time after the expiry. Only the borrow's host knows that it is not in use.
+    return isSameHostName(token.host, host) ? () => this.#giveBackIfAllowed(store) : undefined;
   }
 
   /** Returns a borrow that is unusable here. If its return is refused, its seats become free when it expires. */
@@ -204,7 +251,7 @@ export class Borrowing {
       return await this.#parts.ask(wanted, signal);
     } catch (error) {
       // After any other error the outcome is unknown.
-      if (isDenialError(error) || isLicError(error, 'REFUSED')) await store.remove();
+      if (isDenialError(error) || isLicError(error, 'REFUSED')) await removeBorrow(store);
       throw error;
     }
   }

@@ -6,6 +6,7 @@ import { checkName, checkRelease, checkStore } from '../options/arguments.ts';
 import type { Revoked } from '../options/options.ts';
 import { checkedRevoked } from '../options/revoked.ts';
 import { checkedKeys } from '../options/vendor-keys.ts';
+import { expiredOrWrongClock, recordedPastEndMsMax } from '../recorded-time.ts';
 import { type BorrowStore, loadBorrow, type StoredBorrow, saveBorrow } from './stored-borrow.ts';
 import { type VerifiedBorrow, verifiedBorrow } from './verified-borrow.ts';
 
@@ -51,7 +52,7 @@ export interface OpenBorrow extends AsyncDisposable {
   readonly holds: boolean;
   /** Aborted when the borrow expires or is returned. */
   readonly signal: AbortSignal;
-  /** Saves the latest time and stops the expiry timer. The borrow stays; `lic return` gives it back. */
+  /** Tries to save the latest time, and stops the expiry timer. The borrow stays; `lic return` gives it back. */
   close(): Promise<void>;
 }
 
@@ -86,14 +87,26 @@ export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow
   const { token, coverage } = verified;
   const startMs = Math.max(markMs, token.sinceMs);
   const openedMs = runtime.monotonic();
-  const nowMs = () =>
-    borrowTimeMs({ wallMs: runtime.now(), markMs: startMs, elapsedMs: runtime.monotonic() - openedMs });
+  let latestMs = startMs;
+  /** The latest time that may be recorded. */
+  const nowMs = (): number => {
+    const clock = {
+      wallMs: believedWallMs(token, runtime),
+      markMs: startMs,
+      elapsedMs: runtime.monotonic() - openedMs,
+    };
+    // Expiry is final, even if the wall clock is set back.
+    if (latestMs < token.untilMs) latestMs = Math.min(token.untilMs, borrowTimeMs(clock));
+    return latestMs;
+  };
   const over = clockedAbort(() => checkExpiry());
   let isOver = false;
   let timer: Timer | undefined;
-  // Expiry is final, even if the wall clock is set back.
   const checkExpiry = (): boolean => {
-    if (!isOver && nowMs() >= token.untilMs) abort(overError(token));
+    if (isOver) return true;
+    const wallMs = runtime.now();
+    if (nowMs() >= token.untilMs) abort(overError(token));
+    else if (wallMs >= token.untilMs) abort(overError(token, wallMs));
     return isOver;
   };
   const abort = (error: LicError): void => {
@@ -109,24 +122,25 @@ export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow
   /** Saves the time, one write after the other. If another process has returned the borrow, it ends here too. */
   const saveTime = (): Promise<void> => {
     saving = saving
-      .catch(() => undefined)
       .then(async () => {
         if (isReturned) return;
         const stored = await loadBorrow(store);
         if (stored === undefined || !('token' in stored) || stored.token !== text) end(returnedError(token));
-        else await saveBorrow(store, { token: text, markMs: checkExpiry() ? token.untilMs : nowMs() });
-      });
+        else await saveBorrow(store, { token: text, markMs: Math.max(stored.markMs, nowMs()) });
+      })
+      // A full disk must not cost a valid borrow. The next save tries again.
+      .catch(() => undefined);
     return saving;
   };
   const stop = async (): Promise<void> => {
     isReturned = true;
     end(returnedError(token));
-    await saving.catch(() => undefined);
+    await saving;
   };
 
   if (checkExpiry()) {
     await saveTime();
-    throw overError(token);
+    throw over.signal.reason;
   }
   const stops = opened.get(store) ?? new Set();
   opened.set(store, stops.add(stop));
@@ -136,8 +150,7 @@ export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow
       waitMs,
       () => {
         if (!checkExpiry()) watch();
-        // A failing store is tried again at the next save.
-        saveTime().catch(() => undefined);
+        void saveTime();
       },
       { keepAlive: false },
     );
@@ -162,6 +175,12 @@ export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow
   };
 }
 
+/** The wall clock, or 0 if it is so far past the borrow's end that it may be wrong. */
+export function believedWallMs({ untilMs }: BorrowToken, runtime: Runtime): number {
+  const wallMs = runtime.now();
+  return wallMs > untilMs + recordedPastEndMsMax ? 0 : wallMs;
+}
+
 /** Throws `BORROW_UNKNOWN` unless the store has a token. */
 export async function tokenIn(store: BorrowStore): Promise<Extract<StoredBorrow, { token: string }>> {
   const stored = await loadBorrow(store);
@@ -181,7 +200,11 @@ function returnedError({ feature }: BorrowToken): LicError {
   });
 }
 
-function overError({ feature, untilMs }: BorrowToken): LicError {
-  const message = `The borrow of "${feature}" expired at ${new Date(untilMs).toISOString()}. Borrow again while a license server can be reached.`;
+function overError({ feature, untilMs }: BorrowToken, doubtedMs?: number): LicError {
+  const what = `borrow of "${feature}"`;
+  const message =
+    doubtedMs === undefined
+      ? `The ${what} expired at ${new Date(untilMs).toISOString()}. Borrow again while a license server can be reached.`
+      : `${expiredOrWrongClock(what, untilMs, doubtedMs)} Correct the clock, or borrow again while a license server can be reached.`;
   return new LicError('BORROW_OVER', message, { details: { feature, untilMs } });
 }

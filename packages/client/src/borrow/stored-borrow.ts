@@ -1,4 +1,5 @@
-import { LicError } from '@lic/interfaces';
+import { errorCode, LicError } from '@lic/interfaces';
+import { throwStoreFailed } from '../errors.ts';
 
 /**
  * Keeps a borrow between runs of a product: in a file (`@lic/client/node`), a database or a browser's storage. A store
@@ -29,18 +30,44 @@ export type StoredBorrow =
  * Reads a store; undefined if it is empty. Throws `BORROW_INVALID` if its content is damaged, and errors of the store.
  */
 export async function loadBorrow(store: BorrowStore): Promise<StoredBorrow | undefined> {
-  const text = await store.load();
-  if (text === undefined) return undefined;
+  const text = await access(() => store.load());
+  // Products create temporary files empty.
+  if (text === undefined || text === '') return undefined;
   const stored = parseStored(text);
   if (stored !== undefined) return stored;
-  throw new LicError(
+  throw damagedError();
+}
+
+export function saveBorrow(store: BorrowStore, stored: StoredBorrow): Promise<void> {
+  return access(() => store.save(JSON.stringify(stored)));
+}
+
+export function removeBorrow(store: BorrowStore): Promise<void> {
+  return access(() => store.remove());
+}
+
+export function damagedError(cause?: unknown): LicError {
+  return new LicError(
     'BORROW_INVALID',
-    'The stored borrow is damaged. Borrow again while a license server can be reached.',
+    'The stored borrow is damaged or of another vendor, and its seats may still be taken. Have an administrator return it (lic return ID), then delete it and borrow again.',
+    { cause },
   );
 }
 
-export async function saveBorrow(store: BorrowStore, stored: StoredBorrow): Promise<void> {
-  await store.save(JSON.stringify(stored));
+/** The end that a token claims without being verified; Infinity if it is unreadable. */
+export function claimedEndMs(token: string): number {
+  const { untilMs } = parsed(token);
+  return typeof untilMs === 'number' ? untilMs : Infinity;
+}
+
+/** Errors of the system, such as `ENOSPC`, become `STORE_FAILED`. A product gets its own store's other errors back. */
+async function access<Value>(call: () => Promise<Value>): Promise<Value> {
+  try {
+    return await call();
+  } catch (error) {
+    if (/^E[A-Z]+$/.test(errorCode(error))) throwStoreFailed(error);
+    throw error;
+  }
 }
 
 function parseStored(text: string): StoredBorrow | undefined {

@@ -40,14 +40,24 @@ export class LedgerTransaction {
   readonly ledger: Ledger;
   /** License time. */
   readonly atMs: number;
+  /** Replaces the message of `EXPIRED` if the clock may be wrong. */
+  readonly #doubt: string | undefined;
   readonly #opener: Opener;
   readonly #sessions: Map<string, StoredSession>;
 
-  constructor(ledger: Ledger, opener: Opener, { markMs, sessions }: Pick<StoredLicense, 'markMs' | 'sessions'>) {
+  constructor(
+    ledger: Ledger,
+    opener: Opener,
+    { markMs, sessions }: Pick<StoredLicense, 'markMs' | 'sessions'>,
+    doubt?: string,
+  ) {
+    this.#doubt = doubt;
     this.ledger = ledger;
     this.atMs = markMs;
     this.#opener = opener;
-    this.#sessions = new Map(Object.entries(sessions));
+    this.#sessions = new Map(
+      Object.entries(sessions).map(([id, session]) => [id, { ...session, seenMs: Math.min(session.seenMs, markMs) }]),
+    );
   }
 
   /** Throws if the ledger does not run the command. A denial is a reply. */
@@ -89,7 +99,12 @@ export class LedgerTransaction {
     const opening = seq === 1 ? { opening: { user, host, secretHash: sha256Hex(session.id) } } : {};
     const command = { ...request, ...opening, session: session.id, seq, awaited: seq, attempt: 1, epoch };
     const reply = this.apply(command);
-    return reply.kind === 'denied' ? { ...reply, denial: this.ledger.shownDenial(reply.denial, command) } : reply;
+    if (reply.kind !== 'denied') return reply;
+    const denial = this.ledger.shownDenial(reply.denial, command);
+    return {
+      ...reply,
+      denial: denial.code === 'EXPIRED' ? { ...denial, message: this.#doubt ?? denial.message } : denial,
+    };
   }
 
   /** Ends the opener's session, if it has one. */

@@ -1,6 +1,7 @@
 import { type HostFacts, sha256Hex } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import type { BorrowStore } from '../borrow/stored-borrow.ts';
+import { throwStoreFailed } from '../errors.ts';
 import type { Identity } from '../options/options.ts';
 import { runSerially } from '../run-serially.ts';
 
@@ -44,6 +45,8 @@ export interface StoredLicense {
   readonly firstUseMs: number;
   /** The latest time that was observed. */
   readonly markMs: number;
+  /** See `LocalTime`. Clients before 0.4.0 drop it. */
+  readonly floorMs?: number;
   /** A snapshot of the ledger, as chunks in base64url. */
   readonly snapshot: readonly string[];
   /** Keyed by a random id for each call of `openLicense`. */
@@ -53,18 +56,20 @@ export interface StoredLicense {
 /** The first line of a store's text: the format, and a checksum of the JSON that follows. */
 const headerOf = (json: string): string => `lic-license-store 1 ${sha256Hex(json)}\n`;
 
-/** Updates a store's record of one license. Throws `LICENSE_STORE_INVALID`, and errors of the store. */
+/** Updates a store's record of one license. Throws `LICENSE_STORE_INVALID` or `STORE_FAILED`. */
 export function updateLicense(
   store: LicenseStore,
   key: string,
-  change: (stored: StoredLicense | undefined) => Promise<StoredLicense>,
+  change: (stored: StoredLicense | undefined) => Promise<StoredLicense | undefined>,
 ): Promise<void> {
   const changeText = async (text: string | undefined): Promise<string> => {
     const licenses = text ? licensesIn(text) : {};
     const json = JSON.stringify({ ...licenses, [key]: await change(licenses[key]) });
     return headerOf(json) + json;
   };
-  return runSerially(store, async () => store.update?.(changeText) ?? store.save(await changeText(await store.load())));
+  const update = async (): Promise<void> =>
+    store.update?.(changeText) ?? store.save(await changeText(await store.load()));
+  return runSerially(store, update).catch(throwStoreFailed);
 }
 
 function licensesIn(text: string): Readonly<Record<string, StoredLicense>> {

@@ -3,7 +3,7 @@ import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, test } from 'vitest';
 import type { Grant } from '../grant.ts';
 import { thisMachine } from '../node.ts';
-import { memoryStore } from '../testing/borrow-stores.ts';
+import { fullDisk, memoryStore } from '../testing/borrow-stores.ts';
 import { type OpenLicenseOptions, openLicense } from './open-license.ts';
 
 const dayMs = 86_400_000;
@@ -79,6 +79,64 @@ describe('a trial', () => {
     const extended = await start(15, { text: await sign([{ days: 20 }]) });
     expect((await extended.checkout('compare')).expiresAt).toEqual(new Date('2026-01-21'));
   });
+});
+
+describe('a wrong clock', () => {
+  test.each([{ days: 365 }, { expiresAt: '2026-12-31' }])('long after the end of %o is not recorded', async (terms) => {
+    const { start, store } = await machineWith(terms);
+    await start();
+    const saved = store.text;
+    const message = expect.stringContaining('Either it has expired, or the clock is wrong');
+    await expect((await start(396)).checkout('compare')).rejects.toMatchObject({ code: 'EXPIRED', message });
+    expect(store.text).toBe(saved);
+    const outcomes = [];
+    for (const day of [1, 394, 3650, 2]) outcomes.push(await codeOf((await start(day)).checkout('compare')));
+    expect(outcomes).toEqual(['granted', 'EXPIRED', 'EXPIRED', 'EXPIRED']);
+  });
+
+  test.each([[[365]], [[0, 20]], [[0, 365, 700]]])('inside a long license is undone: days %j', async (days) => {
+    const { start } = await machineWith({ expiresAt: '2028-12-31' }, { name: 'merge', expiresAt: '2026-06-30' });
+    for (const day of days) await (await start(day)).withLicense('compare', () => {});
+    expect(await (await start(1)).checkoutAll([{ feature: 'compare' }, { feature: 'merge' }])).toHaveLength(2);
+  });
+
+  test('that is corrected while the product runs keeps its seat and its used units', async () => {
+    const { start, pass } = await machineWith(
+      { expiresAt: '2028-12-31' },
+      { name: 'export', count: 5, metered: 'once' },
+    );
+    const license = await start(365);
+    const grant = await license.checkout('compare');
+    const events = eventsOf(grant);
+    await license.consume('export', { count: 3 });
+    license.runtime.stepWall(-365 * dayMs);
+    await pass(120_000);
+    const other = await start();
+    expect([events, await codeOf(other.checkout('compare'))]).toEqual([[], 'NO_SEATS']);
+    expect((await other.consume('export')).left).toBe(1);
+    await grant.checkin();
+    expect(await codeOf(other.checkout('compare'))).toBe('granted');
+  });
+
+  test('does not undo daily use, or the days off of a trial', async () => {
+    const seat = await machineWith({ expiresAt: '2028-12-31' });
+    for (const day of [0, 1, 2, 3]) await seat.start(day);
+    const trial = await machineWith({ days: 30 });
+    for (const day of [100, 120]) await trial.start(day);
+    for (const started of [() => seat.start(1), () => trial.start(101), () => trial.start(1)])
+      expect(await codeOf(started())).toBe('CLOCK_SET_BACK');
+  });
+});
+
+test('a first use, a seat or a consumption that can not be recorded is refused', async () => {
+  const { start, store } = await machineWith({ days: 30 }, { name: 'export', metered: 'day' });
+  store.before = fullDisk;
+  expect(await codeOf(start())).toBe('STORE_FAILED');
+  store.before = () => {};
+  const license = await start();
+  store.before = fullDisk;
+  expect(await codeOf(license.checkout('compare'))).toBe('STORE_FAILED');
+  expect(await codeOf(license.consume('export'))).toBe('STORE_FAILED');
 });
 
 describe('processes that share a store', () => {

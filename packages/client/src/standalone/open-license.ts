@@ -19,9 +19,11 @@ import { namesOf } from '../options/option-names.ts';
 import type { ClientLogger, Identity, Revoked } from '../options/options.ts';
 import { checkedRevoked, findRevoked } from '../options/revoked.ts';
 import { checkedKeys } from '../options/vendor-keys.ts';
+import { dayOf } from '../recorded-time.ts';
 import type { LicenseStore, Machine } from './license-store.ts';
 import { localCalls, type Seats } from './local-calls.ts';
 import { LocalGrants } from './local-grants.ts';
+import { clockBehindMsMax } from './local-time.ts';
 import { StoredLedger } from './stored-ledger.ts';
 
 /** Options of {@link openLicense}. */
@@ -63,9 +65,6 @@ export interface OpenLicense extends Seats {
   /** When the last feature expires, without its grace period. Undefined if a feature is permanent. */
   readonly expiresAt: Date | undefined;
 }
-
-/** A wrong time zone puts a clock off by less than this, ms. */
-export const clockBehindMsMax = 86_400_000;
 
 /** The package's `openLicense`, which loads this module at its first call. */
 export async function openLicense(options: OpenLicenseOptions): Promise<OpenLicense> {
@@ -130,7 +129,7 @@ async function checkUsableHere({ id, servers, hostId }: License, machine: Machin
 function checkClock(features: readonly LicenseFeature[], latestMs: number, wallMs: number): void {
   const hasEndAhead = features.map(featureGraceEndMs).some((endMs) => endMs > latestMs && endMs < Infinity);
   if (!hasEndAhead || latestMs - wallMs <= clockBehindMsMax) return;
-  const [now, latest] = [wallMs, latestMs].map((atMs) => new Date(atMs).toISOString().slice(0, 10));
+  const [now, latest] = [wallMs, latestMs].map(dayOf);
   throw new LicError(
     'CLOCK_SET_BACK',
     `This machine's date is ${now}, but the license was issued or used on ${latest}. Correct the clock, or ask the vendor for a new license.`,

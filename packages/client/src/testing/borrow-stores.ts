@@ -24,3 +24,8 @@ export function memoryStore(): MemoryStore {
   };
   return store;
 }
+
+/** For {@link MemoryStore.before}: nothing can be saved, but the store can be removed. */
+export function fullDisk(what: 'save' | 'remove'): void {
+  if (what === 'save') throw Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' });
+}

@@ -47,7 +47,7 @@ export function statusReport(triad: FakeTriad): StatusReport {
     inControl: triad.leader?.rank ?? null,
     term: triad.term,
     licenseHash: null,
-    licenseTime: null,
+    licenseTime: new Date(triad.licenseTimeMs).toISOString(),
     open: true,
     stateHash: null,
     hashIndex: null,

@@ -89,6 +89,8 @@ export class FakeTriad {
   refuseWith: ErrorCode | null = null;
   /** How long all clients together take to reconnect, ms. */
   returnOverMs: number | undefined;
+  /** How long a report takes. */
+  statusMs = 0;
   readonly #options: FakeTriadOptions;
   readonly #bindings = new Map<string, { readonly connection: FakeConnection; readonly epoch: number }>();
   readonly #lastMessageMs = new Map<string, number>();
@@ -219,7 +221,9 @@ export class FakeTriad {
       case 'hello':
         break;
       case 'status':
-        connection.send({ t: 'statusAnswer', id: message.id, report: statusReport(this) });
+        this.#options.schedule(this.statusMs, () =>
+          connection.send({ t: 'statusAnswer', id: message.id, report: statusReport(this) }),
+        );
         break;
       case 'admin':
         connection.send({ t: 'adminAnswer', id: message.id, message: `did ${message.request.verb}`, result: {} });
@@ -257,9 +261,13 @@ export class FakeTriad {
     this.apply({ kind: 'tick' });
   }
 
+  get licenseTimeMs(): number {
+    return Date.UTC(2026, 5, 1) + Math.floor(this.#options.nowMs());
+  }
+
   /** Commits at once, and notifies the affected clients. */
   apply(command: Unstamped): LedgerReply {
-    const at = Date.UTC(2026, 5, 1) + Math.floor(this.#options.nowMs());
+    const at = this.licenseTimeMs;
     const { reply, events } = this.ledger.apply(++this.#index, encodeCommand({ ...command, at }));
     for (const event of events) this.#notify(event);
     return reply;

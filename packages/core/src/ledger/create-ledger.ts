@@ -7,7 +7,7 @@ import { administratorBy } from './apply/administrator-commands.ts';
 import { applyCommand, notFormed } from './apply/apply-command.ts';
 import { installable } from './apply/license-commands.ts';
 import { needsSignIns } from './apply/sign-in-commands.ts';
-import { withoutBookings } from './bookings/without-bookings.ts';
+import { inEarlierForm } from './snapshot/earlier-form.ts';
 import { borrowBy } from './borrows/borrow-records.ts';
 import { viewReturns } from './borrows/early-returns.ts';
 import { type Assignable, assignableIn } from './checkout/serve-queue.ts';
@@ -15,7 +15,7 @@ import { decodeCommand } from './commands/command-codec.ts';
 import type { InitializeCommand, InstallCommand, LedgerCommand } from './commands/commands.ts';
 import {
   acknowledgementsVersion,
-  bookingsVersion,
+  
   directoryVersion,
   firstBackupVersion,
   incidentsVersion,
@@ -52,7 +52,7 @@ import {
   viewSession,
 } from './state/record-views.ts';
 import type { Grant, Pool } from './state/records.ts';
-import { nextDeadlineMs } from './terms/license-time.ts';
+import { nextDeadlineMs, rewindTime } from './terms/license-time.ts';
 import { exceedSizeLimitOf } from './terms/required-ledger-version.ts';
 import { supersededAmong } from './terms/superseded-licenses.ts';
 
@@ -76,6 +76,11 @@ export interface LedgerOptions {
    * other releases.
    */
   readonly versions?: LedgerVersionRange;
+  /**
+   * Sets the license time of a restored snapshot back to at most this. Only for a license without servers, whose one
+   * clock may have been wrong: a replicated ledger's time never runs back (I7).
+   */
+  readonly restoredTimeMsMax?: number;
 }
 
 /** Creates an empty ledger. The first command initializes it. */
@@ -123,14 +128,12 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews {
       const { version, license } = state;
       const fits = versionMax >= firstBackupVersion && license !== null && !limitsReturns(license);
       // What differs between snapshots of these ledger versions is decided synchronously.
-      if (fits) state.version = Math.min(version, versionMax);
       const take = () => ({ hash: state.hash(), chunks: snapshot() });
-      const taken = state.version < version && state.version < bookingsVersion ? withoutBookings(state, take) : take();
-      state.version = version;
-      return taken;
+      return fits && versionMax < version ? inEarlierForm(state, versionMax, take) : take();
     },
     async restore(chunks) {
       state = await readSnapshot(chunks, versions, readLicense);
+      rewindTime(state, options.restoredTimeMsMax ?? Infinity);
       prepared = undefined;
     },
     hash: () => state.hash(),

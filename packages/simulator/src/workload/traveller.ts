@@ -38,6 +38,7 @@ const expectedCodes = new Set([
   'BORROW_LIMIT',
   'BORROW_TOO_LONG',
   'BORROW_NOT_RETURNABLE',
+  'CLOCK_AHEAD',
   'NO_QUORUM',
   'NO_SERVER',
   'BUSY',
@@ -162,7 +163,7 @@ export class Traveller {
       host: this.name,
       runtime: this.#laptop,
     }).catch((error: unknown) => {
-      if (!(error instanceof Crash) && errorCode(error) !== 'BORROW_OVER')
+      if (errorCode(error) !== 'BORROW_OVER')
         fail('bug', `${this.name} can't open its borrow: ${errorMessage(error)}`);
     });
     if (open === undefined) return;
@@ -204,10 +205,7 @@ export class Traveller {
     // Sometimes the borrow is returned while in use, which ends the use.
     if (open.holds && random.chance(shares.whileOpen)) await this.#giveBack();
     isClosed = true;
-    await open.close().catch((error: unknown) => {
-      if (!(error instanceof Crash)) throw error;
-      reached('borrowerDied');
-    });
+    await open.close();
   }
 
   async #giveBack(): Promise<boolean> {

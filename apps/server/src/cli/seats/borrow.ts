@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { type Borrowed, createClient, openBorrow } from '@lic/client';
 import { fileBorrowStore } from '@lic/client/node';
 import type { VendorKeys } from '@lic/core';
@@ -69,13 +69,14 @@ async function take(feature: string, options: BorrowCliOptions): Promise<void> {
     store: fileBorrowStore(file),
     signal: interrupted.signal,
   });
-  const { count, version, untilMs, earlyReturn } = borrowed;
+  const { count, version, untilMs, earlyReturn, clockAheadMs, leftMs } = borrowed;
   say(
     options,
-    { borrowed: true, ...factsOf(borrowed), earlyReturn, file },
+    { borrowed: true, ...factsOf(borrowed), earlyReturn, clockAheadMs, leftMs, file },
     `${style('green', 'Borrowed')} ${count} seat${count === 1 ? '' : 's'} of ${plain(feature)} ${version} until ${instant(untilMs)}, on this machine.`,
   );
   if (options.json !== true) {
+    if (clockAheadMs !== undefined && leftMs !== undefined) print(style('yellow', clockWarning(clockAheadMs, leftMs)));
     print(`Kept in ${file}.`);
     const fileOption = options.file === undefined ? '' : ` --file ${file}`;
     const giving = `lic return ${plain(feature)}${fileOption} gives ${count === 1 ? 'it' : 'them'} back`;
@@ -84,6 +85,11 @@ async function take(feature: string, options: BorrowCliOptions): Promise<void> {
       print(style('yellow', 'The license does not allow returning this borrow before it expires.'));
     else print(`${giving}, unless the license's limit on early returns is reached: see lic status.`);
   }
+}
+
+function clockWarning(aheadMs: number, leftMs: number): string {
+  const difference = `${left(Math.abs(aheadMs) + 30_000)} ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
+  return `This machine's clock is ${difference} the license servers'. The borrow has ${left(leftMs)} left. Correct the clock.`;
 }
 
 async function present(feature: string, options: BorrowCliOptions): Promise<void> {
@@ -140,6 +146,8 @@ async function list(options: BorrowCliOptions): Promise<number> {
             ],
       ),
     );
+  for (const { file, problem } of options.json === true ? [] : rows)
+    if (problem !== undefined) print(plain(`${basename(file)}: ${problem.message}`));
   return rows.some(({ problem }) => problem !== undefined) ? 1 : 0;
 }
 

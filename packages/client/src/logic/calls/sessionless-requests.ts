@@ -16,6 +16,8 @@ interface Pending {
   readonly body: SessionlessRequest;
   readonly startedMs: number;
   id: number;
+  /** The ids of all attempts. A long report on a slow line arrives after the next attempt was sent. */
+  readonly ids: number[];
   link: LinkId | null;
   sentMs: number;
   /** When to ask all servers again, monotonic ms; Infinity unless all have failed to answer. */
@@ -53,7 +55,7 @@ export class SessionlessRequests {
   }
 
   #add(call: CallId | null, body: SessionlessRequest, nowMs: number): void {
-    const sent = { id: 0, link: null, sentMs: 0, againMs: Infinity };
+    const sent = { id: 0, ids: [], link: null, sentMs: 0, againMs: Infinity };
     this.#pending.add({ call, body, startedMs: nowMs, ...sent, failedLinks: new Set() });
   }
 
@@ -73,6 +75,7 @@ export class SessionlessRequests {
       if (link === undefined) continue;
       pending.link = link.id;
       pending.id = this.#nextId();
+      pending.ids.push(pending.id);
       pending.sentMs = nowMs;
       this.#emit({ kind: 'send', link: link.id, message: { ...pending.body, id: pending.id } });
     }
@@ -91,7 +94,7 @@ export class SessionlessRequests {
 
   /** Returns whether the message answers one of these requests. */
   answered(message: Extract<ServerMessage, { t: 'statusAnswer' | 'adminAnswer' | 'returned' | 'presented' }>): boolean {
-    const pending = this.#byId(message.id);
+    const pending = [...this.#pending].find(({ ids }) => ids.includes(message.id));
     if (pending === undefined) return false;
     this.#pending.delete(pending);
     if (pending.call !== null) this.#emit({ kind: 'answered', call: pending.call, message });

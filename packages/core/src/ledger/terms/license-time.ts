@@ -4,7 +4,7 @@ import { leaveQueue } from '../checkout/queue.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { denyWaitOver } from '../denials/queue-denials.ts';
 import { recordRepeats } from '../denials/repeated-denials.ts';
-import { dropExpiredMeters } from '../meters/meters.ts';
+import { dropExpiredMeters, forgetConsumption } from '../meters/meters.ts';
 import { endLinger } from '../pools/lingering.ts';
 import { forgetSession } from '../sessions/ended-sessions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -39,6 +39,19 @@ export function advanceTime(state: LedgerState, at: number): void {
   recordRepeats(state, budget);
   forgetSessions(state);
   dropExpiredMeters(state);
+}
+
+/**
+ * Undoes a leap of the clock. Grants and used units stay. Short-lived records are dropped, since they would last for
+ * the whole leap.
+ */
+export function rewindTime(state: LedgerState, toMs: number): void {
+  if (toMs >= state.timeMs) return;
+  for (let one = state.lingerEnds.first(); one; one = state.lingerEnds.first()) endLinger(state, one);
+  for (let one = state.endedSessions.first(); one; one = state.endedSessions.first()) forgetSession(state, one);
+  for (let one = state.consumptions.first(); one; one = state.consumptions.first()) forgetConsumption(state, one);
+  state.timeMs = toMs;
+  findBoundary(state);
 }
 
 /** The license time of the next deadline; null if there is none. */

@@ -1,0 +1,13 @@
+/**
+ * A time up to this long after an expiry is recorded, which makes the expiry final, ms. A later time is refused too,
+ * but not recorded, because it may come from a wrong clock (guarantee L7 Borrowed seats).
+ */
+export const recordedPastEndMsMax = 30 * 86_400_000;
+
+/** The UTC date of a time. */
+export const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
+
+/** Names both causes of a time that is too late to be recorded. */
+export function expiredOrWrongClock(what: string, endMs: number, wallMs: number): string {
+  return `The ${what} ends on ${dayOf(endMs)}, and this machine's date is ${dayOf(wallMs)}. Either it has expired, or the clock is wrong.`;
+}
