@@ -1,0 +1,34 @@
+import { borrowScenarios } from './borrows.ts';
+import { failoverScenarios } from './failover.ts';
+import { leaseScenarios } from './leases.ts';
+import { licenseScenarios } from './licenses.ts';
+import { requestScenarios, schedulerScenarios } from './requests.ts';
+import { type Scenario, type Steps, wait } from './steps.ts';
+import { setup, values } from './values.ts';
+
+const withLastCheck = (scenario: Scenario): Scenario => ({ ...scenario, steps: [...scenario.steps, wait(0)] });
+
+/** The scenarios of each file in packages/protocol/scenarios. */
+export const scenarioFiles: Readonly<Record<string, readonly Scenario[]>> = {
+  'sessions.json': [...requestScenarios, ...leaseScenarios, ...failoverScenarios, ...licenseScenarios].map(
+    withLastCheck,
+  ),
+  'borrows.json': borrowScenarios,
+  'scheduler.json': schedulerScenarios.map(withLastCheck),
+};
+
+const linesOf = (steps: Steps): string[] => ('do' in steps ? [`    ${JSON.stringify(steps)}`] : steps.flatMap(linesOf));
+
+/** JSON with one step on each line, and with the values that the steps refer to. */
+export function fileText(scenarios: readonly Scenario[]): string {
+  const list = scenarios
+    .map(({ name, guarantees, steps }) => {
+      const head = `"name":${JSON.stringify(name)},"guarantees":${JSON.stringify(guarantees)}`;
+      return `  {${head},"steps":[\n${linesOf(steps).join(',\n')}\n  ]}`;
+    })
+    .join(',\n');
+  const used = Object.entries(values)
+    .filter(([name]) => list.includes(`"$${name}"`))
+    .map(([name, value]) => `  "${name}":${JSON.stringify(value)}`);
+  return `{"setup":${JSON.stringify(setup)},\n"scenarios":[\n${list}\n],\n"values":{\n${used.join(',\n')}\n}}\n`;
+}
