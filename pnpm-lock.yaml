@@ -954,6 +954,9 @@ importers:
       '@lic/support':
         specifier: workspace:*
         version: link:../../labs/support
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../testkit
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
