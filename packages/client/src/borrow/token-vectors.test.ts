@@ -11,6 +11,8 @@ interface Vector {
   readonly error: string | null;
   readonly vendorKey: string;
   readonly host: string;
+  readonly feature: string;
+  readonly version: string;
   readonly nowMs: number;
   readonly token: string;
 }
@@ -18,9 +20,12 @@ interface Vector {
 const file = new URL('../../../protocol/conversations/borrow-tokens.json', import.meta.url);
 const vectors = JSON.parse(readFileSync(file, 'utf8')) as readonly Vector[];
 
-it.each(vectors)('a published token $name: error $error', async ({ error, vendorKey, host, nowMs, token }) => {
+it.each(vectors)('a published token $name: error $error', async (vector) => {
+  const { error, vendorKey, host, feature, version, nowMs, token } = vector;
   const store = memoryStore();
   await saveBorrow(store, { token, markMs: 0 });
   const runtime = { ...createVirtualWorld({ seed: 1 }).runtime(host), now: () => nowMs };
-  expect(await openBorrow({ store, vendorKey, host, runtime }).then(() => null, errorCode)).toBe(error);
+  expect(await openBorrow({ store, vendorKey, host, feature, version, runtime }).then(() => null, errorCode)).toBe(
+    error,
+  );
 });

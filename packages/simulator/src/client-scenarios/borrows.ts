@@ -61,6 +61,30 @@ export const borrowScenarios: readonly Scenario[] = [
     ],
   },
   {
+    name: 'one start with the clock a year ahead does not end a borrow',
+    guarantees: ['L7'],
+    steps: [
+      borrowed,
+      jump({ wallMs: 365 * dayMs }),
+      opens('a', 'BORROW_OVER'),
+      jump({ wallMs: -365 * dayMs }),
+      opens('b', 'OK'),
+    ],
+  },
+  {
+    name: 'a clock that leaps a year ahead ends only the use of a borrow that is open',
+    guarantees: ['L7'],
+    steps: [
+      borrowed,
+      opens('a', 'OK'),
+      jump({ wallMs: 365 * dayMs }),
+      holds('a', false),
+      checkin('a'),
+      jump({ wallMs: -365 * dayMs }),
+      opens('b', 'OK'),
+    ],
+  },
+  {
     name: 'a borrow that was found expired stays expired when the clock is set back',
     guarantees: ['L7'],
     steps: [

@@ -1,16 +1,21 @@
-import { type BorrowTokenFields, signBorrowToken } from '@lic/core';
+import { type BorrowTokenFields, canonicalize, signBorrowToken } from '@lic/core';
 import { keyPair, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
 import { lendable, licenseSets } from './license-sets.ts';
+import { licenseWithAllTerms, withUnknownTerms } from './license-terms.ts';
 
-/** A stored token, and the error of a product that opens it on `host` at `nowMs`; null if it may be used. */
+/** A stored token, and the error of a product that opens it with these options at `nowMs`; null if it may be used. */
 export interface BorrowTokenVector {
   readonly name: string;
   readonly error: string | null;
   readonly vendorKey: string;
   readonly host: string;
+  readonly feature: string;
+  readonly version: string;
   readonly nowMs: number;
   readonly token: string;
 }
+
+type Case = readonly [name: string, error: string | null, changes: Partial<BorrowTokenVector>];
 
 const dayMs = 86_400_000;
 const sinceMs = Date.UTC(2026, 10, 24);
@@ -22,7 +27,8 @@ export async function borrowTokenVectors(): Promise<readonly BorrowTokenVector[]
   const signer = servers[0]?.identity;
   if (signer === undefined || withAddOn === undefined) throw new Error('there is no server or no license');
   const [impostor, license] = [await keyPair(91), await signFor(servers, { features: [lendable] })];
-  const fields: BorrowTokenFields = {
+  // With every field, so that a new one fails in each client until that client knows it.
+  const fields: Required<BorrowTokenFields> = {
     borrow: 'kX9b3Jm5T0uY2cPq7sVwZg',
     feature: 'compare',
     version: '12.0',
@@ -31,16 +37,24 @@ export async function borrowTokenVectors(): Promise<readonly BorrowTokenVector[]
     host: 'ws-17',
     sinceMs,
     untilMs: sinceMs + 5 * dayMs,
-    vendorData: lendable.vendorData,
+    vendorData: lendable.vendorData ?? '',
     instance: 'Yx3qZ0m1TtW5k2nB8vR7cA',
     licenses: [license],
     server: signer.publicKey,
   };
-  const sign = (changes: Partial<BorrowTokenFields>, by = signer) =>
+  const sign = (changes: Partial<BorrowTokenFields> & Record<string, unknown>, by = signer) =>
     signBorrowToken({ ...fields, ...changes }, by.privateKeyPem);
   const token = await sign({});
   const forged = await signFor(servers, { features: [lendable], signedBy: impostor });
-  const cases: readonly (readonly [string, string | null, Partial<BorrowTokenVector>])[] = [
+  const complete = canonicalize(JSON.parse(await licenseWithAllTerms(servers)));
+  const ofUnknownTerms = (await withUnknownTerms(complete)).map(
+    async ({ name, license: text }): Promise<Case> => [
+      name,
+      'LICENSE_INVALID',
+      { token: await sign({ licenses: [text] }) },
+    ],
+  );
+  const cases: readonly Case[] = [
     ['as it was signed', null, {}],
     ['on its host, in another case and domain', null, { host: 'WS-17.example.com' }],
     ['for seats of a license and an add-on', null, { token: await sign({ count: 4, licenses: [...withAddOn.files] }) }],
@@ -53,7 +67,19 @@ export async function borrowTokenVectors(): Promise<readonly BorrowTokenVector[]
     ['for more seats than are licensed', 'NOT_COVERED', { token: await sign({ count: 4 }) }],
     ['for longer than the license allows', 'NOT_COVERED', { token: await sign({ untilMs: sinceMs + 8 * dayMs }) }],
     ['that is cut off', 'BORROW_INVALID', { token: token.slice(0, 100) }],
+    ['opened for a lower version', null, { version: '9.5' }],
+    ['opened for a higher version', 'NOT_COVERED', { version: '12.1' }],
+    [
+      'opened for another licensed feature',
+      'NOT_COVERED',
+      { feature: 'merge', token: await sign({ licenses: [...withAddOn.files] }) },
+    ],
+    ['of a newer format', 'BORROW_INVALID', { token: await sign({ licBorrow: 2 }) }],
+    ['with an unknown field', 'BORROW_INVALID', { token: await sign({ coresMax: 4 }) }],
+    ['with every known term', null, { token: await sign({ licenses: [complete] }) }],
+    ...(await Promise.all(ofUnknownTerms)),
   ];
-  const usual = { vendorKey: vendor.publicKey, host: fields.host, nowMs: sinceMs + dayMs, token };
+  const { host, feature, version } = fields;
+  const usual = { vendorKey: vendor.publicKey, host, feature, version, nowMs: sinceMs + dayMs, token };
   return cases.map(([name, error, changes]) => ({ name, error, ...usual, ...changes }));
 }
