@@ -2,6 +2,8 @@ import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
+import { inRepository } from '@lic/support/repository';
+import { outputOf } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { ClientUnderTest } from './clients/client-under-test.ts';
 import { javascriptClient } from './clients/javascript.ts';
@@ -50,8 +52,10 @@ async function run(args: readonly string[], print: Print): Promise<number> {
   const timeoutMs = Math.round(Number(values.timeout) * 1000);
   if (!(timeoutMs >= 1_000 && timeoutMs <= 600_000)) throw invalid('--timeout must be from 1 to 600 seconds.');
   await using directory = await TemporaryDirectory.make();
-  const known = [javascriptClient(directory.path), ...registeredClients()];
+  const javascript = javascriptClient(directory.path);
+  const known = [javascript, ...registeredClients()];
   const clients = positionals.length === 0 ? known : [...new Set(positionals)].map((name) => chooseClient(name, known));
+  if (clients.includes(javascript)) await outputOf(['npm', 'run', 'bundle'], inRepository('.'));
   const results = await runSuite({
     clients,
     scenarios: chosen,

@@ -11,12 +11,14 @@ import { scenarios } from './scenarios/scenarios.ts';
 
 const page = (path: string): string => readFileSync(inRepository(`docs/guides/${path}`), 'utf8');
 
-it('the JavaScript client passes the quick scenarios against fake servers', async () => {
+it('the built JavaScript client passes the quick scenarios against fake servers', async () => {
   await using directory = await TemporaryDirectory.make();
   const clients = [javascriptClient(directory.path)];
   const quick = scenarios.filter((scenario) => scenario.triad === undefined && scenario.isSlow !== true);
   const results = await runSuite({ clients, scenarios: quick });
   expect(summary(clients, results)).toBe(`JavaScript: ${quick.length} passed, 0 failed`);
+  // The bundler names each file that it has read.
+  expect(readFileSync(directory.at('driver.mjs'), 'utf8')).toContain('packages/client/dist/index.js');
 });
 
 it.for(registeredClients())('the client for $name is in the table that CI checks', (client, { skip }) => {

@@ -9,7 +9,7 @@ const strings = z.array(z.string());
 const counts = { count: z.int().optional(), countMin: z.int().optional() };
 const trust = { vendorKeys: strings, revokedLicenses: strings.optional(), revokedServerKeys: strings.optional() };
 
-const request = z.object({
+const request = z.strictObject({
   seat: handle,
   feature: z.string(),
   ...counts,
@@ -18,7 +18,7 @@ const request = z.object({
 });
 
 const command = <Name extends string, Fields extends z.ZodRawShape>(name: Name, fields: Fields) =>
-  z.object({ do: z.literal(name), ...fields });
+  z.strictObject({ do: z.literal(name), ...fields });
 
 /** A command without its `id`. */
 export const commandSchema = z.discriminatedUnion('do', [
@@ -44,6 +44,7 @@ export const commandSchema = z.discriminatedUnion('do', [
     vendor: z.string(),
     feature: z.string(),
     host: z.string(),
+    version: z.string().optional(),
     releasedAt: z.string().optional(),
     ...trust,
   }),

@@ -6,7 +6,7 @@ import { javascriptClient } from './clients/javascript.ts';
 import { runSuite } from './runner/run-suite.ts';
 import { scenarios } from './scenarios/scenarios.ts';
 
-/** A bug in `@lic/client`: an edit of one of its files, the scenario that notices it, and what that reports. */
+/** A bug in `@lic/client` or its driver: an edit of a file, the scenario that notices it, and what that reports. */
 interface PlantedBug {
   readonly name: string;
   readonly edit: readonly [file: string, from: string, to: string];
@@ -69,17 +69,32 @@ const plantedBugs: readonly PlantedBug[] = [
     scenario: 'a revoked seat ends',
     reason: '"holds" after the end',
   },
+  {
+    name: 'has a driver that drops the version of a borrow',
+    edit: ['javascript-driver.ts', 'store, host, feature, version,', 'store, host, feature,'],
+    scenario: 'every field with which a borrow',
+    reason: 'for another "version"',
+  },
+  {
+    name: 'has a driver that ignores unknown fields',
+    edit: ['driver-protocol.ts', 'z.strictObject({ do:', 'z.object({ do:'],
+    scenario: 'the driver refuses a field',
+    reason: 'was carried out',
+  },
 ];
 
 function planting([file, from, to]: PlantedBug['edit']): Plugin {
   return {
     name: 'planted-bug',
     setup: (build) =>
-      build.onLoad({ filter: new RegExp(`packages/client/src/(.*/)?${file}$`) }, async ({ path }) => {
-        const source = await readFile(path, 'utf8');
-        if (!source.includes(from)) throw new Error(`${file} no longer has "${from}".`);
-        return { contents: source.replace(from, to), loader: 'ts' };
-      }),
+      build.onLoad(
+        { filter: new RegExp(`(packages/client|labs/conformance)/src/(.*/)?${file}$`) },
+        async ({ path }) => {
+          const source = await readFile(path, 'utf8');
+          if (!source.includes(from)) throw new Error(`${file} no longer has "${from}".`);
+          return { contents: source.replace(from, to), loader: 'ts' };
+        },
+      ),
   };
 }
 

@@ -5,7 +5,7 @@ import { fileBorrowStore, serversFrom } from '@lic/client/node';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { tls } from '@lic/transport-tcp';
 import * as z from 'zod';
-import { type Command, commandSchema, type Fields } from '../driver-protocol.ts';
+import { commandSchema, type Fields } from '../driver-protocol.ts';
 
 const clients = new Map<number, Client>();
 const grants = new Map<number, Grant>();
@@ -57,13 +57,15 @@ function watch(seat: number, grant: Grant): object {
 }
 
 async function openFile(command: Fields<'openBorrow'>): Promise<object> {
-  const { seat, file, host, feature, releasedAt } = command;
-  const opened = await openBorrow({ store: fileBorrowStore(file), host, feature, releasedAt, ...trustOf(command) });
+  const { seat, file, host, feature, version, releasedAt } = command;
+  const store = fileBorrowStore(file);
+  const opened = await openBorrow({ store, host, feature, version, releasedAt, ...trustOf(command) });
   borrows.set(seat, opened);
   return { seats: [{ ...opened.borrow, licensee: opened.licensee, licenseId: opened.licenseId }] };
 }
 
-async function carryOut(id: number, command: Command): Promise<unknown> {
+async function carryOut(id: number, fields: object): Promise<unknown> {
+  const command = commandSchema.parse(fields);
   switch (command.do) {
     case 'open':
       return open(command);
@@ -101,9 +103,8 @@ function failureOf(error: unknown): object {
 }
 
 for await (const line of createInterface(process.stdin)) {
-  const fields: unknown = JSON.parse(line);
-  const { id } = z.object({ id: z.int() }).parse(fields);
-  void carryOut(id, commandSchema.parse(fields))
+  const { id, ...fields } = z.looseObject({ id: z.int() }).parse(JSON.parse(line));
+  void carryOut(id, fields)
     .catch(failureOf)
     .then((answer) => write(Object.assign({}, answer, { id })));
 }

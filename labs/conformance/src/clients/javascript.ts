@@ -3,7 +3,10 @@ import { inRepository } from '@lic/support/repository';
 import { build, type Plugin } from 'esbuild';
 import type { ClientUnderTest } from './client-under-test.ts';
 
-/** `@lic/client`, bundled with its driver into `directory`. The plugins may change its sources. */
+/**
+ * The built `@lic/client`, as products get it, bundled with its driver into `directory`. With plugins, which plant bugs,
+ * its sources are bundled instead.
+ */
 export function javascriptClient(directory: string, plugins: Plugin[] = []): ClientUnderTest {
   return {
     id: 'javascript',
@@ -18,7 +21,7 @@ export function javascriptClient(directory: string, plugins: Plugin[] = []): Cli
         platform: 'node',
         format: 'esm',
         target: 'node20',
-        conditions: ['@lic/source', 'module'],
+        conditions: plugins.length === 0 ? ['module'] : ['@lic/source', 'module'],
         plugins,
         logLevel: 'silent',
       });

@@ -3,6 +3,7 @@ import { bookingScenarios } from './bookings.ts';
 import { borrowScenarios } from './borrows.ts';
 import { environmentScenarios } from './environment.ts';
 import { failoverScenarios } from './failover.ts';
+import { fieldScenarios } from './fields.ts';
 import { grantScenarios } from './grants.ts';
 import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
@@ -19,6 +20,7 @@ export const scenarios: readonly Scenario[] = [
   ...borrowScenarios,
   ...licenseScenarios,
   ...failoverScenarios,
+  ...fieldScenarios,
   ...wireScenarios,
   ...environmentScenarios,
   ...bookingScenarios,
