@@ -10,6 +10,7 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import lic.client.Consumption;
 import lic.client.LicenseClient;
@@ -25,6 +26,9 @@ import lic.client.internal.json.JsonParser;
  * API, and its JSON classes for the commands.
  */
 final class Driver {
+  private static final String REQUEST = " feature version releasedAt count countMin";
+  private static final String BUILDER = " vendor vendorKeys host revokedLicenses revokedServerKeys";
+
   private final PrintStream output = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   private final Map<Long, LicenseClient> clients = new ConcurrentHashMap<>();
   private final Map<Long, Seat> seats = new ConcurrentHashMap<>();
@@ -49,6 +53,7 @@ final class Driver {
   private void answer(JsonObject command) {
     JsonObject answer = JsonObject.EMPTY.with("id", command.whole("id"));
     try {
+      checkKnown(command, "id do " + fieldsOf(command.text("do")));
       answer = answer.with(run(command));
     } catch (LicenseException error) {
       answer =
@@ -100,8 +105,10 @@ final class Driver {
 
   private JsonObject checkout(JsonObject command) {
     List<JsonObject> wanted = command.objects("requests");
+    wanted.forEach(one -> checkKnown(one, "seat" + REQUEST));
     Request[] requests = wanted.stream().map(Driver::request).toArray(Request[]::new);
     if (requests.length > 1) {
+      checkKnown(command, "id do client requests");
       return keep(wanted, client(command).checkoutAll(requests).list());
     }
     JsonObject queued = event("queued").with("call", command.whole("id"));
@@ -138,6 +145,29 @@ final class Driver {
 
   private Seat seat(JsonObject command) {
     return seats.get(command.whole("seat"));
+  }
+
+  private static String fieldsOf(String command) {
+    return switch (command) {
+      case "open" -> "client servers user controlWaitMs" + BUILDER;
+      case "checkout" -> "client requests waitMs";
+      case "cancel" -> "call";
+      case "holds", "active", "checkin" -> "seat";
+      case "consume" -> "client" + REQUEST;
+      case "borrow" -> "client file forMs" + REQUEST;
+      case "openBorrow" -> "seat file" + REQUEST + BUILDER;
+      case "return" -> "client file";
+      case "close" -> "client";
+      default -> throw new LicenseException("UNKNOWN_COMMAND", command);
+    };
+  }
+
+  /** A field that is dropped would let a scenario pass without testing it. */
+  private static void checkKnown(JsonObject fields, String names) {
+    Set<String> unknown = fields.without(names.split(" ")).names();
+    if (!unknown.isEmpty()) {
+      throw new LicenseException("UNKNOWN_FIELD", unknown.toString());
+    }
   }
 
   private static LicenseClientBuilder builder(JsonObject command) {

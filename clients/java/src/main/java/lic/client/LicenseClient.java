@@ -7,8 +7,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import lic.client.internal.borrow.BorrowedSeat;
@@ -19,6 +22,7 @@ import lic.client.internal.license.Dates;
 import lic.client.internal.license.Encodings;
 import lic.client.internal.license.Vendor;
 import lic.client.internal.runtime.Engine;
+import lic.client.internal.runtime.Threads;
 import lic.client.internal.servers.Address;
 import lic.client.internal.session.Call;
 import lic.client.internal.session.Holding;
@@ -47,20 +51,30 @@ import lic.client.internal.wire.Body;
 public final class LicenseClient implements AutoCloseable {
   private static final int ID_BYTES = 16;
 
+  /** The threads get this long to end, also if the goodbye has used up the time. */
+  private static final long JOIN_MS_MIN = 250;
+
   private final Vendor vendor;
   private final Identity identity;
   private final Supplier<List<Address>> servers;
   private final double controlWaitMs;
+  private final boolean closesAtExit;
+  private final Threads threads = new Threads();
   private final SecureRandom random = new SecureRandom();
   private final Set<Seat> openBorrows = ConcurrentHashMap.newKeySet();
   private Engine engine;
   private boolean isClosed;
 
   LicenseClient(
-      Vendor vendor, Identity identity, Supplier<List<Address>> servers, Duration controlWait) {
+      Vendor vendor,
+      Identity identity,
+      Supplier<List<Address>> servers,
+      Duration controlWait,
+      boolean closesAtExit) {
     this.vendor = vendor;
     this.identity = identity;
     this.servers = servers;
+    this.closesAtExit = closesAtExit;
     controlWaitMs = controlWait.toMillis();
   }
 
@@ -138,21 +152,42 @@ public final class LicenseClient implements AutoCloseable {
    * @param duration how long; the license sets a limit
    * @param file where the borrow is kept, in the format of {@code lic borrow}
    * @return when the borrow expires
-   * @throws LicenseException as {@link #checkout}; {@code BORROW_EXISTS} or {@code STORE_FAILED}
+   * @throws LicenseException as {@link #checkout}; {@code BORROW_EXISTS}, {@code STORE_FAILED},
+   *     {@code BORROW_INVALID} for a damaged file, or {@code CLOCK_AHEAD} if this machine's clock
+   *     would cost more than ten minutes and a tenth of the borrow
    */
   public Instant borrow(Request request, Duration duration, Path file) {
+    return borrow(request, duration, file, difference -> {});
+  }
+
+  /**
+   * Borrows seats, and reports a wrong clock that the user should know of.
+   *
+   * @param request the feature and an exact count
+   * @param duration how long; the license sets a limit
+   * @param file where the borrow is kept
+   * @param onWrongClock runs in this thread once the borrow is saved, if the clock differs from the
+   *     servers' by more than ten minutes
+   * @return when the borrow expires
+   * @throws LicenseException as {@link #borrow(Request, Duration, Path)}
+   */
+  public Instant borrow(
+      Request request, Duration duration, Path file, Consumer<ClockDifference> onWrongClock) {
+    Arguments.given("onWrongClock", onWrongClock);
     Claim.Wanted wanted = Arguments.given("request", request).wantedAtOnce();
     Arguments.check(wanted.countMin() == wanted.count(), "count", "exact for a borrow");
     Arguments.duration("duration", duration, 1, Arguments.BORROW_MAX);
-    return borrowing(file).borrow(newId(), wanted, duration);
+    Borrowing.Result result = borrowing(file).borrow(newId(), wanted, duration);
+    result.wrongClock().ifPresent(onWrongClock);
+    return result.until();
   }
 
   /**
    * Uses a borrow. It needs no server, and no list of servers.
    *
    * @param request what the borrow must at least be for
-   * @param file the file of {@link #borrow} or {@code lic borrow}; it must be writable, because it
-   *     records the latest time
+   * @param file the file of {@link #borrow} or {@code lic borrow}; it records the latest time, if
+   *     it can be written
    * @return all borrowed seats, which end when the borrow expires or is returned
    * @throws LicenseException {@code BORROW_UNKNOWN} without a borrow; {@code BORROW_OVER}, {@code
    *     BORROW_OTHER_HOST}, {@code BORROW_SIGNATURE}, {@code NOT_COVERED} and others
@@ -161,7 +196,8 @@ public final class LicenseClient implements AutoCloseable {
     checkOpen();
     Claim.Wanted wanted = Arguments.given("request", request).wanted();
     Seat seat =
-        BorrowedSeat.open(Arguments.given("file", file), wanted, vendor, host(), Clocks.SYSTEM);
+        BorrowedSeat.open(
+            Arguments.given("file", file), wanted, vendor, host(), Clocks.SYSTEM, threads);
     openBorrows.removeIf(open -> !open.holds());
     openBorrows.add(seat);
     return seat;
@@ -180,11 +216,12 @@ public final class LicenseClient implements AutoCloseable {
   }
 
   /**
-   * Gives all seats back and fails pending calls, as the exit of the program does. Borrows stay in
-   * their files. Waits at most 2 s. Idempotent; never throws.
+   * Gives all seats back, fails pending calls, and ends the client's threads. Borrows stay in their
+   * files. Waits about 2 s at most. Idempotent; never throws.
    */
   @Override
   public void close() {
+    long sinceNanos = System.nanoTime();
     Engine started;
     synchronized (this) {
       isClosed = true;
@@ -196,6 +233,9 @@ public final class LicenseClient implements AutoCloseable {
     if (started != null) {
       started.close();
     }
+    long leftMs =
+        Engine.RELEASE_WAIT_MS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
+    threads.join(Duration.ofMillis(Math.max(leftMs, JOIN_MS_MIN)));
   }
 
   private List<Seat> seatsOf(Call checkout, IntConsumer onQueued) {
@@ -218,8 +258,13 @@ public final class LicenseClient implements AutoCloseable {
 
   private synchronized Engine engine() {
     checkOpen();
+    if (engine != null && engine.hasFailed()) {
+      engine.closeAtExit(false);
+      engine = null;
+    }
     if (engine == null) {
-      engine = Engine.start(servers.get(), identity, vendor, random);
+      engine = Engine.start(servers.get(), identity, vendor, threads);
+      engine.closeAtExit(closesAtExit);
     }
     return engine;
   }
@@ -239,6 +284,11 @@ public final class LicenseClient implements AutoCloseable {
   }
 
   private record ServerLender(Engine engine, double timeoutMs) implements Borrowing.Lender {
+    @Override
+    public OptionalDouble timeMs() {
+      return ((Body.Status) engine.ask(Call.status(timeoutMs), null).answer()).timeMs();
+    }
+
     @Override
     public String borrow(String id, Claim.Wanted wanted, JsonObject ends) {
       return ((Body.Borrowed) engine.ask(Call.borrow(id, wanted, ends, timeoutMs), null).answer())

@@ -13,6 +13,7 @@ import lic.client.internal.license.Vendor;
 import lic.client.internal.license.VerifyingKey;
 import lic.client.internal.runtime.Site;
 import lic.client.internal.servers.Address;
+import lic.client.internal.session.Call;
 import lic.client.internal.session.Identity;
 
 /**
@@ -32,7 +33,8 @@ public final class LicenseClientBuilder {
   private Set<String> revokedServerKeys = Set.of();
   private JsonObject opening = JsonObject.EMPTY;
   private String booking = site.booking();
-  private Duration controlWait = Duration.ofSeconds(10);
+  private Duration controlWait = Duration.ofMillis(Call.TIMEOUT_MS_DEFAULT);
+  private boolean closesAtExit = true;
 
   LicenseClientBuilder(String vendor, String... keys) {
     Arguments.check(
@@ -116,7 +118,8 @@ public final class LicenseClientBuilder {
   }
 
   /**
-   * Sets how long a call looks for a server in control.
+   * Sets how long a call looks for a server in control. It gets three times as long while a server
+   * has accepted the connection and is slow to welcome.
    *
    * @param longest by default 10 seconds
    * @return this builder
@@ -166,6 +169,19 @@ public final class LicenseClientBuilder {
     return this;
   }
 
+  /**
+   * Sets whether a shutdown hook gives the seats back when the program exits. The JVM runs all
+   * hooks at the same time, so switch this off if a hook of yours needs its seats, and close the
+   * client at the end of that hook.
+   *
+   * @param closes by default true
+   * @return this builder
+   */
+  public LicenseClientBuilder closeAtExit(boolean closes) {
+    closesAtExit = closes;
+    return this;
+  }
+
   /** {@return a new client} It looks for servers only at its first call. */
   public LicenseClient build() {
     JsonObject who =
@@ -178,7 +194,8 @@ public final class LicenseClientBuilder {
         new Vendor(List.copyOf(vendorKeys), revokedLicenses, revokedServerKeys),
         new Identity(who, booking),
         () -> named.isEmpty() ? site.servers(vendor, otherwise) : named,
-        controlWait);
+        controlWait,
+        closesAtExit);
   }
 
   private LicenseClientBuilder opening(String argument, String value) {

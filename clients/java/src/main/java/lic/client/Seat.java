@@ -29,7 +29,8 @@ public interface Seat extends AutoCloseable {
    * Why seats have ended.
    *
    * @param code {@code checkedIn}, {@code revoked}, {@code removed}, {@code idle}, {@code expired},
-   *     {@code reclaimed}, or another reason of the protocol
+   *     {@code reclaimed}, or another reason of the protocol; {@code failed} after an error in the
+   *     client, such as a full heap
    * @param note an explanation for people, such as that of the administrator; may be empty
    */
   record End(String code, String note) {
@@ -57,6 +58,7 @@ public interface Seat extends AutoCloseable {
    *
    * @param listener gets the new state; {@link State#ENDED} is the last, also after {@link
    *     #close()}
+   * @throws LicenseException {@code SYSTEM} if that thread can't be started
    */
   void onChange(Consumer<State> listener);
 
@@ -103,8 +105,8 @@ public interface Seat extends AutoCloseable {
   boolean isOverdraft();
 
   /**
-   * Checks the seats in; a borrow stays in its file. Waits at most 2 s, and then continues in the
-   * background. Idempotent; never throws.
+   * Checks the seats in; a borrow stays in its file. Waits at most 2 s, and not at all while an
+   * earlier checkin is overdue, and then continues in the background. Idempotent; never throws.
    */
   @Override
   void close();

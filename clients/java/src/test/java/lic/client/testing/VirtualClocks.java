@@ -19,11 +19,16 @@ public final class VirtualClocks implements Clocks {
 
   /** Lets time pass. */
   public void advance(double ms) {
-    now = new Moment(now.monotonicMs() + ms, now.wallMs() + ms);
+    jump(ms, ms);
   }
 
   /** Moves only the wall clock, as a sleep of the machine or a user does. */
   public void shiftWall(double ms) {
-    now = new Moment(now.monotonicMs(), now.wallMs() + ms);
+    jump(0, ms);
+  }
+
+  /** Moves both clocks in one step. */
+  public void jump(double monotonicMs, double wallMs) {
+    now = new Moment(now.monotonicMs() + monotonicMs, now.wallMs() + wallMs);
   }
 }

@@ -45,18 +45,15 @@ final class BorrowFile {
     return FILES.computeIfAbsent(path.toAbsolutePath().normalize(), BorrowFile::new);
   }
 
-  /** Null if there is no file. Throws {@code BORROW_INVALID} if it is damaged. */
+  /** Null if the file is missing or empty. Throws {@code BORROW_INVALID} if it is damaged. */
   synchronized StoredBorrow load() {
     try (InputStream input = Files.newInputStream(path)) {
-      return StoredBorrow.parse(new String(input.readNBytes(BYTES_MAX), StandardCharsets.UTF_8));
+      String text = new String(input.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
+      return text.isEmpty() ? null : StoredBorrow.parse(text);
     } catch (NoSuchFileException missing) {
       return null;
     } catch (MalformedException cause) {
-      throw new LicenseException(
-          "BORROW_INVALID",
-          "The borrow in "
-              + path
-              + " is damaged. Borrow again while a license server can be reached.");
+      throw damaged(cause);
     } catch (IOException cause) {
       throw failure(cause);
     }
@@ -111,10 +108,37 @@ final class BorrowFile {
    * directory.
    */
   private void syncDirectory() {
+    // An interrupt would close the channel.
+    boolean isInterrupted = Thread.interrupted();
     try (FileChannel directory = FileChannel.open(path.getParent())) {
       directory.force(true);
     } catch (IOException unsupported) {
       return;
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  LicenseException damaged(RuntimeException cause) {
+    return new LicenseException(
+        "BORROW_INVALID",
+        "The borrow in "
+            + path
+            + " is damaged or of another vendor, and its seats may still be taken. Have an"
+            + " administrator return it (lic return ID), then delete it and borrow again.",
+        Map.of("file", path.toString()),
+        cause);
+  }
+
+  /** Like {@link #save}, but returns false if the disk fails. */
+  boolean trySave(StoredBorrow stored) {
+    try {
+      save(stored);
+      return true;
+    } catch (LicenseException failed) {
+      return false;
     }
   }
 

@@ -1,9 +1,11 @@
 package lic.client.internal.borrow;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import lic.client.LicenseException;
@@ -31,18 +33,40 @@ record BorrowToken(
    */
   private static final Pattern FIRST_LABEL = Pattern.compile("(?!\\d+\\.)[^.:]+(?=\\.)");
 
+  private static final Set<String> FIELDS =
+      Set.of(
+          "licBorrow",
+          "borrow",
+          "feature",
+          "version",
+          "count",
+          "user",
+          "host",
+          "sinceMs",
+          "untilMs",
+          "vendorData",
+          "instance",
+          "licenses",
+          "server",
+          "signature");
+
+  /** A clock that is further past the end may just be wrong. */
+  private static final double PLAUSIBLE_MS_MAX = Duration.ofDays(30).toMillis();
+
   /**
-   * Verifies the signatures. Throws {@code BORROW_INVALID}, {@code BORROW_SIGNATURE}, and the
-   * errors of {@link License#verify}.
+   * Verifies the signatures. Throws {@code BORROW_INVALID}, {@code LICENSE_INVALID}, {@code
+   * BORROW_SIGNATURE}, and the errors of {@link License#verify}.
    */
   static BorrowToken verify(String text, Vendor vendor) {
     try {
       JsonObject json = JsonParser.object(text);
       json.whole("licBorrow", 1, 1);
+      if (!FIELDS.containsAll(json.names())) {
+        throw new MalformedException("it has terms that this version of the product does not know");
+      }
       json.whole("sinceMs");
       json.whole("untilMs");
-      License license =
-          License.verify(String.join("\n", json.textsIfAny("licenses")), vendor.keys());
+      License license = licenseOf(String.join("\n", json.textsIfAny("licenses")), vendor);
       String server = json.text("server");
       if (!license.names(server)) {
         throw refusal(
@@ -91,6 +115,20 @@ record BorrowToken(
     return withoutDomain(host).equalsIgnoreCase(withoutDomain(otherHost));
   }
 
+  /** The next mark. It ignores an implausible clock, which would end the borrow for good. */
+  double advance(double markMs, double wallMs) {
+    return wallMs > seats.untilMs() + PLAUSIBLE_MS_MAX ? markMs : Math.max(markMs, wallMs);
+  }
+
+  /** The end that a token claims, whoever has signed it. Infinite if it can't be read. */
+  static double claimedUntilMs(String text) {
+    try {
+      return JsonParser.object(text).number("untilMs");
+    } catch (MalformedException cause) {
+      return Double.POSITIVE_INFINITY;
+    }
+  }
+
   Instant until() {
     return Dates.instant(seats.untilMs());
   }
@@ -100,6 +138,14 @@ record BorrowToken(
     Map<String, Object> details =
         Map.of("feature", seats.feature(), "host", host, "untilMs", (long) seats.untilMs());
     return new LicenseException(code, format.formatted(seats.feature(), until()), details);
+  }
+
+  private static License licenseOf(String text, Vendor vendor) {
+    try {
+      return License.verify(text, vendor.keys());
+    } catch (MalformedException cause) {
+      throw refusal("LICENSE_INVALID", "its license is invalid: " + cause.getMessage());
+    }
   }
 
   private static String withoutDomain(String name) {

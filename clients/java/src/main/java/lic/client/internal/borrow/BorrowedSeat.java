@@ -6,12 +6,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import lic.client.LicenseException;
 import lic.client.Seat;
 import lic.client.internal.license.Claim;
+import lic.client.internal.license.Dates;
 import lic.client.internal.license.Vendor;
 import lic.client.internal.license.Verdict;
 import lic.client.internal.runtime.LicensedSeat;
@@ -21,18 +21,19 @@ import lic.client.internal.time.Moment;
 
 /** Borrowed seats in use, without a server (guarantee L7 Borrowed seats). */
 public final class BorrowedSeat extends LicensedSeat {
-  /**
-   * How often the latest time is saved. A clock that is set back after a crash gains at most this.
-   */
+  /** How often the latest time is saved. A crash loses at most this much of the time in use. */
   private static final double MARK_EVERY_MS = 60_000;
 
   private static final End EXPIRED = new End("expired", "The borrow has expired.");
+  private static final End FAR_FUTURE =
+      new End("expired", "Either the borrow has expired, or the clock is wrong.");
   static final End RETURNED = new End("checkedIn", "The borrow was returned.");
 
   private final BorrowFile file;
   private final BorrowToken token;
   private final Verdict.Covered terms;
   private final Clocks clocks;
+  private final Threads threads;
 
   /**
    * Added to the monotonic clock, this gives the stored mark plus the time since the borrow was
@@ -42,21 +43,28 @@ public final class BorrowedSeat extends LicensedSeat {
 
   private final CompletableFuture<End> end = new CompletableFuture<>();
   private final CountDownLatch isOver = new CountDownLatch(1);
-  private final Executor listeners = Threads.forListeners();
 
   private BorrowedSeat(
-      BorrowFile file, BorrowToken token, Verdict.Covered terms, Clocks clocks, double markMs) {
+      BorrowFile file,
+      BorrowToken token,
+      Verdict.Covered terms,
+      Clocks clocks,
+      Threads threads,
+      double markMs) {
     super(token.seats());
     this.file = file;
     this.token = token;
     this.terms = terms;
     this.clocks = clocks;
-    markOffsetMs = Math.max(markMs, token.seats().sinceMs()) - clocks.now().monotonicMs();
+    this.threads = threads;
+    Moment now = clocks.now();
+    markOffsetMs =
+        token.advance(Math.max(markMs, token.seats().sinceMs()), now.wallMs()) - now.monotonicMs();
   }
 
   /** Verifies the borrow in a file, which must have at least the wanted seats. */
   public static Seat open(
-      Path path, Claim.Wanted wanted, Vendor vendor, String host, Clocks clocks) {
+      Path path, Claim.Wanted wanted, Vendor vendor, String host, Clocks clocks, Threads threads) {
     BorrowFile file = BorrowFile.at(path);
     if (!(file.load() instanceof StoredBorrow.Usable stored)) {
       throw unknown(path);
@@ -74,7 +82,7 @@ public final class BorrowedSeat extends LicensedSeat {
             wanted.countMin());
     // A borrow never outlasts its license, so it is checked as of its start.
     Verdict.Covered terms = token.check(vendor, host, atLeast, token.seats().sinceMs());
-    var seat = new BorrowedSeat(file, token, terms, clocks, stored.markMs());
+    var seat = new BorrowedSeat(file, token, terms, clocks, threads, stored.markMs());
     seat.start(path);
     return seat;
   }
@@ -91,9 +99,13 @@ public final class BorrowedSeat extends LicensedSeat {
 
   @Override
   public Optional<End> end() {
-    // The expiry is final, even if the wall clock is set back afterwards.
-    if (nowMs() >= token.seats().untilMs()) {
+    Moment now = clocks.now();
+    if (!end.isDone() && markMs(now) >= token.seats().untilMs()) {
       end(EXPIRED);
+      // At once, since the product may exit next.
+      mark();
+    } else if (now.wallMs() >= token.seats().untilMs()) {
+      end(FAR_FUTURE);
     }
     return Optional.ofNullable(end.getNow(null));
   }
@@ -106,7 +118,7 @@ public final class BorrowedSeat extends LicensedSeat {
 
   @Override
   public boolean inGrace() {
-    return nowMs() >= terms.expiresAtMs();
+    return markMs(clocks.now()) >= terms.expiresAtMs();
   }
 
   @Override
@@ -121,8 +133,8 @@ public final class BorrowedSeat extends LicensedSeat {
 
   @Override
   public void onChange(Consumer<State> listener) {
-    Objects.requireNonNull(listener);
-    end.thenRun(() -> listeners.execute(() -> listener.accept(State.ENDED)));
+    Consumer<State> tell = threads.inBackground(Objects.requireNonNull(listener));
+    end.thenRun(() -> tell.accept(State.ENDED));
   }
 
   @Override
@@ -133,46 +145,46 @@ public final class BorrowedSeat extends LicensedSeat {
   @Override
   public void close() {
     end(End.CHECKED_IN);
-    markIfPossible();
+    mark();
   }
 
   private void start(Path path) {
-    boolean hasExpired = !holds();
     synchronized (file) {
-      if (!mark()) {
-        throw unknown(path);
-      } else if (hasExpired) {
-        throw token.error(
-            "BORROW_OVER",
-            "The borrow of \"%s\" expired at %s. Borrow again while a license server can be"
-                + " reached.");
+      End why = end().orElse(null);
+      if (why != null) {
+        throw over(why);
       }
+      mark();
+      if (end.isDone()) {
+        throw unknown(path);
+      }
+      threads.start("lic-borrow", () -> Threads.despiteFullHeap(this::watch));
       file.users.add(this);
     }
-    Threads.start("lic-borrow", this::watch);
   }
 
   /** Saves the time now and then, and so also notices a return by another process. */
   private void watch() {
     while (holds()) {
       try {
-        isOver.await(
-            (long) Math.ceil(Math.min(MARK_EVERY_MS, token.seats().untilMs() - nowMs())),
-            TimeUnit.MILLISECONDS);
+        double leftMs = token.seats().untilMs() - markMs(clocks.now());
+        if (!isOver.await(
+            (long) Math.ceil(Math.min(MARK_EVERY_MS, leftMs)), TimeUnit.MILLISECONDS)) {
+          mark();
+        }
       } catch (InterruptedException cause) {
         continue;
-      }
-      // Whoever closes or returns the borrow writes the file last.
-      if (end().orElse(EXPIRED) == EXPIRED) {
-        markIfPossible();
       }
     }
   }
 
-  /** A file that fails is tried again at the next time. */
-  private void markIfPossible() {
+  /** A disk that fails must not cost the borrow. The next mark tries again. */
+  private void mark() {
+    // The expiry is final, even if the wall clock is set back afterwards.
+    double markMs =
+        end.getNow(null) == EXPIRED ? token.seats().untilMs() : Math.floor(markMs(clocks.now()));
     try {
-      if (!mark()) {
+      if (!file.mark(token.text(), markMs)) {
         end(RETURNED);
       }
     } catch (LicenseException failed) {
@@ -180,15 +192,22 @@ public final class BorrowedSeat extends LicensedSeat {
     }
   }
 
-  private boolean mark() {
-    return file.mark(
-        token.text(), end.getNow(null) == EXPIRED ? token.seats().untilMs() : Math.floor(nowMs()));
+  private double markMs(Moment now) {
+    return token.advance(now.monotonicMs() + markOffsetMs, now.wallMs());
   }
 
-  /** Setting the wall clock back does not extend a borrow. */
-  private double nowMs() {
-    Moment now = clocks.now();
-    return Math.max(now.wallMs(), now.monotonicMs() + markOffsetMs);
+  private LicenseException over(End why) {
+    String cause =
+        why == EXPIRED
+            ? "expired at %s. Borrow"
+            : "ends at %s, and this machine's date is "
+                + Dates.dayText(clocks.now().wallMs())
+                + ". "
+                + why.note()
+                + " Correct the clock, or borrow";
+    return token.error(
+        "BORROW_OVER",
+        "The borrow of \"%s\" " + cause + " again while a license server can be reached.");
   }
 
   private static LicenseException unknown(Path path) {

@@ -4,7 +4,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
+import lic.client.ClockDifference;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
@@ -28,11 +31,18 @@ public final class Borrowing {
           "BUSY",
           "CANCELLED",
           "CLOSED",
+          "SYSTEM",
           "SERVER_NOT_TRUSTED",
           "PROTOCOL_UNSUPPORTED");
 
-  /** The requests to the servers. Both throw {@link LicenseException}. */
+  /** A new borrow. */
+  public record Result(Instant until, Optional<ClockDifference> wrongClock) {}
+
+  /** The requests to the servers. All throw {@link LicenseException}. */
   public interface Lender {
+    /** The time of the servers, if they have agreed on one. */
+    OptionalDouble timeMs();
+
     /** Returns the token. */
     String borrow(String id, Claim.Wanted wanted, JsonObject ends);
 
@@ -55,17 +65,16 @@ public final class Borrowing {
     this.clocks = clocks;
   }
 
-  /** Borrows under a new id, and returns when the borrow expires. */
-  public Instant borrow(String id, Claim.Wanted wanted, Duration duration) {
+  /** Borrows under a new id. */
+  public Result borrow(String id, Claim.Wanted wanted, Duration duration) {
     lock();
     try {
-      try {
-        empty();
-      } catch (LicenseException refusal) {
-        return takeUnanswered(wanted, refusal);
-      }
-      file.save(new StoredBorrow.Pending(id));
-      return take(id, wanted, JsonObject.EMPTY.with("inMs", duration.toMillis()), 0);
+      checkReplaceable();
+      // Before anything changes, so that a wrong clock destroys no valid borrow.
+      ClockCheck clock = compareClocks();
+      clock.admit(duration);
+      BorrowToken token = replace(id, wanted, duration);
+      return new Result(token.until(), clock.report(token, clocks.now().wallMs()));
     } finally {
       file.transaction.unlock();
     }
@@ -82,7 +91,8 @@ public final class Borrowing {
       if (stored instanceof StoredBorrow.Usable usable) {
         BorrowToken token = BorrowToken.verify(usable.token(), vendor);
         // Otherwise the attempt would disable the borrow while no server can be reached.
-        if (!isOver(usable, token) && token.license().entitlements().forbidsReturn(token.seats())) {
+        if (token.advance(usable.markMs(), clocks.now().wallMs()) < token.seats().untilMs()
+            && token.license().entitlements().forbidsReturn(token.seats())) {
           throw token.error(
               NOT_RETURNABLE,
               "The license allows no early return of this borrow of \"%s\". It stays valid until"
@@ -99,11 +109,35 @@ public final class Borrowing {
     }
   }
 
-  private void send(StoredBorrow.Returning returning) {
-    synchronized (file) {
-      file.save(returning);
-      file.users.forEach(user -> user.end(BorrowedSeat.RETURNED));
+  /** Throws if no server is reached. */
+  private ClockCheck compareClocks() {
+    try {
+      OptionalDouble theirsMs = lender.timeMs();
+      double wallMs = clocks.now().wallMs();
+      return new ClockCheck(Duration.ofMillis((long) (wallMs - theirsMs.orElse(wallMs))));
+    } catch (LicenseException cause) {
+      if (UNDECIDED.contains(cause.code())) {
+        throw cause;
+      }
+      return new ClockCheck(Duration.ZERO);
     }
+  }
+
+  /**
+   * On a full disk only its removal disables a borrow. That may lose the id, so a server has to
+   * answer first.
+   */
+  private void disable(StoredBorrow.Returning returning) {
+    if (!file.trySave(returning)) {
+      compareClocks();
+      file.remove();
+      file.trySave(returning);
+    }
+    file.users.forEach(user -> user.end(BorrowedSeat.RETURNED));
+  }
+
+  private void send(StoredBorrow.Returning returning) {
+    disable(returning);
     try {
       lender.giveBack(returning.id());
     } catch (LicenseException cause) {
@@ -122,41 +156,54 @@ public final class Borrowing {
   }
 
   /**
-   * Makes room for a new borrow. An unanswered earlier request is returned first, in case it was
-   * granted.
+   * Throws if the file may stand for seats that are still taken. Returns its expired token, or
+   * null.
    */
-  private void empty() {
-    StoredBorrow stored;
+  private BorrowToken checkReplaceable() {
+    if (!(file.load() instanceof StoredBorrow.Usable usable)) {
+      return null;
+    }
+    double wallMs = clocks.now().wallMs();
     BorrowToken token;
     try {
-      stored = file.load();
-      token =
-          stored instanceof StoredBorrow.Usable usable
-              ? BorrowToken.verify(usable.token(), vendor)
-              : null;
+      token = BorrowToken.verify(usable.token(), vendor);
     } catch (LicenseException cause) {
-      if (cause.code().equals("STORE_FAILED")) {
-        throw cause;
+      if (wallMs < BorrowToken.claimedUntilMs(usable.token())) {
+        throw file.damaged(cause);
       }
-      // A damaged borrow, or that of another vendor, can neither be used nor returned.
-      return;
+      // An old borrow under a vendor key that has been retired.
+      return null;
     }
-    if (!(stored instanceof StoredBorrow.Usable usable)) {
-      giveBack();
-    } else if (!isOver(usable, token)) {
+    if (Math.max(usable.markMs(), wallMs) < token.seats().untilMs()) {
       throw exists(token);
-    } else if (token.isFor(host)) {
-      // The servers keep the seats for some time after the expiry. Only the borrow's host knows
-      // that they are unused.
-      giveBackIfAllowed();
     }
+    return token;
+  }
+
+  /** An unanswered earlier request is returned first, in case it was granted. */
+  private BorrowToken replace(String id, Claim.Wanted wanted, Duration duration) {
+    // Another process may have borrowed while the clocks were compared.
+    BorrowToken expired = checkReplaceable();
+    try {
+      if (!(file.load() instanceof StoredBorrow.Usable)) {
+        giveBack();
+      } else if (expired != null && expired.isFor(host)) {
+        // The servers keep the seats for some time after the expiry. Only the borrow's host knows
+        // that they are unused.
+        giveBackIfAllowed();
+      }
+    } catch (LicenseException refusal) {
+      return takeUnanswered(wanted, refusal);
+    }
+    file.save(new StoredBorrow.Pending(id));
+    return take(id, wanted, JsonObject.EMPTY.with("inMs", duration.toMillis()), 0);
   }
 
   /**
    * Recovers a borrow whose answer never arrived and whose return the license forbids. The servers
    * resend a borrow that is requested under its id, so it serves a new request for the same seats.
    */
-  private Instant takeUnanswered(Claim.Wanted wanted, LicenseException refusal) {
+  private BorrowToken takeUnanswered(Claim.Wanted wanted, LicenseException refusal) {
     StoredBorrow stored = refusal.code().equals(NOT_RETURNABLE) ? file.load() : null;
     if (stored instanceof StoredBorrow.Usable usable) {
       throw exists(BorrowToken.verify(usable.token(), vendor));
@@ -173,7 +220,7 @@ public final class Borrowing {
   }
 
   /** {@code seenMs} is a license time that is known to have passed. */
-  private Instant take(String id, Claim.Wanted wanted, JsonObject ends, double seenMs) {
+  private BorrowToken take(String id, Claim.Wanted wanted, JsonObject ends, double seenMs) {
     String text;
     try {
       text = lender.borrow(id, wanted, ends);
@@ -185,7 +232,7 @@ public final class Borrowing {
     }
     BorrowToken token = verified(text, id, wanted);
     file.save(new StoredBorrow.Usable(text, Math.max(token.seats().sinceMs(), seenMs)));
-    return token.until();
+    return token;
   }
 
   private BorrowToken verified(String text, String id, Claim.Wanted wanted) {
@@ -215,10 +262,6 @@ public final class Borrowing {
         throw cause;
       }
     }
-  }
-
-  private boolean isOver(StoredBorrow.Usable stored, BorrowToken token) {
-    return Math.max(stored.markMs(), clocks.now().wallMs()) >= token.seats().untilMs();
   }
 
   private void lock() {

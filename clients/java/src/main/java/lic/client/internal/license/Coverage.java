@@ -19,13 +19,15 @@ public final class Coverage {
   /** The client's clock may be ahead of license time by this much. */
   private static final double CLOCK_AHEAD_MS_MAX = 2 * Dates.DAY_MS;
 
+  private final Entitlements licensed;
   private final Claim claim;
   private final Source source;
   private final Pool pool;
   private final JsonObject terms;
   private final Use use;
 
-  private Coverage(Claim claim, Source source) {
+  private Coverage(Entitlements licensed, Claim claim, Source source) {
+    this.licensed = licensed;
     this.claim = claim;
     this.source = source;
     pool = source.pool();
@@ -47,8 +49,12 @@ public final class Coverage {
     if (!licensed.has(claim.given().feature())) {
       return new NotCovered(Reason.FEATURE, feature + " is not licensed.");
     }
-    for (Source source : licensed.sourcesOf(claim.given())) {
-      var coverage = new Coverage(claim, source);
+    List<Source> sources =
+        claim.kind() == Kind.RENEWAL
+            ? licensed.sourcesFrom(claim.given())
+            : licensed.sourcesOf(claim.given());
+    for (Source source : sources) {
+      var coverage = new Coverage(licensed, claim, source);
       NotCovered next = coverage.refusal(nowMs, held);
       if (next == null) {
         return coverage.covered();
@@ -206,7 +212,7 @@ public final class Coverage {
   private NotCovered checkCount(double nowMs, List<Use> held) {
     var uses = new ArrayList<Use>();
     for (Use other : held) {
-      if (other.pool().equals(use.pool())) {
+      if (other.pool().equals(use.pool()) || licensed.replaces(pool, other.pool())) {
         uses.add(other);
       }
     }
@@ -218,14 +224,14 @@ public final class Coverage {
     // held.
     long count = after == before ? use.amount() : after;
     // Overdraft seats are never borrowed.
-    double licensed = pool.mostAtOnce(nowMs - CLOCK_AHEAD_MS_MAX, claim.kind() != Kind.BORROW);
-    if (refusal != null || count <= licensed) {
+    double allowed = pool.mostAtOnce(nowMs - CLOCK_AHEAD_MS_MAX, claim.kind() != Kind.BORROW);
+    if (refusal != null || count <= allowed) {
       return refusal;
     }
     return new NotCovered(
         Reason.COUNT,
         "The license allows "
-            + (long) licensed
+            + (long) allowed
             + " of "
             + quoted(pool.name())
             + ", and this client would have "

@@ -66,7 +66,8 @@ public final class Dates {
     return ms % DAY_MS == 0 ? dayText(ms - DAY_MS) : instant(ms).toString();
   }
 
-  static String dayText(double ms) {
+  /** The day of a time, for people. */
+  public static String dayText(double ms) {
     return LocalDate.ofInstant(instant(ms), ZoneOffset.UTC) + " UTC";
   }
 

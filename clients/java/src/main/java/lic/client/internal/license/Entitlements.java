@@ -74,18 +74,45 @@ public final class Entitlements {
     return sources.containsKey(feature);
   }
 
-  /** The sources of exactly the given version. The source that the server names comes first. */
-  List<Source> sourcesOf(Claim.Given given) {
-    String version = Versions.normalized(given.version());
+  /**
+   * The sources of the given version and of higher ones, the lowest version first. Within a
+   * version, the source that the server names comes first.
+   */
+  List<Source> sourcesFrom(Claim.Given given) {
     Claim.Takes takes = given.takes();
     String named = takes == null ? null : Pool.keyOf(takes.feature(), takes.version());
-    var fitting = new ArrayList<Source>();
+    var serving = new ArrayList<Source>();
     for (Source source : sources.getOrDefault(given.feature(), List.of())) {
-      if (Versions.normalized(source.version).equals(version)) {
-        fitting.add(source.pool.key().equals(named) ? 0 : fitting.size(), source);
+      if (Versions.isAtLeast(source.version, given.version())) {
+        serving.add(source.pool.key().equals(named) ? 0 : serving.size(), source);
       }
     }
-    return fitting;
+    serving.sort((a, b) -> Versions.compare(a.version, b.version));
+    return serving;
+  }
+
+  /** The sources of the lowest version that serves the given one. */
+  List<Source> sourcesOf(Claim.Given given) {
+    List<Source> serving = sourcesFrom(given);
+    return serving.stream()
+        .filter(source -> Versions.compare(source.version, serving.get(0).version) == 0)
+        .toList();
+  }
+
+  /**
+   * Whether the license lacks the pool of seats with this key, and {@code pool} is the next higher
+   * version of it.
+   */
+  boolean replaces(Pool pool, String key) {
+    if (pools.containsKey(key) || !key.startsWith(pool.name() + " ")) {
+      return false;
+    }
+    String version = key.substring(pool.name().length() + 1);
+    return sources.get(pool.name()).stream()
+        .filter(source -> source.isOwn && Versions.isAtLeast(source.version, version))
+        .min((a, b) -> Versions.compare(a.version, b.version))
+        .filter(source -> source.pool.key().equals(pool.key()))
+        .isPresent();
   }
 
   /** A package stands for its features. An entry with {@code partOf} adds no seats. */

@@ -1,6 +1,7 @@
 package lic.client.internal.license;
 
 import java.util.Arrays;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
 /** Versions of features: one to eight numbers, of which a missing one is 0. */
@@ -15,16 +16,26 @@ public final class Versions {
     return VERSION.matcher(text).matches();
   }
 
-  /** A text that is equal for all spellings of a version. */
+  /** One spelling for all spellings of a version. */
   public static String normalized(String text) {
-    return isValid(text) ? Arrays.toString(numbers(text)) : "not a version: " + text;
+    if (!isValid(text)) {
+      return "not a version: " + text;
+    }
+    var spelling = new StringJoiner(".");
+    for (int number : numbers(text)) {
+      spelling.add(Integer.toString(number));
+    }
+    return spelling.toString();
   }
 
   /** False also if one of the texts is no version. */
   static boolean isAtLeast(String version, String lowest) {
-    return isValid(version)
-        && isValid(lowest)
-        && Arrays.compare(numbers(version), numbers(lowest)) >= 0;
+    return isValid(version) && isValid(lowest) && compare(version, lowest) >= 0;
+  }
+
+  /** Both texts must be versions. */
+  static int compare(String one, String other) {
+    return Arrays.compare(numbers(one), numbers(other));
   }
 
   private static int[] numbers(String text) {

@@ -2,7 +2,7 @@ package lic.client.internal.runtime;
 
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Random;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,6 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import lic.client.LicenseException;
 import lic.client.Seat;
@@ -31,7 +32,7 @@ import lic.client.internal.time.Clocks;
  */
 public final class Engine {
   /** How long a checkin and a goodbye are waited for. */
-  private static final double RELEASE_WAIT_MS = 2000;
+  public static final long RELEASE_WAIT_MS = 2000;
 
   private final BlockingQueue<Runnable> mailbox = new LinkedBlockingQueue<>();
 
@@ -40,24 +41,50 @@ public final class Engine {
 
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final ClientLogic logic;
-  private final Thread exitHook = new Thread(this::shutDown, "lic-exit");
-  private Executor listeners;
+  private final Threads threads;
+  private final Thread exitHook = Threads.create("lic-exit", this::close);
   private volatile boolean isStopped;
 
-  private Engine(List<Address> addresses, Identity identity, Vendor vendor, Random random) {
-    Connection.Network network =
-        (address, listener) -> TlsConnection.dial(address, listener, mailbox::add);
-    var dialer = new Dialer(network, new Trust(vendor), Clocks.SYSTEM, random);
-    logic = new ClientLogic(addresses, identity, dialer, Clocks.SYSTEM, random);
+  /** The error that has ended the logic, or null. */
+  private volatile Throwable failure;
+
+  /** {@code logicFor} gets the executor for the events of connections. */
+  Engine(Threads threads, Function<Executor, ClientLogic> logicFor) {
+    this.threads = threads;
+    logic = logicFor.apply(this::post);
+    threads.start("lic-client", this::run);
   }
 
-  /** Starts the thread. The engine is closed at the latest when the program exits. */
+  /** Starts the thread. Throws {@code SYSTEM}. */
   public static Engine start(
-      List<Address> addresses, Identity identity, Vendor vendor, SecureRandom random) {
-    var engine = new Engine(addresses, identity, vendor, random);
-    Threads.start("lic-client", engine::run);
-    engine.closeAtExit(true);
-    return engine;
+      List<Address> addresses, Identity identity, Vendor vendor, Threads threads) {
+    var random = new SecureRandom();
+    return new Engine(
+        threads,
+        events -> {
+          Connection.Network network =
+              (address, listener) -> TlsConnection.dial(address, listener, events, threads);
+          var dialer = new Dialer(network, new Trust(vendor), Clocks.SYSTEM, random);
+          return new ClientLogic(addresses, identity, dialer, Clocks.SYSTEM, random);
+        });
+  }
+
+  /** Whether an error has ended the engine with all its seats. */
+  public boolean hasFailed() {
+    return failure != null;
+  }
+
+  /** Adds or removes the shutdown hook. */
+  public void closeAtExit(boolean closes) {
+    try {
+      if (closes) {
+        Runtime.getRuntime().addShutdownHook(exitHook);
+      } else {
+        Runtime.getRuntime().removeShutdownHook(exitHook);
+      }
+    } catch (IllegalStateException | SecurityException exitingOrForbidden) {
+      return;
+    }
   }
 
   /** The error for calls of a closed client. */
@@ -85,7 +112,7 @@ public final class Engine {
           call,
           () -> {
             if (isClosed.get()) {
-              call.updates().add(new Call.Failed(closed()));
+              call.updates().add(new Call.Failed(whyEnded()));
             } else {
               logic.begin(call);
             }
@@ -120,7 +147,11 @@ public final class Engine {
 
   /** Gives everything back, and ends the threads. Idempotent. */
   public void close() {
-    shutDown();
+    if (isClosed.compareAndSet(false, true)) {
+      Call goodbye = Call.goodbye(RELEASE_WAIT_MS);
+      await(goodbye, () -> logic.sayGoodbye(goodbye, Engine::closed));
+      post(() -> isStopped = true);
+    }
     closeAtExit(false);
   }
 
@@ -129,30 +160,14 @@ public final class Engine {
     await(checkin, () -> logic.checkin(holding, checkin));
   }
 
-  synchronized void watch(Holding holding, Consumer<Seat.State> listener) {
-    listeners = listeners == null ? Threads.forListeners() : listeners;
-    Executor executor = listeners;
-    Consumer<Seat.State> tell = state -> executor.execute(() -> listener.accept(state));
-    if (holding.end() == null) {
-      post(() -> holding.watch(tell));
-    } else {
-      // The logic may have stopped.
-      tell.accept(Seat.State.ENDED);
-    }
+  void watch(Holding holding, Consumer<Seat.State> listener) {
+    holding.watch(threads.inBackground(listener));
   }
 
   /** Makes the logic look at the clocks. */
   void wake() {
     if (mailbox.isEmpty()) {
       post(() -> {});
-    }
-  }
-
-  private void shutDown() {
-    if (isClosed.compareAndSet(false, true)) {
-      Call goodbye = Call.goodbye(RELEASE_WAIT_MS);
-      await(goodbye, () -> logic.sayGoodbye(goodbye, Engine::closed));
-      post(() -> isStopped = true);
     }
   }
 
@@ -180,7 +195,7 @@ public final class Engine {
     awaited.add(call);
     post(begin);
     if (isStopped) {
-      call.updates().add(new Call.Failed(closed()));
+      call.updates().add(new Call.Failed(whyEnded()));
     }
   }
 
@@ -191,18 +206,58 @@ public final class Engine {
   }
 
   private void run() {
+    // Made in advance, since the heap may be full when they are needed.
+    Runnable giveUp = this::giveUp;
+    Runnable stop = this::stop;
     try {
       TlsConnection.prepare();
       while (!isStopped) {
         runNext(logic.advance());
       }
+    } catch (Throwable cause) {
+      failure = cause;
+      Threads.despiteFullHeap(giveUp);
     } finally {
-      isStopped = true;
-      for (Call call : awaited) {
-        call.updates().add(new Call.Failed(closed()));
-      }
-      logic.stop();
+      Threads.despiteFullHeap(stop);
     }
+  }
+
+  /**
+   * An error may have struck between two changes of the logic's state, so no seat is trusted to it
+   * any more. The goodbye is only an attempt: otherwise the servers free the seats after their
+   * hold.
+   */
+  private void giveUp() {
+    isClosed.set(true);
+    logic.endGrants(new Seat.End("failed", whyEnded().getMessage()));
+    try {
+      Call goodbye = Call.goodbye(RELEASE_WAIT_MS);
+      logic.sayGoodbye(goodbye, this::whyEnded);
+      for (double dueMs = logic.advance(); goodbye.updates().isEmpty(); dueMs = logic.advance()) {
+        runNext(dueMs);
+      }
+    } catch (Throwable again) {
+      return;
+    }
+  }
+
+  private void stop() {
+    isStopped = true;
+    for (Call call : awaited) {
+      call.updates().add(new Call.Failed(whyEnded()));
+    }
+    logic.endGrants(Seat.End.CHECKED_IN);
+    logic.stop();
+  }
+
+  private LicenseException whyEnded() {
+    return failure == null
+        ? closed()
+        : new LicenseException(
+            "SYSTEM",
+            "The license client has failed: " + failure + ". Check out again.",
+            Map.of(),
+            failure);
   }
 
   /** Sleeps until an action arrives, or until the logic's next deadline. */
@@ -215,20 +270,7 @@ public final class Engine {
         action.run();
       }
     } catch (InterruptedException cause) {
-      // A container that interrupts all threads must not end the heartbeats of seats that are in
-      // use.
-      return;
-    }
-  }
-
-  private void closeAtExit(boolean closes) {
-    try {
-      if (closes) {
-        Runtime.getRuntime().addShutdownHook(exitHook);
-      } else {
-        Runtime.getRuntime().removeShutdownHook(exitHook);
-      }
-    } catch (IllegalStateException alreadyExiting) {
+      // A container that interrupts all threads must not end the heartbeats of seats in use.
       return;
     }
   }

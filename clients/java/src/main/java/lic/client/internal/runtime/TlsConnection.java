@@ -11,6 +11,9 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
@@ -20,6 +23,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
+import lic.client.LicenseException;
 import lic.client.internal.license.Encodings;
 import lic.client.internal.servers.Address;
 import lic.client.internal.servers.Connection;
@@ -35,19 +39,25 @@ final class TlsConnection implements Connection {
   /** The reader waits while so many messages are on their way to the logic. */
   private static final int UNHANDLED_MAX = 16;
 
+  private static final String PROTOCOL = "TLSv1.3";
+  private static final List<String> CIPHER_SUITES =
+      List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+
   private final Address address;
   private final Listener listener;
   private final Executor logic;
+  private final Threads threads;
   private final BlockingQueue<Frame> outbox = new LinkedBlockingQueue<>();
   private final Semaphore unhandled = new Semaphore(UNHANDLED_MAX);
   private volatile Socket socket;
   private volatile boolean isSecured;
   private volatile boolean isEnded;
 
-  private TlsConnection(Address address, Listener listener, Executor logic) {
+  private TlsConnection(Address address, Listener listener, Executor logic, Threads threads) {
     this.address = address;
     this.listener = listener;
     this.logic = logic;
+    this.threads = threads;
   }
 
   /**
@@ -64,9 +74,13 @@ final class TlsConnection implements Connection {
   }
 
   /** Calls the listener through {@code logic}. */
-  static Connection dial(Address address, Listener listener, Executor logic) {
-    var connection = new TlsConnection(address, listener, logic);
-    Threads.start("lic-reader", connection::read);
+  static Connection dial(Address address, Listener listener, Executor logic, Threads threads) {
+    var connection = new TlsConnection(address, listener, logic, threads);
+    try {
+      threads.start("lic-reader", connection::read);
+    } catch (LicenseException noThread) {
+      connection.fail(noThread);
+    }
     return connection;
   }
 
@@ -112,13 +126,22 @@ final class TlsConnection implements Connection {
       // A pong as the first frame announces that this client aborts with a reset, so that a bare
       // FIN means its end.
       outbox.add(new Frame(Frame.PONG, ""));
-      Threads.start("lic-writer", () -> write(output));
+      threads.start("lic-writer", () -> write(output));
       isSecured = true;
       tell(() -> listener.secured(certificateSha256));
       readFrames(input);
-    } catch (IOException | GeneralSecurityException | RuntimeException cause) {
+    } catch (Throwable cause) {
+      fail(cause);
+    }
+  }
+
+  /** Also a lack of threads, file descriptors or memory costs only this connection. */
+  private void fail(Throwable cause) {
+    try {
       String why = describe(cause);
       tell(() -> listener.failed(why));
+    } catch (OutOfMemoryError noticedAsSilence) {
+      return;
     }
   }
 
@@ -143,7 +166,7 @@ final class TlsConnection implements Connection {
         output.write(frame.encode());
       } while (frame.kind() != Frame.END);
       closeSocket(false);
-    } catch (IOException | InterruptedException cause) {
+    } catch (Throwable cause) {
       // The reader reports the failure.
       closeSocket(true);
     }
@@ -177,13 +200,19 @@ final class TlsConnection implements Connection {
     var tls =
         (SSLSocket)
             context.getSocketFactory().createSocket(socket, address.host(), address.port(), false);
-    tls.setEnabledProtocols(new String[] {"TLSv1.3"});
+    tls.setEnabledProtocols(new String[] {PROTOCOL});
+    // The JVM's defaults may be meant for other peers. What its security policy disables stays so.
+    if (Collections.disjoint(CIPHER_SUITES, List.of(tls.getEnabledCipherSuites()))) {
+      var suites = new ArrayList<>(CIPHER_SUITES);
+      suites.retainAll(List.of(tls.getSupportedCipherSuites()));
+      tls.setEnabledCipherSuites(suites.toArray(String[]::new));
+    }
     tls.startHandshake();
     return tls;
   }
 
   private static SSLContext newContext() throws GeneralSecurityException {
-    SSLContext context = SSLContext.getInstance("TLS");
+    SSLContext context = SSLContext.getInstance(PROTOCOL);
     context.init(null, new TrustManager[] {new AnyCertificate()}, null);
     return context;
   }
@@ -209,7 +238,7 @@ final class TlsConnection implements Connection {
     }
   }
 
-  private String describe(Exception cause) {
+  private String describe(Throwable cause) {
     if (cause instanceof UnknownHostException) {
       return "the name is unknown";
     } else if (cause instanceof SocketTimeoutException) {
@@ -217,7 +246,8 @@ final class TlsConnection implements Connection {
     } else if (cause instanceof EOFException) {
       return "the connection was closed";
     } else if (cause instanceof SSLException && !isSecured) {
-      return "the TLS handshake failed (does the server have TLS?): " + cause.getMessage();
+      return "the TLS handshake failed (the server and this JVM must allow TLS 1.3): "
+          + cause.getMessage();
     }
     return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
   }

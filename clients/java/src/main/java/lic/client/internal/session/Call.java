@@ -19,6 +19,7 @@ public final class Call {
     CONSUME("consumed", "denied"),
     BORROW("borrowed", "denied"),
     RETURN("returned"),
+    STATUS("statusAnswer"),
     CANCEL("done", "granted"),
     CHECKIN("done"),
     ACKNOWLEDGE("done"),
@@ -37,7 +38,12 @@ public final class Call {
 
     /** Whether it gives back something of its session, so that it ends with that session. */
     boolean givesBack() {
-      return !takes() && this != RETURN;
+      return !takes() && isNumbered();
+    }
+
+    /** Whether it belongs to a session. */
+    boolean isNumbered() {
+      return this != RETURN && this != STATUS;
     }
   }
 
@@ -52,6 +58,9 @@ public final class Call {
 
   /** The call has failed. */
   public record Failed(LicenseException error) implements Update {}
+
+  /** How long a call looks for a leader, unless the product says otherwise. */
+  public static final long TIMEOUT_MS_DEFAULT = 10_000;
 
   /** The servers remember a consumption for 5 minutes. A later repeat would use the units twice. */
   private static final double CONSUME_MS_MAX = 120_000;
@@ -113,6 +122,11 @@ public final class Call {
   /** Returns the borrow, or refunds the units, with this id. */
   public static Call giveBack(String id, double timeoutMs) {
     return new Call(Type.RETURN, JsonObject.EMPTY.with("borrow", id), List.of(), timeoutMs, 0);
+  }
+
+  /** Asks for the time of the servers. */
+  public static Call status(double timeoutMs) {
+    return new Call(Type.STATUS, JsonObject.EMPTY, List.of(), timeoutMs, 0);
   }
 
   /** Checks a grant in. */

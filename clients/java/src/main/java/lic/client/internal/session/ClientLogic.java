@@ -96,10 +96,18 @@ public final class ClientLogic {
     }
   }
 
+  /** Ends all grants and tells their listeners, in whatever state an error has left the rest. */
+  public void endGrants(Seat.End why) {
+    calls.holdings.removeAll(why);
+    calls.holdings.report(new Step(clocks.now()));
+  }
+
   /** Ends all connections in order. */
   public void stop() {
     if (link != null) {
       link.carriesSession(false);
+    }
+    if (gate != null) {
       gate.close();
     }
     servers.keepOnly(null);

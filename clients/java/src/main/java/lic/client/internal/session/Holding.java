@@ -82,8 +82,8 @@ public final class Holding {
     activeMs = now.monotonicMs();
   }
 
-  /** Only in the thread of the logic. A change that the listener has missed is reported at once. */
-  public void watch(Consumer<Seat.State> listener) {
+  /** The listener must not block. A change that it has missed is reported at once. */
+  public synchronized void watch(Consumer<Seat.State> listener) {
     listeners.add(listener);
     if (reported != Seat.State.HOLDING) {
       listener.accept(reported);
@@ -101,11 +101,21 @@ public final class Holding {
     boolean isHeldAgain = state == Seat.State.HOLDING && step.nowMs() >= seenLostMs;
     if (state != reported && !isDeferred || isHeldAgain) {
       seenLostMs = Double.POSITIVE_INFINITY;
-      reported = state;
-      for (Consumer<Seat.State> listener : listeners) {
-        listener.accept(state);
+      tell(state);
+    }
+  }
+
+  /**
+   * If the heap is too full to tell the end, the next report continues with the other listeners.
+   */
+  private synchronized void tell(Seat.State state) {
+    for (var each = listeners.iterator(); each.hasNext(); ) {
+      each.next().accept(state);
+      if (state == Seat.State.ENDED) {
+        each.remove();
       }
     }
+    reported = state;
   }
 
   Claim claim() {

@@ -18,7 +18,7 @@ final class Requests {
     /** What all copies share. */
     final JsonObject fields;
 
-    /** 0 for a resume and a return, which have no number. */
+    /** 0 for a resume, a return and a status, which have no number. */
     final long seq;
 
     final double sinceMs;
@@ -61,14 +61,14 @@ final class Requests {
     if (oldest == null) {
       return true;
     }
-    return call.type == Call.Type.RETURN
-        ? oldest.seq == 0 && unanswered.size() < IN_FLIGHT_MAX
-        : oldest.seq > 1 && nextSeq - oldest.seq < IN_FLIGHT_MAX;
+    return call.type.isNumbered()
+        ? oldest.seq > 1 && nextSeq - oldest.seq < IN_FLIGHT_MAX
+        : oldest.seq == 0 && unanswered.size() < IN_FLIGHT_MAX;
   }
 
   /** Numbers a call that is about to be sent. A checkout takes one number for each feature. */
   void add(Call call, JsonObject fields, double nowMs) {
-    boolean isNumbered = call.type != Call.Type.RETURN;
+    boolean isNumbered = call.type.isNumbered();
     unanswered.add(new Pending(call, fields, isNumbered ? nextSeq : 0, nowMs));
     nextSeq += isNumbered ? Math.max(1, call.wanted.size()) : 0;
   }

@@ -26,6 +26,9 @@ final class Session {
   private static final double PAUSE_MS_MAX = 1000;
   private static final int EARLY_NOTICES_MAX = 1024;
 
+  /** The answers that extend no lease. */
+  private static final Set<String> UNCONFIRMING = Set.of("denied", "returned", "statusAnswer");
+
   /** A notice that may have overtaken the answer to a request with an id up to {@code lastId}. */
   private record EarlyNotice(ServerMessage message, long lastId) {}
 
@@ -299,7 +302,7 @@ final class Session {
     pauseMs = PAUSE_MS_MIN;
     refusedSinceMs = Double.POSITIVE_INFINITY;
     isBusy = false;
-    if (!answer.type().equals("denied") && !answer.type().equals("returned")) {
+    if (!UNCONFIRMING.contains(answer.type())) {
       calls.holdings.lease.confirm(asked, answer.leaseExtensionMs(), !isBound);
     }
   }

@@ -2,6 +2,7 @@ package lic.client.internal.wire;
 
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import lic.client.Seat;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
@@ -38,6 +39,9 @@ public sealed interface Body {
 
   /** Units are used. */
   record Consumed(Claim.Given units, long left) implements Body {}
+
+  /** The time of the servers, if they have agreed on one. */
+  record Status(OptionalDouble timeMs) implements Body {}
 
   /** Seats are borrowed. */
   record Borrowed(String token) implements Body {}

@@ -5,11 +5,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import lic.client.Seat;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.JsonParser;
 import lic.client.internal.json.MalformedException;
 import lic.client.internal.license.Claim;
+import lic.client.internal.license.Dates;
 
 /**
  * A message of a server. Every field that the client reads is checked here, since a server may be
@@ -100,6 +102,7 @@ public record ServerMessage(
               new Body.Ends(ends(json, "ending"), false));
       case "heartbeatRefused" -> new Body.HeartbeatRefused(json.whole("number"), json.text("code"));
       case "ending", "ended" -> new Body.Ends(ends(json, "grants"), type.equals("ended"));
+      case "statusAnswer" -> status(json.object("report"));
       case "error" -> refusal(json);
       default -> new Body.Empty();
     };
@@ -151,6 +154,13 @@ public record ServerMessage(
       queue.put(place.whole("checkoutSeq"), position(place));
     }
     return new Body.Resumed(Grant.readAll(json.objects("grants")), queue, ends(json, "ended"));
+  }
+
+  private static Body status(JsonObject report) {
+    return new Body.Status(
+        report.has("licenseTime")
+            ? OptionalDouble.of(Dates.startMs(report.text("licenseTime")))
+            : OptionalDouble.empty());
   }
 
   private static Body refusal(JsonObject json) {

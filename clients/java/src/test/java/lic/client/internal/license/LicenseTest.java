@@ -56,13 +56,14 @@ class LicenseTest {
     return Repository.testEach(
         "packages/core/vectors/coverage.json",
         one -> {
-          var licensed = new Entitlements(one.objects("licenses"));
           var held = new HashMap<Long, Use>();
           long at = 0;
           for (JsonObject step : one.objects("steps")) {
             if (step.has("release")) {
               held.remove(step.whole("release"));
             } else {
+              JsonObject inForce = step.has("licenses") ? step : one;
+              var licensed = new Entitlements(inForce.objects("licenses"));
               Claim claim = claimOf(step.object("claim"));
               Verdict verdict =
                   Coverage.check(

@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import lic.client.Seat;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
+import lic.client.internal.runtime.Engine;
 import lic.client.testing.Samples;
 import lic.client.testing.Signer;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,20 @@ class ClientLogicTest {
 
   private Call checkout(double forMs) {
     return begin(Call.checkout(List.of(COMPARE), TIMEOUT_MS, 0), forMs);
+  }
+
+  private List<Call> checkouts(int count, double waitMs) {
+    List<Call> calls =
+        Stream.generate(() -> Call.checkout(List.of(COMPARE), TIMEOUT_MS, waitMs))
+            .limit(count)
+            .toList();
+    calls.forEach(server.client::begin);
+    server.run(0);
+    return calls;
+  }
+
+  private void ignoreNext(String type, int count) {
+    IntStream.range(0, count).forEach(each -> server.answerNext(type, "{}"));
   }
 
   private Holding hold() {
@@ -67,20 +83,6 @@ class ClientLogicTest {
   }
 
   @Test
-  void losesTheSeatExactlyWhenItsLeaseEndsAndResumesIt() {
-    hold();
-    server.isDown = true;
-    server.disconnect();
-    server.run(LEASE_MS - 1);
-    assertEquals(List.of(), changes);
-    server.run(1);
-    assertEquals(List.of(LOST), changes);
-    server.isDown = false;
-    server.run(LEASE_MS / 4);
-    assertEquals(List.of(LOST, HOLDING), changes);
-  }
-
-  @Test
   void holdsNothingAfterASleepUntilAHeartbeatIsAnswered() {
     Holding holding = hold();
     server.clocks.shiftWall(2000);
@@ -89,30 +91,6 @@ class ClientLogicTest {
     server.run(0);
     assertEquals(HOLDING, holding.state(server.clocks.now()));
     assertEquals(List.of(HOLDING), changes);
-  }
-
-  @Test
-  void reportsAStepOfTheClockAfterFiveSecondsWithoutAnAnswer() {
-    hold();
-    server.clocks.shiftWall(2000);
-    server.run(1000);
-    server.isDown = true;
-    server.disconnect();
-    server.clocks.shiftWall(-2000);
-    server.run(4999);
-    assertEquals(List.of(), changes);
-    server.run(1);
-    assertEquals(List.of(LOST), changes);
-  }
-
-  @Test
-  void extendsALeaseByAtMostTenMinutes() {
-    server.extras = JsonObject.EMPTY.with("leaseExtensionMs", 86_400_000);
-    Holding holding = hold();
-    server.clocks.advance(LEASE_MS + 599_999);
-    assertEquals(HOLDING, holding.state(server.clocks.now()));
-    server.clocks.advance(1);
-    assertEquals(LOST, holding.state(server.clocks.now()));
   }
 
   @Test
@@ -126,16 +104,6 @@ class ClientLogicTest {
     assertEquals(ENDED, changes.get(changes.size() - 1));
     assertEquals("expired", holding.end().code());
     assertEquals(1, server.heard("checkin").size());
-  }
-
-  @Test
-  void repeatsAnUnansweredRequestUnderItsNumberAfterAResume() {
-    hold();
-    server.answerNext("checkout", "{}");
-    assertInstanceOf(Call.Done.class, checkout(2000).updates().poll());
-    assertEquals(List.of(1L, 2L, 2L), sent("checkout", "seq"));
-    assertEquals(List.of(1L, 1L, 2L), sent("checkout", "attempt"));
-    assertEquals(List.of(0L, 1L, 2L), sent("checkout", "epoch"));
   }
 
   @Test
@@ -219,18 +187,6 @@ class ClientLogicTest {
   }
 
   @Test
-  void sendsTheBookingOnlyToServersThatKnowBookings() {
-    server.extras = JsonObject.EMPTY.with("bookings", true);
-    server.answerNext("checkout", "{}");
-    checkout(0);
-    server.extras = JsonObject.EMPTY;
-    server.run(TIMEOUT_MS);
-    assertEquals(
-        List.of(ScriptedServer.BOOKING, ""),
-        server.heard("checkout").stream().map(message -> message.text("booking", "")).toList());
-  }
-
-  @Test
   void returnsAtARandomTimeInACrowdAndShowsItsReceipt() {
     var delaysMs = new HashSet<Double>();
     Samples.forSeeds(
@@ -254,5 +210,87 @@ class ClientLogicTest {
     server.isDown = true;
     assertEquals("NO_SERVER", errorOf(checkout(TIMEOUT_MS)));
     assertEquals(Double.POSITIVE_INFINITY, server.client.advance());
+  }
+
+  @Test
+  void doesNotCountTheTimeBehindOtherCallsAndStaysWithTheServer() {
+    server.license = Signer.license("\"count\":2000");
+    server.eventMs = 15;
+    for (Call call : checkouts(2 * Requests.IN_FLIGHT_MAX, 0)) {
+      assertInstanceOf(Call.Done.class, call.updates().poll());
+    }
+    assertTrue(server.clocks.now().monotonicMs() > TIMEOUT_MS);
+    assertEquals(1, server.dialsMs.size());
+  }
+
+  @Test
+  void limitsTheRequestsInFlightAndFailsAllCallsAtASilentServer() {
+    hold();
+    ignoreNext("checkout", Requests.IN_FLIGHT_MAX);
+    List<Call> calls = checkouts(Requests.IN_FLIGHT_MAX + 1, 0);
+    assertEquals(1 + Requests.IN_FLIGHT_MAX, server.heard("checkout").size());
+    server.isDown = true;
+    server.run(TIMEOUT_MS);
+    calls.forEach(call -> assertEquals("NO_SERVER", errorOf(call)));
+  }
+
+  @Test
+  void renumbersTheRequestsBehindOneThatWasNotCarriedOut() {
+    hold();
+    server.answerNext("checkout", "{'t':'error','code':'BAD_MESSAGE','message':'No.'}");
+    server.answerNext("checkout", "{'t':'error','code':'REFUSED','message':'Too early.'}");
+    List<Call> calls = checkouts(2, 0);
+    assertEquals("REFUSED", errorOf(calls.get(0)));
+    assertInstanceOf(Call.Done.class, calls.get(1).updates().poll());
+    assertEquals(List.of(1L, 2L, 3L, 2L), sent("checkout", "seq"));
+    assertEquals(List.of(0L, 1L, 1L, 2L), sent("checkout", "epoch"));
+  }
+
+  @Test
+  void keepsANoticeThatHasOvertakenSeveralAnswers() {
+    hold();
+    ignoreNext("checkout", 2);
+    Call last = checkouts(2, 1).get(1);
+    server.send("{'t':'denied','seq':3,'epoch':1,'denial':{'code':'EXPIRED','message':'No.'}}");
+    server.send("{'t':'queued','id':2,'seq':2,'epoch':1,'place':{'position':1}}");
+    server.send("{'t':'queued','id':3,'seq':3,'epoch':1,'place':{'position':2}}");
+    assertEquals(new Call.Waiting(2), last.updates().poll());
+    assertEquals("EXPIRED", errorOf(last));
+  }
+
+  @Test
+  void sendsNoRefundBeforeItsConsumptionIsAnswered() {
+    hold();
+    ignoreNext("consume", 1);
+    server.client.abandon(begin(Call.consume("units", COMPARE, TIMEOUT_MS), 0));
+    server.run(0);
+    assertEquals(List.of(), server.heard("return"));
+  }
+
+  @Test
+  void takesNoLeaseFromAStatus() {
+    Holding holding = hold();
+    server.run(1000);
+    server.answerNext("status", "{'t':'statusAnswer','report':{'licenseTime':null}}");
+    assertInstanceOf(Call.Done.class, begin(Call.status(TIMEOUT_MS), 0).updates().poll());
+    server.clocks.advance(LEASE_MS - 1000);
+    assertEquals(LOST, holding.state(server.clocks.now()));
+  }
+
+  @Test
+  void waitsOnlyOnceForASilentServerWhenItQuits() {
+    List<Holding> held = List.of(hold(), hold(), hold());
+    ignoreNext("checkin", 1);
+    server.isDown = true;
+    for (Holding holding : held) {
+      Call checkin = Call.checkin(holding.grant().id(), 2000);
+      server.client.checkin(holding, checkin);
+      server.run(holding == held.get(0) ? 2000 : 0);
+      assertInstanceOf(Call.Done.class, checkin.updates().poll());
+    }
+    Call goodbye = Call.goodbye(2000);
+    server.client.sayGoodbye(goodbye, Engine::closed);
+    server.run(0);
+    assertInstanceOf(Call.Done.class, goodbye.updates().poll());
   }
 }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Executor;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.JsonParser;
 import lic.client.internal.json.JsonWriter;
@@ -24,9 +25,8 @@ import lic.client.testing.VirtualClocks;
  * One server and a client's logic, on a virtual network and virtual time. By default the server
  * grants everything.
  */
-final class ScriptedServer implements Connection.Network {
+public final class ScriptedServer implements Connection.Network {
   static final double LEASE_MS = 60_000;
-  static final String BOOKING = "B".repeat(22);
 
   final VirtualClocks clocks = new VirtualClocks(Dates.startMs("2030-01-01"));
   final ClientLogic client;
@@ -48,17 +48,25 @@ final class ScriptedServer implements Connection.Network {
 
   boolean isDown;
 
+  /** How long each event takes to reach the client, after the one before. */
+  double eventMs;
+
+  /** Is thrown in the client when it sends its next message. */
+  public volatile Error fault;
+
   /** How often the client's timer has run out. */
   int wakeUps;
 
   private final Deque<Runnable> events = new ArrayDeque<>();
   private final List<Connection.Listener> connected = new ArrayList<>();
   private final List<JsonObject> grants = new ArrayList<>();
+  private Executor delivery = events::add;
   private int epoch = 1;
 
-  ScriptedServer(long seed) {
+  /** The seed is for the client's jitter. */
+  public ScriptedServer(long seed) {
     var random = new Random(seed);
-    var identity = new Identity(JsonObject.EMPTY.with("user", "ann").with("host", "desk"), BOOKING);
+    var identity = new Identity(JsonObject.EMPTY.with("user", "ann").with("host", "desk"), null);
     var dialer = new Dialer(this, new Trust(Signer.vendor()), clocks, random);
     client =
         new ClientLogic(
@@ -75,6 +83,11 @@ final class ScriptedServer implements Connection.Network {
     return new Connection() {
       @Override
       public void send(String text) {
+        Error thrown = fault;
+        if (thrown != null) {
+          fault = null;
+          throw thrown;
+        }
         JsonObject answer = answer(JsonParser.object(text));
         if (answer.has("t")) {
           tell(listener, () -> listener.received(answer.toString()));
@@ -103,10 +116,23 @@ final class ScriptedServer implements Connection.Network {
         clocks.advance(Math.ceil(nextMs - clocks.now().monotonicMs()));
         wakeUps++;
       } else {
+        clocks.advance(eventMs);
         events.remove().run();
       }
     }
     clocks.advance(Math.max(0, endMs - clocks.now().monotonicMs()));
+  }
+
+  /** Leaves the client to an engine, in place of {@link #run}. */
+  public ClientLogic clientIn(Executor engine) {
+    delivery = engine;
+    return client;
+  }
+
+  /** Sends a message that the script has not foreseen. */
+  void send(String json) {
+    connected.forEach(listener -> tell(listener, () -> listener.received(json.replace('\'', '"'))));
+    run(0);
   }
 
   void disconnect() {
@@ -119,12 +145,13 @@ final class ScriptedServer implements Connection.Network {
         .add(JsonParser.object(json.replace('\'', '"')));
   }
 
-  List<JsonObject> heard(String type) {
+  /** The messages of one type. */
+  public List<JsonObject> heard(String type) {
     return heard.stream().filter(message -> message.has("t", type)).toList();
   }
 
   private void tell(Connection.Listener listener, Runnable event) {
-    events.add(
+    delivery.execute(
         () -> {
           if (connected.contains(listener)) {
             event.run();
