@@ -1,0 +1,45 @@
+import java.nio.file.Path;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.apache.catalina.Context;
+import org.apache.catalina.LifecycleException;
+import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.core.StandardHost;
+import org.apache.catalina.startup.Tomcat;
+
+/**
+ * Deploys the directory "web" three times in a Tomcat without a port. Tomcat warns of each thread
+ * and thread-local value that an application leaves behind.
+ */
+final class Container {
+  private Container() {}
+
+  public static void main(String[] args) throws LifecycleException {
+    Logger.getLogger("").setLevel(Level.WARNING);
+    var tomcat = new Tomcat();
+    var host = (StandardHost) tomcat.getHost();
+    tomcat.start();
+    for (int count = 0; count < 3; count++) {
+      host.removeChild(deploy(host));
+    }
+    // This collects garbage. A class loader may be freed only after the cleaners of its objects.
+    String[] leaks;
+    int rounds = 0;
+    do {
+      leaks = host.findReloadedContextMemoryLeaks();
+    } while (leaks.length > 0 && ++rounds < 100);
+    System.out.println("leaked class loaders: " + leaks.length);
+    tomcat.stop();
+    tomcat.destroy();
+  }
+
+  private static Context deploy(StandardHost host) {
+    var context = new StandardContext();
+    context.setPath("/portal");
+    context.setDocBase(Path.of("web").toAbsolutePath().toString());
+    context.addLifecycleListener(new Tomcat.FixContextListener());
+    context.addApplicationListener("WebApplication");
+    host.addChild(context);
+    return context;
+  }
+}
