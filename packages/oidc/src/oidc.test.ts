@@ -64,6 +64,32 @@ describe('the code flow', () => {
   });
 });
 
+describe('the userinfo endpoint', () => {
+  async function claimsOf(claims: object, userInfo: object) {
+    using provider = await startScriptedProvider();
+    Object.assign(provider.script, { claims: { nonce: 'bound', ...claims }, userInfo });
+    const own = oidc({ issuer: provider.issuer, clientId: 'lic', rolesClaim: 'realm.roles', nameClaim: 'name' });
+    return (await own({ runtime }).finishRedirect('bound', response)).claims;
+  }
+  const realm = { roles: ['desk'] };
+
+  it('adds the claims that the ID token lacks, and replaces none', async () => {
+    expect(await claimsOf({ name: 'ann' }, { sub: 'u-1', name: 'bob', realm })).toMatchObject({ name: 'ann', realm });
+    expect(await claimsOf({ name: 'ann', realm }, { sub: 'u-1', asked: true })).not.toHaveProperty('asked');
+  });
+
+  it.each([{ sub: 'u-2', realm, name: 'bob' }, { error: 'invalid_token' }])(
+    'is not believed if it says %j',
+    async (answer) => {
+      await expect(claimsOf({}, answer)).rejects.toMatchObject({
+        ...refused,
+        message: expect.stringContaining('userinfo'),
+      });
+      expect(await claimsOf({ realm }, answer)).not.toHaveProperty('name');
+    },
+  );
+});
+
 describe('the device flow', () => {
   it('waits for the person', async () => {
     using provider = await startScriptedProvider();

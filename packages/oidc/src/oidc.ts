@@ -26,6 +26,9 @@ export interface OidcOptions {
   readonly clientSecret?: string | undefined;
   /** Scopes besides `openid`. */
   readonly scopes?: readonly string[];
+  /** The claim with groups or roles. Unless the ID token has it and `nameClaim`, the userinfo endpoint is asked too. */
+  readonly rolesClaim?: string;
+  readonly nameClaim?: string;
   /** The CAs that may have signed the provider's certificate. Default: Node's. */
   readonly secureContext?: SecureContext | undefined;
 }
@@ -159,7 +162,27 @@ class OidcProvider implements IdentityProvider {
       clockTolerance: clockToleranceSeconds,
     });
     const id = createHash('sha256').update(code).digest('hex');
-    return { id, subject: claims.sub, claims, expiresAtMs: (claims.exp + clockToleranceSeconds) * 1_000 };
+    const all = { ...(await this.#userInfo(server, tokens.access_token, claims)), ...claims };
+    return { id, subject: claims.sub, claims: all, expiresAtMs: (claims.exp + clockToleranceSeconds) * 1_000 };
+  }
+
+  /** The claims of scopes need not be in the ID token (OpenID Connect Core, 5.4). The subject must be the same (5.3.2). */
+  async #userInfo(server: oauth.AuthorizationServer, accessToken: string, claims: { sub: string }): Promise<object> {
+    const { rolesClaim, nameClaim } = this.#options;
+    const has = (path = '') => Object.keys(claims).some((name) => `${path}.`.startsWith(`${name}.`));
+    if (server.userinfo_endpoint === undefined || (has(rolesClaim) && has(nameClaim))) return {};
+    try {
+      const answer = await oauth.userInfoRequest(server, this.#client, accessToken, this.#http());
+      if (!answer.ok) throw new Error(`status ${answer.status}`);
+      return await oauth.processUserInfoResponse(server, this.#client, claims.sub, answer);
+    } catch (cause) {
+      // A missing name keeps nobody out: the subject stands in for it.
+      if (rolesClaim === undefined || has(rolesClaim)) return {};
+      const why = errorMessage(isLicError(cause) ? cause.cause : cause);
+      throw new Error(`the ID token has no claim "${rolesClaim}", and the userinfo endpoint failed (${why})`, {
+        cause,
+      });
+    }
   }
 
   /** Basic is the default of OpenID Connect. Its encoding trips some providers, so it is used only where it must be. */

@@ -5,7 +5,7 @@ import { errorMessage, LicError, type Runtime } from '@lic/interfaces';
 
 /** Limits of one request to the provider. */
 export const providerLimits = {
-  /** A sign-in takes up to three requests, and `lic` waits 15 s for a server. */
+  /** The end of a sign-in asks for the token, the keys and the userinfo, and `lic` waits 15 s for a server. */
   requestMsMax: 4_000,
   /** A token with 200 groups has 11 kB. */
   answerBytesMax: 1024 * 1024,

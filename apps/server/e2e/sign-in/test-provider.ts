@@ -39,9 +39,8 @@ function configuration(): Configuration {
         grant_types: ['authorization_code', 'urn:ietf:params:oauth:grant-type:device_code'],
       },
     ],
+    // Only the userinfo endpoint has those of `profile`. glewlwyd puts them into the ID token.
     claims: { openid: ['sub'], profile: ['preferred_username', 'groups'] },
-    // Otherwise only the userinfo endpoint has those claims.
-    conformIdTokenClaims: false,
     features: { deviceFlow: { enabled: true } },
     ttl: { AccessToken: hour, DeviceCode: hour, Grant: hour, IdToken: hour, Interaction: hour, Session: hour },
     findAccount: (_context, sub) => ({

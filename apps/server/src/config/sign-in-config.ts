@@ -45,14 +45,14 @@ export const signInSchema = (file: z.ZodType<string, string>) =>
       .string()
       .min(1)
       .default('preferred_username')
-      .describe(
-        "The ID token's claim with the name that actions are recorded under. If a token lacks it, `sub` is used.",
-      ),
+      .describe('The claim with the name that actions are recorded under. Without it, `sub` is used.'),
     rolesClaim: z
       .string()
       .min(1)
       .default('groups')
-      .describe("The ID token's claim with groups or roles. Dots lead into objects: `realm_access.roles`."),
+      .describe(
+        'The claim with groups or roles, in the ID token or else at the userinfo endpoint. Dots lead into objects: `realm_access.roles`.',
+      ),
     roles: z
       .strictObject({
         admin: claimValues('admin'),

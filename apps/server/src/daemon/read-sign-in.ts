@@ -8,6 +8,9 @@ export async function readSignIn(config: SignInConfig): Promise<SignInOptions> {
   const { issuer, clientId, clientSecretFile, ca, scopes, lifetime: lifetimeMs, ...rest } = config;
   const clientSecret = clientSecretFile && (await readSecret('signIn.clientSecretFile', clientSecretFile));
   const { oidc } = await import('@lic/oidc');
-  const provider = oidc({ issuer, clientId, clientSecret, scopes, ...(await readTrust('signIn.ca', ca)) })({ runtime });
+  const claims = { rolesClaim: rest.rolesClaim, nameClaim: rest.nameClaim };
+  const provider = oidc({ issuer, clientId, clientSecret, scopes, ...claims, ...(await readTrust('signIn.ca', ca)) })({
+    runtime,
+  });
   return { ...rest, provider, lifetimeMs };
 }

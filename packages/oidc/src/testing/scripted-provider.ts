@@ -9,6 +9,8 @@ import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
 interface Script {
   claims: JWTPayload;
   metadata: object;
+  /** The answer of the userinfo endpoint. Without one, there is no such endpoint. */
+  userInfo?: object;
   /** The error of the token endpoint. */
   error?: string;
   /** Tokens are signed by a key that the provider does not publish. */
@@ -36,6 +38,7 @@ export async function startScriptedProvider() {
       jwks_uri: `${issuer}/keys`,
       id_token_signing_alg_values_supported: ['ES256'],
       token_endpoint_auth_methods_supported: ['client_secret_post'],
+      ...(script.userInfo && { userinfo_endpoint: `${issuer}/me` }),
       ...script.metadata,
     }),
     '/keys': async () => ({ keys: [await exportJWK(keys.publicKey)] }),
@@ -45,6 +48,7 @@ export async function startScriptedProvider() {
       verification_uri: `${issuer}/enter`,
       expires_in: 600,
     }),
+    '/me': () => script.userInfo ?? {},
     '/token': tokens,
   };
   const server = createServer().listen(0, '127.0.0.1');
