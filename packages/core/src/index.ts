@@ -51,6 +51,7 @@ export {
   type LedgerVersionRange,
   leaseExtensionVersion,
   ledgerVersions,
+  movedSeatsVersion,
   recoverVersion,
   signInsVersion,
   termsVersion,
@@ -100,6 +101,7 @@ export {
   isHost,
 } from './license/servers/host-binding.ts';
 export { type HostFacts, hostIdOf } from './license/servers/host-id.ts';
+export { endpointOf, sharedAddresses } from './license/servers/server-addresses.ts';
 export { isOneServerAtMost, type ServerChanges, serverChanges } from './license/servers/server-changes.ts';
 export { needsSharedLog } from './license/servers/server-count.ts';
 export { checkServerIdentity, type ServerIdentity } from './license/servers/server-identity.ts';
@@ -164,8 +166,12 @@ export {
 } from './policy/document.ts';
 export { foldCase } from './policy/fold-case.ts';
 export { type GroupChange, type GroupKind, groupChanges, groupFields, groupKinds } from './policy/group-changes.ts';
+export { doubtAbout, type NamePlace } from './policy/name-doubts.ts';
+export { NameTable } from './policy/name-table.ts';
+export { hasWildcard, isPatternSubject } from './policy/patterns.ts';
 export { type Price, type PriceList, priceOf } from './policy/prices.ts';
 export type { DirectoryLookup, UserGroup } from './policy/user-groups.ts';
+export { UserNames } from './policy/user-names.ts';
 export { parseActionFields } from './usage/action-fields.ts';
 export { type UnsignedReason, type UsageBreak, type UsageBreakCode, usageBreakCodes } from './usage/breaks.ts';
 export { type AddedLine, type ChainedLine, chainRecord, chainStart, hashesOf } from './usage/chain.ts';

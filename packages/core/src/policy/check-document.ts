@@ -16,6 +16,8 @@ const unprintable = /[\p{Cc}\p{Cs}]/u;
 export function isPolicyDocument(value: unknown): value is PolicyDocument {
   if (!isObject(value) || !isGroups(value.groups) || !isGroups(value.hostGroups)) return false;
   if (value.ignoreCase !== undefined && value.ignoreCase !== true) return false;
+  if (value.patterns !== undefined && value.patterns !== true) return false;
+  if (value.domains !== undefined && !isDomains(value.domains)) return false;
   if (value.directoryGroups !== undefined && !isDirectoryGroups(value.directoryGroups)) return false;
   return (
     Array.isArray(value.rules) &&
@@ -64,6 +66,12 @@ function isGroups(value: unknown): boolean {
     groups.every(([name, members]) => isPolicyName(name) && Array.isArray(members) && members.every(isPolicyName)) &&
     groups.reduce((sum, [, members]) => sum + (members as readonly unknown[]).length, 0) <= policyLimits.membersMax
   );
+}
+
+/** Whether a value is valid as `domains`: a list of NetBIOS or DNS names. */
+export function isDomains(value: unknown): value is readonly string[] {
+  const isDomain = (name: unknown) => isMemberName(name) && !/[\\@*?/,;=]/.test(name);
+  return Array.isArray(value) && value.length <= policyLimits.domainsMax && value.every(isDomain);
 }
 
 function isDirectoryGroups(value: unknown): boolean {

@@ -1,11 +1,11 @@
 import type { LicenseFeature } from '../license/license.ts';
 import { isBorrowerKind, type PolicyDocument, type PolicyRule, ruleText } from './document.ts';
-import { foldDocument } from './fold-case.ts';
 import type { PolicyIssue } from './issues.ts';
 import { LicenseBounds } from './license-bounds.ts';
 import { checkPrices } from './prices.ts';
 import { RuleConflicts } from './rule-conflicts.ts';
 import { isSubjectRule, subjectKey } from './rule-subjects.ts';
+import { foldDocument } from './user-names.ts';
 
 /**
  * Checks a policy against a license.

@@ -66,6 +66,10 @@ export interface PolicyDocument {
   readonly rules: readonly PolicyRule[];
   /** Case is ignored in the names of users and hosts, in rules and in groups. */
   readonly ignoreCase?: true;
+  /** `*` and `?` are wildcards in the names of users and hosts, in rules and in groups. */
+  readonly patterns?: true;
+  /** The site's own domains: for these, `DOMAIN\ann` and `ann@DOMAIN` are the user `ann`. */
+  readonly domains?: readonly string[];
   /** No rule depends on them, so servers of every ledger version apply a policy with prices alike. */
   readonly prices?: PriceList;
 }
@@ -95,6 +99,9 @@ export const policyLimits = {
   /** Members of all groups together. */
   membersMax: 100_000,
   nameCharsMax: 128,
+  /** Different patterns. A checkout may have to try each. */
+  patternsMax: 1000,
+  domainsMax: 32,
   /** Groups that name a directory group. */
   directoryGroupsMax: 1000,
   /** The name of a directory group, which may be a distinguished name. */

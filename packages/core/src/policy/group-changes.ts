@@ -1,5 +1,5 @@
 import type { PolicyDocument } from './document.ts';
-import { foldDocument } from './fold-case.ts';
+import { foldDocument } from './user-names.ts';
 
 /** The fields of a policy that hold groups, by the word with which rules name them. */
 export const groupFields = { group: 'groups', hostGroup: 'hostGroups' } as const;

@@ -1,8 +1,8 @@
 import { isLicError, LicError } from '@lic/interfaces';
-import { isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument, type YAMLMap } from 'yaml';
+import { isAlias, isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument, type YAMLMap } from 'yaml';
 import { versionPattern } from '../license/license.ts';
 import { readRange } from './addresses.ts';
-import { isDirectoryName, isPolicyName } from './check-document.ts';
+import { isDirectoryName, isDomains, isPolicyName } from './check-document.ts';
 import {
   type BorrowRule,
   type PolicyDocument,
@@ -15,6 +15,8 @@ import {
   subjectRuleKinds,
 } from './document.ts';
 import type { PolicyIssue } from './issues.ts';
+import { nameWarnings, type WrittenName } from './name-warnings.ts';
+import { patternCount } from './patterns.ts';
 import type { Price, PriceList } from './prices.ts';
 
 /**
@@ -28,6 +30,17 @@ export function parsePolicy(text: string): PolicyDocument {
   const document = reader.read();
   if (reader.issues.length > 0) throw invalidPolicy(reader.issues);
   return document;
+}
+
+/** Like {@link parsePolicy}, with warnings about what is valid, but can hardly be meant. */
+export function reviewPolicy(text: string): {
+  readonly document: PolicyDocument;
+  readonly warnings: readonly PolicyIssue[];
+} {
+  const reader = new PolicyReader(text);
+  const document = reader.read();
+  if (reader.issues.length > 0) throw invalidPolicy(reader.issues);
+  return { document, warnings: nameWarnings(reader.names, document) };
 }
 
 /** The line of each group that names a directory group. */
@@ -67,6 +80,7 @@ function textOf(node: Node | null): unknown {
 
 class PolicyReader {
   readonly issues: PolicyIssue[] = [];
+  readonly names: WrittenName[] = [];
   readonly directoryLines = new Map<string, number>();
   readonly #lines = new LineCounter();
   readonly #text: string;
@@ -84,8 +98,11 @@ class PolicyReader {
       return empty;
     }
     const parsed = parseDocument(this.#text, { lineCounter: this.#lines, uniqueKeys: true });
-    for (const { pos, message } of parsed.errors)
-      this.#fail(this.#lines.linePos(pos[0]).line, `invalid YAML: ${message.split('\n')[0]}`);
+    for (const { pos, message, code } of parsed.errors)
+      this.#fail(
+        this.#lines.linePos(pos[0]).line,
+        `invalid YAML: ${message.split('\n')[0]}${code === 'BAD_DQ_ESCAPE' ? ' put a name with a backslash in single quotes.' : ''}`,
+      );
     if (parsed.errors.length > 0) return empty;
     const { contents } = parsed;
     if (!isMap(contents)) {
@@ -96,31 +113,50 @@ class PolicyReader {
     let hostGroups: PolicyDocument['hostGroups'] = {};
     let isVersioned = false;
     let ignoresCase = false;
+    let hasPatterns = false;
+    let domains: readonly string[] = [];
     let prices: PriceList | undefined;
     for (const [key, value, line] of this.#pairs(contents)) {
       if (key === 'policy') isVersioned = isScalar(value) && String(value.value) === '1';
       else if (key === 'groups') groups = this.#groups(key, value, line);
       else if (key === 'hostGroups') hostGroups = this.#groups(key, value, line);
       else if (key === 'ignoreCase') ignoresCase = this.#isTrue(value, line);
+      else if (key === 'patterns') hasPatterns = this.#isTrue(value, line);
+      else if (key === 'domains') domains = this.#domains(value, line);
       else if (key === 'features') this.#features(value, line);
       else if (key === 'prices') prices = this.#prices(value, line);
       else
         this.#fail(
           line,
-          `"${key}" is unknown here. Known are policy, ignoreCase, groups, hostGroups, features and prices.`,
+          `"${key}" is unknown here. Known are policy, ignoreCase, patterns, domains, groups, hostGroups, features and prices.`,
         );
     }
     if (!isVersioned) this.#fail(1, 'the format is not named: write "policy: 1" at the top.');
     if (this.#rules.length > policyLimits.rulesMax)
       this.#fail(this.#rules[policyLimits.rulesMax]!.line, `more than ${policyLimits.rulesMax} rules.`);
-    return {
+    const document: PolicyDocument = {
       groups,
       hostGroups,
       ...(this.#directoryGroups.size > 0 && { directoryGroups: Object.fromEntries(this.#directoryGroups) }),
       rules: this.#rules,
       ...(ignoresCase ? { ignoreCase: true } : {}),
+      ...(hasPatterns ? { patterns: true } : {}),
+      ...(domains.length > 0 && { domains }),
       ...(prices && { prices }),
     };
+    if (patternCount(document) > policyLimits.patternsMax)
+      this.#fail(1, `more than ${policyLimits.patternsMax} different patterns.`);
+    return document;
+  }
+
+  #domains(node: Node | null, line: number): readonly string[] {
+    const names = isSeq<Node>(node) && node.items.flatMap((item) => this.#name(item, line, { of: 'domain' }) ?? []);
+    if (isDomains(names)) return names;
+    this.#fail(
+      line,
+      `expected a list of up to ${policyLimits.domainsMax} domains, for example "domains: [EXAMPLE, example.com]".`,
+    );
+    return [];
   }
 
   #isTrue(node: Node | null, line: number): boolean {
@@ -136,7 +172,7 @@ class PolicyReader {
     }
     const groups = this.#pairs(node).map(([name, value, at]) => {
       const members = key === 'groups' && isMap(value) ? this.#directoryGroup(name, value, at) : value;
-      return [name, this.#members(name, members, at)] as const;
+      return [name, this.#members({ of: key === 'groups' ? 'user' : 'host', group: name }, members, at)] as const;
     });
     if (key === 'groups' && this.#directoryGroups.size > policyLimits.directoryGroupsMax)
       this.#fail(line, `more than ${policyLimits.directoryGroupsMax} groups from the directory.`);
@@ -164,7 +200,7 @@ class PolicyReader {
     return members;
   }
 
-  #members(group: string, node: Node | null, line: number): readonly string[] {
+  #members({ of, group }: { of: string; group: string }, node: Node | null, line: number): readonly string[] {
     if (!isPolicyName(group)) this.#fail(line, `expected ${validName} for a group.`);
     if (node === null || (isScalar(node) && node.value === null)) return [];
     if (!isSeq(node)) {
@@ -173,7 +209,7 @@ class PolicyReader {
     }
     const members = new Set<string>();
     for (const item of node.items as Node[]) {
-      const name = this.#name(item, line);
+      const name = this.#name(item, line, { of, group });
       if (name === undefined) continue;
       if (members.has(name)) this.#fail(this.#lineOf(item) ?? line, `"${name}" is in the group "${group}" twice.`);
       members.add(name);
@@ -237,7 +273,7 @@ class PolicyReader {
           `"${key}" is unknown in "${kind}". Known are ${selectorKinds.join(', ')}${amount === '' ? '' : ` and ${amount}`}.`,
         );
       else {
-        const name = this.#name(value, at);
+        const name = this.#name(value, at, { of: key });
         if (name !== undefined) subjects.push({ by: key as SelectorKind, name });
       }
     }
@@ -333,10 +369,13 @@ class PolicyReader {
     return undefined;
   }
 
-  #name(node: Node | null, line: number): string | undefined {
-    const name = textOf(node);
-    if (isPolicyName(name)) return name;
-    this.#fail(this.#lineOf(node) ?? line, `expected ${validName}.`);
+  #name(node: Node | null, listLine: number, place: Pick<WrittenName, 'of' | 'group'>): string | undefined {
+    const [name, line] = [textOf(node), this.#lineOf(node) ?? listLine];
+    if (isPolicyName(name)) {
+      this.names.push({ ...place, name, line, isUnquoted: isScalar(node) && node.type?.startsWith('QUOTE') !== true });
+      return name;
+    }
+    this.#fail(line, `expected ${validName}.${isAlias(node) ? ' Put a name that begins with * in quotes.' : ''}`);
     return undefined;
   }
 

@@ -1,9 +1,11 @@
 import type { Asker, PolicyDocument, PolicyRule, SettingKind } from './document.ts';
-import { foldAsker, foldDocument } from './fold-case.ts';
+import { foldCase } from './fold-case.ts';
+import { membershipsOf } from './name-table.ts';
 import { type CountedRule, newCounted, Reservations } from './reservations.ts';
 import { type Memberships, RuleSet } from './rule-set.ts';
 import type { SubjectRule } from './rule-subjects.ts';
-import { membershipsOf, UserGroups } from './user-groups.ts';
+import { UserGroups } from './user-groups.ts';
+import { foldDocument } from './user-names.ts';
 
 /** A `max` or `reserve` rule that applies to an asker, and the subject whose seats it counts. */
 export interface Counted {
@@ -50,9 +52,10 @@ export class PolicyIndex {
   constructor(document: PolicyDocument, users = new UserGroups(document)) {
     this.document = document;
     const { hostGroups, rules } = foldDocument({ ...document, groups: {} });
-    this.#memberships = { users, hosts: membershipsOf(hostGroups) };
+    const hasPatterns = document.patterns === true;
+    this.#memberships = { users, hosts: membershipsOf(hostGroups, hasPatterns) };
     for (const rule of rules) {
-      const set = this.#sets.get(rule.feature) ?? new RuleSet();
+      const set = this.#sets.get(rule.feature) ?? new RuleSet(hasPatterns);
       this.#sets.set(rule.feature, set);
       set.add(rule);
     }
@@ -97,7 +100,7 @@ export class PolicyIndex {
     return excludedBy ?? (isListed ? undefined : list);
   }
 
-  /** Must be called when the members of a directory group have changed. */
+  /** Must be called when the members of a directory group or the ledger version have changed. */
   groupsChanged(): void {
     this.#last = undefined;
   }
@@ -114,14 +117,15 @@ export class PolicyIndex {
   }
 
   #folded(asker: Asker): Asker {
-    return this.document.ignoreCase === true ? foldAsker(asker) : asker;
+    if (this.document.ignoreCase !== true) return asker;
+    return { ...asker, user: foldCase(asker.user), host: foldCase(asker.host) };
   }
 
   #evaluate(policy: FeaturePolicy, asker: Asker): Verdict {
-    const verdict = new VerdictBuilder(policy, asker);
+    const verdict = new VerdictBuilder(policy, asker, this.#memberships);
     // The feature's own rules come first: its `include` list and priorities replace those for every feature.
-    verdict.collect(policy.own, this.#memberships);
-    verdict.collect(policy.star, this.#memberships);
+    verdict.collect(policy.own);
+    verdict.collect(policy.star);
     return verdict;
   }
 }
@@ -130,6 +134,7 @@ export class PolicyIndex {
 class VerdictBuilder implements Verdict {
   readonly #policy: FeaturePolicy;
   readonly #asker: Asker;
+  readonly #memberships: Memberships;
   excludedBy: SubjectRule | undefined;
   notIncludedBy: PolicyRule | undefined;
   readonly max: Counted[] = [];
@@ -139,7 +144,8 @@ class VerdictBuilder implements Verdict {
   #isListed = false;
   #highestPriorityBy: SubjectRule | undefined;
 
-  constructor(policy: FeaturePolicy, asker: Asker) {
+  constructor(policy: FeaturePolicy, asker: Asker, memberships: Memberships) {
+    this.#memberships = memberships;
     this.#policy = policy;
     this.#asker = asker;
   }
@@ -148,10 +154,10 @@ class VerdictBuilder implements Verdict {
     return this.priorityBy?.count ?? 0;
   }
 
-  collect(set: RuleSet, memberships: Memberships): void {
+  collect(set: RuleSet): void {
     this.#isListed = false;
     this.#highestPriorityBy = undefined;
-    set.find(this.#asker, memberships, (rule) => this.#add(rule));
+    set.find(this.#asker, this.#memberships, (rule) => this.#add(rule));
     this.priorityBy ??= this.#highestPriorityBy;
     if (this.#hasList || set.firstInclude === undefined) return;
     this.#hasList = true;
@@ -187,7 +193,10 @@ class VerdictBuilder implements Verdict {
   #count(list: Counted[], rule: SubjectRule): void {
     let at = list.length;
     while (at > 0 && list[at - 1]!.counted.rule.line > rule.line) at--;
-    const counted = { counted: countedOf(this.#policy, rule), subject: subjectOf(rule, this.#asker) };
+    const counted = {
+      counted: countedOf(this.#policy, rule),
+      subject: subjectOf(rule, this.#asker, this.#memberships),
+    };
     if (at === list.length) list.push(counted);
     else list.splice(at, 0, counted);
   }
@@ -208,8 +217,9 @@ function isSame(a: Asker, b: Asker): boolean {
  * The subject whose seats a rule counts. A `*` rule counts each user, host and so on separately. Other rules count all
  * their subjects together, as ''.
  */
-function subjectOf({ by, name }: SubjectRule, asker: Asker): string {
-  return name === '*' && by !== 'group' && by !== 'hostGroup' ? asker[by] : '';
+function subjectOf({ by, name }: SubjectRule, asker: Asker, { users }: Memberships): string {
+  if (name !== '*' || by === 'group' || by === 'hostGroup') return '';
+  return by === 'user' ? users.names.canonical(asker.user) : asker[by];
 }
 
 function countedOf({ counted }: FeaturePolicy, rule: SubjectRule): CountedRule {

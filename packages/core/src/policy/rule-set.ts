@@ -1,18 +1,21 @@
 import { AddressTable } from './address-table.ts';
 import { readRange } from './addresses.ts';
 import type { Asker, PolicyRule, SelectorKind, SettingKind } from './document.ts';
+import { NameTable } from './name-table.ts';
 import { isSubjectRule, type SubjectRule } from './rule-subjects.ts';
+import { isQualified } from './user-domains.ts';
 import type { UserGroups } from './user-groups.ts';
+import type { UserNames } from './user-names.ts';
 
 /** The groups of each user and host, by name. */
 export interface Memberships {
   readonly users: UserGroups;
-  readonly hosts: ReadonlyMap<string, readonly string[]>;
+  readonly hosts: NameTable<string>;
 }
 
 /**
  * The rules for one feature, or for every feature, indexed by subject. Finding the rules for an asker takes one hash
- * lookup for each of its properties, whatever the number of rules.
+ * lookup for each of its properties, whatever the number of rules, and one comparison for each pattern.
  */
 export class RuleSet {
   readonly #named = new Map<SelectorKind, NamedRules>();
@@ -24,6 +27,11 @@ export class RuleSet {
   firstIncludeBorrow: PolicyRule | undefined;
   /** Whether there are rules that count seats: `max` or `reserve`. */
   isCounting = false;
+  readonly #hasPatterns: boolean;
+
+  constructor(hasPatterns = false) {
+    this.#hasPatterns = hasPatterns;
+  }
 
   add(rule: PolicyRule): void {
     if (!isSubjectRule(rule)) {
@@ -42,7 +50,7 @@ export class RuleSet {
     }
     let named = this.#named.get(rule.by);
     if (named === undefined) {
-      named = new NamedRules();
+      named = new NamedRules(this.#hasPatterns && (rule.by === 'user' || rule.by === 'host'));
       this.#named.set(rule.by, named);
     }
     named.add(rule);
@@ -50,12 +58,13 @@ export class RuleSet {
 
   /**
    * Calls `visit` with all rules that apply to the asker. A `*` rule applies if no other rule of its kind names the
-   * asker by the same property.
+   * asker by the same property. Like a group, a pattern does not replace it.
    */
   find(asker: Asker, groupsOf: Memberships, visit: (rule: SubjectRule) => void): void {
     for (const [by, rules] of this.#named) {
-      if (by === 'group') rules.ofUser(asker.user, groupsOf.users, visit);
-      else if (by === 'hostGroup') rules.ofAll(groupsOf.hosts.get(asker.host), visit);
+      if (by === 'group') rules.ofGroups(asker.user, groupsOf.users, visit);
+      else if (by === 'hostGroup') rules.ofAll(groupsOf.hosts.of(asker.host), visit);
+      else if (by === 'user' && isQualified(asker.user)) rules.ofQualified(asker.user, groupsOf.users.names, visit);
       else if (by !== 'address' && asker[by] !== '') rules.of(asker[by], visit);
     }
     if (this.#hasRanges || this.#named.has('address')) this.#findByAddress(asker.address, visit);
@@ -73,41 +82,47 @@ export class RuleSet {
   }
 }
 
+const isExclusion = ({ kind }: SubjectRule): boolean => kind === 'exclude' || kind === 'excludeBorrow';
+
 /** The rules with one selector, by the name of their subject. */
 class NamedRules {
-  readonly #rules = new Map<string, SubjectRule[]>();
+  readonly #rules: NameTable<SubjectRule>;
   readonly #starRules: SubjectRule[] = [];
 
+  constructor(hasPatterns: boolean) {
+    this.#rules = new NameTable(hasPatterns);
+  }
+
   add(rule: SubjectRule): void {
-    if (rule.name === '*') {
-      this.#starRules.push(rule);
-      return;
-    }
-    const rules = this.#rules.get(rule.name);
-    if (rules === undefined) this.#rules.set(rule.name, [rule]);
-    else rules.push(rule);
+    if (rule.name === '*') this.#starRules.push(rule);
+    else this.#rules.add(rule.name, rule);
   }
 
   /** Calls `visit` with the rules for this name. For kinds without one, calls it with the `*` rules. */
   of(name: string, visit: (rule: SubjectRule) => void): void {
-    const named = this.#rules.get(name);
-    if (named !== undefined) for (const rule of named) visit(rule);
-    for (const rule of named === undefined ? this.#starRules : this.starRulesBeside(named)) visit(rule);
+    for (const rule of this.#rules.of(name)) visit(rule);
+    for (const rule of this.starRulesBeside(this.#rules.exactly(name))) visit(rule);
+  }
+
+  /** The same for a user's name with a domain. An exclusion may be visited twice. */
+  ofQualified(user: string, names: UserNames, visit: (rule: SubjectRule) => void): void {
+    for (const rule of this.#rules.ofUser(user, names)) visit(rule);
+    for (const rule of this.starRulesBeside(this.#rules.exactly(names.canonical(user)))) visit(rule);
+    for (const alias of names.excludedAs(user))
+      for (const rule of this.#rules.of(alias).filter(isExclusion)) visit(rule);
   }
 
   /** Calls `visit` with the rules for these groups. There are no `*` rules for groups. */
-  ofAll(names: readonly string[] | undefined, visit: (rule: SubjectRule) => void): void {
-    if (names === undefined) return;
-    for (const name of names) for (const rule of this.#rules.get(name) ?? []) visit(rule);
+  ofAll(names: readonly string[], visit: (rule: SubjectRule) => void): void {
+    for (const name of names) for (const rule of this.#rules.exactly(name)) visit(rule);
   }
 
   /** Calls `visit` with the rules for the groups of a user. */
-  ofUser(user: string, groups: UserGroups, visit: (rule: SubjectRule) => void): void {
-    if (groups.links.length === 0) this.ofAll(groups.of(user), visit);
+  ofGroups(user: string, groups: UserGroups, visit: (rule: SubjectRule) => void): void {
+    if (groups.links.length === 0 && !isQualified(user)) this.ofAll(groups.of(user), visit);
     else
       for (const { name, onlyExcludes } of groups.explain(user))
-        for (const rule of this.#rules.get(name) ?? [])
-          if (onlyExcludes === undefined || rule.kind === 'exclude' || rule.kind === 'excludeBorrow') visit(rule);
+        for (const rule of this.#rules.exactly(name)) if (onlyExcludes === undefined || isExclusion(rule)) visit(rule);
   }
 
   starRulesBeside(named: readonly SubjectRule[]): readonly SubjectRule[] {

@@ -6,6 +6,7 @@ import {
   type SubjectRuleKind,
   subjectRuleKinds,
 } from './document.ts';
+import { hasWildcard, isPatternSubject } from './patterns.ts';
 
 /** The subject of a rule. */
 export interface Subject {
@@ -36,10 +37,19 @@ export const dimensionOf: Readonly<Record<SelectorKind, SelectorKind>> = {
 export class Membership {
   readonly #members: Readonly<Record<'group' | 'hostGroup', Readonly<Record<string, readonly string[]>>>>;
   readonly #groups = { user: new Map<string, string[]>(), host: new Map<string, string[]>() };
-  readonly #directoryGroups: object;
+  readonly #open: Readonly<Record<'group' | 'hostGroup', ReadonlySet<string>>>;
+  readonly #hasPatterns: boolean;
 
-  constructor({ groups, hostGroups, directoryGroups = {} }: PolicyDocument) {
-    this.#directoryGroups = directoryGroups;
+  constructor({ groups, hostGroups, directoryGroups = {}, patterns }: PolicyDocument) {
+    this.#hasPatterns = patterns === true;
+    const openIn = (all: PolicyDocument['groups']) =>
+      Object.entries(all).flatMap(([name, members]) =>
+        members.length === 0 || (this.#hasPatterns && members.some(hasWildcard)) ? name : [],
+      );
+    this.#open = {
+      group: new Set([...Object.keys(directoryGroups), ...openIn(groups)]),
+      hostGroup: new Set(openIn(hostGroups)),
+    };
     this.#members = { group: groups, hostGroup: hostGroups };
     for (const [of, all] of [
       ['user', groups],
@@ -54,12 +64,12 @@ export class Membership {
   }
 
   /**
-   * Whether a subject is a group that anybody may join later: one from the directory, or one that is empty for now.
-   * Nothing can be concluded from its members.
+   * Whether the policy does not list all members of a subject: a pattern, or a group that has one, comes from the
+   * directory, or is empty for now. Nothing can be concluded from its members.
    */
   isOpen({ by, name }: Subject): boolean {
-    if (by !== 'group' && by !== 'hostGroup') return false;
-    return (by === 'group' && Object.hasOwn(this.#directoryGroups, name)) || this.#members[by][name]?.length === 0;
+    if (by === 'group' || by === 'hostGroup') return this.#open[by].has(name);
+    return this.#hasPatterns && isPatternSubject({ by, name });
   }
 
   /** The members of a group. Any other subject is returned as its only member. */
@@ -108,7 +118,8 @@ export class RulesBySubject {
 
   /** The rule with this selector that applies to a subject: the one with its name, or else `*`. */
   own(feature: string, { by, name }: Subject): SubjectRule | undefined {
-    return this.get(feature, { by, name }) ?? (isGroup(by) ? undefined : this.get(feature, { by, name: '*' }));
+    const isSeveral = isGroup(by) || this.#membership.isOpen({ by, name });
+    return this.get(feature, { by, name }) ?? (isSeveral ? undefined : this.get(feature, { by, name: '*' }));
   }
 
   /** Whether a rule applies to this address range or a part of it. */

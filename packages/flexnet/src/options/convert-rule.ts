@@ -1,4 +1,4 @@
-import { policyLimits } from '@lic/core';
+import { isPatternSubject, policyLimits } from '@lic/core';
 import type { Conversion } from './conversion.ts';
 import type { DraftKind } from './policy-draft.ts';
 import { type Shares, shareOut } from './reservations.ts';
@@ -22,6 +22,8 @@ export function selectorsOf({ keyword, addNote }: Conversion, subjects: Subjects
       `applies to ${isEachGroup === true ? 'each group' : 'all users'}, although FlexNet defines such a name only for MAX.`,
     );
   else if (keyword === 'MAX' && by !== 'user' && name === '*') addNote(`the limit applies separately to each ${by}.`);
+  else if (keyword === 'MAX' && isPatternSubject({ by, name }))
+    addNote(`the limit applies to all ${by}s that match "${name}" together.`);
   return selectors;
 }
 
@@ -67,7 +69,9 @@ function limitOne(
 ): void {
   const rule = { feature, kind: 'max', selector } as const;
   const everyone =
-    selector.name === '*' ? undefined : draft.find({ ...rule, selector: { by: selector.by, name: '*' } });
+    selector.name === '*' || isPatternSubject(selector)
+      ? undefined
+      : draft.find({ ...rule, selector: { by: selector.by, name: '*' } });
   if (everyone !== undefined && everyone.amount! <= count) {
     addNote(
       `left out of "${feature}": line ${everyone.lines[0]} comes first and limits everyone to ${everyone.amount}.`,

@@ -1,4 +1,4 @@
-import { policyLimits } from '@lic/core';
+import { doubtAbout, policyLimits } from '@lic/core';
 import type { ImportNote } from '../conversion/note.ts';
 import { readAddresses } from './addresses.ts';
 import { type GroupKind, groupKeywords } from './keywords.ts';
@@ -45,9 +45,12 @@ export function readGroups(lines: readonly OptionsLine[], note: (note: ImportNot
     const unread = members.filter((member) => !addMember(group, kind, member));
     if (unread.length > 0)
       addNote(
-        `${list(unread)} left out of the group "${name}": each member must be a single name without wildcards, or a CIDR range. The group's rules don't apply to them.`,
+        `${list(unread)} left out of the group "${name}": each member must be a single name, or a CIDR range. The group's rules don't apply to them.`,
       );
     if (unread.length === members.length) continue;
+    const place = { of: kind === 'users' ? 'user' : 'host', hasPatterns: true };
+    const [doubt, ...more] = members.flatMap((member) => (group.names.has(member) && doubtAbout(member, place)) || []);
+    if (doubt !== undefined) addNote(more.length === 0 ? doubt : `${doubt} Check ${more.length} more in this line.`);
     if (kind === 'hosts' && members.some((member) => readAddresses(member)?.isWider === false))
       addNote('the addresses in this group become separate rules, because a host group contains only host names.');
     group.lines.push(line);
@@ -62,7 +65,7 @@ function addMember(group: Group, kind: GroupKind, member: string): boolean {
     if (!addresses.isWider) group.ranges.add(addresses.range);
     return !addresses.isWider;
   }
-  if (!isNameable(member) || member.includes('*')) return false;
+  if (!isNameable(member)) return false;
   group.names.add(member);
   return true;
 }

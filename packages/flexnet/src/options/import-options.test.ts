@@ -1,5 +1,5 @@
 import { ruleText } from '@lic/core';
-import { checkPolicy, parsePolicy } from '@lic/core/policy-text';
+import { checkPolicy, PolicyLookup, parsePolicy } from '@lic/core/policy-text';
 import { describe, expect, it } from 'vitest';
 import { importLicense } from '../license/import-license.ts';
 import { importOptions } from './import-options.ts';
@@ -88,7 +88,9 @@ describe('a line', () => {
     [['EXCLUDE cad INTERNET 10.1.2.0/33'], [], ['1 EXCLUDE']],
     [['EXCLUDE cad INTERNET somewhere'], [], ['1 EXCLUDE']],
     [['HOST_GROUP h n1', 'EXCLUDE cad HOST_GROUP h'], ['cad: exclude hostGroup h']],
-    [['EXCLUDE cad USER an*'], [], ['1 EXCLUDE']],
+    [['EXCLUDE cad PROJECT an*'], [], ['1 EXCLUDE']],
+    [['EXCLUDE cad USER ann;bob', 'GROUP g ann, bob'], ['cad: exclude user ann;bob'], ['1 EXCLUDE', '2 GROUP']],
+    [['MAX 2 cad HOST lab*'], ['cad: max host lab* 2'], ['1 MAX']],
     [['EXCLUDE cad TEAM ann'], [], ['1 EXCLUDE']],
     [['EXCLUDE cad GROUP nobody'], [], ['1 EXCLUDE']],
     // Lists: deny beats allow, and the list for all features extends each feature's own.
@@ -222,7 +224,7 @@ describe('groups', () => {
   });
 
   it('get a note if none of their members can be expressed', () => {
-    expect(imported('GROUP g', 'GROUP * ann', 'GROUP h an*')).toMatchObject({
+    expect(imported('GROUP g', 'GROUP * ann', `GROUP h ${'x'.repeat(200)}`)).toMatchObject({
       groups: {},
       notes: ['1 GROUP', '2 GROUP', '3 GROUP'],
     });
@@ -329,3 +331,13 @@ it('accepts an empty options file, and refuses a file of another kind', () => {
   expect(importOptions('What we do:\ninclude all users\nand so on\n')).toBeUndefined();
   expect(importOptions('what is this\nor this\nor this\nNOLOG IN\n')?.notes).toHaveLength(4);
 });
+
+it.each(['EXCLUDE cad HOST lab*', 'EXCLUDEALL USER *n?', 'HOST_GROUP g pc1 l?b*\nEXCLUDE cad HOST_GROUP g'])(
+  'carries over the wildcards of %j',
+  (text) => {
+    const { policy, notes } = importOptions(text, license)!;
+    const ruleFor = (user: string, host: string) =>
+      new PolicyLookup(parsePolicy(policy)).ruleBehind('EXCLUDED', 'cad', { user, host })?.kind;
+    expect([notes, ruleFor('ann', 'lab1'), ruleFor('bob', 'pc2')]).toEqual([[], 'exclude', undefined]);
+  },
+);

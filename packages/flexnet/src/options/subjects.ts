@@ -1,4 +1,4 @@
-import type { PolicyRule } from '@lic/core';
+import { doubtAbout, type PolicyRule } from '@lic/core';
 import { type Addresses, coveringRange, readAddresses } from './addresses.ts';
 import { type Group, type Groups, isNameable } from './groups.ts';
 
@@ -59,9 +59,10 @@ function named(by: Selector['by'], name: string): Subjects {
   // An address may stand for any host.
   const addresses = by === 'host' ? readAddresses(name) : undefined;
   if (addresses !== undefined) return internet(name, addresses);
-  return name.includes('*')
-    ? { selectors: [], why: `a policy has no wildcards within names such as "${name}": write a group` }
-    : { selectors: [{ by, name }] };
+  const doubt = doubtAbout(name, { of: by, hasPatterns: true });
+  return name.includes('*') && by !== 'user' && by !== 'host'
+    ? { selectors: [], why: `a policy has wildcards only for users and hosts, not in "${name}"` }
+    : { selectors: [{ by, name }], ...(doubt && { why: doubt.replace(/\.$/, '') }) };
 }
 
 function everyone(by: Selector['by']): Subjects {

@@ -1,3 +1,4 @@
+import { hasWildcard, isPatternSubject } from '@lic/core';
 import type { Groups } from './groups.ts';
 import type { DraftKind, DraftRule } from './policy-draft.ts';
 
@@ -15,6 +16,7 @@ const borrowKinds = ['longest', 'countMax', 'keep'] as const;
 export function writePolicy(groups: Groups, rules: readonly DraftRule[]): WrittenPolicy {
   const lines = ['# Converted from a FlexNet options file. "line" refers to that file.', 'policy: 1'];
   if (groups.ignoreCaseAt !== undefined) lines.push(`ignoreCase: true${source([groups.ignoreCaseAt])}`);
+  if (hasPatterns(groups, rules)) lines.push('patterns: true');
   const rulesAt = new Map<number, readonly DraftRule[]>();
   const write = (text: string, from: readonly DraftRule[]) => {
     lines.push(`${text}${source(from.flatMap((rule) => rule.lines))}`);
@@ -49,6 +51,11 @@ export function writePolicy(groups: Groups, rules: readonly DraftRule[]): Writte
       write(`    borrow: { ${borrow.map((rule) => `${rule.kind}: ${amount(rule)}`).join(', ')} }`, borrow);
   }
   return { text: `${lines.join('\n')}\n`, rulesAt };
+}
+
+function hasPatterns({ users, hosts }: Groups, rules: readonly DraftRule[]): boolean {
+  const isInGroups = [...users.values(), ...hosts.values()].some(({ names }) => [...names].some(hasWildcard));
+  return isInGroups || rules.some(({ selector }) => selector !== undefined && isPatternSubject(selector));
 }
 
 function source(lines: readonly number[]): string {

@@ -1,5 +1,5 @@
 import { Command } from '@commander-js/extra-typings';
-import { writeError, writeOut } from '../../output/print.ts';
+import { printError, writeError, writeOut } from '../../output/print.ts';
 import { productVersion } from '../../system/product-version.ts';
 import { addAdminCommands } from './admin-commands.ts';
 import { commandLineOf } from './command-line.ts';
@@ -10,6 +10,7 @@ import { addReportCommands } from './report-commands.ts';
 import { addSeatCommands } from './seat-commands.ts';
 import { addServerCommands } from './server-commands.ts';
 import { addSlurmCommands } from './slurm-commands.ts';
+import { doubtsAboutNames } from './typed-names.ts';
 
 /**
  * Builds the command line. `setExitCode` receives the exit code of the command; usage errors are thrown as
@@ -23,6 +24,9 @@ export function buildProgram(setExitCode: (code: number) => void): Command {
     // feature's.
     .enablePositionalOptions()
     .exitOverride()
+    .hook('preAction', async (_program, command) => {
+      for (const doubt of await doubtsAboutNames(command)) printError(`Warning: ${doubt}`);
+    })
     .configureOutput({ writeOut, writeErr: writeError })
     .showHelpAfterError('See lic --help, or lic help COMMAND.');
   const commandLine = commandLineOf(program, setExitCode);

@@ -33,7 +33,8 @@ export function applyMembers(state: LedgerState, { group: name, set, remove, isL
   };
   const isInForce = state.policy !== undefined && state.userGroups?.links.some(([, one]) => one === name) === true;
   if (isInForce && becomesRead) recounting(state, () => true, change);
-  else if (isInForce && group.isRead) recounting(state, (user) => changes.has(foldCase(user)), change);
+  else if (isInForce && group.isRead)
+    recounting(state, (user) => keysOf(state, user).some((key) => changes.has(key)), change);
   else change();
   if (becomesRead || event.joined.length + event.left.length > 0) state.events.push(event);
   return ok;
@@ -46,6 +47,12 @@ export function dropUnnamedGroups({ directory, events }: LedgerState, { director
     directory.byName.delete(group);
     events.push({ kind: 'membersDropped', group });
   }
+}
+
+/** All entries of a directory group that may decide about a user. */
+function keysOf({ userGroups }: LedgerState, user: string): readonly string[] {
+  const { names } = userGroups!;
+  return [...names.directoryKeys(user), ...names.excludedKeys(user)];
 }
 
 /** Leaves out fields that a snapshot would not keep. */
@@ -75,8 +82,8 @@ function eventOf(group: string, members: ReadonlyMap<string, DirectoryMember>, c
   return event;
 }
 
-/** Takes the seats of some users out of the rules' tallies, changes their groups, and counts the seats again. */
-function recounting(state: LedgerState, isConcerned: (user: string) => boolean, change: () => void): void {
+/** Takes the seats of some users out of the rules' tallies, changes which rules match them, and counts the seats again. */
+export function recounting(state: LedgerState, isConcerned: (user: string) => boolean, change: () => void): void {
   const ofUsers = ({ session }: { readonly session: { readonly user: string } }) => isConcerned(session.user);
   const taken = [...countedGrants(state), ...[...state.borrows.walk()].map(seatsOf)].filter(ofUsers);
   const queued = [...state.queued].flatMap(({ checkouts }) => checkouts.filter(ofUsers));

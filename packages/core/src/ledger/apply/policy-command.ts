@@ -1,7 +1,13 @@
 import { isBorrowerKind, type PolicyDocument } from '../../policy/document.ts';
 import { seatsOf } from '../borrows/borrow-records.ts';
 import type { PolicyCommand } from '../commands/commands.ts';
-import { borrowersVersion, directoryVersion, ignoreCaseVersion, termsVersion } from '../contract/ledger-versions.ts';
+import {
+  borrowersVersion,
+  directoryVersion,
+  ignoreCaseVersion,
+  nameMatchingVersion,
+  termsVersion,
+} from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
@@ -41,11 +47,13 @@ export function applyPolicy(state: LedgerState, { text, document }: PolicyComman
  * ledger versions would interpret it differently.
  */
 export function policyVersionProblem(document: PolicyDocument, inForce: number): string | undefined {
-  const { ignoreCase, directoryGroups, rules } = document;
+  const { ignoreCase, patterns, domains, directoryGroups, rules } = document;
   const needs = (key: string, version: number) =>
     inForce < version ? `"${key}" needs ledger version ${version}: ${inForce} is in force.` : undefined;
   const borrower = rules.find(({ kind }) => isBorrowerKind(kind));
   return (
+    (patterns && needs('patterns', nameMatchingVersion)) ??
+    (domains && needs('domains', nameMatchingVersion)) ??
     (directoryGroups && needs('directory', directoryVersion)) ??
     (borrower && needs(borrower.kind, borrowersVersion)) ??
     (ignoreCase && needs('ignoreCase', ignoreCaseVersion))

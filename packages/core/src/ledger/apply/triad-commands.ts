@@ -1,7 +1,10 @@
+import { isQualified } from '../../policy/user-domains.ts';
 import type { DrainCommand, ExtendLeasesCommand, RaiseVersionCommand, YieldCommand } from '../commands/commands.ts';
 import {
   knowsVersion,
   leaseExtensionVersion,
+  lostEntriesVersion,
+  nameMatchingVersion,
   recoverVersion,
   supersededVersion,
   termsVersion,
@@ -10,6 +13,7 @@ import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { fitLeases } from '../terms/lease-bounds.ts';
 import { noteSuperseded } from '../terms/superseded-licenses.ts';
+import { recounting } from './members-command.ts';
 
 /** Enables checkouts: one longest hold has passed, or the triad is new and no client can hold seats from before. */
 export function applyEnableCheckouts(state: LedgerState): LedgerReply {
@@ -28,6 +32,8 @@ export function applyRecover(state: LedgerState): LedgerReply {
   state.isOpen = false;
   state.isYielding = false;
   state.recoveredAtMs = state.timeMs;
+  // The log may lack their sign-outs.
+  if (state.version >= lostEntriesVersion) state.signIns.clear();
   state.events.push({ kind: 'recovered' });
   return ok;
 }
@@ -74,7 +80,12 @@ export function applyRaiseVersion(state: LedgerState, { ledgerVersion }: RaiseVe
     return rejected('VERSION_IN_FORCE', `Ledger version ${state.version} is in force, and a version can't be lowered.`);
   const beginsUsageRecord = state.version < termsVersion && ledgerVersion >= termsVersion;
   const beginsSupersededIds = state.version < supersededVersion;
-  state.version = ledgerVersion;
+  const widensExclusions = state.version < nameMatchingVersion && ledgerVersion >= nameMatchingVersion;
+  const raise = () => {
+    state.version = ledgerVersion;
+  };
+  if (widensExclusions && state.policy !== undefined) recounting(state, isQualified, raise);
+  else raise();
   if (beginsSupersededIds) noteSuperseded(state);
   // The usage record begins with the license in force.
   if (beginsUsageRecord) state.events.push({ kind: 'licenseInstalled', licenseHash: state.licenseHash });

@@ -65,6 +65,14 @@ export const signInsVersion = 11;
 export const actionFieldsVersion = 12;
 /** A checkout whose count a `max` rule lowers draws that count from its booking. */
 export const loweredDrawsVersion = 12;
+/** Seats, owners and used units of a version that the license no longer has count against a higher version. */
+export const movedSeatsVersion = 12;
+/** A recovery ends all sign-ins, and its sessions continue from epochs and sequence numbers that its log lacks. */
+export const lostEntriesVersion = 12;
+/** The ledger remembers the hashes of the licenses that were in force. */
+export const formerLicensesVersion = 12;
+/** Policies may set `patterns` and `domains`, and the exclusion of a user holds under any domain. */
+export const nameMatchingVersion = 12;
 
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];

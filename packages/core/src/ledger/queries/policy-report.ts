@@ -74,7 +74,11 @@ export function* previewPolicy(
 ): Generator<void, PolicyPreview> {
   const view = new FrozenView(state);
   try {
-    const groups = new UserGroups(document, (name) => supposed?.(name) ?? state.directory.lookup(name));
+    const groups = new UserGroups(
+      document,
+      (name) => supposed?.(name) ?? state.directory.lookup(name),
+      state.userNamesOf(document),
+    );
     const scan = new PolicyScan(new PolicyIndex(document, groups));
     yield;
     for (const kind of [kinds.grant, kinds.queued, kinds.borrow]) {
@@ -164,9 +168,9 @@ function* changesOf(
 ): Generator<void, Pick<PolicyPreview, 'added' | 'removed' | 'areGroupsChanged'>> {
   const before = state.policyJson === '' ? undefined : (JSON.parse(state.policyJson) as PolicyDocument);
   yield;
-  const old = before?.rules.map(ruleText) ?? [];
+  const old = before === undefined ? [] : textsOf(before);
   yield;
-  const next = document.rules.map(ruleText);
+  const next = textsOf(document);
   yield;
   const [oldSet, nextSet] = [new Set(old), new Set(next)];
   yield;
@@ -177,6 +181,11 @@ function* changesOf(
     removed: old.filter((text) => !nextSet.has(text)),
     areGroupsChanged: groupsOf(before) !== groupsOf(document),
   };
+}
+
+/** The rules of a policy, and the keys that change whom they match. */
+function textsOf({ patterns, domains = [], rules }: PolicyDocument): readonly string[] {
+  return [...(patterns ? ['patterns: true'] : []), ...domains.map((name) => `domain ${name}`), ...rules.map(ruleText)];
 }
 
 /** Which rules match a client, and which of them decides. */

@@ -4,6 +4,7 @@ import { parseLicense } from '../../license/parse-license.ts';
 import type { PolicyDocument } from '../../policy/document.ts';
 import { PolicyIndex } from '../../policy/policy-index.ts';
 import { UserGroups } from '../../policy/user-groups.ts';
+import { UserNames } from '../../policy/user-names.ts';
 import { UsageChain } from '../../usage/usage-chain.ts';
 import { IdIndex } from '../collections/id-index.ts';
 import { RecordTable } from '../collections/record-table.ts';
@@ -13,11 +14,13 @@ import {
   acknowledgementsVersion,
   administratorsVersion,
   directoryVersion,
+  formerLicensesVersion,
   incidentsVersion,
   knowsVersion,
   type LedgerVersionRange,
   leaseExtensionVersion,
   ledgerVersions,
+  nameMatchingVersion,
   recoverVersion,
   signInsVersion,
   supersededVersion,
@@ -32,7 +35,7 @@ import {
 } from './administrator-fields.ts';
 import { DirectoryGroups } from './directory-groups.ts';
 import { type FieldStream, streamPairs } from './field-stream.ts';
-import { flag, writeRecord } from './record-fields.ts';
+import { flag, names, writeRecord } from './record-fields.ts';
 import { kinds } from './record-kinds.ts';
 import type {
   BookingKey,
@@ -111,6 +114,8 @@ export class LedgerState {
   /** More license files, in the order in which they were loaded. */
   otherTexts: readonly string[] = [];
   licenseHash = '';
+  /** Earlier values of `licenseHash`, the oldest first. From ledger version 12 on. */
+  formerLicenseHashes: readonly string[] = [];
   /** The policy's text and document; '' if there never was one. */
   policyText = '';
   policyJson = '';
@@ -205,8 +210,8 @@ export class LedgerState {
   readonly borrowEnds = new IndexedHeap<Borrow>(
     (a, b) => a.freeMs < b.freeMs || (a.freeMs === b.freeMs && a.serial < b.serial),
   );
-  /** Meters by `meterKey`. */
-  readonly metersByKey = new Map<string, Meter>();
+  /** The meters of all versions, by `meterKey`. */
+  readonly metersByKey = new Map<string, readonly Meter[]>();
   /** Meters with a finite period, ordered by its end. */
   readonly meterEnds = new IndexedHeap<Meter>(
     (a, b) => a.endMs < b.endMs || (a.endMs === b.endMs && a.serial < b.serial),
@@ -331,12 +336,17 @@ export class LedgerState {
     this.#licenseDigest = new MultisetHash().hexWith(this.#recordHash);
   }
 
+  /** How a policy reads the names of users under the ledger version in force, also after that is raised. */
+  userNamesOf(document: PolicyDocument): UserNames {
+    return new UserNames(document, () => this.version >= nameMatchingVersion);
+  }
+
   /** The caller has to update grants, queues and pools. */
   setPolicy(text: string, json: string): void {
     this.policyText = text;
     this.policyJson = json;
     const document = JSON.parse(json) as PolicyDocument;
-    this.userGroups = new UserGroups(document, this.directory.lookup);
+    this.userGroups = new UserGroups(document, this.directory.lookup, this.userNamesOf(document));
     this.policy = document.rules.length === 0 ? undefined : new PolicyIndex(document, this.userGroups);
     this.#recordHash.begin();
     for (const part of [text, json]) this.#recordHash.text(part);
@@ -407,6 +417,7 @@ export function streamGlobals(stream: FieldStream, state: LedgerState): void {
   if (state.version >= incidentsVersion) state.isYielding = flag(stream, state.isYielding);
   if (state.version >= acknowledgementsVersion) streamAcknowledgements(stream, state.acknowledgements);
   if (state.version >= signInsVersion) streamSignIns(stream, state.signIns, state.usedTokens);
+  if (state.version >= formerLicensesVersion) state.formerLicenseHashes = names(stream, state.formerLicenseHashes);
 }
 
 /** The error for a snapshot that a newer server has written. */

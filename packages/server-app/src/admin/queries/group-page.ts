@@ -1,4 +1,13 @@
-import { type DirectoryViews, foldCase, groupFields, groupKinds, type Ledger, ruleText } from '@lic/core';
+import {
+  type DirectoryViews,
+  foldCase,
+  groupFields,
+  groupKinds,
+  type Ledger,
+  NameTable,
+  ruleText,
+  UserNames,
+} from '@lic/core';
 import type { DirectoryMember } from '@lic/interfaces';
 import type { Query } from '@lic/protocol';
 import type { GroupPage } from '@lic/protocol/api';
@@ -10,7 +19,7 @@ const perStep = 128;
 const idleMembersMax = 2_000;
 
 type Row = GroupPage['rows'][number];
-/** The features that each user or host holds. */
+/** The features that each member holds. */
 type Held = Map<string, Set<string>>;
 
 /** The groups of the policy in force, with their rules and what their members hold. O(grants + policy + members). */
@@ -34,7 +43,16 @@ export function* groupPage(
       [name, directory, ...members, ...(stored?.keys() ?? [])].join(' '),
   });
 
-  const keyOf = document.ignoreCase ? foldCase : String;
+  const names = new UserNames(document);
+  const newTable = () => new NameTable<string>(document.patterns === true);
+  const written = { group: newTable(), hostGroup: newTable() };
+  for (const { kind, members } of rows) {
+    yield;
+    for (const member of members) {
+      const key = kind === 'group' ? names.canonical(member) : names.folded(member);
+      if (!written[kind].exactly(key).includes(member)) written[kind].add(key, member);
+    }
+  }
   const held: Record<Row['kind'] | 'directory', Held> = {
     group: new Map(),
     hostGroup: new Map(),
@@ -45,15 +63,15 @@ export function* groupPage(
   let seen = 0;
   for (const { user, host, feature } of ledger.grants()) {
     if (++seen % perStep === 0) yield;
-    note(held.group, keyOf(user), feature);
-    note(held.hostGroup, keyOf(host), feature);
-    if (links.size > 0) note(held.directory, foldCase(user), feature);
+    for (const member of written.group.ofUser(user, names)) note(held.group, member, feature);
+    for (const member of written.hostGroup.of(names.folded(host))) note(held.hostGroup, member, feature);
+    if (links.size > 0) for (const key of names.directoryKeys(user)) note(held.directory, key, feature);
   }
 
   const page: Row[] = [];
   for (const { kind, name, members, directory, stored } of rows) {
     yield;
-    const listed = members.map((member) => ({ name: member, holds: holdsOf(held[kind], keyOf(member)) }));
+    const listed = members.map((member) => ({ name: member, holds: holdsOf(held[kind], member) }));
     const more = stored && (yield* withDirectoryMembers(listed, stored, held.directory, idleMembersMax / rows.length));
     page.push({
       kind,

@@ -1,4 +1,4 @@
-import { type DirectoryViews, foldCase, hasPermission, type Ledger, type NamedSeatView } from '@lic/core';
+import { type DirectoryViews, foldCase, hasPermission, hasWildcard, type Ledger, type NamedSeatView } from '@lic/core';
 import type { Query } from '@lic/protocol';
 import type { UserPage } from '@lic/protocol/api';
 import { activeMembers } from '../directory/group-update.ts';
@@ -113,7 +113,8 @@ function* sightings(
     if (ledger.explainGroups(query.user).length > 0) yield { user: query.user };
     return;
   }
-  const { groups = {}, rules = [] } = ledger.policy()?.document ?? {};
-  for (const members of Object.values(groups)) for (const user of members) yield { user };
-  for (const { by, name = '*' } of rules) if (by === 'user' && name !== '*') yield { user: name };
+  const { groups = {}, rules = [], patterns } = ledger.policy()?.document ?? {};
+  const isUser = (name: string) => (patterns === true ? !hasWildcard(name) : name !== '*');
+  for (const members of Object.values(groups)) for (const user of members.filter(isUser)) yield { user };
+  for (const { by, name = '*' } of rules) if (by === 'user' && isUser(name)) yield { user: name };
 }

@@ -228,9 +228,10 @@ function membersOf({ who, pick, count, isProper }: Step, at: number): LedgerComm
 }
 
 function openingOf(step: Step): SessionOpening {
+  const user = `user-${step.who}`;
   return {
     secretHash: secretHash(step.pick === 0 ? 'other' : sessionId(names[step.who]!)),
-    user: `user-${step.who}`,
+    user: [user, user, `SITE\\${user}`, `${user}@site.test`, `LAPTOP\\${user}`][step.pick % 10] ?? user,
     host: step.who === 2 ? 'i' : 'h',
     ...(step.who === 0 ? {} : { project: 'bridge' }),
     ...(step.who === 1 ? {} : { product: step.who === 0 ? 'cad' : 'cam' }),

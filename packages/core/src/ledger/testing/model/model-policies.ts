@@ -79,8 +79,23 @@ const withDirectory = (policy: PolicyDocument): PolicyDocument => ({
   directoryGroups: { d: 'Design', e: 'External' },
 });
 
+const otherSpellings: Readonly<Record<string, string>> = { 'user-0': 'user-?', 'user-1': 'user-1@site.test', i: '?*' };
+
+const withDomainsAndPatterns = (policy: PolicyDocument): PolicyDocument => ({
+  ...policy,
+  patterns: true,
+  domains: ['site', 'site.test'],
+  groups: { ...policy.groups, e: ['*-2', 'u*2', 'LAPTOP\\*'] },
+  rules: policy.rules.map((rule) => (rule.name ? { ...rule, name: otherSpellings[rule.name] ?? rule.name } : rule)),
+});
+
+const inAnySpelling = (policies: fc.Arbitrary<PolicyDocument>) =>
+  fc.oneof(policies, policies.map(withDomainsAndPatterns));
+
 /** Any rules, for any feature. */
-export const policyArbitrary = fc.oneof(policiesOf(ruleArbitrary), policiesOf(ruleArbitrary).map(withDirectory));
+export const policyArbitrary = inAnySpelling(
+  fc.oneof(policiesOf(ruleArbitrary), policiesOf(ruleArbitrary).map(withDirectory)),
+);
 
 const contestedRuleArbitrary = fc.record({
   feature: fc.constantFrom('a', 'b', 'h', 't', '*', '*'),
@@ -97,4 +112,4 @@ const contestedRuleArbitrary = fc.record({
 });
 
 /** Many rules for a few features, whose subjects change during a session: directory groups and addresses. */
-export const directoryPolicyArbitrary = policiesOf(contestedRuleArbitrary, 5).map(withDirectory);
+export const directoryPolicyArbitrary = inAnySpelling(policiesOf(contestedRuleArbitrary, 5).map(withDirectory));

@@ -1,8 +1,10 @@
 import type { Asker, PolicyDocument, PolicyRule, SelectorKind } from '../../../policy/document.ts';
 import type { CheckoutItem } from '../../commands/commands.ts';
+import { nameMatchingVersion } from '../../contract/ledger-versions.ts';
 import type { GrantView } from '../../contract/views.ts';
 import { ModelDirectory } from './model-directory.ts';
 import type { Borrowed, Client, Held, Joint, Share, Waiting } from './model-records.ts';
+import { hasName, isPerson, loginsOf, personOf } from './model-subjects.ts';
 import { sum } from './model-terms.ts';
 
 /** The request of a checkout or a queue entry. */
@@ -21,6 +23,7 @@ type Counted = Pick<Held, 'count' | 'share'>;
 /** The model's policy. It searches the rules linearly, and counts seats by scanning all holders. */
 export class ModelPolicy {
   policy: PolicyDocument | null = null;
+  protected ledgerVersion = 0;
   protected readonly directory = new ModelDirectory();
   held: Held[] = [];
   /** Keyed by arrival. */
@@ -37,21 +40,42 @@ export class ModelPolicy {
     const rules = this.policy?.rules.filter((rule) => rule.kind === kind && rule.feature === feature) ?? [];
     const named = rules.filter((rule) => rule.name !== '*' && this.#isNamed(rule, asker));
     const each = rules.filter(
-      ({ name, by }) => name === '*' && asker[by as keyof Asker] !== '' && !named.some((other) => other.by === by),
+      ({ name, by }) =>
+        name === '*' &&
+        asker[by as keyof Asker] !== '' &&
+        !named.some((other) => other.by === by && this.#isOwn(other, asker)),
     );
     return [...named, ...each];
   }
 
+  /** Whether a matching rule replaces the one for `*`. A pattern does not, nor an exclusion under another domain. */
+  #isOwn({ by, name = '' }: PolicyRule, { user }: Asker): boolean {
+    const policy = this.policy!;
+    if ((by === 'user' || by === 'host') && policy.patterns && /[*?]/.test(name)) return false;
+    return by !== 'user' || personOf(policy, name) === personOf(policy, user);
+  }
+
   #isNamed({ kind, by, name }: PolicyRule, asker: Asker): boolean {
+    const policy = this.policy!;
+    const isAnyDomain = kind === 'exclude' && this.ledgerVersion >= nameMatchingVersion;
+    const aliases = isAnyDomain ? loginsOf(asker.user) : [];
+    const isUser = (written: string) =>
+      isPerson(policy, written, asker.user) ||
+      aliases.some((alias) => hasName(policy, personOf(policy, written), alias));
     switch (by as SelectorKind) {
+      case 'user':
+        return isUser(name!);
       case 'group': {
-        const linked = this.policy!.directoryGroups?.[name!];
-        const rules = linked === undefined ? 'none' : this.directory.rulesFor(linked, asker.user);
-        if (rules === 'all' || (rules === 'exclusions' && kind === 'exclude')) return true;
-        return this.policy!.groups[name!]!.includes(asker.user);
+        const linked = policy.directoryGroups?.[name!];
+        const logins = [personOf(policy, asker.user), ...aliases];
+        const rules = linked === undefined ? [] : logins.map((login) => this.directory.rulesFor(linked, login));
+        if (rules.includes('all') || (rules.includes('exclusions') && kind === 'exclude')) return true;
+        return policy.groups[name!]!.some(isUser);
       }
+      case 'host':
+        return hasName(policy, name!, asker.host);
       case 'hostGroup':
-        return this.policy!.hostGroups[name!]!.includes(asker.host);
+        return policy.hostGroups[name!]!.some((member) => hasName(policy, member, asker.host));
       case 'address':
         return isInRange(asker.address, name!);
       default:
@@ -88,7 +112,10 @@ export class ModelPolicy {
   protected lets(ask: Ask): readonly { readonly line: number; readonly left: number }[] {
     const asker = this.askerOf(ask);
     return this.rulesFor('max', ask.feature, asker)
-      .map((rule) => ({ line: rule.line, left: rule.count! - this.#has(rule, ask.feature, subject(rule, asker)) }))
+      .map((rule) => ({
+        line: rule.line,
+        left: rule.count! - this.#has(rule, ask.feature, this.#subject(rule, asker)),
+      }))
       .sort((a, b) => a.line - b.line);
   }
 
@@ -117,7 +144,7 @@ export class ModelPolicy {
   /** Seats of the share that count for the asker by this rule already. */
   #partInShare(line: number, ask: Ask, share: Share | null): number {
     const rule = this.policy!.rules.find((one) => one.line === line)!;
-    const whose = subject(rule, this.askerOf(ask));
+    const whose = this.#subject(rule, this.askerOf(ask));
     const parts = this.#counted(rule, ask.feature, whose).filter((grant) => grant.share === share);
     return share === null ? 0 : Math.max(0, ...parts.map(({ count }) => count));
   }
@@ -181,23 +208,24 @@ export class ModelPolicy {
     );
   }
 
+  /** The subject that a rule counts for. With `*`, each subject is counted separately. */
+  #subject({ by, name }: PolicyRule, asker: Asker): string {
+    if (name !== '*') return '';
+    return by === 'user' ? personOf(this.policy!, asker.user) : asker[by as keyof Asker];
+  }
+
   #all(): readonly (Held | Borrowed)[] {
     return [...this.held, ...this.borrowed];
   }
 
   #countsFor(rule: PolicyRule, feature: string, what: Held | Waiting | Borrowed, whose: string): boolean {
     const asker = 'asker' in what ? what.asker : this.askerOf(what);
-    return this.rulesFor(rule.kind, feature, asker).includes(rule) && subject(rule, asker) === whose;
+    return this.rulesFor(rule.kind, feature, asker).includes(rule) && this.#subject(rule, asker) === whose;
   }
 }
 
 function isReserving(name: string): (rule: PolicyRule) => boolean {
   return ({ kind, feature }) => kind === 'reserve' && feature === name;
-}
-
-/** The subject that a rule counts for. With `*`, each subject is counted separately. */
-function subject({ by, name }: PolicyRule, asker: Asker): string {
-  return name === '*' ? asker[by as keyof Asker] : '';
 }
 
 /** A share counts once, with the seats of its largest grant. */

@@ -1,0 +1,66 @@
+import type { PolicyDocument } from './document.ts';
+import { foldCase } from './fold-case.ts';
+import { isQualified, splitUser, withoutQualifiers } from './user-domains.ts';
+
+const none: readonly never[] = [];
+
+/** How a policy reads the names of users, under its `ignoreCase` and `domains`. */
+export class UserNames {
+  readonly #ignoresCase: boolean;
+  readonly #domains: readonly string[];
+  readonly #excludesAnyDomain: () => boolean;
+
+  /** @param excludesAnyDomain False under ledger versions whose exclusions match only the exact name. */
+  constructor({ ignoreCase, domains = [] }: PolicyDocument, excludesAnyDomain = () => true) {
+    this.#ignoresCase = ignoreCase === true;
+    this.#domains = domains.map(foldCase);
+    this.#excludesAnyDomain = excludesAnyDomain;
+  }
+
+  /** The name in lower case, if the policy ignores case. */
+  folded(user: string): string {
+    return this.#ignoresCase ? foldCase(user) : user;
+  }
+
+  /** The one name of a person: folded, and without a listed domain. `EXAMPLE\*` stays, since `*` means everybody. */
+  canonical(user: string): string {
+    const parts = this.#domains.length === 0 ? undefined : splitUser(user);
+    const isListed = parts !== undefined && parts.login !== '*' && this.#domains.includes(foldCase(parts.domain));
+    return this.folded(isListed ? parts.login : user);
+  }
+
+  /** Further names whose exclusions apply to the user. Nothing else does: `LAPTOP\ann` need not be Ann. */
+  excludedAs(user: string): readonly string[] {
+    if (!isQualified(user) || !this.#excludesAnyDomain()) return none;
+    return [...new Set([user, ...withoutQualifiers(user)])].map((name) => this.folded(name));
+  }
+
+  /** The keys under which a directory group may have the user. Its login names may be like `ann@example.com`. */
+  directoryKeys(user: string): readonly string[] {
+    if (this.#domains.length === 0) return [foldCase(user)];
+    const name = foldCase(this.canonical(user));
+    return [...new Set([foldCase(user), name, ...this.#domains.map((domain) => `${name}@${domain}`)])];
+  }
+
+  /** The same for the names of {@link UserNames.excludedAs}. */
+  excludedKeys(user: string): readonly string[] {
+    return this.excludedAs(user).flatMap((name) => this.directoryKeys(name));
+  }
+}
+
+/** The policy with the canonical names of users and hosts, in rules and in groups. */
+export function foldDocument(document: PolicyDocument): PolicyDocument {
+  if (document.ignoreCase !== true && document.domains === undefined) return document;
+  const names = new UserNames(document);
+  const fold = { user: (name: string) => names.canonical(name), host: (name: string) => names.folded(name) };
+  const groups = (all: PolicyDocument['groups'], by: keyof typeof fold) =>
+    Object.fromEntries(Object.entries(all).map(([name, members]) => [name, [...new Set(members.map(fold[by]))]]));
+  return {
+    ...document,
+    groups: groups(document.groups, 'user'),
+    hostGroups: groups(document.hostGroups, 'host'),
+    rules: document.rules.map((rule) =>
+      rule.by === 'user' || rule.by === 'host' ? { ...rule, name: fold[rule.by](rule.name!) } : rule,
+    ),
+  };
+}
