@@ -43,7 +43,8 @@ const userEntry = (user: string) =>
 /**
  * Starts a server. The passwords of the accounts `cn=reader` and `cn=limited` are `reader-password` and
  * `limited-password`. Only the first may list more than 500 entries, in pages. The server accepts a bind without TLS, so
- * that a test can see a client that tries one.
+ * that a test can see a client that tries one. Access rules hide an entry with `description: hidden`, and the login
+ * name and members of one with `description: private`.
  */
 export async function startSlapd(options: SlapdOptions = {}): Promise<Slapd> {
   const directory = await TemporaryDirectory.make();
@@ -117,6 +118,8 @@ async function writeDatabase(directory: TemporaryDirectory, entries: string): Pr
     'index objectClass,cn,uid eq',
     `limits dn.exact=cn=reader,${slapdBase} size.soft=500 size.hard=500 size.prtotal=unlimited`,
     'access to attrs=userPassword by anonymous auth',
+    'access to filter=(description=hidden) by * none',
+    'access to filter=(description=private) attrs=uid,member,memberUid by * none',
     'access to * by users read by anonymous auth',
   ];
   await Promise.all([

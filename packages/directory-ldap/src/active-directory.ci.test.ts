@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ldapLimits } from './options.ts';
-import { readGroup } from './testing/ldap-client.ts';
+import { readGroup, unreadableOf } from './testing/ldap-client.ts';
 import { type Samba, sambaUsers, startSamba, whyNoSamba } from './testing/samba.ts';
 
 const user = (cn: string, name = cn, more = 'userAccountControl: 544') =>
@@ -9,6 +9,7 @@ const group = (cn: string, ...members: readonly string[]) =>
   `dn: CN=${cn},${sambaUsers}\nobjectClass: group\nsAMAccountName: ${cn.replace(/\\,.*/, '')}\n${members.map((one) => `member: CN=${one},${sambaUsers}\n`).join('')}`;
 const many = Array.from({ length: ldapLimits.pageEntries + 10 }, (_, at) => `u${at}`);
 const layout = 'Layout\\, (EU)';
+const adminsOnly = 'nTSecurityDescriptor: O:DAG:DAD:P(A;;GA;;;DA)';
 const ldif = [
   user('ann'),
   user('Bob\\, (ext)', 'Bob'),
@@ -19,6 +20,15 @@ const ldif = [
   ...many.map((name) => user(name)),
   group(layout, 'Bob\\, (ext)', 'disabled', 'expired', 'primary', 'pc1'),
   group('Design', 'ann', layout),
+  `dn: CN=Branch,${sambaUsers}\nobjectClass: container\n${adminsOnly}\n`,
+  user('Hidden,CN=Branch', 'hidden', adminsOnly),
+  user('Private', 'private', adminsOnly),
+  group('Untidy', ...many, 'Hidden,CN=Branch', 'Private'),
+  group('Page', ...many.slice(0, ldapLimits.pageEntries)),
+  `${group('Foreign', 'ann')}member: <SID=S-1-5-21-1-2-3-1000>\n`,
+  `dn: CN=Site,${sambaUsers}\nobjectClass: container\n`,
+  user('inside,CN=Site', 'inside'),
+  group('Mixed', 'ann', 'inside,CN=Site'),
   group('Staff', 'Domain Users'),
 ].join('\n');
 const commands = 'samba-tool group addmembers Layout Design $sam; samba-tool user setprimarygroup primary Layout $sam';
@@ -43,6 +53,20 @@ describe.skipIf(whyNoSamba)(
     it('finds the users of a nested "Domain Users" on several pages', async () => {
       const members = await readGroup(samba.options, 'Staff');
       expect(members).toEqual(expect.arrayContaining(many.map((name) => `${name}<Domain Users`)));
+    });
+
+    it('reports members that are hidden or from another forest, in all ranges of a group', async () => {
+      const { options } = samba;
+      const examples = [`CN=Hidden,CN=Branch,${sambaUsers}`, `CN=Private,${sambaUsers}`];
+      expect(await unreadableOf(options, 'Untidy')).toEqual({ count: 2, examples, mayHideUsers: true });
+      expect(await unreadableOf(options, 'Foreign')).toMatchObject({ examples: [expect.stringContaining('S-1-5-21')] });
+      for (const name of ['Design', 'Staff', 'Page']) expect(await unreadableOf(options, name)).toBeUndefined();
+    });
+
+    it('applies only exclusions to members outside the base', async () => {
+      const options = { ...samba.options, base: `cn=site,${sambaUsers}` };
+      expect(await readGroup(options, `CN=Mixed,${sambaUsers}`)).toEqual(['ann!', 'inside']);
+      expect(await readGroup(options, `CN=Untidy,${sambaUsers}`)).toHaveLength(many.length);
     });
 
     it('tells a missing group from an entry that is no group, and from a wrong attribute or password', async () => {

@@ -1,7 +1,23 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
-import { Client, type Entry, type Filter, NoSuchObjectError } from 'ldapts';
+import {
+  Client,
+  type Entry,
+  type Filter,
+  InsufficientAccessError,
+  InvalidDNSyntaxError,
+  NoSuchObjectError,
+  ResultCodeError,
+} from 'ldapts';
 import { type LdapOptions, ldapLimits } from './options.ts';
+
+/** RFC 4511, section 4.1.10. ldapts has no class for it. */
+const referralCode = 10;
+
+/** Whether a server has pointed to another one. That is never followed, since the other would get the password. */
+export function isReferral(error: unknown): boolean {
+  return error instanceof ResultCodeError && error.code === referralCode;
+}
 
 /**
  * One TLS connection to one server, which is never opened again. Left to itself, ldapts would reconnect after a lost
@@ -50,6 +66,28 @@ export class LdapConnection {
       return (await this.#client.search(dn, { scope: 'base', attributes: [...attributes] })).searchEntries[0];
     } catch (error) {
       if (error instanceof NoSuchObjectError) return undefined;
+      throw error;
+    }
+  }
+
+  /** An entry that a group lists. Undefined if this server does not show it, for whatever reason of that one entry. */
+  async member(dn: string, attributes: readonly string[]): Promise<Entry | undefined> {
+    try {
+      return await this.entry(dn, attributes);
+    } catch (error) {
+      if (isReferral(error) || error instanceof InsufficientAccessError || error instanceof InvalidDNSyntaxError)
+        return undefined;
+      throw error;
+    }
+  }
+
+  /** Whether access rules hide an attribute. A search omits it as if it were empty, but a comparison is refused. */
+  async hides(dn: string, attribute: string): Promise<boolean> {
+    try {
+      await this.#client.compare(dn, attribute, 'cn=any');
+      return false;
+    } catch (error) {
+      if (error instanceof ResultCodeError) return error instanceof InsufficientAccessError;
       throw error;
     }
   }

@@ -16,10 +16,26 @@ export const groupClasses = [
   'groupOfURLs',
   'posixGroup',
 ];
-const foldedClasses = new Set(groupClasses.map((name) => name.toLowerCase()));
+
+export function hasClass(entry: Entry, classes: readonly string[]): boolean {
+  const own = new Set(valuesOf(entry, 'objectClass').map((name) => name.toLowerCase()));
+  return classes.some((name) => own.has(name.toLowerCase()));
+}
 
 export function isGroup(entry: Entry): boolean {
-  return valuesOf(entry, 'objectClass').some((name) => foldedClasses.has(name.toLowerCase()));
+  return hasClass(entry, groupClasses);
+}
+
+/** The value with which a distinguished name begins, if it is of this attribute and has no escapes. */
+export function leadingValue(dn: string, attribute: string): string | undefined {
+  const [, type, value] = /^([^=]+)=([^\\,+"#]+),/.exec(dn) ?? [];
+  return type?.trim().toLowerCase() === attribute.toLowerCase() ? value?.trim() : undefined;
+}
+
+/** Whether an entry is below another. */
+export function isUnder(dn: string, base: string): boolean {
+  const normal = (text: string) => text.toLowerCase().replaceAll(/ ?([,=]) ?/g, '$1');
+  return base === '' || normal(dn).endsWith(`,${normal(base)}`);
 }
 
 // Filters are built as objects, so a name is never parsed as a part of a filter.

@@ -1,8 +1,9 @@
 import type { DirectoryMember, GroupReading } from '@lic/interfaces';
-import { AdminLimitExceededError, InvalidDNSyntaxError, SizeLimitExceededError } from 'ldapts';
-import type { LdapConnection } from './connection.ts';
+import { AdminLimitExceededError, InsufficientAccessError, InvalidDNSyntaxError, SizeLimitExceededError } from 'ldapts';
+import { isReferral, type LdapConnection } from './connection.ts';
 import { allOf, anyOf, equals, groupFilter, isGroup, valuesOf } from './entries.ts';
-import { type DirectMembers, GroupProblem, type Schema } from './schema.ts';
+import { ldapLimits } from './options.ts';
+import { type DirectMembers, GroupProblem, type Schema, type Unreadable } from './schema.ts';
 
 interface Group extends DirectMembers {
   readonly name: string;
@@ -25,7 +26,7 @@ export class GroupWalk {
     try {
       const dn = name.includes('=') ? name : await this.#find(name);
       const top = dn === undefined ? undefined : await this.#group(dn);
-      return top === undefined ? { kind: 'missing' } : { kind: 'found', members: await this.#membersOf(top, dn!) };
+      return top === undefined ? { kind: 'missing' } : await this.#walk(top, dn!);
     } catch (error) {
       const reason = reasonOf(error);
       if (reason === undefined) throw error;
@@ -45,7 +46,8 @@ export class GroupWalk {
   }
 
   /** Breadth first and sorted, so that a user's first entry has the nearest group, and the same one at each reading. */
-  async #membersOf(top: Group, topDn: string): Promise<readonly DirectoryMember[]> {
+  async #walk(top: Group, topDn: string): Promise<GroupReading> {
+    const unreadable: Unreadable[] = [];
     const members: DirectoryMember[] = [];
     const seen = new Set([topDn.toLowerCase()]);
     const groups = [top];
@@ -53,14 +55,16 @@ export class GroupWalk {
       const through = group !== top && { through: group.name };
       for (const { user, isDisabled } of group.accounts)
         members.push({ user, ...through, ...(isDisabled && { isDisabled }) });
+      for (const entry of group.unreadable) unreadable.push(entry);
       for (const dn of group.groups.toSorted()) {
         if (seen.has(dn.toLowerCase())) continue;
         seen.add(dn.toLowerCase());
         const nested = await this.#group(dn);
-        if (nested !== undefined) groups.push(nested);
+        if (nested === undefined) unreadable.push({ dn });
+        else groups.push(nested);
       }
     }
-    return members;
+    return readingOf(members, unreadable);
   }
 
   async #group(dn: string): Promise<Group | undefined> {
@@ -73,8 +77,26 @@ export class GroupWalk {
   }
 }
 
+/** The users of unreadable entries come last, so that a readable entry of the same user counts. */
+function readingOf(members: readonly DirectoryMember[], unreadable: readonly Unreadable[]): GroupReading {
+  if (unreadable.length === 0) return { kind: 'found', members };
+  const named = unreadable.flatMap(({ user }): DirectoryMember[] => (user ? [{ user, isDisabled: true }] : []));
+  const dns = [...new Set(unreadable.map(({ dn }) => dn))].sort();
+  return {
+    kind: 'found',
+    members: [...members, ...named],
+    unreadable: {
+      count: dns.length,
+      examples: dns.slice(0, ldapLimits.examplesMax),
+      mayHideUsers: named.length < unreadable.length,
+    },
+  };
+}
+
 function reasonOf(error: unknown): string | undefined {
   if (error instanceof GroupProblem) return error.message;
+  if (isReferral(error)) return 'The directory refers to another server for it, and referrals are not followed.';
+  if (error instanceof InsufficientAccessError) return 'This account may not read it.';
   if (error instanceof InvalidDNSyntaxError) return 'That is not a valid distinguished name.';
   if (error instanceof SizeLimitExceededError || error instanceof AdminLimitExceededError)
     return "It has more members than the directory lets this account list. Raise the account's size limit for paged searches.";

@@ -1,7 +1,7 @@
 import { type Directory, errorMessage, type GroupReading, LicError } from '@lic/interfaces';
 import { InsufficientAccessError, InvalidCredentialsError, ResultCodeError } from 'ldapts';
 import { ActiveDirectorySchema, activeDirectoryCapability } from './active-directory.ts';
-import { LdapConnection } from './connection.ts';
+import { isReferral, LdapConnection } from './connection.ts';
 import { valuesOf } from './entries.ts';
 import { GroupWalk } from './group-walk.ts';
 import type { LdapOptions } from './options.ts';
@@ -67,6 +67,7 @@ async function readGroups(connection: LdapConnection, groups: readonly string[],
 function failureText(error: unknown): string {
   if (error instanceof InvalidCredentialsError) return 'it has refused the name or the password of the account';
   if (error instanceof InsufficientAccessError) return 'this account may not read it';
+  if (isReferral(error)) return 'it refers to another server for the base, and referrals are not followed';
   // A host with several addresses fails with one error for each, and without a message of its own.
   const text = errorMessage(error instanceof AggregateError ? error.errors[0] : error);
   if (/^(Connection closed|Socket)/.test(text)) return 'the connection was lost';

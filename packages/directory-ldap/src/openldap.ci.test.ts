@@ -4,7 +4,7 @@ import { writeLdapCertificates } from '@lic/support/ldap-certificates';
 import { slapdBase as base, type Slapd, startSlapd, whyNoSlapd } from '@lic/support/slapd';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { readGroup, startRelay, type TestOptions } from './testing/ldap-client.ts';
+import { readGroup, startRelay, type TestOptions, unreadableOf } from './testing/ldap-client.ts';
 
 const entry = (rdn: string, ...lines: readonly string[]) => `dn: ${rdn},${base}\n${lines.join('\n')}\n`;
 const account = (uid: string, gid: number, ...more: readonly string[]) =>
@@ -17,7 +17,27 @@ const account = (uid: string, gid: number, ...more: readonly string[]) =>
 const group = (cn: string, ...members: readonly string[]) =>
   entry(`cn=${cn}`, `objectClass: groupOfNames\ncn: ${cn}`, ...members.map((rdn) => `member: ${rdn},${base}`));
 const many = Array.from({ length: 1_200 }, (_, at) => `u${at}`);
+/** Entries that can't be read, and the login name that each reveals. */
+const unreadable = [
+  ['uid=hidden', 'hidden!'],
+  ['uid=far,ou=abroad', 'far!'],
+  ['cn=Private Person'],
+  ['cn=renamed'],
+  ['cn=private'],
+  ['cn=private-unix'],
+] as const;
 const ldif = [
+  account('hidden', 1, 'description: hidden'),
+  entry('ou=abroad', 'objectClass: referral\nobjectClass: extensibleObject\nou: abroad\nref: ldap://abroad.invalid/'),
+  entry('cn=Private Person', 'objectClass: inetOrgPerson\ncn: Private Person\nsn: P\nuid: pp\ndescription: private'),
+  `${group('private', 'uid=primary')}description: private\n`,
+  entry(
+    'cn=private-unix',
+    'objectClass: posixGroup\ncn: private-unix\ngidNumber: 7\nmemberUid: pp\ndescription: private',
+  ),
+  entry('cn=placeholder', 'objectClass: organizationalRole\ncn: placeholder'),
+  ...unreadable.map(([rdn], at) => group(`untidy${at}`, 'uid=Ann', 'cn=placeholder', rdn)),
+  group('stale', ...many.slice(0, 9).map((uid) => `cn=${uid}`)),
   account('Ann', 1),
   account('primary', 500),
   account('locked', 1, 'pwdAccountLockedTime: 000001010000Z'),
@@ -51,6 +71,7 @@ describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, {
       'Ann',
       'bob<layout',
       'expired<unix!',
+      'gone!',
       'local<unix',
       'locked<layout!',
       'mistyped<layout',
@@ -60,6 +81,23 @@ describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, {
     expect(await readGroup({ ...options, urls: [slapd.ldapsUrl] }, `CN=Design,${base}`)).toEqual(members);
     expect(await readGroup(options, 'unique')).toEqual(['Ann']);
     expect(await readGroup(options, 'empty')).toEqual([]);
+  });
+
+  it("reports the entries that it can't read, and reads the others", async () => {
+    for (const [at, [rdn, ...users]] of unreadable.entries()) {
+      expect(await readGroup(options, `untidy${at}`)).toEqual(['Ann', ...users]);
+      expect(await unreadableOf(options, `untidy${at}`)).toEqual({
+        count: 1,
+        examples: [`${rdn},${base}`],
+        mayHideUsers: users.length === 0,
+      });
+    }
+    expect(await unreadableOf(options, 'stale')).toMatchObject({ count: 9, examples: { length: 5 } });
+    for (const name of ['empty', 'staff', 'unix']) expect(await unreadableOf(options, name)).toBeUndefined();
+    expect(await readGroup(options, `cn=far,ou=abroad,${base}`)).toContain('refers to another server');
+    await expect(readGroup({ ...options, base: `ou=abroad,${base}` }, 'far')).rejects.toThrow(
+      'refers to another server',
+    );
   });
 
   it('reads beyond the size limit, and never returns a truncated list', async () => {

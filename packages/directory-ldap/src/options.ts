@@ -25,4 +25,6 @@ export const ldapLimits = {
   pageEntries: 250,
   /** Requests in flight. OpenLDAP closes an anonymous connection that has more than 100. */
   requestsMax: 32,
+  /** Unreadable entries of a group that are reported by name. */
+  examplesMax: 5,
 } as const;

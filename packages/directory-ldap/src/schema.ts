@@ -6,11 +6,19 @@ export interface Account {
   readonly isDisabled: boolean;
 }
 
+/** An entry that a group lists, and that can't be read. */
+export interface Unreadable {
+  readonly dn: string;
+  /** The login name, if the distinguished name has it. */
+  readonly user?: string | undefined;
+}
+
 /** What a group lists itself. */
 export interface DirectMembers {
   readonly accounts: readonly Account[];
   /** The distinguished names of nested groups. */
   readonly groups: readonly string[];
+  readonly unreadable: readonly Unreadable[];
 }
 
 /** How a kind of directory stores the members of groups. An instance serves one reading, and may cache entries. */

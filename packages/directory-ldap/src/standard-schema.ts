@@ -1,8 +1,8 @@
 import { type Entry, PresenceFilter, SizeLimitExceededError } from 'ldapts';
 import type { LdapConnection } from './connection.ts';
-import { allOf, anyOf, equals, groupFilter, isGroup, partsOf, valuesOf } from './entries.ts';
+import { allOf, anyOf, equals, groupFilter, hasClass, isGroup, leadingValue, partsOf, valuesOf } from './entries.ts';
 import { type LdapOptions, ldapLimits } from './options.ts';
-import { type Account, type DirectMembers, GroupProblem, type Schema } from './schema.ts';
+import { type Account, type DirectMembers, GroupProblem, type Schema, type Unreadable } from './schema.ts';
 
 /** From this many members on, listing the whole base takes fewer requests than asking for each member. */
 const listedFrom = 1_000;
@@ -11,9 +11,17 @@ const namesPerSearch = 100;
 /** The `pwdAccountLockedTime` of an account that an administrator has locked. Other values follow wrong passwords. */
 const lockedForGood = '000001010000Z';
 const dayMs = 86_400_000;
+/** An entry of these classes without a login name may have a hidden one. Others are placeholders or machines. */
+const userClasses = ['person', 'organizationalPerson', 'inetOrgPerson', 'account', 'posixAccount', 'alias'];
+/** The classes of groups that list their members in each attribute. */
+const listingClasses = {
+  member: ['groupOfNames', 'groupOfMembers'],
+  uniqueMember: ['groupOfUniqueNames'],
+  memberUid: ['posixGroup'],
+};
 
-/** What a value of `member` names. */
-type Target = readonly Account[] | 'group' | 'gone';
+/** What a value of `member` names. `nameless`: a user whose login name is absent or hidden. */
+type Target = readonly Account[] | 'group' | 'nameless' | 'unreadable';
 
 /**
  * The groups of RFC 4519 and RFC 2307, as OpenLDAP and 389 Directory Server have them: `member`, `uniqueMember`,
@@ -38,9 +46,22 @@ export class StandardSchema implements Schema {
   }
 
   async membersOf(group: Entry): Promise<DirectMembers> {
-    const { accounts, groups } = await this.#byDn(group);
+    const byDn = await this.#byDn(group);
     const byUid = await this.#byUid(valuesOf(group, 'memberUid'));
-    return { accounts: [...accounts, ...byUid, ...(await this.#byPrimaryGroup(group))], groups };
+    const ownList = (await this.#hidesMembers(group)) ? [{ dn: group.dn }] : [];
+    return {
+      accounts: [...byDn.accounts, ...byUid.accounts, ...(await this.#byPrimaryGroup(group))],
+      groups: byDn.groups,
+      unreadable: [...ownList, ...byDn.unreadable, ...byUid.unreadable],
+    };
+  }
+
+  /** Tells an empty group from one whose list is hidden. */
+  async #hidesMembers(group: Entry): Promise<boolean> {
+    if (Object.keys(listingClasses).some((attribute) => valuesOf(group, attribute).length > 0)) return false;
+    for (const [attribute, classes] of Object.entries(listingClasses))
+      if (hasClass(group, classes) && (await this.#connection.hides(group.dn, attribute))) return true;
+    return false;
   }
 
   async #byDn(group: Entry): Promise<DirectMembers> {
@@ -48,26 +69,27 @@ export class StandardSchema implements Schema {
     const unique = valuesOf(group, 'uniqueMember').map((dn) => dn.replace(/#'[01]*'B$/, ''));
     const dns = [...valuesOf(group, 'member'), ...unique].filter((dn) => dn !== '');
     if (dns.length >= listedFrom) await this.#listAll();
-    const [accounts, groups]: [Account[], string[]] = [[], []];
+    const [accounts, groups, unreadable]: [Account[], string[], Unreadable[]] = [[], [], []];
     let nameless = 0;
     for (const part of partsOf(dns, ldapLimits.requestsMax)) {
       await Promise.all(part.filter((dn) => !this.#targets.has(dn.toLowerCase())).map((dn) => this.#lookUp(dn)));
       for (const dn of part) {
-        const target = this.#targets.get(dn.toLowerCase()) ?? 'gone';
+        const target = this.#targets.get(dn.toLowerCase()) ?? 'unreadable';
         if (target === 'group') groups.push(dn);
-        else if (target !== 'gone' && target.length > 0) accounts.push(...target);
-        else if (target !== 'gone') nameless++;
+        else if (typeof target !== 'string') accounts.push(...target);
+        else unreadable.push({ dn, user: leadingValue(dn, this.#userAttribute) });
+        if (target === 'nameless') nameless++;
       }
     }
     // A single such entry is often a placeholder, such as the administrator's.
     if (nameless > 1 && accounts.length === 0)
       throw new GroupProblem(`No member of ${group.dn} has the attribute ${this.#userAttribute}.`);
-    return { accounts, groups };
+    return { accounts, groups, unreadable };
   }
 
   async #lookUp(dn: string): Promise<void> {
-    const entry = await this.#connection.entry(dn, this.#attributes);
-    this.#targets.set(dn.toLowerCase(), entry === undefined ? 'gone' : this.#targetOf(entry));
+    const entry = await this.#connection.member(dn, this.#attributes);
+    this.#targets.set(dn.toLowerCase(), entry === undefined ? 'unreadable' : this.#targetOf(entry));
   }
 
   /** Only saves requests: members that it misses, because of a size limit or another spelling, are looked up. */
@@ -83,16 +105,19 @@ export class StandardSchema implements Schema {
     }
   }
 
-  /** A name without an entry is a local account of the machines, and counts as it is. */
-  async #byUid(uids: readonly string[]): Promise<readonly Account[]> {
-    const accounts: Account[] = [];
+  /** A name without an entry is a local account of the machines, and counts as it is. Its entry may also be hidden. */
+  async #byUid(uids: readonly string[]): Promise<Omit<DirectMembers, 'groups'>> {
+    const [accounts, unreadable]: [Account[], Unreadable[]] = [[], []];
+    const needsEntry = this.#userAttribute.toLowerCase() !== 'uid';
     for (const part of partsOf(uids, namesPerSearch)) {
       const found = new Map<string, readonly Account[]>();
       for await (const entry of this.#connection.search(anyOf(part.map((uid) => equals('uid', uid))), this.#attributes))
         for (const uid of valuesOf(entry, 'uid')) found.set(uid.toLowerCase(), this.#accountsOf(entry));
       accounts.push(...part.flatMap((user) => found.get(user.toLowerCase()) ?? { user, isDisabled: false }));
+      for (const uid of part)
+        if (needsEntry && !found.get(uid.toLowerCase())?.length) unreadable.push({ dn: `uid=${uid}` });
     }
-    return accounts;
+    return { accounts, unreadable };
   }
 
   async #byPrimaryGroup(group: Entry): Promise<readonly Account[]> {
@@ -108,7 +133,10 @@ export class StandardSchema implements Schema {
   #targetOf(entry: Entry): Target {
     const accounts = this.#accountsOf(entry);
     // Some sites make each account its own `posixGroup`.
-    return accounts.length === 0 && isGroup(entry) ? 'group' : accounts;
+    if (accounts.length > 0) return accounts;
+    if (isGroup(entry)) return 'group';
+    if (valuesOf(entry, 'objectClass').length === 0) return 'unreadable';
+    return hasClass(entry, userClasses) ? 'nameless' : [];
   }
 
   /** An entry may have several login names. */

@@ -4,14 +4,23 @@ export interface DirectoryMember {
   readonly user: string;
   /** The nested group that lists the user. Absent if the group itself does. */
   readonly through?: string;
-  /** The account is disabled or has expired. */
+  /** Only the group's exclusions apply: the account is disabled, has expired, or is not known to be in order. */
   readonly isDisabled?: true;
 }
 
-/** What a {@link Directory} knows about one group. A list of members is complete, or it is not given at all. */
+/** Entries that a group lists, but that can't be read: they are hidden, deleted, renamed, or on another server. */
+export interface UnreadableEntries {
+  readonly count: number;
+  /** The names of the first few. */
+  readonly examples: readonly string[];
+  /** They may stand for users whom the reading lacks. False if it has them all, as disabled members. */
+  readonly mayHideUsers: boolean;
+}
+
+/** What a {@link Directory} knows about one group. A list of members is complete, unless it says `unreadable`. */
 export type GroupReading =
   /** Includes the members of nested groups. If a user occurs twice, the first entry counts. */
-  | { readonly kind: 'found'; readonly members: readonly DirectoryMember[] }
+  | { readonly kind: 'found'; readonly members: readonly DirectoryMember[]; readonly unreadable?: UnreadableEntries }
   /** The directory has answered, and has no such group. */
   | { readonly kind: 'missing' }
   /** This group can't be read, although others can. `reason`: a sentence for the administrator. */

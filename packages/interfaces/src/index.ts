@@ -45,7 +45,7 @@ export {
   /** @deprecated Use `Concurrency` of `@lic/overload`. */
   type TurnShares,
 } from './deprecated.ts';
-export type { Directory, DirectoryMember, GroupReading } from './directory.ts';
+export type { Directory, DirectoryMember, GroupReading, UnreadableEntries } from './directory.ts';
 export { type ErrorCode, errorCodes, type KnownErrorCode } from './error-codes.ts';
 export { errorCode, errorMessage, isLicError, LicError, type LicErrorOptions, tooManyRequests } from './errors.ts';
 export type { FileSystem, OpenFile, OpenMode } from './file-system.ts';

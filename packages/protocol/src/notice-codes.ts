@@ -197,8 +197,14 @@ export const noticeCodes = {
   DIRECTORY_UNCONFIRMED: {
     severity: 'warning',
     meaning:
-      'A directory group has vanished, or lost more than half of its members at once. Its previous members stay in force.',
+      'A directory group has vanished, or lost more than half of its members at once. Its previous members stay in force, and new ones get only its exclusions.',
     advice: 'Repair the group in the directory. If the change is intended, run `lic directory sync --confirm GROUP`.',
+  },
+  DIRECTORY_INCOMPLETE: {
+    severity: 'warning',
+    meaning:
+      'A directory group lists entries that are hidden, deleted, renamed or on another server. Members who can no longer be found keep only its exclusions.',
+    advice: '`lic directory show` names the entries. Let the account read them, or take them out of the group.',
   },
   DIRECTORY_GROUP_MISSING: {
     severity: 'info',

@@ -34,6 +34,9 @@ export const reloadPreview = () =>
           drops: texts()
             .optional()
             .describe('features that this suite or these tokens no longer cover; their grants end'),
+          replaces: texts()
+            .optional()
+            .describe('lower versions whose seats move to this pool; `before` and `inUse` include them'),
         }),
       )
       .describe('the pools that change'),
@@ -109,6 +112,10 @@ export const policyPreview = () =>
       .describe('current holders and waiting users who would be denied'),
     deniedCount: z.int(),
     remarks: z.array(z.object({ line: z.int(), message: z.string() })).describe('rules without an effect'),
+    warnings: z
+      .array(z.object({ line: z.int(), message: z.string() }))
+      .optional()
+      .describe('lines that may not do what is meant'),
     lines: lines(),
   });
 
@@ -119,9 +126,11 @@ export const userGroup = () =>
     directory: z.string().optional().describe('the directory group; absent if the policy lists the user'),
     through: z.string().optional().describe('the nested group that lists the user'),
     onlyExcludes: z
-      .enum(['disabled', 'unread'])
+      .enum(['disabled', 'unread', 'otherDomain'])
       .optional()
-      .describe("the account is disabled, or the group was never read, so only the group's exclusions apply"),
+      .describe(
+        "the account is disabled, unreadable or unconfirmed, the group was never read, or the policy does not list the user's domain, so only the group's exclusions apply",
+      ),
   });
 
 /** The directory groups of the policy, and the last sync of the server in control. */
@@ -138,6 +147,10 @@ export const directoryReport = () =>
         state: z
           .enum(['current', 'stored', 'unread', 'missing', 'unconfirmed', 'failed'])
           .describe('`stored`: the members are from before the last sync'),
+        isIncomplete: z
+          .boolean()
+          .optional()
+          .describe("with `failed`: only some entries can't be read, and the others were synced"),
         problem: z.string().optional(),
         joined: z.int().describe('in the last sync'),
         left: z.int(),

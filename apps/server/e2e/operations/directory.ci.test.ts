@@ -19,6 +19,8 @@ const guide = await readFile(new URL('../../../../docs/guides/administrator/dire
 const [guideConfig = '', guidePolicy = ''] = [...guide.matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => text);
 const policy = guidePolicy.replace('ou=groups,dc=example,dc=com', slapdBase);
 const everybody = Array.from({ length: 50_000 }, (_, at) => `user${at}`);
+const change = (rdn: string, how: string, value: string) =>
+  `dn: ${rdn},${slapdBase}\nchangetype: modify\n${how}: ${value.split(':')[0]}\n${value}\n`;
 
 /** The latencies of checkouts in ms, one after the other, until `work` has settled. */
 async function latenciesDuring(client: Client, work: Promise<unknown>): Promise<number[]> {
@@ -59,7 +61,15 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     );
 
   beforeAll(async () => {
-    slapd = await startSlapd({ groups: { design: ['ann'], layout: ['bob', 'cem'], contractors: ['eve'], everybody } });
+    slapd = await startSlapd({
+      groups: {
+        design: ['ann'],
+        layout: ['bob', 'cem'],
+        contractors: ['eve', 'fay', 'gus'],
+        agency: ['hal'],
+        everybody,
+      },
+    });
     await slapd.modify(`dn: cn=design,${slapdBase}\nchangetype: modify\nadd: member\nmember: cn=layout,${slapdBase}\n`);
     const features = ['compare', 'viewer'].map((name) => ({ name, version: '1.0', count: 2 }));
     site = await Site.start(features, ['failback=sticky', 'profile=wan']);
@@ -113,12 +123,36 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     const checked = await runLic(['serve', '--check', '-c', site.triad.servers[0]!.config]);
     expect(checked.stdout).toContain(`${slapdBase} can be read`);
     await slapd.modify(`dn: cn=layout,${slapdBase}\nchangetype: delete\n`);
+    await slapd.modify(change('cn=design', 'delete', `member: cn=layout,${slapdBase}`));
     const held = await lic('directory sync');
     expect(held).toMatchObject({ code: 1, stdout: expect.stringContaining('would lose 3 of its 4 members') });
     await noticeIs('DIRECTORY_UNCONFIRMED');
     const confirmed = await lic(named('lic directory sync --confirm GROUP', { 'lic ': '', GROUP: 'design' }));
     expect(confirmed).toMatchObject({ code: 0, stdout: expect.stringMatching(/design +1 +0 +3 +current/) });
     await noticeIs();
+  });
+
+  it('keeps the exclusions of a hidden user and of a renamed nested group, under any domain', async () => {
+    await slapd.modify(change('cn=contractors', 'add', `member: cn=agency,${slapdBase}`));
+    expect((await lic('directory sync')).code).toBe(0);
+    await slapd.modify(change('uid=eve', 'add', 'description: hidden'));
+    await slapd.modify(`dn: cn=agency,${slapdBase}\nchangetype: modrdn\nnewrdn: cn=temps\ndeleteoldrdn: 1\n`);
+    expect(await lic('directory sync')).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/incomplete.*cn=agency.*uid=eve.*still apply to "hal"/s),
+    });
+    await noticeIs('DIRECTORY_INCOMPLETE');
+    for (const user of ['eve', 'hal', 'EXAMPLE\\fay', 'hal@other.test'])
+      await expect(site.client(user).checkout('compare')).rejects.toMatchObject({ code: 'EXCLUDED' });
+    await site.client('EXAMPLE\\ann').checkout('compare');
+    expect((await site.admin({ verb: 'groups', name: 'design' })).rows).toMatchObject([
+      { members: [{ name: 'ann', holds: ['compare'] }] },
+    ]);
+
+    const { stdout } = await apply(
+      policy.replace('groups:\n', 'groups:\n  more: { directory: contractors, members: [“ida”] }\n'),
+    );
+    expect(stdout).toMatch(/Warning.*line 4: the user "“ida”".*line 4: group more: 2 of its entries/s);
   });
 
   it('takes 50 000 members while checkouts go on, and keeps them in a backup', async () => {

@@ -21,7 +21,7 @@ export interface DirectoryRequest {
 /** A line of its output. A group's members precede its reading, in parts that are quick to parse. */
 export type DirectoryLine =
   | { readonly kind: 'members'; readonly members: readonly DirectoryMember[] }
-  | { readonly kind: 'found' }
+  | Omit<Extract<GroupReading, { kind: 'found' }>, 'members'>
   | Exclude<GroupReading, { kind: 'found' }>
   | { readonly kind: 'end'; readonly failure?: string };
 
@@ -61,7 +61,7 @@ async function readingsIn(lines: AsyncIterable<string>): Promise<readonly GroupR
     const line = JSON.parse(text) as DirectoryLine;
     if (line.kind === 'members') members.push(...line.members);
     else if (line.kind !== 'end') {
-      readings.push(line.kind === 'found' ? { kind: 'found', members } : line);
+      readings.push(line.kind === 'found' ? { ...line, members } : line);
       members = [];
     } else if (line.failure === undefined) return readings;
     else throw failed(line.failure);

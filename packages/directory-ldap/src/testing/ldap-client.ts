@@ -15,6 +15,12 @@ export async function readGroup(options: TestOptions, group: string, signal?: Ab
     .sort();
 }
 
+/** The entries of a group that can't be read. */
+export async function unreadableOf(options: TestOptions, group: string) {
+  const [reading] = await ldapDirectory({ runtime, ...options }).read([group], new AbortController().signal);
+  return reading?.kind === 'found' ? reading.unreadable : reading;
+}
+
 /** A relay on loopback that keeps what clients send. */
 export interface Relay extends Disposable {
   readonly port: number;

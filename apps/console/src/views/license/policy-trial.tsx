@@ -32,13 +32,14 @@ const unchanged = { added: [], removed: [] } as const;
 
 /** The preview of a policy, as `lic policy check` prints it. */
 export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
-  const { added, removed, areGroupsChanged, groups, denied, remarks } = preview;
+  const { added, removed, areGroupsChanged, groups, denied, remarks, warnings = [] } = preview;
   const { directoryGroups = unchanged, prices = unchanged } = preview;
   return (
     <>
       <Callout tone={denied.length > 0 ? 'warning' : 'good'} isAlert>
         {deniedText(preview)}
       </Callout>
+      {warnings.length > 0 && <Issues tone="warning" title="These lines may not do what you mean." issues={warnings} />}
       {/* A server before 0.2.0 only says whether the groups change. */}
       <Changes
         added={[...added, ...directoryGroups.added, ...prices.added]}

@@ -16,7 +16,11 @@ import { CheckoutTrial } from './checkout-trial.tsx';
 import { UserHistory } from './user-history.tsx';
 
 const lastHostMs = 30 * dayMs;
-const exclusionTexts = { disabled: 'the account is disabled', unread: 'the group was never read' } as const;
+const exclusionTexts = {
+  disabled: 'the account is disabled, unreadable or unconfirmed',
+  unread: 'the group was never read',
+  otherDomain: "the policy does not list the user's domain",
+} as const;
 
 /** The page of the user that the URL names. */
 export function UserView() {

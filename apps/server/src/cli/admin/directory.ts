@@ -5,7 +5,7 @@ import { type AdminOptions, administering } from './admin.ts';
 
 type Report = VerbResult<'directoryShow'>;
 
-/** `lic directory show`: exit code 1 if the last sync has left a group as it was, because of a problem. */
+/** `lic directory show`: exit code 1 if the last sync has a problem with a group. */
 export function showDirectory(options: AdminOptions): Promise<number> {
   return run({ verb: 'directoryShow' }, options);
 }
@@ -43,10 +43,10 @@ function showGroups({ groups }: Report): void {
   print('');
   printTable(
     ['GROUP', 'MEMBERS', 'JOINED', 'LEFT', 'STATE', 'DIRECTORY GROUP'],
-    groups.map(({ name, directory, members, joined, left, state }) => [
+    groups.map(({ name, directory, members, joined, left, state, isIncomplete }) => [
       plain(name),
       ...[members, joined, left].map(String),
-      state === 'current' || state === 'stored' ? state : style('red', state),
+      state === 'current' || state === 'stored' ? state : style('red', isIncomplete === true ? 'incomplete' : state),
       plain(directory),
     ]),
   );
@@ -55,4 +55,8 @@ function showGroups({ groups }: Report): void {
   for (const { name, problem } of troubled) print(plain(`${name}: ${problem}`));
   if (troubled.some(({ state }) => state === 'unconfirmed'))
     print('If that is intended, run `lic directory sync --confirm GROUP`.');
+  if (troubled.some(({ isIncomplete }) => isIncomplete === true))
+    print(
+      "Let the account read those entries, or take them out of the group. `lic directory sync --confirm GROUP` ends the exclusion of users who can't be found.",
+    );
 }

@@ -141,7 +141,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   )
     .option(
       '--confirm <group...>',
-      'accept that these groups of the policy have vanished, or lost most of their members',
+      'accept that these groups of the policy have vanished, lost most of their members, or lost those not found',
     )
     .action(runs(loadDirectory, 'syncDirectory'));
   directory.command('read', { hidden: true }).action(runs(() => import('../servers/read-groups.ts'), 'readGroups'));

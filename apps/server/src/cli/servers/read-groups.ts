@@ -24,7 +24,11 @@ export async function readGroups(): Promise<number> {
       const members = reading.kind === 'found' ? reading.members : [];
       for (let at = 0; at < members.length; at += membersPerLine)
         write({ kind: 'members', members: members.slice(at, at + membersPerLine) });
-      write(reading.kind === 'found' ? { kind: 'found' } : reading);
+      write(
+        reading.kind === 'found'
+          ? { kind: 'found', ...(reading.unreadable && { unreadable: reading.unreadable }) }
+          : reading,
+      );
     }
     write({ kind: 'end' });
   } catch (error) {

@@ -1,22 +1,13 @@
-import { errorMessage, type GroupReading } from '@lic/interfaces';
+import { errorMessage } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 import type { DirectoryOptions } from '../../options/directory-options.ts';
+import { decideUpdate, type GroupOutcome } from './group-outcome.ts';
 import { type DirectoryParts, endsInTime, GroupReader } from './group-reader.ts';
-import { type GroupUpdate, isShrunken } from './group-update.ts';
+import type { GroupUpdate } from './group-update.ts';
 import { NewGroups } from './new-groups.ts';
 
 const pollMs = 1_000;
-
-/** What the last sync has found for a directory group. */
-export interface GroupOutcome {
-  readonly state: 'current' | 'missing' | 'unconfirmed' | 'failed';
-  /** Absent if the state is `current`. */
-  readonly problem?: string;
-  /** The changes that were committed. */
-  readonly joined: number;
-  readonly left: number;
-}
 
 /** The last sync of this server as the leader. */
 export interface SyncOutcome {
@@ -30,6 +21,7 @@ export interface SyncOutcome {
 const noticeCodeOf = {
   missing: 'DIRECTORY_GROUP_MISSING',
   unconfirmed: 'DIRECTORY_UNCONFIRMED',
+  incomplete: 'DIRECTORY_INCOMPLETE',
   failed: 'DIRECTORY_FAILING',
 } as const;
 
@@ -68,7 +60,7 @@ export class DirectorySync extends PeriodicTask {
   /**
    * Starts a sync that reads the directory after this call. Throws the errors of `GroupReader.settings`.
    *
-   * @param confirmed Directory groups that may vanish or lose most of their members.
+   * @param confirmed Directory groups that may vanish, lose most of their members, or drop those who can't be found.
    */
   request(confirmed: readonly string[] = []): void {
     this.#reader.settings();
@@ -152,10 +144,15 @@ export class DirectorySync extends PeriodicTask {
         outcomes.set(directory, { state: 'failed', problem: reading.reason, joined: 0, left: 0 });
         continue;
       }
-      const update = await this.#reader.compare(directory, reading.kind === 'found' ? reading.members : []);
-      const outcome = outcomeOf(reading, update, confirmed.has(directory));
+      const isConfirmed = confirmed.has(directory);
+      const list = reading.kind === 'found' ? reading : { members: [] };
+      const { update, outcome } = decideUpdate(
+        reading,
+        await this.#reader.compare(directory, list, isConfirmed),
+        isConfirmed,
+      );
       outcomes.set(directory, outcome);
-      if (outcome.state !== 'unconfirmed') updates.push(update);
+      updates.push(update);
     }
     await this.#reader.commit(updates, (directory) => named().has(directory));
     for (const { directory, joined, left } of updates)
@@ -166,14 +163,3 @@ export class DirectorySync extends PeriodicTask {
 
 const notConfigured =
   'The policy has groups from a directory, but the configuration of this server has no `directory`.';
-
-function outcomeOf({ kind }: GroupReading, update: GroupUpdate, isConfirmed: boolean): GroupOutcome {
-  const { directory, before, joined, left, isFirst, remove } = update;
-  const held = (problem: string) => ({ state: 'unconfirmed', problem, joined: 0, left: 0 }) as const;
-  if (kind === 'missing') {
-    const problem = `The directory has no group "${directory}".`;
-    return (isFirst || remove.length > 0) && !isConfirmed ? held(problem) : { state: 'missing', problem, joined, left };
-  }
-  if (isShrunken(update) && !isConfirmed) return held(`It would lose ${left} of its ${before} members.`);
-  return { state: 'current', joined, left };
-}

@@ -1,9 +1,9 @@
 import { directoryVersion } from '@lic/core';
-import { type DirectoryMember, type GroupReading, LicError, type Runtime } from '@lic/interfaces';
+import { type GroupReading, LicError, type Runtime } from '@lic/interfaces';
 import { inSlices, limits, SerialQueue } from '@lic/overload';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { DirectoryOptions } from '../../options/directory-options.ts';
-import { commandsOf, compareMembers, type GroupUpdate } from './group-update.ts';
+import { commandsOf, compareMembers, type GroupUpdate, type MemberList } from './group-update.ts';
 
 export type DirectoryParts = Pick<MemberContext, 'runtime' | 'logger' | 'options' | 'ledger' | 'status' | 'propose'>;
 
@@ -44,9 +44,9 @@ export class GroupReader {
     return new Map(groups.map((group, at) => [group, readings[at] ?? unanswered]));
   }
 
-  compare(directory: string, members: readonly DirectoryMember[]): Promise<GroupUpdate> {
+  compare(directory: string, list: MemberList, isConfirmed = false): Promise<GroupUpdate> {
     const { runtime, ledger } = this.#parts;
-    const work = compareMembers(directory, ledger.directoryGroup(directory), members);
+    const work = compareMembers(directory, ledger.directoryGroup(directory), list, isConfirmed);
     return inSlices(runtime, work, limits.lowPriority.searchSliceMsMax);
   }
 

@@ -1,17 +1,24 @@
 import { type DirectoryGroupView, foldCase, isMemberName, ledgerLimits, type MembersCommand } from '@lic/core';
-import type { DirectoryMember } from '@lic/interfaces';
+import type { DirectoryMember, GroupReading, UnreadableEntries } from '@lic/interfaces';
 import type { Unstamped } from '../../cluster/replica/propose.ts';
 
 /** Members that are looked at in one step, which takes well below a millisecond. */
 const membersPerStep = 512;
 
+export type MemberList = Omit<Extract<GroupReading, { kind: 'found' }>, 'kind'>;
+
 /** The difference between the stored members of a directory group and those that were just read. */
 export interface GroupUpdate {
   readonly directory: string;
-  /** The new list, by the user's name after `foldCase`. */
+  /** The list that was read, by the user's name after `foldCase`. */
   readonly members: ReadonlyMap<string, DirectoryMember>;
   readonly set: readonly DirectoryMember[];
   readonly remove: readonly string[];
+  readonly unreadable: UnreadableEntries | undefined;
+  /** Users whom the reading lacks, but who may be behind an unreadable entry. They stay, for exclusions only. */
+  readonly kept: readonly string[];
+  /** What can't wait for a confirmation: newcomers, for exclusions only, and accounts that were disabled. */
+  readonly restrictions: Readonly<Record<'newcomers' | 'disabled', readonly DirectoryMember[]>>;
   readonly isFirst: boolean;
   /** These count only accounts that are not disabled. */
   readonly before: number;
@@ -26,14 +33,20 @@ export function* activeMembers(group: DirectoryGroupView | undefined): Generator
   if (group?.isRead === true) for (const member of group.members.values()) if (isActive(member)) yield member.user;
 }
 
-/** Compares two lists in steps. A name that no client could report, such as one that is too long, is left out. */
+/**
+ * Compares two lists in steps. A name that no client could report, such as one that is too long, is left out.
+ *
+ * @param isConfirmed Drops the users whom an earlier update has `kept`.
+ */
 export function* compareMembers(
   directory: string,
   stored: DirectoryGroupView | undefined,
-  read: readonly DirectoryMember[],
+  { members: read, unreadable }: MemberList,
+  isConfirmed: boolean,
 ): Generator<void, GroupUpdate> {
   const members = new Map<string, DirectoryMember>();
-  const [set, remove]: [DirectoryMember[], string[]] = [[], []];
+  const [set, remove, kept]: [DirectoryMember[], string[], string[]] = [[], [], []];
+  const [newcomers, disabled]: [DirectoryMember[], DirectoryMember[]] = [[], []];
   let [seen, before, joined, left] = [0, 0, 0, 0];
   for (const { user, through, isDisabled } of read) {
     if (++seen % membersPerStep === 0) yield;
@@ -44,14 +57,31 @@ export function* compareMembers(
     const old = stored?.members.get(key);
     if (old?.user !== user || old.through !== member.through || old.isDisabled !== member.isDisabled) set.push(member);
     if (isActive(member) && !isActive(old)) joined++;
+    if (old === undefined) newcomers.push({ ...member, isDisabled: true });
+    else if (isActive(old) && !isActive(member)) disabled.push(member);
   }
   for (const [key, old] of stored?.members ?? []) {
     if (++seen % membersPerStep === 0) yield;
-    if (!members.has(key)) remove.push(old.user);
     if (isActive(old)) before++;
     if (isActive(old) && !isActive(members.get(key))) left++;
+    if (members.has(key)) continue;
+    const isKept = unreadable?.mayHideUsers === true && (isActive(old) || !isConfirmed);
+    (isKept ? kept : remove).push(old.user);
+    if (isKept && isActive(old)) set.push({ ...old, isDisabled: true });
   }
-  return { directory, members, set, remove, isFirst: stored?.isRead !== true, before, joined, left };
+  const [isFirst, restrictions] = [stored?.isRead !== true, { newcomers, disabled }];
+  return { directory, members, set, remove, unreadable, kept, restrictions, isFirst, before, joined, left };
+}
+
+/**
+ * The part of an update that is committed while the rest waits for a confirmation. It gives nobody access. Disabled
+ * accounts wait too if they are what makes the loss so large, or the next sync would let the rest pass.
+ */
+export function restrictionsOf(update: GroupUpdate): GroupUpdate {
+  const { newcomers, disabled } = update.restrictions;
+  const rest = { ...update, before: update.before - disabled.length, left: update.left - disabled.length };
+  const leaving = isShrunken(rest) ? disabled : [];
+  return { ...update, set: [...newcomers, ...leaving], remove: [], isFirst: false, joined: 0, left: leaving.length };
 }
 
 /** Whether a group loses most of its members. That is more often a mistake in the directory than the truth. */

@@ -69,7 +69,7 @@ export class NewGroups {
     const readings = await this.#reader.read(groups);
     const updates: GroupUpdate[] = [];
     for (const [directory, reading] of readings)
-      if (reading.kind === 'found') updates.push(await this.#reader.compare(directory, reading.members));
+      if (reading.kind === 'found') updates.push(await this.#reader.compare(directory, reading));
     if (updates.length < groups.length) throw refusal(policy, readings);
     this.#checkSize(updates);
     if (purpose === 'apply') await this.#reader.commit(updates);

@@ -1,4 +1,5 @@
 import { LicError } from '@lic/interfaces';
+import type { GroupOutcome } from '../directory/group-outcome.ts';
 import { activeMembers } from '../directory/group-update.ts';
 import type { OutcomeOf, Verb, VerbContext } from './verbs.ts';
 
@@ -25,14 +26,20 @@ async function report({ directory: sync, ledger, options }: VerbContext): Promis
   const { isRunning, last } = await sync.outcome();
   const groups = ledger.directoryLinks().map(([name, directory]) => {
     const stored = ledger.directoryGroup(directory);
-    const outcome =
-      last?.groups.get(directory) ?? ({ state: stored?.isRead ? 'stored' : 'unread', joined: 0, left: 0 } as const);
-    return { name, directory, members: [...activeMembers(stored)].length, ...outcome };
+    const outcome = last?.groups.get(directory);
+    const unsynced = { state: stored?.isRead ? 'stored' : 'unread', joined: 0, left: 0 } as const;
+    return { name, directory, members: [...activeMembers(stored)].length, ...(outcome ? factsOf(outcome) : unsynced) };
   });
   const failure = options.directory?.() === undefined ? 'The server in control has no `directory`.' : last?.failure;
   const troubled = groups.filter(({ state }) => state === 'unconfirmed' || state === 'failed').length;
   const facts = { isRunning, ...(last && { at: new Date(last.atMs).toISOString() }), ...(failure && { failure }) };
   return { message: messageOf(facts, groups.length, troubled), result: { ...facts, groups } };
+}
+
+function factsOf({ state, names, ...rest }: GroupOutcome) {
+  const facts = { ...rest, ...(names && { problem: `${rest.problem} ${names}` }) };
+  // `lic` 0.3.0 refuses a state that it does not know.
+  return state === 'incomplete' ? ({ ...facts, state: 'failed', isIncomplete: true } as const) : { ...facts, state };
 }
 
 function messageOf(
@@ -47,5 +54,5 @@ function messageOf(
   if (at === undefined) return 'The server in control has not synced yet.';
   const read = `The directory was read at ${at.slice(0, 19).replace('T', ' ')} UTC.`;
   if (troubled === 0) return read;
-  return `${read} ${troubled === 1 ? '1 group keeps its' : `${troubled} groups keep their`} previous members.`;
+  return `${read} ${troubled === 1 ? '1 group is' : `${troubled} groups are`} not up to date.`;
 }

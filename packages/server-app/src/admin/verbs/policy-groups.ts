@@ -1,4 +1,6 @@
 import { type DirectoryViews, type PolicyDocument, type PolicyRule, ruleText, type UserGroup } from '@lic/core';
+import { directoryGroupLines, type PolicyIssue } from '@lic/core/policy-text';
+import { unreadableText } from '../directory/group-outcome.ts';
 import { activeMembers, type GroupUpdate } from '../directory/group-update.ts';
 
 /** The groups that a policy links to a directory group, or no longer does, as lines of its preview. */
@@ -12,6 +14,18 @@ export function directoryChanges(ledger: DirectoryViews, document: PolicyDocumen
   const onlyIn = (links: typeof before, others: typeof before) =>
     [...links].filter(([name, directory]) => others.get(name) !== directory).map(textOf);
   return { added: onlyIn(after, before), removed: onlyIn(before, after) };
+}
+
+/** Warnings about the new directory groups of a policy that could be read only in part. */
+export function directoryWarnings(text: string, document: PolicyDocument, read: readonly GroupUpdate[]): PolicyIssue[] {
+  const gaps = new Map(read.flatMap(({ directory, unreadable }) => (unreadable ? [[directory, unreadable]] : [])));
+  if (gaps.size === 0) return [];
+  return [...directoryGroupLines(text)].flatMap(([name, line]) => {
+    const unreadable = gaps.get(document.directoryGroups?.[name] ?? '');
+    if (unreadable === undefined) return [];
+    const effect = unreadable.mayHideUsers ? ' Its rules, even exclusions, miss the users behind them.' : '';
+    return { line, message: `group ${name}: ${unreadableText(unreadable)}${effect}` };
+  });
 }
 
 /** Lines of `lic policy explain`: the groups through which a user is included in a feature, and why the user is in each. */
@@ -34,10 +48,13 @@ export function groupLines(
 }
 
 function groupText(user: string, { name, directory, through, onlyExcludes }: UserGroup): string {
+  if (onlyExcludes === 'otherDomain')
+    return `group ${name}: "domains" of the policy lacks the domain of ${user}, so only exclusions apply`;
   if (directory === undefined) return `group ${name}: the policy lists ${user}`;
   if (onlyExcludes === 'unread')
     return `group ${name}: the directory group "${directory}" was never read, so its exclusions apply to everybody`;
   const nested = through === undefined ? '' : `, through its nested group "${through}"`;
-  const disabled = onlyExcludes === 'disabled' ? '; the account is disabled, so only exclusions apply' : '';
+  const disabled =
+    onlyExcludes === 'disabled' ? '; the account is disabled, unreadable or unconfirmed, so only exclusions apply' : '';
   return `group ${name}: ${user} is in the directory group "${directory}"${nested}${disabled}`;
 }

@@ -8,19 +8,20 @@ import {
   policyVersionProblem,
   ruleText,
 } from '@lic/core';
-import { checkPolicy, invalidPolicy, type PolicyIssue, parsePolicy } from '@lic/core/policy-text';
+import { checkPolicy, invalidPolicy, type PolicyIssue, reviewPolicy } from '@lic/core/policy-text';
 import { LicError } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import { revisionOf } from '../audit/policy-revision.ts';
 import type { GroupUpdate } from '../directory/group-update.ts';
-import { directoryChanges, groupLines } from './policy-groups.ts';
+import { directoryChanges, directoryWarnings, groupLines } from './policy-groups.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 
 export const policyCheck: Verb<'policyCheck'> = async (context, { text }) => {
-  const { document, remarks } = read(context, text);
+  const { document, remarks, doubts } = read(context, text);
   const newGroups = await context.directory.newGroups.read({ text, document }, 'check');
   const preview = await previewOf(context, document, newGroups);
-  return outcomeOf([...summaryOf(preview, 'would be'), ...linesOf(remarks)], { ...preview, remarks });
+  const issues = { remarks, warnings: [...doubts, ...directoryWarnings(text, document, newGroups)] };
+  return outcomeOf([...summaryOf(preview, 'would be'), ...linesOf(issues)], { ...preview, ...issues });
 };
 
 export const policyApply: Verb<'policyApply'> = (context, request) =>
@@ -28,7 +29,7 @@ export const policyApply: Verb<'policyApply'> = (context, request) =>
 
 async function replacePolicy(context: VerbContext, { text, ifRevision }: Parameters<Verb<'policyApply'>>[1]) {
   const { ledger, commit } = context;
-  const { document, remarks } = read(context, text);
+  const { document, remarks, doubts } = read(context, text);
   const tooNew = policyVersionProblem(document, ledger.summary().ledgerVersion);
   if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${tooNew} Update all servers first.`);
   const assertUnchanged = () => ifRevision === undefined || assertRevision(ledger.policy()?.text, ifRevision, text);
@@ -39,8 +40,9 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
   assertUnchanged();
   await commit({ kind: 'policy', text, document });
   const message = `The policy is in force on all servers, with ${rulesText(document.rules.length)}.`;
-  const facts = { rules: document.rules.length, ...preview, revision: revisionOf(text), remarks };
-  return outcomeOf([message, ...summaryOf(preview, 'are'), ...linesOf(remarks)], facts);
+  const issues = { remarks, warnings: [...doubts, ...directoryWarnings(text, document, newGroups)] };
+  const facts = { rules: document.rules.length, ...preview, revision: revisionOf(text), ...issues };
+  return outcomeOf([message, ...summaryOf(preview, 'are'), ...linesOf(issues)], facts);
 }
 
 /** A repeated request, whose policy is in force already, overwrites nothing. */
@@ -134,20 +136,24 @@ function groupLine({ kind, name, change, joins, leaves }: GroupChange): string {
 function read(
   { ledger }: VerbContext,
   text: string,
-): { readonly document: PolicyDocument; readonly remarks: readonly PolicyIssue[] } {
-  const document = parsePolicy(text);
+): {
+  readonly document: PolicyDocument;
+  readonly remarks: readonly PolicyIssue[];
+  readonly doubts: readonly PolicyIssue[];
+} {
+  const { document, warnings: doubts } = reviewPolicy(text);
   const issues = checkPolicy(document, ledger.license()?.features ?? []);
   const errors = issues.filter(({ isRemark }) => isRemark !== true);
   if (errors.length > 0) throw invalidPolicy(errors);
-  return { document, remarks: issues.map(({ line, message }) => ({ line, message })) };
+  return { document, doubts, remarks: issues.map(({ line, message }) => ({ line, message })) };
 }
 
-/** Lists the rules that have no effect under this license. */
-function linesOf(remarks: readonly PolicyIssue[]): readonly string[] {
-  if (remarks.length === 0) return [];
+function linesOf({ remarks, warnings }: Record<'remarks' | 'warnings', readonly PolicyIssue[]>): readonly string[] {
+  const section = (title: string, issues: readonly PolicyIssue[]) =>
+    issues.length === 0 ? [] : [title, ...issues.map(({ line, message }) => `  line ${line}: ${message}`)];
   return [
-    'These rules have no effect under this license:',
-    ...remarks.map(({ line, message }) => `  line ${line}: ${message}`),
+    ...section('These rules have no effect under this license:', remarks),
+    ...section('Warning: these lines may not do what you mean:', warnings),
   ];
 }
 
