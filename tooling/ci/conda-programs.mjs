@@ -47,6 +47,17 @@ export const windowsOpenssl = condaProgram({
   directory: 'Library/bin',
 });
 
+/** The C client is also built with this OpenSSL, whose internal names could clash with its own. */
+export const staticOpenssl = condaProgram({
+  title: 'a static OpenSSL 3.6',
+  spec: 'libopenssl-static=3.6.4',
+  command: 'libssl.a',
+  directory: 'lib',
+});
+
+/** For an MPI program that uses the C client. */
+export const mpich = condaProgram({ title: 'MPICH', spec: 'mpich=5.0.2', command: 'mpiexec' });
+
 /** They share one newer JDK. Debian's Checkstyle can't parse Java 17. */
 export const javaLinters = condaProgram({
   title: 'Checkstyle and google-java-format',

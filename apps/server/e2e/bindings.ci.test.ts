@@ -1,10 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFile, writeFile } from 'node:fs/promises';
+import { copyFile, cp, readFile, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Writable } from 'node:stream';
 import { compileCpp, compileFortran, dotnet, dotnetProgram, missingFor } from '@lic/support/bindings-build';
 import { needs } from '@lic/support/built-once';
+import { installedC } from '@lic/support/c-build';
 import { products } from '@lic/support/products';
 import { inRepository } from '@lic/support/repository';
 import { runLic } from '@lic/support/run-lic';
@@ -107,6 +109,14 @@ describe('C#', { timeout }, () => {
     expect(tests).toContain(statements.replaceAll(/^(?=.)/gm, '    '));
   });
 
+  it.for(['liblic.so', 'liblic.so.0'])('finds %s beside the program', async (name, { skip }) => {
+    skip(missingFor.dotnet() !== '', missingFor.dotnet());
+    const shipped = inTemporary(`with-${name}`);
+    await cp(dirname((await dotnetProgram('Hold')).at(-1) ?? ''), shipped, { recursive: true });
+    await copyFile(`${await installedC()}/lib/liblic.so`, `${shipped}/${name}`);
+    expect((await run([...dotnet, `${shipped}/Hold.dll`, 'absent'])).stderr).toContain('UNKNOWN_FEATURE');
+  });
+
   it('passes dotnet format', async ({ skip }) => {
     skip(missingFor.dotnet() !== '', missingFor.dotnet());
     const format = [...dotnet, 'format', 'whitespace', '--folder', '--verify-no-changes'];
@@ -121,7 +131,14 @@ describe('Fortran', { timeout }, () => {
     expect(await run([readme])).toEqual({ code: 0, lines: ['solving on 6 cores'], stderr: '' });
   });
 
-  it.for(['lic.f90', 'hold.f90'])('%s is formatted as findent does it', async (name, { skip }) => {
+  it('serves OpenMP threads, with floating-point traps', async ({ skip }) => {
+    skip(missingFor.fortran() !== '', missingFor.fortran());
+    const options = ['-fopenmp', '-ffpe-trap=invalid,zero,overflow,underflow'];
+    const source = inRepository('clients/fortran/tests/openmp.f90');
+    expect(await run([await compileFortran(source, inTemporary('openmp'), options)])).toEqual(passed);
+  });
+
+  it.for(['lic.f90', 'hold.f90', 'tests/openmp.f90'])('%s is formatted as findent does it', async (name, { skip }) => {
     skip(needs('findent') !== '', needs('findent'));
     const formatted = await outputOf(['sh', '-c', `findent -i2 -k2 -Rr <${name}`], inRepository('clients/fortran'));
     expect(await readFile(inRepository(`clients/fortran/${name}`), 'utf8')).toBe(formatted);

@@ -6,13 +6,12 @@ target_link_libraries(lic PRIVATE lic_objects)
 if(WIN32)
   target_link_options(lic PRIVATE -static-libgcc)
 else()
-  # A name lookup or a destructor of OpenSSL may run after lic_close, so dlclose must leave the code in place.
-  target_link_options(lic PRIVATE LINKER:--exclude-libs,ALL LINKER:-z,nodelete LINKER:--gc-sections)
+  target_link_options(lic PRIVATE LINKER:--exclude-libs,ALL LINKER:-Bsymbolic-functions LINKER:--gc-sections)
   # Structs carry their size, so the ABI only ever grows.
   set_target_properties(lic PROPERTIES VERSION ${PROJECT_VERSION} SOVERSION 0)
 endif()
 
-# An archive has no hidden symbols. So everything is linked into one object, and its other symbols are made local.
+# Hidden symbols of an archive can still clash. So everything is linked into one object, whose other symbols are local.
 set(whole "${CMAKE_CURRENT_BINARY_DIR}/lic${CMAKE_C_OUTPUT_EXTENSION}")
 if(LIC_BUNDLE_OPENSSL)
   set(bundled "${OPENSSL_SSL_LIBRARY}" "${OPENSSL_CRYPTO_LIBRARY}")
@@ -23,12 +22,23 @@ if(WIN32)
 else()
   # -d turns OpenSSL's common symbols into definitions, which can be local.
   set(link_options -d)
+  # A hidden reference hides the definition too. So a plug-in neither exports the functions nor calls those of its host.
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS include/lic.h)
+  file(READ include/lic.h header)
+  string(REGEX MATCHALL "\nLIC_API [^(]+" references "${header}")
+  list(TRANSFORM references REPLACE ".*[ *](lic_[a-z_]+)$" "__asm__(\".hidden \\1\")")
+  file(GENERATE OUTPUT hidden.c CONTENT "${references};\n")
+  add_library(lic_hidden OBJECT "${CMAKE_CURRENT_BINARY_DIR}/hidden.c")
+  set(hidden_target lic_hidden)
+  set(hidden "$<TARGET_OBJECTS:lic_hidden>")
+  # The same for the inline functions of lic.hpp, which a host may export too.
+  set(static_link_options -Wl,-Bsymbolic-functions)
 endif()
 add_custom_command(
   OUTPUT "${whole}"
-  COMMAND "${CMAKE_LINKER}" -r ${link_options} -o "${whole}" "$<TARGET_OBJECTS:lic_objects>" ${bundled}
+  COMMAND "${CMAKE_LINKER}" -r ${link_options} -o "${whole}" "$<TARGET_OBJECTS:lic_objects>" ${hidden} ${bundled}
   COMMAND "${CMAKE_OBJCOPY}" --wildcard --keep-global-symbol=lic_* ${localize} "${whole}"
-  DEPENDS lic_objects "$<TARGET_OBJECTS:lic_objects>"
+  DEPENDS lic_objects "$<TARGET_OBJECTS:lic_objects>" ${hidden_target} ${hidden}
   COMMAND_EXPAND_LISTS VERBATIM)
 add_library(lic_static STATIC "${whole}")
 set_target_properties(lic_static PROPERTIES OUTPUT_NAME lic EXPORT_NAME static LINKER_LANGUAGE C)
@@ -36,6 +46,7 @@ if(NOT LIC_BUNDLE_OPENSSL)
   target_link_libraries(lic_static INTERFACE OpenSSL::SSL OpenSSL::Crypto)
 endif()
 target_link_libraries(lic_static INTERFACE ${system_libraries})
+target_link_options(lic_static INTERFACE ${static_link_options})
 
 foreach(library lic lic_static)
   target_include_directories(${library} INTERFACE $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>

@@ -3,6 +3,7 @@
  * The lic client for C: takes floating seats from license servers, and keeps them while a server fails.
  *
  * - **Threads.** Any thread may call any function. A handle must not be used after, or during, the call that frees it.
+ *   pthread_cancel() takes effect only after a call has returned: end a wait with lic_cancel().
  * - **Text** is UTF-8 and ends with a zero byte, on Windows too. The library copies the text that it keeps.
  * - **Structs** begin with their `size`, so that later versions can add members. Set `size` to the `sizeof` of the
  *   struct, and every byte that you don't use to zero, which selects the default.
@@ -31,7 +32,7 @@
 extern "C" {
 #endif
 
-/** A session at the license servers, with one background thread. One client is enough for a process. */
+/** A session at the license servers, with a background thread. One client is enough for a process. */
 typedef struct lic_client lic_client;
 /** One or more seats of a feature, granted by the servers or taken from a borrow. */
 typedef struct lic_seat lic_seat;
@@ -105,7 +106,7 @@ typedef struct lic_options {
   const char *revoked_licenses;
   /** The identity keys of servers that the product refuses, one on each line. */
   const char *revoked_server_keys;
-  /** How long a call looks for a server in control. Default: 10 000. */
+  /** How long a call looks for a server in control; three times as long if one is busy. Default: 10 000. */
   int32_t timeout_ms;
   /** Nonzero: the client needs no servers and never connects, so it serves only borrowed seats. */
   int32_t offline;
@@ -137,9 +138,10 @@ typedef struct lic_request {
   /** Called in the calling thread when the checkout enters the queue. Positions count from 1. */
   void (*on_queued)(void *context, int32_t position);
   /**
-   * Called when the seat is lost, is held again, or ends other than by lic_checkin() or lic_close(). It runs in the
-   * client's thread, which sends no heartbeat meanwhile, so return soon. It may read seats, check them in and cancel
-   * calls, but must not close the client. Calls that need a server fail there with `INVALID_ARGUMENT`.
+   * Called when the seat is lost, is held again, or ends other than by lic_checkin() or lic_close(). The callbacks
+   * of a client run one after the other in a thread of their own, so a slow one delays the others, but no heartbeat. It
+   * may read seats, check them in, cancel calls and close the client. Calls that need a server fail there with
+   * `INVALID_ARGUMENT`. It must return, or end the process. The servers learn of an end only after it has returned.
    */
   void (*on_change)(void *context, lic_seat *seat, lic_state state);
   /** The first argument of both callbacks. */
@@ -176,6 +178,8 @@ LIC_API lic_status lic_open(const lic_options *options, lic_client **client, lic
 /**
  * Gives all seats back, ends the pending calls of other threads with `CLOSED`, and frees the client. It waits at most
  * 2 s for the servers. Seats end, but their handles stay valid until lic_checkin(). NULL is ignored.
+ *
+ * @warning It then waits for a running `on_change`, so it deadlocks under a lock that `on_change` takes.
  */
 LIC_API void lic_close(lic_client *client);
 
@@ -197,10 +201,21 @@ LIC_API lic_status lic_checkout_all(lic_client *client, const lic_request *reque
 
 /**
  * Gives the seats back and frees the handle, whatever its state is. It waits at most 2 s for the servers, and then
- * continues in the background. Afterwards `on_change` is not running for the seat, unless it is the caller. A borrow
- * is not returned. NULL is ignored.
+ * continues in the background. While the servers stay silent, further checkins and lic_close() share those 2 s.
+ * Afterwards `on_change` is not running for the seat, unless it is the caller. A borrow is not returned. NULL is
+ * ignored.
+ *
+ * @warning It waits for a running `on_change`, so it deadlocks under a lock that `on_change` takes. Use
+ * lic_checkin_nowait() there.
  */
 LIC_API void lic_checkin(lic_seat *seat);
+
+/**
+ * Like lic_checkin(), but it waits neither for the servers nor for `on_change`. One call of `on_change` may still be
+ * running or about to run, and may use the handle until it returns. After that, `on_freed` gets the request's
+ * `context`, unless it is NULL: in the thread of the callbacks, or before this function returns.
+ */
+LIC_API void lic_checkin_nowait(lic_seat *seat, void (*on_freed)(void *context));
 
 /** Nonzero if the seats are certainly yours now. It reads two clocks and takes no lock, so ask as often as you like. */
 LIC_API int lic_holds(const lic_seat *seat);
@@ -236,7 +251,15 @@ LIC_API int lic_seat_in_grace(const lic_seat *seat);
 LIC_API int lic_seat_overdraft(const lic_seat *seat);
 /** When the borrow expires; 0 if the seat is not borrowed. */
 LIC_API int64_t lic_seat_borrowed_until_ms(const lic_seat *seat);
+/**
+ * For a seat from lic_borrow(): how far this machine's clock is ahead of the servers', negative if it is behind. It is
+ * 0 for up to ten minutes. Otherwise show it to the user, with lic_seat_borrow_left_ms().
+ */
+LIC_API int64_t lic_seat_clock_ahead_ms(const lic_seat *seat);
 /** @} */
+
+/** How much longer the borrow works on this machine; 0 if the seat is not borrowed, or has ended. */
+LIC_API int64_t lic_seat_borrow_left_ms(const lic_seat *seat);
 
 /**
  * Why the seat has ended, or NULL if it has not: `checkedIn`, `reclaimed`, `disconnected`, `revoked`, `removed`,
@@ -259,6 +282,9 @@ LIC_API lic_status lic_consume(lic_client *client, const lic_request *request, l
  * Borrows seats for use without a server, and saves the borrow in `borrow_file`. A crash costs no second seat: the
  * next lic_borrow() or lic_return_borrow() with that file first returns whatever may have been lent.
  *
+ * It takes no seat if the file is damaged (`BORROW_INVALID`), or if this machine's clock is ahead of the servers' by
+ * more than ten minutes and more than a tenth of the borrow (`CLOCK_AHEAD`).
+ *
  * It reads `feature`, `version`, `released_at`, `display`, `count`, `fail_fast`, `canceller`, `borrow_file`, and one
  * of `borrow_ms` and `borrow_until_ms`. Unless `seat` is NULL, it then opens the borrow as lic_open_borrow() does.
  */
@@ -268,7 +294,8 @@ LIC_API lic_status lic_borrow(lic_client *client, const lic_request *request, li
  * Verifies the borrow in `borrow_file` without a server, and holds all its seats until it expires (`expired`) or is
  * returned (`checkedIn`). Free the seat with lic_checkin().
  *
- * It also reads `on_change` and `context`, and checks `feature`, `version` and `released_at` if they are set.
+ * It also reads `on_change` and `context`, and checks `feature`, `version` and `released_at` if they are set. Set
+ * `feature`: otherwise a borrow of any feature opens. It works on a full or read-only disk too.
  */
 LIC_API lic_status lic_open_borrow(lic_client *client, const lic_request *request, lic_seat **seat, lic_error *error);
 

@@ -10,6 +10,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <exception>
 #include <functional>
 #include <limits>
 #include <memory>
@@ -74,10 +75,12 @@ struct Request {
   bool fail_fast = false;
   /** It must outlive the call. */
   const Canceller *canceller = nullptr;
-  /** Called in the calling thread, with the position in the queue. It must not throw. */
+  /** Called in the calling thread, with the position in the queue. */
   std::function<void(int32_t)> on_queued{};
-  /** Called in the client's thread, and never after the seat's checkin. It must return soon, and must not throw. */
+  /** Called in the client's thread for callbacks, and never after Seat::checkin() or the seat's destructor. */
   std::function<void(const Change &)> on_change{};
+  /** Gets an exception that has left either callback, in the same thread. Default: it is dropped. It must not throw. */
+  std::function<void(std::exception_ptr)> on_exception{};
 };
 
 /** The result of Client::consume(). */
@@ -124,21 +127,42 @@ struct Callbacks : std::enable_shared_from_this<Callbacks> {
     auto callbacks = std::make_shared<Callbacks>();
     callbacks->on_queued = request.on_queued;
     callbacks->on_change = request.on_change;
+    callbacks->on_exception = request.on_exception;
     return callbacks;
   }
 
   static void queued(void *context, int32_t position) noexcept {
-    static_cast<Callbacks *>(context)->on_queued(position);
+    const auto *self = static_cast<Callbacks *>(context);
+    guard(*self, [&] { self->on_queued(position); });
   }
 
   static void changed(void *context, lic_seat *seat, lic_state state) noexcept {
     // The callback may destroy its own seat.
     const auto self = static_cast<Callbacks *>(context)->weak_from_this().lock();
-    self->on_change({state, text(lic_seat_end_reason(seat)), text(lic_seat_end_note(seat))});
+    guard(*self, [&] { self->on_change({state, text(lic_seat_end_reason(seat)), text(lic_seat_end_note(seat))}); });
+  }
+
+  static void freed(void *context) noexcept {
+    const auto last = std::move(static_cast<Callbacks *>(context)->until_freed);
+  }
+
+  /** No exception may pass through the C library. */
+  template <typename Call>
+  static void guard(const Callbacks &callbacks, Call call) noexcept {
+    try {
+      call();
+    } catch (...) {
+      if (callbacks.on_exception) {
+        callbacks.on_exception(std::current_exception());
+      }
+    }
   }
 
   std::function<void(int32_t)> on_queued;
   std::function<void(const Change &)> on_change;
+  std::function<void(std::exception_ptr)> on_exception;
+  /** Keeps this object alive after a checkin that has not waited. */
+  std::shared_ptr<Callbacks> until_freed;
 };
 
 /** Checks a seat in, and only then lets go of its callbacks. */
@@ -147,6 +171,10 @@ class Checkin {
   Checkin() = default;
   explicit Checkin(std::shared_ptr<Callbacks> callbacks) : callbacks_(std::move(callbacks)) {}
   void operator()(lic_seat *seat) const noexcept { lic_checkin(seat); }
+  void without_waiting(lic_seat *seat) const noexcept {
+    callbacks_->until_freed = callbacks_;
+    lic_checkin_nowait(seat, Callbacks::freed);
+  }
 
  private:
   std::shared_ptr<Callbacks> callbacks_;
@@ -168,8 +196,17 @@ class Seat {
       lic_seat_active(seat_.get());
     }
   }
-  /** Gives the seats back now, and leaves this object empty. */
+  /**
+   * Gives the seats back now, and leaves this object empty. Like the destructor it waits for a running `on_change`, so
+   * it deadlocks under a lock that `on_change` takes.
+   */
   void checkin() noexcept { seat_.reset(); }
+  /** The same without waiting for the servers or for `on_change`, which may run once more. */
+  void checkin_nowait() noexcept {
+    if (seat_) {
+      seat_.get_deleter().without_waiting(seat_.release());
+    }
+  }
 
   [[nodiscard]] int32_t count() const noexcept { return read(lic_seat_count); }
   [[nodiscard]] std::string id() const { return detail::text(read(lic_seat_id)); }
@@ -180,6 +217,14 @@ class Seat {
   [[nodiscard]] std::string vendor_data() const { return detail::text(read(lic_seat_vendor_data)); }
   [[nodiscard]] std::optional<Time> expires_at() const { return detail::time(read(lic_seat_expires_at_ms)); }
   [[nodiscard]] std::optional<Time> borrowed_until() const { return detail::time(read(lic_seat_borrowed_until_ms)); }
+  /** How much longer the borrow works on this machine. */
+  [[nodiscard]] std::chrono::milliseconds borrow_left() const noexcept {
+    return std::chrono::milliseconds(read(lic_seat_borrow_left_ms));
+  }
+  /** After Client::borrow(): how far this machine's clock is ahead of the servers'. Zero for up to ten minutes. */
+  [[nodiscard]] std::chrono::milliseconds clock_ahead() const noexcept {
+    return std::chrono::milliseconds(read(lic_seat_clock_ahead_ms));
+  }
   [[nodiscard]] bool in_grace() const noexcept { return read(lic_seat_in_grace) != 0; }
   [[nodiscard]] bool overdraft() const noexcept { return read(lic_seat_overdraft) != 0; }
   [[nodiscard]] std::string end_reason() const { return detail::text(read(lic_seat_end_reason)); }

@@ -3,8 +3,9 @@
 #include <string.h>
 
 #include "check.h"
+#include "frames.h"
 
-enum { HEADER_BYTES = 5, STEPS_MAX = 100 };
+enum { STEPS_MAX = 100 };
 
 static const char files[] =
     "[{\"id\":\"L1\",\"licensee\":\"Contoso\",\"servers\":[{\"key\":\"server\"}],\"features\":["
@@ -22,7 +23,7 @@ struct scene *scene_new(void) {
   CHECK(entitlements_read(&license->entitlements, &license->files));
   scene->trust.licenses = license;
   engine_init(&scene->engine, &scene->trust, &identity, &addresses);
-  scene->engine.clock.now = (struct instant){.monotonic_ms = 1e6, .wall_ms = 1.8e12};
+  scene->engine.clock.now = (struct instant){.monotonic_ms = 1000000, .wall_ms = 1800000000000};
   return scene;
 }
 
@@ -39,11 +40,8 @@ struct link *scene_link(struct scene *scene) {
 
 static void read_outbox(struct scene *scene, struct buffer *outbox) {
   while (outbox->length > 0) {
-    size_t length = 0;
-    for (size_t i = 0; i < 4; i++) length = length << 8U | (unsigned char)outbox->bytes[i];
-    buffer_add(&scene->sent, outbox->bytes + HEADER_BYTES, length);
+    frame_take(outbox, &scene->sent);
     buffer_add_char(&scene->sent, '\n');
-    buffer_drop(outbox, HEADER_BYTES + length);
   }
 }
 
@@ -53,7 +51,7 @@ static void act(struct scene *scene, struct link *link) {
   if (link->stage == LINK_CLOSING) link_closed(link);
   if (link->stage != LINK_DIALING || !address_equal(&link->address, &scene_link(scene)->address)) return;
   link->stage = LINK_TRUSTED;
-  link->stage_until_ms = INFINITY;
+  link->stage_until_ms = NEVER_MS;
   link->view = (struct server_view){.key = "server",
                                     .license = scene->trust.licenses,
                                     .repeat_after_ms = 250,
@@ -74,7 +72,7 @@ void scene_step(struct scene *scene) {
   } while (engine->clock.wake_at_ms <= engine->clock.now.monotonic_ms);
 }
 
-void scene_pass(struct scene *scene, double ms) {
+void scene_pass(struct scene *scene, int64_t ms) {
   scene->engine.clock.now.monotonic_ms += ms;
   scene->engine.clock.now.wall_ms += ms;
   scene_step(scene);
@@ -82,11 +80,8 @@ void scene_pass(struct scene *scene, double ms) {
 
 void scene_receive(struct scene *scene, const char *message, size_t length) {
   struct link *link = scene_link(scene);
-  unsigned char header[HEADER_BYTES] = {[4] = 1};
-  for (unsigned i = 0; i < 4; i++) header[i] = (unsigned char)(length >> (24 - 8 * i));
   if (link->stage == LINK_TRUSTED) {
-    buffer_add(&link->inbox, header, sizeof header);
-    buffer_add(&link->inbox, message, length);
+    frame_add(&link->inbox, message, length);
     engine_link_received(&scene->engine, link);
   }
   scene_step(scene);
@@ -99,7 +94,7 @@ void scene_say(struct scene *scene, const char *message) {
   buffer_free(&text);
 }
 
-struct call *scene_call(struct scene *scene, enum call_kind kind, const char *feature, double wait_ms) {
+struct call *scene_call(struct scene *scene, enum call_kind kind, const char *feature, int64_t wait_ms) {
   struct call *call = call_new(kind, 1);
   CHECK(call != NULL);
   call->items[0].wanted = (struct wanted){.count = 1, .count_min = 1, .display = ":0"};

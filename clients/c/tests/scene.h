@@ -20,7 +20,7 @@ void scene_free(struct scene *scene);
 void scene_step(struct scene *scene);
 
 /** Advances both clocks, and runs a step. */
-void scene_pass(struct scene *scene, double ms);
+void scene_pass(struct scene *scene, int64_t ms);
 
 /** Delivers one message of the server, and runs a step. */
 void scene_receive(struct scene *scene, const char *message, size_t length);
@@ -29,7 +29,7 @@ void scene_receive(struct scene *scene, const char *message, size_t length);
 void scene_say(struct scene *scene, const char *message);
 
 /** Begins a call for one seat or unit, which keeps its caller, and runs a step. */
-struct call *scene_call(struct scene *scene, enum call_kind kind, const char *feature, double wait_ms);
+struct call *scene_call(struct scene *scene, enum call_kind kind, const char *feature, int64_t wait_ms);
 
 struct link *scene_link(struct scene *scene);
 

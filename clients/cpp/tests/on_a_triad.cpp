@@ -5,6 +5,7 @@
 #include <future>
 #include <iostream>
 #include <lic.hpp>
+#include <mutex>
 #include <stdexcept>
 #include <string>
 #include <type_traits>
@@ -85,6 +86,30 @@ void reports_a_revocation(lic::Client &client) {
   expect(!seat.holds() && seat.end_reason() == "revoked", "the seat has ended");
 }
 
+void survives_a_callback_that_blocks_and_throws(const lic::Options &options) {
+  std::mutex mutex;
+  std::promise<void> called;
+  std::exception_ptr thrown;
+  {
+    lic::Client client(options);
+    const std::lock_guard<std::mutex> lock(mutex);
+    lic::Request request{"compare"};
+    request.on_change = [&](const lic::Change & /*change*/) {
+      called.set_value();
+      const std::lock_guard<std::mutex> same_lock(mutex);
+      throw std::runtime_error("a bug in the product");
+    };
+    request.on_exception = [&thrown](std::exception_ptr exception) { thrown = std::move(exception); };
+    lic::Seat seat = client.checkout(request);
+    std::cout << "revoke " << seat.id() << '\n' << std::flush;
+    called.get_future().wait();
+    expect(code_of([&] { return client.checkout(request); }) == "NO_SEATS", "the seat is taken during its callback");
+    seat.checkin_nowait();
+    expect(client.checkout(request).holds(), "the seat is free after its checkin");
+  }
+  expect(thrown != nullptr, "the exception is passed on");
+}
+
 void borrows(lic::Client &client, lic::Options options, const std::string &file) {
   lic::Request request{"many", 2};
   request.borrow_file = file;
@@ -93,6 +118,7 @@ void borrows(lic::Client &client, lic::Options options, const std::string &file)
   lic::Client offline(options);
   const lic::Seat seat = offline.open_borrow(request);
   expect(seat.holds() && seat.count() == 2 && seat.borrowed_until().has_value(), "the borrow works offline");
+  expect(seat.borrow_left() > std::chrono::minutes(30) && seat.clock_ahead().count() == 0, "the time left");
   client.return_borrow(file);
 }
 
@@ -109,6 +135,7 @@ int main(int argc, char **argv) try {
   reads_what_was_granted(client);
   cancels_a_wait(client);
   reports_a_revocation(client);
+  survives_a_callback_that_blocks_and_throws(options);
   borrows(client, options, argv[2]);
   std::cout << "passed\n";
   return 0;

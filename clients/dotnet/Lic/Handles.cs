@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -40,10 +41,23 @@ internal sealed class SeatHandle : SafeHandleZeroOrMinusOneIsInvalid
         this.context = GCHandle.FromIntPtr(context);
     }
 
-    protected override bool ReleaseHandle()
+    /// <summary>Whether the checkin waits. That of a finalizer must not: it would hold up all others.</summary>
+    public bool Waits { get; set; }
+
+    protected override unsafe bool ReleaseHandle()
     {
-        Native.lic_checkin(handle);
-        context.Free();
+        if (Waits)
+        {
+            Native.lic_checkin(handle);
+            context.Free();
+        }
+        else
+        {
+            Native.lic_checkin_nowait(handle, &Freed);
+        }
         return true;
     }
+
+    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
+    private static void Freed(nint context) => GCHandle.FromIntPtr(context).Free();
 }

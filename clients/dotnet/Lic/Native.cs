@@ -1,7 +1,9 @@
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Loader;
 
-[assembly: DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+[assembly: DefaultDllImportSearchPaths(Lic.Native.SearchPath)]
 [assembly: DisableRuntimeMarshalling]
 
 namespace Lic;
@@ -9,7 +11,25 @@ namespace Lic;
 /// <summary>The structs and functions of lic.h, which documents them.</summary>
 internal static unsafe partial class Native
 {
+    internal const DllImportSearchPath SearchPath =
+        DllImportSearchPath.AssemblyDirectory | DllImportSearchPath.SafeDirectories;
+
     private const string Library = "lic";
+
+    static Native()
+    {
+        if (AssemblyLoadContext.GetLoadContext(typeof(Native).Assembly) is { } context)
+        {
+            context.ResolvingUnmanagedDll += LoadByBuiltName;
+        }
+    }
+
+    /// <summary>The runtime looks for lic.dll and liblic.so, but a vendor may ship the names of the C build.</summary>
+    private static nint LoadByBuiltName(Assembly assembly, string name)
+    {
+        var file = OperatingSystem.IsWindows() ? "liblic.dll" : "liblic.so.0";
+        return name == Library && NativeLibrary.TryLoad(file, assembly, SearchPath, out var library) ? library : 0;
+    }
 
     internal struct Error
     {
@@ -85,6 +105,9 @@ internal static unsafe partial class Native
     internal static partial void lic_checkin(nint seat);
 
     [LibraryImport(Library)]
+    internal static partial void lic_checkin_nowait(nint seat, delegate* unmanaged[Cdecl]<nint, void> onFreed);
+
+    [LibraryImport(Library)]
     internal static partial SeatState lic_seat_state(SeatHandle seat);
 
     [LibraryImport(Library)]
@@ -124,6 +147,12 @@ internal static unsafe partial class Native
 
     [LibraryImport(Library)]
     internal static partial long lic_seat_borrowed_until_ms(nint seat);
+
+    [LibraryImport(Library)]
+    internal static partial long lic_seat_borrow_left_ms(nint seat);
+
+    [LibraryImport(Library)]
+    internal static partial long lic_seat_clock_ahead_ms(nint seat);
 
     [LibraryImport(Library)]
     internal static partial nint lic_seat_end_reason(nint seat);

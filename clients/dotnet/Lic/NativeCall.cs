@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -47,7 +48,7 @@ internal sealed unsafe class NativeCall : IDisposable
             ShareKey = Text(request.ShareKey),
             Canceller = canceller.DangerousGetHandle(),
             OnQueued = &Queued,
-            OnChange = &Changed,
+            OnChange = request.OnChange is null ? null : &Changed,
             Context = contexts[^1],
             BorrowFile = Text(request.BorrowFile),
         };
@@ -80,12 +81,25 @@ internal sealed unsafe class NativeCall : IDisposable
 
     private static SeatRequest RequestAt(nint context) => (SeatRequest)GCHandle.FromIntPtr(context).Target!;
 
+    /// <summary>An exception that reached the C library would end the program.</summary>
+    private static void Invoke<T>(Action<T>? callback, T argument)
+    {
+        try
+        {
+            callback?.Invoke(argument);
+        }
+        catch (Exception exception)
+        {
+            Trace.TraceError($"A callback of the license client has failed: {exception}");
+        }
+    }
+
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static void Queued(nint context, int position) => RequestAt(context).OnQueued?.Invoke(position);
+    private static void Queued(nint context, int position) => Invoke(RequestAt(context).OnQueued, position);
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static void Changed(nint context, nint seat, SeatState state) =>
-        RequestAt(context).OnChange?.Invoke(new SeatChange(
+        Invoke(RequestAt(context).OnChange, new SeatChange(
             state,
             Marshal.PtrToStringUTF8(Native.lic_seat_end_reason(seat)),
             Marshal.PtrToStringUTF8(Native.lic_seat_end_note(seat))));

@@ -38,6 +38,8 @@ public sealed class Seat : IDisposable
         VendorData = Marshal.PtrToStringUTF8(Native.lic_seat_vendor_data(seat));
         ExpiresAt = Native.TimeOf(Native.lic_seat_expires_at_ms(seat));
         BorrowedUntil = Native.TimeOf(Native.lic_seat_borrowed_until_ms(seat));
+        BorrowLeft = TimeSpan.FromMilliseconds(Native.lic_seat_borrow_left_ms(seat));
+        ClockAhead = TimeSpan.FromMilliseconds(Native.lic_seat_clock_ahead_ms(seat));
         InGrace = Native.lic_seat_in_grace(seat) != 0;
         IsOverdraft = Native.lic_seat_overdraft(seat) != 0;
     }
@@ -72,6 +74,15 @@ public sealed class Seat : IDisposable
     /// <summary>When the borrow expires; null if the seats are not borrowed.</summary>
     public DateTimeOffset? BorrowedUntil { get; }
 
+    /// <summary>How long the borrow had left on this machine when it was opened.</summary>
+    public TimeSpan BorrowLeft { get; }
+
+    /// <summary>
+    /// After <see cref="LicenseClient.Borrow"/>: how far this machine's clock is ahead of the servers'. It is zero for
+    /// up to ten minutes. Otherwise show it to the user, with <see cref="BorrowLeft"/>.
+    /// </summary>
+    public TimeSpan ClockAhead { get; }
+
     /// <summary>The license has expired and is in its grace period: tell the user to renew it.</summary>
     public bool InGrace { get; }
 
@@ -100,6 +111,16 @@ public sealed class Seat : IDisposable
     /// <summary>Reports activity of the user. From the first call on, the policy may end the seat as idle.</summary>
     public void ReportActivity() => Native.lic_seat_active(handle);
 
-    /// <summary>Gives the seats back, and waits at most 2 s for the servers. A borrow is not returned.</summary>
-    public void Dispose() => handle.Dispose();
+    /// <summary>
+    /// Gives the seats back, and waits at most 2 s for the servers. A borrow is not returned. It also waits for a
+    /// running <see cref="SeatRequest.OnChange"/>, so it deadlocks under a lock that the callback takes.
+    /// </summary>
+    public void Dispose()
+    {
+        handle.Waits = true;
+        handle.Dispose();
+    }
+
+    /// <summary>Like <see cref="Dispose"/>, but it waits for nothing, so the callback may run once more.</summary>
+    public void CheckinNoWait() => handle.Dispose();
 }

@@ -29,12 +29,12 @@ public sealed record SeatRequest(string Feature, int Count = 1)
     /// <summary>The file that keeps a borrow. A checkout falls back on it if no server answers.</summary>
     public string? BorrowFile { get; init; }
 
-    /// <summary>Called with the position when the checkout enters the queue. It must not throw.</summary>
+    /// <summary>Called with the position when the checkout enters the queue.</summary>
     public Action<int>? OnQueued { get; init; }
 
     /// <summary>
-    /// Called when the seat is lost, is held again, or is ended by the servers. It runs in the client's thread, so it
-    /// must return soon, and must neither throw nor dispose of the client.
+    /// Called when the seat is lost, is held again, or is ended by the servers. The callbacks of a client run one
+    /// after the other in a thread of their own. An exception is written to <see cref="System.Diagnostics.Trace"/>.
     /// </summary>
     public Action<SeatChange>? OnChange { get; init; }
 }

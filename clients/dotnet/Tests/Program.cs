@@ -12,6 +12,7 @@ FreesSeatsOnDisposal();
 FreesForgottenSeats();
 ReadsWhatWasGranted();
 CancelsWaits();
+SurvivesACallbackThatBlocksAndThrows();
 ReportsARevocation();
 Borrows(args[1]);
 Console.Out.Write("passed\n");
@@ -78,6 +79,28 @@ void CancelsWaits()
     Expect(Thrown<LicenseException>(() => pending.GetAwaiter().GetResult()).Kind == LicenseErrorKind.Cancelled);
 }
 
+void SurvivesACallbackThatBlocksAndThrows()
+{
+    var gate = new object();
+    var called = new TaskCompletionSource();
+    void OnChange(SeatChange change)
+    {
+        called.SetResult();
+        lock (gate)
+        {
+            throw new InvalidOperationException(change.Reason);
+        }
+    }
+    lock (gate)
+    {
+        using var seat = client.Checkout(one with { OnChange = OnChange });
+        Console.WriteLine($"revoke {seat.Id}");
+        called.Task.Wait();
+        seat.CheckinNoWait();
+        using var next = client.Checkout(one);
+    }
+}
+
 void ReportsARevocation()
 {
     var changed = new TaskCompletionSource<SeatChange>();
@@ -94,6 +117,7 @@ void Borrows(string file)
     using var offline = new LicenseClient(options with { Offline = true });
     using var seat = offline.OpenBorrow(request);
     Expect(seat is { Holds: true, Count: 2, BorrowedUntil: not null });
+    Expect(seat is { BorrowLeft.TotalMinutes: > 30, ClockAhead.Ticks: 0 });
     client.ReturnBorrow(file);
     Expect(!File.Exists(file));
 }

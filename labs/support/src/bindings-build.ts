@@ -29,10 +29,24 @@ export async function compileCpp(source: string, program: string, options: reado
 }
 
 /** Compiles a Fortran file with the module `lic`, and resolves to `program`. */
-export async function compileFortran(source: string, program: string): Promise<string> {
+export async function compileFortran(
+  source: string,
+  program: string,
+  options: readonly string[] = [],
+): Promise<string> {
   const warnings = ['-Wall', '-Wextra', '-Wimplicit-interface', '-pedantic', '-Werror', '-fcheck=all'];
   const sources = [inRepository('clients/fortran/lic.f90'), source];
-  const command = ['gfortran', '-std=f2018', '-O1', ...warnings, ...sources, ...(await linkedWithC()), '-o', program];
+  const command = [
+    'gfortran',
+    '-std=f2018',
+    '-O1',
+    ...warnings,
+    ...options,
+    ...sources,
+    ...(await linkedWithC()),
+    '-o',
+    program,
+  ];
   await outputOf(command, dirname(program));
   return program;
 }

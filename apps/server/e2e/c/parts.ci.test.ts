@@ -8,7 +8,7 @@ import { outputOf } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { sanitizedBuild, titled } from './builds.ts';
+import { germanLocale, missingLocales, sanitizedBuild, titled } from './builds.ts';
 
 const vectors = {
   coverage: inRepository('packages/core/vectors/coverage.json'),
@@ -54,7 +54,7 @@ function seeds(): readonly string[] {
   ];
 }
 
-const missingClang = missingForC('clang');
+const missingClang = missingForC('clang') || missingLocales();
 
 describe.skipIf(missingClang !== '')(
   titled('under AddressSanitizer and UndefinedBehaviorSanitizer', missingClang),
@@ -73,14 +73,21 @@ describe.skipIf(missingClang !== '')(
       expect(await unit(group, path)).toBe('');
     });
 
-    it('the C client writes the canonical form that servers sign', async () => {
+    it.for(['sessions', 'borrows'])('the C client plays the shared scenarios of %s', async (name) => {
+      await using directory = await TemporaryDirectory.make();
+      const file = inRepository(`packages/protocol/scenarios/${name}.json`);
+      expect(await outputOf([join(programs, 'scenarios'), file, '3'], directory.path)).toBe('');
+    });
+
+    it('the C client writes the canonical form that servers sign, also with a decimal comma', async () => {
       await using directory = await TemporaryDirectory.make();
       const random = fc.sample(fc.jsonValue({ stringUnit: 'binary' }), { seed: 1, numRuns: 300 });
       const powers = Array.from({ length: 2_098 }, (_, index) => 2 ** (index - 1_074));
       const values = [...random, ...powers, 1e21, 1e-7, 1e-6, { '\ufb33': 1, '😀': 2, '\0': 3, '': 4, '\u0001': 5 }];
       const cases = values.map((value) => ({ text: JSON.stringify(value, null, 1), canonical: canonicalize(value) }));
       writeFileSync(directory.at('cases'), JSON.stringify(cases));
-      expect(await unit('canonical', directory.at('cases'))).toBe('');
+      const command = [join(programs, 'unit'), 'canonical', directory.at('cases')];
+      expect(await outputOf(['env', ...(await germanLocale()), ...command])).toBe('');
     });
 
     it("the C client's parsers and session withstand a fuzzer", { timeout: 300_000 }, async () => {
@@ -107,9 +114,13 @@ describe.skipIf(missingLinters !== '')(titled('the sources of the C client', mis
 
   it('pass clang-tidy', { timeout: 600_000 }, async () => {
     // The files for Windows get the warnings of mingw-w64 instead.
-    const forLinux = await files('*.c', ':!*windows.c');
+    const forLinux = await files('*.c', ':!*windows.c', ':!tests/host');
+    const hosts = await files('tests/host/*.c', ':!*mpi.c');
     const flags = ['-std=c11', '-D_DEFAULT_SOURCE', '-DLIC_BUNDLE_OPENSSL', '-Iinclude', '-Isrc', '-Itests'];
     expect(await outputOf(['nice', 'clang-tidy', '--quiet', ...forLinux, '--', ...flags], cSources)).toBe('');
+    expect(await outputOf(['nice', 'clang-tidy', '--quiet', ...hosts, '--', '-D_GNU_SOURCE', ...flags], cSources)).toBe(
+      '',
+    );
   });
 });
 
@@ -132,15 +143,17 @@ describe.skipIf(missingTools !== '')(titled('the libraries of the C client', mis
     },
   );
 
-  it('have no global variables', async () => {
-    const sizes = (await run(`size -A ${objects}`)).match(/(?<=^\.(?:t?data|t?bss)(?!\.rel\.ro)\S* +)\d+/gm);
+  it('have no global variables but those for forks', async () => {
+    const sizes = (await run(`size -A $(ls ${objects} | grep -v forks_posix)`)).match(
+      /(?<=^\.(?:t?data|t?bss)(?!\.rel\.ro)\S* +)\d+/gm,
+    );
     expect(new Set(sizes)).toEqual(new Set(['0']));
   });
 
   it('call nothing that exits, prints or handles signals', async () => {
     const called = (await run(`nm --undefined-only ${objects}`)).match(/(?<= U )\S+/g);
     expect(called).toContain('pthread_create');
-    const forbidden = /^_*(at)?exit$|abort|assert|^(__)?v?f?printf|puts|perror|^std(out|err)$|^sig(nal|action)$|atfork/;
+    const forbidden = /^_*(at)?exit$|abort|assert|^(__)?v?f?printf|puts|perror|^std(out|err)$|^sig(nal|action)$/;
     expect(called?.filter((name) => forbidden.test(name))).toEqual([]);
   });
 

@@ -9,12 +9,23 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Wine, windowsPath } from '../windows/wine.ts';
-import { missingForWindows, sanitizedBuild, threadsBuild, titled, windowsBuild, windowsOpenssl } from './builds.ts';
+import {
+  germanLocale,
+  missingForWindows,
+  missingLocales,
+  sanitizedBuild,
+  threadsBuild,
+  titled,
+  windowsBuild,
+  windowsOpenssl,
+} from './builds.ts';
 
 const features = [
   { name: 'solve', count: 5 },
   { name: 'one', count: 1, leaseSeconds: 86_400 },
   { name: 'many', count: 100, borrow: { longestSeconds: 86_400, countMax: 100 } },
+  { name: 'plenty', count: 1_000 },
+  { name: 'tied', count: 1, leaseSeconds: 86_400, reclaim: 'disconnect' },
   { name: 'render', count: 1_000, metered: 'once' },
   { name: 'brief', count: 1, leaseSeconds: 10 },
 ].map((feature) => ({ version: '1.0', ...feature }));
@@ -35,8 +46,9 @@ while (more() && lic_holds(seat)) step(lic_seat_count(seat));
 lic_checkin(seat);
 }`;
 
+const staticFlags = '$(pkg-config --cflags lic) -Wl,-Bstatic $(pkg-config --static --libs lic) -Wl,-Bdynamic';
 const readmeOutput = 'step 1 on 5 cores\nstep 2 on 5 cores\n';
-const missing = missingForC('clang', 'pkg-config');
+const missing = missingForC('clang', 'c++', 'pkg-config') || missingLocales();
 
 let directory: TemporaryDirectory;
 let triad: TriadUnderTest;
@@ -85,8 +97,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
 
     it('needs no lic_close before a program exits', async () => {
       writeFileSync(directory.at('shortest.c'), `#define KEY "${triad.vendorKey}"\n${shortestProgram}`);
-      const flags = '$(pkg-config --cflags lic) -Wl,-Bstatic $(pkg-config --static --libs lic) -Wl,-Bdynamic';
-      const script = `cc -std=c11 -Wall -Wextra -Wpedantic -Werror shortest.c ${flags} -o shortest; ./shortest; ./shortest`;
+      const script = `cc -std=c11 -Wall -Wextra -Wpedantic -Werror shortest.c ${staticFlags} -o shortest; ./shortest; ./shortest`;
       expect(await run(script, paths)).toBe('5\n5\n');
     });
 
@@ -107,11 +118,39 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
     it.for([
       ['shares nothing with the OpenSSL of a program that links it dynamically', 'host-shared openssl'],
       ['shares nothing with the OpenSSL of a program that links it statically', 'host-static openssl'],
-      ['has one thread, which takes no signals, and descriptors that are closed on exec', 'host-shared process'],
+      ['has threads that take no signals, and descriptors that are closed on exec', 'host-shared process'],
       ["leaves the parent's seats alone in a forked child", 'host-shared fork'],
       ['holds nothing after a suspend or a jump of the clock, and asks the servers at once', 'host-shared suspend'],
+      ['works in a child that was forked during its first call', 'host-static fork-at-start'],
+      ['frees the seat of a killed process whose child lives on', 'host-shared orphan'],
+      [
+        'sends heartbeats while a callback blocks, and checks in without waiting for it',
+        'host-shared blocked-callback',
+      ],
+      ['gives its seats back when a callback exits', 'host-shared exit-in-callback'],
+      ['survives the cancellation of a thread', 'host-shared cancellation'],
+      ['waits only once for silent servers when a program with ten seats quits', 'host-shared silence'],
+      ['serves 400 OpenMP threads', 'host-shared workers'],
+      ['reports or refuses a wrong clock when it borrows, and loses no borrow to one', 'host-shared wrong-clock'],
+      ['opens and returns a borrow on a full disk', 'host-shared full-disk'],
+      ['does not borrow over a damaged file', 'host-shared damaged-file'],
+      ['records the expiry of a borrow that a checkout might have used', 'host-shared expired-fallback'],
+      ['works in a plug-in that CMake has linked, and that is unloaded', 'loader host/libplug-in.so'],
     ])('%s', async ([, command]) => {
       expect(await run(`host/${command}`)).toBe('');
+    });
+
+    it('works in a plug-in that is linked with pkg-config', async () => {
+      const link = `c++ -shared host/CMakeFiles/plug-in.dir/plug_in.cpp.o ${staticFlags} -o plug-in.so`;
+      expect(await run(`${link}; host/loader ./plug-in.so`, paths)).toBe('');
+    });
+
+    it('recovers from a shortage of threads, descriptors and memory', async () => {
+      expect(await run('host/host-shared shortage', { LIC_SERVERS: `localhost:${triad.basePort}` })).toBe('');
+    });
+
+    it.for(['shared', 'static'])('borrows with floating-point traps and a decimal comma: %s', async (kind) => {
+      expect(await run(`env '${(await germanLocale()).join("' '")}' host/host-${kind} numbers`)).toBe('');
     });
   });
 

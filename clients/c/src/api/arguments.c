@@ -126,7 +126,7 @@ bool arguments_read_wanted(struct wanted *wanted, const lic_request *request, li
   if (wanted->version[0] != '\0' && !version_parse(&version, wanted->version)) {
     return fail_argument(error, "version", "must be numbers between dots, such as 12.0");
   }
-  if (wanted->released_at[0] != '\0' && isnan(date_start_ms(wanted->released_at))) {
+  if (wanted->released_at[0] != '\0' && date_start_ms(wanted->released_at) == NO_DATE) {
     return fail_argument(error, "released_at", "must be a date such as 2026-11-24, or 2026-11-24T12:00:00Z");
   }
   return read_counts(wanted, request, error);

@@ -13,6 +13,7 @@
 struct arguments {
   const lic_request *request;
   lic_seat **seat;
+  int64_t clock_ahead_ms;
 };
 
 /** Two operations at once could both find a file empty, and borrow twice. */
@@ -45,8 +46,10 @@ static bool open_borrow(lic_client *client, void *argument, lic_error *error) {
       !arguments_read_wanted(&wanted, &request, error)) {
     return false;
   }
-  struct borrowed *borrowed = borrowed_load(client, request.borrow_file, &wanted, error);
-  lic_seat *seat = borrowed == NULL ? NULL : seat_new(&request, error);
+  struct borrowed *borrowed = borrowed_load(client, request.borrow_file, error);
+  if (borrowed == NULL) return false;
+  borrowed->clock_ahead_ms = arguments->clock_ahead_ms;
+  lic_seat *seat = borrowed_check(borrowed, client, &wanted, error) ? seat_new(client, &request, error) : NULL;
   if (seat != NULL && open_seat(client, seat, borrowed, error)) {
     *arguments->seat = seat;
     return true;
@@ -61,14 +64,14 @@ static bool check_period(const lic_request *request, lic_error *error) {
     if (request->borrow_ms >= 1 && request->borrow_ms <= BORROW_MS_MAX) return true;
     return fail_argument(error, "borrow_ms", "must be from 1 to 31622400000, 366 days");
   }
-  bool is_time = request->borrow_until_ms > 0 && (double)request->borrow_until_ms <= JSON_WHOLE_MAX;
+  bool is_time = request->borrow_until_ms > 0 && request->borrow_until_ms <= JSON_WHOLE_MAX;
   if (is_time && request->borrow_ms == 0) return true;
   return fail_argument(error, "borrow_until_ms", "must be milliseconds since 1970, and excludes \"borrow_ms\"");
 }
 
 static bool borrow(lic_client *client, void *argument, lic_error *error) {
-  const struct arguments *arguments = argument;
-  struct borrowing borrowing = {.client = client, .error = error};
+  struct arguments *arguments = argument;
+  struct borrowing borrowing = {.client = client, .clock_ahead_ms = &arguments->clock_ahead_ms, .error = error};
   lic_request *request = &borrowing.request;
   if (!arguments_read_request(request, arguments->request, error) ||
       !arguments_read_feature(&borrowing.wanted, request, error) || !check_period(request, error)) {
@@ -91,12 +94,12 @@ static bool present_borrow(lic_client *client, void *file, lic_error *error) {
 
 lic_status lic_borrow(lic_client *client, const lic_request *request, lic_seat **seat, lic_error *error) {
   if (seat != NULL) *seat = NULL;
-  return client_perform(client, borrow, &(struct arguments){request, seat}, error);
+  return client_perform(client, borrow, &(struct arguments){request, seat, 0}, error);
 }
 
 lic_status lic_open_borrow(lic_client *client, const lic_request *request, lic_seat **seat, lic_error *error) {
   if (seat != NULL) *seat = NULL;
-  return client_perform(client, open_borrow, &(struct arguments){request, seat}, error);
+  return client_perform(client, open_borrow, &(struct arguments){request, seat, 0}, error);
 }
 
 lic_status lic_return_borrow(lic_client *client, const char *borrow_file, lic_error *error) {

@@ -30,7 +30,7 @@ char *borrow_file_path(const char *given, lic_error *error) {
 
 /** BORROW_NONE if the content is damaged. */
 static struct borrow_record record_of(const struct json *content) {
-  double mark_ms = json_number_or(content, "markMs", -1);
+  int64_t mark_ms = json_whole_or(content, "markMs", -1);
   const char *token = mark_ms >= 0 ? json_text_or(content, "token", NULL) : NULL;
   const char *disabled = mark_ms >= 0 ? json_text_or(content, "disabled", NULL) : NULL;
   const char *pending = json_text_or(content, "pending", NULL);
@@ -45,12 +45,20 @@ bool borrow_file_load(struct borrow_file *file, const char *path, lic_error *err
   struct buffer text = {0};
   int cause = file_read(path, FILE_BYTES_MAX, &text);
   if (cause == 0) json_parse(&file->content, buffer_text(&text), text.length, JSON_MESSAGE);
+  // Products make empty temporary files.
+  bool is_empty = text.length == 0;
   buffer_free(&text);
   if (cause != 0) return file_is_missing(cause) || fail_on_file(error, path, "read", cause);
   file->record = record_of(&file->content);
-  if (file->record.stage != BORROW_NONE) return true;
+  if (file->record.stage != BORROW_NONE || is_empty) return true;
+  return borrow_file_fail_damaged(path, error);
+}
+
+bool borrow_file_fail_damaged(const char *path, lic_error *error) {
   return fail(error, "BORROW_INVALID",
-              "The borrow in %s is damaged. Borrow again while a license server can be reached.", path);
+              "The borrow in %s is damaged or of another vendor, and its seats may still be taken. Have an "
+              "administrator return it (lic return ID), then delete it and borrow again.",
+              path);
 }
 
 bool borrow_file_load_usable(struct borrow_file *file, const char *path, lic_error *error) {
@@ -73,7 +81,7 @@ static void write_record(struct buffer *out, const struct borrow_record *record)
   if (!is_usable) json_put_text(out, record->stage == BORROW_PENDING ? "pending" : "returning", record->id);
   if (record->token != NULL) {
     json_put_text(out, is_usable ? "token" : "disabled", record->token);
-    json_put_number(out, "markMs", (double)(int64_t)lesser(record->mark_ms, JSON_WHOLE_MAX));
+    json_put_whole(out, "markMs", lesser(record->mark_ms, JSON_WHOLE_MAX));
   }
   json_close(out, '}');
 }

@@ -24,7 +24,7 @@ struct borrow_record {
   /** Of a usable borrow, and of a returning one that had a token. Otherwise NULL. */
   const char *token;
   /** The latest time that was observed (guarantee L7 Borrowed seats). */
-  double mark_ms;
+  int64_t mark_ms;
 };
 
 struct borrow_file {
@@ -41,6 +41,9 @@ bool borrow_file_load(struct borrow_file *file, const char *path, lic_error *err
 
 /** The same, and fails with BORROW_UNKNOWN unless the borrow is usable. */
 bool borrow_file_load_usable(struct borrow_file *file, const char *path, lic_error *error);
+
+/** Makes the error BORROW_INVALID. */
+bool borrow_file_fail_damaged(const char *path, lic_error *error);
 
 void borrow_file_free(struct borrow_file *file);
 

@@ -10,16 +10,16 @@
 enum {
   /** A clock that is set back after a crash gains at most this. */
   MARK_EVERY_MS = 60000,
+  /** A later time is not recorded, so that one start with a wrong year does not end the borrow for good. */
+  RECORDED_DAYS_PAST_END_MAX = 30,
 };
 
-static bool verify(struct borrowed *borrowed, const lic_client *client, const struct wanted *given, lic_error *error) {
-  if (!token_verify(&borrowed->token, borrowed->token_text, &client->trust, error)) return false;
+bool borrowed_check(struct borrowed *borrowed, const lic_client *client, const struct wanted *given, lic_error *error) {
   const struct offer *offer = &borrowed->token.offer;
   struct wanted wanted = *given;
   if (wanted.feature[0] == '\0') text_copy(wanted.feature, sizeof wanted.feature, offer->feature);
   wanted.count = wanted.count_min = offer->count;
   struct token_check check = {&client->trust, client->engine.session.identity.host, &wanted, offer->since_ms};
-  borrowed->mark_ms = greater(borrowed->mark_ms, offer->since_ms);
   return token_check(&borrowed->token, &check, &borrowed->terms, error);
 }
 
@@ -33,15 +33,18 @@ static bool read_file(struct borrowed *borrowed, lic_error *error) {
   return is_read && (borrowed->token_text != NULL || fail_without_memory(error));
 }
 
-struct borrowed *borrowed_load(const lic_client *client, const char *file, const struct wanted *wanted,
-                               lic_error *error) {
+struct borrowed *borrowed_load(const lic_client *client, const char *file, lic_error *error) {
   struct borrowed *borrowed = calloc(1, sizeof *borrowed);
   if (borrowed == NULL) {
     fail_without_memory(error);
     return NULL;
   }
   borrowed->path = borrow_file_path(file, error);
-  if (borrowed->path != NULL && read_file(borrowed, error) && verify(borrowed, client, wanted, error)) return borrowed;
+  if (borrowed->path != NULL && read_file(borrowed, error) &&
+      token_verify(&borrowed->token, borrowed->token_text, &client->trust, error)) {
+    borrowed->mark_ms = greater(borrowed->mark_ms, borrowed->token.offer.since_ms);
+    return borrowed;
+  }
   borrowed_free(borrowed);
   return NULL;
 }
@@ -55,37 +58,52 @@ void borrowed_free(struct borrowed *borrowed) {
 }
 
 struct term borrowed_term(const struct borrowed *borrowed) {
-  double until_ms = borrowed->token.offer.until_ms;
-  return (struct term){borrowed->marked_at_ms + until_ms - borrowed->mark_ms, until_ms, NAN};
+  int64_t until_ms = borrowed->token.offer.until_ms;
+  return (struct term){borrowed->marked_at_ms + until_ms - borrowed->mark_ms, until_ms, ANY_OFFSET};
 }
 
-/** Also ends the borrow if it is over. Returns false if the file could not be read or written. */
-static bool save_mark(struct borrowed *borrowed, struct instant now, lic_error *error) {
-  double until_ms = borrowed->token.offer.until_ms;
+/** Also ends the borrow if it is over. A full disk costs no working day: the next save tries again. */
+static void save_mark(struct borrowed *borrowed, struct instant now) {
   bool has_expired = !term_lasts(borrowed_term(borrowed), now);
-  double time_ms = greater(now.wall_ms, borrowed->mark_ms + now.monotonic_ms - borrowed->marked_at_ms);
-  borrowed->mark_ms = has_expired ? until_ms : time_ms;
+  int64_t elapsed_ms = now.monotonic_ms - borrowed->marked_at_ms;
+  borrowed->mark_ms = borrowed_next_mark_ms(&borrowed->token, borrowed->mark_ms + elapsed_ms, now.wall_ms);
   borrowed->marked_at_ms = now.monotonic_ms;
   if (has_expired) borrowed->end_reason = "expired";
   struct borrow_file file;
-  bool is_done = borrow_file_load(&file, borrowed->path, error);
-  if (file.record.stage == BORROW_USABLE && text_equal(file.record.token, borrowed->token_text)) {
-    file.record.mark_ms = greater(file.record.mark_ms, borrowed->mark_ms);
-    is_done = borrow_file_save(borrowed->path, &file.record, error);
-  } else if (is_done && !has_expired) {
-    borrowed->end_reason = "checkedIn";
+  lic_error ignored;
+  bool is_read = borrow_file_load(&file, borrowed->path, &ignored);
+  if (file.record.stage != BORROW_USABLE || !text_equal(file.record.token, borrowed->token_text)) {
+    if (is_read && !has_expired) borrowed->end_reason = "checkedIn";
+  } else if (file.record.mark_ms < lesser(borrowed->mark_ms, borrowed->token.offer.until_ms)) {
+    file.record.mark_ms = borrowed->mark_ms;
+    borrow_file_save(borrowed->path, &file.record, &ignored);
   }
   borrow_file_free(&file);
-  return is_done;
+}
+
+int64_t borrowed_next_mark_ms(const struct token *token, int64_t mark_ms, int64_t wall_ms) {
+  return wall_ms > token->offer.until_ms + RECORDED_DAYS_PAST_END_MAX * DAY_MS ? mark_ms : greater(mark_ms, wall_ms);
+}
+
+bool borrowed_record_expiry(struct borrowed *borrowed, struct instant now) {
+  if (term_lasts(borrowed_term(borrowed), now)) return false;
+  save_mark(borrowed, now);
+  return true;
 }
 
 bool borrowed_open(struct borrowed *borrowed, struct instant now, lic_error *error) {
   const struct offer *offer = &borrowed->token.offer;
-  bool is_saved = save_mark(borrowed, now, error);
-  if (borrowed->end_reason == NULL) return is_saved;
+  save_mark(borrowed, now);
+  if (borrowed->end_reason == NULL) return true;
   if (text_equal(borrowed->end_reason, "checkedIn")) {
     return fail(error, "BORROW_UNKNOWN", "The borrow of \"%s\" was returned. Borrow again to continue.",
                 offer->feature);
+  }
+  if (borrowed->mark_ms < offer->until_ms) {
+    return fail(error, "BORROW_OVER",
+                "The borrow of \"%s\" ends at %s, and this machine's date is %s. Either the borrow has expired, or the "
+                "clock is wrong. Correct the clock, or borrow again while a license server can be reached.",
+                offer->feature, date_format_end(offer->until_ms).text, date_format_day(now.wall_ms).text);
   }
   return fail(error, "BORROW_OVER",
               "The borrow of \"%s\" expired on %s. Borrow again while a license server can be reached.", offer->feature,
@@ -100,15 +118,12 @@ static bool is_due(const struct borrowed *borrowed, struct clock *clock) {
 
 void borrowed_step(struct borrowed *borrowed, struct clock *clock) {
   if (borrowed->end_reason != NULL || !is_due(borrowed, clock)) return;
-  // A file that fails is tried again at the next save.
-  lic_error ignored;
-  save_mark(borrowed, clock->now, &ignored);
+  save_mark(borrowed, clock->now);
   clock_step_again(clock);
 }
 
 void borrowed_close(struct borrowed *borrowed, struct instant now) {
   if (borrowed->end_reason != NULL) return;
-  lic_error ignored;
-  save_mark(borrowed, now, &ignored);
+  save_mark(borrowed, now);
   if (borrowed->end_reason == NULL) borrowed->end_reason = "checkedIn";
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "api/borrow_clock.h"
 #include "api/borrow_file.h"
 #include "api/seat.h"
 #include "api/waiting.h"
@@ -36,12 +37,20 @@ static bool run_call(const struct borrowing *borrowing, struct call *call, char 
 }
 
 /** The product stops using the seats before their return is sent (guarantee L5 Ending grants). */
-static bool disable(const struct borrowing *borrowing, const struct borrow_record *returning) {
+static bool replace_and_end(const struct borrowing *borrowing, const struct borrow_record *record, const char *id) {
   client_lock(borrowing->client);
-  seats_end_borrow(borrowing->client, returning->id);
-  bool is_saved = borrow_file_save(borrowing->path, returning, borrowing->error);
+  bool is_saved = borrow_file_save(borrowing->path, record, borrowing->error);
+  if (is_saved) seats_end_borrow(borrowing->client, id);
   client_unlock(borrowing->client);
   return is_saved;
+}
+
+/** A full disk still allows removing the file. That may lose the id, so a server has to be within reach. */
+static bool disable(const struct borrowing *borrowing, const struct borrow_record *returning) {
+  if (replace_and_end(borrowing, returning, returning->id)) return true;
+  if (!borrow_clock_reach_server(borrowing) || !replace_and_end(borrowing, &no_borrow, returning->id)) return false;
+  save_if_possible(borrowing, returning);
+  return true;
 }
 
 static bool send_return(const struct borrowing *borrowing, const struct borrow_record *record, const char *id) {
@@ -65,7 +74,8 @@ static bool has_expired(const struct borrow_record *record, const struct token *
 /** A forbidden return is refused here, since the attempt would disable the borrow while no server is reachable. */
 static bool return_token(const struct borrowing *borrowing, const struct borrow_record *record,
                          const struct token *token) {
-  if (has_expired(record, token) || !token_is_never_returnable(token)) return send_return(borrowing, record, token->id);
+  bool is_over = borrowed_next_mark_ms(token, record->mark_ms, system_now().wall_ms) >= token->offer.until_ms;
+  if (is_over || !token_is_never_returnable(token)) return send_return(borrowing, record, token->id);
   return fail(borrowing->error, "BORROW_NOT_RETURNABLE",
               "The license allows no early return of this borrow of \"%s\". It stays valid until %s.",
               token->offer.feature, date_format_end(token->offer.until_ms).text);
@@ -97,19 +107,32 @@ static bool clear_token(const struct borrowing *borrowing, const struct borrow_r
                 "\"%s\" is already borrowed for host %s until %s. Return it first, or use another file.",
                 token->offer.feature, token->host, date_format_end(token->offer.until_ms).text);
   }
+  if (!borrow_clock_check(borrowing)) return false;
   // Only its own host can know whether the borrow is in use.
   if (!token_is_for_host(token, borrowing->client->engine.session.identity.host)) return true;
   // The servers keep the seats for some time after the expiry.
   return send_return(borrowing, record, token->id) || failure_is(borrowing->error, "BORROW_NOT_RETURNABLE");
 }
 
-/** An unanswered earlier request is returned first, in case it was granted. */
+/** A token that can't be verified can't be returned. Its seats are free once it is over, as under a retired key. */
+static bool clear_unverified(const struct borrowing *borrowing, const char *text) {
+  struct json token;
+  json_parse(&token, text, strlen(text), JSON_MESSAGE);
+  bool is_over = system_now().wall_ms >= json_whole_or(&token, "untilMs", NEVER_MS);
+  json_free(&token);
+  return is_over ? borrow_clock_check(borrowing) : borrow_file_fail_damaged(borrowing->path, borrowing->error);
+}
+
+/**
+ * An unanswered earlier request is returned first, in case it was granted. The clock is checked before any change, so
+ * that a wrong one destroys no valid borrow.
+ */
 static bool clear_record(const struct borrowing *borrowing, const struct borrow_record *record) {
-  if (record->stage != BORROW_USABLE) return return_record(borrowing, record);
+  if (record->stage != BORROW_USABLE) return borrow_clock_check(borrowing) && return_record(borrowing, record);
   struct token token;
-  // A token that is invalid, or another vendor's, can't be returned to these servers.
-  bool is_clear = !token_verify(&token, record->token, &borrowing->client->trust, borrowing->error) ||
-                  clear_token(borrowing, record, &token);
+  bool is_clear = token_verify(&token, record->token, &borrowing->client->trust, borrowing->error)
+                      ? clear_token(borrowing, record, &token)
+                      : clear_unverified(borrowing, record->token);
   token_free(&token);
   return is_clear;
 }
@@ -144,8 +167,8 @@ static bool ask_for(const struct borrowing *borrowing, const struct borrow_recor
   if (call == NULL) return false;
   text_copy(call->id, sizeof call->id, pending->id);
   call->items[0].wanted = borrowing->wanted;
-  call->borrow_ms = (double)borrowing->request.borrow_ms;
-  call->borrow_until_ms = (double)borrowing->request.borrow_until_ms;
+  call->borrow_ms = borrowing->request.borrow_ms;
+  call->borrow_until_ms = borrowing->request.borrow_until_ms;
   char *token = NULL;
   if (!run_call(borrowing, call, &token)) {
     // After any other failure the outcome is unknown.
@@ -166,15 +189,15 @@ static bool fetch_unanswered(const struct borrowing *borrowing, const char *id) 
   const char *details = borrowing->error->details;
   struct json facts;
   json_parse(&facts, details, strlen(details), JSON_MESSAGE);
-  double until_ms = json_number(&facts, "untilMs");
+  int64_t until_ms = json_whole(&facts, "untilMs");
   bool is_same = json_is(&facts, "feature", borrowing->wanted.feature) &&
                  json_number(&facts, "count") == borrowing->wanted.count && until_ms >= 1 && until_ms <= JSON_WHOLE_MAX;
-  struct borrow_record pending = {BORROW_PENDING, id, NULL, json_number(&facts, "atMs")};
+  struct borrow_record pending = {BORROW_PENDING, id, NULL, json_whole(&facts, "atMs")};
   json_free(&facts);
   if (!is_same) return false;
   struct borrowing again = *borrowing;
   again.request.borrow_ms = 0;
-  again.request.borrow_until_ms = (int64_t)until_ms;
+  again.request.borrow_until_ms = until_ms;
   return ask_for(&again, &pending);
 }
 
@@ -191,10 +214,7 @@ static bool take_into(const struct borrowing *borrowing, const struct borrow_rec
 
 bool borrowing_take(const struct borrowing *borrowing) {
   struct borrow_file file;
-  // A damaged borrow can't be used, so it may be replaced.
-  bool is_read =
-      borrow_file_load(&file, borrowing->path, borrowing->error) || failure_is(borrowing->error, "BORROW_INVALID");
-  bool is_taken = is_read && take_into(borrowing, &file.record);
+  bool is_taken = borrow_file_load(&file, borrowing->path, borrowing->error) && take_into(borrowing, &file.record);
   borrow_file_free(&file);
   return is_taken;
 }

@@ -14,6 +14,8 @@ struct borrowing {
   /** All zeros for a return. */
   lic_request request;
   struct wanted wanted;
+  /** Of a new borrow: receives the difference to the servers' clock, if that is worth a report. */
+  int64_t *clock_ahead_ms;
   lic_error *error;
 };
 

@@ -6,12 +6,8 @@
 #include "api/waiting.h"
 #include "base/failure.h"
 
-enum {
-  /** The servers remember a consumption for 5 minutes. A later repeat would use the units twice. */
-  CONSUME_MS_MAX = 120000,
-};
-
 struct checkout {
+  lic_client *client;
   /** The caller's array, whose elements have the size that the first one names. */
   const lic_request *given;
   size_t count;
@@ -34,7 +30,7 @@ static bool read_item(const struct checkout *checkout, struct call *call, size_t
       return fail_argument(error, "feature", "must be different in each request");
     }
   }
-  checkout->seats[index] = seat_new(&request, error);
+  checkout->seats[index] = seat_new(checkout->client, &request, error);
   return checkout->seats[index] != NULL;
 }
 
@@ -76,11 +72,11 @@ static int32_t seats_left(const lic_client *client, const struct borrowed *borro
 /** The borrow if it can serve the request, otherwise NULL. */
 static struct borrowed *usable_borrow(lic_client *client, const char *file, const struct wanted *wanted) {
   lic_error ignored;
-  struct borrowed *borrowed = borrowed_load(client, file, wanted, &ignored);
+  struct borrowed *borrowed = borrowed_load(client, file, &ignored);
   if (borrowed == NULL) return NULL;
   client_lock(client);
-  bool is_usable =
-      term_lasts(borrowed_term(borrowed), client->engine.clock.now) && seats_left(client, borrowed, wanted);
+  bool is_usable = !borrowed_record_expiry(borrowed, client->engine.clock.now) &&
+                   borrowed_check(borrowed, client, wanted, &ignored) && seats_left(client, borrowed, wanted);
   monitor_unlock(&client->monitor);
   if (is_usable) return borrowed;
   borrowed_free(borrowed);
@@ -133,7 +129,7 @@ static bool check_out(lic_client *client, void *argument, lic_error *error) {
 lic_status lic_checkout_all(lic_client *client, const lic_request *requests, size_t count, lic_seat **seats,
                             lic_error *error) {
   for (size_t i = 0; seats != NULL && i < count; i++) seats[i] = NULL;
-  struct checkout checkout = {.given = requests, .count = count, .seats = seats};
+  struct checkout checkout = {.client = client, .given = requests, .count = count, .seats = seats};
   return client_perform(client, check_out, &checkout, error);
 }
 
@@ -160,7 +156,7 @@ static bool consume_units(lic_client *client, void *argument, lic_error *error) 
   call->timeout_ms = lesser(call->timeout_ms, CONSUME_MS_MAX);
   client_lock(client);
   bool is_used = waiting_run(client, call, &request, error);
-  lic_consumption used = {sizeof used, call->units.count, (int64_t)call->units_left, (int64_t)call->units.resets_at_ms};
+  lic_consumption used = {sizeof used, call->units.count, (int64_t)call->units_left, call->units.resets_at_ms};
   client_unlock(client);
   if (is_used && consume->result != NULL) arguments_write_consumption(consume->result, &used);
   return is_used;

@@ -37,30 +37,68 @@ void client_unlock(lic_client *client) {
   waker_wake(client->waker);
 }
 
-bool client_await_step(lic_client *client, double until_ms) {
+/** It lives on the stack of the waiting thread. */
+struct waiter {
+  struct waiter *next;
+  client_condition *condition;
+  const void *subject;
+  struct condition woken;
+};
+
+void client_await(lic_client *client, client_condition *condition, const void *subject, int64_t until_ms) {
   struct clock *clock = &client->engine.clock;
-  if (clock->now.monotonic_ms >= until_ms) return false;
+  struct waiter waiter = {.next = client->waiters, .condition = condition, .subject = subject};
+  condition_init(&waiter.woken);
+  client->waiters = &waiter;
   if (clock->wake_at_ms <= clock->now.monotonic_ms) waker_wake(client->waker);
-  monitor_wait(&client->monitor, until_ms - clock->now.monotonic_ms);
-  clock->now = system_now();
-  return true;
+  while (!condition(client, subject) && clock->now.monotonic_ms < until_ms) {
+    condition_wait(&waiter.woken, &client->monitor, until_ms - clock->now.monotonic_ms);
+    clock->now = system_now();
+  }
+  struct waiter **at = &client->waiters;
+  while (*at != &waiter) at = &(*at)->next;
+  *at = waiter.next;
+  condition_free(&waiter.woken);
 }
 
-static bool may_wait(const lic_client *client, lic_error *error) {
+void client_wake_waiters(const lic_client *client) {
+  for (struct waiter *waiter = client->waiters; waiter != NULL; waiter = waiter->next) {
+    if (waiter->condition(client, waiter->subject)) condition_notify_all(&waiter->woken);
+  }
+}
+
+int64_t client_release_deadline_ms(const lic_client *client) {
+  const struct engine *engine = &client->engine;
+  return lesser(calls_releasing_since_ms(&engine->calls), engine->clock.now.monotonic_ms) + RELEASE_WAIT_MS;
+}
+
+int library_enter(void) { return thread_defer_cancellation(); }
+
+void library_leave(int entry) {
+  crypto_leave_thread();
+  thread_restore_cancellation(entry);
+}
+
+static bool may_wait(lic_client *client, lic_error *error) {
   if (client == NULL) return fail_argument(error, "client", "must not be NULL");
   if (client_is_forked(client)) {
     return fail(error, "FORKED", "This client belongs to the parent process. Open a new one after a fork.");
   }
-  return !thread_is_current(&client->thread) || fail_argument(error, "on_change", "must not wait for the servers");
+  monitor_lock(&client->monitor);
+  bool is_callback = callbacks_are_calling(client);
+  monitor_unlock(&client->monitor);
+  return !is_callback || fail_argument(error, "on_change", "must not wait for the servers");
 }
 
 lic_status client_perform(lic_client *client, client_action *action, void *argument, lic_error *error) {
   lic_error own;
   if (error == NULL) error = &own;
   if (may_wait(client, error)) {
+    int entry = library_enter();
     client_retain(client);
     if (action(client, argument, error)) failure_clear(error);
     client_release(client);
+    library_leave(entry);
   }
   return error->status;
 }
@@ -82,11 +120,8 @@ static bool start(lic_client *client, lic_error *error) {
   int cause = waker_open(&client->waker);
   if (cause != 0) return fail(error, "SYSTEM", "The license client can't start: %s.", system_describe(cause).text);
   network_init(&client->network, &client->engine, client->waker);
-  // The thread takes the lock first, so it sees its own handle.
-  monitor_lock(&client->monitor);
-  bool is_started = thread_start(&client->thread, client_run_loop, client);
-  monitor_unlock(&client->monitor);
-  return is_started || fail(error, "SYSTEM", "The license client can't start its thread.");
+  return thread_start(&client->thread, client_run_loop, client) ||
+         fail(error, "SYSTEM", "The license client can't start its thread.");
 }
 
 static bool open_client(const lic_options *given, lic_client **result, lic_error *error) {
@@ -96,6 +131,7 @@ static bool open_client(const lic_options *given, lic_client **result, lic_error
   if (!arguments_read_options(&options, given, error)) return false;
   lic_client *client = calloc(1, sizeof *client);
   if (client == NULL) return fail_without_memory(error);
+  system_pin_library();
   if (!crypto_start() || sockets_start() != 0) {
     free(client);
     return fail(error, "SYSTEM", "The license client can't start OpenSSL or the network.");
@@ -116,22 +152,35 @@ static bool open_client(const lic_options *given, lic_client **result, lic_error
 lic_status lic_open(const lic_options *options, lic_client **client, lic_error *error) {
   lic_error own;
   if (error == NULL) error = &own;
+  int entry = library_enter();
   if (open_client(options, client, error)) failure_clear(error);
+  library_leave(entry);
   return error->status;
+}
+
+void client_begin_closing(lic_client *client) {
+  client->is_closed = true;
+  seats_end_all(client);
+  engine_say_goodbye(&client->engine);
+  client_wake_waiters(client);
+}
+
+static bool is_all_answered(const lic_client *client, const void *unused) {
+  (void)unused;
+  return !calls_are_pending(&client->engine.calls);
 }
 
 void lic_close(lic_client *client) {
   // A forked child frees nothing either: another thread may have been changing the client during the fork.
-  if (client == NULL || client_is_forked(client) || thread_is_current(&client->thread)) return;
+  if (client == NULL || client_is_forked(client)) return;
+  int entry = library_enter();
   client_lock(client);
-  client->is_closed = true;
-  seats_end_all(client);
-  engine_say_goodbye(&client->engine);
-  monitor_notify_all(&client->monitor);
-  double until_ms = client->engine.clock.now.monotonic_ms + RELEASE_WAIT_MS;
-  while (calls_are_pending(&client->engine.calls) && client_await_step(client, until_ms)) continue;
+  client_begin_closing(client);
+  client_await(client, is_all_answered, NULL, client_release_deadline_ms(client));
   client->is_stopping = true;
   client_unlock(client);
   thread_join(&client->thread);
+  callbacks_stop(client);
   client_release(client);
+  library_leave(entry);
 }

@@ -5,34 +5,38 @@
 #include <stdatomic.h>
 #include <stdbool.h>
 
+#include "api/callbacks.h"
 #include "network/network.h"
 #include "system/system.h"
 
 enum {
-  /** How long a checkin and the closing wait for the servers. */
+  /** How long checkins and the closing wait for silent servers, all together. */
   RELEASE_WAIT_MS = 2000,
 };
 
+struct waiter;
+
 struct lic_client {
-  /** One for the product until lic_close(), and one for each seat, canceller and pending function. */
+  /** One for the product until lic_close(), and one for each seat, canceller, pending function and thread of callbacks.
+   */
   atomic_size_t references;
   // These never change, and neither does the identity in the engine's session.
   struct process_mark process;
   socket_handle waker;
   struct thread thread;
-  double timeout_ms;
+  int64_t timeout_ms;
 
   /** Held while a function borrows or returns, and taken before `monitor`. */
   struct monitor borrowing;
 
-  /** Guards everything below, and is notified after each step. */
+  /** Guards everything below. */
   struct monitor monitor;
   struct trust trust;
   struct engine engine;
   struct network network;
   lic_seat *seats;
-  /** The seat whose `on_change` is running, without the lock. */
-  const lic_seat *changing;
+  struct waiter *waiters;
+  struct callbacks callbacks;
   bool is_closed;
   bool is_stopping;
 };
@@ -50,14 +54,33 @@ void client_lock(lic_client *client);
 /** Releases the lock, and has the client's thread run a step. */
 void client_unlock(lic_client *client);
 
-/** With the lock: has a step run, and waits for it. Returns false once the monotonic clock has reached `until_ms`. */
-bool client_await_step(lic_client *client, double until_ms);
+/** What a thread waits for. Any thread may ask it, with the lock. */
+typedef bool client_condition(const lic_client *client, const void *subject);
+
+/** With the lock: waits until the condition is true, or the monotonic clock has reached `until_ms`. */
+void client_await(lic_client *client, client_condition *condition, const void *subject, int64_t until_ms);
+
+/** With the lock: wakes the threads whose conditions are true. Hundreds may wait, so the others sleep on. */
+void client_wake_waiters(const lic_client *client);
+
+/** With the lock: until when a checkin or the closing waits for the servers. */
+int64_t client_release_deadline_ms(const lic_client *client);
+
+/** With the lock: ends all seats and calls, and has the goodbye sent. */
+void client_begin_closing(lic_client *client);
+
+/** Enclose each public function that takes a lock. The result of the first is the argument of the second. */
+int library_enter(void);
+void library_leave(int entry);
 
 /** The work of a public function that may wait for the servers. */
 typedef bool client_action(lic_client *client, void *argument, lic_error *error);
 
 /** Runs an action if this process and this thread may, and keeps the client alive meanwhile. `error` may be NULL. */
 lic_status client_perform(lic_client *client, client_action *action, void *argument, lic_error *error);
+
+/** With the lock: decides what is due, and shows the result to the product. */
+void client_step(lic_client *client);
 
 /** The function of the client's thread. */
 void client_run_loop(void *argument);

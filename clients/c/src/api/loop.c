@@ -1,23 +1,24 @@
-// The client's thread. It holds the lock except while it sleeps or calls the product.
+// The client's thread. It holds the lock except while it sleeps, and never calls the product.
 #include "api/client.h"
 #include "api/seat.h"
 
 /** The product sees that a seat has ended before the servers do (guarantee L5 Ending grants). */
-static void step(lic_client *client) {
+void client_step(lic_client *client) {
   seats_report_activity(client);
   engine_step(&client->engine);
   seats_publish(client);
-  monitor_notify_all(&client->monitor);
-  seats_announce_changes(client);
-  network_act(&client->network);
+  client_wake_waiters(client);
 }
 
 void client_run_loop(void *argument) {
   lic_client *client = argument;
   client_lock(client);
-  while (!client->is_stopping) {
-    step(client);
-    double wake_at_ms = client->engine.clock.wake_at_ms;
+  for (;;) {
+    client_step(client);
+    network_act(&client->network);
+    // Only now, so that a goodbye is sent even if lic_close() does not wait for its answer.
+    if (client->is_stopping) break;
+    int64_t wake_at_ms = client->engine.clock.wake_at_ms;
     monitor_unlock(&client->monitor);
     network_wait(&client->network, wake_at_ms - system_now().monotonic_ms);
     client_lock(client);
@@ -25,6 +26,6 @@ void client_run_loop(void *argument) {
   }
   engine_stop(&client->engine);
   network_free(&client->network);
-  monitor_notify_all(&client->monitor);
   monitor_unlock(&client->monitor);
+  crypto_leave_thread();
 }

@@ -4,7 +4,8 @@
 
 #include "base/failure.h"
 
-lic_seat *seat_new(const lic_request *request, lic_error *error) {
+lic_seat *seat_new(lic_client *client, const lic_request *request, lic_error *error) {
+  if (request->on_change != NULL && !callbacks_start(client, error)) return NULL;
   lic_seat *seat = calloc(1, sizeof *seat);
   if (seat == NULL) {
     fail_without_memory(error);
@@ -12,14 +13,13 @@ lic_seat *seat_new(const lic_request *request, lic_error *error) {
   }
   seat->on_change = request->on_change;
   seat->context = request->context;
-  atomic_init(&seat->active_at_ms, -INFINITY);
+  atomic_init(&seat->active_at_ms, LONG_AGO_MS);
   return seat;
 }
 
 static void publish(lic_seat *seat) {
   struct clock *clock = &seat->client->engine.clock;
   if (seat->holding != NULL ? holding_has_ended(seat->holding) : seat->borrowed->end_reason != NULL) {
-    seat->defers_loss = false;
     atomic_store(&seat->state, LIC_ENDED);
     return;
   }
@@ -30,7 +30,8 @@ static void publish(lic_seat *seat) {
   atomic_store(&seat->clock_offset_ms, term.clock_offset_ms);
   bool holds = !clock_reached(clock, term.until_monotonic_ms) && term_lasts(term, clock->now);
   atomic_store(&seat->state, holds ? LIC_HOLDING : LIC_LOST);
-  seat->defers_loss = seat->holding != NULL && holding_defers_loss(seat->holding, clock);
+  bool defers_loss = seat->holding != NULL && holding_defers_loss(seat->holding, clock);
+  if (!holds && !defers_loss && seat->announced != LIC_LOST) seat->owes_loss = true;
 }
 
 static void open_seat(lic_seat *seat, lic_client *client) {
@@ -42,6 +43,7 @@ static void open_seat(lic_seat *seat, lic_client *client) {
 }
 
 void seat_open_granted(lic_seat *seat, lic_client *client, struct holding *holding) {
+  holding->awaits_product = seat->on_change != NULL;
   seat->holding = holding;
   seat->offer = &holding->offer;
   seat->terms = holding->cover.terms;
@@ -70,32 +72,6 @@ void seats_publish(lic_client *client) {
   }
 }
 
-static bool has_change_to_announce(lic_seat *seat) {
-  if (seat->on_change == NULL || seat->defers_loss) return false;
-  // The product may have seen the loss after the last step, so the clocks are read again.
-  return seat->announced != atomic_load(&seat->state) || (atomic_load(&seat->was_seen_lost) && lic_holds(seat));
-}
-
-static lic_seat *first_changed(const lic_client *client) {
-  lic_seat *seat = client->seats;
-  while (seat != NULL && !has_change_to_announce(seat)) seat = seat->next;
-  return seat;
-}
-
-void seats_announce_changes(lic_client *client) {
-  // The callback may check any seat in, so the search begins again after each.
-  for (lic_seat *seat = NULL; !client->is_closed && (seat = first_changed(client)) != NULL;) {
-    lic_state state = seat->announced = atomic_load(&seat->state);
-    atomic_store(&seat->was_seen_lost, false);
-    client->changing = seat;
-    monitor_unlock(&client->monitor);
-    seat->on_change(seat->context, seat, state);
-    monitor_lock(&client->monitor);
-    client->changing = NULL;
-    monitor_notify_all(&client->monitor);
-  }
-}
-
 static void end_seat(lic_seat *seat) {
   if (seat->holding != NULL) holding_end(seat->holding, "checkedIn", NULL);
   if (seat->borrowed != NULL) borrowed_close(seat->borrowed, seat->client->engine.clock.now);
@@ -118,27 +94,63 @@ static void unlist(lic_client *client, const lic_seat *seat) {
   *at = seat->next;
 }
 
-static void give_back(lic_client *client, struct holding *holding, bool waits) {
-  struct calls *calls = &client->engine.calls;
-  double until_ms = client->engine.clock.now.monotonic_ms + RELEASE_WAIT_MS;
-  calls_release(calls, holding);
-  while (waits && !client->is_stopping && calls_are_releasing(calls, holding->id)) {
-    waits = client_await_step(client, until_ms);
-  }
-  holding->is_owned = false;
-}
-
-void lic_checkin(lic_seat *seat) {
-  if (seat == NULL || client_is_forked(seat->client)) return;
+void seat_free(lic_seat *seat) {
   lic_client *client = seat->client;
   client_lock(client);
-  bool may_wait = !thread_is_current(&client->thread);
-  unlist(client, seat);
-  end_seat(seat);
-  while (may_wait && client->changing == seat) client_await_step(client, INFINITY);
-  if (seat->holding != NULL) give_back(client, seat->holding, may_wait);
-  client_unlock(client);
+  if (seat->holding != NULL) seat->holding->is_owned = false;
+  monitor_unlock(&client->monitor);
+  if (seat->on_freed != NULL) seat->on_freed(seat->context);
   borrowed_free(seat->borrowed);
   free(seat);
   client_release(client);
 }
+
+static bool is_answered(const lic_client *client, const void *call) {
+  return client->is_stopping || ((const struct call *)call)->has_result;
+}
+
+static void give_back(lic_client *client, struct holding *holding, bool waits) {
+  holding->awaits_product = false;
+  calls_release(&client->engine.calls, holding);
+  struct call *call = waits ? calls_releasing(&client->engine.calls, holding->id) : NULL;
+  if (call == NULL || call->has_caller) return;
+  call->has_caller = true;
+  client_await(client, is_answered, call, client_release_deadline_ms(client));
+  call->has_caller = false;
+}
+
+static bool is_outside_callback(const lic_client *client, const void *seat) {
+  return client->callbacks.changing != seat;
+}
+
+/** With the lock. Returns whether the caller has to free the seat. */
+static bool withdraw(lic_seat *seat, bool waits, void (*on_freed)(void *context)) {
+  lic_client *client = seat->client;
+  // A running `on_change` can't know that another thread has checked its seat in.
+  if (seat->is_checked_in) return false;
+  seat->is_checked_in = true;
+  seat->on_freed = on_freed;
+  unlist(client, seat);
+  end_seat(seat);
+  if (waits) client_await(client, is_outside_callback, seat, NEVER_MS);
+  if (seat->holding != NULL) give_back(client, seat->holding, waits);
+  seat->is_abandoned = !is_outside_callback(client, seat);
+  return !seat->is_abandoned;
+}
+
+static void check_in(lic_seat *seat, bool waits, void (*on_freed)(void *context)) {
+  if (seat == NULL || client_is_forked(seat->client)) return;
+  lic_client *client = seat->client;
+  int entry = library_enter();
+  client_retain(client);
+  client_lock(client);
+  bool is_unused = withdraw(seat, waits && !callbacks_are_calling(client), on_freed);
+  client_unlock(client);
+  if (is_unused) seat_free(seat);
+  client_release(client);
+  library_leave(entry);
+}
+
+void lic_checkin(lic_seat *seat) { check_in(seat, true, NULL); }
+
+void lic_checkin_nowait(lic_seat *seat, void (*on_freed)(void *context)) { check_in(seat, false, on_freed); }

@@ -21,23 +21,29 @@ struct lic_seat {
   // Guarded by the client's lock.
   lic_seat *next;
   lic_state announced;
-  /** The seat is lost, but `on_change` is not told yet. */
-  bool defers_loss;
+  /** `on_change` has yet to be told of a loss, even if the seat is held again by now. */
+  bool owes_loss;
+  bool is_checked_in;
+  /** It was checked in during its `on_change`, and is freed when that returns. */
+  bool is_abandoned;
+  void (*on_freed)(void *context);
 
   /** As of the last step. A seat that is held then is held as long as its term lasts. */
   _Atomic lic_state state;
-  _Atomic double until_monotonic_ms;
-  _Atomic double until_wall_ms;
-  _Atomic double clock_offset_ms;
+  _Atomic int64_t until_monotonic_ms;
+  _Atomic int64_t until_wall_ms;
+  _Atomic int64_t clock_offset_ms;
   /** Written by the product. */
-  _Atomic double active_at_ms;
+  _Atomic int64_t active_at_ms;
   /** The product has asked for the state while the seat was lost, so it may wait for LIC_HOLDING in `on_change`. */
   atomic_bool was_seen_lost;
 };
 
-/** Made before a call, so that nothing can fail after it. Open it, or free() it. NULL, with an error, without memory.
- */
-lic_seat *seat_new(const lic_request *request, lic_error *error);
+/** Made before a call, so that nothing can fail after it. Open it, or free() it. NULL after a failure. */
+lic_seat *seat_new(lic_client *client, const lic_request *request, lic_error *error);
+
+/** Frees a seat that is checked in. */
+void seat_free(lic_seat *seat);
 
 // All functions below need the client's lock.
 
@@ -49,9 +55,6 @@ void seats_report_activity(const lic_client *client);
 
 /** Brings the published states up to date, and sets the alarm for the ends of their terms. */
 void seats_publish(lic_client *client);
-
-/** Calls `on_change`, and releases the lock meanwhile. */
-void seats_announce_changes(lic_client *client);
 
 /** Ends all seats as checked in. */
 void seats_end_all(lic_client *client);

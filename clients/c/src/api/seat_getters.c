@@ -41,15 +41,24 @@ const char *lic_seat_license_id(const lic_seat *seat) { return seat->terms.licen
 const char *lic_seat_vendor_data(const lic_seat *seat) { return seat->terms.vendor_data; }
 
 int64_t lic_seat_expires_at_ms(const lic_seat *seat) {
-  return seat->terms.expires_at_ms == INFINITY ? 0 : (int64_t)seat->terms.expires_at_ms;
+  return seat->terms.expires_at_ms == NEVER_MS ? 0 : seat->terms.expires_at_ms;
 }
 
 int lic_seat_in_grace(const lic_seat *seat) { return seat->holding != NULL && seat->holding->is_in_grace; }
 
 int lic_seat_overdraft(const lic_seat *seat) { return seat->holding != NULL && seat->holding->is_overdraft; }
 
-int64_t lic_seat_borrowed_until_ms(const lic_seat *seat) {
-  return seat->borrowed == NULL ? 0 : (int64_t)seat->offer->until_ms;
+int64_t lic_seat_borrowed_until_ms(const lic_seat *seat) { return seat->borrowed == NULL ? 0 : seat->offer->until_ms; }
+
+int64_t lic_seat_clock_ahead_ms(const lic_seat *seat) {
+  return seat->borrowed == NULL ? 0 : seat->borrowed->clock_ahead_ms;
+}
+
+int64_t lic_seat_borrow_left_ms(const lic_seat *seat) {
+  if (seat->borrowed == NULL || !lic_holds(seat)) return 0;
+  struct instant now = system_now();
+  int64_t by_elapsed_ms = atomic_load(&seat->until_monotonic_ms) - now.monotonic_ms;
+  return greater(lesser(by_elapsed_ms, seat->offer->until_ms - now.wall_ms), 0);
 }
 
 const char *lic_seat_end_reason(const lic_seat *seat) {

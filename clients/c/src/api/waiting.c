@@ -27,8 +27,10 @@ void lic_cancel(lic_canceller *canceller) {
 
 void lic_canceller_free(lic_canceller *canceller) {
   if (canceller == NULL) return;
+  int entry = library_enter();
   if (!client_is_forked(canceller->client)) client_release(canceller->client);
   free(canceller);
+  library_leave(entry);
 }
 
 struct call *waiting_new_call(const lic_client *client, enum call_kind kind, size_t item_count, lic_error *error) {
@@ -55,18 +57,35 @@ static void announce_position(lic_client *client, const lic_request *request, in
   client_lock(client);
 }
 
+struct wait {
+  const struct call *call;
+  const lic_request *request;
+  /** The last one that `on_queued` was told. */
+  int32_t position;
+};
+
+static bool has_new_position(const struct wait *wait) {
+  return wait->call->position != wait->position && wait->request->on_queued != NULL;
+}
+
+static bool has_news(const lic_client *client, const void *subject) {
+  const struct wait *wait = subject;
+  lic_error ignored;
+  return wait->call->has_result || has_new_position(wait) || !may_continue(client, wait->request->canceller, &ignored);
+}
+
 bool waiting_run(lic_client *client, struct call *call, const lic_request *request, lic_error *error) {
   call->has_caller = true;
   call->fails_fast = request->fail_fast != 0;
   engine_begin(&client->engine, call);
-  for (int32_t position = 0; !call->has_result;) {
+  for (struct wait wait = {call, request, 0}; !call->has_result;) {
     if (!may_continue(client, request->canceller, &call->error)) {
       calls_abandon(&client->engine.calls, call);
-    } else if (call->position != position && request->on_queued != NULL) {
-      position = call->position;
-      announce_position(client, request, position);
+    } else if (has_new_position(&wait)) {
+      wait.position = call->position;
+      announce_position(client, request, wait.position);
     } else {
-      client_await_step(client, INFINITY);
+      client_await(client, has_news, &wait, NEVER_MS);
     }
   }
   call->has_caller = false;

@@ -4,9 +4,10 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 /** The largest whole number that JSON carries exactly. */
-#define JSON_WHOLE_MAX 9007199254740991.0
+#define JSON_WHOLE_MAX INT64_C(9007199254740991)
 
 enum {
   /** The nesting that a message may have. The parser is recursive, so this bounds its use of the stack. */
@@ -67,6 +68,10 @@ double json_number_or(const struct json *object, const char *key, double fallbac
 
 /** The member if it is a number, otherwise 0. */
 double json_number(const struct json *object, const char *key);
+
+/** The same without the fraction, and at most JSON_WHOLE_MAX away from zero. */
+int64_t json_whole_or(const struct json *object, const char *key, int64_t fallback);
+int64_t json_whole(const struct json *object, const char *key);
 
 bool json_is_true(const struct json *object, const char *key);
 

@@ -1,5 +1,6 @@
 #include "json/number.h"
 
+#include <fenv.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +14,26 @@ enum {
   /** Exponents stop growing here, far beyond the length of any document. */
   EXPONENT_MAX = 100000000,
 };
+
+#ifdef __ELF__
+// A program without libm has no functions to change its environment, and need not link libm for this library.
+#pragma weak fegetenv
+#pragma weak fesetenv
+#define HAS_FENV (fegetenv != NULL && fesetenv != NULL)
+#else
+#define HAS_FENV true
+#endif
+
+/** Under the program's floating-point environment, 1e999 could trap, and another rounding would break signatures. */
+static void use_default_environment(fenv_t *saved) {
+  if (!HAS_FENV) return;
+  fegetenv(saved);
+  fesetenv(FE_DFL_ENV);
+}
+
+static void restore_environment(const fenv_t *saved) {
+  if (HAS_FENV) fesetenv(saved);
+}
 
 static bool skip(const char **at, const char *end, char character) {
   if (*at == end || **at != character) return false;
@@ -57,9 +78,13 @@ static bool rewrite(const char **at, const char *end, struct buffer *out) {
 
 bool json_number_read(const char **text, const char *end, double *number) {
   struct buffer rewritten = {0};
+  fenv_t environment;
+  use_default_environment(&environment);
   *number = rewrite(text, end, &rewritten) ? strtod(buffer_text(&rewritten), NULL) : INFINITY;
+  bool is_finite = isfinite(*number);
+  restore_environment(&environment);
   buffer_free(&rewritten);
-  return isfinite(*number);
+  return is_finite;
 }
 
 /** A positive number: 0.DIGITS times ten to the power of `point`. */
@@ -115,6 +140,8 @@ static void format_decimal(char *text, size_t size, const struct decimal *decima
 
 void json_number_write(struct buffer *out, double number) {
   char text[48];
+  fenv_t environment;
+  use_default_environment(&environment);
   if (json_number_is_whole(number)) {
     text_format(text, sizeof text, "%.0f", fabs(number));
   } else {
@@ -123,6 +150,7 @@ void json_number_write(struct buffer *out, double number) {
   }
   if (number < 0) buffer_add_char(out, '-');
   buffer_add_text(out, text);
+  restore_environment(&environment);
 }
 
 bool json_number_is_whole(double number) { return fabs(number) <= JSON_WHOLE_MAX && number == (double)(int64_t)number; }

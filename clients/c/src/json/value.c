@@ -58,6 +58,15 @@ double json_number_or(const struct json *object, const char *key, double fallbac
 
 double json_number(const struct json *object, const char *key) { return json_number_or(object, key, 0); }
 
+int64_t json_whole_or(const struct json *object, const char *key, int64_t fallback) {
+  const struct json *member = member_of_type(object, key, JSON_NUMBER);
+  if (member == NULL) return fallback;
+  if (member->number > JSON_WHOLE_MAX) return JSON_WHOLE_MAX;
+  return member->number < -JSON_WHOLE_MAX ? -JSON_WHOLE_MAX : (int64_t)member->number;
+}
+
+int64_t json_whole(const struct json *object, const char *key) { return json_whole_or(object, key, 0); }
+
 bool json_is_true(const struct json *object, const char *key) { return member_of_type(object, key, JSON_TRUE) != NULL; }
 
 bool json_is(const struct json *object, const char *key, const char *text) {

@@ -64,6 +64,8 @@ void json_put_number(struct buffer *out, const char *key, double number) {
   json_number_write(out, number);
 }
 
+void json_put_whole(struct buffer *out, const char *key, int64_t number) { json_put_number(out, key, (double)number); }
+
 void json_put_flag(struct buffer *out, const char *key, bool flag) {
   begin_value(out, key);
   buffer_add_text(out, flag ? "true" : "false");

@@ -15,6 +15,7 @@ void json_put_text(struct buffer *out, const char *key, const char *text);
 void json_put_optional_text(struct buffer *out, const char *key, const char *text);
 
 void json_put_number(struct buffer *out, const char *key, double number);
+void json_put_whole(struct buffer *out, const char *key, int64_t number);
 void json_put_flag(struct buffer *out, const char *key, bool flag);
 
 /** Writes the canonical form (RFC 8785) of a value, without up to two of the members in it. Those may be NULL. */

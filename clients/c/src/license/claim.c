@@ -1,7 +1,8 @@
 #include "license/claim.h"
 
-#include <math.h>
 #include <string.h>
+
+#include "base/instant.h"
 
 static void hash_vendor_data(char hash[HASH_SIZE], const char *vendor_data) {
   hash[0] = '\0';
@@ -13,10 +14,10 @@ void offer_read(struct offer *offer, const struct json *object) {
   *offer = (struct offer){
       .count = (int32_t)json_number(object, "count"),
       .takes_count = json_number(takes, "count"),
-      .expires_at_ms = json_number_or(object, "expiresAtMs", INFINITY),
-      .resets_at_ms = json_number(object, "resetsAtMs"),
-      .since_ms = json_number(object, "sinceMs"),
-      .until_ms = json_number(object, "untilMs"),
+      .expires_at_ms = json_whole_or(object, "expiresAtMs", NEVER_MS),
+      .resets_at_ms = json_whole(object, "resetsAtMs"),
+      .since_ms = json_whole(object, "sinceMs"),
+      .until_ms = json_whole(object, "untilMs"),
   };
   text_copy(offer->feature, sizeof offer->feature, json_text(object, "feature"));
   text_copy(offer->version, sizeof offer->version, json_text(object, "version"));

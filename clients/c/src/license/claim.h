@@ -31,12 +31,12 @@ struct offer {
   double takes_count;
   /** Empty if there is no `vendorData`. */
   char vendor_data_hash[HASH_SIZE];
-  double expires_at_ms;
+  int64_t expires_at_ms;
   /** Of a consumption; 0 if never. */
-  double resets_at_ms;
+  int64_t resets_at_ms;
   /** Of a borrow. */
-  double since_ms;
-  double until_ms;
+  int64_t since_ms;
+  int64_t until_ms;
 };
 
 /** Reads an object whose `count` is a FIELD_COUNT. */
@@ -56,7 +56,7 @@ struct claim {
   const struct wanted *wanted;
   const struct offer *offer;
   /** The client's wall clock. */
-  double now_ms;
+  int64_t now_ms;
   /** A list of what the client holds already. */
   const struct use *held;
 };

@@ -1,5 +1,7 @@
 #include "license/coverage.h"
 
+#include <math.h>
+
 #include "base/failure.h"
 #include "base/instant.h"
 #include "license/dates.h"
@@ -52,15 +54,15 @@ static bool check_release(const struct json *terms, const struct claim *claim, s
   bool has_date = released_at[0] != '\0';
   // A borrow may be opened by a program that does not state its release.
   if (supported_until == NULL || (claim->kind == CLAIM_BORROW && !has_date)) return true;
-  double until_ms = date_end_ms(supported_until);
-  if (date_start_ms(released_at) < until_ms) return true;
+  int64_t until_ms = date_end_ms(supported_until);
+  if (until_ms != NO_DATE && date_start_ms(released_at) < until_ms) return true;
   return refuse(refusal, REFUSAL_RELEASE, "\"%s\" is licensed for releases until %s, not for %s%s.",
                 claim->offer->feature, date_format_end(until_ms).text,
                 has_date ? "the release of " : "a release without a date", released_at);
 }
 
 static bool check_expiry(struct pool pool, const struct claim *claim, struct refusal *refusal) {
-  double ends_at_ms = pool_last_part(pool)->ends_at_ms;
+  int64_t ends_at_ms = pool_last_part(pool)->ends_at_ms;
   if (claim->now_ms < ends_at_ms + CLOCK_AHEAD_MS_MAX) return true;
   return refuse(refusal, REFUSAL_EXPIRED,
                 "The license for \"%s\" expired on %s, and this machine's date is %s. If that date is wrong, correct "
@@ -72,7 +74,7 @@ static bool check_borrow(struct pool pool, const struct claim *claim, const stru
   if (claim->kind != CLAIM_BORROW) return true;
   const struct offer *offer = claim->offer;
   const struct json *terms = json_member(pool.parts->terms, "borrow");
-  double ends_at_ms = pool_last_part(pool)->ends_at_ms;
+  int64_t ends_at_ms = pool_last_part(pool)->ends_at_ms;
   double longest_seconds = json_number(terms, "longestSeconds");
   double count_max = json_number(terms, "countMax");
   if (terms == NULL) return refuse(refusal, REFUSAL_BORROW, "\"%s\" may not be borrowed.", offer->feature);
@@ -80,7 +82,7 @@ static bool check_borrow(struct pool pool, const struct claim *claim, const stru
     return refuse(refusal, REFUSAL_BORROW, "A borrow of \"%s\" ends by %s.", offer->feature,
                   date_format_end(ends_at_ms).text);
   }
-  if (offer->until_ms - offer->since_ms > longest_seconds * 1000) {
+  if ((double)(offer->until_ms - offer->since_ms) > longest_seconds * 1000) {
     return refuse(refusal, REFUSAL_BORROW, "A borrow of \"%s\" lasts at most %.0f s.", offer->feature, longest_seconds);
   }
   if (use->amount <= count_max) return true;
@@ -97,7 +99,7 @@ static bool check_named_user(const struct json *terms, const struct use *use, st
   return refuse(refusal, REFUSAL_COUNT, "A named user may have %.0f uses of \"%s\" at once.", uses_max, use->feature);
 }
 
-static double seats_at(struct pool pool, const struct claim *claim, double at_ms) {
+static double seats_at(struct pool pool, const struct claim *claim, int64_t at_ms) {
   double seats = 0;
   for (const struct part *part = pool.parts; part < pool.parts + pool.count; part++) {
     // Overdraft seats are never borrowed.
@@ -111,8 +113,8 @@ static double seats_at(struct pool pool, const struct claim *claim, double at_ms
 static double most_at_once(struct pool pool, const struct claim *claim) {
   double most = 0;
   for (size_t i = 0; i < pool.count; i++) {
-    most =
-        greater(most, seats_at(pool, claim, greater(claim->now_ms - CLOCK_AHEAD_MS_MAX, pool.parts[i].starts_at_ms)));
+    double seats = seats_at(pool, claim, greater(claim->now_ms - CLOCK_AHEAD_MS_MAX, pool.parts[i].starts_at_ms));
+    if (seats > most) most = seats;
   }
   return most;
 }
@@ -145,7 +147,7 @@ static struct covered covered_by(const struct source *source, const struct claim
       .license_id = json_text(last->file, "id"),
       .licensee = json_text(last->file, "licensee"),
       .vendor_data = json_text_or(last->terms, "vendorData", NULL),
-      .valid_until_ms = last->ends_at_ms + CLOCK_AHEAD_MS_MAX,
+      .valid_until_ms = lesser(last->ends_at_ms + CLOCK_AHEAD_MS_MAX, NEVER_MS),
       .takes = source->price > 0,
       .use = use_of(source, claim),
   };
@@ -173,13 +175,13 @@ static bool refuse_unlicensed(const struct entitlements *entitlements, const str
   return refuse(refusal, REFUSAL_VERSION, "Version %s of \"%s\" is not licensed.", offer->version, offer->feature);
 }
 
-bool coverage_check(const struct entitlements *entitlements, const struct claim *claim, struct covered *covered,
-                    struct refusal *refusal) {
-  if (claim->kind != CLAIM_RENEWAL && !coverage_check_request(claim, refusal)) return false;
+/** Checks the sources of one version, of which there must be at least one. */
+static bool check_version(const struct entitlements *entitlements, const struct claim *claim, const char *version,
+                          struct covered *covered, struct refusal *refusal) {
   const struct offer *offer = claim->offer;
   double best_rank = INFINITY;
   bool has_refusal = false;
-  for (struct source source = {0}; entitlements_next_source(entitlements, offer->feature, offer->version, &source);) {
+  for (struct source source = {0}; entitlements_next_source(entitlements, offer->feature, version, &source);) {
     struct refusal own;
     if (rank_of(&source, offer) >= best_rank) continue;
     if (check_source(&source, claim, &own)) {
@@ -191,7 +193,20 @@ bool coverage_check(const struct entitlements *entitlements, const struct claim 
       has_refusal = true;
     }
   }
-  return best_rank < INFINITY || (!has_refusal && refuse_unlicensed(entitlements, offer, refusal));
+  return best_rank < INFINITY;
+}
+
+bool coverage_check(const struct entitlements *entitlements, const struct claim *claim, struct covered *covered,
+                    struct refusal *refusal) {
+  if (claim->kind != CLAIM_RENEWAL && !coverage_check_request(claim, refusal)) return false;
+  const struct offer *offer = claim->offer;
+  const char *version = entitlements_serving_version(entitlements, offer->feature, offer->version);
+  if (version == NULL) return refuse_unlicensed(entitlements, offer, refusal);
+  while (version != NULL && !check_version(entitlements, claim, version, covered, refusal)) {
+    // Any higher version may continue a held grant.
+    version = claim->kind == CLAIM_RENEWAL ? entitlements_next_version(entitlements, offer->feature, version) : NULL;
+  }
+  return version != NULL;
 }
 
 bool fail_not_covered(lic_error *error, const char *subject, const struct refusal *refusal) {

@@ -15,9 +15,9 @@ struct covered {
   const char *licensee;
   /** NULL if there is none. */
   const char *vendor_data;
-  double expires_at_ms;
+  int64_t expires_at_ms;
   /** From this time on, by the client's clock, nothing is held. */
-  double valid_until_ms;
+  int64_t valid_until_ms;
   /** Whether `use` is of a suite or a token pool. */
   bool takes;
   struct use use;

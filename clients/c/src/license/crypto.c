@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/base64url.h"
+#include "system/forks.h"
 
 #define ED25519_PREFIX "ed25519:"
 #define RSA_PREFIX "rsa:"
@@ -26,7 +27,28 @@ bool crypto_start(void) {
 #else
   uint64_t options = 0;
 #endif
-  return OPENSSL_init_ssl(options, NULL) == 1;
+  forks_block();
+  bool is_started = OPENSSL_init_ssl(options, NULL) == 1;
+  forks_unblock();
+  return is_started;
+}
+
+void crypto_leave_thread(void) {
+#ifdef LIC_BUNDLE_OPENSSL
+  forks_block();
+  OPENSSL_thread_stop();
+  forks_unblock();
+#endif
+}
+
+static void enter_openssl(void) {
+  forks_block();
+  ERR_set_mark();
+}
+
+static void leave_openssl(void) {
+  ERR_pop_to_mark();
+  forks_unblock();
 }
 
 static void write_hex(char *text, const unsigned char *bytes, size_t length) {
@@ -40,9 +62,9 @@ static void write_hex(char *text, const unsigned char *bytes, size_t length) {
 
 bool crypto_hash(char hash[HASH_SIZE], const void *bytes, size_t length) {
   unsigned char digest[HASH_SIZE / 2];
-  ERR_set_mark();
+  enter_openssl();
   bool is_done = EVP_Digest(bytes, length, digest, NULL, EVP_sha256(), NULL) == 1;
-  ERR_pop_to_mark();
+  leave_openssl();
   write_hex(hash, digest, is_done ? sizeof digest : 0);
   return is_done;
 }
@@ -105,11 +127,11 @@ bool crypto_is_identity_key(const char *key) {
 }
 
 bool crypto_is_key(const char *key) {
-  ERR_set_mark();
+  enter_openssl();
   EVP_PKEY *read = read_key(key);
   bool is_key = read != NULL;
   EVP_PKEY_free(read);
-  ERR_pop_to_mark();
+  leave_openssl();
   return is_key;
 }
 
@@ -124,7 +146,7 @@ static bool begin_verification(EVP_MD_CTX *context, EVP_PKEY *key) {
 bool crypto_verifies(const char *key, const struct buffer *message, const char *signature) {
   unsigned char bytes[RSA_BITS_MAX / 8];
   size_t length = base64url_decode(bytes, sizeof bytes, signature);
-  ERR_set_mark();
+  enter_openssl();
   EVP_PKEY *read = read_key(key);
   EVP_MD_CTX *context = EVP_MD_CTX_new();
   bool is_valid = !message->has_failed && read != NULL && context != NULL && (int)length == EVP_PKEY_get_size(read) &&
@@ -132,14 +154,14 @@ bool crypto_verifies(const char *key, const struct buffer *message, const char *
                   EVP_DigestVerify(context, bytes, length, (const unsigned char *)message->bytes, message->length) == 1;
   EVP_MD_CTX_free(context);
   EVP_PKEY_free(read);
-  ERR_pop_to_mark();
+  leave_openssl();
   return is_valid;
 }
 
 static bool fill_randomly(unsigned char *bytes, size_t length) {
-  ERR_set_mark();
+  enter_openssl();
   bool is_filled = RAND_bytes(bytes, (int)length) == 1;
-  ERR_pop_to_mark();
+  leave_openssl();
   return is_filled;
 }
 
@@ -149,7 +171,7 @@ void crypto_random_id(char *id, size_t size) {
   base64url_encode(id, bytes, fill_randomly(bytes, length) ? length : 0);
 }
 
-double crypto_random_fraction(void) {
-  unsigned char bytes[2];
-  return fill_randomly(bytes, sizeof bytes) ? (bytes[0] * 256 + bytes[1]) / 65535.0 : 0.5;
+int64_t crypto_random_up_to(int64_t most) {
+  uint64_t bits = 0;
+  return fill_randomly((unsigned char *)&bits, sizeof bits) ? (int64_t)(bits % (uint64_t)(most + 1)) : most / 2;
 }

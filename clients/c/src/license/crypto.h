@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "base/buffer.h"
 
@@ -23,6 +24,9 @@ enum {
 /** Call it before any other use of OpenSSL. It may be repeated. */
 bool crypto_start(void);
 
+/** Frees what a private OpenSSL keeps for this thread. At the thread's exit, that could hold a lock during a fork. */
+void crypto_leave_thread(void);
+
 bool crypto_hash(char hash[HASH_SIZE], const void *bytes, size_t length);
 
 /** Whether the text is a public key that docs/reference/license-file.md allows: "ed25519:..." or "rsa:...". */
@@ -36,7 +40,7 @@ bool crypto_verifies(const char *key, const struct buffer *message, const char *
 /** `size` is ID_SIZE or SECRET_SIZE. Without randomness the id is empty, which no server accepts. */
 void crypto_random_id(char *id, size_t size);
 
-/** From 0 to 1, for spreading delays. */
-double crypto_random_fraction(void);
+/** From 0 to `most`, for spreading delays. */
+int64_t crypto_random_up_to(int64_t most);
 
 #endif

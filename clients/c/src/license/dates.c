@@ -6,7 +6,7 @@
 #include "base/text.h"
 
 /** 9999-12-31T23:59:59Z. Later times are shown as this one. */
-#define LATEST_MS 253402300799000.0
+#define LATEST_MS 253402300799000
 
 static int days_in_month(int year, int month) {
   static const int days[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
@@ -30,31 +30,35 @@ static int read_field(const char **at, const char *prefix, size_t digits) {
   return number;
 }
 
-static double time_of_day_ms(const char *at) {
+static int64_t time_of_day_ms(const char *at) {
   int hour = read_field(&at, "T", 2);
   int minute = read_field(&at, ":", 2);
   bool has_seconds = *at == ':';
   int second = has_seconds ? read_field(&at, ":", 2) : 0;
-  if (hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59) return NAN;
+  if (hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59) return NO_DATE;
   int ms = 0;
   size_t decimals = has_seconds && *at == '.' ? strspn(at + 1, DIGITS) : 0;
   if (decimals >= 1 && decimals <= 3) ms = read_field(&at, ".", decimals);
   for (; decimals < 3; decimals++) ms *= 10;
-  return text_equal(at, "Z") ? ((hour * 60 + minute) * 60 + second) * 1000.0 + ms : NAN;
+  return text_equal(at, "Z") ? ((hour * 60 + minute) * 60 + second) * 1000 + ms : NO_DATE;
 }
 
-double date_start_ms(const char *text) {
+int64_t date_start_ms(const char *text) {
   int year = read_field(&text, "", 4);
   int month = read_field(&text, "-", 2);
   int day = read_field(&text, "-", 2);
-  if (year < 1 || month < 1 || month > 12 || day < 1 || day > days_in_month(year, month)) return NAN;
-  return (days_until(year, month) + day - 1) * DAY_MS + (*text == '\0' ? 0 : time_of_day_ms(text));
+  if (year < 1 || month < 1 || month > 12 || day < 1 || day > days_in_month(year, month)) return NO_DATE;
+  int64_t time_ms = *text == '\0' ? 0 : time_of_day_ms(text);
+  return time_ms == NO_DATE ? NO_DATE : (days_until(year, month) + day - 1) * DAY_MS + time_ms;
 }
 
-double date_end_ms(const char *text) { return date_start_ms(text) + (strchr(text, 'T') == NULL ? DAY_MS : 0); }
+int64_t date_end_ms(const char *text) {
+  int64_t start_ms = date_start_ms(text);
+  return start_ms != NO_DATE && strchr(text, 'T') == NULL ? start_ms + DAY_MS : start_ms;
+}
 
-static struct date_text format(double ms, bool with_time) {
-  int64_t minutes = (int64_t)lesser(greater(ms, 0), LATEST_MS) / 60000;
+static struct date_text format(int64_t ms, bool with_time) {
+  int64_t minutes = lesser(greater(ms, 0), LATEST_MS) / 60000;
   int days = (int)(minutes / 1440);
   int year = 1970 + days / 366;
   while (days_until(year + 1, 1) <= days) year++;
@@ -68,11 +72,11 @@ static struct date_text format(double ms, bool with_time) {
   return date;
 }
 
-struct date_text date_format_day(double ms) {
+struct date_text date_format_day(int64_t ms) {
   return format(ms, false);
 }
 
-struct date_text date_format_end(double ms) {
-  bool ends_a_day = ms > 0 && ms <= LATEST_MS + 1000 && (int64_t)ms % (int64_t)DAY_MS == 0;
+struct date_text date_format_end(int64_t ms) {
+  bool ends_a_day = ms > 0 && ms <= LATEST_MS + 1000 && ms % DAY_MS == 0;
   return ends_a_day ? format(ms - DAY_MS, false) : format(ms, true);
 }

@@ -2,13 +2,18 @@
 #ifndef LIC_LICENSE_DATES_H
 #define LIC_LICENSE_DATES_H
 
-#define DAY_MS 86400000.0
+#include "base/instant.h"
 
-/** The first millisecond of a date or an instant; NAN for other text. */
-double date_start_ms(const char *text);
+#define DAY_MS INT64_C(86400000)
 
-/** The first millisecond after a date, or an instant itself; NAN for other text. */
-double date_end_ms(const char *text);
+/** The result for a text that is not a date. It is later than any date. */
+#define NO_DATE (NEVER_MS + 1)
+
+/** The first millisecond of a date or an instant; NO_DATE for other text. */
+int64_t date_start_ms(const char *text);
+
+/** The first millisecond after a date, or an instant itself; NO_DATE for other text. */
+int64_t date_end_ms(const char *text);
 
 /** Text that can be returned by value. */
 struct date_text {
@@ -16,9 +21,9 @@ struct date_text {
 };
 
 /** Such as "2026-12-31 UTC". */
-struct date_text date_format_day(double ms);
+struct date_text date_format_day(int64_t ms);
 
 /** Formats an expiry: the last day, or the time if it is not the end of a day. */
-struct date_text date_format_end(double ms);
+struct date_text date_format_end(int64_t ms);
 
 #endif

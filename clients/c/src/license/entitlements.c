@@ -1,5 +1,6 @@
 #include "license/entitlements.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -28,10 +29,12 @@ static bool read_part(struct part *part, const struct json *file, const struct j
       .seats = (json_is(terms, "count", "uncounted") ? INFINITY : json_number(terms, "count")) * seats_each,
       .overdraft = json_number(terms, "overdraft") * seats_each,
       .starts_at_ms = starts_at == NULL ? 0 : date_start_ms(starts_at),
-      .expires_at_ms = expires_at == NULL ? INFINITY : date_end_ms(expires_at),
+      .expires_at_ms = expires_at == NULL ? NEVER_MS : date_end_ms(expires_at),
   };
-  part->ends_at_ms = part->expires_at_ms + json_number(terms, "graceDays") * DAY_MS;
-  return version_parse(&part->version, part->version_text) && !isnan(part->starts_at_ms) && !isnan(part->ends_at_ms);
+  int64_t grace_days = lesser(greater(json_whole(terms, "graceDays"), 0), JSON_WHOLE_MAX / DAY_MS);
+  part->ends_at_ms = lesser(part->expires_at_ms + grace_days * DAY_MS, NEVER_MS);
+  return version_parse(&part->version, part->version_text) && part->starts_at_ms != NO_DATE &&
+         part->expires_at_ms != NO_DATE;
 }
 
 /** A package stands for its features. An entry with `partOf` adds no seats. */
@@ -122,7 +125,8 @@ static bool next_pool(const struct entitlements *entitlements, struct pool *pool
   const struct part *end = entitlements->parts + entitlements->count;
   const struct part *next = first;
   while (next < end && compare_pools(first, next) == 0) next++;
-  *pool = (struct pool){first, (size_t)(next - first)};
+  bool has_lower = pool->parts != NULL && first < end && text_equal(pool->parts->name, first->name);
+  *pool = (struct pool){first, (size_t)(next - first), has_lower ? pool->parts->version_text : NULL};
   return pool->count > 0;
 }
 
@@ -145,11 +149,38 @@ bool entitlements_next_source(const struct entitlements *entitlements, const cha
     if (text_equal(part->name, feature) && (version == NULL || version_is_same(part->version_text, version))) {
       return true;
     }
-    source->price = greater(price_in(json_list(part->terms, "suite"), feature, version),
-                            price_in(json_list(part->terms, "tokens"), feature, version));
+    source->price = price_in(json_list(part->terms, "suite"), feature, version);
+    if (source->price == 0) source->price = price_in(json_list(part->terms, "tokens"), feature, version);
     if (source->price > 0) return true;
   }
   return false;
+}
+
+/** `candidate` if it is above `version` and below `next`, which may be NULL. Otherwise `next`. */
+static const char *nearer(const char *version, const char *candidate, const char *next) {
+  return version_is_below(version, candidate) && (next == NULL || version_is_below(candidate, next)) ? candidate : next;
+}
+
+const char *entitlements_next_version(const struct entitlements *entitlements, const char *feature,
+                                      const char *version) {
+  const char *next = NULL;
+  for (struct pool pool = {0}; next_pool(entitlements, &pool);) {
+    const struct part *part = pool.parts;
+    if (text_equal(part->name, feature)) next = nearer(version, part->version_text, next);
+    const struct json *served = json_list(part->terms, json_member(part->terms, "suite") == NULL ? "tokens" : "suite");
+    for (size_t i = 0; i < served->count; i++) {
+      const struct json *one = &served->items[i];
+      if (json_is(one, "name", feature)) next = nearer(version, json_text(one, "version"), next);
+    }
+  }
+  return next;
+}
+
+const char *entitlements_serving_version(const struct entitlements *entitlements, const char *feature,
+                                         const char *version) {
+  struct source source = {0};
+  if (entitlements_next_source(entitlements, feature, version, &source)) return version;
+  return entitlements_next_version(entitlements, feature, version);
 }
 
 const struct part *pool_last_part(struct pool pool) {

@@ -20,16 +20,18 @@ struct part {
   size_t order;
   double seats;
   double overdraft;
-  double starts_at_ms;
-  double expires_at_ms;
+  int64_t starts_at_ms;
+  int64_t expires_at_ms;
   /** The expiry plus the grace period. */
-  double ends_at_ms;
+  int64_t ends_at_ms;
 };
 
 /** The parts of one version of a feature, from all files. They agree in all terms but counts and dates. */
 struct pool {
   const struct part *parts;
   size_t count;
+  /** The next lower licensed version of the feature; NULL if there is none. */
+  const char *lower_version;
 };
 
 struct entitlements {
@@ -59,6 +61,14 @@ void entitlements_free(struct entitlements *entitlements);
  */
 bool entitlements_next_source(const struct entitlements *entitlements, const char *feature, const char *version,
                               struct source *source);
+
+/** The lowest version above `version` in which a source serves the feature; NULL if there is none. */
+const char *entitlements_next_version(const struct entitlements *entitlements, const char *feature,
+                                      const char *version);
+
+/** `version` if a source serves the feature in that version, and otherwise the next one. */
+const char *entitlements_serving_version(const struct entitlements *entitlements, const char *feature,
+                                         const char *version);
 
 /** The first of the parts that last longest. */
 const struct part *pool_last_part(struct pool pool);

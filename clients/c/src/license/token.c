@@ -1,5 +1,6 @@
 #include "license/token.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "base/failure.h"
@@ -8,13 +9,30 @@
 #include "json/write.h"
 
 static const struct field token_shape[] = {
-    {"licBorrow", FIELD_WHOLE, FIELD_REQUIRED, NULL}, {"borrow", FIELD_NAME, FIELD_REQUIRED, NULL},
-    {"feature", FIELD_NAME, FIELD_REQUIRED, NULL},    {"version", FIELD_NAME, FIELD_REQUIRED, NULL},
-    {"count", FIELD_COUNT, FIELD_REQUIRED, NULL},     {"host", FIELD_NAME, FIELD_REQUIRED, NULL},
-    {"sinceMs", FIELD_WHOLE, FIELD_REQUIRED, NULL},   {"untilMs", FIELD_WHOLE, FIELD_REQUIRED, NULL},
-    {"licenses", FIELD_TEXTS, FIELD_REQUIRED, NULL},  {"server", FIELD_NAME, FIELD_REQUIRED, NULL},
-    {"signature", FIELD_TEXT, FIELD_REQUIRED, NULL},  {0},
+    {"licBorrow", FIELD_WHOLE, FIELD_REQUIRED, NULL},
+    {"borrow", FIELD_NAME, FIELD_REQUIRED, NULL},
+    {"feature", FIELD_NAME, FIELD_REQUIRED, NULL},
+    {"version", FIELD_NAME, FIELD_REQUIRED, NULL},
+    {"count", FIELD_COUNT, FIELD_REQUIRED, NULL},
+    {"host", FIELD_NAME, FIELD_REQUIRED, NULL},
+    {"sinceMs", FIELD_WHOLE, FIELD_REQUIRED, NULL},
+    {"untilMs", FIELD_WHOLE, FIELD_REQUIRED, NULL},
+    {"licenses", FIELD_TEXTS, FIELD_REQUIRED, NULL},
+    {"server", FIELD_NAME, FIELD_REQUIRED, NULL},
+    {"signature", FIELD_TEXT, FIELD_REQUIRED, NULL},
+    {"user", FIELD_TEXT, FIELD_REQUIRED, NULL},
+    {"instance", FIELD_TEXT, FIELD_REQUIRED, NULL},
+    {"vendorData", FIELD_TEXT, FIELD_OPTIONAL, NULL},
+    {0},
 };
+
+/** Another field may be a restriction that this client would ignore. */
+static bool has_only_known_fields(const struct json *object) {
+  size_t known = 0;
+  for (const struct field *field = token_shape; field->key != NULL; field++)
+    known += json_member(object, field->key) != NULL;
+  return known == object->count;
+}
 
 static bool refuse(lic_error *error, const char *code, const char *why) {
   return fail(error, code, "The borrow cannot be used: %s. Borrow again while a license server can be reached.", why);
@@ -38,7 +56,7 @@ static bool is_signed(const struct json *object) {
 }
 
 static bool read_token(struct token *token, const struct json *object, const struct trust *trust, lic_error *error) {
-  if (!json_has_shape(object, token_shape) || json_number(object, "licBorrow") != 1 ||
+  if (!json_has_shape(object, token_shape) || !has_only_known_fields(object) || json_number(object, "licBorrow") != 1 ||
       strlen(json_text(object, "borrow")) != ID_SIZE - 1) {
     return refuse(error, "BORROW_INVALID", "its token is malformed");
   }
@@ -108,10 +126,13 @@ bool token_is_never_returnable(const struct token *token) {
   const struct offer *offer = &token->offer;
   bool has_lender = false;
   struct source source = {0};
-  while (entitlements_next_source(&token->license->entitlements, offer->feature, offer->version, &source)) {
+  const struct entitlements *entitlements = &token->license->entitlements;
+  const char *version = entitlements_serving_version(entitlements, offer->feature, offer->version);
+  while (version != NULL && entitlements_next_source(entitlements, offer->feature, version, &source)) {
     const struct json *terms = json_member(source.pool.parts->terms, "borrow");
     if (terms == NULL) continue;
-    if (offer->count * greater(source.price, 1) <= json_number_or(terms, "returnsMax", INFINITY)) return false;
+    if (offer->count * (source.price > 0 ? source.price : 1) <= json_number_or(terms, "returnsMax", INFINITY))
+      return false;
     has_lender = true;
   }
   return has_lender;

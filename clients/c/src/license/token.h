@@ -33,7 +33,7 @@ struct token_check {
   const char *host;
   const struct wanted *wanted;
   /** The wall clock for a new borrow. A stored one is checked as of its start, since it never outlasts its license. */
-  double now_ms;
+  int64_t now_ms;
 };
 
 /** Checks the host, the revoked licenses and keys, and that the licenses cover the borrow; not its expiry. */

@@ -24,6 +24,7 @@ static struct share share_of(const struct json *terms, const struct wanted *want
 struct use use_of(const struct source *source, const struct claim *claim) {
   const struct part *part = source->pool.parts;
   struct use use = {.feature = part->name, .version = part->version_text, .amount = claim->offer->count};
+  use.lower_version = source->pool.lower_version;
   if (source->price > 0) use.amount *= source->price;
   if (claim->kind == CLAIM_GRANT) use.share = share_of(part->terms, claim->wanted);
   if (claim->kind == CLAIM_CONSUMPTION) {
@@ -39,28 +40,35 @@ bool use_is_same_pool(const struct use *one, const struct use *other) {
          one->period_ms == other->period_ms && version_is_same(one->version, other->version);
 }
 
+/** Seats of a pool that the license of `use` no longer has count against its next higher version. */
+static bool counts_against(const struct use *one, const struct use *use) {
+  if (use_is_same_pool(one, use)) return true;
+  return one->metered == NULL && use->metered == NULL && text_equal(one->feature, use->feature) &&
+         version_is_below(one->version, use->version) &&
+         (use->lower_version == NULL || version_is_below(use->lower_version, one->version));
+}
+
 static bool shares_with(const struct use *one, const struct use *other) {
   const struct share *share = &one->share;
   return share->fields != 0 && share->fields == other->share.fields && share->sharers_max == other->share.sharers_max &&
-         text_equal(share->display, other->share.display) && text_equal(share->key, other->share.key) &&
-         use_is_same_pool(one, other);
+         text_equal(share->display, other->share.display) && text_equal(share->key, other->share.key);
 }
 
 double use_sharers(const struct use *list, const struct use *use) {
   double sharers = 0;
-  for (; list != NULL; list = list->next) sharers += shares_with(use, list);
+  for (; list != NULL; list = list->next) sharers += shares_with(use, list) && counts_against(list, use);
   return sharers;
 }
 
 /** Sharers form groups in the order of their amounts, and each group takes the seats of its first use. */
-static bool leads_a_group(const struct use *list, const struct use *use) {
+static bool leads_a_group(const struct use *list, const struct use *use, const struct use *claimed) {
   if (use->share.fields == 0) return true;
   int64_t rank = 0;
   bool is_earlier = true;
   for (; list != NULL && (rank == 0 || use->share.sharers_max >= 1); list = list->next) {
     if (list == use) is_earlier = false;
     bool is_ahead = list->amount > use->amount || (is_earlier && list->amount == use->amount);
-    if (is_ahead && shares_with(use, list)) rank++;
+    if (is_ahead && shares_with(use, list) && counts_against(list, claimed)) rank++;
   }
   return use->share.sharers_max >= 1 ? rank % (int64_t)use->share.sharers_max == 0 : rank == 0;
 }
@@ -68,7 +76,7 @@ static bool leads_a_group(const struct use *list, const struct use *use) {
 double use_total(const struct use *list, const struct use *use) {
   double total = 0;
   for (const struct use *one = list; one != NULL; one = one->next) {
-    if (use_is_same_pool(one, use) && leads_a_group(list, one)) total += one->amount;
+    if (counts_against(one, use) && leads_a_group(list, one, use)) total += one->amount;
   }
   return total;
 }

@@ -24,9 +24,11 @@ struct use {
   const struct use *next;
   const char *feature;
   const char *version;
+  /** As in `struct pool`. */
+  const char *lower_version;
   /** Of units: how they are metered, and a time that identifies their period. */
   const char *metered;
-  double period_ms;
+  int64_t period_ms;
   double amount;
   struct share share;
 };

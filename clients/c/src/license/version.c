@@ -31,3 +31,9 @@ bool version_is_same(const char *one, const char *other) {
   struct version second;
   return version_parse(&first, one) && version_parse(&second, other) && version_compare(&first, &second) == 0;
 }
+
+bool version_is_below(const char *one, const char *other) {
+  struct version first;
+  struct version second;
+  return version_parse(&first, one) && version_parse(&second, other) && version_compare(&first, &second) < 0;
+}

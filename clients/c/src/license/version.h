@@ -20,4 +20,7 @@ int version_compare(const struct version *one, const struct version *other);
 /** Whether both texts are spellings of one version. */
 bool version_is_same(const char *one, const char *other);
 
+/** Whether both texts are versions, and the first is the lower one. */
+bool version_is_below(const char *one, const char *other);
+
 #endif

@@ -4,6 +4,7 @@
 
 #include "base/failure.h"
 #include "json/write.h"
+#include "license/dates.h"
 #include "logic/messages.h"
 
 enum {
@@ -15,17 +16,18 @@ enum {
 
 bool answers_fit(const struct call *call, const struct json *answer) {
   static const char *const successes[] = {
-      [CALL_CHECKOUT] = "granted", [CALL_CONSUME] = "consumed",  [CALL_BORROW] = "borrowed",
-      [CALL_RETURN] = "returned",  [CALL_PRESENT] = "presented", [CALL_CHECKIN] = "done",
-      [CALL_ACKNOWLEDGE] = "done", [CALL_CANCEL] = "done",       [CALL_GOODBYE] = "done",
+      [CALL_CHECKOUT] = "granted",    [CALL_CONSUME] = "consumed",  [CALL_BORROW] = "borrowed",
+      [CALL_RETURN] = "returned",     [CALL_PRESENT] = "presented", [CALL_CHECKIN] = "done",
+      [CALL_ACKNOWLEDGE] = "done",    [CALL_CANCEL] = "done",       [CALL_GOODBYE] = "done",
+      [CALL_STATUS] = "statusAnswer",
   };
   if (message_is(answer, "queued")) return call->kind == CALL_CHECKOUT && call->item_count == 1;
   if (message_is(answer, "denied")) return call_takes(call);
   if (message_is(answer, "granted") && call->kind == CALL_CANCEL) return true;
-  return message_is(answer, "error") || message_is(answer, successes[call->kind]);
+  return message_is(answer, successes[call->kind]);
 }
 
-static double now_ms(const struct calls *calls) { return calls->clock->now.monotonic_ms; }
+static int64_t now_ms(const struct calls *calls) { return calls->clock->now.monotonic_ms; }
 
 static struct origin origin_in(const struct calls *calls, const struct json *answer) {
   return origin_of(calls->holdings->issuer, json_text(answer, "licenseHash"));
@@ -103,11 +105,11 @@ static void take_grants(struct calls *calls, struct call *call, const struct jso
 static void take_place(struct calls *calls, struct call *call, const struct json *place) {
   call->stage = STAGE_QUEUED;
   call->deadline_ms = greater(call_wait_until_ms(call), now_ms(calls)) + WAIT_GRACE_MS;
-  call->position = (int32_t)lesser(greater(json_number(place, "position"), 1), INT32_MAX);
+  call->position = (int32_t)lesser(greater(json_whole(place, "position"), 1), INT32_MAX);
 }
 
 static void take_denial(struct calls *calls, struct call *call, const struct json *denial) {
-  double opens_at_ms = now_ms(calls) + greater(json_number(denial, "leftMs"), OPENING_PAUSE_MS_MIN);
+  int64_t opens_at_ms = now_ms(calls) + greater(json_whole(denial, "leftMs"), OPENING_PAUSE_MS_MIN);
   if (call->has_result) {
     calls_finish(call);
   } else if (json_is(denial, "code", "NOT_OPEN_YET") && opens_at_ms < call_wait_until_ms(call)) {
@@ -137,6 +139,12 @@ static void take_token(struct call *call, const struct json *answer) {
   calls_finish(call);
 }
 
+static void take_time(const struct calls *calls, struct call *call, const struct json *answer) {
+  call->servers_time_ms = date_start_ms(json_text(json_member(answer, "report"), "licenseTime"));
+  call->own_time_ms = calls->clock->now.wall_ms;
+  calls_finish(call);
+}
+
 /** The checkout has left the queue, perhaps with a grant, which is given back. */
 static void end_cancelled(struct calls *calls, struct call *cancel, const struct json *answer) {
   struct call *checkout = calls_queued(calls, cancel->checkout_seq);
@@ -149,6 +157,8 @@ static void end_cancelled(struct calls *calls, struct call *cancel, const struct
 void answers_to_call(struct calls *calls, struct call *call, const struct json *answer) {
   if (call->kind == CALL_CANCEL) {
     end_cancelled(calls, call, answer);
+  } else if (call->kind == CALL_STATUS) {
+    take_time(calls, call, answer);
   } else if (message_is(answer, "granted")) {
     take_grants(calls, call, json_member(answer, "grant"), answer);
   } else if (message_is(answer, "queued")) {
@@ -234,7 +244,7 @@ static void resume_holding(const struct calls *calls, struct holding *holding, c
   const char *named = holding->origin.license_hash;
   if (named[0] == '\0') named = json_text(answer, "licenseHash");
   holding->origin = origin_of(calls->holdings->issuer, holding->cover.license == NULL ? named : NULL);
-  holding->lease_ms = lesser(holding->lease_ms, json_number(grant, "leaseMs"));
+  holding->lease_ms = lesser(holding->lease_ms, json_whole(grant, "leaseMs"));
   note_ending(holding, grant);
 }
 
@@ -270,8 +280,7 @@ void answers_session_ended(struct calls *calls, const char *reason) {
   }
   for (struct call *call = calls->first, *next = NULL; call != NULL; call = next) {
     next = call->next;
-    bool is_about_session = !call_takes(call) && !call_is_sessionless(call);
-    if (is_about_session) {
+    if (call_releases(call)) {
       calls_finish(call);
     } else if (call->stage == STAGE_QUEUED || call->stage == STAGE_IN_FLIGHT) {
       calls_repeat(calls, call);

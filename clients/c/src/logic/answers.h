@@ -4,13 +4,13 @@
 
 #include "logic/calls.h"
 
-/** Whether the type of an answer fits its request. An `error` fits all. */
+/** Whether the type of an answer fits its request. */
 bool answers_fit(const struct call *call, const struct json *answer);
 
-/** The answer to the call in flight. */
+/** The answer to a call in flight. */
 void answers_to_call(struct calls *calls, struct call *call, const struct json *answer);
 
-/** An `error` that is final for the call in flight. */
+/** An `error` that is final for a call in flight. */
 void answers_refusal(struct call *call, const struct json *error);
 
 /** A message without an id. It may be handled more than once. */

@@ -7,17 +7,21 @@ struct call *call_new(enum call_kind kind, size_t item_count) {
   if (call == NULL) return NULL;
   call->kind = kind;
   call->item_count = item_count;
-  call->timeout_ms = call->deadline_ms = INFINITY;
+  call->timeout_ms = call->deadline_ms = NEVER_MS;
   return call;
 }
 
-bool call_is_sessionless(const struct call *call) { return call->kind == CALL_RETURN || call->kind == CALL_PRESENT; }
+bool call_is_sessionless(const struct call *call) {
+  return call->kind == CALL_RETURN || call->kind == CALL_PRESENT || call->kind == CALL_STATUS;
+}
 
 bool call_takes(const struct call *call) {
   return call->kind == CALL_CHECKOUT || call->kind == CALL_CONSUME || call->kind == CALL_BORROW;
 }
 
-double call_wait_until_ms(const struct call *call) { return call->began_ms + call->wait_ms; }
+bool call_releases(const struct call *call) { return !call_takes(call) && !call_is_sessionless(call); }
+
+int64_t call_wait_until_ms(const struct call *call) { return call->began_ms + call->wait_ms; }
 
 static void free_unneeded(struct calls *calls, bool frees_all) {
   for (struct call **at = &calls->first; *at != NULL;) {
@@ -109,12 +113,24 @@ void calls_abandon(struct calls *calls, struct call *call) {
   calls_give_back(calls, call);
 }
 
-bool calls_are_releasing(const struct calls *calls, const char *grant) {
-  for (const struct call *call = calls->first; call != NULL; call = call->next) {
-    bool releases = call->kind == CALL_CHECKIN || call->kind == CALL_ACKNOWLEDGE;
-    if (releases && call->stage != STAGE_DONE && text_equal(call->id, grant)) return true;
+struct call *calls_releasing(const struct calls *calls, const char *grant) {
+  for (struct call *call = calls->first; call != NULL; call = call->next) {
+    if (call_releases(call) && call->stage != STAGE_DONE && text_equal(call->id, grant)) return call;
   }
-  return false;
+  return NULL;
+}
+
+int64_t calls_releasing_since_ms(const struct calls *calls) {
+  for (const struct call *call = calls->first; call != NULL; call = call->next) {
+    if (call_releases(call) && call->stage != STAGE_DONE) return call->began_ms;
+  }
+  return NEVER_MS;
+}
+
+void calls_note_progress(struct calls *calls) {
+  for (struct call *call = calls->first; call != NULL; call = call->next) {
+    if (call->request.attempt == 0) call->deadline_ms = calls->clock->now.monotonic_ms + call->timeout_ms;
+  }
 }
 
 struct call *calls_first_in(const struct calls *calls, enum call_stage stage) {

@@ -6,7 +6,11 @@
 
 #include "logic/holdings.h"
 
-enum { FEATURES_MAX = 32 };
+enum {
+  FEATURES_MAX = 32,
+  /** The servers remember a consumption for 5 minutes. A later repeat would use the units twice. */
+  CONSUME_MS_MAX = 120000,
+};
 
 enum call_kind {
   CALL_CHECKOUT,
@@ -14,6 +18,7 @@ enum call_kind {
   CALL_BORROW,
   CALL_RETURN,
   CALL_PRESENT,
+  CALL_STATUS,
   CALL_CHECKIN,
   CALL_ACKNOWLEDGE,
   CALL_CANCEL,
@@ -39,6 +44,25 @@ struct item {
   struct holding *holding;
 };
 
+/** An unanswered message. */
+struct sent {
+  /** Its id, or the number of a heartbeat; 0 if there is none. */
+  double number;
+  struct instant at;
+};
+
+/** What all copies of a request in flight share. */
+struct request {
+  /** 0 if it needs no session. */
+  double seq;
+  int64_t wait_ms;
+  int64_t since_ms;
+  /** 0 until the call is first sent. */
+  double attempt;
+  /** The copy whose answer counts. Without one, the request is due to be sent. */
+  struct sent sent;
+};
+
 /** The list of calls owns a call, and frees it once it is done and has no caller. Times are monotonic. */
 struct call {
   struct call *next;
@@ -49,6 +73,7 @@ struct call {
   /** `error` has the result. A call that was abandoned has its result before it is done. */
   bool has_result;
   lic_error error;
+  struct request request;
 
   /** Of a grant, a borrow or a consumption. */
   char id[NAME_SIZE];
@@ -57,15 +82,15 @@ struct call {
   /** Owned: the token to present, or the one that was borrowed. */
   char *token;
   /** Of a borrow: one of them is set. */
-  double borrow_ms;
-  double borrow_until_ms;
+  int64_t borrow_ms;
+  int64_t borrow_until_ms;
 
   /** How long each attempt may look for a leader. */
-  double timeout_ms;
-  double wait_ms;
+  int64_t timeout_ms;
+  int64_t wait_ms;
   bool fails_fast;
-  double began_ms;
-  double deadline_ms;
+  int64_t began_ms;
+  int64_t deadline_ms;
   /** How often it was repeated because its answer could not be checked. */
   int repeats;
   /** In the queue; 0 before. */
@@ -75,6 +100,9 @@ struct call {
   struct origin origin;
   struct offer units;
   double units_left;
+  /** The answer to a status request: license time, or NO_DATE, and the wall clock at its arrival. */
+  int64_t servers_time_ms;
+  int64_t own_time_ms;
 
   size_t item_count;
   struct item items[];
@@ -89,12 +117,15 @@ bool call_is_sessionless(const struct call *call);
 /** Whether it takes seats or units. Only such a request can begin a session. */
 bool call_takes(const struct call *call);
 
-double call_wait_until_ms(const struct call *call);
+/** Whether it gives something back. Such a request is repeated until it is answered, or its session ends. */
+bool call_releases(const struct call *call);
+
+int64_t call_wait_until_ms(const struct call *call);
 
 struct calls {
   struct clock *clock;
   struct holdings *holdings;
-  /** In the order in which they are sent. */
+  /** In the order in which they are sent, so those in flight are in the order of their numbers. */
   struct call *first;
 };
 
@@ -124,8 +155,14 @@ void calls_cancel(struct calls *calls, const struct call *checkout);
 /** Gives back a grant that the product does not use. If there is no memory for that, it stays live. */
 void calls_release(struct calls *calls, struct holding *holding);
 
-/** Whether the servers have yet to confirm that this grant was given back. */
-bool calls_are_releasing(const struct calls *calls, const char *grant);
+/** The unanswered call that gives this grant back, or NULL. */
+struct call *calls_releasing(const struct calls *calls, const char *grant);
+
+/** When the oldest unanswered call began that gives something back; NEVER_MS if there is none. */
+int64_t calls_releasing_since_ms(const struct calls *calls);
+
+/** The servers have answered a request. Waiting behind other requests does not count against a call's timeout. */
+void calls_note_progress(struct calls *calls);
 
 /** The first call in this stage, or NULL. */
 struct call *calls_first_in(const struct calls *calls, enum call_stage stage);

@@ -10,18 +10,18 @@
 struct clock {
   struct instant now;
   /** When the next step is due, monotonic. */
-  double wake_at_ms;
+  int64_t wake_at_ms;
 };
 
 /** Whether the monotonic clock has reached this time. If not, a step is due then. */
-static inline bool clock_reached(struct clock *clock, double at_ms) {
+static inline bool clock_reached(struct clock *clock, int64_t at_ms) {
   if (clock->now.monotonic_ms >= at_ms) return true;
   clock->wake_at_ms = lesser(clock->wake_at_ms, at_ms);
   return false;
 }
 
 /** The same for the wall clock. */
-static inline bool clock_reached_wall(struct clock *clock, double wall_ms) {
+static inline bool clock_reached_wall(struct clock *clock, int64_t wall_ms) {
   if (clock->now.wall_ms >= wall_ms) return true;
   clock->wake_at_ms = lesser(clock->wake_at_ms, wall_ms - instant_offset_ms(clock->now));
   return false;

@@ -13,6 +13,8 @@ enum {
   IDLE_HANDSHAKE_WAIT_MS = 10000,
   /** The shortest lease that a license can have. It is assumed for a queue entry until a server names the real one. */
   LEASE_MS_MIN = 10000,
+  /** Multiplies the timeout while a server is slow to welcome, a sign of load (guarantee F4 Finding control). */
+  BUSY_WAIT_FACTOR = 3,
 };
 
 void engine_init(struct engine *engine, struct trust *trust, const struct identity *identity,
@@ -24,7 +26,7 @@ void engine_init(struct engine *engine, struct trust *trust, const struct identi
   holdings_init(&engine->holdings, &engine->issuer, &engine->clock);
   engine->calls = (struct calls){.clock = &engine->clock, .holdings = &engine->holdings};
   session_init(&engine->session, identity, &engine->calls);
-  engine->search_from_ms = INFINITY;
+  engine->search_from_ms = NEVER_MS;
   engine->silence_ms = SILENCE_MS_MIN;
 }
 
@@ -60,7 +62,7 @@ static void receive(struct engine *engine, struct link *link, const struct json 
     servers_learn(&engine->servers, message);
   } else if (link == engine->session.link && link->dials == engine->link_dials) {
     session_receive(&engine->session, message);
-    if (engine->session.waiting_since_ms == INFINITY) engine->silence_ms = SILENCE_MS_MIN;
+    if (engine->session.waiting_since_ms == NEVER_MS) engine->silence_ms = SILENCE_MS_MIN;
   }
 }
 
@@ -72,24 +74,24 @@ void engine_link_received(struct engine *engine, struct link *link) {
   }
 }
 
-static double lease_ms(const struct engine *engine) {
-  double shortest_ms = session_lease_ms(&engine->session);
+static int64_t lease_ms(const struct engine *engine) {
+  int64_t shortest_ms = session_lease_ms(&engine->session);
   return shortest_ms > 0 ? shortest_ms : LEASE_MS_MIN;
 }
 
 /** How long a server may need while all clients reconnect. Half of the lease is left for trying another server. */
-static double storm_ms(const struct engine *engine) {
+static int64_t storm_ms(const struct engine *engine) {
   return lesser(engine->session.return_over_ms, lease_ms(engine) / 2);
 }
 
 /** When the answer that the session's server owes is late. */
-static double overdue_at_ms(const struct session *session) {
+static int64_t overdue_at_ms(const struct session *session) {
   return session->waiting_since_ms + greater(session->link->view.repeat_after_ms, 2 * session->answer_ms);
 }
 
 static void drop_silent_link(struct engine *engine) {
   struct session *session = &engine->session;
-  double silence_ms = greater(engine->silence_ms, storm_ms(engine));
+  int64_t silence_ms = greater(engine->silence_ms, storm_ms(engine));
   if (session->link == NULL || !clock_reached(&engine->clock, overdue_at_ms(session) + silence_ms)) return;
   engine->silence_ms = lesser(2 * engine->silence_ms, SILENCE_MS_MAX);
   link_fail(session->link, "NO_SERVER", "no answer");
@@ -109,7 +111,8 @@ static void choose_link(struct engine *engine) {
 }
 
 static bool is_hopeless(const struct engine *engine, const struct call *call) {
-  return call->has_caller && servers_have_failed(&engine->servers, call->began_ms, !call->fails_fast);
+  return call->has_caller && !call_releases(call) &&
+         servers_have_failed(&engine->servers, call->began_ms, !call->fails_fast);
 }
 
 static void give_up(struct engine *engine, struct call *call) {
@@ -123,12 +126,21 @@ static void give_up(struct engine *engine, struct call *call) {
   calls_abandon(&engine->calls, call);
 }
 
+static bool has_reached_deadline(struct engine *engine, const struct call *call) {
+  if (!clock_reached(&engine->clock, call->deadline_ms)) return false;
+  bool seeks_leader = call->stage == STAGE_UNSENT || call->stage == STAGE_IN_FLIGHT;
+  if (!seeks_leader || !servers_are_welcoming(&engine->servers, call->timeout_ms)) return true;
+  int64_t longest_ms =
+      lesser(BUSY_WAIT_FACTOR * call->timeout_ms, call->kind == CALL_CONSUME ? CONSUME_MS_MAX : NEVER_MS);
+  return clock_reached(&engine->clock, call->deadline_ms - call->timeout_ms + longest_ms);
+}
+
 static void review_call(struct engine *engine, struct call *call) {
   if (call->stage == STAGE_CHECKING) handover_try(&engine->calls, call);
   if (call->has_result) return;
-  bool is_due = clock_reached(&engine->clock, call->deadline_ms);
+  bool is_due = has_reached_deadline(engine, call);
   if (is_due && call->stage == STAGE_POSTPONED) {
-    call->deadline_ms = INFINITY;
+    call->deadline_ms = NEVER_MS;
     calls_repeat(&engine->calls, call);
   } else if (is_due || (call->stage != STAGE_QUEUED && is_hopeless(engine, call))) {
     give_up(engine, call);
@@ -143,19 +155,19 @@ static void review(struct engine *engine) {
     review_call(engine, call);
   }
   for (struct holding *holding = engine->holdings.first; holding != NULL; holding = holding->next) {
-    if (holding_has_ended(holding)) calls_release(&engine->calls, holding);
+    if (holding_has_ended(holding) && !holding->awaits_product) calls_release(&engine->calls, holding);
   }
   calls_sweep(&engine->calls);
 }
 
 /** A random delay spreads out the clients that lose their server together. */
-static double search_delay_ms(const struct engine *engine) {
-  double spread_ms = lesser(engine->session.return_over_ms / 2, lease_ms(engine) / 4);
-  return spread_ms > 0 ? spread_ms * crypto_random_fraction() : 0;
+static int64_t search_delay_ms(const struct engine *engine) {
+  int64_t spread_ms = lesser(engine->session.return_over_ms / 2, lease_ms(engine) / 4);
+  return spread_ms > 0 ? crypto_random_up_to(spread_ms) : 0;
 }
 
 static struct search search_for(const struct engine *engine, bool is_urgent) {
-  double wait_ms = is_urgent ? URGENT_HANDSHAKE_WAIT_MS : lesser(IDLE_HANDSHAKE_WAIT_MS, lease_ms(engine) / 6);
+  int64_t wait_ms = is_urgent ? URGENT_HANDSHAKE_WAIT_MS : lesser(IDLE_HANDSHAKE_WAIT_MS, lease_ms(engine) / 6);
   return (struct search){
       .is_urgent = is_urgent,
       .is_patient = !is_urgent || engine->session.link != NULL,
@@ -169,13 +181,13 @@ static void search(struct engine *engine) {
   struct link *link = session->link;
   bool is_served = link != NULL && link_is_in_control(link) && !clock_reached(&engine->clock, overdue_at_ms(session));
   if (is_served || !session_needs_server(session)) {
-    if (is_served || link == NULL) engine->search_from_ms = INFINITY;
+    if (is_served || link == NULL) engine->search_from_ms = NEVER_MS;
     servers_close_all_but(&engine->servers, link);
     return;
   }
-  double now_ms = engine->clock.now.monotonic_ms;
+  int64_t now_ms = engine->clock.now.monotonic_ms;
   bool is_urgent = calls_are_urgent(&engine->calls);
-  if (engine->search_from_ms == INFINITY) {
+  if (engine->search_from_ms == NEVER_MS) {
     engine->search_from_ms = now_ms + search_delay_ms(engine);
     clock_step_again(&engine->clock);
   }
@@ -186,7 +198,7 @@ static void search(struct engine *engine) {
 }
 
 void engine_step(struct engine *engine) {
-  engine->clock.wake_at_ms = INFINITY;
+  engine->clock.wake_at_ms = NEVER_MS;
   choose_link(engine);
   review(engine);
   session_send(&engine->session);
@@ -199,7 +211,7 @@ void engine_step(struct engine *engine) {
 void engine_say_goodbye(struct engine *engine) {
   struct session *session = &engine->session;
   for (struct call *call = engine->calls.first; call != NULL; call = call->next) {
-    if (call->has_result || !call->has_caller) continue;
+    if (call->has_result || !call->has_caller || call_releases(call)) continue;
     fail(&call->error, "CLOSED", "The client is closed.");
     calls_abandon(&engine->calls, call);
   }

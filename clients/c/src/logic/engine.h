@@ -21,10 +21,10 @@ struct engine {
   /** The connection and the term that the session was last given. */
   unsigned link_dials;
   double term;
-  /** When the search for a leader began or will begin, monotonic; INFINITY while there is none. */
-  double search_from_ms;
+  /** When the search for a leader began or will begin, monotonic; NEVER_MS while there is none. */
+  int64_t search_from_ms;
   /** How long the session's connection may be silent before it is replaced. */
-  double silence_ms;
+  int64_t silence_ms;
 };
 
 /** The trust must outlive the engine. */

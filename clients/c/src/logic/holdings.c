@@ -56,10 +56,10 @@ struct holding *holdings_add(struct holdings *holdings, const struct wanted *wan
       .is_in_grace = json_is_true(grant, "inGrace"),
       .is_overdraft = json_is_true(grant, "overdraft"),
       .origin = *origin,
-      .lease_ms = json_number(grant, "leaseMs"),
-      .lease.start_ms = -INFINITY,
-      .skewed_since_ms = INFINITY,
-      .active_at_ms = -INFINITY,
+      .lease_ms = json_whole(grant, "leaseMs"),
+      .lease.start_ms = LONG_AGO_MS,
+      .skewed_since_ms = NEVER_MS,
+      .active_at_ms = LONG_AGO_MS,
   };
   text_copy(holding->id, sizeof holding->id, json_text(grant, "id"));
   offer_read(&holding->offer, grant);
@@ -75,8 +75,8 @@ struct holding *holdings_find(const struct holdings *holdings, const char *id) {
   return holding;
 }
 
-double holdings_shortest_lease_ms(const struct holdings *holdings) {
-  double shortest_ms = INFINITY;
+int64_t holdings_shortest_lease_ms(const struct holdings *holdings) {
+  int64_t shortest_ms = NEVER_MS;
   for (const struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
     if (holding->is_live) shortest_ms = lesser(shortest_ms, holding->lease_ms);
   }
@@ -85,12 +85,14 @@ double holdings_shortest_lease_ms(const struct holdings *holdings) {
 
 void holdings_begin_binding(struct holdings *holdings) {
   holdings->binding++;
-  holdings->lease = (struct lease){.start_ms = -INFINITY};
+  holdings->lease = (struct lease){.start_ms = LONG_AGO_MS};
 }
 
-void holdings_confirm(struct holdings *holdings, struct instant sent, double extension_ms) {
+void holdings_confirm(struct holdings *holdings, struct instant sent, int64_t extension_ms) {
   struct lease lease = {sent.monotonic_ms + lesser(extension_ms, EXTENSION_MS_MAX), instant_offset_ms(sent)};
-  if (lease.start_ms <= holdings->lease.start_ms && !instant_is_skewed(sent, holdings->lease.clock_offset_ms)) return;
+  // Answers may come in any order. One from before a step of the clock must not replace one from after it.
+  bool ends_skew = instant_is_skewed(holdings->clock->now, holdings->lease.clock_offset_ms);
+  if (lease.start_ms <= holdings->lease.start_ms && !ends_skew) return;
   holdings->lease = lease;
   for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
     if (holding->binding == holdings->binding) holding->lease = lease;
@@ -180,9 +182,9 @@ static void follow_server(struct holdings *holdings, struct holding *holding) {
 static void renew(struct holdings *holdings, struct holding *holding) {
   struct clock *clock = holdings->clock;
   struct renewal *renewal = &holding->renewal;
-  double until_ms = holding->cover.terms.valid_until_ms;
+  int64_t until_ms = holding->cover.terms.valid_until_ms;
   if (!clock_reached_wall(clock, until_ms - RENEWAL_LEAD_MS)) return;
-  double due_ms = clock_reached_wall(clock, until_ms) ? until_ms : until_ms - RENEWAL_LEAD_MS;
+  int64_t due_ms = clock_reached_wall(clock, until_ms) ? until_ms : until_ms - RENEWAL_LEAD_MS;
   if (renewal->due_ms != due_ms || renewal->origin.issuer_serial != holdings->issuer->serial) {
     *renewal = (struct renewal){due_ms, clock->now.monotonic_ms, origin_of(holdings->issuer, NULL)};
   }
@@ -220,13 +222,13 @@ struct term holding_term(const struct holding *holding) {
 
 bool term_lasts(struct term term, struct instant now) {
   return now.monotonic_ms < term.until_monotonic_ms && now.wall_ms < term.until_wall_ms &&
-         !instant_is_skewed(now, term.clock_offset_ms);
+         (term.clock_offset_ms == ANY_OFFSET || !instant_is_skewed(now, term.clock_offset_ms));
 }
 
 bool holding_defers_loss(struct holding *holding, struct clock *clock) {
   struct term term = holding_term(holding);
   if (!instant_is_skewed(clock->now, term.clock_offset_ms)) {
-    holding->skewed_since_ms = INFINITY;
+    holding->skewed_since_ms = NEVER_MS;
     return false;
   }
   holding->skewed_since_ms = lesser(holding->skewed_since_ms, clock->now.monotonic_ms);

@@ -10,17 +10,17 @@ enum { REASON_SIZE = 64 };
 
 /** From when leases count. */
 struct lease {
-  /** Monotonic; -INFINITY if nothing is confirmed. */
-  double start_ms;
+  /** Monotonic; LONG_AGO_MS if nothing is confirmed. */
+  int64_t start_ms;
   /** The offset between the clocks at that time. */
-  double clock_offset_ms;
+  int64_t clock_offset_ms;
 };
 
 /** A fetch of the license near its expiry. */
 struct renewal {
   /** By the wall clock. */
-  double due_ms;
-  double asked_ms;
+  int64_t due_ms;
+  int64_t asked_ms;
   struct origin origin;
 };
 
@@ -42,19 +42,21 @@ struct holding {
   struct origin origin;
   struct cover cover;
   struct renewal renewal;
-  double lease_ms;
+  int64_t lease_ms;
   struct lease lease;
-  /** When the clocks were first seen skewed from the lease, monotonic; INFINITY while they are not. */
-  double skewed_since_ms;
+  /** When the clocks were first seen skewed from the lease, monotonic; NEVER_MS while they are not. */
+  int64_t skewed_since_ms;
   /** The binding whose server has passed the check for this grant. Only that server extends its lease. */
   unsigned binding;
-  /** Monotonic; -INFINITY if the product reports no activity. */
-  double active_at_ms;
+  /** Monotonic; LONG_AGO_MS if the product reports no activity. */
+  int64_t active_at_ms;
   /** Empty until it has ended. Then neither text changes again. */
   char end_reason[REASON_SIZE];
   char end_note[SENTENCE_SIZE];
   /** The servers have ended it, and keep its seats until that is acknowledged. */
   bool is_ending;
+  /** It is not given back before `on_change` has been told of its end (guarantee L5 Ending grants). */
+  bool awaits_product;
 };
 
 struct units;
@@ -81,14 +83,14 @@ struct holding *holdings_add(struct holdings *holdings, const struct wanted *wan
 /** The live holding with this id, or NULL. */
 struct holding *holdings_find(const struct holdings *holdings, const char *id);
 
-/** The shortest lease of the live holdings; INFINITY if there are none. */
-double holdings_shortest_lease_ms(const struct holdings *holdings);
+/** The shortest lease of the live holdings; NEVER_MS if there are none. */
+int64_t holdings_shortest_lease_ms(const struct holdings *holdings);
 
 /** From here on, answers extend no grant until it has been checked for their server. */
 void holdings_begin_binding(struct holdings *holdings);
 
 /** A quorum has answered a message that was sent then. */
-void holdings_confirm(struct holdings *holdings, struct instant sent, double extension_ms);
+void holdings_confirm(struct holdings *holdings, struct instant sent, int64_t extension_ms);
 
 /** Checks a new holding, which uses the current lease once it is covered. */
 struct verdict holdings_check_grant(struct holdings *holdings, struct holding *holding);
@@ -105,12 +107,14 @@ void holding_end(struct holding *holding, const char *reason, const char *note);
 
 bool holding_has_ended(const struct holding *holding);
 
+#define ANY_OFFSET NEVER_MS
+
 /** Until when seats are held. */
 struct term {
-  double until_monotonic_ms;
-  double until_wall_ms;
-  /** Nothing is held while the clocks are skewed from this offset. NAN if that does not matter. */
-  double clock_offset_ms;
+  int64_t until_monotonic_ms;
+  int64_t until_wall_ms;
+  /** Nothing is held while the clocks are skewed from this offset. ANY_OFFSET if that does not matter. */
+  int64_t clock_offset_ms;
 };
 
 struct term holding_term(const struct holding *holding);

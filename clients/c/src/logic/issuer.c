@@ -22,7 +22,7 @@ void issuer_use(struct issuer *issuer, const struct link *link) {
   issuer->serial++;
   issuer->license = link->view.license;
   issuer->fetch_wanted = issuer->fetch_begun = issuer->fetch_done = 0;
-  issuer->fetch_at_ms = INFINITY;
+  issuer->fetch_at_ms = NEVER_MS;
   text_copy(issuer->key, sizeof issuer->key, link->view.key);
   link_close(&issuer->fetch_link);
   link_forgive(&issuer->fetch_link);
@@ -39,13 +39,13 @@ static void end_fetch(struct issuer *issuer, const struct license *license, cons
 
 static void begin_fetch(struct issuer *issuer) {
   struct link *link = &issuer->fetch_link;
-  if (issuer->fetch_at_ms == INFINITY) {
-    double delay_ms = link_is_in_control(issuer->link) ? lesser(link->pause_ms, RETRY_PAUSE_MS_MAX) : RELAY_LAG_MS;
+  if (issuer->fetch_at_ms == NEVER_MS) {
+    int64_t delay_ms = link_is_in_control(issuer->link) ? lesser(link->pause_ms, RETRY_PAUSE_MS_MAX) : RELAY_LAG_MS;
     issuer->fetch_at_ms = link->clock->now.monotonic_ms + delay_ms;
     issuer->fetch_begun++;
   }
   if (!clock_reached(link->clock, issuer->fetch_at_ms)) return;
-  issuer->fetch_at_ms = INFINITY;
+  issuer->fetch_at_ms = NEVER_MS;
   link->address = issuer->link->address;
   link_dial(link);
 }

@@ -23,8 +23,8 @@ struct issuer {
   unsigned fetch_wanted;
   unsigned fetch_begun;
   unsigned fetch_done;
-  /** When a wanted fetch may begin, monotonic; INFINITY until that is decided. */
-  double fetch_at_ms;
+  /** When a wanted fetch may begin, monotonic; NEVER_MS until that is decided. */
+  int64_t fetch_at_ms;
   struct link fetch_link;
 };
 

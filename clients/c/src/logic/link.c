@@ -18,7 +18,7 @@ enum {
   PAUSE_MS_MAX = 5000,
 };
 
-static void enter(struct link *link, enum link_stage stage, double timeout_ms) {
+static void enter(struct link *link, enum link_stage stage, int64_t timeout_ms) {
   link->stage = stage;
   link->stage_since_ms = link->clock->now.monotonic_ms;
   link->stage_until_ms = link->stage_since_ms + timeout_ms;
@@ -70,14 +70,14 @@ void link_close(struct link *link) {
   if (!link_is_open(link)) return;
   buffer_free(&link->outbox);
   if (link->stage >= LINK_GREETING && !link->has_carried_session) send_frame(link, FRAME_END, "", 0);
-  enter(link, LINK_CLOSING, INFINITY);
+  enter(link, LINK_CLOSING, NEVER_MS);
   clock_step_again(link->clock);
 }
 
 void link_closed(struct link *link) {
   link_free(link);
   link->has_carried_session = false;
-  enter(link, LINK_CLOSED, INFINITY);
+  enter(link, LINK_CLOSED, NEVER_MS);
 }
 
 void link_fail(struct link *link, const char *code, const char *message) {
@@ -86,11 +86,12 @@ void link_fail(struct link *link, const char *code, const char *message) {
   text_copy(link->failure.code, sizeof link->failure.code, code);
   text_copy(link->failure.message, sizeof link->failure.message, message);
   link->failure.at_ms = link->clock->now.monotonic_ms;
-  link->pause_ms = lesser(greater(2 * link->pause_ms, PAUSE_MS_MIN), PAUSE_MS_MAX) * (1 - crypto_random_fraction() / 4);
+  link->pause_ms = lesser(greater(2 * link->pause_ms, PAUSE_MS_MIN), PAUSE_MS_MAX);
+  link->pause_ms -= crypto_random_up_to(link->pause_ms / 4);
 }
 
 void link_forgive(struct link *link) {
-  link->failure = (struct link_failure){.at_ms = -INFINITY};
+  link->failure = (struct link_failure){.at_ms = LONG_AGO_MS};
   link->pause_ms = 0;
 }
 
@@ -155,14 +156,14 @@ static void trust_server(struct link *link, const struct json *welcome, const st
   link->view = (struct server_view){
       .license = license,
       .knows_bookings = json_is_true(welcome, "bookings"),
-      .repeat_after_ms = json_number(settings, "repeatAfterMs"),
-      .lease_ms = json_number(settings, "leaseMs"),
-      .return_over_ms = json_number(settings, "returnOverMs"),
+      .repeat_after_ms = json_whole(settings, "repeatAfterMs"),
+      .lease_ms = json_whole(settings, "leaseMs"),
+      .return_over_ms = json_whole(settings, "returnOverMs"),
   };
   text_copy(link->view.key, sizeof link->view.key, json_text(json_member(welcome, "server"), "key"));
   link_update_view(link, welcome);
   link_forgive(link);
-  enter(link, LINK_TRUSTED, INFINITY);
+  enter(link, LINK_TRUSTED, NEVER_MS);
 }
 
 bool link_check_welcome(struct link *link, const struct json *welcome, struct trust *trust) {

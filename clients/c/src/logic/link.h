@@ -36,9 +36,9 @@ struct server_view {
   char key[IDENTITY_KEY_SIZE];
   const struct license *license;
   bool knows_bookings;
-  double repeat_after_ms;
-  double lease_ms;
-  double return_over_ms;
+  int64_t repeat_after_ms;
+  int64_t lease_ms;
+  int64_t return_over_ms;
   char state[24];
   double term;
   bool relays;
@@ -49,7 +49,7 @@ struct server_view {
 struct link_failure {
   char code[32];
   char message[256];
-  double at_ms;
+  int64_t at_ms;
 };
 
 /** Times are monotonic. */
@@ -57,9 +57,9 @@ struct link {
   struct address address;
   struct clock *clock;
   enum link_stage stage;
-  double stage_since_ms;
+  int64_t stage_since_ms;
   /** When the stage fails for want of an answer. */
-  double stage_until_ms;
+  int64_t stage_until_ms;
   /** Counts the connections. */
   unsigned dials;
   struct buffer inbox;
@@ -70,7 +70,7 @@ struct link {
   struct server_view view;
   struct link_failure failure;
   /** The backoff after a failure. */
-  double pause_ms;
+  int64_t pause_ms;
   /** The newest term's leader has this address. */
   bool is_leaders;
 };

@@ -19,11 +19,11 @@ static void put_opening(struct buffer *out, const struct session *session) {
   json_close(out, '}');
 }
 
-static void put_session(struct buffer *out, const struct session *session) {
-  const struct request *request = &session->state.request;
+static void put_session(struct buffer *out, const struct session *session, const struct request *request,
+                        double awaited) {
   json_put_text(out, "session", session->state.id);
   json_put_number(out, "seq", request->seq);
-  json_put_number(out, "awaited", request->seq);
+  json_put_number(out, "awaited", awaited);
   json_put_number(out, "attempt", request->attempt);
   json_put_number(out, "epoch", session->state.epoch);
   if (request->seq == 1) put_opening(out, session);
@@ -40,7 +40,7 @@ static void put_wanted(struct buffer *out, const struct wanted *wanted, enum cal
 }
 
 static void put_checkout(struct buffer *out, const struct session *session, const struct call *call) {
-  if (session->state.request.wait_ms > 0) json_put_number(out, "waitMs", session->state.request.wait_ms);
+  if (call->request.wait_ms > 0) json_put_whole(out, "waitMs", call->request.wait_ms);
   // An older server refuses the field.
   if (session->link->view.knows_bookings) json_put_optional_text(out, "booking", session->identity.booking);
   if (call->item_count == 1) return;
@@ -57,7 +57,7 @@ static void put_borrow(struct buffer *out, const struct call *call) {
   bool has_duration = call->borrow_ms > 0;
   json_put_text(out, "borrow", call->id);
   json_open(out, "ends", '{');
-  json_put_number(out, has_duration ? "inMs" : "atMs", has_duration ? call->borrow_ms : call->borrow_until_ms);
+  json_put_whole(out, has_duration ? "inMs" : "atMs", has_duration ? call->borrow_ms : call->borrow_until_ms);
   json_close(out, '}');
 }
 
@@ -89,21 +89,22 @@ static void put_fields(struct buffer *out, const struct session *session, const 
     case CALL_CANCEL:
       json_put_number(out, "checkoutSeq", call->checkout_seq);
       break;
+    case CALL_STATUS:
     case CALL_GOODBYE:
       break;
   }
 }
 
-struct buffer requests_call(const struct session *session) {
+struct buffer requests_call(const struct session *session, const struct call *call, double awaited) {
   static const char *const types[] = {
       [CALL_CHECKOUT] = "checkout",       [CALL_CONSUME] = "consume", [CALL_BORROW] = "borrow",
       [CALL_RETURN] = "return",           [CALL_PRESENT] = "present", [CALL_CHECKIN] = "checkin",
       [CALL_ACKNOWLEDGE] = "acknowledge", [CALL_CANCEL] = "cancel",   [CALL_GOODBYE] = "goodbye",
+      [CALL_STATUS] = "status",
   };
-  const struct call *call = session->state.request.call;
   struct buffer out = begin(types[call->kind]);
-  json_put_number(&out, "id", session->sent.number);
-  if (!call_is_sessionless(call)) put_session(&out, session);
+  json_put_number(&out, "id", call->request.sent.number);
+  if (!call_is_sessionless(call)) put_session(&out, session, &call->request, awaited);
   if (call_takes(call)) put_wanted(&out, &call->items[0].wanted, call->kind);
   put_fields(&out, session, call);
   json_close(&out, '}');
@@ -113,7 +114,7 @@ struct buffer requests_call(const struct session *session) {
 struct buffer requests_resume(const struct session *session) {
   const struct session_state *state = &session->state;
   struct buffer out = begin("resume");
-  json_put_number(&out, "id", session->sent.number);
+  json_put_number(&out, "id", session->resume.number);
   json_put_text(&out, "session", state->id);
   json_put_text(&out, "secret", state->secret);
   json_put_number(&out, "epoch", state->epoch);
@@ -126,11 +127,11 @@ struct buffer requests_resume(const struct session *session) {
 static void put_idle(struct buffer *out, const struct session *session) {
   size_t count = 0;
   for (const struct holding *holding = session->calls->holdings->first; holding != NULL; holding = holding->next) {
-    if (!holding->is_live || holding->active_at_ms == -INFINITY) continue;
+    if (!holding->is_live || holding->active_at_ms == LONG_AGO_MS) continue;
     if (count++ == 0) json_open(out, "idle", '[');
     json_open(out, NULL, '{');
     json_put_text(out, "grant", holding->id);
-    json_put_number(out, "ms", (double)(int64_t)greater(session->clock->now.monotonic_ms - holding->active_at_ms, 0));
+    json_put_whole(out, "ms", greater(session->clock->now.monotonic_ms - holding->active_at_ms, 0));
     json_close(out, '}');
   }
   if (count > 0) json_close(out, ']');

@@ -5,8 +5,8 @@
 #include "base/buffer.h"
 #include "logic/session.h"
 
-/** The current copy of the request in flight. */
-struct buffer requests_call(const struct session *session);
+/** The current copy of a request in flight. `awaited` is the lowest unanswered number. */
+struct buffer requests_call(const struct session *session, const struct call *call, double awaited);
 
 struct buffer requests_resume(const struct session *session);
 

@@ -71,12 +71,12 @@ static bool is_better(const struct link *one, const struct link *other, const st
 }
 
 /** The leader gets some time to answer directly. */
-static bool may_relay(const struct link *link, double searching_since_ms) {
+static bool may_relay(const struct link *link, int64_t searching_since_ms) {
   return link->stage == LINK_TRUSTED && link->view.relays &&
          clock_reached(link->clock, greater(searching_since_ms, link->stage_since_ms) + link->view.repeat_after_ms);
 }
 
-struct link *servers_best(struct servers *servers, const struct link *current, double searching_since_ms) {
+struct link *servers_best(struct servers *servers, const struct link *current, int64_t searching_since_ms) {
   struct link *best = NULL;
   for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
     bool is_usable = link_is_in_control(link) || may_relay(link, searching_since_ms);
@@ -86,16 +86,16 @@ struct link *servers_best(struct servers *servers, const struct link *current, d
 }
 
 /** Until when this link keeps the client from dialling other addresses. */
-static double delays_others_until_ms(const struct link *link, const struct search *search) {
+static int64_t delays_others_until_ms(const struct link *link, const struct search *search) {
   if (link->stage == LINK_DIALING) return link->stage_since_ms + STAGGER_MS;
   bool is_greeting = link->stage == LINK_ACCEPTED || link->stage == LINK_GREETING;
   bool will_name_leader = link->stage == LINK_TRUSTED && search->is_patient &&
                           (text_equal(link->view.state, "standby") || text_equal(link->view.state, "candidate"));
-  return is_greeting || will_name_leader ? link->stage_since_ms + search->handshake_wait_ms : -INFINITY;
+  return is_greeting || will_name_leader ? link->stage_since_ms + search->handshake_wait_ms : LONG_AGO_MS;
 }
 
-static double due_ms(const struct servers *servers, const struct link *link, const struct search *search) {
-  double at_ms = link->failure.at_ms + lesser(link->pause_ms, search->is_urgent ? URGENT_PAUSE_MS_MAX : INFINITY);
+static int64_t due_ms(const struct servers *servers, const struct link *link, const struct search *search) {
+  int64_t at_ms = link->failure.at_ms + lesser(link->pause_ms, search->is_urgent ? URGENT_PAUSE_MS_MAX : NEVER_MS);
   for (const struct link *other = servers->links; other < servers->links + servers->count; other++) {
     // The leader is worth a connection as soon as it is known.
     if (!link->is_leaders || other->is_leaders) at_ms = greater(at_ms, delays_others_until_ms(other, search));
@@ -133,12 +133,20 @@ static bool has_failed_for_good(const struct link *link) {
   return text_equal(link->failure.code, "SERVER_NOT_TRUSTED") || text_equal(link->failure.code, "PROTOCOL_UNSUPPORTED");
 }
 
-bool servers_have_failed(const struct servers *servers, double since_ms, bool is_for_good) {
+bool servers_have_failed(const struct servers *servers, int64_t since_ms, bool is_for_good) {
   for (size_t i = 0; i < servers->count; i++) {
     const struct link *link = &servers->links[i];
     if (link->failure.at_ms < since_ms || (is_for_good && !has_failed_for_good(link))) return false;
   }
   return true;
+}
+
+bool servers_are_welcoming(const struct servers *servers, int64_t within_ms) {
+  for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (link->stage == LINK_ACCEPTED || link->stage == LINK_GREETING) return true;
+    if (link_is_in_control(link) && !clock_reached(servers->clock, link->stage_since_ms + within_ms)) return true;
+  }
+  return false;
 }
 
 static void describe_all(const struct servers *servers, struct buffer *out) {

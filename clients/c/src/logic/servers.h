@@ -24,7 +24,7 @@ void servers_free(struct servers *servers);
 void servers_learn(struct servers *servers, const struct json *message);
 
 /** The leader with the highest term, or else a stand-by that relays to it. NULL if there is neither. */
-struct link *servers_best(struct servers *servers, const struct link *current, double searching_since_ms);
+struct link *servers_best(struct servers *servers, const struct link *current, int64_t searching_since_ms);
 
 struct search {
   /** A call is waiting, so pauses are short. */
@@ -32,7 +32,7 @@ struct search {
   /** One server that knows the leader is enough, so the others are spared. */
   bool is_patient;
   /** How long a server that has accepted the connection gets before another is tried. */
-  double handshake_wait_ms;
+  int64_t handshake_wait_ms;
 };
 
 /** Dials the next address, if that is due. */
@@ -45,7 +45,10 @@ void servers_close_all_but(struct servers *servers, const struct link *kept);
 void servers_end_pauses(struct servers *servers);
 
 /** Whether every address has failed since then; if `is_for_good`, in a way that waiting does not change. */
-bool servers_have_failed(const struct servers *servers, double since_ms, bool is_for_good);
+bool servers_have_failed(const struct servers *servers, int64_t since_ms, bool is_for_good);
+
+/** Whether a server has accepted a connection and owes its welcome, or the leader has sent one within this time. */
+bool servers_are_welcoming(const struct servers *servers, int64_t within_ms);
 
 /** Explains why a call has no answer, with the state of each address. */
 void servers_explain(const struct servers *servers, lic_error *error);

@@ -17,15 +17,16 @@ void session_free(struct session *session) { buffer_free(&session->early_notices
 
 void session_unbind(struct session *session) {
   session->is_bound = false;
-  session->sent.number = session->heartbeat.number = 0;
+  session->resume.number = session->heartbeat.number = 0;
+  for (struct call *call = session->calls->first; call != NULL; call = call->next) call->request.sent.number = 0;
   buffer_free(&session->early_notices);
 }
 
 void session_use(struct session *session, struct link *link) {
   session_unbind(session);
   session->link = link;
-  session->waiting_since_ms = INFINITY;
-  session->paused_until_ms = -INFINITY;
+  session->waiting_since_ms = NEVER_MS;
+  session->paused_until_ms = LONG_AGO_MS;
   session->answer_ms = 0;
   session->is_busy = false;
   if (link == NULL) return;
@@ -41,12 +42,12 @@ void session_restart(struct session *session, const char *reason) {
 }
 
 bool session_needs_server(const struct session *session) {
-  return calls_are_pending(session->calls) || session_lease_ms(session) < INFINITY;
+  return calls_are_pending(session->calls) || session_lease_ms(session) < NEVER_MS;
 }
 
-double session_lease_ms(const struct session *session) {
+int64_t session_lease_ms(const struct session *session) {
   bool is_queued = calls_first_in(session->calls, STAGE_QUEUED) != NULL;
-  return lesser(holdings_shortest_lease_ms(session->calls->holdings), is_queued ? session->queue_lease_ms : INFINITY);
+  return lesser(holdings_shortest_lease_ms(session->calls->holdings), is_queued ? session->queue_lease_ms : NEVER_MS);
 }
 
 static void send_message(struct session *session, struct buffer *message) {
@@ -57,50 +58,79 @@ static void send_message(struct session *session, struct buffer *message) {
 /** A sequence number is taken only now, since the servers refuse a request that skips one. */
 static void take_off(struct session *session, struct call *call) {
   struct session_state *state = &session->state;
-  double now_ms = session->clock->now.monotonic_ms;
+  int64_t now_ms = session->clock->now.monotonic_ms;
   call->stage = STAGE_IN_FLIGHT;
-  state->request = (struct request){.call = call, .since_ms = now_ms};
+  call->request = (struct request){.since_ms = now_ms};
   if (call_is_sessionless(call)) return;
   if (state->last_seq == 0) {
     crypto_random_id(state->id, sizeof state->id);
     crypto_random_id(state->secret, sizeof state->secret);
   }
-  state->request.seq = state->last_seq + 1;
-  state->last_seq += greater((double)call->item_count, 1);
-  if (call->kind == CALL_CHECKOUT) call->checkout_seq = state->request.seq;
+  call->request.seq = state->last_seq + 1;
+  state->last_seq += call->item_count > 1 ? (double)call->item_count : 1;
+  if (call->kind == CALL_CHECKOUT) call->checkout_seq = call->request.seq;
   if (call->kind == CALL_CONSUME && call->id[0] == '\0') crypto_random_id(call->id, ID_SIZE);
-  if (call->wait_ms > 0) state->request.wait_ms = (double)(int64_t)greater(call_wait_until_ms(call) - now_ms, 1);
+  if (call->wait_ms > 0) call->request.wait_ms = greater(call_wait_until_ms(call) - now_ms, 1);
 }
 
-/** Returns whether there is a request to send. */
-static bool prepare_request(struct session *session) {
-  struct session_state *state = &session->state;
-  while (state->request.call == NULL) {
-    struct call *call = calls_first_in(session->calls, STAGE_UNSENT);
-    if (call == NULL) return false;
-    if (state->epoch > 0 || call_takes(call) || call_is_sessionless(call)) {
-      take_off(session, call);
-    } else {
-      calls_finish(call);
-    }
+/** What is in flight before some call. */
+struct flight {
+  size_t count;
+  /** The lowest unanswered number; 0 if there is none. */
+  double awaited;
+  /** No number may follow: the epoch is not known yet, or the session is ending. */
+  bool is_closed;
+};
+
+/** A refund must not overtake its consumption, nor a return its borrow. */
+static bool awaits_its_subject(const struct session *session, const struct call *call) {
+  if (call->kind != CALL_RETURN) return false;
+  for (const struct call *other = session->calls->first; other != call; other = other->next) {
+    if (other->stage == STAGE_IN_FLIGHT && text_equal(other->id, call->id)) return true;
   }
-  state->request.attempt++;
-  return true;
+  return false;
 }
 
-static void send_request(struct session *session) {
+static void send_copy(struct session *session, struct call *call, double awaited) {
+  call->request.attempt++;
+  call->request.sent = (struct sent){++session->last_id, session->clock->now};
+  struct buffer message = requests_call(session, call, awaited);
+  send_message(session, &message);
+}
+
+/** Repeats come before new requests, and both in the order of their numbers (guarantee I5 Exactly once). */
+static void send_requests(struct session *session) {
+  struct flight flight = {0};
+  for (struct call *call = session->calls->first; call != NULL; call = call->next) {
+    if (call->stage == STAGE_UNSENT) {
+      bool must_wait = call_is_sessionless(call) ? awaits_its_subject(session, call) : flight.is_closed;
+      if (must_wait || flight.count >= REQUESTS_IN_FLIGHT_MAX) continue;
+      if (session->state.epoch == 0 && call_releases(call)) {
+        calls_finish(call);
+      } else {
+        take_off(session, call);
+      }
+    }
+    if (call->stage != STAGE_IN_FLIGHT) continue;
+    flight.count++;
+    if (flight.awaited == 0) flight.awaited = call->request.seq;
+    if (call->request.seq == 1 || call->kind == CALL_GOODBYE) flight.is_closed = true;
+    if (call->request.sent.number == 0) send_copy(session, call, flight.awaited);
+  }
+}
+
+static void send_resume(struct session *session) {
   struct session_state *state = &session->state;
-  bool resumes = state->epoch > 0 && !session->is_bound;
-  if (resumes && state->resume_attempt++ == 0) crypto_random_id(state->resume_id, sizeof state->resume_id);
-  if (!resumes && !prepare_request(session)) return;
-  session->sent = (struct sent){++session->last_id, session->clock->now};
-  struct buffer message = resumes ? requests_resume(session) : requests_call(session);
+  if (state->resume_attempt++ == 0) crypto_random_id(state->resume_id, sizeof state->resume_id);
+  session->resume = (struct sent){++session->last_id, session->clock->now};
+  struct buffer message = requests_resume(session);
   send_message(session, &message);
 }
 
 static bool is_heartbeat_due(const struct session *session) {
-  double interval_ms = greater(session_lease_ms(session) / 4, HEARTBEAT_MS_MIN);
-  if (interval_ms == INFINITY) return false;
+  int64_t lease_ms = session_lease_ms(session);
+  if (lease_ms == NEVER_MS) return false;
+  int64_t interval_ms = greater(lease_ms / 4, HEARTBEAT_MS_MIN);
   return instant_is_skewed(session->clock->now, session->calls->holdings->lease.clock_offset_ms) ||
          clock_reached(session->clock, session->heartbeats_from_ms + interval_ms);
 }
@@ -113,18 +143,26 @@ static void send_heartbeat(struct session *session) {
 
 /** The servers may have forgotten a session that began so long ago, and would carry out a repeat a second time. */
 static bool is_too_old_to_open(const struct session *session) {
-  const struct session_state *state = &session->state;
-  return state->epoch == 0 && state->request.seq == 1 && session->sent.number == 0 &&
-         session->clock->now.monotonic_ms > state->request.since_ms + session->link->view.lease_ms;
+  for (const struct call *call = session->calls->first; call != NULL; call = call->next) {
+    const struct request *request = &call->request;
+    if (call->stage != STAGE_IN_FLIGHT || request->seq != 1 || request->sent.number != 0) continue;
+    return session->clock->now.monotonic_ms > request->since_ms + session->link->view.lease_ms;
+  }
+  return false;
 }
 
 void session_send(struct session *session) {
   if (!session_needs_server(session)) {
-    if (session->heartbeat.number == 0) session->waiting_since_ms = INFINITY;
+    if (session->heartbeat.number == 0) session->waiting_since_ms = NEVER_MS;
     return;
   }
   if (session->link == NULL || !clock_reached(session->clock, session->paused_until_ms)) return;
   if (is_too_old_to_open(session)) session_restart(session, "reclaimed");
-  if (session->sent.number == 0) send_request(session);
+  // The heartbeat goes first, so that it does not wait at the server behind a burst of requests.
   if (session->is_bound && session->heartbeat.number == 0 && is_heartbeat_due(session)) send_heartbeat(session);
+  if (session->is_bound || session->state.epoch == 0) {
+    send_requests(session);
+  } else if (session->resume.number == 0) {
+    send_resume(session);
+  }
 }

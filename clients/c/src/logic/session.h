@@ -1,11 +1,16 @@
-// The session: sequence numbers, repeats, resumes and heartbeats (docs/reference/protocol.md, Exactly once). It has
-// one request in flight at a time. When the servers end it, the next request begins another.
+// The session: sequence numbers, repeats, resumes and heartbeats (docs/reference/protocol.md, Exactly once). Many
+// requests may be in flight. When the servers end it, the next request begins another.
 #ifndef LIC_LOGIC_SESSION_H
 #define LIC_LOGIC_SESSION_H
 
 #include <stdbool.h>
 
 #include "logic/calls.h"
+
+enum {
+  /** Further requests wait in the client. */
+  REQUESTS_IN_FLIGHT_MAX = 512,
+};
 
 /** Who the client is. Texts that were not given are empty. */
 struct identity {
@@ -16,23 +21,6 @@ struct identity {
   char booking[ID_SIZE];
 };
 
-/** An unanswered message. */
-struct sent {
-  /** Its id, or the number of a heartbeat; 0 if there is none. */
-  double number;
-  struct instant at;
-};
-
-/** What all copies of the request in flight share. */
-struct request {
-  /** NULL if there is none. */
-  struct call *call;
-  double seq;
-  double wait_ms;
-  double since_ms;
-  double attempt;
-};
-
 /** What ends with a session. */
 struct session_state {
   char id[ID_SIZE];
@@ -40,7 +28,6 @@ struct session_state {
   /** 0 until the first request is answered. */
   double epoch;
   double last_seq;
-  struct request request;
   /** Of the resume in progress; 0 if there is none. */
   double resume_attempt;
   char resume_id[ID_SIZE];
@@ -55,27 +42,29 @@ struct session {
   /** The connection that messages go to; NULL if there is none. */
   struct link *link;
   bool is_bound;
-  struct sent sent;
+  struct sent resume;
   struct sent heartbeat;
   double last_id;
   double last_heartbeat;
   /** Notices that may have overtaken the answer that names their grant or queue entry, one on each line. */
   struct buffer early_notices;
-  /** Since when the server owes an answer that is not a refusal; INFINITY if it owes none. */
-  double waiting_since_ms;
+  /** They are kept until the messages up to this id are answered. */
+  double early_notices_until_id;
+  /** Since when the server owes an answer that is not a refusal; NEVER_MS if it owes none. */
+  int64_t waiting_since_ms;
   /** How long the last answer took. */
-  double answer_ms;
+  int64_t answer_ms;
   /** When the newest confirmed message was sent, less the time by which the next heartbeat is sent early. */
-  double heartbeats_from_ms;
+  int64_t heartbeats_from_ms;
   /** The lease of the queue entries; 0 until a heartbeat has asked for it. */
-  double queue_lease_ms;
+  int64_t queue_lease_ms;
   /** The backoff after a refusal. */
-  double pause_ms;
-  double paused_until_ms;
+  int64_t pause_ms;
+  int64_t paused_until_ms;
   /** The last refusal was BUSY. */
   bool is_busy;
   /** How long all clients need to reconnect, by the leader's estimate. */
-  double return_over_ms;
+  int64_t return_over_ms;
   char receipt[RECEIPT_SIZE];
 };
 
@@ -85,7 +74,7 @@ void session_free(struct session *session);
 /** Messages go to this link, which may be NULL, from here on. The session has to be bound again. */
 void session_use(struct session *session, struct link *link);
 
-/** Ignores outstanding answers. The request in flight is repeated after a resume. */
+/** Ignores outstanding answers. The requests in flight are repeated after a resume. */
 void session_unbind(struct session *session);
 
 /** Ends all grants for this reason. The next request begins another session. */
@@ -94,8 +83,8 @@ void session_restart(struct session *session, const char *reason);
 /** Whether there is any call or grant. */
 bool session_needs_server(const struct session *session);
 
-/** The shortest lease of the grants and queue entries; INFINITY if there are none. */
-double session_lease_ms(const struct session *session);
+/** The shortest lease of the grants and queue entries; NEVER_MS if there are none. */
+int64_t session_lease_ms(const struct session *session);
 
 /** Sends the messages that are due. */
 void session_send(struct session *session);

@@ -14,9 +14,25 @@ enum {
   EARLY_NOTICE_BYTES_MAX = 1024 * 1024,
 };
 
-static double now_ms(const struct session *session) { return session->clock->now.monotonic_ms; }
+static int64_t now_ms(const struct session *session) { return session->clock->now.monotonic_ms; }
 
-static double sent_ms(const struct sent *sent) { return sent->number == 0 ? INFINITY : sent->at.monotonic_ms; }
+/** The oldest resume or request whose answer the server owes, or NULL. */
+static const struct sent *oldest_sent(const struct session *session) {
+  const struct sent *oldest = session->resume.number == 0 ? NULL : &session->resume;
+  for (const struct call *call = session->calls->first; call != NULL; call = call->next) {
+    const struct sent *sent = &call->request.sent;
+    if (sent->number != 0 && (oldest == NULL || sent->number < oldest->number)) oldest = sent;
+  }
+  return oldest;
+}
+
+static int64_t sent_ms(const struct sent *sent) {
+  return sent == NULL || sent->number == 0 ? NEVER_MS : sent->at.monotonic_ms;
+}
+
+static void update_waiting(struct session *session) {
+  session->waiting_since_ms = lesser(sent_ms(oldest_sent(session)), sent_ms(&session->heartbeat));
+}
 
 /** The server has answered a message that was sent then. */
 static void note_answer(struct session *session, const struct json *answer, struct instant sent) {
@@ -25,29 +41,34 @@ static void note_answer(struct session *session, const struct json *answer, stru
   session->pause_ms = 0;
   session->is_busy = false;
   session->answer_ms = now_ms(session) - sent.monotonic_ms;
-  session->waiting_since_ms = lesser(sent_ms(&session->sent), sent_ms(&session->heartbeat));
+  update_waiting(session);
 }
 
 static void confirm(struct session *session, const struct json *answer, struct instant sent) {
-  holdings_confirm(session->calls->holdings, sent, json_number(answer, "leaseExtensionMs"));
+  holdings_confirm(session->calls->holdings, sent, json_whole(answer, "leaseExtensionMs"));
   session->heartbeats_from_ms = greater(session->heartbeats_from_ms, sent.monotonic_ms);
 }
 
-static void postpone(struct session *session, const struct json *refusal) {
+static void back_off(struct session *session) {
+  if (now_ms(session) < session->paused_until_ms) return;
   session->pause_ms = lesser(greater(2 * session->pause_ms, PAUSE_MS_MIN), PAUSE_MS_MAX);
   session->paused_until_ms = now_ms(session) + session->pause_ms;
+}
+
+static void postpone(struct session *session, const struct json *refusal) {
+  back_off(session);
   session->is_busy = json_is(refusal, "code", "BUSY");
   if (session->is_busy) {
     // The leader is alive, and more connections would only add to its load.
-    session->waiting_since_ms = sent_ms(&session->heartbeat);
+    update_waiting(session);
   } else {
     session_unbind(session);
   }
 }
 
 /** Clients that were answered together send their next heartbeats together, one or two rounds early. */
-static double heartbeat_lead_ms(const struct session *session) {
-  double rounds = crypto_random_fraction() < 0.5 ? 1 : 2;
+static int64_t heartbeat_lead_ms(const struct session *session) {
+  int64_t rounds = 1 + crypto_random_up_to(1);
   return lesser(greater(rounds * ROUND_MS - session->answer_ms, 0), session_lease_ms(session) / 40);
 }
 
@@ -60,116 +81,145 @@ static void receive_heartbeat_answer(struct session *session, const struct json 
     postpone(session, answer);
     return;
   }
-  session->queue_lease_ms = json_number(answer, "leaseMs");
-  session->return_over_ms = json_number(answer, "returnOverMs");
+  session->queue_lease_ms = json_whole(answer, "leaseMs");
+  session->return_over_ms = json_whole(answer, "returnOverMs");
   answers_ending(session->calls, json_list(answer, "ending"));
   note_answer(session, answer, sent.at);
   confirm(session, answer, sent.at);
   session->heartbeats_from_ms -= heartbeat_lead_ms(session);
 }
 
-static struct call *land_request(struct session *session) {
-  struct call *call = session->state.request.call;
-  session->state.request = (struct request){0};
-  return call;
+static bool is_numbered(const struct call *call) { return call->stage == STAGE_IN_FLIGHT && call->request.seq > 0; }
+
+static bool follows_unanswered(const struct session *session, const struct call *call) {
+  const struct call *first = session->calls->first;
+  while (first != call && !is_numbered(first)) first = first->next;
+  return first != call && is_numbered(call);
+}
+
+/** The servers refuse the requests behind a postponed one as too early, so all of them are sent again. */
+static void repeat_from(struct call *call) {
+  if (!is_numbered(call)) return;
+  for (; call != NULL; call = call->next) {
+    if (is_numbered(call)) call->request.sent.number = 0;
+  }
+}
+
+/** The requests behind this one have skipped its number, so none of them is carried out. They get new numbers. */
+static void free_number(struct session *session, struct call *call) {
+  session->state.last_seq = call->request.seq - 1;
+  repeat_from(call);
+  for (struct call *later = call->next; later != NULL; later = later->next) {
+    if (is_numbered(later)) later->stage = later->has_result ? STAGE_DONE : STAGE_UNSENT;
+  }
 }
 
 /** Either the session has ended, or only what the request had obtained. A resume shows which. */
-static void doubt_session(struct session *session, const struct json *error) {
+static void doubt_session(struct session *session, struct call *call, const struct json *error) {
   if (json_is(error, "code", "ENDED")) {
-    struct call *call = land_request(session);
-    if (call_takes(call) || call_is_sessionless(call)) {
-      calls_repeat(session->calls, call);
-    } else {
+    if (call_releases(call)) {
       calls_finish(call);
+    } else {
+      calls_repeat(session->calls, call);
     }
   }
   postpone(session, error);
 }
 
-static void refuse_request(struct session *session, const struct json *error) {
-  struct session_state *state = &session->state;
-  // Any other refusal comes before the log, so the request's number is still free.
-  bool is_number_used = state->epoch > 0 && json_is(error, "code", "REFUSED");
-  if (state->request.seq > 0 && !is_number_used) state->last_seq = state->request.seq - 1;
-  answers_refusal(land_request(session), error);
-  session->waiting_since_ms = sent_ms(&session->heartbeat);
+static void refuse_request(struct session *session, struct call *call, const struct json *error) {
+  if (follows_unanswered(session, call)) {
+    // It may only have come too early.
+    repeat_from(call);
+    back_off(session);
+  } else {
+    // Any other refusal comes before the log, so the request's number is still free.
+    bool is_number_used = session->state.epoch > 0 && json_is(error, "code", "REFUSED");
+    if (is_numbered(call) && !is_number_used) free_number(session, call);
+    answers_refusal(call, error);
+  }
+  update_waiting(session);
 }
 
-static void receive_error(struct session *session, const struct json *error) {
+/** `call` is NULL for a resume, here and below. */
+static void receive_error(struct session *session, struct call *call, const struct json *error) {
   bool is_superseded = json_is(error, "code", "SUPERSEDED");
   bool is_about_session = is_superseded || json_is(error, "code", "ENDED") || json_is(error, "code", "UNKNOWN_SESSION");
   if (json_is_true(error, "retryable")) {
+    if (call != NULL) repeat_from(call);
     postpone(session, error);
-  } else if (session->state.resume_attempt > 0 || (is_about_session && session->state.epoch == 0)) {
+  } else if (call == NULL || (is_about_session && session->state.epoch == 0)) {
     session_restart(session, json_text_or(error, "reason", is_superseded ? "superseded" : "reclaimed"));
     postpone(session, error);
   } else if (is_about_session) {
-    doubt_session(session, error);
+    doubt_session(session, call, error);
   } else {
-    refuse_request(session, error);
+    refuse_request(session, call, error);
   }
 }
 
-static void replay_notices(struct session *session, const struct buffer *notices) {
-  const char *at = buffer_text(notices);
-  const char *end = at + notices->length;
+static bool is_outdated(const struct session *session, const struct json *message) {
+  return json_number_or(message, "epoch", session->state.epoch) < session->state.epoch;
+}
+
+static void replay_notices(struct session *session) {
+  const char *at = buffer_text(&session->early_notices);
+  const char *end = at + session->early_notices.length;
   struct json notice;
   while (at < end && json_parse_next(&notice, &at, end, JSON_MESSAGE)) {
-    if (json_number_or(&notice, "epoch", INFINITY) >= session->state.epoch) answers_notice(session->calls, &notice);
+    if (!is_outdated(session, &notice)) answers_notice(session->calls, &notice);
     json_free(&notice);
   }
+  const struct sent *oldest = oldest_sent(session);
+  if (oldest == NULL || oldest->number > session->early_notices_until_id) buffer_free(&session->early_notices);
 }
 
-static void receive_result(struct session *session, const struct json *answer, struct instant sent) {
+static void receive_result(struct session *session, struct call *call, const struct json *answer, struct instant sent) {
   struct session_state *state = &session->state;
-  bool is_sessionless = state->resume_attempt == 0 && call_is_sessionless(state->request.call);
   note_answer(session, answer, sent);
-  if (state->resume_attempt > 0) {
+  if (call == NULL) {
     state->resume_attempt = 0;
     answers_resumed(session->calls, answer);
   } else {
-    answers_to_call(session->calls, land_request(session), answer);
+    calls_note_progress(session->calls);
+    answers_to_call(session->calls, call, answer);
+    if (call_is_sessionless(call)) return;
   }
-  if (is_sessionless) return;
   if (message_is(answer, "queued")) session->queue_lease_ms = 0;
   if (!message_is(answer, "denied")) confirm(session, answer, sent);
   state->epoch = json_number_or(answer, "epoch", state->epoch);
   session->is_bound = true;
   // A first request that is denied leaves no session.
-  if (state->epoch == 0) session_restart(session, "reclaimed");
-}
-
-static bool fits_request(const struct session *session, const struct json *answer) {
-  const struct session_state *state = &session->state;
-  if (state->resume_attempt > 0) return message_is(answer, "resumed") || message_is(answer, "error");
-  return answers_fit(state->request.call, answer);
+  if (state->epoch == 0 || (call != NULL && call->kind == CALL_GOODBYE)) session_restart(session, "reclaimed");
+  replay_notices(session);
 }
 
 static void receive_answer(struct session *session, const struct json *answer) {
-  struct sent sent = session->sent;
-  if (sent.number == 0 || sent.number != json_number(answer, "id")) return;
-  if (!fits_request(session, answer)) {
+  double id = json_number(answer, "id");
+  struct call *call = session->calls->first;
+  while (call != NULL && call->request.sent.number != id) call = call->next;
+  struct sent *sent = call == NULL ? &session->resume : &call->request.sent;
+  if (id == 0 || sent->number != id) return;
+  bool is_error = message_is(answer, "error");
+  if (!is_error && !(call == NULL ? message_is(answer, "resumed") : answers_fit(call, answer))) {
     link_fail(session->link, "NO_SERVER", "its answer does not fit the request");
     return;
   }
-  struct buffer notices = session->early_notices;
-  session->early_notices = (struct buffer){0};
-  session->sent.number = 0;
-  if (message_is(answer, "error")) {
-    receive_error(session, answer);
+  sent->number = 0;
+  // A status request only asks for the time, which a borrow can do without.
+  if (is_error && (call == NULL || call->kind != CALL_STATUS)) {
+    receive_error(session, call, answer);
   } else {
-    receive_result(session, answer, sent.at);
-    replay_notices(session, &notices);
+    receive_result(session, call, answer, sent->at);
   }
-  buffer_free(&notices);
 }
 
 static void receive_notice(struct session *session, const struct json *notice) {
-  if (json_number_or(notice, "epoch", INFINITY) < session->state.epoch) return;
+  if (is_outdated(session, notice)) return;
+  bool is_expected = session->is_bound && calls_queued(session->calls, json_number(notice, "seq")) != NULL;
   if (session->is_bound || !message_is(notice, "granted")) answers_notice(session->calls, notice);
-  if (session->sent.number == 0) return;
+  if (is_expected || oldest_sent(session) == NULL) return;
   struct buffer *notices = &session->early_notices;
+  session->early_notices_until_id = session->last_id;
   json_write_canonical(notices, notice, NULL, NULL);
   buffer_add_char(notices, '\n');
   if (notices->has_failed || notices->length > EARLY_NOTICE_BYTES_MAX) session_unbind(session);

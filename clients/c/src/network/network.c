@@ -67,7 +67,7 @@ static void flush(struct connection *connection, struct link *link) {
 static void close_connection(struct connection *connection, struct link *link) {
   if (connection->tls != NULL && !link->has_carried_session) flush(connection, link);
   close_socket(connection, link->has_carried_session);
-  tls_free(connection->tls);
+  tls_free_client(connection->tls);
   lookup_free(connection->lookup);
   buffer_free(&connection->unsent);
   *connection = (struct connection){.socket = NO_SOCKET};
@@ -89,7 +89,7 @@ void network_act(struct network *network) {
   network->watches[network->watched_links] = (struct watch){.handle = network->waker};
 }
 
-void network_wait(struct network *network, double timeout_ms) {
+void network_wait(struct network *network, int64_t timeout_ms) {
   sockets_wait(network->watches, network->watched_links + 1, timeout_ms);
   if (network->watches[network->watched_links].is_ready) waker_reset(network->waker);
 }
@@ -104,7 +104,7 @@ static void finish_dial(struct network *network, struct connection *connection, 
   lookup_free(connection->lookup);
   connection->lookup = NULL;
   if (network->context == NULL) network->context = tls_new_context();
-  connection->tls = tls_new(network->context, link->address.host);
+  connection->tls = tls_new_client(network->context, link->address.host);
   if (connection->tls == NULL || !tls_receive(connection->tls, NULL, 0, &link->inbox)) {
     fail_link(link, "TLS could not be started");
   }

@@ -38,7 +38,7 @@ void network_free(struct network *network);
 void network_act(struct network *network);
 
 /** Sleeps until a socket or the waker is ready. It does not touch the engine, so it needs no lock. */
-void network_wait(struct network *network, double timeout_ms);
+void network_wait(struct network *network, int64_t timeout_ms);
 
 /** Reports what the wait has found. */
 void network_report(struct network *network);

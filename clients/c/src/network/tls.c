@@ -5,10 +5,11 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "system/forks.h"
 
 enum { RECORD_BYTES_MAX = 16384 };
 
-SSL_CTX *tls_new_context(void) {
+static SSL_CTX *new_context(void) {
   SSL_CTX *context = SSL_CTX_new(TLS_client_method());
   if (context == NULL || SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION) != 1) {
     SSL_CTX_free(context);
@@ -19,7 +20,18 @@ SSL_CTX *tls_new_context(void) {
   return context;
 }
 
-void tls_free_context(SSL_CTX *context) { SSL_CTX_free(context); }
+SSL_CTX *tls_new_context(void) {
+  forks_block();
+  SSL_CTX *context = new_context();
+  forks_unblock();
+  return context;
+}
+
+void tls_free_context(SSL_CTX *context) {
+  forks_block();
+  SSL_CTX_free(context);
+  forks_unblock();
+}
 
 /** A proxy may choose the server by its name. RFC 6066 allows no address there. */
 static bool announce_name(SSL *tls, const char *host) {
@@ -27,7 +39,7 @@ static bool announce_name(SSL *tls, const char *host) {
   return is_address || SSL_set_tlsext_host_name(tls, host) == 1;
 }
 
-SSL *tls_new(SSL_CTX *context, const char *host) {
+static SSL *new_client(SSL_CTX *context, const char *host) {
   SSL *tls = context == NULL ? NULL : SSL_new(context);
   if (tls == NULL) return NULL;
   SSL_set_bio(tls, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
@@ -37,9 +49,20 @@ SSL *tls_new(SSL_CTX *context, const char *host) {
   return NULL;
 }
 
-void tls_free(SSL *tls) { SSL_free(tls); }
+SSL *tls_new_client(SSL_CTX *context, const char *host) {
+  forks_block();
+  SSL *tls = new_client(context, host);
+  forks_unblock();
+  return tls;
+}
 
-bool tls_receive(SSL *tls, const char *bytes, size_t length, struct buffer *plain) {
+void tls_free_client(SSL *tls) {
+  forks_block();
+  SSL_free(tls);
+  forks_unblock();
+}
+
+static bool decrypt(SSL *tls, const char *bytes, size_t length, struct buffer *plain) {
   // SSL_get_error looks at the queue of errors, which belongs to the client's own thread.
   ERR_clear_error();
   if (length > 0 && BIO_write(SSL_get_rbio(tls), bytes, (int)length) != (int)length) return false;
@@ -51,21 +74,32 @@ bool tls_receive(SSL *tls, const char *bytes, size_t length, struct buffer *plai
   }
 }
 
+bool tls_receive(SSL *tls, const char *bytes, size_t length, struct buffer *plain) {
+  forks_block();
+  bool is_alive = decrypt(tls, bytes, length, plain);
+  forks_unblock();
+  return is_alive;
+}
+
 bool tls_certificate_hash(const SSL *tls, char hash[HASH_SIZE]) {
+  forks_block();
   const X509 *certificate = SSL_is_init_finished(tls) ? SSL_get0_peer_certificate(tls) : NULL;
   unsigned char *der = NULL;
   int length = certificate == NULL ? 0 : i2d_X509(certificate, &der);
+  forks_unblock();
   bool is_hashed = length > 0 && crypto_hash(hash, der, (size_t)length);
   OPENSSL_free(der);
   return is_hashed;
 }
 
 bool tls_send(SSL *tls, struct buffer *plain, struct buffer *encrypted) {
+  forks_block();
   bool is_taken = plain->length == 0 || SSL_write(tls, plain->bytes, (int)plain->length) == (int)plain->length;
   buffer_free(plain);
   char bytes[RECORD_BYTES_MAX];
   for (int length = 0; (length = BIO_read(SSL_get_wbio(tls), bytes, sizeof bytes)) > 0;) {
     buffer_add(encrypted, bytes, (size_t)length);
   }
+  forks_unblock();
   return is_taken && !encrypted->has_failed;
 }

@@ -13,8 +13,8 @@ SSL_CTX *tls_new_context(void);
 void tls_free_context(SSL_CTX *context);
 
 /** NULL after a failure. */
-SSL *tls_new(SSL_CTX *context, const char *host);
-void tls_free(SSL *tls);
+SSL *tls_new_client(SSL_CTX *context, const char *host);
+void tls_free_client(SSL *tls);
 
 /** Takes bytes from the socket, continues the handshake, and adds what they contain to `plain`. False if TLS ended. */
 bool tls_receive(SSL *tls, const char *bytes, size_t length, struct buffer *plain);

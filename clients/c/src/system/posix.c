@@ -11,17 +11,17 @@
 
 enum { WAIT_MS_MAX = 86400000, PASSWD_BYTES_MAX = 16384 };
 
-static double read_clock_ms(clockid_t clock) {
+static int64_t read_clock_ms(clockid_t clock) {
   struct timespec time = {0};
   clock_gettime(clock, &time);
-  return (double)time.tv_sec * 1e3 + (double)time.tv_nsec / 1e6;
+  return (int64_t)time.tv_sec * 1000 + time.tv_nsec / 1000000;
 }
 
 struct instant system_now(void) {
   for (;;) {
     struct instant now = {read_clock_ms(CLOCK_BOOTTIME), read_clock_ms(CLOCK_REALTIME)};
     // A thread that was stopped between the two readings would take its pause for a jump of the clock.
-    if (read_clock_ms(CLOCK_BOOTTIME) - now.monotonic_ms < CLOCK_SKEW_MS_MAX / 4.0) return now;
+    if (read_clock_ms(CLOCK_BOOTTIME) - now.monotonic_ms < CLOCK_SKEW_MS_MAX / 4) return now;
   }
 }
 
@@ -54,17 +54,25 @@ struct system_message system_describe(int error_number) {
   return message;
 }
 
-void monitor_init(struct monitor *monitor) {
+void condition_init(struct condition *condition) {
   pthread_condattr_t attributes;
   pthread_condattr_init(&attributes);
   pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-  pthread_cond_init(&monitor->condition, &attributes);
+  pthread_cond_init(&condition->handle, &attributes);
   pthread_condattr_destroy(&attributes);
+}
+
+void condition_free(struct condition *condition) { pthread_cond_destroy(&condition->handle); }
+
+void condition_notify_all(struct condition *condition) { pthread_cond_broadcast(&condition->handle); }
+
+void monitor_init(struct monitor *monitor) {
+  condition_init(&monitor->condition);
   pthread_mutex_init(&monitor->mutex, NULL);
 }
 
 void monitor_free(struct monitor *monitor) {
-  pthread_cond_destroy(&monitor->condition);
+  condition_free(&monitor->condition);
   pthread_mutex_destroy(&monitor->mutex);
 }
 
@@ -72,12 +80,16 @@ void monitor_lock(struct monitor *monitor) { pthread_mutex_lock(&monitor->mutex)
 
 void monitor_unlock(struct monitor *monitor) { pthread_mutex_unlock(&monitor->mutex); }
 
-void monitor_notify_all(struct monitor *monitor) { pthread_cond_broadcast(&monitor->condition); }
+void monitor_notify_all(struct monitor *monitor) { condition_notify_all(&monitor->condition); }
 
-void monitor_wait(struct monitor *monitor, double timeout_ms) {
-  int64_t until_ms = (int64_t)(read_clock_ms(CLOCK_MONOTONIC) + lesser(timeout_ms, WAIT_MS_MAX)) + 1;
+void monitor_wait(struct monitor *monitor, int64_t timeout_ms) {
+  condition_wait(&monitor->condition, monitor, timeout_ms);
+}
+
+void condition_wait(struct condition *condition, struct monitor *monitor, int64_t timeout_ms) {
+  int64_t until_ms = read_clock_ms(CLOCK_MONOTONIC) + lesser(timeout_ms, WAIT_MS_MAX) + 1;
   struct timespec until = {.tv_sec = until_ms / 1000, .tv_nsec = until_ms % 1000 * 1000000};
-  pthread_cond_timedwait(&monitor->condition, &monitor->mutex, &until);
+  pthread_cond_timedwait(&condition->handle, &monitor->mutex, &until);
 }
 
 static void *run_thread(void *argument) {
@@ -104,6 +116,14 @@ void thread_join(struct thread *thread) { pthread_join(thread->handle, NULL); }
 void thread_detach(struct thread *thread) { pthread_detach(thread->handle); }
 
 bool thread_is_current(const struct thread *thread) { return pthread_equal(thread->handle, pthread_self()) != 0; }
+
+int thread_defer_cancellation(void) {
+  int state = PTHREAD_CANCEL_ENABLE;
+  pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &state);
+  return state;
+}
+
+void thread_restore_cancellation(int state) { pthread_setcancelstate(state, &state); }
 
 void process_mark_init(struct process_mark *mark) {
   *mark = (struct process_mark){.process_id = getpid()};

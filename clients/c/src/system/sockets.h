@@ -1,4 +1,4 @@
-// Sockets that never block, raise no SIGPIPE, and are not inherited by programs that the product starts. Functions
+// Sockets that never block, raise no SIGPIPE, and are not inherited by the product's child processes. Functions
 // that return an int return 0 or an error number for system_describe().
 #ifndef LIC_SYSTEM_SOCKETS_H
 #define LIC_SYSTEM_SOCKETS_H
@@ -47,8 +47,8 @@ struct watch {
   bool is_ready;
 };
 
-/** It may return early. The timeout may be INFINITY. */
-void sockets_wait(struct watch *watches, size_t count, double timeout_ms);
+/** It may return early. The timeout may be NEVER_MS. */
+void sockets_wait(struct watch *watches, size_t count, int64_t timeout_ms);
 
 /** Makes a handle that any thread can make ready, in order to end a wait. Close it with socket_close(). */
 int waker_open(socket_handle *waker);

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/instant.h"
+#include "system/forks.h"
 #include "system/sockets.h"
 
 enum { WAIT_MS_MAX = 86400000 };
@@ -16,9 +17,23 @@ int sockets_start(void) { return 0; }
 
 void sockets_stop(void) {}
 
+/** While forks are blocked: takes the result of a call that opens a descriptor. */
+static int adopt(socket_handle *handle, int opened) {
+  *handle = NO_SOCKET;
+  if (opened < 0) return errno;
+  if (!forks_add_descriptor(opened)) {
+    close(opened);
+    return ENOMEM;
+  }
+  *handle = opened;
+  return 0;
+}
+
 int socket_connect(socket_handle *handle, const struct addrinfo *address) {
-  *handle = socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-  if (*handle == NO_SOCKET) return errno;
+  forks_block();
+  int error = adopt(handle, socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  forks_unblock();
+  if (error != 0) return error;
   int on = 1;
   setsockopt(*handle, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   return connect(*handle, address->ai_addr, address->ai_addrlen) == 0 || errno == EINPROGRESS ? 0 : errno;
@@ -47,10 +62,13 @@ int socket_receive(socket_handle handle, char *bytes, size_t *length) {
 void socket_close(socket_handle handle, bool resets) {
   struct linger at_once = {.l_onoff = 1, .l_linger = 0};
   if (resets) setsockopt(handle, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+  forks_block();
+  forks_remove_descriptor(handle);
   close(handle);
+  forks_unblock();
 }
 
-void sockets_wait(struct watch *watches, size_t count, double timeout_ms) {
+void sockets_wait(struct watch *watches, size_t count, int64_t timeout_ms) {
   struct pollfd polled[WATCHES_MAX] = {{0}};
   for (size_t i = 0; i < count; i++) {
     polled[i] =
@@ -61,8 +79,10 @@ void sockets_wait(struct watch *watches, size_t count, double timeout_ms) {
 }
 
 int waker_open(socket_handle *waker) {
-  *waker = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-  return *waker == NO_SOCKET ? errno : 0;
+  forks_block();
+  int error = adopt(waker, eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  forks_unblock();
+  return error;
 }
 
 void waker_wake(socket_handle waker) {

@@ -62,7 +62,7 @@ void socket_close(socket_handle handle, bool resets) {
 }
 
 /** It uses select, because before Windows 10 2004, WSAPoll does not report a connection that has failed. */
-void sockets_wait(struct watch *watches, size_t count, double timeout_ms) {
+void sockets_wait(struct watch *watches, size_t count, int64_t timeout_ms) {
   fd_set readable = {0};
   fd_set writable = {0};
   for (size_t i = 0; i < count; i++) {

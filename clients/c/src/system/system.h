@@ -27,16 +27,23 @@ struct system_message {
 /** Describes an error number of a socket or a file. */
 struct system_message system_describe(int error_number);
 
+struct condition {
+#ifdef _WIN32
+  /** A CONDITION_VARIABLE. Like an SRWLOCK it is one pointer, which spares all users the slow windows.h. */
+  void *handle;
+#else
+  pthread_cond_t handle;
+#endif
+};
+
 /** A mutex with a condition variable. */
 struct monitor {
 #ifdef _WIN32
-  // An SRWLOCK and a CONDITION_VARIABLE. Each is one pointer, which spares all users the slow windows.h.
   void *mutex;
-  void *condition;
 #else
   pthread_mutex_t mutex;
-  pthread_cond_t condition;
 #endif
+  struct condition condition;
 };
 
 void monitor_init(struct monitor *monitor);
@@ -45,8 +52,14 @@ void monitor_lock(struct monitor *monitor);
 void monitor_unlock(struct monitor *monitor);
 void monitor_notify_all(struct monitor *monitor);
 
-/** Releases the mutex while it waits. It may return early. The timeout may be INFINITY. */
-void monitor_wait(struct monitor *monitor, double timeout_ms);
+/** Releases the mutex while it waits. It may return early. The timeout may be NEVER_MS. */
+void monitor_wait(struct monitor *monitor, int64_t timeout_ms);
+
+/** A further condition of a monitor, so that its threads can be woken one by one. */
+void condition_init(struct condition *condition);
+void condition_free(struct condition *condition);
+void condition_notify_all(struct condition *condition);
+void condition_wait(struct condition *condition, struct monitor *monitor, int64_t timeout_ms);
 
 /** It must stay in place until its function has begun. */
 struct thread {
@@ -65,6 +78,13 @@ bool thread_start(struct thread *thread, void (*run)(void *argument), void *argu
 void thread_join(struct thread *thread);
 void thread_detach(struct thread *thread);
 bool thread_is_current(const struct thread *thread);
+
+/** A thread that pthread_cancel() ended inside the library would keep its locks. Returns the state to restore. */
+int thread_defer_cancellation(void);
+void thread_restore_cancellation(int state);
+
+/** Keeps the shared object that contains this library loaded for good, since threads may outlast its unloading. */
+void system_pin_library(void);
 
 /** Tells a forked child from the process that has made the mark. */
 struct process_mark {

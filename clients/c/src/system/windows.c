@@ -3,11 +3,12 @@
 #include <windows.h>
 
 #include "base/text.h"
+#include "system/forks.h"
 #include "system/system.h"
 #include "system/wide.h"
 
 /** From 1601, where the time of Windows begins, to 1970. */
-#define EPOCH_MS 11644473600000.0
+#define EPOCH_MS 11644473600000
 
 enum { WAIT_MS_MAX = 86400000, NAME_UNITS_MAX = 257 };
 
@@ -29,11 +30,11 @@ void wide_add_to(struct buffer *buffer, const wchar_t *wide) {
 struct instant system_now(void) {
   for (;;) {
     FILETIME time;
-    double monotonic_ms = (double)GetTickCount64();
+    int64_t monotonic_ms = (int64_t)GetTickCount64();
     GetSystemTimeAsFileTime(&time);
-    double wall_ms = (double)((uint64_t)time.dwHighDateTime << 32U | time.dwLowDateTime) / 1e4 - EPOCH_MS;
+    int64_t wall_ms = (int64_t)((uint64_t)time.dwHighDateTime << 32U | time.dwLowDateTime) / 10000 - EPOCH_MS;
     // A thread that was stopped between the two readings would take its pause for a jump of the clock.
-    if ((double)GetTickCount64() - monotonic_ms < CLOCK_SKEW_MS_MAX / 4.0)
+    if ((int64_t)GetTickCount64() - monotonic_ms < CLOCK_SKEW_MS_MAX / 4)
       return (struct instant){monotonic_ms, wall_ms};
   }
 }
@@ -75,7 +76,7 @@ struct system_message system_describe(int error_number) {
 
 void monitor_init(struct monitor *monitor) {
   InitializeSRWLock((SRWLOCK *)&monitor->mutex);
-  InitializeConditionVariable((CONDITION_VARIABLE *)&monitor->condition);
+  condition_init(&monitor->condition);
 }
 
 void monitor_free(struct monitor *monitor) { (void)monitor; }
@@ -84,13 +85,25 @@ void monitor_lock(struct monitor *monitor) { AcquireSRWLockExclusive((SRWLOCK *)
 
 void monitor_unlock(struct monitor *monitor) { ReleaseSRWLockExclusive((SRWLOCK *)&monitor->mutex); }
 
-void monitor_notify_all(struct monitor *monitor) {
-  WakeAllConditionVariable((CONDITION_VARIABLE *)&monitor->condition);
+void monitor_notify_all(struct monitor *monitor) { condition_notify_all(&monitor->condition); }
+
+void monitor_wait(struct monitor *monitor, int64_t timeout_ms) {
+  condition_wait(&monitor->condition, monitor, timeout_ms);
 }
 
-void monitor_wait(struct monitor *monitor, double timeout_ms) {
+void condition_init(struct condition *condition) {
+  InitializeConditionVariable((CONDITION_VARIABLE *)&condition->handle);
+}
+
+void condition_free(struct condition *condition) { (void)condition; }
+
+void condition_notify_all(struct condition *condition) {
+  WakeAllConditionVariable((CONDITION_VARIABLE *)&condition->handle);
+}
+
+void condition_wait(struct condition *condition, struct monitor *monitor, int64_t timeout_ms) {
   DWORD wait_ms = (DWORD)lesser(greater(timeout_ms, 0), WAIT_MS_MAX) + 1;
-  SleepConditionVariableSRW((CONDITION_VARIABLE *)&monitor->condition, (SRWLOCK *)&monitor->mutex, wait_ms, 0);
+  SleepConditionVariableSRW((CONDITION_VARIABLE *)&condition->handle, (SRWLOCK *)&monitor->mutex, wait_ms, 0);
 }
 
 static unsigned __stdcall run_thread(void *argument) {
@@ -115,7 +128,21 @@ void thread_detach(struct thread *thread) { CloseHandle(thread->handle); }
 
 bool thread_is_current(const struct thread *thread) { return thread->id == GetCurrentThreadId(); }
 
-// Windows has no fork.
+void system_pin_library(void) {
+  static const wchar_t inside[] = L"";
+  HMODULE module = NULL;
+  GetModuleHandleExW(GET_MODULE_HANDLE_EX_FLAG_FROM_ADDRESS | GET_MODULE_HANDLE_EX_FLAG_PIN, inside, &module);
+}
+
+// Windows has no cancellation of threads, and no fork.
+
+int thread_defer_cancellation(void) { return 0; }
+
+void thread_restore_cancellation(int state) { (void)state; }
+
+void forks_block(void) {}
+
+void forks_unblock(void) {}
 
 void process_mark_init(struct process_mark *mark) { *mark = (struct process_mark){0}; }
 

@@ -54,6 +54,36 @@ static void a_return_without_a_server_disables_the_borrow(void) {
   lic_close(client);
 }
 
+struct blocked {
+  struct signal called, released, freed;
+};
+
+static void block(void *context, lic_seat *seat, lic_state state) {
+  struct blocked *blocked = context;
+  signal_raise(&blocked->called);
+  signal_await(&blocked->released, 1);
+  CHECK(state == LIC_ENDED && text_equal(lic_seat_feature(seat), "many"));
+  lic_checkin(seat);
+}
+
+static void note_freed(void *blocked) { signal_raise(&((struct blocked *)blocked)->freed); }
+
+static void a_seat_outlives_its_checkin_while_its_callback_runs(lic_client *client) {
+  struct blocked blocked;
+  signal_init(&blocked.called);
+  signal_init(&blocked.released);
+  signal_init(&blocked.freed);
+  lic_request request = borrow_request(1);
+  request.on_change = block;
+  request.context = &blocked;
+  lic_seat *seat = NULL;
+  CHECK(lic_borrow(client, &request, &seat, NULL) == LIC_OK && lic_return_borrow(client, FILE_NAME, NULL) == LIC_OK);
+  signal_await(&blocked.called, 1);
+  lic_checkin_nowait(seat, note_freed);
+  signal_raise(&blocked.released);
+  signal_await(&blocked.freed, 1);
+}
+
 void test_borrows(void) {
   lic_client *client = open_client(NULL);
   struct signal ended;
@@ -72,6 +102,7 @@ void test_borrows(void) {
   CHECK(!lic_holds(seat) && !file_exists(FILE_NAME));
   signal_await(&ended, 1);
   lic_checkin(seat);
+  a_seat_outlives_its_checkin_while_its_callback_runs(client);
   // The second borrow of more than half of the seats succeeds only if it first completes the interrupted return.
   request = borrow_request(60);
   CHECK_FOR(error.message, lic_borrow(client, &request, NULL, &error) == LIC_OK);

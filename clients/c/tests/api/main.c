@@ -33,7 +33,7 @@ void signal_raise(struct signal *signal) {
 
 void signal_await(struct signal *signal, int count) {
   monitor_lock(&signal->monitor);
-  while (signal->count < count) monitor_wait(&signal->monitor, INFINITY);
+  while (signal->count < count) monitor_wait(&signal->monitor, NEVER_MS);
   monitor_unlock(&signal->monitor);
   monitor_free(&signal->monitor);
 }

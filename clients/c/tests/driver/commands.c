@@ -1,6 +1,8 @@
 #include <stdlib.h>
 
+#include "base/failure.h"
 #include "driver.h"
+#include "fields.h"
 
 enum { REQUESTS_MAX = 32 };
 
@@ -51,7 +53,7 @@ static lic_status open_client(const struct json *fields, lic_client **client, li
       .revoked_server_keys = lists[3],
       .user = optional(fields, "user"),
       .host = optional(fields, "host"),
-      .timeout_ms = (int32_t)json_number(fields, "controlWaitMs"),
+      .timeout_ms = (int32_t)json_whole(fields, "controlWaitMs"),
       .offline = json_is(fields, "do", "openBorrow"),
   };
   lic_status status = lic_open(&options, client, error);
@@ -68,7 +70,7 @@ static lic_request request_of(const struct json *fields) {
       .count = (int32_t)json_number(fields, "count"),
       .count_min = (int32_t)json_number(fields, "countMin"),
       .borrow_file = optional(fields, "file"),
-      .borrow_ms = (int64_t)json_number(fields, "forMs"),
+      .borrow_ms = json_whole(fields, "forMs"),
   };
 }
 
@@ -117,7 +119,7 @@ static void put_seats(struct buffer *answer, const lic_request *requests, lic_se
     json_put_text(answer, "licensee", lic_seat_licensee(seat));
     json_put_text(answer, "licenseId", lic_seat_license_id(seat));
     json_put_optional_text(answer, "vendorData", lic_seat_vendor_data(seat));
-    if (lic_seat_expires_at_ms(seat) != 0) json_put_number(answer, "expiresAtMs", (double)lic_seat_expires_at_ms(seat));
+    if (lic_seat_expires_at_ms(seat) != 0) json_put_whole(answer, "expiresAtMs", lic_seat_expires_at_ms(seat));
     json_close(answer, '}');
   }
   json_close(answer, ']');
@@ -183,8 +185,40 @@ static void use_seat(const struct command *command, struct buffer *answer) {
   }
 }
 
+#define TRUST_FIELDS " vendor vendorKeys revokedLicenses revokedServerKeys"
+
+static const char *known_fields(const struct json *fields) {
+  static const char *const commands[][2] = {
+      {"open", "id do client servers user host controlWaitMs" TRUST_FIELDS},
+      {"checkout", "id do client requests waitMs"},
+      {"cancel", "id do call"},
+      {"holds", "id do seat"},
+      {"active", "id do seat"},
+      {"checkin", "id do seat"},
+      {"consume", "id do client feature version releasedAt count countMin"},
+      {"borrow", "id do client file feature version releasedAt count forMs"},
+      {"openBorrow", "id do seat file feature version releasedAt host" TRUST_FIELDS},
+      {"return", "id do client file"},
+      {"close", "id do client"},
+  };
+  for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
+    if (json_is(fields, "do", commands[i][0])) return commands[i][1];
+  }
+  return "";
+}
+
+static bool check_fields(const struct json *fields, lic_error *error) {
+  const struct json *requests = json_list(fields, "requests");
+  const char *unknown = unknown_field(fields, known_fields(fields));
+  for (size_t i = 0; unknown == NULL && i < requests->count; i++) {
+    unknown = unknown_field(&requests->items[i], "seat feature version releasedAt count countMin");
+  }
+  return unknown == NULL || fail_argument(error, unknown, "is not known to the driver");
+}
+
 lic_status driver_carry_out(struct command *command, struct buffer *answer, lic_error *error) {
   const struct json *fields = &command->fields;
+  if (!check_fields(fields, error)) return error->status;
   lic_client *client = client_of(command);
   lic_request request = request_of(fields);
   if (json_is(fields, "do", "checkout")) return check_out(command, answer, error);

@@ -61,7 +61,7 @@ static void end_commands(struct driver *driver) {
   monitor_lock(&driver->monitor);
   for (reap_commands(driver); driver->commands != NULL; reap_commands(driver)) {
     for (const struct command *one = driver->commands; one != NULL; one = one->next) lic_cancel(one->canceller);
-    monitor_wait(&driver->monitor, INFINITY);
+    monitor_wait(&driver->monitor, NEVER_MS);
   }
   monitor_unlock(&driver->monitor);
 }

@@ -65,7 +65,7 @@ static void fuzz_terms(const struct buffer *input) {
   for (int kind = CLAIM_GRANT; is_read && kind <= CLAIM_RENEWAL; kind++) {
     struct wanted wanted = {.feature = "compare", .display = ":0", .count = 1, .count_min = 1};
     struct offer offer = {.feature = "compare", .version = "12.0", .count = 1};
-    struct claim claim = {(enum claim_kind)kind, &wanted, &offer, 1.78e12, NULL};
+    struct claim claim = {(enum claim_kind)kind, &wanted, &offer, 1780000000000, NULL};
     struct covered covered[2];
     struct refusal refusal;
     if (!coverage_check(&entitlements, &claim, &covered[0], &refusal)) continue;
@@ -93,7 +93,7 @@ static void play_line(struct scene *scene, const char *line, size_t length) {
   if (line[0] == 's') scene_call(scene, CALL_CHECKOUT, "solve", 5000);
   if (line[0] == 'm') scene_call(scene, CALL_CHECKOUT, "mesh", 0);
   if (line[0] == 'r') scene_call(scene, CALL_CONSUME, "render", 0);
-  if (line[0] == 'p') scene_pass(scene, 2000.0 * (double)length);
+  if (line[0] == 'p') scene_pass(scene, 2000 * (int64_t)length);
   if (line[0] == 'x') link_fail(scene_link(scene), "NO_SERVER", "cut");
   if (line[0] == 'i' && holding != NULL) calls_release(calls, holding);
   if (line[0] == 'a' && calls->first != NULL && !calls->first->has_result) calls_abandon(calls, calls->first);

@@ -1,8 +1,9 @@
-// What is hard to bring about with real servers: exact times, jumps of the clock, and rare orders of messages.
+// What the shared scenarios leave out: the exact times and limits of this client, and rare orders of messages.
 #include <string.h>
 
 #include "base/failure.h"
 #include "check.h"
+#include "license/dates.h"
 #include "scene.h"
 #include "unit.h"
 
@@ -13,7 +14,7 @@ static bool has_sent(const struct scene *scene, const char *text) {
   return strstr(buffer_text(&scene->sent), text) != NULL;
 }
 
-static double sleep_ms(const struct scene *scene) {
+static int64_t sleep_ms(const struct scene *scene) {
   return scene->engine.clock.wake_at_ms - scene->engine.clock.now.monotonic_ms;
 }
 
@@ -30,7 +31,7 @@ static struct holding *take_seat(struct scene *scene) {
 
 static void an_idle_client_wakes_only_for_its_heartbeat(struct scene *scene) {
   scene_step(scene);
-  CHECK(sleep_ms(scene) == INFINITY && scene_link(scene)->stage == LINK_CLOSED);
+  CHECK(is_never(sleep_ms(scene)) && scene_link(scene)->stage == LINK_CLOSED);
   struct holding *holding = take_seat(scene);
   CHECK(sleep_ms(scene) == 15000);
   scene_pass(scene, 15000);
@@ -40,7 +41,7 @@ static void an_idle_client_wakes_only_for_its_heartbeat(struct scene *scene) {
   calls_release(&scene->engine.calls, holding);
   scene_step(scene);
   scene_say(scene, "{'t':'done','id':2,'seq':2,'epoch':1}");
-  CHECK(sleep_ms(scene) == INFINITY);
+  CHECK(is_never(sleep_ms(scene)));
 }
 
 static void nothing_is_held_after_a_sleep_until_a_later_message_is_answered(struct scene *scene) {
@@ -54,40 +55,10 @@ static void nothing_is_held_after_a_sleep_until_a_later_message_is_answered(stru
   CHECK(holds(scene, holding));
 }
 
-static void a_step_of_the_clock_is_reported_after_five_seconds_without_an_answer(struct scene *scene) {
-  struct holding *holding = take_seat(scene);
-  struct clock *clock = &scene->engine.clock;
-  clock->now.wall_ms += 2000;
-  scene_step(scene);
-  CHECK(!holds(scene, holding) && holding_defers_loss(holding, clock));
-  scene_say(scene, "{'t':'heartbeatAnswer','number':1,'epoch':1,'leaseMs':60000,'ending':[]}");
-  CHECK(holds(scene, holding) && !holding_defers_loss(holding, clock));
-  scene_pass(scene, 1000);
-  clock->now.wall_ms -= 2000;
-  CHECK(holding_defers_loss(holding, clock));
-  scene_pass(scene, 4999);
-  CHECK(holding_defers_loss(holding, clock) && sleep_ms(scene) == 1);
-  scene_pass(scene, 1);
-  CHECK(!holds(scene, holding) && !holding_defers_loss(holding, clock));
-}
-
-static void an_extension_is_at_most_ten_minutes(struct scene *scene) {
-  const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 0);
-  scene_say(scene, "{'t':'granted','id':1,'seq':1,'epoch':1,'leaseExtensionMs':1e12,'grant':" GRANT "}");
-  scene_pass(scene, 659999);
-  CHECK(holds(scene, call->items[0].holding));
-  scene_pass(scene, 1);
-  CHECK(!holds(scene, call->items[0].holding));
-}
-
-static void a_denial_extends_no_lease(struct scene *scene) {
-  const struct holding *holding = take_seat(scene);
-  double until_ms = holding_term(holding).until_monotonic_ms;
-  scene_pass(scene, 1000);
+static void a_denial_has_its_facts(struct scene *scene) {
   const struct call *call = scene_call(scene, CALL_CHECKOUT, "mesh", 0);
-  scene_say(scene, "{'t':'denied','id':2,'seq':2,'epoch':1,'denial':{'code':'NO_SEATS','message':'Full.','inUse':2}}");
+  scene_say(scene, "{'t':'denied','id':1,'seq':1,'epoch':0,'denial':{'code':'NO_SEATS','message':'Full.','inUse':2}}");
   CHECK(call->error.status == LIC_DENIED && strstr(call->error.details, "\"inUse\":2") != NULL);
-  CHECK(holding_term(holding).until_monotonic_ms == until_ms);
 }
 
 static void a_grant_may_overtake_its_place_in_the_queue(struct scene *scene) {
@@ -115,7 +86,6 @@ static void a_grant_that_arrives_as_ending_is_acknowledged_and_asked_for_again(s
             "{'t':'granted','id':1,'seq':1,'epoch':1,'grant':{'id':'g1','feature':'solve','version':'1','count':1,"
             "'leaseMs':60000,'state':'ending','checkoutSeq':1}}");
   CHECK(has_sent(scene, "\"acknowledge\""));
-  scene_say(scene, "{'t':'done','id':2,'seq':2,'epoch':1}");
   CHECK(!call->has_result && has_sent(scene, "\"checkout\""));
 }
 
@@ -149,30 +119,76 @@ static void units_are_refunded_if_the_answer_comes_too_late(struct scene *scene)
   CHECK(has_sent(scene, "\"return\"") && has_sent(scene, call->id));
 }
 
-static void a_superseded_session_holds_nothing(struct scene *scene) {
-  const struct holding *holding = take_seat(scene);
-  scene_pass(scene, 15000);
-  scene_say(scene, "{'t':'heartbeatRefused','number':1,'code':'SUPERSEDED'}");
-  scene_pass(scene, sleep_ms(scene));
-  CHECK(has_sent(scene, "\"resume\""));
-  scene_say(scene, "{'t':'error','id':2,'code':'SUPERSEDED','message':'','retryable':false}");
-  CHECK(text_equal(holding->end_reason, "superseded") && sleep_ms(scene) == INFINITY);
+static void deny(struct scene *scene, int id, int epoch) {
+  char denial[128];
+  text_format(denial, sizeof denial,
+              "{'t':'denied','id':%d,'seq':%d,'epoch':%d,'denial':{'code':'NO_SEATS','message':''}}", id,
+              epoch == 0 ? 1 : id, epoch);
+  scene_say(scene, denial);
+}
+
+/** Denied first requests go one after the other, since each would begin the session. */
+static void waiting_behind_other_requests_is_no_timeout(struct scene *scene) {
+  const struct call *last = NULL;
+  for (int i = 0; i < 40; i++) last = scene_call(scene, CALL_CHECKOUT, "solve", 0);
+  for (int id = 1; id <= 40; id++) {
+    scene_pass(scene, 1000);
+    deny(scene, id, 0);
+  }
+  CHECK(failure_is(&last->error, "NO_SEATS"));
+}
+
+static void requests_in_flight_are_limited(struct scene *scene) {
+  take_seat(scene);
+  for (int i = 0; i < REQUESTS_IN_FLIGHT_MAX; i++)
+    CHECK(scene_call(scene, CALL_CHECKOUT, "mesh", 0)->stage == STAGE_IN_FLIGHT);
+  const struct call *call = scene_call(scene, CALL_CHECKOUT, "mesh", 0);
+  CHECK(call->stage == STAGE_UNSENT);
+  deny(scene, 2, 1);
+  CHECK(call->stage == STAGE_IN_FLIGHT);
+}
+
+static void the_number_of_an_unreadable_request_goes_to_the_next(struct scene *scene) {
+  take_seat(scene);
+  const struct call *first = scene_call(scene, CALL_CHECKOUT, "solve", 0);
+  const struct call *second = scene_call(scene, CALL_CHECKOUT, "mesh", 0);
+  scene_say(scene, "{'t':'error','id':2,'code':'BAD_MESSAGE','message':'','retryable':false}");
+  CHECK(failure_is(&first->error, "REFUSED") && has_sent(scene, "\"seq\":2,") && has_sent(scene, "mesh"));
+  scene_say(scene, "{'t':'error','id':3,'code':'REFUSED','message':'','retryable':false}");
+  CHECK(!second->has_result);
+}
+
+static void a_notice_outlasts_the_answers_to_other_requests(struct scene *scene) {
+  calls_release(&scene->engine.calls, take_seat(scene));
+  const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 5000);
+  scene_say(scene, "{'t':'granted','seq':3,'epoch':1,'grant':" GRANT "}");
+  scene_say(scene, "{'t':'done','id':2,'seq':2,'epoch':1}");
+  scene_say(scene, "{'t':'queued','id':3,'seq':3,'epoch':1,'place':{'checkoutSeq':3,'position':1}}");
+  CHECK(call->has_result && scene->engine.session.early_notices.length == 0);
+}
+
+static void a_refused_status_request_has_no_time(struct scene *scene) {
+  const struct call *call = scene_call(scene, CALL_STATUS, "", 0);
+  scene_say(scene, "{'t':'error','id':1,'code':'BUSY','message':'','retryable':true}");
+  CHECK(call->has_result && call->error.status == LIC_OK && call->servers_time_ms == NO_DATE);
 }
 
 void test_engine(void) {
   static void (*const tests[])(struct scene *) = {
       an_idle_client_wakes_only_for_its_heartbeat,
       nothing_is_held_after_a_sleep_until_a_later_message_is_answered,
-      a_step_of_the_clock_is_reported_after_five_seconds_without_an_answer,
-      an_extension_is_at_most_ten_minutes,
-      a_denial_extends_no_lease,
+      a_denial_has_its_facts,
       a_grant_may_overtake_its_place_in_the_queue,
       a_grant_that_crosses_the_cancellation_is_given_back,
       a_grant_that_arrives_as_ending_is_acknowledged_and_asked_for_again,
       a_checkout_waits_for_the_servers_to_open,
       a_busy_server_is_asked_again_and_keeps_its_connection,
       units_are_refunded_if_the_answer_comes_too_late,
-      a_superseded_session_holds_nothing,
+      waiting_behind_other_requests_is_no_timeout,
+      requests_in_flight_are_limited,
+      the_number_of_an_unreadable_request_goes_to_the_next,
+      a_notice_outlasts_the_answers_to_other_requests,
+      a_refused_status_request_has_no_time,
   };
   for (size_t i = 0; i < sizeof tests / sizeof *tests; i++) {
     struct scene *scene = scene_new();

@@ -1,4 +1,7 @@
 // Runs one group of unit tests: unit GROUP [FILE_OF_VECTORS]
+#include <fenv.h>
+#include <locale.h>
+
 #include "base/text.h"
 #include "check.h"
 #include "license/crypto.h"
@@ -32,7 +35,9 @@ int main(int argc, char **argv) {
       {"welcomes", NULL, test_welcome_case},
       {"tokens", NULL, test_token_case},
   };
-  CHECK(crypto_start());
+  // No result may depend on the program's locale or rounding.
+  setlocale(LC_ALL, "");
+  CHECK(fesetround(FE_UPWARD) == 0 && crypto_start());
   for (size_t i = 0; argc > 1 && i < sizeof groups / sizeof *groups; i++) {
     if (!text_equal(groups[i].name, argv[1]) || argc != (groups[i].test == NULL ? 3 : 2)) continue;
     if (groups[i].test != NULL) groups[i].test();

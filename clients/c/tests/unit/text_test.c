@@ -1,5 +1,3 @@
-#include <math.h>
-
 #include "base/base64url.h"
 #include "base/failure.h"
 #include "check.h"
@@ -51,12 +49,12 @@ static void reads_and_writes_dates(void) {
                                           "2026-01-01T10:00:00.Z",
                                           "2026-01-01x"};
   CHECK(date_start_ms("1970-01-01") == 0 && date_end_ms("1970-01-01") == DAY_MS);
-  CHECK(date_end_ms("2028-02-29T12:30:15.5Z") == 1835440215500.0);
+  CHECK(date_end_ms("2028-02-29T12:30:15.5Z") == 1835440215500);
   CHECK(text_equal(date_format_end(date_end_ms("2028-12-31")).text, "2028-12-31 UTC"));
   CHECK(text_equal(date_format_end(date_end_ms("2100-03-01T09:05Z")).text, "2100-03-01 09:05 UTC"));
-  CHECK(text_equal(date_format_day(INFINITY).text, "9999-12-31 UTC"));
+  CHECK(text_equal(date_format_day(NEVER_MS).text, "9999-12-31 UTC"));
   for (size_t i = 0; i < sizeof malformed / sizeof *malformed; i++) {
-    CHECK_FOR(malformed[i], isnan(date_start_ms(malformed[i])));
+    CHECK_FOR(malformed[i], date_start_ms(malformed[i]) == NO_DATE);
   }
 }
 

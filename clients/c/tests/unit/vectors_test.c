@@ -33,8 +33,8 @@ static bool expects_text(const struct json *expect, const char *key, const char 
   return json_member(expect, key) == NULL || json_is(expect, key, text);
 }
 
-static bool expects_time(const struct json *expect, const char *key, double ms) {
-  return json_member(expect, key) == NULL || json_number_or(expect, key, INFINITY) == ms;
+static bool expects_time(const struct json *expect, const char *key, int64_t ms) {
+  return json_member(expect, key) == NULL || json_whole_or(expect, key, NEVER_MS) == ms;
 }
 
 static bool expects_takes(const struct json *takes, const struct covered *covered) {
@@ -90,16 +90,18 @@ static void play_claim(const struct json *vector, const struct entitlements *ent
 void test_coverage_case(const struct json *vector) {
   const struct json *list = json_list(vector, "steps");
   struct step *steps = calloc(list->count, sizeof *steps);
-  struct entitlements entitlements;
-  CHECK(steps != NULL && entitlements_read(&entitlements, json_list(vector, "licenses")));
+  CHECK(steps != NULL);
   for (size_t i = 0; i < list->count; i++) {
     if (json_member(&list->items[i], "claim") != NULL) {
+      const struct json *in_force = json_member(&list->items[i], "licenses") == NULL ? vector : &list->items[i];
+      struct entitlements entitlements;
+      CHECK(entitlements_read(&entitlements, json_list(in_force, "licenses")));
       play_claim(vector, &entitlements, steps, i);
+      entitlements_free(&entitlements);
     } else {
       steps[(size_t)json_number(&list->items[i], "release")].is_held = false;
     }
   }
-  entitlements_free(&entitlements);
   free(steps);
 }
 
@@ -126,11 +128,12 @@ void test_welcome_case(const struct json *vector) {
 static bool is_usable(const struct json *vector, const struct trust *trust, struct token *token, lic_error *error) {
   if (!token_verify(token, json_text(vector, "token"), trust, error)) return false;
   struct wanted wanted = {.count = token->offer.count, .count_min = token->offer.count};
-  text_copy(wanted.feature, NAME_SIZE, token->offer.feature);
+  text_copy(wanted.feature, NAME_SIZE, json_text(vector, "feature"));
+  text_copy(wanted.version, NAME_SIZE, json_text(vector, "version"));
   struct token_check check = {trust, json_text(vector, "host"), &wanted, token->offer.since_ms};
   struct covered covered;
   if (!token_check(token, &check, &covered, error)) return false;
-  return json_number(vector, "nowMs") < token->offer.until_ms || fail(error, "BORROW_OVER", "It has expired.");
+  return json_whole(vector, "nowMs") < token->offer.until_ms || fail(error, "BORROW_OVER", "It has expired.");
 }
 
 void test_token_case(const struct json *vector) {

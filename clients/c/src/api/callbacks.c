@@ -1,0 +1,85 @@
+#include "api/callbacks.h"
+
+#include "api/seat.h"
+#include "base/failure.h"
+
+static bool has_change(const lic_seat *seat) {
+  if (seat->on_change == NULL) return false;
+  if (seat->owes_loss) return true;
+  lic_state state = atomic_load(&seat->state);
+  // The product may have seen the loss after the last step, so the clocks are read again.
+  return state != LIC_LOST && (seat->announced != state || (atomic_load(&seat->was_seen_lost) && lic_holds(seat)));
+}
+
+static lic_seat *first_changed(const lic_client *client) {
+  lic_seat *seat = client->seats;
+  while (seat != NULL && !has_change(seat)) seat = seat->next;
+  return seat;
+}
+
+static void announce(lic_client *client, lic_seat *seat) {
+  lic_state state = seat->announced = seat->owes_loss ? LIC_LOST : atomic_load(&seat->state);
+  seat->owes_loss = false;
+  atomic_store(&seat->was_seen_lost, false);
+  client->callbacks.changing = seat;
+  monitor_unlock(&client->monitor);
+  seat->on_change(seat->context, seat, state);
+  client_lock(client);
+  client->callbacks.changing = NULL;
+  if (state == LIC_ENDED && seat->holding != NULL) {
+    seat->holding->awaits_product = false;
+    clock_step_again(&client->engine.clock);
+  }
+  bool is_abandoned = seat->is_abandoned;
+  client_wake_waiters(client);
+  client_unlock(client);
+  if (is_abandoned) seat_free(seat);
+  client_lock(client);
+}
+
+void callbacks_announce(lic_client *client) {
+  // The callback may check any seat in, so the search begins again after each.
+  for (lic_seat *seat = NULL; !client->is_closed && (seat = first_changed(client)) != NULL;) announce(client, seat);
+}
+
+static bool has_work(const lic_client *client, const void *unused) {
+  (void)unused;
+  return client->is_closed || first_changed(client) != NULL;
+}
+
+static void run(void *argument) {
+  lic_client *client = argument;
+  client_lock(client);
+  while (!client->is_closed) {
+    client_await(client, has_work, NULL, NEVER_MS);
+    callbacks_announce(client);
+  }
+  monitor_unlock(&client->monitor);
+  client_release(client);
+}
+
+bool callbacks_start(lic_client *client, lic_error *error) {
+  struct callbacks *callbacks = &client->callbacks;
+  monitor_lock(&client->monitor);
+  if (!callbacks->has_thread && !client->is_closed && thread_start(&callbacks->thread, run, client)) {
+    callbacks->has_thread = true;
+    client_retain(client);
+  }
+  bool is_ready = callbacks->has_thread || client->is_closed;
+  monitor_unlock(&client->monitor);
+  return is_ready || fail(error, "SYSTEM", "The license client can't start the thread for its callbacks.");
+}
+
+void callbacks_stop(lic_client *client) {
+  struct thread *thread = &client->callbacks.thread;
+  if (!client->callbacks.has_thread) return;
+  if (thread_is_current(thread)) {
+    thread_detach(thread);
+  } else {
+    thread_join(thread);
+  }
+}
+
+bool callbacks_are_calling(const lic_client *client) {
+  return client->callbacks.changing != NULL && thread_is_current(&client->callbacks.thread);
+}

@@ -1,0 +1,19 @@
+// Makes fork() safe at any moment. A child has none of its parent's other threads, so it must inherit no lock of
+// OpenSSL. Nor may it keep a connection, which would hide the parent's death (guarantee L6 Release on disconnect).
+#ifndef LIC_SYSTEM_FORKS_H
+#define LIC_SYSTEM_FORKS_H
+
+#include <stdbool.h>
+
+/** Between these calls, a fork in another thread waits. They don't nest, and nothing that waits belongs between them.
+ */
+void forks_block(void);
+void forks_unblock(void);
+
+#ifndef _WIN32
+/** While forks are blocked: has every child close this descriptor. False if there is no memory. */
+bool forks_add_descriptor(int descriptor);
+void forks_remove_descriptor(int descriptor);
+#endif
+
+#endif

@@ -1,0 +1,66 @@
+// A program that is a difficult host for the installed library: host TEST. The servers that LIC_SERVERS and
+// LIC_VENDOR_KEY name have the features of tests/api/api.h, `plenty`, and `tied` (1 seat, freed on disconnect).
+#ifndef LIC_TESTS_HOST_HOST_H
+#define LIC_TESTS_HOST_HOST_H
+
+#include <lic.h>
+#include <semaphore.h>
+#include <stdatomic.h>
+#include <string.h>
+
+#include "../check.h"
+
+enum {
+  /** A test that hangs is ended after this time. */
+  SECONDS_MAX = 100,
+};
+
+/** How the functions of the C library that system.c replaces behave. */
+extern struct faults {
+  _Atomic long wall_jump_s;
+  /** How many of the next calls fail. */
+  _Atomic int allocations, threads, sockets;
+  /** Nothing that is sent reaches a server. */
+  atomic_bool drops_packets;
+} faults;
+
+/** How often any thread has waited for a condition. */
+extern _Atomic int waits;
+
+/** Makes the machine sleep for longer than any lease. */
+void suspend(void);
+
+/** For the only seat of its feature, whose lease is a day. */
+extern const lic_request one;
+/** Of the seats from take_seat(). */
+extern _Atomic int losses;
+extern sem_t held_again;
+
+lic_client *open_client(void);
+lic_seat *take(lic_client *client, lic_request request);
+lic_seat *take_seat(lic_client *client);
+/** The seat must still be held. */
+void finish(lic_client *client, lic_seat *seat);
+
+/** The open descriptors that have all these flags. */
+int count_descriptors(int flags);
+
+void test_openssl(void);
+void test_process(void);
+void test_suspend(void);
+void test_cancellation(void);
+void test_shortage(void);
+void test_silence(void);
+void test_workers(void);
+void test_fork(void);
+void test_fork_at_start(void);
+void test_orphan(void);
+void test_blocked_callback(void);
+void test_exit_in_callback(void);
+void test_numbers(void);
+void test_wrong_clock(void);
+void test_full_disk(void);
+void test_damaged_file(void);
+void test_expired_fallback(void);
+
+#endif
