@@ -20,6 +20,7 @@ const debianPackages = {
   mypy: 'mypy',
   flake8: 'flake8',
   black: 'black',
+  gunicorn: 'gunicorn',
   javac: 'openjdk-17-jdk-headless',
   promtool: 'prometheus',
   'prometheus-alertmanager': 'prometheus-alertmanager',
@@ -37,6 +38,8 @@ const debianPackages = {
   munged: 'munge',
   slurmctld: 'slurmctld',
   slurmd: 'slurmd',
+  slurmdbd: 'slurmdbd',
+  mariadbd: 'mariadb-server-core',
   sbatch: 'slurm-client',
   strace: 'strace',
   faketime: 'faketime',
@@ -63,12 +66,14 @@ export const installDebianPackages = () => {
   if (spawnSync('python3', ['-c', 'import ensurepip'], { stdio: 'ignore' }).status !== 0) wanted.push('python3-venv');
   if (!existsSync('/usr/lib/nginx/modules/ngx_stream_module.so')) wanted.push('libnginx-mod-stream');
   if (!existsSync('/usr/include/openssl/ssl.h')) wanted.push('libssl-dev');
+  if (!existsSync('/usr/share/i18n/locales/de_DE')) wanted.push('locales');
   // libFuzzer and the sanitizers of clang.
   if (spawnSync('dpkg', ['-s', 'libclang-rt-dev'], { stdio: 'ignore' }).status !== 0) wanted.push('libclang-rt-dev');
   // A domain controller needs packages that Samba only recommends.
   if (!existsSync('/usr/sbin/samba') || !existsSync('/usr/share/samba/setup'))
     wanted.push('samba', 'samba-ad-provision', 'samba-dsdb-modules', 'samba-vfs-modules');
   if (!existsSync('/usr/share/java/junit-platform-console.jar')) wanted.push('junit5');
+  if (!existsSync('/usr/share/java/tomcat10-catalina.jar')) wanted.push('libtomcat10-java');
   if (wanted.length === 0) return;
   console.log(`Installing ${wanted.join(', ')} for the tests`);
   // slapd and glewlwyd would ask for passwords.

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { cp, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,6 +14,9 @@ const features = [
   { name: 'compare', count: 1, borrow: { longestSeconds: 604_800, countMax: 1 } },
   { name: 'one', count: 1 },
   { name: 'many', count: 100 },
+  { name: 'plenty', count: 1000 },
+  { name: 'quick', count: 1, reclaim: 'disconnect' },
+  { name: 'render', count: 1000, metered: 'once' },
 ].map((feature) => ({ version: '12.0', ...feature }));
 
 it.for([['mypy'], ['flake8'], ['black', '--check', '--diff', '.']] as const)(
@@ -42,6 +46,8 @@ describe.skipIf(!hasVenv)(
       await execFileAsync('python3', [join(sources, 'build_backend.py'), directory.path]);
       const [archive = ''] = (await readdir(directory.path)).filter((name) => name.endsWith('.tar.gz'));
       await python(['-m', 'pip', 'install', archive]);
+      // Only the tests are copied, so that they import the installed package.
+      await cp(join(sources, 'tests'), directory.at('tests'), { recursive: true });
       // With long timeouts, a busy machine causes no election.
       triad = await TriadUnderTest.start(features, ['profile=wan'], 'tls');
     });
@@ -58,7 +64,8 @@ describe.skipIf(!hasVenv)(
 
     it.each([
       [0, 'working with compare 12.0\n'],
-      [1, 'working offline: True\n'],
+      [1, 'working with compare\n'],
+      [2, 'working offline: True\n'],
     ])('runs program %i of its README', async (at, stdout) => {
       const programs = (await readFile(join(sources, 'README.md'), 'utf8')).match(/(?<=```python\n).*?(?=```)/gs);
       const program = programs?.[at]?.replace('ed25519:…', triad.vendorKey) ?? '';
@@ -66,12 +73,31 @@ describe.skipIf(!hasVenv)(
       expect(await python(['-c', program], env)).toEqual({ stdout, stderr: '' });
     });
 
-    it('passes its tests on real servers, and prints nothing', { timeout: 240_000 }, async () => {
-      const described = { servers: triad.addresses('tls'), vendorKey: triad.vendorKey };
-      // Only the tests are copied, so that they import the installed package.
-      await cp(join(sources, 'tests'), directory.at('tests'), { recursive: true });
-      const { stderr } = await python(['-m', 'unittest', 'tests.on_a_triad'], { LIC_TRIAD: JSON.stringify(described) });
-      expect(stderr).toMatch(/^\.+\n-+\nRan \d+ tests in \S+\n\nOK\n$/);
+    async function passes(testCase: string, facts: object = {}): Promise<void> {
+      const LIC_TRIAD = JSON.stringify({ servers: triad.addresses('tls'), vendorKey: triad.vendorKey, ...facts });
+      const { stderr } = await python(['-m', 'unittest', `tests.on_a_triad.${testCase}`], { LIC_TRIAD });
+      expect(stderr).toMatch(/^\.+\n-+\nRan \d+ tests? in \S+\n\nOK\n$/);
+    }
+
+    describe('on real servers, without printing anything', { timeout: 240_000 }, () => {
+      it('makes its calls', () => passes('Calls'));
+
+      it('works in forks and in workers of multiprocessing', () => passes('Forks'));
+
+      it('works with the settings of its host', ({ skip }) => {
+        skip(!existsSync('/usr/share/i18n/locales/tr_TR'), 'needs locales');
+        return passes('Locale');
+      });
+
+      it('works in gunicorn', ({ skip }) => {
+        skip(spawnSync('gunicorn', ['--version']).status !== 0, 'needs gunicorn');
+        return passes('Gunicorn');
+      });
+
+      // Last, because the server stays down.
+      it('keeps many requests in flight through a failover', async () => {
+        await passes('Failover', { leaderPid: triad.pidOf(await triad.healthyLeader()) });
+      });
     });
   },
 );

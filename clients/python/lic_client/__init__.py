@@ -17,6 +17,7 @@ from ._version import __version__
 from .errors import Cancelled, Denied, InvalidArgument, LicenseError, NotTrusted, SeatLost, Unavailable
 
 if TYPE_CHECKING:
+    from ._async_client import AsyncClient
     from ._borrow import Borrow, Borrowed, open_borrow
     from ._consumption import Consumption
 else:
@@ -24,6 +25,8 @@ else:
     def __getattr__(name):
         if name == "Consumption":
             from . import _consumption as module
+        elif name == "AsyncClient":
+            from . import _async_client as module
         elif name in __all__:
             from . import _borrow as module
         else:
@@ -35,6 +38,7 @@ else:
 
 
 __all__ = [
+    "AsyncClient",
     "Borrow",
     "Borrowed",
     "Cancelled",

@@ -6,17 +6,19 @@ import os
 import socket
 import threading
 from contextlib import suppress
-from typing import Callable, Sequence
+from functools import partial
+from typing import Callable, Iterable, Sequence
 
 from . import _arguments as checked
 from ._arguments import ShortTraceback
+from ._borrow_clock import next_mark_ms
 from ._borrow_file import BorrowFile, borrow_file
 from ._coverage import Covered
 from ._encoding import Message, given
 from ._exit_hook import ExitHook
 from ._lease import Clock, system_clock
-from ._log import log_exception
 from ._terms import time_text, utc_time
+from ._threads import blocked_signals, no_resources, run_callback, start_thread
 from ._token import Token, check_token, unusable, verify_token
 from ._trust import Trust
 from .errors import LicenseError, SeatLost
@@ -26,9 +28,15 @@ MARK_EVERY_S = 60
 
 
 class Borrowed:
-    """The facts of a borrow. `vendor_data`, `licensee` and `license_id` are those of the verified license."""
+    """The facts of a borrow. `vendor_data`, `licensee` and `license_id` are those of the verified license.
 
-    def __init__(self, token: Token, coverage: Covered) -> None:
+    `left` is how many seconds were left on this machine when the object was made. `clock_ahead` is by how many seconds
+    its clock was ahead of the servers' in `Client.borrow`: negative if it was behind, and 0 up to ten minutes.
+    """
+
+    def __init__(self, token: Token, coverage: Covered, now_ms: float, ahead_ms: float = 0) -> None:
+        self.left: float = max(0, token.fields["untilMs"] - max(now_ms, token.fields["sinceMs"])) / 1000
+        self.clock_ahead = ahead_ms / 1000
         self.feature: str = token.fields["feature"]
         self.version: str = token.fields["version"]
         self.count: int = token.fields["count"]
@@ -48,22 +56,29 @@ class Borrow(Borrowed):
     """Borrowed seats in use, from `open_borrow`. At the end of a `with` statement it is closed, but not returned."""
 
     def __init__(self, token: Token, coverage: Covered, file: BorrowFile, mark_ms: float, clock: Clock) -> None:
-        super().__init__(token, coverage)
+        super().__init__(token, coverage, max(mark_ms, clock().wall_ms))
         self._token, self._file, self._clock = token, file, clock
         self._mark_ms: float = max(mark_ms, token.fields["sinceMs"])
         self._marked_at = clock().monotonic
+        self._until_ms: float = token.fields["untilMs"]
+        # The time to record. Once it has reached the end, it stays there.
+        self._seen_ms = self._mark_ms
         self._ended: str | None = None
         self._is_closed = False
         self._has_ended = threading.Event()
-        self._pid = os.getpid()
-        self._exit_hook = ExitHook(self.close)
+        # The process that has a thread which saves the time. The seats are the machine's, so a fork holds them too.
+        self._watched_in: int | None = os.getpid()
+        # The borrow is not closed, since a later exit handler may still use it.
+        self._exit_hook = ExitHook(lambda: self._save_time)
         file.users.add(self._returned)
 
     @property
     def ended(self) -> str | None:
         """`expired`, or `checkedIn` once it is returned or closed. It is final, even if the clock is set back."""
-        if self._left_s() <= 0:
-            self._end("expired")
+        if self._watched_in != os.getpid() and self._ended is None:
+            with suppress(OSError):
+                self._start_watching(None)
+        self._read_clocks()
         return self._ended
 
     @property
@@ -78,12 +93,11 @@ class Borrow(Borrowed):
 
     def close(self) -> None:
         """Stops using the seats, and saves the time. The borrow stays in its file. Idempotent; never raises."""
-        if self._is_closed or os.getpid() != self._pid:
+        if self._is_closed:
             return
         self._is_closed = True
         self._exit_hook.cancel()
-        with suppress(LicenseError):
-            self._save_time()
+        self._save_time()
         self._returned()
 
     def __enter__(self) -> Borrow:
@@ -92,12 +106,17 @@ class Borrow(Borrowed):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _now_ms(self) -> float:
+    def _read_clocks(self) -> float:
+        """Returns the seconds that are left, and ends the borrow if there are none."""
         now = self._clock()
-        return max(now.wall_ms, self._mark_ms + 1000 * (now.monotonic - self._marked_at))
-
-    def _left_s(self) -> float:
-        return float(self._token.fields["untilMs"] - self._now_ms()) / 1000
+        elapsed_ms = self._mark_ms + 1000 * (now.monotonic - self._marked_at)
+        mark_ms = next_mark_ms(elapsed_ms, now.wall_ms, self._until_ms)
+        if self._seen_ms < self._until_ms:
+            self._seen_ms = min(mark_ms, self._until_ms)
+        left_s = (self._until_ms - max(elapsed_ms, now.wall_ms)) / 1000
+        if left_s <= 0:
+            self._end("expired")
+        return left_s
 
     def _end(self, reason: str) -> None:
         if self._ended is None:
@@ -109,26 +128,30 @@ class Borrow(Borrowed):
         self._file.users.discard(self._returned)
 
     def _save_time(self) -> None:
-        """If another process has returned the borrow, it ends here too."""
-        with self._file.update:
+        """If another process has returned the borrow, it ends here too. A file that fails is tried again later."""
+        self._read_clocks()
+        with suppress(LicenseError, MemoryError), self._file.update:
             stored = self._file.load()
             if stored.get("token") != self._token.text:
                 self._returned()
             elif self._returned in self._file.users:
-                mark_ms = self._token.fields["untilMs"] if self.ended == "expired" else int(self._now_ms())
-                self._file.save({**stored, "markMs": max(stored["markMs"], mark_ms)})
+                self._file.save({**stored, "markMs": max(stored["markMs"], int(self._seen_ms))})
 
-    def _watch(self, on_change: Callable[[Borrow], object] | None) -> None:
-        while self.holds:
-            self._has_ended.wait(min(MARK_EVERY_S, self._left_s()))
-            # A file that fails is tried again at the next save.
-            with suppress(LicenseError):
-                self._save_time()
+    def _start_watching(self, on_change: Callable[[Borrow], object] | None) -> None:
+        # A fork may have inherited the event's lock from a thread that it lacks.
+        self._watched_in, self._has_ended = os.getpid(), threading.Event()
         try:
-            if on_change is not None and not self._is_closed:
-                on_change(self)
-        except Exception:
-            log_exception("on_change has raised an exception")
+            start_thread("lic-borrow", partial(self._watch, on_change, blocked_signals()))
+        except OSError:
+            self._watched_in = None
+            raise
+
+    def _watch(self, on_change: Callable[[Borrow], object] | None, blocked: Iterable[int]) -> None:
+        while self._ended is None and not self._has_ended.wait(min(MARK_EVERY_S, self._read_clocks())):
+            self._save_time()
+        self._save_time()
+        if on_change is not None and not self._is_closed:
+            run_callback(partial(on_change, self), blocked)
 
 
 def open_borrow(
@@ -163,8 +186,7 @@ def open_borrow(
         # A borrow never outlasts its license, so it is checked as of its start.
         coverage = check_token(token, trust, host, request, token.fields["sinceMs"])
         borrow = Borrow(token, coverage, store, stored["markMs"], system_clock)
-        _begin(borrow)
-    threading.Thread(target=borrow._watch, args=[on_change], name="lic-borrow", daemon=True).start()
+        _begin(borrow, on_change)
     return borrow
 
 
@@ -178,14 +200,31 @@ def stored_token(file: BorrowFile) -> Message:
     return stored
 
 
-def _begin(borrow: Borrow) -> None:
-    """A file that can't be written is refused, since its time would stand still."""
+def _begin(borrow: Borrow, on_change: Callable[[Borrow], object] | None) -> None:
     try:
         borrow._save_time()
         if borrow.ended == "expired":
-            raise unusable("BORROW_OVER", f"it expired at {time_text(borrow._token.fields['untilMs'])} UTC")
+            raise _over(borrow)
         if not borrow.holds:
             raise unusable("BORROW_UNKNOWN", "it was returned")
+        borrow._start_watching(on_change)
+    except OSError as error:
+        # Without a callback the thread can be started later.
+        if on_change is not None:
+            borrow.close()
+            raise no_resources(error) from None
     except BaseException:
         borrow.close()
         raise
+
+
+def _over(borrow: Borrow) -> LicenseError:
+    end = f"{time_text(borrow._until_ms)} UTC"
+    if borrow._seen_ms >= borrow._until_ms:
+        return unusable("BORROW_OVER", f"it expired at {end}")
+    return LicenseError(
+        "BORROW_OVER",
+        f'The borrow of "{borrow.feature}" ends at {end}, and this machine\'s date is '
+        f"{time_text(borrow._clock().wall_ms)[:10]}. Either the borrow has expired, or the clock is wrong. "
+        "Correct the clock, or borrow again while a license server can be reached.",
+    )

@@ -22,12 +22,22 @@ class BorrowFile:
 
     def __init__(self, path: str) -> None:
         self.path = path
+        # Each ends an open borrow of this process.
+        self.users: set[Callable[[], None]] = set()
+        self.make_locks()
+
+    def make_locks(self) -> None:
         # Held during a whole borrow or return. Two at once would both find the file empty, and borrow twice.
         self.transaction = threading.RLock()
         # Held from reading the file until writing it.
         self.update = threading.RLock()
-        # Each ends an open borrow of this process.
-        self.users: set[Callable[[], None]] = set()
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether it has zero bytes, like a temporary file that a program has just made."""
+        with suppress(OSError):
+            return os.path.getsize(self.path) == 0
+        return False
 
     def load(self) -> Message:
         """Empty if there is no file. Raises `BORROW_INVALID` if it is damaged."""
@@ -73,7 +83,7 @@ class BorrowFile:
         return LicenseError("STORE_FAILED", f"{self.path} can't be {what}: {error.strerror}.", {"file": self.path})
 
 
-_files: WeakValueDictionary[tuple[int, str], BorrowFile] = WeakValueDictionary()
+_files: WeakValueDictionary[str, BorrowFile] = WeakValueDictionary()
 _files_lock = threading.Lock()
 
 
@@ -83,7 +93,19 @@ def borrow_file(path: str | os.PathLike[str]) -> BorrowFile:
         raise invalid("file", f"must be the path of a file, not {path!r:.40}")
     whole = os.path.abspath(path)
     with _files_lock:
-        return _files.setdefault((os.getpid(), whole), BorrowFile(whole))
+        return _files.setdefault(whole, BorrowFile(whole))
+
+
+def _after_fork() -> None:
+    """The threads that hold the locks stay in the parent."""
+    global _files_lock
+    _files_lock = threading.Lock()
+    for file in _files.values():
+        file.make_locks()
+
+
+if sys.platform != "win32":
+    os.register_at_fork(after_in_child=_after_fork)
 
 
 def _sync(directory: str) -> None:

@@ -6,15 +6,17 @@ A request is saved in the file before it is sent, and a borrow is disabled befor
 from __future__ import annotations
 
 import json
+from contextlib import suppress
 from datetime import datetime
 from typing import Callable
 
 from ._arguments import invalid, seconds
 from ._borrow import Borrowed, stored_token
+from ._borrow_clock import check_clock, next_mark_ms
 from ._borrow_file import BorrowFile
 from ._encoding import Message, random_id
 from ._lease import Clock
-from ._terms import time_text
+from ._terms import start_ms, time_text
 from ._token import Token, check_token, unusable, verify_token
 from ._trust import Trust
 from .errors import Denied, LicenseError
@@ -42,29 +44,28 @@ class Borrowing:
 
     def borrow(self, request: Message, ends: Message) -> Borrowed:
         with self._file.transaction:
+            expired = self._check_file()
+            # Before anything is changed, so that a wrong clock destroys no valid borrow.
+            servers_ms = self._servers_ms()
+            ahead_ms = 0 if servers_ms is None else check_clock(self._clock().wall_ms, servers_ms, ends)
             try:
-                self._empty()
+                self._empty(expired)
             except LicenseError as error:
                 if error.code != NOT_RETURNABLE:
                     raise
-                return self._recover(request, error)
+                return self._recover(request, error, ahead_ms)
             borrow = random_id(16)
             self._file.save({"pending": borrow})
-            return self._take({**request, "borrow": borrow, "ends": ends})
+            return self._take({**request, "borrow": borrow, "ends": ends}, ahead_ms)
 
     def give_back(self) -> None:
         """Raises `BORROW_NOT_RETURNABLE`, in which case the borrow stays usable."""
         file = self._file
         with file.transaction:
-            if not (stored := file.load()):
+            if not (stored := self._load()):
                 return
             borrow, before = self._id_of(stored)
-            # A client stops holding before it sends a return (guarantee L5 Ending grants).
-            with file.update:
-                for stop in list(file.users):
-                    stop()
-                disabled = {"disabled": before["token"], "markMs": before["markMs"]} if "token" in before else {}
-                file.save({"returning": borrow, **disabled})
+            self._disable(borrow, before)
             try:
                 self._ask({"t": "return", "borrow": borrow})
             except LicenseError as error:
@@ -80,6 +81,30 @@ class Borrowing:
             raise LicenseError("REFUSED", "The borrow is too long to be presented. It stays valid until it expires.")
         self._ask({"t": "present", "token": text})
 
+    def _servers_ms(self) -> float | None:
+        """The servers' time, unless they refuse to tell it. Raises if none can be asked."""
+        with suppress(KeyError, TypeError, ValueError):
+            return start_ms(self._ask({"t": "status"})["report"]["licenseTime"])
+        return None
+
+    def _disable(self, borrow: str, before: Message) -> None:
+        """A client stops holding before it sends a return (guarantee L5 Ending grants)."""
+        file, returning = self._file, {"returning": borrow}
+        if "token" in before:
+            returning.update(disabled=before["token"], markMs=before["markMs"])
+        try:
+            with file.update:
+                file.save(returning)
+        except LicenseError:
+            # A full disk still allows a removal. That loses the id, so a server must be within reach.
+            self._servers_ms()
+            with file.update:
+                file.remove()
+                with suppress(LicenseError):
+                    file.save(returning)
+        for stop in list(file.users):
+            stop()
+
     def _id_of(self, stored: Message) -> tuple[str, Message]:
         """The borrow's id, and what the file has if the servers refuse the return."""
         if "token" not in stored:
@@ -90,31 +115,43 @@ class Borrowing:
             }
         token = verify_token(stored["token"], self._trust)
         # Otherwise the attempt would disable the borrow while no server can be reached.
-        if not token.may_return_early and self._is_valid(token, stored):
+        until_ms = token.fields["untilMs"]
+        if not token.may_return_early and next_mark_ms(stored["markMs"], self._clock().wall_ms, until_ms) < until_ms:
             facts = {name: token.fields[name] for name in ("feature", "count", "untilMs")}
             message = f"The license allows no early return. The borrow is valid until {_expiry(token)}."
             raise LicenseError(NOT_RETURNABLE, message, facts)
         return token.fields["borrow"], stored
 
-    def _empty(self) -> None:
-        """An unanswered request is returned first, in case it was granted."""
+    def _check_file(self) -> Token | None:
+        """Raises if the file has a borrow whose seats may still be taken. Returns an expired one."""
+        stored, wall_ms = {}, self._clock().wall_ms
         try:
-            stored = self._file.load()
+            stored = self._load()
             token = verify_token(stored["token"], self._trust) if "token" in stored else None
         except LicenseError as error:
             if error.code == "STORE_FAILED":
                 raise
-            # A damaged borrow can't be used or returned, so it may be replaced.
-            return
-        if token is None:
-            self.give_back()
-        elif self._is_valid(token, stored):
+            # The vendor may have retired the key of an old borrow.
+            with suppress(KeyError, RecursionError, TypeError, ValueError):
+                if json.loads(stored["token"])["untilMs"] <= wall_ms:
+                    return None
+            raise _damaged(self._file.path) from None
+        if token is not None and max(stored["markMs"], wall_ms) < token.fields["untilMs"]:
             raise _exists(token)
-        elif token.is_for(self._host):
+        return token
+
+    def _load(self) -> Message:
+        return {} if self._file.is_empty else self._file.load()
+
+    def _empty(self, expired: Token | None) -> None:
+        """An unanswered request is returned first, in case it was granted."""
+        if "token" not in self._load():
+            self.give_back()
+        elif expired is not None and expired.is_for(self._host):
             # The servers keep the seats for some time after the borrow expires.
             self._give_back_if_allowed()
 
-    def _recover(self, request: Message, refusal: LicenseError) -> Borrowed:
+    def _recover(self, request: Message, refusal: LicenseError, ahead_ms: float) -> Borrowed:
         """Gets an earlier borrow whose answer never arrived, and whose return the license forbids."""
         stored, facts = self._file.load(), refusal.details
         if "token" in stored:
@@ -122,9 +159,10 @@ class Borrowing:
         is_same = all(facts.get(name) == request[name] for name in ("feature", "count"))
         if not is_same or not all(isinstance(facts.get(name), int) for name in ("untilMs", "atMs")):
             raise refusal
-        return self._take({**request, "borrow": stored["pending"], "ends": {"atMs": facts["untilMs"]}}, facts["atMs"])
+        earlier = {**request, "borrow": stored["pending"], "ends": {"atMs": facts["untilMs"]}}
+        return self._take(earlier, ahead_ms, facts["atMs"])
 
-    def _take(self, request: Message, seen_ms: float = 0) -> Borrowed:
+    def _take(self, request: Message, ahead_ms: float, seen_ms: float = 0) -> Borrowed:
         try:
             text = self._ask({"t": "borrow", **request})["token"]
         except Denied:
@@ -140,7 +178,7 @@ class Borrowing:
             self._give_back_if_allowed()
             raise
         self._file.save({"token": text, "markMs": max(token.fields["sinceMs"], seen_ms)})
-        return Borrowed(token, coverage)
+        return Borrowed(token, coverage, max(seen_ms, self._clock().wall_ms), ahead_ms)
 
     def _give_back_if_allowed(self) -> None:
         """If the servers refuse, the seats are free when the borrow expires."""
@@ -150,8 +188,13 @@ class Borrowing:
             if error.code != NOT_RETURNABLE:
                 raise
 
-    def _is_valid(self, token: Token, stored: Message) -> bool:
-        return bool(max(stored["markMs"], self._clock().wall_ms) < token.fields["untilMs"])
+
+def _damaged(path: str) -> LicenseError:
+    message = (
+        f"The borrow in {path} is damaged or of another vendor, and its seats may still be taken. "
+        "Have an administrator return it (lic return ID), then delete it and borrow again."
+    )
+    return LicenseError("BORROW_INVALID", message, {"file": path})
 
 
 def _expiry(token: Token) -> str:

@@ -23,16 +23,24 @@ WAIT_GRACE_S = 1
 OPENING_PAUSE_S_MIN = 1
 # How often a call is repeated because its answer could not be checked, as after two reloads in quick succession.
 REPEATS_MAX = 3
+# Multiplies the timeout while a server is slow to welcome, which is a sign of load (guarantee F4 Finding control).
+BUSY_WAIT_FACTOR = 3
+# The servers remember a consumption for 5 minutes. A later repeat would use the units twice.
+CONSUME_S_MAX = 120
 
 
 class Call:
     """A request, and its result. Only the program's own calls have a timeout. Times are monotonic."""
 
     def __init__(self, body: Message, timeout_s: float = math.inf, wait_until: float | None = None) -> None:
-        self.body, self.timeout_s, self.wait_until = body, timeout_s, wait_until
+        self.body, self.wait_until = body, wait_until
+        longest_s = CONSUME_S_MAX if body.get("t") == "consume" else math.inf
+        self.timeout_s, self.busy_timeout_s = min(timeout_s, longest_s), min(BUSY_WAIT_FACTOR * timeout_s, longest_s)
         self.deadline = math.inf
         # For the caller's thread: positions in the queue, then the result.
         self.updates: SimpleQueue[int | Message | LicenseError] = SimpleQueue()
+        # Wakes a caller that can't block on `updates`. It must neither block nor raise.
+        self.on_update: Callable[[], None] = lambda: None
         self.position: int | None = None
         # One for each feature of a granted checkout.
         self.holdings: list[Holding] = []
@@ -49,17 +57,26 @@ class Call:
 
     @property
     def needs_session(self) -> bool:
-        return self.body["t"] not in ("return", "present")
+        return self.body["t"] not in ("return", "present", "status")
 
     @property
     def items(self) -> list[Message]:
         """The request for each feature. Each uses one sequence number."""
         return [self.body, *self.body.get("more", ())]
 
+    @property
+    def return_id(self) -> str | None:
+        """The id of its borrow or consumption, which a `return` names."""
+        return self.body.get("consumption") or self.body.get("borrow")
+
+    def report(self, update: int | Message | LicenseError) -> None:
+        self.updates.put(update)
+        self.on_update()
+
     def report_position(self, position: int | None) -> None:
         if position is not None and position != self.position:
             self.position = position
-            self.updates.put(position)
+            self.report(position)
 
 
 class Calls:
@@ -75,18 +92,26 @@ class Calls:
         self.queued: dict[int, Call] = {}
         # Checkouts that wait for the servers to open. Each is repeated at its deadline.
         self.postponed: set[Call] = set()
-        self.awaited: set[Call] = set()
+        # A set that keeps the order of the calls.
+        self.awaited: dict[Call, None] = {}
+        self._answered_at = -math.inf
 
     def add(self, call: Call) -> None:
         if call.is_abandoned:
             return
         call.deadline = min(call.deadline, self._clock().monotonic + call.timeout_s)
         self.unsent.append(call)
-        self.awaited.add(call)
+        self.awaited[call] = None
+
+    def take_unsent(self) -> Call:
+        call = self.unsent.popleft()
+        self._discount_own_queue(call)
+        call.was_sent = True
+        return call
 
     def finish(self, call: Call, result: Message | LicenseError) -> None:
-        self.awaited.discard(call)
-        call.updates.put(result)
+        self.awaited.pop(call, None)
+        call.report(result)
 
     def release(self, holding: Holding, call: Call) -> None:
         """Makes `call` the request that gives a grant back. The program has stopped using it."""
@@ -104,7 +129,7 @@ class Calls:
         if call.is_abandoned:
             return
         call.is_abandoned = True
-        self.awaited.discard(call)
+        self.awaited.pop(call, None)
         self.postponed.discard(call)
         if call in self.unsent:
             self.unsent.remove(call)
@@ -116,27 +141,29 @@ class Calls:
         for call in [call for call in self.awaited if call.timeout_s < math.inf]:
             self._fail(call, error())
 
-    def poll(self, unavailable: Callable[[], LicenseError], is_bound: bool) -> None:
-        """Hands out the grants that are covered and have a confirmed lease, and fails overdue calls."""
-        for holding in self.holdings.review():
-            self.release(holding, Call({}))
-        for call in list(self.awaited):
-            if call.consumed is not None:
-                self._check_units(call, *call.consumed)
-            else:
-                self._check_grants(call)
+    def poll(self, unavailable: Callable[[], LicenseError], is_bound: bool, welcomed_at: float = -math.inf) -> None:
+        """Hands out the grants that are covered and have a confirmed lease, and fails overdue calls.
+
+        `welcomed_at` is when the leader has sent its welcome, and infinite while a server owes one.
+        """
+        self._check_all()
         now = self._clock().monotonic
         for call in list(self.awaited):
             if call.holdings and all(one.cover is not None and one.state != "lost" for one in call.holdings):
                 self.finish(call, {})
-            elif now >= call.deadline and call in self.postponed:
+            elif now < call.deadline:
+                continue
+            elif call in self.postponed:
                 self.postponed.remove(call)
                 call.deadline = math.inf
                 self.add(call)
-            elif now >= call.deadline:
-                self._fail(call, _wait_over(call) if is_bound and call in self.queued.values() else unavailable())
+            elif call in self.queued.values():
+                self._fail(call, _wait_over(call) if is_bound else unavailable())
+            elif self._is_overdue(call, now, welcomed_at):
+                self._fail(call, unavailable())
 
     def answered(self, call: Call, answer: Message) -> None:
+        self._answered_at = self._clock().monotonic
         if call.body["t"] == "cancel":
             checkout = self.queued.pop(call.body["checkoutSeq"], None)
             if checkout is not None and answer["t"] == "granted":
@@ -198,6 +225,16 @@ class Calls:
             self.unsent.remove(call)
             self.finish(call, {})
 
+    def _discount_own_queue(self, call: Call) -> None:
+        """The timeout of a call that waits behind others counts from the last answer that those have got."""
+        if not call.was_sent:
+            call.deadline = max(call.deadline, self._answered_at + call.timeout_s)
+
+    def _is_overdue(self, call: Call, now: float, welcomed_at: float) -> bool:
+        self._discount_own_queue(call)
+        busy_deadline = call.deadline - call.timeout_s + call.busy_timeout_s
+        return now >= max(call.deadline, min(busy_deadline, welcomed_at + call.timeout_s))
+
     def _queue_again(self, lost_entries: set[int]) -> None:
         for seq in sorted(lost_entries):
             self.add(self.queued.pop(seq))
@@ -225,6 +262,15 @@ class Calls:
             self._repeat(call)
         else:
             self._refuse(call, NotCovered("REQUEST", "It has not granted everything that was asked for."))
+
+    def _check_all(self) -> None:
+        for holding in self.holdings.review():
+            self.release(holding, Call({}))
+        for call in list(self.awaited):
+            if call.consumed is not None:
+                self._check_units(call, *call.consumed)
+            elif call.holdings:
+                self._check_grants(call)
 
     def _check_grants(self, call: Call) -> None:
         """Each grant is checked together with those before it. One refusal gives all of them back."""
@@ -276,7 +322,7 @@ class Calls:
         if call.units is not None:
             self.holdings.count_units(call.units, -1)
         if call.was_sent and call.body["t"] in ("consume", "borrow"):
-            self.add(Call({"t": "return", "borrow": call.body.get("consumption") or call.body["borrow"]}))
+            self.add(Call({"t": "return", "borrow": call.return_id}))
 
     def _denied(self, call: Call, denial: Message) -> None:
         """The servers have no queue before checkouts open, so a checkout that may wait so long is repeated."""
@@ -290,7 +336,7 @@ class Calls:
 
     def _fail(self, call: Call, error: LicenseError) -> None:
         self.abandon(call)
-        call.updates.put(error)
+        call.report(error)
 
 
 def _wait_over(call: Call) -> Denied:

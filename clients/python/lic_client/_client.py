@@ -10,22 +10,21 @@ import time
 from contextlib import suppress
 from queue import Empty
 from threading import Event
-from typing import TYPE_CHECKING, Callable, Literal, Sequence
+from typing import TYPE_CHECKING, Callable, Literal, Sequence, TypeVar
 
 from . import _arguments as checked
 from ._addresses import parse_addresses
 from ._arguments import ShortTraceback
 from ._calls import Call
-from ._driver import Driver, closed
 from ._encoding import Message, given, random_id
 from ._exit_hook import ExitHook
 from ._lease import system_clock
-from ._link import Tunnel
 from ._log import INFO, log
 from ._request import Request, fields_of
-from ._seat import Holding, Seat, Seats
+from ._runner import Runner
+from ._seat import Seat, Seats
 from ._session import Session
-from ._terms import utc_time
+from ._threads import no_resources
 from ._trust import Trust
 from .errors import Cancelled, LicenseError
 
@@ -36,12 +35,13 @@ if TYPE_CHECKING:
     from ._borrow import Borrowed
     from ._borrowing import Borrowing
     from ._consumption import Consumption
+    from ._proxy import Proxy
 
-RELEASE_WAIT_S = 2
-# The servers remember a consumption for 5 minutes. A later repeat would use the units twice.
-CONSUME_S_MAX = 120
+TIMEOUT_S = 10
 # A waiting call looks at its `cancel` event this often. On Windows Ctrl-C does not interrupt a wait either.
 WAKE_S = 0.25
+
+Result = TypeVar("Result")
 
 
 class Client:
@@ -53,12 +53,14 @@ class Client:
         vendor_key: The text in `vendor.pub`, or a list of such texts. Put it into the program, not into a setting.
         user, host: Who holds the seats. By default the login name and the name of the machine.
         project, product: For rules of the administrator's policy.
-        timeout: For how many seconds a call looks for a server in control.
+        timeout: For how many seconds a call looks for a server in control. It is tripled while a server has
+            accepted the connection and is slow to answer.
         tls_only: Refuses `tcp://` addresses. Without it, a user can grant themselves seats through a relay.
         revoked_licenses, revoked_server_keys: License ids and identity keys of servers that are no longer trusted.
         proxy: An HTTP proxy to connect through, as `http://[user:password@]host:port`.
         booking: The key of a scheduler's booking, from which checkouts take their seats. By default the variable
             `LIC_BOOKING`; False ignores that.
+        close_at_exit: False leaves it to the program to call `close`, for example in an exit handler of its own.
     """
 
     def __init__(
@@ -70,12 +72,13 @@ class Client:
         *,
         project: str | None = None,
         product: str | None = None,
-        timeout: float = 10,
+        timeout: float = TIMEOUT_S,
         tls_only: bool = False,
         revoked_licenses: str | Sequence[str] = (),
         revoked_server_keys: str | Sequence[str] = (),
         proxy: str | None = None,
         booking: str | Literal[False] | None = None,
+        close_at_exit: bool = True,
     ) -> None:
         with ShortTraceback():
             identity = given(
@@ -88,11 +91,13 @@ class Client:
             addresses = parse_addresses(servers, checked.flag("tls_only", tls_only))
             self._trust = Trust(vendor_key, revoked_licenses, revoked_server_keys)
             session = Session(identity, system_clock, random_id, _booking_key(booking))
-            self._driver = Driver(session, addresses, self._trust, _tunnel(proxy))
+            checked.flag("close_at_exit", close_at_exit)
+            try:
+                self._runner = Runner(session, addresses, self._trust, _proxy(proxy))
+            except OSError as error:
+                raise no_resources(error) from None
         self._host: str = identity["host"]
-        self._pid = os.getpid()
-        self._is_closed = False
-        self._exit_hook = ExitHook(self.close)
+        self._exit_hook = ExitHook(self._begin_close) if close_at_exit else None
 
     def seat(
         self,
@@ -133,10 +138,8 @@ class Client:
                 display=display,
                 share_key=share_key,
             )
-            wait_until = time.monotonic() + wait if checked.seconds("wait", wait) else None
-            call = Call({"t": "checkout", **fields_of([request])}, self._timeout_s, wait_until)
-            self._ask(call, on_queued, cancel)
-        return self._seats_of(call, on_change)[0]
+            call = self._checkout_call([request], wait)
+            return self._ask(call, lambda _: self._runner.seats_of(call, on_change)[0], on_queued, cancel)
 
     # The name in the protocol and in the other clients.
     checkout = seat
@@ -151,9 +154,8 @@ class Client:
         """Checks out several features, all or none, without waiting. A name stands for one seat of that feature."""
         with ShortTraceback():
             checked.callbacks(on_change=on_change)
-            call = Call({"t": "checkout", **fields_of(requests)}, self._timeout_s)
-            self._ask(call, None, cancel)
-        return self._seats_of(call, on_change)
+            call = self._checkout_call(requests)
+            return self._ask(call, lambda _: self._runner.seats_of(call, on_change), None, cancel)
 
     def consume(
         self,
@@ -165,14 +167,11 @@ class Client:
         released_at: str | None = None,
     ) -> Consumption:
         """Uses up units of a metered feature, exactly once. Arguments and exceptions are those of `seat`."""
-        from ._consumption import Consumption
+        from ._consumption import consumption_of
 
         with ShortTraceback():
             request = Request(feature, count=count, count_min=count_min, version=version, released_at=released_at)
-            wanted = fields_of([request])
-            call = Call({"t": "consume", "consumption": random_id(16), **wanted}, min(self._timeout_s, CONSUME_S_MAX))
-            used = self._ask(call)["consumption"]
-        return Consumption(used["feature"], used["count"], used["left"], utc_time(used.get("resetsAtMs")))
+            return self._ask(self._consume_call(request), consumption_of)
 
     def borrow(
         self,
@@ -188,7 +187,8 @@ class Client:
     ) -> Borrowed:
         """Borrows seats for `duration` seconds or `until` a time, and saves them in `file` for `open_borrow`.
 
-        It never waits in the queue. Raises what `seat` does, and `BORROW_EXISTS` if the file has an unexpired borrow.
+        It never waits in the queue. Raises what `seat` does, `BORROW_EXISTS` if the file has an unexpired borrow,
+        `BORROW_INVALID` if it is damaged, and `CLOCK_AHEAD` if this machine's clock would cost a tenth of the borrow.
         """
         from ._borrowing import ends_of
 
@@ -211,15 +211,7 @@ class Client:
 
     def close(self) -> None:
         """Gives everything back, as the exit of the program does. Waits at most 2 s. Idempotent; never raises."""
-        if self._refusal() is not None:
-            return
-        self._is_closed = True
-        self._exit_hook.cancel()
-        goodbye = Call({"t": "goodbye"})
-        self._driver.post(lambda: self._driver.say_goodbye(goodbye))
-        with suppress(Empty):
-            goodbye.updates.get(timeout=RELEASE_WAIT_S)
-        self._driver.stop()
+        self._begin_close()()
 
     def __enter__(self) -> Client:
         return self
@@ -227,68 +219,71 @@ class Client:
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _seats_of(self, call: Call, on_change: Callable[[Seat], object] | None) -> Seats:
-        seats = Seats(Seat(holding, self._release, self._wake) for holding in call.holdings)
-        if on_change is not None:
-            callback = on_change
-            self._driver.post(lambda: self._driver.watchers.add(seats, callback))
-        return seats
+    def _say_goodbye(self) -> list[Call]:
+        if self._exit_hook is not None:
+            self._exit_hook.cancel()
+        return self._runner.begin_close()
+
+    def _begin_close(self) -> Callable[[], None]:
+        """Returns a function that waits for the rest."""
+        goodbye, deadline = self._say_goodbye(), self._runner.release_deadline()
+
+        def finish() -> None:
+            try:
+                self._runner.wait_for(goodbye, deadline)
+            finally:
+                self._runner.stop()
+            self._runner.join()
+
+        return finish if goodbye else lambda: None
+
+    def _checkout_call(self, requests: Sequence[Request | str], wait: float = 0) -> Call:
+        wait_until = time.monotonic() + wait if checked.seconds("wait", wait) else None
+        return Call({"t": "checkout", **fields_of(requests)}, self._timeout_s, wait_until)
+
+    def _consume_call(self, request: Request) -> Call:
+        return Call({"t": "consume", "consumption": random_id(16), **fields_of([request])}, self._timeout_s)
 
     def _borrowing(self, file: str | os.PathLike[str]) -> Borrowing:
         from ._borrow_file import borrow_file
         from ._borrowing import Borrowing
 
         def ask(body: Message) -> Message:
-            return self._ask(Call(body, self._timeout_s))
+            return self._ask(Call(body, self._timeout_s), lambda answer: answer)
 
-        if refusal := self._refusal():
+        if refusal := self._runner.refusal():
             raise refusal
         return Borrowing(borrow_file(file), self._trust, self._host, ask, system_clock)
 
     def _ask(
-        self, call: Call, on_queued: Callable[[int], object] | None = None, cancel: Event | None = None
-    ) -> Message:
+        self,
+        call: Call,
+        result_of: Callable[[Message], Result],
+        on_queued: Callable[[int], object] | None = None,
+        cancel: Event | None = None,
+    ) -> Result:
+        """Any exception, such as a KeyboardInterrupt, gives back what the call has obtained."""
         if cancel is not None and not callable(getattr(cancel, "is_set", None)):
             raise checked.invalid("cancel", f"must be a threading.Event, not {cancel!r:.40}")
-        if refusal := self._refusal():
-            raise refusal
         try:
-            self._driver.post(lambda: call.updates.put(closed()) if self._is_closed else self._driver.calls.add(call))
+            self._runner.submit(call)
             while isinstance(update := self._next_update(call, cancel), int):
                 if on_queued is not None:
                     on_queued(update)
+            if not isinstance(update, LicenseError):
+                return result_of(update)
         except BaseException:
-            self._driver.post(lambda: self._driver.calls.abandon(call))
+            self._runner.abandon(call)
             raise
-        if isinstance(update, LicenseError):
-            raise update
-        return update
+        raise update
 
     def _next_update(self, call: Call, cancel: Event | None) -> int | Message | LicenseError:
-        while self._driver.is_running:
-            if cancel is not None and cancel.is_set():
-                raise Cancelled("CANCELLED", "The checkout was cancelled.")
+        while cancel is None or not cancel.is_set():
             with suppress(Empty):
                 return call.updates.get(timeout=WAKE_S)
-        return closed()
-
-    def _release(self, holding: Holding) -> None:
-        if self._refusal() is not None:
-            return
-        call = Call({})
-        self._driver.post(lambda: self._driver.calls.release(holding, call))
-        with suppress(Empty):
-            call.updates.get(timeout=RELEASE_WAIT_S)
-
-    def _wake(self) -> None:
-        if self._refusal() is None:
-            self._driver.post(lambda: None)
-
-    def _refusal(self) -> LicenseError | None:
-        """Why the client can't be used. A forked process must leave the session of its parent alone."""
-        if os.getpid() != self._pid:
-            return LicenseError("FORKED", "This client belongs to the parent process. Make a new one after a fork.")
-        return closed() if self._is_closed else None
+            if self._runner.is_forked and (refusal := self._runner.refusal()):
+                return refusal
+        raise Cancelled("CANCELLED", "The checkout was cancelled.")
 
 
 def _booking_key(given_key: object) -> str | None:
@@ -304,12 +299,12 @@ def _booking_key(given_key: object) -> str | None:
     return None
 
 
-def _tunnel(proxy: object) -> Tunnel | None:
+def _proxy(proxy: object) -> Proxy | None:
     if proxy is None or proxy == "":
         return None
     from ._proxy import parse_proxy
 
-    return parse_proxy(proxy).connect
+    return parse_proxy(proxy)
 
 
 def _login_name() -> str:

@@ -5,6 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
+from ._encoding import Message
+from ._terms import utc_time
+
 
 @dataclass(frozen=True)
 class Consumption:
@@ -14,3 +17,8 @@ class Consumption:
     count: int
     left: int
     resets_at: datetime | None
+
+
+def consumption_of(answer: Message) -> Consumption:
+    used = answer["consumption"]
+    return Consumption(used["feature"], used["count"], used["left"], utc_time(used.get("resetsAtMs")))

@@ -62,8 +62,9 @@ def check_coverage(licensed: Entitlements, claim: Claim, now_ms: float, held: Se
     feature, version = claim.answer["feature"], claim.answer["version"]
     if feature not in licensed:
         return NotCovered("FEATURE", f'"{feature}" is not licensed.')
+    held = [_in_licensed_pool(licensed, use) for use in held]
     refusals = []
-    for source in _sources_for(licensed[feature], claim.answer):
+    for source in _sources_for(licensed[feature], claim):
         coverage = _check_source(source, claim, now_ms, held)
         if isinstance(coverage, Covered):
             return coverage
@@ -91,12 +92,34 @@ def check_request(claim: Claim) -> NotCovered | None:
     return NotCovered("REQUEST", f"A count of {wanted} was asked for, not {answer['count']}.")
 
 
-def _sources_for(sources: list[Source], answer: Message) -> list[Source]:
-    """The sources of exactly the granted version. The source that the server names comes first."""
-    version, takes = parse_version(answer["version"]), answer.get("takes")
+def _serving(sources: Iterable[Source], version: tuple[int, ...]) -> list[Source]:
+    """The sources of this version and of higher ones, the lowest version first."""
+    return sorted((source for source in sources if _version_of(source) >= version), key=_version_of)
+
+
+def _version_of(source: Source) -> tuple[int, ...]:
+    return parse_version(source.version) or ()
+
+
+def _sources_for(sources: list[Source], claim: Claim) -> list[Source]:
+    """The sources of the lowest version that serves the granted one; for a renewal, those of higher versions follow."""
+    version, takes = parse_version(claim.answer["version"]), claim.answer.get("takes")
+    if version is None:
+        return []
+    # Within a version, the source that the server names comes first.
     named = takes and (takes["feature"], parse_version(takes["version"]))
-    fitting = [source for source in sources if parse_version(source.version) == version]
-    return sorted(fitting, key=lambda source: source.pool.key != named)
+    serving = _serving(sorted(sources, key=lambda source: source.pool.key != named), version)
+    return [one for one in serving if claim.kind == "renewal" or _version_of(one) == _version_of(serving[0])]
+
+
+def _in_licensed_pool(licensed: Entitlements, use: Use) -> Use:
+    """Seats of a pool that the license no longer has count against its next higher version."""
+    name, version, *period = use.pool
+    own = [source for source in licensed.get(str(name), ()) if source.price is None]
+    if period or not isinstance(version, tuple) or any(source.pool.key == use.pool for source in own):
+        return use
+    serving = _serving(own, version)
+    return use._replace(pool=serving[0].pool.key) if serving else use
 
 
 def _check_source(source: Source, claim: Claim, now_ms: float, held: Sequence[Use]) -> Covered | NotCovered:

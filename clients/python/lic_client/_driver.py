@@ -1,26 +1,21 @@
-"""The client's thread. It connects the session to the leader, while the program's threads work."""
+"""Connects the session to the leader. It has no thread and no socket of its own, so it also runs on virtual time."""
 
 from __future__ import annotations
 
 import math
-import threading
-import time
 
 from ._addresses import Address
 from ._calls import Call
 from ._encoding import Message, random_fraction
-from ._link import Dialler, Link, Tunnel
-from ._log import INFO, log
-from ._loop import Loop
+from ._link import Dialler, Link
+from ._log import INFO
 from ._servers import Servers
 from ._session import Session
-from ._trust import Trust
 from ._watchers import Watchers
 from .errors import LicenseError
 
 # How often the clocks are read while the session is not served, and while it is served through a relay.
 TICK_S, RELAY_TICK_S = 0.05, 1
-STOP_WAIT_S = 1
 # A stand-by is used as a relay once the search for the leader has taken this long.
 RELAY_AFTER_S = 1
 # How long a server that has accepted a connection may take for its welcome before the next is dialled: while a call
@@ -31,29 +26,31 @@ SILENCE_S_MIN, SILENCE_S_MAX = 3, 20
 
 
 class Driver:
-    """Other threads may use only `post`, `stop` and `is_running`."""
-
-    def __init__(self, session: Session, addresses: list[Address], trust: Trust, tunnel: Tunnel | None) -> None:
-        self._session, self._loop = session, Loop()
-        self.calls, self.post = session.calls, self._loop.post
+    def __init__(self, session: Session, addresses: list[Address], dialler: Dialler) -> None:
+        self._session, self._clock, self._log = session, dialler.clock, dialler.log
+        self.calls = session.calls
         self.watchers = Watchers()
-        self._servers = Servers(addresses, Dialler(self._loop, trust, tunnel), self._receive)
+        self._servers = Servers(addresses, dialler, self._receive)
         self._link: Link | None = None
         self._term = 0
         self._search_from: float | None = None
         self._return_over_s = 0.0
         self._silence_s = SILENCE_S_MIN
-        self._is_stopped = False
-        self._thread = threading.Thread(target=self._run, name="lic-client", daemon=True)
-        self._thread.start()
 
-    @property
-    def is_running(self) -> bool:
-        return self._thread.is_alive()
-
-    def stop(self) -> None:
-        self.post(self._stop)
-        self._thread.join(STOP_WAIT_S)
+    def step(self) -> float:
+        """Does what is due. Returns the seconds until the next step, unless a call or a connection needs one sooner."""
+        now = self._clock().monotonic
+        self._servers.poll(now)
+        if self._servers.has_failed_permanently(now):
+            self.calls.fail_all(self._servers.failure)
+        self._choose_link(now)
+        self.calls.poll(self._servers.failure, self._session.is_bound, self._servers.welcomed_at)
+        if self._link is not None and (messages := self._session.outgoing()):
+            self._link.send(*messages)
+        self._servers.fetch_licenses(now)
+        self._search(now)
+        self.watchers.poll()
+        return self._pause_s(self._clock().monotonic)
 
     def say_goodbye(self, goodbye: Call) -> None:
         """Ends all calls and grants. No server is dialled for a session that holds nothing."""
@@ -65,20 +62,18 @@ class Driver:
         else:
             self.calls.finish(goodbye, {})
 
-    def _run(self) -> None:
-        try:
-            while not self._is_stopped:
-                self._step(time.monotonic())
-                self._loop.wait(self._pause_s(time.monotonic()))
-        finally:
-            self._servers.drop(lambda _: True)
-            self._loop.close()
-            self.watchers.stop()
+    def disconnect(self) -> None:
+        """Resets the connections. The next step connects again."""
+        self._servers.drop(lambda _: True)
 
-    def _stop(self) -> None:
-        self._is_stopped = True
+    def stop(self) -> None:
+        """Ends the grants that no goodbye has ended, and closes the connections in order."""
+        for holding in self.calls.holdings.by_id.values():
+            holding.end("failed")
+        self.watchers.poll()
         if self._link is not None:
             self._link.has_carried_session = False
+        self.disconnect()
 
     def _receive(self, link: Link, message: Message) -> None:
         if link is not self._link:
@@ -88,19 +83,6 @@ class Driver:
             self._return_over_s = message.get("returnOverMs", 0) / 1000
         if self._session.waiting_since == math.inf:
             self._silence_s = SILENCE_S_MIN
-
-    def _step(self, now: float) -> None:
-        self._servers.poll(now)
-        if self._servers.has_failed_permanently():
-            self.calls.fail_all(self._servers.failure)
-        self._choose_link(now)
-        self.calls.poll(self._servers.failure, self._session.is_bound)
-        if self._link is not None:
-            for message in self._session.outgoing():
-                self._link.send(message)
-        self._servers.fetch_licenses(now)
-        self._search(now)
-        self.watchers.poll()
 
     def _choose_link(self, now: float) -> None:
         if self._link is not None and self._overdue_s(now) > self._silence_s:
@@ -113,10 +95,10 @@ class Driver:
             return
         self._link, self._term = link, term
         if link is None:
-            log(INFO, "no license server is in use")
+            self._log(INFO, "no license server is in use")
             self._session.unbind()
         else:
-            log(INFO, "using the license server %s", link.welcome["server"]["name"])
+            self._log(INFO, f"using the license server {link.welcome['server']['name']}")
             link.has_carried_session = True
             self._return_over_s = link.welcome["settings"].get("returnOverMs", 0) / 1000
             self._session.connected(link.welcome, link.issuer)
@@ -141,7 +123,7 @@ class Driver:
             patience_s = min(max(HANDSHAKE_WAIT_S, self._return_over_s), 2 * quarter_s)
             is_crowded = self._return_over_s > 0
             calm_s = patience_s if is_crowded else min(patience_s, quarter_s / 2)
-            self._servers.search(is_urgent, min(HANDSHAKE_WAIT_S_URGENT, calm_s) if is_urgent else calm_s)
+            self._servers.search(now, is_urgent, min(HANDSHAKE_WAIT_S_URGENT, calm_s) if is_urgent else calm_s)
 
     def _overdue_s(self, now: float) -> float:
         """By how much an answer is late; negative if none is."""

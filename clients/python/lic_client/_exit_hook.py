@@ -1,4 +1,4 @@
-"""Runs an action when the process exits, also if it is a worker of `multiprocessing`."""
+"""Runs actions when the process exits, also if it is a worker of `multiprocessing`."""
 
 from __future__ import annotations
 
@@ -12,13 +12,16 @@ THREAD_NAME = "lic-exit"
 
 
 class ExitHook:
-    """Before Python 3.13 a forked worker ends without `atexit`, and runs only the finalizers of `multiprocessing`."""
+    """`begin` must not wait. It returns a function that does, so that the waits of all hooks overlap.
 
-    def __init__(self, action: Callable[[], None]) -> None:
-        self._action = action
+    Before Python 3.13 a forked worker ends without `atexit`, and runs only the finalizers of `multiprocessing`.
+    """
+
+    def __init__(self, begin: Callable[[], Callable[[], None]]) -> None:
+        self.begin = begin
         self._pid = os.getpid()
         self._cancel_finalizer: Callable[[], None] = lambda: None
-        atexit.register(action)
+        _hooks.add(self)
         # Every worker has imported the module. Other programs are spared that import.
         if "multiprocessing" in sys.modules:
             from multiprocessing import util
@@ -28,7 +31,7 @@ class ExitHook:
             util.register_after_fork(self, ExitHook._add_finalizer)
 
     def cancel(self) -> None:
-        atexit.unregister(self._action)
+        _hooks.discard(self)
         self._cancel_finalizer()
 
     def _add_finalizer(self) -> None:
@@ -36,19 +39,31 @@ class ExitHook:
 
         if parent_process() is not None and os.getpid() == self._pid:
             # With a negative priority it runs after the worker's own child processes have ended.
-            self._cancel_finalizer = util.Finalize(None, self._finalize, exitpriority=-1).cancel
+            self._cancel_finalizer = util.Finalize(None, _finalize, exitpriority=-1).cancel
 
-    def _finalize(self) -> None:
-        # Unlike `atexit`, finalizers run before the worker waits for its threads, which may still use their seats.
-        if _working_threads():
-            threading.Thread(target=self._run_after_threads, name=THREAD_NAME, daemon=False).start()
-        else:
-            self._action()
 
-    def _run_after_threads(self) -> None:
-        while threads := _working_threads():
-            threads[0].join()
-        self._action()
+_hooks: set[ExitHook] = set()
+
+
+# Registered on import, so that it runs after the program's own handlers, which may still use their seats.
+@atexit.register
+def _run_hooks() -> None:
+    for finish in [hook.begin() for hook in list(_hooks)]:
+        finish()
+
+
+def _finalize() -> None:
+    # Unlike `atexit`, finalizers run before the worker waits for its threads, which may still use their seats.
+    if _working_threads():
+        threading.Thread(target=_run_after_threads, name=THREAD_NAME, daemon=False).start()
+    else:
+        _run_hooks()
+
+
+def _run_after_threads() -> None:
+    while threads := _working_threads():
+        threads[0].join()
+    _run_hooks()
 
 
 def _working_threads() -> list[threading.Thread]:

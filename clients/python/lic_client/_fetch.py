@@ -6,7 +6,7 @@ from ._addresses import Address
 from ._encoding import random_fraction
 from ._issuer import License
 from ._link import Dialler, Link
-from ._log import DEBUG, log
+from ._log import DEBUG
 from ._trust import distrust
 from .errors import NotTrusted
 
@@ -35,7 +35,7 @@ class Fetch:
         if result := self._result_of(self._link):
             self._issuer.fetched(result)
         elif self._link.failure is not None:
-            log(DEBUG, "%s: the license could not be fetched: %r", self._address, self._link.failure)
+            self._dialler.log(DEBUG, f"{self._address}: the license could not be fetched: {self._link.failure!r}")
             self._link, self._dial_at = None, now + self._pause_s * (1 - random_fraction() / 4)
             self._pause_s = min(2 * self._pause_s, RETRY_S_MAX)
         return result is not None

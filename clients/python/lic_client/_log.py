@@ -3,19 +3,26 @@
 from __future__ import annotations
 
 import sys
+from contextlib import suppress
 
 DEBUG, INFO = 10, 20
 
 
-def log(level: int, message: str, *values: object) -> None:
+def may_log() -> bool:
     """A program that has not imported `logging` has no handler for these levels, so it is spared that import."""
-    if "logging" in sys.modules:
+    return "logging" in sys.modules
+
+
+def log(level: int, message: str) -> None:
+    if may_log():
         import logging
 
-        logging.getLogger("lic_client").log(level, message, *values)
+        logging.getLogger("lic_client").log(level, message)
 
 
-def log_exception(message: str) -> None:
-    import logging
+def log_exception(message: str, error: BaseException) -> None:
+    """Never raises, although the import needs a file descriptor, and handlers are the program's code."""
+    with suppress(BaseException):
+        import logging
 
-    logging.getLogger("lic_client").exception(message)
+        logging.getLogger("lic_client").error(message, exc_info=error)

@@ -10,6 +10,8 @@ from collections import deque
 from contextlib import suppress
 from typing import Callable
 
+from ._fork_guard import ForkGuard
+
 Action = Callable[[], object]
 
 # Operating systems refuse longer timeouts.
@@ -17,7 +19,7 @@ WAIT_S_MAX = 86_400
 
 
 class Loop:
-    """Other threads may use only `post`."""
+    """Other threads may use only `post` and `guard`."""
 
     def __init__(self) -> None:
         self._selector = selectors.DefaultSelector()
@@ -28,6 +30,8 @@ class Loop:
         self._reader, self._writer = socket.socketpair()
         self._writer.setblocking(False)
         self.watch(self._reader, lambda: self._reader.recv(4096))
+        self.guard = ForkGuard()
+        self.guard.sockets.update((self._reader, self._writer))
 
     def post(self, action: Action) -> bool:
         """Lets the loop's thread run `action`. Returns False if the loop is closed."""
@@ -35,7 +39,8 @@ class Loop:
             if self._is_closed:
                 return False
             self._posted.append(action)
-            with suppress(BlockingIOError):
+            # If this fails, the loop is awake already, or runs the action after its timeout.
+            with suppress(OSError):
                 self._writer.send(b"\0")
             return True
 
@@ -51,9 +56,11 @@ class Loop:
 
     def wait(self, timeout_s: float) -> None:
         """Returns once something has happened and was handled, or after the timeout."""
-        for key, _ in self._selector.select(None if timeout_s == math.inf else min(timeout_s, WAIT_S_MAX)):
-            key.data()
-        self._run_posted()
+        ready = self._selector.select(None if timeout_s == math.inf else min(timeout_s, WAIT_S_MAX))
+        with self.guard.lock:
+            for key, _ in ready:
+                key.data()
+            self._run_posted()
 
     def close(self) -> None:
         with self._lock:
@@ -62,7 +69,9 @@ class Loop:
         self._selector.close()
         self._reader.close()
         self._writer.close()
+        self.guard.close()
 
     def _run_posted(self) -> None:
-        while self._posted:
+        # Later actions wait for the next round, so that busy threads delay no heartbeat.
+        for _ in range(len(self._posted)):
             self._posted.popleft()()

@@ -6,6 +6,7 @@ import base64
 import re
 import socket
 from contextlib import suppress
+from typing import Callable
 from urllib.parse import unquote_to_bytes, urlsplit
 
 from ._addresses import Address
@@ -22,10 +23,10 @@ class Proxy:
     def __init__(self, address: Address, authorization: str) -> None:
         self._address, self._authorization = address, authorization
 
-    def connect(self, to: Address, timeout_s: float) -> socket.socket:
+    def connect(self, to: Address, dial: Callable[[Address], socket.socket]) -> socket.socket:
         """Raises an OSError whose `strerror` names the proxy."""
         try:
-            connected = socket.create_connection((self._address.host, self._address.port), timeout_s)
+            connected = dial(self._address)
             try:
                 self._open_tunnel(connected, str(to).partition("://")[2])
             except BaseException:

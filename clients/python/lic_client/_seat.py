@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from functools import cached_property
-from typing import TYPE_CHECKING, Callable, Literal
+from typing import TYPE_CHECKING, Literal, Protocol, Sequence
 
 from ._checks import Cover
 from ._coverage import Claim
@@ -62,14 +62,28 @@ class Holding:
             self.note, self.ended = note, reason
 
 
+class Owner(Protocol):
+    """What a seat needs from its client."""
+
+    @property
+    def is_forked(self) -> bool:
+        """Whether the client belongs to a parent of this process."""
+
+    def release(self, holdings: Sequence[Holding]) -> None:
+        """Ends the grants, and gives them back."""
+
+    def wake(self) -> None:
+        """Makes the client read its clocks."""
+
+
 class Seat:
     """One or more seats of a feature, from `Client.seat`. At the end of a `with` statement they are checked in.
 
     `vendor_data`, `expires_at`, `licensee` and `license_id` are those of the verified license at the checkout.
     """
 
-    def __init__(self, holding: Holding, release: Callable[[Holding], None], wake: Callable[[], None]) -> None:
-        self._holding, self._release, self._wake = holding, release, wake
+    def __init__(self, holding: Holding, owner: Owner) -> None:
+        self._holding, self._owner = holding, owner
         self._last_state: State = "holding"
         # Then the program may wait for a callback with `holding`, even if it had none with `lost`.
         self._was_seen_lost = False
@@ -93,11 +107,13 @@ class Seat:
     @property
     def state(self) -> State:
         """`lost`: the lease expired without an answer. The client keeps trying, and `holding` or `ended` follows."""
+        if self.ended is not None:
+            return "ended"
         before, self._last_state = self._last_state, (state := self._holding.state)
         if state == "lost" and (before != "lost" or not self._was_seen_lost):
             self._was_seen_lost = True
             # After the machine has slept, the client's thread would notice that only at its next heartbeat.
-            self._wake()
+            self._owner.wake()
         return state
 
     @property
@@ -107,8 +123,8 @@ class Seat:
 
     @property
     def ended(self) -> str | None:
-        """Why the grant has ended: `checkedIn`, `revoked`, `expired`, `reclaimed` and others."""
-        return self._holding.ended
+        """Why the grant has ended: `checkedIn`, `revoked`, `expired`, `reclaimed`, `forked` and others."""
+        return "forked" if self._owner.is_forked else self._holding.ended
 
     def check(self) -> None:
         """Raises `SeatLost` unless the seats are held."""
@@ -126,8 +142,7 @@ class Seat:
 
     def checkin(self) -> None:
         """Gives the seats back. Waits at most 2 s, then continues in the background. Idempotent; never raises."""
-        self._holding.end("checkedIn")
-        self._release(self._holding)
+        self._owner.release([self._holding])
 
     def _change_since(self, reported: State) -> State | None:
         """The state for which a callback is due, if any. Only the client's thread may call it."""
@@ -165,8 +180,8 @@ class Seats(tuple[Seat, ...]):
 
     def checkin(self) -> None:
         """See `Seat.checkin`."""
-        for seat in self:
-            seat.checkin()
+        for owner in dict.fromkeys(seat._owner for seat in self):
+            owner.release([seat._holding for seat in self if seat._owner is owner])
 
     def __enter__(self) -> Seats:
         return self

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 import ssl
-import time
 from contextlib import suppress
 from typing import Callable
 
@@ -12,7 +11,7 @@ from ._addresses import Address, parse_address
 from ._encoding import Message, random_fraction
 from ._fetch import Fetch
 from ._link import Dialler, Link
-from ._log import DEBUG, log
+from ._log import DEBUG
 from .errors import InvalidArgument, LicenseError, Unavailable
 
 # The delay before the next server is dialled, while a dial is not accepted.
@@ -47,7 +46,6 @@ class _Server:
         self.link = self.fetch = None
 
     def fail(self, error: Exception, now: float) -> None:
-        log(DEBUG, "%s: %r", self.address, error)
         self.close()
         self.failure, self.failed_at = _as_failure(error), now
         self.pause_s = min(max(2 * self.pause_s, REDIAL_S_MIN), REDIAL_S_MAX) * (1 - random_fraction() / 4)
@@ -73,6 +71,13 @@ class Servers:
             for server in self._servers.values()
         )
 
+    @property
+    def welcomed_at(self) -> float:
+        """When a leader has last sent its welcome. Infinite while a server that has accepted a dial owes one."""
+        if any(one.link and one.link.accepted_at is not None and not one.trusted for one in self._servers.values()):
+            return math.inf
+        return max((link.welcomed_at for link in self.links if link.is_in_control), default=-math.inf)
+
     def poll(self, now: float) -> None:
         """Handles the links that have failed, and the fetches that have an answer."""
         for server in self._servers.values():
@@ -80,6 +85,7 @@ class Servers:
                 continue
             server.link.check_timeout(now)
             if server.link.failure is not None:
+                self._dialler.log(DEBUG, f"{server.address}: {server.link.failure!r}")
                 server.fail(server.link.failure, now)
             elif server.fetch is not None and server.fetch.poll(now):
                 server.fetch = None
@@ -99,9 +105,8 @@ class Servers:
         views = (link.view for link in self.links if link is not leader and link.view["term"] == leader.view["term"])
         return any((view.get("control") or {}).get("key") == leader.issuer.key for view in views)
 
-    def search(self, is_urgent: bool, handshake_wait_s: float) -> None:
+    def search(self, now: float, is_urgent: bool, handshake_wait_s: float) -> None:
         """Dials the next address, if that is due. A server that has accepted a dial gets `handshake_wait_s`."""
-        now = time.monotonic()
         servers = self._servers.values()
         for dial in (server.link for server in servers if server.link and not server.trusted):
             if now < (dial.dialled_at + STAGGER_S if dial.accepted_at is None else dial.accepted_at + handshake_wait_s):
@@ -126,12 +131,12 @@ class Servers:
             if server.link is not None and is_dropped(server.link):
                 server.close()
 
-    def has_failed_permanently(self) -> bool:
+    def has_failed_permanently(self, now: float) -> bool:
         """Whether every address has just failed in a way that waiting does not change."""
         return all(
             server.failure is not None
             and server.failure.code in PERMANENT_FAILURES
-            and time.monotonic() < server.failed_at + 2 * REDIAL_S_URGENT
+            and now < server.failed_at + 2 * REDIAL_S_URGENT
             for server in self._servers.values()
         )
 
@@ -182,6 +187,8 @@ def _as_failure(error: Exception) -> LicenseError:
         why = "the connection was closed (do tls:// and tcp:// match the server's address?)"
     elif isinstance(error, OSError):
         why = error.strerror or "no answer"
+    elif isinstance(error, MemoryError):
+        why = "this process is out of memory"
     else:
         why = "it does not use the lic protocol"
     return Unavailable("NO_SERVER", why)

@@ -1,21 +1,20 @@
 """The session: sequence numbers, repeats, resumes and heartbeats (docs/reference/protocol.md, Exactly once).
 
-It does no I/O, and has one request in flight at a time. When the servers end it, it restarts under a new id.
+It does no I/O. When the servers end it, it restarts under a new id.
 """
 
 from __future__ import annotations
 
 import math
-from typing import Callable, NamedTuple
+from typing import Callable, Iterator, NamedTuple
 
 from ._calls import Call, Calls
 from ._encoding import Message, given
 from ._issuer import Issuer
 from ._lease import Clock, Instant
+from ._unanswered import Pending, Unanswered
 from .errors import LicenseError
 
-# The shortest lease that a license can have. It is assumed for a queue entry until a server names the real one.
-LEASE_S_MIN = 10
 PAUSE_S_MIN, PAUSE_S_MAX = 0.02, 1.0
 # The answers to each request, beside `error`. All other requests are answered by `done`.
 ANSWERS = {
@@ -25,24 +24,22 @@ ANSWERS = {
     "borrow": ("borrowed", "denied"),
     "present": ("presented",),
     "return": ("returned",),
+    "status": ("statusAnswer",),
     "resume": ("resumed",),
 }
 
 
 class _Sent(NamedTuple):
-    """An unanswered message."""
+    """An unanswered message. A resume and a heartbeat have no `request`."""
 
     number: int
     at: Instant
-    kind: str
+    request: Pending | None = None
 
-
-class _Request:
-    """The call in flight, with the fields that all its copies share."""
-
-    def __init__(self, call: Call, fields: Message, since: float) -> None:
-        self.call, self.fields, self.since = call, fields, since
-        self.attempt = 0
+    @property
+    def kind(self) -> str:
+        """The type of a message that has an id."""
+        return "resume" if self.request is None else str(self.request.fields["t"])
 
 
 class Session:
@@ -56,24 +53,29 @@ class Session:
         # How long the last answer of this server took.
         self.round_trip_s = 0.0
         self._protocol, self._default_lease_s, self._knows_bookings = 1, 60.0, False
-        self._queue_lease_s: float = LEASE_S_MIN
-        self._last_id = self._last_heartbeat = 0
+        # Only the answer to a heartbeat names the lease of a queue entry, so one is sent at once for each new entry.
+        self._queue_lease_s, self._has_new_entry = math.inf, False
+        self._last_id = self._last_repeat_id = self._last_heartbeat = 0
         self._pause_s, self._paused_until = PAUSE_S_MIN, -math.inf
         self._begin()
 
     def _begin(self) -> None:
         self._id = self._secret = ""
-        self._epoch = self._seq = 0
-        self._request: _Request | None = None
+        self._epoch = 0
+        self._unanswered = Unanswered()
         self._resume: Message | None = None
         self.unbind()
 
     def unbind(self) -> None:
-        """Ignores outstanding answers. The request in flight is repeated after a resume."""
+        """Ignores outstanding answers. The requests in flight are repeated after a resume."""
         self.is_bound = False
-        self._sent: _Sent | None = None
+        # By message id, the oldest first.
+        self._sent: dict[int, _Sent] = {}
         self._heartbeat: _Sent | None = None
-        self._early_notices: list[Message] = []
+        # Each with the id of the last message that was sent before it arrived.
+        self._early_notices: list[tuple[int, Message]] = []
+        for request in self._unanswered.requests:
+            request.is_out = False
 
     def connected(self, welcome: Message, issuer: Issuer) -> None:
         """Messages go to this server from here on."""
@@ -86,7 +88,7 @@ class Session:
     @property
     def needs_server(self) -> bool:
         calls = self.calls
-        return bool(self._request or calls.awaited or calls.unsent or calls.queued or calls.holdings.by_id)
+        return bool(self._unanswered.requests or calls.awaited or calls.unsent or calls.queued or calls.holdings.by_id)
 
     @property
     def heartbeat_s(self) -> float:
@@ -102,7 +104,7 @@ class Session:
         due = [holdings.due_in_s(), *(call.deadline - now for call in self.calls.awaited)]
         if now < self._paused_until:
             due.append(self._paused_until - now)
-        elif self._heartbeat is None and self.heartbeat_s < math.inf:
+        if self._heartbeat is None and self.heartbeat_s < math.inf:
             due.append(self.heartbeat_s - holdings.lease.age_s())
         return min(due)
 
@@ -111,17 +113,10 @@ class Session:
         now = self._clock()
         if not self.needs_server and self._heartbeat is None:
             self.waiting_since = math.inf
-        if now.monotonic < self._paused_until or not self.needs_server:
+        if not self.needs_server:
             return []
-        if self._epoch == 0 and self._request and now.monotonic > self._request.since + self._default_lease_s:
-            # The servers may have forgotten the session, and would carry out a repeat a second time.
-            self._restart("reclaimed")
-        messages = []
-        if self._sent is None and (request := self._next_request(now.monotonic)):
-            self._last_id += 1
-            self._sent = _Sent(self._last_id, now, request["t"])
-            messages.append({**request, "id": self._last_id})
-        if self.is_bound and self._heartbeat is None and self.calls.holdings.lease.age_s() > self.heartbeat_s:
+        messages = [] if now.monotonic < self._paused_until else list(self._due_requests(now))
+        if self.is_bound and self._heartbeat is None and self._is_heartbeat_due:
             messages.append(self._next_heartbeat(now))
         if messages:
             self.waiting_since = min(self.waiting_since, now.monotonic)
@@ -133,54 +128,82 @@ class Session:
             if self._heartbeat is not None and self._heartbeat.number == message["number"]:
                 self._heartbeat_answered(message, self._heartbeat.at)
         elif "id" in message:
-            if self._sent is not None and self._sent.number == message["id"]:
-                if message["t"] not in ("error", *ANSWERS.get(self._sent.kind, ("done",))):
+            if sent := self._sent.get(message["id"]):
+                if message["t"] not in ("error", *ANSWERS.get(sent.kind, ("done",))):
                     raise ValueError("the answer does not fit the request")
-                self._answered(message, self._sent.at)
+                self._answered(message, sent)
         elif message.get("epoch", self._epoch) >= self._epoch:
             if self.is_bound or message["t"] != "granted":
                 self.calls.notice(message)
-            if self._sent is not None:
+            if self._sent:
                 # It may have overtaken the answer that names its queue entry or grant.
-                self._early_notices.append(message)
+                self._early_notices.append((self._last_id, message))
 
-    def _next_request(self, now: float) -> Message | None:
+    def _due_requests(self, now: Instant) -> Iterator[Message]:
+        """A resume, or else the repeats and then the new requests, in the order of their numbers."""
         if self._epoch > 0 and not self.is_bound:
-            self._resume = self._resume or {"request": self._random_id(16), "attempt": 0}
-            self._resume["attempt"] += 1
-            return {"t": "resume", "session": self._id, "secret": self._secret, "epoch": self._epoch, **self._resume}
-        while self._request is None:
-            if not self.calls.unsent:
-                return None
-            call = self.calls.unsent.popleft()
+            if not self._sent:
+                yield self._next_resume(now)
+            return
+        if self._is_opening and now.monotonic > self._unanswered.requests[0].since + self._default_lease_s:
+            # The servers may have forgotten the session, and would carry out a repeat a second time.
+            self._restart("reclaimed")
+        for request in self._unanswered.requests:
+            if not request.is_out:
+                yield self._next_copy(request, now)
+                self._last_repeat_id = self._last_id
+        while self.calls.unsent and not self._is_opening and self._unanswered.admits(self.calls.unsent[0]):
+            call = self.calls.take_unsent()
             if self._epoch == 0 and call.body["t"] == "goodbye":
                 self.calls.finish(call, {})
             else:
-                call.was_sent = True
-                self._request = _Request(call, self._fields_of(call, now), now)
-        if "seq" not in self._request.fields:
-            return self._request.fields
-        self._request.attempt += 1
+                request = self._unanswered.add(call, self._fields_of(call, now.monotonic), now.monotonic)
+                yield self._next_copy(request, now)
+
+    @property
+    def _is_opening(self) -> bool:
+        """Until an answer has named the epoch, only one request is in flight."""
+        return self._epoch == 0 and bool(self._unanswered.requests)
+
+    def _next_id(self, now: Instant, request: Pending | None = None) -> int:
+        self._last_id += 1
+        self._sent[self._last_id] = _Sent(self._last_id, now, request)
+        return self._last_id
+
+    def _next_resume(self, now: Instant) -> Message:
+        self._resume = self._resume or {"request": self._random_id(16), "attempt": 0}
+        self._resume["attempt"] += 1
+        session = {"session": self._id, "secret": self._secret, "epoch": self._epoch}
+        return {"t": "resume", "id": self._next_id(now), **session, **self._resume}
+
+    def _next_copy(self, request: Pending, now: Instant) -> Message:
+        request.is_out, request.attempt = True, request.attempt + 1
+        message: Message = {**request.fields, "id": self._next_id(now, request)}
+        if request.seq:
+            message.update(session=self._id, epoch=self._epoch, seq=request.seq)
+            message.update(awaited=self._unanswered.awaited, attempt=request.attempt)
         # An older server would refuse the field, so it is decided for each copy.
-        booking = self._booking if self._knows_bookings and self._request.fields["t"] == "checkout" else None
-        return given(**self._request.fields, attempt=self._request.attempt, epoch=self._epoch, booking=booking)
+        if self._booking and self._knows_bookings and message["t"] == "checkout":
+            message["booking"] = self._booking
+        return message
 
     def _fields_of(self, call: Call, now: float) -> Message:
-        if not call.needs_session:
-            return call.body
-        fields, seq = dict(call.body), self._seq + 1
-        self._seq += len(call.items)
-        if seq == 1:
+        fields = dict(call.body)
+        if call.needs_session and self._unanswered.next_seq == 1:
             self._id, self._secret = self._random_id(16), self._random_id(32)
             fields["opening"] = {"secret": self._secret, **self._identity}
         if call.wait_until is not None:
             fields["waitMs"] = max(1, round((call.wait_until - now) * 1000))
-            self._queue_lease_s = LEASE_S_MIN
-        return {**fields, "session": self._id, "seq": seq, "awaited": seq}
+        return fields
+
+    @property
+    def _is_heartbeat_due(self) -> bool:
+        return bool(self._has_new_entry and self.calls.queued) or self.calls.holdings.lease.age_s() > self.heartbeat_s
 
     def _next_heartbeat(self, now: Instant) -> Message:
+        self._has_new_entry = False
         self._last_heartbeat += 1
-        self._heartbeat = _Sent(self._last_heartbeat, now, "heartbeat")
+        self._heartbeat = _Sent(self._last_heartbeat, now)
         idle = [
             {"grant": grant, "ms": max(0, round((now.monotonic - holding.active_at) * 1000))}
             for grant, holding in self.calls.holdings.by_id.items()
@@ -198,21 +221,25 @@ class Session:
         self.calls.notice({"t": "ending", "grants": answer["ending"]})
         self._confirm(answer, sent)
 
-    def _answered(self, answer: Message, sent: Instant) -> None:
-        notices, self._early_notices, self._sent = self._early_notices, [], None
-        if answer["t"] == "error":
-            self._refused(answer)
+    def _answered(self, answer: Message, sent: _Sent) -> None:
+        oldest_id = next(iter(self._sent))
+        self._early_notices = [early for early in self._early_notices if early[0] >= oldest_id]
+        del self._sent[sent.number]
+        # A borrow does without the status, so an error is that request's result.
+        if answer["t"] == "error" and sent.kind != "status":
+            self._refused(answer, sent)
             return
-        if answer["t"] == "resumed":
+        if sent.request is None:
             self._resume = None
             self.calls.resumed(answer)
-        elif self._request is not None:
-            call, self._request = self._request.call, None
-            self.calls.answered(call, answer)
-        for notice in notices:
+        else:
+            self._unanswered.remove(sent.request)
+            self.calls.answered(sent.request.call, answer)
+        self._has_new_entry |= answer["t"] in ("queued", "resumed")
+        for _, notice in self._early_notices:
             self.calls.notice(notice)
         # Last, so that no other thread sees a new lease on a grant that has ended.
-        self._confirm(answer, sent)
+        self._confirm(answer, sent.at)
         self._epoch = answer.get("epoch", self._epoch)
         self.is_bound = True
         if self._epoch == 0:
@@ -221,48 +248,64 @@ class Session:
 
     def _confirm(self, answer: Message, sent: Instant) -> None:
         self._pause_s, self.round_trip_s = PAUSE_S_MIN, self._clock().monotonic - sent.monotonic
-        self.waiting_since = min((due.at.monotonic for due in (self._sent, self._heartbeat) if due), default=math.inf)
-        if answer["t"] not in ("denied", "returned", "presented"):
+        oldest = (next(iter(self._sent.values()), None), self._heartbeat)
+        self.waiting_since = min((one.at.monotonic for one in oldest if one), default=math.inf)
+        if answer["t"] not in ("denied", "error", "returned", "presented", "statusAnswer"):
             self.calls.holdings.lease.confirm(sent, answer.get("leaseExtensionMs", 0) / 1000)
 
-    def _refused(self, error: Message) -> None:
-        code = error["code"]
+    def _refused(self, error: Message, sent: _Sent) -> None:
+        code, request = error["code"], sent.request
         is_about_session = code in ("ENDED", "SUPERSEDED", "UNKNOWN_SESSION")
+        if request is not None:
+            request.is_out = False
         if error["retryable"]:
             self._postpone(error)
-        elif self._resume is not None or (is_about_session and self._epoch == 0):
+        elif request is None or (is_about_session and self._epoch == 0):
             self._restart(error.get("reason", "superseded" if code == "SUPERSEDED" else "reclaimed"))
         elif is_about_session:
             # Either the session has ended, or only what the request had obtained. A resume shows which.
             if code == "ENDED":
-                self._ask_again()
+                self._ask_again(request)
             self.unbind()
-        elif self._request is not None:
-            request, self._request = self._request, None
-            self.calls.finish(request.call, LicenseError(code, error["message"], error.get("details")))
-            if self._epoch == 0:
-                self._begin()
-            elif code != "REFUSED" and "seq" in request.fields:
-                # The request did not reach the log, so its number is still free.
-                self._seq = request.fields["seq"] - 1
+        elif code == "REFUSED" and self._may_be_early(request, sent):
+            self._pause()
+        else:
+            self._fail(request, error)
+            self._confirm(error, sent.at)
+
+    def _may_be_early(self, request: Pending, sent: _Sent) -> bool:
+        """Whether a copy may have reached the log before a request with a lower number."""
+        return request.seq > 0 and (self._unanswered.awaited < request.seq or sent.number < self._last_repeat_id)
+
+    def _fail(self, request: Pending, error: Message) -> None:
+        self.calls.finish(request.call, LicenseError(error["code"], error["message"], error.get("details")))
+        if self._epoch == 0:
+            self._begin()
+        elif request.seq and error["code"] != "REFUSED":
+            self._unanswered.withdraw(request)
+        else:
+            self._unanswered.remove(request)
 
     def _postpone(self, refusal: Message) -> None:
-        self._paused_until = self._clock().monotonic + self._pause_s
-        self._pause_s = min(2 * self._pause_s, PAUSE_S_MAX)
-        if refusal["code"] != "BUSY":
+        self._pause()
+        if refusal["t"] == "heartbeatRefused" or refusal["code"] != "BUSY":
             self.unbind()
 
-    def _ask_again(self) -> None:
-        """Reissues the request in flight as a new request, unless it only gave back a grant that has ended anyway."""
-        if self._request is None:
-            return
-        call, self._request = self._request.call, None
-        if call.takes or not call.needs_session:
-            self.calls.add(call)
+    def _pause(self) -> None:
+        """Requests that are refused together double the pause only once."""
+        if (now := self._clock().monotonic) >= self._paused_until:
+            self._paused_until, self._pause_s = now + self._pause_s, min(2 * self._pause_s, PAUSE_S_MAX)
+
+    def _ask_again(self, request: Pending) -> None:
+        """Reissues a request as a new one, unless it only gave back a grant that has ended anyway."""
+        self._unanswered.remove(request)
+        if request.call.takes or not request.call.needs_session:
+            self.calls.add(request.call)
         else:
-            self.calls.finish(call, {})
+            self.calls.finish(request.call, {})
 
     def _restart(self, reason: str) -> None:
-        self._ask_again()
+        for request in list(self._unanswered.requests):
+            self._ask_again(request)
         self.calls.session_ended(reason)
         self._begin()

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from hashlib import sha256
 from typing import Protocol, Sequence
 
 from ._arguments import invalid
@@ -57,10 +56,10 @@ class Trust:
             return f"the vendor has revoked its license {min(revoked)}"
         return "the vendor has revoked the server's identity key" if server_key in self._revoked_keys else None
 
-    def check(self, welcome: Message, nonce: str, certificate: bytes | None) -> Issuer:
+    def check(self, welcome: Message, nonce: str, certificate_sha256: str | None) -> Issuer:
         """Raises NotTrusted unless a licensed server has signed our nonce, and the certificate that we were shown."""
         try:
-            return self._check(welcome, nonce, certificate)
+            return self._check(welcome, nonce, certificate_sha256)
         except NotTrusted:
             raise
         except LicenseError as error:
@@ -68,7 +67,7 @@ class Trust:
         except (AttributeError, LookupError, RecursionError, TypeError, ValueError):
             raise distrust("its welcome is malformed") from None
 
-    def _check(self, welcome: Message, nonce: str, certificate: bytes | None) -> Issuer:
+    def _check(self, welcome: Message, nonce: str, certificate_sha256: str | None) -> Issuer:
         if welcome["nonce"] != nonce:
             raise distrust("it answered with the nonce of another connection")
         key, license_hash = welcome["server"]["key"], welcome["licenseHash"]
@@ -82,9 +81,9 @@ class Trust:
         signed = canonical({name: value for name, value in welcome.items() if name not in ("signature", "license")})
         if not public_key(key).verifies(f"lic-welcome-1\n{signed}".encode(), from_base64url(welcome["signature"])):
             raise distrust("its signature does not match its identity key")
-        if certificate is None and "certificateSha256" in welcome:
+        if certificate_sha256 is None and "certificateSha256" in welcome:
             raise distrust("it has signed a TLS certificate, but this connection is plain. Use its tls:// address")
-        if certificate is not None and sha256(certificate).hexdigest() != welcome.get("certificateSha256"):
+        if certificate_sha256 is not None and certificate_sha256 != welcome.get("certificateSha256"):
             raise distrust("it has not signed the certificate of this connection, which may be intercepted")
         self._verified[license_hash] = license
         return Issuer(key, license, self._verified)

@@ -32,7 +32,10 @@ class Denied(LicenseError):
 
 
 class Unavailable(LicenseError):
-    """No server in control answered in time: `NO_SERVER`, `NO_QUORUM` or `TIMEOUT`. A retry can help."""
+    """No server in control answered in time: `NO_SERVER`, `NO_QUORUM` or `TIMEOUT`. A retry can help.
+
+    `NO_RESOURCES`: the process has no thread or file descriptor left for a new client.
+    """
 
 
 class NotTrusted(LicenseError):

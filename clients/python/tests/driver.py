@@ -15,6 +15,21 @@ Fields = dict[str, Any]
 # The suite's names of the optional arguments.
 WANTED = {"count": "count", "countMin": "count_min", "version": "version", "releasedAt": "released_at"}
 REVOKED = {"revokedLicenses": "revoked_licenses", "revokedServerKeys": "revoked_server_keys"}
+TRUST = {"vendor", "vendorKeys", *REVOKED}
+# The fields of each command, beside `id` and `do`.
+FIELDS = {
+    "open": {"client", "servers", "user", "host", "controlWaitMs", *TRUST},
+    "checkout": {"client", "requests", "waitMs"},
+    "cancel": {"call"},
+    "holds": {"seat"},
+    "active": {"seat"},
+    "checkin": {"seat"},
+    "consume": {"client", "feature", *WANTED},
+    "borrow": {"client", "file", "feature", "forMs", *WANTED},
+    "openBorrow": {"seat", "file", "feature", "host", "version", "releasedAt", *TRUST},
+    "return": {"client", "file"},
+    "close": {"client"},
+}
 
 
 class Driver:
@@ -28,6 +43,7 @@ class Driver:
 
     def run(self, command: Fields) -> None:
         try:
+            _check_fields(command)
             answer = getattr(self, f"do_{command['do'].lower()}")(command) or {}
         except LicenseError as error:
             is_address = isinstance(error, InvalidArgument) and error.details["argument"] == "servers"
@@ -92,7 +108,7 @@ class Driver:
     def do_borrow(self, command: Fields) -> None:
         client = self._clients[command["client"]]
         client.borrow(
-            command["feature"], command["file"], duration=command["forMs"] / 1000, count=command.get("count", 1)
+            command["feature"], command["file"], duration=command["forMs"] / 1000, **_arguments(command, WANTED)
         )
 
     def do_openborrow(self, command: Fields) -> Fields:
@@ -101,7 +117,7 @@ class Driver:
             command["file"],
             command["vendorKeys"],
             host=command["host"],
-            released_at=command.get("releasedAt"),
+            **_arguments(command, WANTED),
             **_arguments(command, REVOKED),
         )
         return {"seats": [_described(borrow)]}
@@ -127,6 +143,16 @@ class Driver:
     def _print(self, **fields: object) -> None:
         with self._output:
             print(json.dumps(fields), flush=True)
+
+
+def _check_fields(command: Fields) -> None:
+    unknown, requests = command.keys() - {"id", "do", *FIELDS[command["do"]]}, command.get("requests", ())
+    for request in requests:
+        unknown |= request.keys() - {"seat", "feature", *WANTED}
+    if len(requests) > 1:
+        unknown |= command.keys() & {"waitMs"}
+    if unknown:
+        raise ValueError(f"unknown fields: {sorted(unknown)}")
 
 
 def _arguments(command: Fields, names: dict[str, str]) -> Fields:

@@ -12,9 +12,9 @@ from functools import lru_cache
 from queue import SimpleQueue
 from typing import Any, Callable
 
+from lic_client._connection import HEADER, TEXT
 from lic_client._ed25519 import BASE, ORDER, _encode, _sum_of_multiples
 from lic_client._encoding import Message, canonical, given
-from lic_client._link import HEADER, TEXT
 
 BOUND_S = 20
 
@@ -87,6 +87,8 @@ class FakeServer:
         self.in_answer: dict[str, Message] = {}
         # Replace the answers to requests of a type.
         self.handlers: dict[str, Callable[[Message], Message]] = {}
+        # Types of requests that get no answer.
+        self.ignored: set[str] = set()
         self.grants: dict[str, Message] = {}
         self.connections: list[socket.socket] = []
         self._requests: SimpleQueue[Message] = SimpleQueue()
@@ -162,6 +164,8 @@ class FakeServer:
         with suppress(OSError), connection, connection.makefile("rb") as stream:
             while (header := stream.read(HEADER.size)) and header[-1] == TEXT:
                 request = json.loads(stream.read(HEADER.unpack(header)[0]))
+                if request["t"] in self.ignored:
+                    continue
                 answer = self._answer(request)
                 marks = {name: request[name] for name in ("id", "seq", "number") if name in request}
                 epoch = {} if answer["t"] in ("welcome", "returned") else {"epoch": 1}

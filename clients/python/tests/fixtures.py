@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import unittest
 from pathlib import Path
+from typing import Sequence
 
 from lic_client import LicenseError, Unavailable
-from lic_client._calls import Call
+from lic_client._calls import Call, Calls
 from lic_client._encoding import Message, random_id
 from lic_client._entitlements import entitlements_of
 from lic_client._issuer import Issuer, License
@@ -26,15 +27,28 @@ def license_of(key: str = "key", **terms: object) -> License:
     return License(key, frozenset([key]), frozenset([key]), frozenset(), entitlements)
 
 
+class DirectOwner:
+    """The owner of seats in a test that has no threads."""
+
+    is_forked = False
+
+    def __init__(self, calls: Calls) -> None:
+        self._calls = calls
+
+    def release(self, holdings: Sequence[Holding]) -> None:
+        for holding in holdings:
+            self._calls.release(holding, Call({}))
+
+    def wake(self) -> None:
+        pass
+
+
 class SessionCase(unittest.TestCase):
     maxDiff = None
-    booking: str | None = None
 
     def setUp(self) -> None:
         self.now = Instant(0, 1_800_000_000)
-        self.session = Session(
-            {"user": "user of ws-17", "host": "ws-17"}, lambda: self.now, self.generate_id, self.booking
-        )
+        self.session = Session({"user": "user of ws-17", "host": "ws-17"}, lambda: self.now, self.generate_id)
         self.calls = self.session.calls
         self.connect()
 
@@ -111,4 +125,5 @@ class ScriptedCase(SessionCase):
         self.sent("checkout")
         self.answer("queued", place={"position": 3})
         self.assertEqual(self.updates(call), [3])
+        self.beat(leaseMs=10_000)
         return call

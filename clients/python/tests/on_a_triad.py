@@ -5,27 +5,43 @@ apps/server/e2e/python-package.ci.test.ts starts the servers, and sets LIC_TRIAD
 
 from __future__ import annotations
 
+import asyncio
 import json
 import os
+import signal
+import socket
 import subprocess
 import sys
 import unittest
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import closing
 from datetime import datetime, timedelta, timezone
+from http.client import HTTPConnection
+from pathlib import Path
 from queue import SimpleQueue
+from unittest import mock
 
-from lic_client import Client, LicenseError, Request, Seat, SeatLost
+import lic_client
+from lic_client import AsyncClient, Client, LicenseError, Request, Seat, SeatLost
+
+from .hosts import BOUND_S, next_line, outcome, started
 
 TRIAD = json.loads(os.environ["LIC_TRIAD"])
-BOUND_S = 40
+SERVERS = ",".join(TRIAD["servers"])
 
 
-class OnATriad(unittest.TestCase):
+class TriadCase(unittest.TestCase):
     def client(self) -> Client:
         client = Client(TRIAD["servers"], TRIAD["vendorKey"], timeout=BOUND_S, tls_only=True)
         self.addCleanup(client.close)
         return client
 
+    def passes(self, host: str, **variables: str) -> None:
+        with started(host, SERVERS, TRIAD["vendorKey"], **variables) as process:
+            self.assertEqual(outcome(process), ("", 0))
+
+
+class Calls(TriadCase):
     def queue(self, client: Client, feature: str) -> Future[Seat]:
         positions: SimpleQueue[int] = SimpleQueue()
         seat = ThreadPoolExecutor().submit(client.seat, feature, wait=BOUND_S, on_queued=positions.put)
@@ -61,22 +77,99 @@ class OnATriad(unittest.TestCase):
         self.client().return_borrow("until.borrow")
         self.assertTrue(self.client().seat("compare").holds)
 
-    def test_an_exit_gives_seats_back_and_that_of_a_fork_does_not(self) -> None:
-        program = f"""
-import os, sys, lic_client
-client = lic_client.Client({TRIAD["servers"]}, "{TRIAD["vendorKey"]}", timeout={BOUND_S})
-client.seat("one", wait={BOUND_S})
-if os.fork(): os.wait()
-try: client.seat("one")
-except lic_client.LicenseError as error: print(error.code)
-"""
-        printed = subprocess.check_output([sys.executable, "-Wignore", "-c", program], stderr=subprocess.STDOUT)
-        self.assertEqual(printed.split(), [b"FORKED", b"NO_SEATS"])
+    def test_a_clock_that_is_a_day_ahead_takes_no_seat(self) -> None:
+        tomorrow = (datetime.now() + timedelta(days=1)).timestamp()
+        with mock.patch("time.time", lambda: tomorrow), self.assertRaisesRegex(LicenseError, "CLOCK_AHEAD"):
+            self.client().borrow("compare", "ahead.borrow", duration=3600)
+        self.assertTrue(self.client().seat("compare", wait=BOUND_S).holds)
+
+    def test_requests_in_flight_outlive_malformed_ones_between_them(self) -> None:
+        client = AsyncClient(self.client())
+
+        async def work(released_at: str) -> str:
+            try:
+                async with client.seat("many", released_at=released_at) as seat:
+                    return seat.state
+            except LicenseError as error:
+                return error.code
+
+        async def all_at_once() -> list[str]:
+            return await asyncio.gather(*map(work, ["2026-01-01", "yesterday"] * 20))
+
+        self.assertEqual(asyncio.run(all_at_once()), ["holding", "BAD_MESSAGE"] * 20)
+
+
+class Forks(TriadCase):
+    def test_an_exit_gives_seats_back_and_a_child_neither_holds_nor_ends_them(self) -> None:
+        self.passes("forks.with_a_seat")
         self.assertTrue(self.client().seat("one", wait=BOUND_S).holds)
+
+    def test_a_child_holds_a_borrow_until_it_is_returned(self) -> None:
+        self.passes("forks.with_a_borrow")
+
+    def test_a_child_inherits_no_lock(self) -> None:
+        self.passes("forks.during_the_first_call")
+
+    def test_a_child_does_not_keep_the_seat_of_its_killed_parent(self) -> None:
+        with started("forks.and_is_killed", SERVERS, TRIAD["vendorKey"]) as process:
+            self.assertEqual(next_line(process), "the child lives")
+            self.assertTrue(self.client().seat("quick", wait=BOUND_S).holds)
 
     def test_the_end_of_a_multiprocessing_worker_gives_its_seats_back(self) -> None:
         self.client().seat("one", wait=BOUND_S).checkin()
         for method in ("fork", "forkserver", "spawn"):
-            program = ["-m", "tests.workers", method, ",".join(TRIAD["servers"]), TRIAD["vendorKey"]]
+            program = ["-m", "tests.hosts.workers", method, SERVERS, TRIAD["vendorKey"]]
             ended = subprocess.run([sys.executable, "-Wignore", *program], capture_output=True, text=True)
             self.assertEqual(ended.stderr + ended.stdout, "the thread holds True\nthe parent holds True\n", method)
+
+
+class Locale(TriadCase):
+    def test_a_turkish_locale_floating_point_traps_and_a_default_timeout_change_nothing(self) -> None:
+        # It has a decimal comma, another lower case of "I", and no UTF-8.
+        subprocess.check_call(["localedef", "-i", "tr_TR", "-f", "ISO-8859-9", "./tr_TR"])
+        self.passes("settings.locale_traps_and_timeout", LOCPATH=os.getcwd(), LC_ALL="tr_TR", TZ="UTC-14")
+
+
+class Gunicorn(TriadCase):
+    def test_a_worker_that_is_replaced_gives_its_seat_back(self) -> None:
+        self.assertEqual(self.answers(), [b"holding None"] * 2)
+
+    def test_a_preloaded_seat_is_not_the_workers(self) -> None:
+        self.assertEqual(self.answers("--preload"), [b"holding forked"] * 2)
+
+    def answers(self, *options: str) -> list[bytes]:
+        """Each request is served by a new worker."""
+        packages = str(Path(lic_client.__file__).parents[1])
+        env = {**os.environ, "LIC_SERVERS": SERVERS, "LIC_VENDOR_KEY": TRIAD["vendorKey"]}
+        with socket.create_server(("127.0.0.1", 0)) as listener:
+            command = ["gunicorn", f"--bind=fd://{listener.fileno()}", f"--pythonpath={packages}", "--max-requests=1"]
+            command += [*options, "--graceful-timeout=1", "tests.hosts.web_service"]
+            with subprocess.Popen(command, env=env, pass_fds=[listener.fileno()], stderr=subprocess.DEVNULL) as server:
+                try:
+                    answers = [_get(listener.getsockname()[1]) for _ in range(2)]
+                    self.client().seat("one", wait=BOUND_S).checkin()
+                    return answers
+                finally:
+                    server.terminate()
+
+
+class Failover(TriadCase):
+    def test_units_are_used_once_although_the_leader_is_killed_with_many_in_flight(self) -> None:
+        client = self.client()
+
+        def work(number: int) -> None:
+            if number == 200:
+                os.kill(TRIAD["leaderPid"], signal.SIGKILL)
+            with client.seat("plenty"):
+                client.consume("render")
+
+        with ThreadPoolExecutor(100) as pool:
+            list(pool.map(work, range(400)))
+        self.assertEqual(client.consume("render").left, 1000 - 401)
+        self.assertTrue(self.client().seat("plenty", count=1000, wait=BOUND_S).holds)
+
+
+def _get(port: int) -> bytes:
+    with closing(HTTPConnection("127.0.0.1", port, timeout=BOUND_S)) as connection:
+        connection.request("GET", "/")
+        return connection.getresponse().read()

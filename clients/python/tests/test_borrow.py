@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import os
 import tempfile
@@ -22,7 +23,7 @@ from lic_client._trust import Trust
 from .fake_server import BOUND_S, SERVER, VENDOR, license_file
 from .fixtures import CONVERSATIONS
 
-START_S, HOUR_S = 1_800_000_000, 3600
+START_S, HOUR_S, DAY_S = 1_800_000_000, 3600, 86_400
 NO_SERVER = Unavailable("NO_SERVER", "")
 
 
@@ -36,10 +37,15 @@ class BorrowCase(unittest.TestCase):
         # Each request, with the keys that the file had when it was sent.
         self.asked: list[tuple[Message, list[str]]] = []
         self.failures: list[LicenseError] = []
+        self.status: Message | LicenseError = {"report": {"licenseTime": "2027-01-15T08:00:00.000Z"}}
         self.borrowing = Borrowing(borrow_file(self.file), Trust(VENDOR.public), "desk", self.ask, lambda: self.now)
 
     def ask(self, request: Message) -> Message:
-        self.asked.append((request, sorted(json.loads(self.file.read_text()))))
+        if request["t"] == "status":
+            if isinstance(self.status, LicenseError):
+                raise self.status
+            return self.status
+        self.asked.append((request, sorted(borrow_file(self.file).load())))
         if self.failures:
             raise self.failures.pop(0)
         token = {
@@ -49,12 +55,14 @@ class BorrowCase(unittest.TestCase):
         }
         return {"token": json.dumps({**token, "signature": SERVER.sign(canonical(token))})}
 
-    def borrow(self) -> Borrowed:
-        return self.borrowing.borrow({"feature": "compare", "count": 1}, ends_of(HOUR_S, None))
+    def borrow(self, duration_s: float = HOUR_S) -> Borrowed:
+        return self.borrowing.borrow({"feature": "compare", "count": 1}, ends_of(duration_s, None))
 
-    def open(self, vendor_key: str = VENDOR.public, host: str = "desk", **options: Any) -> Borrow:
+    def open(
+        self, vendor_key: str = VENDOR.public, host: str = "desk", feature: str = "compare", **options: Any
+    ) -> Borrow:
         with mock.patch("lic_client._borrow.system_clock", lambda: self.now):
-            borrow = open_borrow("compare", self.file, vendor_key, host=host, **options)
+            borrow = open_borrow(feature, self.file, vendor_key, host=host, **options)
         self.addCleanup(borrow.close)
         return borrow
 
@@ -73,19 +81,9 @@ class Opening(BorrowCase):
             with self.subTest(vector["name"]):
                 self.file.write_text(json.dumps({"token": vector["token"], "markMs": 0}))
                 self.now = Instant(0, vector["nowMs"] / 1000)
-                code = self.code_of(lambda: self.open(vector["vendorKey"], vector["host"]).close())
+                options = {name: vector[name] for name in ("host", "feature", "version")}
+                code = self.code_of(lambda: self.open(vector["vendorKey"], **options).close())
                 self.assertEqual(code, vector["error"])
-
-    def test_a_clock_that_is_set_back_extends_nothing(self) -> None:
-        self.borrow()
-        with self.open() as borrow:
-            self.now = Instant(HOUR_S - 10, 0)
-            self.assertTrue(borrow.holds)
-        borrow = self.open()
-        self.now = Instant(HOUR_S, 0)
-        self.assertRaisesRegex(LicenseError, "expired", borrow.check)
-        borrow.close()
-        self.assertEqual(self.code_of(self.open), "BORROW_OVER")
 
     def test_a_return_by_another_process_is_noticed(self) -> None:
         self.borrow()
@@ -96,11 +94,10 @@ class Opening(BorrowCase):
                 self.file.unlink()
             self.assertEqual((ends.get(timeout=BOUND_S), self.file.exists()), ("checkedIn", False))
 
-    def test_a_damaged_file_is_refused_and_may_be_replaced(self) -> None:
+    def test_a_damaged_file_is_neither_opened_nor_replaced(self) -> None:
         self.assertEqual(self.code_of(self.open), "BORROW_UNKNOWN")
         self.file.parent.mkdir()
         for content in (
-            b"",
             b"\xff",
             b"[]",
             b"[" * 100_000,
@@ -108,8 +105,81 @@ class Opening(BorrowCase):
             b'{"token":"","markMs":NaN}',
         ):
             self.file.write_bytes(content)
-            self.assertEqual(self.code_of(self.open), "BORROW_INVALID")
-        self.assertEqual(self.borrow().count, 1)
+            self.assertEqual([self.code_of(self.open), self.code_of(self.borrow)], ["BORROW_INVALID"] * 2)
+            self.assertEqual((self.file.read_bytes(), self.asked), (content, []))
+
+    def test_an_empty_file_and_an_expired_token_that_does_not_verify_are_replaced(self) -> None:
+        self.file.parent.mkdir()
+        for content in ("", json.dumps({"token": json.dumps({"untilMs": START_S * 1000}), "markMs": 0})):
+            self.file.write_text(content)
+            self.assertEqual(self.borrow().count, 1)
+
+    def test_only_a_callback_needs_a_thread_at_once(self) -> None:
+        self.borrow()
+        with mock.patch("threading.Thread.start", side_effect=RuntimeError):
+            self.assertEqual(self.code_of(lambda: self.open(on_change=print)), "NO_RESOURCES")
+            borrow = self.open()
+            self.assertTrue(borrow.holds)
+        self.file.unlink()
+        with mock.patch("lic_client._borrow.MARK_EVERY_S", 0.001):
+            self.assertTrue(borrow.ended or borrow._has_ended.wait(BOUND_S))
+
+
+class WrongClock(BorrowCase):
+    def test_a_clock_that_would_cost_over_a_tenth_takes_no_seat(self) -> None:
+        self.now = Instant(0, START_S + DAY_S)
+        self.assertRaisesRegex(LicenseError, "24 h 0 min ahead.*CLOCK_AHEAD", self.borrow, 10 * DAY_S - 1)
+        self.assertEqual((self.asked, self.file.exists()), ([], False))
+
+    def test_a_difference_above_ten_minutes_is_reported_with_the_time_that_is_left(self) -> None:
+        for ahead_s, reported in ((600, (0, 3000)), (601, (601, 2999)), (-DAY_S, (-DAY_S, HOUR_S))):
+            self.now = Instant(0, START_S + ahead_s)
+            borrowed = self.borrow(6010)
+            self.assertEqual((borrowed.clock_ahead, borrowed.left), reported)
+            self.borrowing.give_back()
+
+    def test_the_check_is_skipped_if_the_servers_tell_no_time(self) -> None:
+        self.now = Instant(0, START_S + 1800)
+        answers: list[Message] = [{"t": "error"}, {"report": {"licenseTime": None}}, {"report": {"licenseTime": "x"}}]
+        for self.status in answers:
+            self.assertEqual(self.borrow().clock_ahead, 0)
+            self.borrowing.give_back()
+
+    def test_a_clock_far_past_the_end_destroys_no_borrow(self) -> None:
+        self.terms["returnsMax"] = 0
+        self.borrow()
+        self.now = Instant(0, START_S + HOUR_S + 30 * DAY_S + 1)
+        self.assertRaisesRegex(LicenseError, "date is 2027-02-14. Either the borrow has expired, or", self.open)
+        self.assertEqual(self.code_of(self.borrow), "CLOCK_AHEAD")
+        self.assertEqual(self.code_of(self.borrowing.give_back), "BORROW_NOT_RETURNABLE")
+        self.now = Instant(0, START_S)
+        self.assertTrue(self.open().holds)
+
+
+class FullDisk(BorrowCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.borrow()
+        self.full = mock.patch("os.replace", side_effect=OSError(errno.ENOSPC, "No space left on device"))
+
+    def test_a_borrow_opens_ends_by_the_clock_and_saves_that_later(self) -> None:
+        with self.full:
+            borrow = self.open()
+            self.assertTrue(borrow.holds)
+            self.now = Instant(0, START_S + HOUR_S)
+            self.assertEqual((borrow.ended, self.code_of(self.open)), ("expired", "BORROW_OVER"))
+        borrow.close()
+        self.now = Instant(0, START_S)
+        self.assertEqual(self.code_of(self.open), "BORROW_OVER")
+
+    def test_a_borrow_is_returned_only_while_a_server_can_be_reached(self) -> None:
+        with self.full:
+            borrow, self.status = self.open(), NO_SERVER
+            self.assertEqual((self.code_of(self.borrowing.give_back), borrow.holds), ("NO_SERVER", True))
+            self.status = {}
+            self.borrowing.give_back()
+        request, keys = self.asked[-1]
+        self.assertEqual((request["t"], keys, borrow.holds), ("return", [], False))
 
 
 class Requests(BorrowCase):

@@ -7,8 +7,8 @@ import math
 import random
 from contextlib import suppress
 
+from lic_client._connection import ANSWER_BYTES_MAX, HEADER, PING, TEXT, take_frame
 from lic_client._encoding import Message
-from lic_client._link import ANSWER_BYTES_MAX, HEADER, PING, TEXT, take_frame
 from lic_client._messages import parse_message
 from lic_client._seat import Holding
 

@@ -42,6 +42,7 @@ class Conversations(SessionCase):
             self.poll()
 
     def play_to_the_end(self) -> None:
+        self.play()
         self.call("goodbye")
         self.play()
         self.assertEqual(self.lines, [])

@@ -39,12 +39,12 @@ class Vectors(unittest.TestCase):
                 self.play(vector)
 
     def play(self, vector: Message) -> None:
-        licensed = entitlements_of(vector["licenses"])
         held: dict[int, Use] = {}
         for at, step in enumerate(vector["steps"]):
             if "release" in step:
                 del held[step["release"]]
                 continue
+            licensed = entitlements_of(step.get("licenses", vector["licenses"]))
             claim = Claim(step["claim"]["kind"], step["claim"].get("request", {}), step["claim"]["answer"])
             coverage = check_coverage(licensed, claim, start_ms(vector["now"]), list(held.values()))
             values = as_in_vectors(coverage)

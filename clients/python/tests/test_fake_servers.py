@@ -157,7 +157,7 @@ class Expiry(FakeServerCase):
             is_blocked.set()
             may_continue.wait(BOUND_S)
 
-        self.holder._driver.post(block)
+        self.holder._runner.post(block)
         is_blocked.wait(BOUND_S)
         # Both clocks advance, so the extended lease is still running.
         real = time.monotonic
@@ -175,6 +175,6 @@ class Expiry(FakeServerCase):
             self.set_clock("2030-06-04T00:00:00")
             self.states.put(self.seat.state)
 
-        self.holder._driver.post(expire)
+        self.holder._runner.post(expire)
         self.await_state("lost")
         self.await_state("holding")

@@ -1,4 +1,4 @@
-"""Leases, and the races that real servers rarely show."""
+"""Races and limits that neither real servers nor the shared scenarios show."""
 
 from __future__ import annotations
 
@@ -6,18 +6,6 @@ from .fixtures import GRANT, ScriptedCase
 
 
 class Sessions(ScriptedCase):
-    booking = "q0V3mJx1T8uYw5cN2rLk7A"
-
-    def test_a_lease_counts_from_the_send_time(self) -> None:
-        holding = self.take(answer_after=5)
-        self.advance(54)
-        self.assertEqual(holding.state, "holding")
-        self.advance(1)
-        self.assertEqual(holding.state, "lost")
-        self.beat(leaseExtensionMs=30_000)
-        self.advance(89)
-        self.assertEqual(holding.state, "holding")
-
     def test_a_checkout_waits_for_the_servers_to_open_if_it_may_wait_so_long(self) -> None:
         unopened = {"code": "NOT_OPEN_YET", "message": "", "leftMs": 70_000}
         hasty, patient = self.checkout(wait=60), self.checkout(wait=100)
@@ -33,17 +21,6 @@ class Sessions(ScriptedCase):
         self.assertEqual(self.sent("checkout")["waitMs"], 30_000)
         self.answer("granted", grant=GRANT)
         self.held(patient)
-
-    def test_denials_and_refusals_extend_no_lease(self) -> None:
-        holding = self.take()
-        self.advance(10)
-        self.checkout()
-        self.sent("checkout")
-        self.answer("denied", denial={"code": "NO_SEATS", "message": ""})
-        self.advance(50)
-        self.sent("heartbeat")
-        self.answer("heartbeatRefused", code="NO_QUORUM")
-        self.assertEqual(holding.state, "lost")
 
     def test_after_a_sleep_only_a_later_heartbeat_counts(self) -> None:
         holding = self.take()
@@ -67,11 +44,6 @@ class Sessions(ScriptedCase):
         holding = self.take()
         self.resume(ended=[{"grant": "g1", "reason": "expired"}])
         self.assertEqual(holding.ended, "expired")
-
-    def test_a_resume_brings_a_seat_from_the_queue(self) -> None:
-        call = self.queue()
-        self.resume(grants=[GRANT])
-        self.assertEqual(self.held(call).state, "holding")
 
     def test_a_lost_queue_entry_is_requested_again_for_the_rest_of_the_wait(self) -> None:
         self.queue()
@@ -136,13 +108,6 @@ class Sessions(ScriptedCase):
         self.advance(1)
         self.assertEqual((self.sent("checkout")["seq"], self.last["attempt"]), (1, 2))
 
-    def test_only_a_server_that_knows_bookings_gets_the_key(self) -> None:
-        self.session.connected({"protocol": 3, "settings": {"leaseMs": 60_000}, "bookings": True}, self.issuer)
-        self.checkout()
-        self.assertEqual(self.sent("checkout")["booking"], self.booking)
-        self.connect()
-        self.assertNotIn("booking", self.sent("checkout"))
-
     def test_a_resume_reports_a_new_position_in_the_queue(self) -> None:
         call = self.queue()
         for position in (3, 2):
@@ -153,17 +118,15 @@ class Sessions(ScriptedCase):
         self.call("checkout", feature="merge", count=1, more=[{"feature": "compare", "count": 1}])
         self.sent("checkout")
         self.answer("granted", grant=GRANT)
-        self.assertEqual((self.sent("checkin")["seq"], self.last["grant"]), (3, "g1"))
-        self.answer("done")
-        self.assertEqual((self.sent("checkout")["seq"], len(self.last["more"])), (4, 1))
+        checkin, again = self.session.outgoing()
+        self.assertEqual((checkin["seq"], checkin["grant"], again["seq"], len(again["more"])), (3, "g1", 4, 1))
 
     def test_a_grant_that_arrives_as_ending_is_acknowledged_and_asked_for_again(self) -> None:
         call = self.checkout()
         self.sent("checkout")
         self.answer("granted", grant={**GRANT, "state": "ending"})
-        self.sent("acknowledge")
-        self.answer("done")
-        self.assertEqual((self.sent("checkout")["seq"], self.updates(call)), (3, []))
+        self.assertEqual([one["t"] for one in self.session.outgoing()], ["acknowledge", "checkout"])
+        self.assertEqual(self.updates(call), [])
 
     def test_an_idle_session_has_nothing_to_do_before_its_heartbeat(self) -> None:
         self.take()

@@ -13,7 +13,7 @@ VECTORS: list[Message] = json.loads((CONVERSATIONS / "welcomes.json").read_text(
 VALID = next(vector for vector in VECTORS if vector["isTrusted"])
 
 
-def is_trusted(vector: Message, certificate: bytes | None = None) -> bool:
+def is_trusted(vector: Message, certificate: str | None = None) -> bool:
     try:
         Trust(vector["vendorKey"]).check(vector["welcome"], vector["nonce"], certificate)
     except NotTrusted:
@@ -28,7 +28,7 @@ class Welcomes(unittest.TestCase):
                 self.assertEqual(is_trusted(vector), vector["isTrusted"])
 
     def test_a_certificate_must_be_signed(self) -> None:
-        self.assertFalse(is_trusted(VALID, b"of a proxy"))
+        self.assertFalse(is_trusted(VALID, "0" * 64))
 
     def test_one_of_several_vendor_keys_is_enough(self) -> None:
         self.assertTrue(is_trusted({**VALID, "vendorKey": [VALID["welcome"]["server"]["key"], VALID["vendorKey"]]}))

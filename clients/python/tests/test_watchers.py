@@ -3,58 +3,42 @@
 from __future__ import annotations
 
 import sys
-from queue import SimpleQueue
-from typing import Callable
+import threading
 
+from lic_client._callbacks import BACKLOG_MAX, Callbacks
+from lic_client._log import INFO
 from lic_client._seat import Seat, Seats
 from lic_client._watchers import Watchers
 
-from .fixtures import ScriptedCase
+from .fake_server import BOUND_S
+from .fixtures import DirectOwner, ScriptedCase
 
 
-class Callbacks(ScriptedCase):
-    def watch(self, *callbacks: Callable[[Seat], object]) -> Watchers:
-        holding, watchers = self.take(), Watchers()
-        for callback in callbacks:
-            watchers.add(Seats([Seat(holding, lambda _: None, lambda: None)]), callback)
-        self.addCleanup(watchers.stop)
-        return watchers
-
-    def test_a_step_of_the_clock_is_reported_after_five_seconds_without_an_answer(self) -> None:
-        heard: SimpleQueue[str] = SimpleQueue()
-        watchers = self.watch(lambda _: heard.put("change"))
-
-        def is_reported() -> bool:
-            watchers.poll()
-            watchers._due.put(lambda: heard.put("no more"))
-            return heard.get(timeout=60) == "change"
-
-        self.advance(0, asleep=2)
-        self.assertFalse(is_reported())
-        self.beat()
-        self.advance(1, asleep=-2)
-        self.assertFalse(is_reported())
-        self.advance(4)
-        self.assertFalse(is_reported())
-        self.assertEqual(self.session.calls.holdings.due_in_s(), 1)
-        self.advance(1)
-        self.assertTrue(is_reported())
-
+class Notifications(ScriptedCase):
     def test_a_program_that_has_seen_an_unreported_loss_hears_of_its_end(self) -> None:
-        heard: SimpleQueue[Seat] = SimpleQueue()
-        watchers = self.watch(heard.put)
-        [seat] = watchers._watched
+        heard: list[str] = []
+        seat, watchers = Seat(self.take(), DirectOwner(self.calls)), Watchers()
+        watchers.add(Seats([seat]), lambda _: heard.append(seat.state))
         self.advance(0, asleep=2)
         self.assertFalse(seat.holds)
         watchers.poll()
         self.beat()
         watchers.poll()
-        self.assertTrue(heard.get(timeout=60).holds)
+        self.assertEqual(heard, ["holding"])
 
     def test_an_exit_in_one_callback_does_not_end_the_others(self) -> None:
-        heard: SimpleQueue[Seat] = SimpleQueue()
-        watchers = self.watch(lambda _: sys.exit(1), heard.put)
-        self.advance(60)
+        callbacks, heard = Callbacks(), threading.Event()
+        self.addCleanup(callbacks.finish)
+        callbacks.post(sys.exit)
+        callbacks.post(heard.set)
         with self.assertLogs(level="ERROR"):
-            watchers.poll()
-            self.assertEqual(heard.get(timeout=60).state, "lost")
+            callbacks.start()
+            self.assertTrue(heard.wait(BOUND_S))
+
+    def test_the_backlog_of_the_log_is_limited(self) -> None:
+        callbacks = Callbacks()
+        with self.assertLogs() as logged:
+            for _ in range(BACKLOG_MAX + 1):
+                callbacks.log(INFO, "line")
+            callbacks.finish()
+        self.assertEqual(logged.output.count("INFO:lic_client:line"), BACKLOG_MAX)

@@ -1,0 +1,187 @@
+"""The client's thread, and how the program's threads hand it their calls."""
+
+from __future__ import annotations
+
+import os
+import threading
+import time
+from contextlib import suppress
+from functools import partial
+from queue import Empty
+from typing import TYPE_CHECKING, Callable, Iterable, Sequence
+
+from ._addresses import Address
+from ._callbacks import Callbacks
+from ._calls import Call
+from ._connection import SocketConnection
+from ._driver import Driver, closed
+from ._encoding import random_id
+from ._lease import system_clock
+from ._link import Dialler
+from ._log import INFO, log_exception
+from ._loop import Action, Loop
+from ._seat import Holding, Seat, Seats
+from ._session import Session
+from ._threads import start_thread
+from ._trust import Trust
+from .errors import LicenseError
+
+if TYPE_CHECKING:
+    from ._proxy import Proxy
+
+RELEASE_WAIT_S = 2
+STOP_WAIT_S = 1
+# The pause after the process has run out of memory, threads or file descriptors.
+RETRY_S = 0.1
+
+
+class Runner:
+    """Any thread may use it. The constructor raises OSError if the process has no thread or descriptor to spare."""
+
+    def __init__(self, session: Session, addresses: list[Address], trust: Trust, proxy: Proxy | None) -> None:
+        self._loop, self._callbacks = Loop(), Callbacks()
+        connect = partial(SocketConnection, self._loop, proxy)
+        self._driver = Driver(session, addresses, Dialler(connect, trust, system_clock, random_id, self._callbacks.log))
+        self._pid = os.getpid()
+        self._is_closed = self._is_stopped = False
+        self._failure: BaseException | None = None
+        # The last checkin that was not answered in time.
+        self._overdue: Call | None = None
+        try:
+            self._thread = start_thread("lic-client", self._run)
+        except OSError:
+            self._loop.close()
+            raise
+
+    @property
+    def is_forked(self) -> bool:
+        return os.getpid() != self._pid
+
+    def refusal(self) -> LicenseError | None:
+        """Why the client can't be used. A forked process must leave the session of its parent alone."""
+        if self.is_forked:
+            return LicenseError("FORKED", "This client belongs to the parent process. Make a new one after a fork.")
+        if self._failure is not None:
+            return LicenseError("CLOSED", f"The client has ended after an error, so make a new one: {self._failure!r}")
+        return closed() if self._is_closed else None
+
+    def post(self, action: Action) -> bool:
+        """Lets the client's thread run `action`. Returns False if this process has no such thread."""
+        return not self.is_forked and self._loop.post(action)
+
+    def wake(self) -> None:
+        self.post(lambda: None)
+
+    def submit(self, call: Call) -> None:
+        """The call gets a result, even if the client ends."""
+
+        def add() -> None:
+            if refusal := self.refusal():
+                call.report(refusal)
+            else:
+                self._driver.calls.add(call)
+
+        if not self.post(add):
+            call.report(self.refusal() or closed())
+
+    def abandon(self, call: Call) -> None:
+        """Gives back whatever the call has obtained, or will obtain."""
+        self.post(lambda: self._driver.calls.abandon(call))
+
+    def seats_of(self, call: Call, on_change: Callable[[Seat], object] | None) -> Seats:
+        seats = Seats(Seat(holding, self) for holding in call.holdings)
+        if on_change is not None:
+            self._callbacks.is_needed, callback = True, on_change
+            self.post(lambda: self._driver.watchers.add(seats, lambda one: self._callbacks.post(lambda: callback(one))))
+        return seats
+
+    def release(self, holdings: Sequence[Holding]) -> None:
+        self.wait_for(self.begin_release(holdings), self.release_deadline())
+
+    def begin_release(self, holdings: Sequence[Holding]) -> list[Call]:
+        """Returns the checkins to wait for."""
+        calls = [Call({}) for _ in holdings]
+        # Posted first, so that an interrupt leaves no seat that has ended but still gets heartbeats.
+        is_posted = not self._is_closed and self.post(lambda: list(map(self._driver.calls.release, holdings, calls)))
+        for holding in holdings:
+            holding.end("checkedIn")
+        return calls if is_posted else []
+
+    def begin_close(self) -> list[Call]:
+        """Returns the goodbye to wait for before `stop`, unless the client is closed already."""
+        if self.refusal() is not None:
+            return []
+        self._is_closed, goodbye = True, Call({"t": "goodbye"})
+        self.post(lambda: self._driver.say_goodbye(goodbye))
+        return [goodbye]
+
+    def release_deadline(self) -> float:
+        """Until when a checkin or goodbye is awaited. Silent servers cost that time once, not once for each seat."""
+        is_silent = self._overdue is not None and self._overdue.updates.empty()
+        return time.monotonic() + (0 if is_silent or self._is_own_thread else RELEASE_WAIT_S)
+
+    def wait_for(self, calls: Iterable[Call], deadline: float) -> None:
+        for call in calls:
+            left_s = deadline - time.monotonic()
+            try:
+                call.updates.get(timeout=max(0, left_s))
+            except Empty:
+                if left_s > 0:
+                    self.note_overdue(call)
+
+    def note_overdue(self, call: Call) -> None:
+        self._overdue = call
+
+    def stop(self) -> None:
+        self.post(self._stop)
+
+    def join(self) -> None:
+        if not self._is_own_thread:
+            self._thread.join(STOP_WAIT_S)
+
+    @property
+    def _is_own_thread(self) -> bool:
+        """The garbage collector may run a `__del__` of the program in the client's thread."""
+        return threading.get_ident() == self._thread.ident
+
+    def _stop(self) -> None:
+        self._is_stopped = True
+
+    def _run(self) -> None:
+        try:
+            pause_s = 0.0
+            while not self._is_stopped:
+                pause_s = self._step(pause_s)
+        except BaseException as error:
+            self._failure = error
+            self._callbacks.post(partial(log_exception, "the client has ended after an error", error))
+        try:
+            with self._loop.guard.lock:
+                self._end()
+        finally:
+            self._callbacks.finish()
+
+    def _step(self, pause_s: float) -> float:
+        try:
+            self._loop.wait(pause_s)
+            with self._loop.guard.lock:
+                pause_s = self._driver.step()
+            return pause_s if self._callbacks.start() else min(pause_s, RETRY_S)
+        except (MemoryError, OSError) as error:
+            time.sleep(RETRY_S)
+            # A message may have been lost halfway. The next connection repeats all that is unanswered.
+            with suppress(MemoryError), self._loop.guard.lock:
+                self._driver.disconnect()
+                self._driver.watchers.poll()
+                self._callbacks.log(INFO, f"connecting again after {error!r}")
+            return 0
+
+    def _end(self) -> None:
+        try:
+            self._driver.stop()
+        finally:
+            self._loop.close()
+            # Closing has run the last posted actions, which may have added seats to watch.
+            self._driver.watchers.poll()
+            for call in list(self._driver.calls.awaited):
+                self._driver.calls.finish(call, self.refusal() or closed())

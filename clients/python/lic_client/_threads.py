@@ -1,0 +1,66 @@
+"""Starts the package's threads so that they take no signal from the program."""
+
+from __future__ import annotations
+
+import errno
+import signal
+import sys
+import threading
+from contextlib import contextmanager
+from typing import Callable, Iterable, Iterator
+
+from ._log import log_exception
+from .errors import Unavailable
+
+# A fault goes to the thread that has caused it, where the program's crash handler must be able to run.
+_FAULTS = {getattr(signal, name, None) for name in ("SIGABRT", "SIGBUS", "SIGFPE", "SIGILL", "SIGSEGV", "SIGSYS")}
+
+
+def start_thread(name: str, target: Callable[[], object]) -> threading.Thread:
+    """Starts a daemon thread, which does not delay the program's exit. Raises OSError if there is none to be had.
+
+    It blocks signals: otherwise a write to a closed socket would kill a program that has restored SIGPIPE's default,
+    and the thread would receive what the program has blocked for `sigwait`.
+    """
+    thread = threading.Thread(target=target, name=name, daemon=True)
+    try:
+        with _blocking(one for one in signal.valid_signals() if one not in _FAULTS):
+            thread.start()
+    except RuntimeError:
+        raise OSError(errno.EAGAIN, "this process can't start a thread") from None
+    return thread
+
+
+def blocked_signals() -> Iterable[int]:
+    if sys.platform == "win32":
+        return ()
+    return signal.pthread_sigmask(signal.SIG_BLOCK, ())
+
+
+def run_callback(callback: Callable[[], object], blocked: Iterable[int]) -> None:
+    """Runs the program's code with the program's signal mask, which the processes that it starts inherit."""
+    try:
+        with _blocking(blocked):
+            callback()
+    except BaseException as error:
+        # `sys.exit()` would end only this thread, and with it all later callbacks.
+        log_exception("a callback has raised an exception", error)
+
+
+def no_resources(error: OSError) -> Unavailable:
+    return Unavailable("NO_RESOURCES", f"The license client can't start: {error.strerror}. Try again later.")
+
+
+@contextmanager
+def _blocking(signals: Iterable[int]) -> Iterator[None]:
+    before = blocked_signals()
+    try:
+        _set_mask(signals)
+        yield
+    finally:
+        _set_mask(before)
+
+
+def _set_mask(signals: Iterable[int]) -> None:
+    if sys.platform != "win32":
+        signal.pthread_sigmask(signal.SIG_SETMASK, signals)

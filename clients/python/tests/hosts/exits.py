@@ -1,0 +1,58 @@
+"""Hosts that end in different ways."""
+
+from __future__ import annotations
+
+import atexit
+import os
+import signal
+import sys
+import threading
+from contextlib import ExitStack, suppress
+
+from . import BOUND_S, new_client
+
+
+def with_many_seats_and_clients() -> None:
+    """Waiting for each seat, or for each client, would take longer than the bound."""
+    clients = [new_client() for _ in range(BOUND_S // 2 + 1)]
+    with ExitStack() as seats:
+        for client in clients:
+            client.seat("compare")
+            seats.enter_context(clients[0].seat("compare"))
+
+
+def with_a_handler_that_saves_work() -> None:
+    atexit.register(lambda: print(seat.state))
+    seat = new_client().seat("compare")
+
+
+def without_the_hook() -> None:
+    seat = new_client(close_at_exit=False).seat("compare")
+    atexit._run_exitfuncs()
+    assert seat.holds
+
+
+def in_a_signal_handler() -> None:
+    client = new_client()
+    seat = client.seat("compare")
+    signal.signal(signal.SIGTERM, lambda *_: client.close())
+    signal.raise_signal(signal.SIGTERM)
+    assert seat.ended == "checkedIn"
+
+
+def by_an_interrupt() -> None:
+    """It carries on afterwards, as a notebook does."""
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    with suppress(KeyboardInterrupt):
+        new_client().seat("compare")
+    print("interrupted")
+    sys.stdin.read()
+
+
+def as_a_plug_in_that_is_unloaded() -> None:
+    before = os.listdir("/dev/fd")
+    with new_client() as client:
+        client.seat("compare", on_change=print)
+    for thread in set(threading.enumerate()) - {threading.main_thread()}:
+        thread.join()
+    assert os.listdir("/dev/fd") == before
