@@ -11,6 +11,7 @@ export function loginsOf(user: string): readonly string[] {
 
 /** The name without a domain that the policy lists. */
 export function personOf({ domains = [] }: PolicyDocument, user: string): string {
+  if (domains.length === 0 || !qualifier.test(user)) return user;
   const login = loginsOf(user).at(-1)!;
   const spellings = domains.flatMap((domain) => [`${domain}\\${login}`, `${login}@${domain}`]);
   return login !== '*' && spellings.some((one) => one.toLowerCase() === user.toLowerCase()) ? login : user;
@@ -18,7 +19,7 @@ export function personOf({ domains = [] }: PolicyDocument, user: string): string
 
 /** Whether a name or a pattern of the policy matches a name. */
 export function hasName({ patterns }: PolicyDocument, written: string, name: string): boolean {
-  if (patterns !== true) return written === name;
+  if (patterns !== true || !/[*?]/.test(written)) return written === name;
   const source = written.replaceAll(/[\\.]/g, String.raw`\$&`).replaceAll('?', '.').replaceAll('*', '.*');
   return new RegExp(`^${source}$`, 'u').test(name);
 }
