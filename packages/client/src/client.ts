@@ -4,6 +4,7 @@ import { runtime as platformRuntime } from '@lic/runtime';
 import { BorrowedGrants } from './borrow/borrowed-grants.ts';
 import { Borrowing, type NewBorrow } from './borrow/borrowing.ts';
 import type { BorrowStore } from './borrow/stored-borrow.ts';
+import { callBack } from './call-back.ts';
 import { Driver, entropyBytes } from './connection/driver.ts';
 import { trustIn } from './connection/trust.ts';
 import { type Consumed, describeConsumed } from './consumed.ts';
@@ -148,6 +149,7 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
   readonly #trustsAnyServer: boolean;
   readonly #grants = new SmallMap<Holding, HeldGrant>();
   readonly #grantParts: GrantParts;
+  readonly #disposals = { isOverdue: false };
   #closed: Promise<void> | undefined;
 
   constructor(options: ClientOptions) {
@@ -204,6 +206,7 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
     this.#grantParts = {
       logger,
       runtime,
+      disposals: this.#disposals,
       stateOf: (held) => this.#logic.stateOf(held, this.#driver.clocks()),
       holds: (held) => this.#logic.holds(held, this.#driver.clocks()),
       wake: () => this.#driver.input({ kind: 'wake' }),
@@ -307,7 +310,7 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
 
   close(): Promise<void> {
     this.#closed ??= Promise.all([
-      this.#call<void>((call) => this.#driver.input({ kind: 'close', call })),
+      this.#call<void>((call) => this.#driver.input({ kind: 'close', call, hasWaited: this.#disposals.isOverdue })),
       this.#borrowedGrants.close(),
     ]).then(() => undefined);
     return this.#closed;
@@ -356,7 +359,7 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
         break;
       }
       case 'queued':
-        this.#calls.get(output.call)?.onQueued?.(output.status);
+        callBack(this.#grantParts.logger, 'onQueued', () => this.#calls.get(output.call)?.onQueued?.(output.status));
         break;
       case 'answered':
         this.#calls.take(output.call)?.resolve(output.message);

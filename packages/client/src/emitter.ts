@@ -1,4 +1,5 @@
-import { errorMessage, type Logger } from '@lic/interfaces';
+import type { Logger } from '@lic/interfaces';
+import { callBack } from './call-back.ts';
 
 /** The public part of an emitter. `Events` maps names to the arguments of listeners. */
 export interface Listenable<Events> {
@@ -41,12 +42,9 @@ export class Emitter<Events> implements Listenable<Events> {
   protected emit<Name extends keyof Events>(name: Name, event: Events[Name]): void {
     const listeners = this.#listeners?.get(name);
     if (listeners === undefined) return;
-    for (const listener of [...listeners]) {
-      try {
-        (listener as (event: Events[Name]) => void)(event);
-      } catch (error) {
-        this.#logger.error(`a listener for "${String(name)}" threw: ${errorMessage(error)}`, { err: error });
-      }
-    }
+    for (const listener of [...listeners])
+      callBack(this.#logger, `a listener for "${String(name)}"`, () =>
+        (listener as (event: Events[Name]) => void)(event),
+      );
   }
 }

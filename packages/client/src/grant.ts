@@ -83,6 +83,11 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
 export interface GrantParts {
   readonly logger: Logger;
   readonly runtime: Runtime;
+  /**
+   * Whether a disposal has timed out, and its checkin is still pending. The next ones then don't wait, so that a
+   * silent server delays the product's exit only once.
+   */
+  readonly disposals?: { isOverdue: boolean };
   stateOf(holding: Holding): GrantState;
   holds(holding: Holding): boolean;
   /** A signal was aborted by the clocks, so an event may be overdue. */
@@ -206,9 +211,14 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
 
   [Symbol.asyncDispose](): Promise<void> {
     const checkin = this.checkin();
+    const { runtime, disposals = { isOverdue: false } } = this.#parts;
     return new Promise((resolve) => {
-      const timer = this.#parts.runtime.setTimer(disposeWaitMs, resolve);
+      const timer = runtime.setTimer(disposals.isOverdue ? 0 : disposeWaitMs, () => {
+        disposals.isOverdue = true;
+        resolve();
+      });
       const done = (): void => {
+        disposals.isOverdue = false;
         timer.cancel();
         resolve();
       };

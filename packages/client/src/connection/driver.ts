@@ -39,6 +39,8 @@ export class Driver {
   /** The links whose license is being fetched. */
   readonly #fetches = new SmallMap<LinkId, AbortController>();
   readonly #inputs: Input[] = [];
+  /** The outputs of the current step that have not been carried out. */
+  #outputs: Iterable<Output> = [];
   #isBusy = false;
   #keepAlive = true;
   /**
@@ -70,7 +72,8 @@ export class Driver {
     for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
       if (logic.entropyLeft < entropyBytesMin)
         logic.step({ kind: 'entropy', bytes: runtime.random(entropyBytes) }, this.clocks());
-      for (const output of logic.step(next, this.clocks())) this.#carryOut(output);
+      this.#outputs = logic.step(next, this.clocks()).values();
+      for (const output of this.#outputs) this.#carryOut(output);
     }
     this.#isBusy = false;
     if (this.#links.size === 0) this.#unwatchExit();
@@ -188,8 +191,11 @@ export class Driver {
     this.#fetches.get(link)?.abort();
     if (opened === undefined) return;
     if (!('connection' in opened)) opened.abort();
-    else if (isOrderly) opened.connection.close();
-    else opened.connection.abort();
+    else if (isOrderly) {
+      // The process need not wait until a silent server closes its side.
+      opened.connection.setKeepAlive(false);
+      opened.connection.close();
+    } else opened.connection.abort();
   }
 
   #watchExit(): void {
@@ -206,8 +212,14 @@ export class Driver {
    * could change the exit code.
    */
   #sayGoodbye(): void {
-    for (const output of this.#parts.logic.step({ kind: 'close', call: 0 }, this.clocks()))
-      if (output.kind === 'send') this.#send(output.link, output.message);
+    // Node's TLS makes only one more write. So the goodbye replaces the new requests that have not been sent, also those
+    // of a step in which a listener has exited, and takes the first of their numbers.
+    let seq: number | undefined;
+    for (const output of [...this.#outputs, ...this.#parts.logic.step({ kind: 'close', call: 0 }, this.clocks())]) {
+      if (output.kind !== 'send' || !('seq' in output.message) || output.message.attempt > 1) continue;
+      seq ??= output.message.seq;
+      if (output.message.t === 'goodbye') this.#send(output.link, { ...output.message, seq });
+    }
     // Closing flushes the frames that a transport has buffered.
     for (const link of this.#links.keys()) this.#hangUp(link, true);
   }

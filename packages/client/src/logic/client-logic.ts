@@ -17,6 +17,7 @@ import { ServerLinks } from './servers/server-links.ts';
 import { isHealthy, nextSteerMs, type SteeringView, searchTiming, steer } from './servers/steering.ts';
 import { Session } from './session.ts';
 import {
+  closeAgainWaitMs,
   closeWaitMs,
   idleSessionFraction,
   type LogicTiming,
@@ -189,7 +190,7 @@ export class ClientLogic {
         if (!this.#links.hasOpen) this.#links.resetBackoff(nowMs);
         break;
       case 'close':
-        this.#close(input.call);
+        this.#close(input.call, input.hasWaited ? closeAgainWaitMs : closeWaitMs);
         break;
     }
   }
@@ -253,10 +254,10 @@ export class ClientLogic {
     this.#checkins.begin(call, this.#clocks.monotonicMs);
   }
 
-  #close(call: CallId): void {
+  #close(call: CallId, waitMs: number): void {
     const session = this.#session;
     if (this.#closing !== null) return;
-    this.#closing = { call, untilMs: this.#clocks.monotonicMs + closeWaitMs };
+    this.#closing = { call, untilMs: this.#clocks.monotonicMs + waitMs };
     const isKnown =
       !session.requests.isUnused && (session.bound !== null || session.holdings.size > 0 || !session.requests.isEmpty);
     this.#deadlines.failAll(

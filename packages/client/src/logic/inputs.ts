@@ -82,4 +82,5 @@ export type Input =
   | { readonly kind: 'abandon'; readonly call: CallId }
   | { readonly kind: 'checkin'; readonly call: CallId; readonly grant: string }
   | { readonly kind: 'ask'; readonly call: CallId; readonly body: SessionlessRequest }
-  | { readonly kind: 'close'; readonly call: CallId };
+  /** `hasWaited`: the product has just waited for the servers in vain. */
+  | { readonly kind: 'close'; readonly call: CallId; readonly hasWaited?: boolean };

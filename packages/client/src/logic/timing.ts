@@ -69,6 +69,8 @@ export const consumptionWaitMsMax = 120_000;
 export const expiryFetchLeadMs = 60_000;
 /** Timeout of `close()` and disposal. */
 export const closeWaitMs = 2_000;
+/** Timeout of `close()` after a disposal that has timed out. */
+export const closeAgainWaitMs = 250;
 /** An announced leadership transfer that has not happened after this time is ignored. */
 export const movingMsMax = 15_000;
 /** Limit for a session's unanswered requests. Further requests wait. */

@@ -116,7 +116,8 @@ const contexts = new WeakMap<ConnectionOptions, SecureContext>();
 function contextOf(options: ConnectionOptions): SecureContext {
   const known = contexts.get(options);
   if (known !== undefined) return known;
-  const context = createSecureContext({ minVersion: 'TLSv1.3', ...options });
+  // The process may have lowered its default, as `--tls-max-v1.2` does.
+  const context = createSecureContext({ minVersion: 'TLSv1.3', maxVersion: 'TLSv1.3', ...options });
   contexts.set(options, context);
   return context;
 }
