@@ -141,7 +141,7 @@ typedef struct lic_request {
    * Called when the seat is lost, is held again, or ends other than by lic_checkin() or lic_close(). The callbacks
    * of a client run one after the other in a thread of their own, so a slow one delays the others, but no heartbeat. It
    * may read seats, check them in, cancel calls and close the client. Calls that need a server fail there with
-   * `INVALID_ARGUMENT`. It must return, or end the process. The servers learn of an end only after it has returned.
+   * `INVALID_ARGUMENT`. It must return, or end the process. The end of a seat is acknowledged only afterwards.
    */
   void (*on_change)(void *context, lic_seat *seat, lic_state state);
   /** The first argument of both callbacks. */

@@ -115,7 +115,7 @@ describe.skipIf(missingLinters !== '')(titled('the sources of the C client', mis
   it('pass clang-tidy', { timeout: 600_000 }, async () => {
     // The files for Windows get the warnings of mingw-w64 instead.
     const forLinux = await files('*.c', ':!*windows.c', ':!tests/host');
-    const hosts = await files('tests/host/*.c', ':!*mpi.c');
+    const hosts = (await files('tests/host/*.c')).filter((name) => !name.endsWith('mpi.c'));
     const flags = ['-std=c11', '-D_DEFAULT_SOURCE', '-DLIC_BUNDLE_OPENSSL', '-Iinclude', '-Isrc', '-Itests'];
     expect(await outputOf(['nice', 'clang-tidy', '--quiet', ...forLinux, '--', ...flags], cSources)).toBe('');
     expect(await outputOf(['nice', 'clang-tidy', '--quiet', ...hosts, '--', '-D_GNU_SOURCE', ...flags], cSources)).toBe(

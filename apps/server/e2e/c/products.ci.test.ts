@@ -121,7 +121,6 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       ['has threads that take no signals, and descriptors that are closed on exec', 'host-shared process'],
       ["leaves the parent's seats alone in a forked child", 'host-shared fork'],
       ['holds nothing after a suspend or a jump of the clock, and asks the servers at once', 'host-shared suspend'],
-      ['works in a child that was forked during its first call', 'host-static fork-at-start'],
       ['frees the seat of a killed process whose child lives on', 'host-shared orphan'],
       [
         'sends heartbeats while a callback blocks, and checks in without waiting for it',
@@ -145,8 +144,11 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       expect(await run(`${link}; host/loader ./plug-in.so`, paths)).toBe('');
     });
 
-    it('recovers from a shortage of threads, descriptors and memory', async () => {
-      expect(await run('host/host-shared shortage', { LIC_SERVERS: `localhost:${triad.basePort}` })).toBe('');
+    it.for([
+      ['recovers from a shortage of threads, descriptors and memory', 'host-shared shortage'],
+      ['works in a child that was forked during its first call', 'host-static fork-at-start'],
+    ])('%s, with a host name to look up', async ([, command]) => {
+      expect(await run(`host/${command}`, { LIC_SERVERS: `localhost:${triad.basePort}` })).toBe('');
     });
 
     it.for(['shared', 'static'])('borrows with floating-point traps and a decimal comma: %s', async (kind) => {

@@ -61,16 +61,16 @@ double use_sharers(const struct use *list, const struct use *use) {
 }
 
 /** Sharers form groups in the order of their amounts, and each group takes the seats of its first use. */
-static bool leads_a_group(const struct use *list, const struct use *use, const struct use *claimed) {
-  if (use->share.fields == 0) return true;
+static bool leads_a_group(const struct use *list, const struct use *one, const struct use *use) {
+  if (one->share.fields == 0) return true;
   int64_t rank = 0;
   bool is_earlier = true;
-  for (; list != NULL && (rank == 0 || use->share.sharers_max >= 1); list = list->next) {
-    if (list == use) is_earlier = false;
-    bool is_ahead = list->amount > use->amount || (is_earlier && list->amount == use->amount);
-    if (is_ahead && shares_with(use, list) && counts_against(list, claimed)) rank++;
+  for (; list != NULL && (rank == 0 || one->share.sharers_max >= 1); list = list->next) {
+    if (list == one) is_earlier = false;
+    bool is_ahead = list->amount > one->amount || (is_earlier && list->amount == one->amount);
+    if (is_ahead && shares_with(one, list) && counts_against(list, use)) rank++;
   }
-  return use->share.sharers_max >= 1 ? rank % (int64_t)use->share.sharers_max == 0 : rank == 0;
+  return one->share.sharers_max >= 1 ? rank % (int64_t)one->share.sharers_max == 0 : rank == 0;
 }
 
 double use_total(const struct use *list, const struct use *use) {

@@ -10,6 +10,7 @@
 #endif
 
 #include "base/text.h"
+#include "system/forks.h"
 #include "system/system.h"
 
 /** The owner frees a lookup that is done. One that is abandoned earlier is freed by its thread. */
@@ -48,17 +49,30 @@ static void run(void *argument) {
   bool is_abandoned = lookup->is_abandoned;
   if (!is_abandoned) waker_wake(lookup->waker);
   monitor_unlock(&lookup->monitor);
-  if (is_abandoned) destroy(lookup);
+  if (!is_abandoned) return;
+  destroy(lookup);
+  forks_end_lookup();
+}
+
+/** The resolver takes its lock once more when the thread exits. */
+static void join(struct lookup *lookup) {
+  if (!lookup->has_thread) return;
+  thread_join(&lookup->thread);
+  lookup->has_thread = false;
+  forks_end_lookup();
 }
 
 struct lookup *lookup_start(const struct address *address, socket_handle waker) {
   struct lookup *lookup = malloc(sizeof *lookup);
   if (lookup == NULL) return NULL;
+  forks_begin_lookup();
   *lookup = (struct lookup){.address = *address, .waker = waker, .found = resolve(address, AI_NUMERICHOST)};
   monitor_init(&lookup->monitor);
   lookup->has_thread = lookup->found == NULL;
   lookup->is_done = !lookup->has_thread;
-  if (!lookup->has_thread || thread_start(&lookup->thread, run, lookup)) return lookup;
+  if (lookup->has_thread && thread_start(&lookup->thread, run, lookup)) return lookup;
+  forks_end_lookup();
+  if (lookup->is_done) return lookup;
   destroy(lookup);
   return NULL;
 }
@@ -67,6 +81,7 @@ bool lookup_is_done(struct lookup *lookup) {
   monitor_lock(&lookup->monitor);
   bool is_done = lookup->is_done;
   monitor_unlock(&lookup->monitor);
+  if (is_done) join(lookup);
   return is_done;
 }
 
@@ -90,6 +105,6 @@ void lookup_free(struct lookup *lookup) {
   if (!is_done) thread_detach(&lookup->thread);
   monitor_unlock(&lookup->monitor);
   if (!is_done) return;
-  if (lookup->has_thread) thread_join(&lookup->thread);
+  join(lookup);
   destroy(lookup);
 }

@@ -10,6 +10,13 @@
 void forks_block(void);
 void forks_unblock(void);
 
+/**
+ * Enclose a lookup of a name, in any threads. The resolver has locks too, but it may wait long for a name server, and
+ * holds none then. So a fork waits only for the first 2 s of a lookup.
+ */
+void forks_begin_lookup(void);
+void forks_end_lookup(void);
+
 #ifndef _WIN32
 /** While forks are blocked: has every child close this descriptor. False if there is no memory. */
 bool forks_add_descriptor(int descriptor);

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/text.h"
+#include "system/forks.h"
 #include "system/system.h"
 
 enum { WAIT_MS_MAX = 86400000, PASSWD_BYTES_MAX = 16384 };
@@ -34,11 +35,13 @@ void system_user_name(struct buffer *name) {
   struct passwd entry;
   struct passwd *found = NULL;
   char strings[PASSWD_BYTES_MAX];
+  forks_begin_lookup();
   if (getpwuid_r(geteuid(), &entry, strings, sizeof strings, &found) == 0 && found != NULL) {
     buffer_add_text(name, found->pw_name);
   } else {
     system_variable("USER", name);
   }
+  forks_end_lookup();
 }
 
 void system_host_name(struct buffer *name) {

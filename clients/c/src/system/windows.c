@@ -144,6 +144,10 @@ void forks_block(void) {}
 
 void forks_unblock(void) {}
 
+void forks_begin_lookup(void) {}
+
+void forks_end_lookup(void) {}
+
 void process_mark_init(struct process_mark *mark) { *mark = (struct process_mark){0}; }
 
 void process_mark_free(struct process_mark *mark) { (void)mark; }

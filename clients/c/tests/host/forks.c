@@ -5,8 +5,7 @@
 
 #include "host.h"
 
-enum { CHILDREN_MAX = 40 };
-
+static sem_t fork_now;
 static atomic_bool has_started;
 
 void test_fork(void) {
@@ -37,15 +36,24 @@ static void *use_a_seat(void *unused) {
   lic_client *client = open_client();
   finish(client, take(client, (lic_request){.feature = "plenty"}));
   has_started = true;
+  sem_post(&fork_now);
   return unused;
 }
 
-/** OpenSSL sets itself up in the first calls, under its locks. */
+/** It can't wait for the fork, which has to wait for this thread. */
+static void invite_a_fork(void) {
+  sem_post(&fork_now);
+  usleep(10000);
+}
+
+/** OpenSSL and the resolver set themselves up in the first calls, under their locks. */
 void test_fork_at_start(void) {
   pthread_t thread;
-  CHECK(pthread_create(&thread, NULL, use_a_seat, NULL) == 0);
-  for (int i = 0; i < CHILDREN_MAX && !has_started; i++) {
+  faults.under_lock = invite_a_fork;
+  CHECK(sem_init(&fork_now, 0, 0) == 0 && pthread_create(&thread, NULL, use_a_seat, NULL) == 0);
+  while (sem_wait(&fork_now) == 0 && !has_started) {
     if (fork() != 0) continue;
+    faults.under_lock = NULL;
     alarm(SECONDS_MAX);
     use_a_seat(NULL);
     _exit(EXIT_SUCCESS);

@@ -22,6 +22,8 @@ extern struct faults {
   _Atomic int allocations, threads, sockets;
   /** Nothing that is sent reaches a server. */
   atomic_bool drops_packets;
+  /** If set, it is called while a lock of the resolver is held, and now and then for those of OpenSSL. */
+  void (*under_lock)(void);
 } faults;
 
 /** How often any thread has waited for a condition. */

@@ -1,6 +1,7 @@
 // Replaces functions of the C library, so that tests can move the clocks and make calls fail.
 #include <dlfcn.h>
 #include <errno.h>
+#include <netdb.h>
 #include <pthread.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -49,4 +50,22 @@ int pthread_create(pthread_t *newthread, const pthread_attr_t *attr, void *(*sta
 int pthread_cond_timedwait(pthread_cond_t *cond, pthread_mutex_t *mutex, const struct timespec *abstime) {
   waits++;
   return pthread_cond_clockwait(cond, mutex, CLOCK_MONOTONIC, abstime);
+}
+
+int pthread_rwlock_wrlock(pthread_rwlock_t *rwlock) {
+  static _Atomic int count;
+  __typeof__(pthread_rwlock_wrlock) *real = dlsym(RTLD_NEXT, "pthread_rwlock_wrlock");
+  int result = real(rwlock);
+  if (faults.under_lock != NULL && ++count % 200 == 0) faults.under_lock();
+  return result;
+}
+
+/** Its mutex stands for the one inside the C library, which a test can't reach. */
+int getaddrinfo(const char *name, const char *service, const struct addrinfo *req, struct addrinfo **pai) {
+  static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+  __typeof__(getaddrinfo) *real = dlsym(RTLD_NEXT, "getaddrinfo");
+  pthread_mutex_lock(&mutex);
+  if (faults.under_lock != NULL) faults.under_lock();
+  pthread_mutex_unlock(&mutex);
+  return real(name, service, req, pai);
 }
