@@ -5,6 +5,7 @@ import {
   parseLicense,
   parseTerms,
   refusalByReleases,
+  sharedAddresses,
   signLicenseWith,
 } from '@lic/core';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
@@ -86,5 +87,6 @@ export async function sign(terms: string, options: SignOptions): Promise<number>
   if (license.servers.length === 0) printError(plain(`Note: This is a ${standaloneText(license)}.`));
   for (const note of [needsSharedLog(license), refusalByReleases(license)])
     if (note !== null) printError(`Note: ${note}`);
+  for (const warning of sharedAddresses(license.servers)) printError(`Warning: ${warning}`);
   return 0;
 }
