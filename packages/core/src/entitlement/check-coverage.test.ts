@@ -12,7 +12,7 @@ interface Vector {
   name: string;
   now: string;
   licenses: EntitlingLicense[];
-  steps: ({ claim: Claim; expect: object } | { release: number })[];
+  steps: ({ claim: Claim; licenses?: EntitlingLicense[]; expect: object } | { release: number })[];
 }
 
 const vectors: Vector[] = JSON.parse(readFileSync(new URL('../../vectors/coverage.json', import.meta.url), 'utf8'));
@@ -33,7 +33,8 @@ describe('the published vectors', () => {
         held.remove(uses.get(step.release)!);
         continue;
       }
-      const coverage = checkCoverage(entitlementsOf(licenses), step.claim, { nowMs: Date.parse(now), held });
+      const entitlements = entitlementsOf(step.licenses ?? licenses);
+      const coverage = checkCoverage(entitlements, step.claim, { nowMs: Date.parse(now), held });
       expect(asInVectors(coverage), `step ${at}`).toMatchObject(step.expect);
       if (!coverage.isCovered || step.claim.kind === 'renewal') continue;
       held.add(coverage.use);

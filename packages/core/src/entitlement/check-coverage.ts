@@ -38,8 +38,10 @@ export function checkCoverage(entitlements: Entitlements, claim: Claim, context:
   const sources = entitlements.get(feature);
   if (sources === undefined) return refuse('FEATURE', `"${feature}" is not licensed.`);
   let refusal: NotCovered | undefined;
-  for (const source of sourcesFor(sources, claim.answer)) {
-    const coverage = checkSource(source, claim, context);
+  for (const source of sourcesFor(sources, claim)) {
+    const isReplaced = (pool: string): boolean => replaces(entitlements, source.pool, pool);
+    const held = { with: (use: PoolUse) => context.held.with(use, isReplaced) };
+    const coverage = checkSource(source, claim, { nowMs: context.nowMs, held });
     if (coverage.isCovered) return coverage;
     // The source that has passed the most checks gives the best reason.
     if (refusal === undefined || rankOf(coverage) > rankOf(refusal)) refusal = coverage;
@@ -57,13 +59,27 @@ function checkRequest(request: ClaimRequest, answer: ClaimAnswer): NotCovered | 
   return refuse('REQUEST', `A count of ${range} was asked for, not ${answer.count}.`);
 }
 
-/** The sources of exactly the granted version. The source that the server names comes first. */
-function sourcesFor(sources: readonly EntitledSource[], { version, takes }: ClaimAnswer): readonly EntitledSource[] {
-  const fitting = sources.filter((source) => compare(source.version, version) === 0);
-  if (takes === undefined) return fitting;
+/**
+ * The sources of the lowest version that serves the granted one; for a renewal, those of higher versions follow. Within
+ * a version, the source that the server names comes first.
+ */
+function sourcesFor(sources: readonly EntitledSource[], { kind, answer }: Claim): readonly EntitledSource[] {
+  const { version, takes } = answer;
   const isNamed = ({ pool: { terms } }: EntitledSource): boolean =>
-    terms.name === takes.feature && compare(terms.version, takes.version) === 0;
-  return fitting.sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)));
+    terms.name === takes?.feature && compare(terms.version, takes.version) === 0;
+  const serving = sources
+    .filter((source) => compare(source.version, version) >= 0)
+    .sort((a, b) => compare(a.version, b.version) || Number(isNamed(b)) - Number(isNamed(a)));
+  return kind === 'renewal' ? serving : serving.filter((source) => compare(source.version, serving[0]!.version) === 0);
+}
+
+/** Whether the license lacks the pool of seats with this key, and has `terms` as the next higher version of it. */
+function replaces(entitlements: Entitlements, { terms }: EntitledPool, key: string): boolean {
+  if (!key.startsWith(`${terms.name} `)) return false;
+  const version = key.slice(terms.name.length + 1);
+  const isBetween = (source: EntitledSource): boolean =>
+    source.price === undefined && compare(source.version, version) >= 0 && compare(source.version, terms.version) < 0;
+  return compare(version, terms.version) < 0 && entitlements.get(terms.name)?.some(isBetween) !== true;
 }
 
 function checkSource(source: EntitledSource, claim: Claim, { nowMs, held }: CoverageContext): Coverage {
@@ -108,13 +124,13 @@ function useOf({ pool, price = 1 }: EntitledSource, claim: Claim): PoolUse {
  * User and host are the same for all grants of a client, so their values are not part of the key. The sharing terms are
  * part of it, as in the ledger: seats are not shared with grants from a license with other terms.
  */
-function shareOf({ key, sharing }: EntitledPool, { display, shareKey }: ClaimRequest): PoolUse['share'] {
+function shareOf({ sharing }: EntitledPool, { display, shareKey }: ClaimRequest): PoolUse['share'] {
   const { fields, sharersMax } = sharing;
   if (fields.length === 0) return undefined;
   const values = [fields.includes('display') ? display : '', fields.includes('key') ? shareKey : ''];
   // A request that leaves out one of the fields shares with nobody.
   if (values.includes(undefined)) return undefined;
-  return { key: JSON.stringify([key, fields, sharersMax, ...values]), sharersMax: sharersMax || Infinity };
+  return { key: JSON.stringify([fields, sharersMax, ...values]), sharersMax: sharersMax || Infinity };
 }
 
 function checkKind({ metered }: SuppliedFeature, { kind, answer }: NewClaim): NotCovered | undefined {

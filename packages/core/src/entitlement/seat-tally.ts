@@ -6,7 +6,7 @@ export interface PoolUse {
   readonly pool: string;
   /** In seats, tokens or units of the pool. */
   readonly count: number;
-  /** Uses with the same key share their seats, up to `sharersMax` at a time. Undefined if the seats are not shared. */
+  /** Uses of a pool with the same key share their seats, up to `sharersMax` at a time. Undefined if not shared. */
   readonly share: { readonly key: string; readonly sharersMax: number } | undefined;
 }
 
@@ -23,6 +23,13 @@ export interface TalliedSeats {
 /** For each count, how many uses of a share key have it. */
 type Sharers = ReadonlyMap<number, number>;
 
+/** The uses of one pool under one share key. */
+interface SharedUses {
+  readonly pool: string;
+  readonly share: NonNullable<PoolUse['share']>;
+  readonly sharers: Sharers;
+}
+
 const noSharers: Sharers = new Map();
 
 /**
@@ -31,9 +38,12 @@ const noSharers: Sharers = new Map();
  */
 export class SeatTally {
   readonly #seats = new SmallMap<string, number>();
-  readonly #sharers = new SmallMap<string, Sharers>();
+  readonly #shared = new SmallMap<string, SharedUses>();
 
-  with(use: PoolUse): TalliedSeats {
+  /** `isReplaced` selects other pools whose uses count as uses of this one. */
+  with(use: PoolUse, isReplaced?: (pool: string) => boolean): TalliedSeats {
+    const replaced = [...this.#seats.keys()].filter((pool) => pool !== use.pool && isReplaced?.(pool) === true);
+    if (replaced.length > 0) return this.#merged([use.pool, ...replaced], use.pool).with(use);
     if (use.share === undefined)
       return { seats: (this.#seats.get(use.pool) ?? 0) + use.count, added: use.count, sharers: 1 };
     const { added, sharers } = this.#change(use, 1);
@@ -51,19 +61,33 @@ export class SeatTally {
     this.#apply(use, -1);
   }
 
-  #apply(use: PoolUse, uses: 1 | -1): void {
+  /** A tally that has the uses of these pools in a single pool. */
+  #merged(pools: readonly string[], into: string): SeatTally {
+    const merged = new SeatTally();
+    let unshared = pools.reduce((seats, pool) => seats + (this.#seats.get(pool) ?? 0), 0);
+    for (const { pool, share, sharers } of this.#shared.values()) {
+      if (!pools.includes(pool)) continue;
+      unshared -= packedSeats(sharers, share.sharersMax);
+      for (const [count, uses] of sharers) merged.#apply({ pool: into, count, share }, uses);
+    }
+    merged.add({ pool: into, count: unshared, share: undefined });
+    return merged;
+  }
+
+  #apply(use: PoolUse, uses: number): void {
     const { added, sharers } = this.#change(use, uses);
     const seats = (this.#seats.get(use.pool) ?? 0) + added;
     if (seats > 0) this.#seats.set(use.pool, seats);
     else this.#seats.delete(use.pool);
-    if (use.share === undefined) return;
-    if (sharers.size > 0) this.#sharers.set(use.share.key, sharers);
-    else this.#sharers.delete(use.share.key);
+    const { pool, share } = use;
+    if (share === undefined) return;
+    if (sharers.size > 0) this.#shared.set(`${pool} ${share.key}`, { pool, share, sharers });
+    else this.#shared.delete(`${pool} ${share.key}`);
   }
 
-  #change({ count, share }: PoolUse, uses: 1 | -1): { added: number; sharers: Sharers } {
+  #change({ pool, count, share }: PoolUse, uses: number): { added: number; sharers: Sharers } {
     if (share === undefined) return { added: uses * count, sharers: noSharers };
-    const before = this.#sharers.get(share.key) ?? noSharers;
+    const before = this.#shared.get(`${pool} ${share.key}`)?.sharers ?? noSharers;
     const sharers = new Map(before).set(count, (before.get(count) ?? 0) + uses);
     if (sharers.get(count) === 0) sharers.delete(count);
     return { added: packedSeats(sharers, share.sharersMax) - packedSeats(before, share.sharersMax), sharers };
