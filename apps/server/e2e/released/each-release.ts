@@ -23,6 +23,11 @@ export function describeFirstRelease(define: DefineTests): void {
   describeReleases(releases.slice(0, 1), define);
 }
 
+/** Defines tests of the releases whose clients accept only a license with exactly the granted version. */
+export function describeExactVersionReleases(define: DefineTests): void {
+  describeReleases(releases.slice(2, 4), define);
+}
+
 /** Each release is built before the first of its tests. */
 function describeReleases(chosen: readonly Release[], define: DefineTests): void {
   for (const release of chosen) {

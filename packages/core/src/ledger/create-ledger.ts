@@ -7,7 +7,6 @@ import { administratorBy } from './apply/administrator-commands.ts';
 import { applyCommand, notFormed } from './apply/apply-command.ts';
 import { installable } from './apply/license-commands.ts';
 import { needsSignIns } from './apply/sign-in-commands.ts';
-import { inEarlierForm } from './snapshot/earlier-form.ts';
 import { borrowBy } from './borrows/borrow-records.ts';
 import { viewReturns } from './borrows/early-returns.ts';
 import { type Assignable, assignableIn } from './checkout/serve-queue.ts';
@@ -15,7 +14,6 @@ import { decodeCommand } from './commands/command-codec.ts';
 import type { InitializeCommand, InstallCommand, LedgerCommand } from './commands/commands.ts';
 import {
   acknowledgementsVersion,
-  
   directoryVersion,
   firstBackupVersion,
   incidentsVersion,
@@ -39,6 +37,7 @@ import { replyWithoutEffect } from './queries/reply-without-effect.ts';
 import { viewReserved } from './queries/reserved-seats.ts';
 import { shownDenial } from './queries/shown-denial.ts';
 import { grantsOf, queuedCheckoutsOf } from './sessions/sessions.ts';
+import { inEarlierForm } from './snapshot/earlier-form.ts';
 import { readSnapshot } from './snapshot/snapshot-reader.ts';
 import { type PendingSnapshot, writeSnapshot } from './snapshot/snapshot-writer.ts';
 import { sortedAdministrators } from './state/administrator-fields.ts';
@@ -158,6 +157,7 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews {
     license: () => state.license,
     licenseText: () => (state.license === null ? null : state.licenseText),
     licenseTexts: () => (state.license === null ? [] : [state.licenseText, ...state.otherTexts]),
+    formerLicenseHashes: () => state.formerLicenseHashes,
     superseded: (licenses = state.licenses) => supersededAmong(state, licenses),
     pools: () => [...viewPools(state)],
     walkPools: () => viewPools(state),

@@ -17,6 +17,7 @@ import {
   type Step,
   sharingStepArbitrary,
   stepArbitrary,
+  versionStepArbitrary,
 } from './testing/model/model-steps.ts';
 import { isMetered } from './testing/model/model-terms.ts';
 import { viewsOfLedger, viewsOfModel } from './testing/model/model-views.ts';
@@ -54,6 +55,11 @@ class Trial extends LedgerAndModel {
     // Borrows from before a recovery count even if seats are missing: I2's other exception.
     if (command.kind === 'acceptBorrow')
       for (const { feature, version } of this.ledger.pools()) this.shrunk.add(`${feature} ${version}`);
+    // To join two pools is to reduce their count.
+    for (const event of result.events) {
+      const pool = event.kind === 'movedIn' && (event.grant.takes ?? event.grant);
+      if (pool) this.shrunk.add(`${pool.feature} ${pool.version}`);
+    }
     expect(withoutIds(result.reply, this.keys.keyOf)).toEqual(modelReply);
     // I9: a ledger restored from a snapshot gives the same answer, events and hash.
     if (predicted !== undefined && this.atMs <= before && !isDue) {
@@ -101,6 +107,7 @@ describe('the ledger against its reference model', () => {
     ['suite and token seats', coveredStepArbitrary],
     ['named seats', namedStepArbitrary],
     ['booked seats', bookingStepArbitrary],
+    ['new versions', versionStepArbitrary],
     ['directory groups', directoryStepArbitrary],
     ['roles and sign-ins', administratorStepArbitrary],
   ])(

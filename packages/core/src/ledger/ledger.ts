@@ -52,6 +52,8 @@ export interface Ledger extends StateMachine<LedgerResult> {
   licenseText(): string | null;
   /** The texts of all license files in force, in order; none before `open`. */
   licenseTexts(): readonly string[];
+  /** The hashes of the sets of licenses that reloads have replaced under ledger version 12 or later. */
+  formerLicenseHashes?(): readonly string[];
   /** The licenses that count in a set although they were once superseded. The default is the set in force. */
   superseded(licenses?: readonly License[]): readonly SupersededLicense[];
   /** The pools in the license's order, then removed pools that still have grants (count 0). O(pools). */

@@ -10,8 +10,8 @@ import type { Ledger } from './ledger.ts';
  * committed. That is the lowest role and the earliest expiry after any prefix of the commands. So these commands can
  * revoke a role, but can't grant one. A command that the ledger would reject changes nothing.
  *
- * @param unapplied Commands that follow the ledger's state in the log, in order. For commands other than `admin` and
- * `signOut`, only the timestamp matters.
+ * @param unapplied Commands that follow the ledger's state in the log, in order. For commands other than `admin`,
+ * `signOut` and `recover`, only the timestamp matters.
  */
 export function administratorThroughout(
   ledger: Pick<Ledger, 'administratorBy' | 'administrators' | 'signIns' | 'summary'>,
@@ -40,5 +40,6 @@ export function administratorThroughout(
 }
 
 function endsSignIn(command: LedgerCommand, signIn: Administrator): boolean {
+  if (command.kind === 'recover') return true;
   return command.at >= (signIn.untilMs ?? 0) || (command.kind === 'signOut' && isEndedBy(command, signIn));
 }

@@ -97,6 +97,9 @@ export type UsageRecord =
    */
   | ({ readonly kind: 'lingering'; readonly until: string } & RecordedSeats)
   | ({ readonly kind: 'lingered' } & RecordedSeats)
+  /** A reload moved seats from one version to another. The two records follow each other, one for each pool. */
+  | ({ readonly kind: 'movedOut' } & RecordedSeats)
+  | ({ readonly kind: 'movedIn' } & RecordedSeats)
   | ({ readonly kind: 'borrowed'; readonly until: string; readonly project?: string } & RecordedSeats)
   | ({
       readonly kind: 'borrowEnded';
@@ -125,7 +128,7 @@ export type UsageRecord =
       readonly user: string;
       readonly from?: string;
     }
-  /** An administrator took a seat from its named user, so it can be assigned to another one. */
+  /** An administrator took a seat from its named user, or a reload moved the seat to another version. */
   | { readonly kind: 'seatFreed'; readonly feature: string; readonly version: string; readonly user: string }
   /** Checkouts were opened. */
   | { readonly kind: 'opened' }

@@ -41,6 +41,8 @@ const fields: { readonly [Of in Kind]: Readonly<Record<Field<Of>, 1>> } = {
   ended: { ...seats, since: 1, reason: 1, note: 1 },
   lingering: { ...seats, until: 1 },
   lingered: seats,
+  movedOut: seats,
+  movedIn: seats,
   borrowed: { ...seats, until: 1, project: 1 },
   borrowEnded: { ...seats, since: 1, reason: 1 },
   consumed: { ...asked, left: 1, overdraft: 1, inGrace: 1 },

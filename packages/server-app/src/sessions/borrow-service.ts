@@ -31,7 +31,7 @@ export class BorrowService {
       {
         borrow,
         feature,
-        version,
+        version: view.grantedVersion ?? version,
         count,
         user,
         host,

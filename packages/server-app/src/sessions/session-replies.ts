@@ -97,6 +97,8 @@ export function wireGrant(grant: GrantView): WireGrant {
   // Clients see only these two states.
   const state = grant.state === 'ending' ? 'ending' : 'active';
   const shown: WireGrant = { id, feature, version, count, sinceMs, leaseMs, reclaim, state, checkoutSeq };
+  // A client ends a grant whose version has changed.
+  if (grant.grantedVersion !== undefined) shown.version = grant.grantedVersion;
   if (expiresAtMs !== undefined) shown.expiresAtMs = expiresAtMs;
   if (inGrace !== undefined) shown.inGrace = inGrace;
   if (overdraft !== undefined) shown.overdraft = overdraft;

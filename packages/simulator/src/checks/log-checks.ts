@@ -142,6 +142,7 @@ export class LogChecks {
     if (before.command.kind === 'acceptTime') this.#time.acceptLeap();
     this.#time.check(now, index);
     this.#queues.noteEpoch(before, ledger, index);
+    for (const event of result.events) if (event.kind === 'movedIn') this.#noteMove(event.grant);
     this.#checkPools(server, ledger, index);
     this.#newestIndex = Math.max(this.#newestIndex, index);
     this.#seats = seatsByFeature(ledger);
@@ -183,6 +184,12 @@ export class LogChecks {
     const gone = [...this.#servers].filter((key) => !keys.has(key)).length;
     this.#servers = keys;
     if (gone > 1) this.#parts.fail('I1', `the license of entry ${index} exchanges ${gone} servers at once`);
+  }
+
+  /** Seats that a reload moves to another version may exceed its count, as under a smaller license. */
+  #noteMove(grant: GrantView): void {
+    const { feature, version, count } = grant.takes ?? grant;
+    this.#taken.set(`${feature} ${version}`, (this.#taken.get(`${feature} ${version}`) ?? 0) + count);
   }
 
   #checkPools(server: string, ledger: Ledger, index: number): void {
@@ -238,7 +245,7 @@ export class LogChecks {
           'I3',
           `borrow ${id} of ${feature} ended (${event.reason}) with entry ${index} while its client holds it`,
         );
-    } else if (event.kind === 'lingering') {
+    } else if (event.kind === 'lingering' || event.kind === 'movedIn') {
       this.#grants.set(event.grant.id, event.grant);
     } else if (event.kind === 'lingered' && !this.#grants.delete(event.grant.id)) {
       this.#parts.fail(

@@ -70,6 +70,7 @@ const namedPaths = {
   ruledByGroup: 'a checkout was denied by a rule for a group of users',
   ruledByHostGroup: 'a checkout was denied by a rule for a group of hosts',
   notNamed: 'a checkout was denied since each seat has another user',
+  versionMoved: 'a reload moved seats in use to another version',
   seatChanged: 'a named seat went to another user',
   seatLeft: 'a named seat went to another user while the one before had it in use',
   changesUsed: 'a named seat was free, and no change was left',

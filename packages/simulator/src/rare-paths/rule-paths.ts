@@ -93,6 +93,9 @@ export class RulePaths {
         if (from !== undefined) this.#reach(isLeft ? 'seatLeft' : 'seatChanged');
         return;
       }
+      case 'movedIn':
+        this.#reach('versionMoved');
+        return;
       case 'unconsumed':
         this.#reach('consumptionGivenBack');
         return;

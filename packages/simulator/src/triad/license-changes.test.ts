@@ -78,6 +78,17 @@ describe('no rightful grant is refused', () => {
     expect([grant.holds, events]).toEqual([true, []]);
   });
 
+  it('under a new version: a held grant outlasts a failover and its old license, and still counts', async () => {
+    const cluster = await Cluster.start({ features: [{ ...compare, expiresAt: inMs(20_000) }] });
+    const client = cluster.client({ clock: { wallOffsetMs: 2 * dayMs } });
+    const grant = await cluster.during(client.checkout('compare'));
+    await reload(cluster, await cluster.signLicense({ id: 'update', features: [{ ...compare, version: '13.0' }] }));
+    cluster.server(1).kill();
+    await cluster.run(25_000);
+    expect(grant).toMatchObject({ holds: true, version: '12.0' });
+    await expect(cluster.during(client.checkout('compare'))).rejects.toMatchObject({ code: 'NO_SEATS' });
+  });
+
   it('with a clock that is two days ahead: a renewal in the last seconds saves a held grant', async () => {
     const cluster = await Cluster.start({ features: [{ ...compare, expiresAt: inMs(15_000) }] });
     const grant = await cluster.during(cluster.client({ clock: { wallOffsetMs: 2 * dayMs } }).checkout('compare'));

@@ -38,6 +38,26 @@ describe('a reload', () => {
     await cluster.until('the file to follow', () => third.licenseFile === license);
   });
 
+  it('is written to a file on a full disk after a restart, when the log no longer has the former license', async () => {
+    const cluster = await Cluster.start({ raft: { snapshotEntries: 3, keepEntries: 0 } });
+    const [first, third] = [cluster.server(1), cluster.server(3)];
+    const former = await cluster.signLicense({ id: 'license-2' });
+    await reload(cluster, first, former);
+    await cluster.until('the file to follow', () => third.licenseFile === former);
+    third.licenseFileError = 'ENOSPC';
+    const license = await cluster.signLicense({ id: 'license-3', features: more });
+    await reload(cluster, first, license);
+    const session = await cluster.session(first);
+    for (let round = 0; round < 5; round++) await session.checkin((await session.hold()).id);
+    await cluster.run(1_000);
+    third.kill();
+    await cluster.during(third.start());
+    await cluster.run(1_000);
+    expect(third.licenseFile).toBe(former);
+    third.licenseFileError = undefined;
+    await cluster.until('the file to follow', () => third.licenseFile === license);
+  });
+
   it('that one server refuses is refused, naming server and reason, and changes nothing', async () => {
     const cluster = await Cluster.make();
     // The third server's machine is not the one that the next license will name.

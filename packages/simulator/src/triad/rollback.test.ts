@@ -163,3 +163,29 @@ describe('a triad that has lost nothing', () => {
     expect(await (await cluster.session(await cluster.leader())).checkout()).toMatchObject({ t: 'granted' });
   });
 });
+
+it('a seat of the copies resumes after the recovery, although a failover and further requests followed', async () => {
+  const cluster = await Cluster.start({ features });
+  const client = cluster.client({ host: 'desk' });
+  const [kept, returned] = await cluster.during(Promise.all([client.checkout('compare'), client.checkout('compare')]));
+  const copies = cluster.servers.map((server) => ({ server, copy: server.disk.clone() }));
+  (await cluster.leader()).kill();
+  await cluster.during(returned.checkin());
+  const later = await cluster.during(client.checkout('compare'));
+  cluster.network.partition(
+    ['desk'],
+    cluster.servers.map(({ name }) => name),
+  );
+  for (const { server, copy } of copies) {
+    if (server.isUp) server.kill();
+    server.disk.rollback(copy);
+  }
+  await cluster.startAll();
+  expect(await admin(cluster, { verb: 'rollbackAccept' })).toMatchObject({ t: 'adminAnswer' });
+  cluster.network.heal();
+  await cluster.run(15_000);
+  expect([kept.state, later.state]).toEqual(['holding', 'ended']);
+  expect((await cluster.status(await cluster.leader())).grants).toMatchObject([{ id: kept.id }]);
+  await cluster.during(kept.checkin());
+  expect((await cluster.status(await cluster.leader())).grants).toEqual([]);
+});

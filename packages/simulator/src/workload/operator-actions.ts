@@ -7,6 +7,7 @@ import type { AccountAction, ActionKind } from '../faults/fault-kinds.ts';
 import { generateFeatures } from '../simulation/plan.ts';
 import { type Attribute, displays, generateUse, identityOf } from './identities.ts';
 import { generatePolicy } from './policies.ts';
+import { withNewVersions } from './terms.ts';
 
 export interface OperatorActionsParts {
   readonly servers: readonly ClusterServer[];
@@ -38,6 +39,8 @@ const setShare = 0.4;
 const dryRunShare = 0.15;
 /** The share of reloads that the vendor's other key signs. */
 const keyChangeShare = 0.3;
+/** The share of reloads that have new versions. The next reload may go back to the old ones. */
+const newVersionShare = 0.4;
 /** The share of revokes that remove all grants of the holder. */
 const removeShare = 0.4;
 /** The key numbers of two servers that do not exist. */
@@ -136,7 +139,8 @@ export class OperatorActions {
 
   async #license(id: string, random: SeededRandom): Promise<string> {
     const { servers, sign } = this.#parts;
-    const features = generateFeatures(random);
+    const [generated, versions] = [generateFeatures(random), random.fork('versions')];
+    const features = versions.chance(newVersionShare) ? withNewVersions(versions, generated) : generated;
     // Sometimes one that exchanges two servers at once, which is refused.
     if (servers.length < 3 || !random.fork('exchange').chance(exchangeShare)) {
       const first = await sign(id, {

@@ -110,3 +110,19 @@ export function addedUp(features: readonly Feature[]): readonly Feature[] {
   }
   return [...pools.values()];
 }
+
+/** The same license with a slightly higher version of some features, also in packages, suites and tokens. */
+export function withNewVersions(random: SeededRandom, features: readonly Feature[]): Feature[] {
+  const steps = new Map<string, number>();
+  const raised = <One extends Pick<Feature, 'name' | 'version'>>(one: One): One => {
+    const step = steps.get(one.name) ?? random.between(0, 2);
+    steps.set(one.name, step);
+    return step === 0 ? one : { ...one, version: `${one.version}.${step}` };
+  };
+  return features.map((feature) => ({
+    ...raised(feature),
+    ...(feature.package && { package: feature.package.map(raised) }),
+    ...(feature.suite && { suite: feature.suite.map(raised) }),
+    ...(feature.tokens && { tokens: feature.tokens.map(raised) }),
+  }));
+}

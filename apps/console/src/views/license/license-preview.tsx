@@ -104,7 +104,7 @@ function endingText({ grantsEnding, added, replaced }: ChangePreview): string {
   return grantsEnding === 0 ? '' : `This ${cause} ends ${countText(grantsEnding, 'grant')} in use.`;
 }
 
-function effectOf({ after, ends, inUse, drops, over, inGrace }: PoolChange) {
+function effectOf({ after, ends, inUse, drops, over, inGrace, replaces }: PoolChange) {
   if (ends) return <Badge tone="critical">{inUse > 0 ? 'Its grants end' : 'It ends'}</Badge>;
   if (drops)
     return (
@@ -120,5 +120,6 @@ function effectOf({ after, ends, inUse, drops, over, inGrace }: PoolChange) {
         <small class="below">They stay until they are checked in</small>
       </>
     );
-  return inGrace ? <Badge tone="warning">Grace period only</Badge> : <span class="muted">No holder is affected</span>;
+  if (inGrace) return <Badge tone="warning">Grace period only</Badge>;
+  return <span class="muted">{replaces ? `Takes over from ${replaces.join(', ')}` : 'No holder is affected'}</span>;
 }

@@ -1,5 +1,5 @@
 import { reloadPreviewSchema, timelineChangeSchema } from '@lic/protocol/api';
-import type * as z from 'zod';
+import * as z from 'zod';
 import { plain, print, printTable, style } from '../../output/print.ts';
 
 /** The number of features named in one list. `--json` lists all. */
@@ -8,7 +8,7 @@ export const namedFeaturesMax = 10;
 /** Version 0.0.0 sends neither `grantsEnding` nor `endChanges`, and 0.1.0 no timelines. */
 export const previewSchema = reloadPreviewSchema
   .partial({ grantsEnding: true, endChanges: true })
-  .extend(timelineChangeSchema.partial().shape);
+  .extend({ ...timelineChangeSchema.partial().shape, superseded: z.array(z.string()).optional() });
 export type Preview = z.infer<typeof previewSchema>;
 
 /** The first features of a list, and how many follow. */
@@ -17,12 +17,13 @@ export function listText(features: readonly string[]): string {
   return `${plain(features.slice(0, namedFeaturesMax).join(', '))}${more}`;
 }
 
-function remarkOn({ after, over, inUse, ends, inGrace, drops }: Preview['pools'][number]): string {
+function remarkOn({ after, over, inUse, ends, inGrace, drops, replaces }: Preview['pools'][number]): string {
   if (ends === true) return style('red', inUse > 0 ? 'its grants end' : 'it ends');
   if (drops !== undefined) return style('red', `no longer covers ${plain(drops.join(', '))}`);
   if (after === 0) return style('red', 'not started');
   if (over > 0) return style('yellow', `${over} too many in use`);
-  return inGrace === true ? style('yellow', 'expired, in its grace period') : '';
+  if (inGrace === true) return style('yellow', 'expired, in its grace period');
+  return replaces === undefined ? '' : `takes over from ${plain(replaces.join(', '))}`;
 }
 
 /** Prints what a change of licenses does: to the files, to the seats over time, and to those who hold seats now. */

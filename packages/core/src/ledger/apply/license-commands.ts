@@ -2,12 +2,20 @@ import { LicError } from '@lic/interfaces';
 import { combineLicenses } from '../../license/license-set.ts';
 import { isOneServerAtMost, type ServerChanges, serverChanges } from '../../license/servers/server-changes.ts';
 import type { InitializeCommand, InstallCommand } from '../commands/commands.ts';
-import { knowsVersion, recoverVersion, termsVersion } from '../contract/ledger-versions.ts';
+import {
+  formerLicensesVersion,
+  knowsVersion,
+  movedSeatsVersion,
+  recoverVersion,
+  termsVersion,
+} from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import type { LedgerState, LicenseSet } from '../state/ledger-state.ts';
 import { fitPools } from '../terms/fit-pools.ts';
 import { advanceTime } from '../terms/license-time.ts';
+import { moveOwners } from '../terms/move-owners.ts';
+import { moveSeats } from '../terms/move-seats.ts';
 import { versionNeededBy } from '../terms/required-ledger-version.ts';
 import { noteSuperseded } from '../terms/superseded-licenses.ts';
 import { sweep } from '../terms/sweep.ts';
@@ -42,20 +50,29 @@ export function applyInitialize(state: LedgerState, command: InitializeCommand):
 }
 
 /**
- * Replaces the license in force. No client loses a grant at once: grants of features that are no longer licensed become
+ * Replaces the license in force. No client loses a grant at once: grants that no licensed version serves become
  * *ending*.
  */
 export function applyInstall(state: LedgerState, command: InstallCommand): LedgerReply {
   const set = installable(state, command);
   if ('kind' in set) return set;
   const { license } = set;
+  if (state.version >= formerLicensesVersion)
+    state.formerLicenseHashes = [...state.formerLicenseHashes, state.licenseHash].slice(
+      -ledgerLimits.formerLicensesMax,
+    );
   state.setLicense(set, command);
   if (state.version >= recoverVersion) {
     for (const key of state.drained) {
       if (!license.servers.some((server) => server.key === key)) state.drained.delete(key);
     }
   }
+  const before = new Set(state.licensed);
   fitPools(state, license, state.settings!);
+  if (state.version >= movedSeatsVersion) {
+    moveSeats(state);
+    moveOwners(state, before);
+  }
   sweep(state, ledgerLimits.endsPerCommandMax);
   state.events.push({ kind: 'licenseInstalled', licenseHash: command.licenseHash });
   noteSuperseded(state);

@@ -63,6 +63,8 @@ const recordOf: Recording = {
   },
   lingering: ({ kind, grant }, state) => ({ ...seatsOf(kind, grant, state), until: instant(grant.untilMs!) }),
   lingered: ({ kind, grant }, state) => seatsOf(kind, grant, state),
+  movedOut: ({ kind, grant, pool }, state) => seatsOf(kind, grant, state, pool),
+  movedIn: ({ kind, grant }, state) => seatsOf(kind, grant, state),
   borrowed: ({ kind, grant }, state) => ({
     ...seatsOf(kind, grant, state),
     until: instant(grant.untilMs!),
@@ -141,9 +143,9 @@ function seatsOf<Kind extends string>(
   kind: Kind,
   view: GrantView,
   state: LedgerState,
+  pool = poolOf(state, view.takes ?? view) ?? unlicensed,
 ): RecordedSeats & { readonly kind: Kind } {
   const { id: grant, feature, version, count, user, host, takes } = view;
-  const pool = poolOf(state, takes ?? view) ?? unlicensed;
   const { inUse } = pool;
   const seats = pool.count === Number.POSITIVE_INFINITY ? null : pool.count;
   if (takes === undefined) return { kind, grant, feature, version, count, user, host, inUse, seats };

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ledgerVersions, recoverVersion } from '../contract/ledger-versions.ts';
+import { ledgerVersions, lostEntriesVersion, recoverVersion } from '../contract/ledger-versions.ts';
+import { ledgerLimits } from '../contract/limits.ts';
 import { createLedger } from '../create-ledger.ts';
 import { defaultHoldMs, LedgerFixture, sessionId } from '../testing/ledger-fixture.ts';
 
@@ -111,5 +112,39 @@ describe('a ledger of version 1', () => {
     expect(fixture.reply({ kind: 'recover' })).toEqual({ kind: 'ok' });
     expect(ledgerVersions.current).toBeGreaterThanOrEqual(recoverVersion);
     expect(fixture.client(sessionId('x')).resume('r')).toMatchObject({ code: 'ENDED' });
+  });
+});
+
+describe('a session that went on after the backup', () => {
+  function restored(ledgerVersion: number, recovers = true) {
+    const fixture = new LedgerFixture(features, { ledgerVersion });
+    const ada = fixture.client('ada');
+    const grant = ada.take('compare');
+    if (recovers) fixture.run({ kind: 'recover' });
+    return { ada, grant };
+  }
+
+  it('resumes from a later epoch, which locks out copies with an earlier one', () => {
+    const { ada, grant } = restored(lostEntriesVersion);
+    expect(ada.resume('r1', 1, 3)).toMatchObject({ kind: 'resumed', epoch: 4, grants: [{ id: grant }] });
+    expect(ada.resume('copy', 1, 3)).toMatchObject({ code: 'SUPERSEDED' });
+  });
+
+  it('continues after the requests that were answered, and skips no other', () => {
+    const { ada, grant } = restored(lostEntriesVersion);
+    ada.awaited = 6;
+    expect(ada.checkin(grant, 7)).toMatchObject({ code: 'REFUSED' });
+    expect(ada.checkin(grant, 6)).toMatchObject({ kind: 'done' });
+  });
+
+  it.each([
+    ['without a recovery', lostEntriesVersion, false, 3],
+    ['under an earlier ledger version', lostEntriesVersion - 1, true, 3],
+    ['with a number that could overflow', lostEntriesVersion, true, ledgerLimits.lostNumberMax + 2],
+  ])('is refused %s', (_, version, recovers, number) => {
+    const { ada, grant } = restored(version, recovers);
+    ada.awaited = number;
+    expect(ada.resume('r1', 1, number)).toMatchObject({ code: 'SUPERSEDED' });
+    expect(ada.checkin(grant, number)).toMatchObject({ code: 'REFUSED' });
   });
 });

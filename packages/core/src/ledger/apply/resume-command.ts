@@ -2,6 +2,7 @@ import type { ResumeCommand } from '../commands/commands.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { refused, refuseSession, superseded } from '../contract/replies.ts';
 import { endOfUnknown } from '../sessions/ended-sessions.ts';
+import { latestNumber } from '../sessions/lost-numbers.ts';
 import { noteReported, rememberedEnds } from '../sessions/remembered-results.ts';
 import { grantsOf, queuedCheckoutsOf } from '../sessions/sessions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -23,7 +24,8 @@ export function applyResume(state: LedgerState, command: ResumeCommand): LedgerR
     if (command.attempt > session.resumeAttempt) raiseEpoch(state, session, command);
     return answer(session);
   }
-  if (command.epoch < session.epochFloor || command.epoch > session.epoch) return superseded;
+  const latest = latestNumber(state, session.epoch, command.epoch);
+  if (command.epoch < session.epochFloor || command.epoch > latest) return superseded;
   if (command.epoch === session.epoch) noteReported(state, session);
   raiseEpoch(state, session, command);
   session.epochFloor = session.epoch;
@@ -38,9 +40,9 @@ export function refuseResume(state: LedgerState, session: string): LedgerReply {
     : refuseSession(reason);
 }
 
-function raiseEpoch(state: LedgerState, session: Session, { request, attempt }: ResumeCommand): void {
+function raiseEpoch(state: LedgerState, session: Session, { request, attempt, epoch }: ResumeCommand): void {
   state.touch(session);
-  session.epoch++;
+  session.epoch = latestNumber(state, session.epoch, epoch) + 1;
   session.resumeRequest = request;
   session.resumeAttempt = attempt;
   // Only the answer to this resume contains the new epoch, so a client that uses that epoch has read the list of ends.

@@ -20,6 +20,7 @@ import { noteDenial } from '../denials/repeated-denials.ts';
 import { denyMoreSessions } from '../denials/server-denials.ts';
 import { answerConsumption, rejectConsumeVersion, runConsume } from '../meters/consume-request.ts';
 import { endOfUnknown, rememberEnd } from '../sessions/ended-sessions.ts';
+import { latestNumber } from '../sessions/lost-numbers.ts';
 import { markReported, noteReported, raiseAwaited, remember, resultsOf } from '../sessions/remembered-results.ts';
 import { beginSession, undoSession } from '../sessions/sessions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -53,7 +54,7 @@ export function applyRequest(state: LedgerState, request: Request): LedgerReply 
     if (request.epoch !== session.epoch) return superseded;
     noteReported(state, session);
   }
-  if (request.seq > session.lastSeq + 1)
+  if (request.seq > latestNumber(state, session.lastSeq, request.awaited - 1) + 1)
     return refused(
       'REFUSED',
       `Sequence number ${request.seq} skips one: the session's next is ${session.lastSeq + 1}. Send requests in order.`,

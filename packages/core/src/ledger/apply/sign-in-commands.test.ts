@@ -34,6 +34,17 @@ describe('a sign-in', () => {
     expect(keysIn(fixture)).toEqual([]);
   });
 
+  it('is ended by a recovery, whose log may lack its sign-out', () => {
+    const [fixture, earlier] = [
+      new LedgerFixture(features),
+      new LedgerFixture(features, { ledgerVersion: signInsVersion }),
+    ];
+    for (const one of [fixture, earlier]) signIn(one, 'a');
+    expect(administratorThroughout(fixture.ledger, 'a', [{ kind: 'recover', at: fixture.atMs }])).toBeUndefined();
+    for (const one of [fixture, earlier]) one.run({ kind: 'recover' });
+    expect([fixture, earlier].map(keysIn)).toEqual([[], ['a']]);
+  });
+
   it('is ended by its key, or with all others of its name', () => {
     const fixture = new LedgerFixture(features);
     for (const key of ['a', 'b', 'c']) signIn(fixture, key);

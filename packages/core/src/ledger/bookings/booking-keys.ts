@@ -10,12 +10,10 @@ export function activeBookings(state: LedgerState, key: string): readonly Grant[
 export function linkBooking(state: LedgerState, booking: Grant): void {
   const under = entryOf(state, booking.booking!);
   under.grants.push(booking);
-  booking.pool.booked += booking.count;
   state.offers.add(under);
 }
 
 export function unlinkBooking(state: LedgerState, booking: Grant): void {
-  booking.pool.booked -= booking.count;
   remove(state, booking.booking!, ({ grants }) => grants.splice(grants.indexOf(booking), 1));
 }
 

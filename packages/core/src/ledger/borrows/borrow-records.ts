@@ -29,29 +29,40 @@ export function newBorrow(fields: FieldsOf<'borrow'>): Borrow {
 
 /** Adds a borrow, which must be the newest, to the indexes. */
 export function linkBorrow(state: LedgerState, borrow: Borrow): void {
+  state.borrowsById.set(borrow.id, borrow);
+  state.borrowEnds.add(borrow);
+  addBorrowToPool(state, borrow);
+  countGrant(state, seatsOf(borrow));
+}
+
+/** Counts a borrow in its pool, in which it must be the newest. */
+export function addBorrowToPool(state: LedgerState, borrow: Borrow): void {
   const { pool } = borrow;
   pool.borrows++;
   pool.borrowed += borrow.count;
   occupy(state, borrow);
-  state.borrowsById.set(borrow.id, borrow);
-  state.borrowEnds.add(borrow);
   pool.knownEnds.add(borrow.inPool);
   borrow.previous = pool.lastBorrow;
   if (pool.lastBorrow === undefined) pool.firstBorrow = borrow;
   else pool.lastBorrow.next = borrow;
   pool.lastBorrow = borrow;
-  countGrant(state, seatsOf(borrow));
+  borrow.next = undefined;
 }
 
 /** Frees the seats of a borrow that was returned, or that has expired and whose margin has passed. */
 export function endBorrow(state: LedgerState, borrow: Borrow, reason: 'returned' | 'expired'): void {
-  const { pool } = borrow;
   uncountGrant(state, seatsOf(borrow));
   state.delete(borrow);
   state.borrowsById.delete(borrow.id);
   state.borrowEnds.delete(borrow);
+  removeBorrowFromPool(state, borrow);
+  dropUnusedPool(state, borrow.pool);
+  state.events.push({ kind: 'borrowEnded', grant: viewBorrow(borrow), reason });
+}
+
+export function removeBorrowFromPool(state: LedgerState, borrow: Borrow): void {
+  const { pool, previous, next } = borrow;
   pool.knownEnds.delete(borrow.inPool);
-  const { previous, next } = borrow;
   if (previous === undefined) pool.firstBorrow = next;
   else previous.next = next;
   if (next === undefined) pool.lastBorrow = previous;
@@ -59,8 +70,6 @@ export function endBorrow(state: LedgerState, borrow: Borrow, reason: 'returned'
   pool.borrows--;
   pool.borrowed -= borrow.count;
   vacate(state, borrow);
-  dropUnusedPool(state, pool);
-  state.events.push({ kind: 'borrowEnded', grant: viewBorrow(borrow), reason });
 }
 
 /** Borrowed seats as the rules of the policy count them. */

@@ -47,7 +47,7 @@ export function runBorrow(state: LedgerState, session: Session, command: BorrowC
     const { display = '', address = '', count } = command;
     const untilMs = borrowExpiryMs(state, decision, command);
     const who = { user, host, project, product, display, address };
-    takeBorrow(state, decision, { id, ...who, count, sinceMs: state.timeMs, untilMs });
+    takeBorrow(state, decision, { id, ...who, count, sinceMs: state.timeMs, untilMs, origin: undefined });
   }
   remember(state, session, { seq, type: 'borrowed', text: id });
   return answerBorrow(state, session, id);

@@ -2,7 +2,7 @@ import { periodEndMs, periodStartMs } from '../../license/period.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { rejected } from '../contract/replies.ts';
 import type { PoolView } from '../contract/views.ts';
-import { addToMeter, type MeterId, meterFor } from '../meters/meters.ts';
+import { addToMeter, type MeterId, readMeters } from '../meters/meters.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { ReturnLimit } from '../state/pool-terms.ts';
 import { viewBorrow } from '../state/record-views.ts';
@@ -33,7 +33,7 @@ export function viewReturns(state: LedgerState, pool: Pool): Pick<PoolView, 'ear
 }
 
 function seatsLeft(state: LedgerState, pool: Pool, limit: ReturnLimit): number {
-  return Math.max(0, limit.seatsMax - (meterFor(state, meterIdOf(state, pool, limit))?.used ?? 0));
+  return Math.max(0, limit.seatsMax - readMeters(state, pool, meterIdOf(state, pool, limit)));
 }
 
 /** No feature has a slash in its name, so this is never the meter of a metered feature. */

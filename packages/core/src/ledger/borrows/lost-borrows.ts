@@ -1,7 +1,7 @@
 import { compareParsed, readVersion } from '../../license/feature-versions.ts';
 import { trimBookings } from '../bookings/booked-seats.ts';
 import type { AcceptBorrowCommand } from '../commands/commands.ts';
-import { termsVersion } from '../contract/ledger-versions.ts';
+import { movedSeatsVersion, termsVersion } from '../contract/ledger-versions.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import { versionOf } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -17,7 +17,11 @@ export function applyAcceptBorrow(state: LedgerState, command: AcceptBorrowComma
   if ('kind' in decision) return decision;
   const { borrow: id, user, host, count, sinceMs, untilMs } = command;
   const nothingElse = { project: '', product: '', display: '', address: '' };
-  takeBorrow(state, decision, { id, user, host, ...nothingElse, count, sinceMs, untilMs });
+  const granted = readVersion(command.version)!;
+  // The token does not name the version of a suite or token pool.
+  const pool = decision.covered === undefined ? granted : decision.pool.version;
+  const origin = granted.key === versionOf(decision).key ? undefined : { pool, granted };
+  takeBorrow(state, decision, { id, user, host, ...nothingElse, count, sinceMs, untilMs, origin });
   trimBookings(state);
   return ok;
 }
@@ -38,6 +42,8 @@ export function decideLostBorrow(state: LedgerState, command: AcceptBorrowComman
     );
   const version = readVersion(command.version);
   const sources = state.features.get(command.feature)?.sources ?? [];
-  const source = sources.find((one) => version !== undefined && compareParsed(versionOf(one), version) === 0);
+  const serving = sources.filter((one) => version !== undefined && compareParsed(versionOf(one), version) >= 0);
+  const higher = state.version < movedSeatsVersion ? undefined : serving.find(({ pool }) => pool.isUsable);
+  const source = serving.find((one) => versionOf(one).key === version?.key) ?? higher;
   return source ?? rejected('UNKNOWN_FEATURE', `"${command.feature}" ${command.version} is not licensed any more.`);
 }

@@ -72,10 +72,10 @@ export function takeGrant(state: LedgerState, taking: GrantOptions): Grant {
 /** Creates objects of two shapes only, because property access is slower if there are more. */
 export function newGrant(fields: Omit<Grant, 'kind' | 'isDirty' | 'isLive' | 'previous' | 'next'>): Grant {
   const { serial, session, pool, checkoutSeq, count, sinceMs, leaseMs, holdMs, display, address } = fields;
-  const { covered, share, endsOnDisconnect, isOverdraft, endingReason, endingNote, booking, booked } = fields;
+  const { covered, share, endsOnDisconnect, isOverdraft, endingReason, endingNote, booking, booked, origin } = fields;
   const isPlain = covered === undefined && share === undefined && !endsOnDisconnect && !isOverdraft;
   // Literals, since spreads are slower.
-  if (isPlain && endingReason === undefined && booking === undefined)
+  if (isPlain && endingReason === undefined && booking === undefined && origin === undefined)
     return {
       kind: kinds.grant,
       serial,
@@ -115,6 +115,7 @@ export function newGrant(fields: Omit<Grant, 'kind' | 'isDirty' | 'isLive' | 'pr
     isOverdraft,
     booking,
     booked,
+    origin,
     endingReason,
     endingNote,
   };
@@ -122,21 +123,38 @@ export function newGrant(fields: Omit<Grant, 'kind' | 'isDirty' | 'isLive' | 'pr
 
 /** Adds a grant, which must be the newest, to the indexes of its session and its pool. */
 export function linkGrant(state: LedgerState, grant: Grant): void {
-  const { session, pool } = grant;
+  const { session } = grant;
   session.outcomes.set(grant);
   session.grants++;
   addLease(session, grant.leaseMs, grant.holdMs);
-  pool.grants++;
-  if (grant.covered !== undefined) pool.coveredGrants++;
-  occupy(state, grant);
+  addGrantToPool(state, grant);
   countGrant(state, grant);
   if (grant.booked !== undefined) linkBooking(state, grant);
+  if (grant.endingReason !== undefined) state.endingGrants.add(grant);
+}
+
+/** Counts a grant in its pool, in which it must be the newest. */
+export function addGrantToPool(state: LedgerState, grant: Grant): void {
+  const { pool } = grant;
+  pool.grants++;
+  if (grant.covered !== undefined) pool.coveredGrants++;
+  if (grant.booked !== undefined) pool.booked += grant.count;
+  occupy(state, grant);
   grant.previous = pool.lastGrant;
   if (pool.lastGrant === undefined) pool.firstGrant = grant;
   else pool.lastGrant.next = grant;
   pool.lastGrant = grant;
-  if (grant.endingReason !== undefined) state.endingGrants.add(grant);
-  else if (isUnlicensed(grant)) pool.sweepFrom ??= grant;
+  if (grant.endingReason === undefined && isUnlicensed(grant)) pool.sweepFrom ??= grant;
+}
+
+/** Returns how many seats become free. */
+export function removeGrantFromPool(state: LedgerState, grant: Grant): number {
+  const { pool } = grant;
+  unlink(grant);
+  pool.grants--;
+  if (grant.covered !== undefined) pool.coveredGrants--;
+  if (grant.booked !== undefined) pool.booked -= grant.count;
+  return vacate(state, grant);
 }
 
 /** How a grant ends. */
@@ -175,14 +193,11 @@ export function endGrant(state: LedgerState, grant: Grant, ending: Ending): void
 
 /** Removes a grant from all bookkeeping. Returns how many seats that frees. */
 export function dropGrant(state: LedgerState, grant: Grant): number {
-  const { session, pool } = grant;
+  const { session } = grant;
   state.delete(grant);
   session.grants--;
   dropLease(session, grant.leaseMs, grant.holdMs);
-  unlink(grant);
-  pool.grants--;
-  if (grant.covered !== undefined) pool.coveredGrants--;
-  const seats = vacate(state, grant);
+  const seats = removeGrantFromPool(state, grant);
   uncountGrant(state, grant);
   if (grant.booked !== undefined) unlinkBooking(state, grant);
   session.outcomes.delete(grant.checkoutSeq);

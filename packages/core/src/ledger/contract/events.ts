@@ -20,6 +20,13 @@ export type LedgerEvent =
    */
   | { readonly kind: 'lingering'; readonly grant: GrantView }
   | { readonly kind: 'lingered'; readonly grant: GrantView }
+  /** A reload moved seats to another version; `movedIn` follows. `pool`: the seats of their former pool now. */
+  | {
+      readonly kind: 'movedOut';
+      readonly grant: GrantView;
+      readonly pool: { readonly inUse: number; readonly count: number };
+    }
+  | { readonly kind: 'movedIn'; readonly grant: GrantView }
   /** A queue entry ended without a grant. `denial`: the reply to a retry of the checkout, if it is a denial. */
   | {
       readonly kind: 'unqueued';

@@ -96,6 +96,10 @@ export const ledgerLimits = {
    * Remembered ids of superseded licenses. This is more than one license set can name. The oldest is forgotten first.
    */
   supersededMax: 4096,
+  /** Hashes of earlier sets of licenses that are remembered. Beyond it the oldest is forgotten. */
+  formerLicensesMax: 256,
+  /** The highest epoch or sequence number that is taken from a client after a recovery, so that neither overflows. */
+  lostNumberMax: 2 ** 40,
   /** The first license text in one command, and all others together. */
   licenseCharsMax: licenseLimits.textBytesMax,
   /** The same limit before ledger version 5. */

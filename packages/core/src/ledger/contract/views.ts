@@ -23,6 +23,8 @@ export interface GrantView {
   readonly feature: string;
   /** The licensed version of its pool. */
   readonly version: string;
+  /** The version that its client was given, if a reload has moved it to another one. */
+  readonly grantedVersion?: string;
   readonly count: number;
   /** The seats of a suite, or the tokens, that it takes; absent if it has seats of the feature itself. */
   readonly takes?: SeatsTaken;

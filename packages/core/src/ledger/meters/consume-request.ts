@@ -21,11 +21,11 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool, Session } from '../state/records.ts';
 import {
   forgetConsumption,
-  meterOf,
   newConsumption,
   rememberedUntilMs,
   resetsAtMs,
   unitsLeft,
+  unitsUsed,
   useUnits,
 } from './meters.ts';
 
@@ -94,7 +94,7 @@ function consume(state: LedgerState, session: Session, id: string, { pool, count
     count,
     left: unitsLeft(state, pool),
     ...(resets === undefined ? {} : { resetsAtMs: resets }),
-    ...(meter.used > pool.units!.count ? { overdraft: true } : {}),
+    ...(unitsUsed(state, pool) > pool.units!.count ? { overdraft: true } : {}),
     ...(state.timeMs < pool.expiresAtMs ? {} : { inGrace: true }),
   };
   const consumption = newConsumption({
@@ -169,13 +169,13 @@ function choose(
 }
 
 function roomIn(state: LedgerState, pool: Pool): number {
-  return pool.units!.count + pool.units!.overdraft - (meterOf(state, pool)?.used ?? 0);
+  return pool.units!.count + pool.units!.overdraft - unitsUsed(state, pool);
 }
 
 function denyUsedUp(state: LedgerState, pools: readonly Pool[], command: Pick<ConsumeCommand, 'feature' | 'count'>) {
   const sum = (of: (pool: Pool) => number) => pools.reduce((total, pool) => total + of(pool), 0);
   const [count, overdraft] = [sum(({ units }) => units!.count), sum(({ units }) => units!.overdraft)];
-  const used = sum((pool) => meterOf(state, pool)?.used ?? 0);
+  const used = sum((pool) => unitsUsed(state, pool));
   const resets = Math.min(...pools.map((pool) => resetsAtMs(state, pool) ?? Number.POSITIVE_INFINITY));
   const beyond = overdraft === 0 ? '' : ` (and ${overdraft} of overdraft)`;
   const anew = Number.isFinite(resets) ? ` The counter begins anew at ${new Date(resets).toISOString()}.` : '';

@@ -1,4 +1,6 @@
+import { compareParsed } from '../../license/feature-versions.ts';
 import { periodEndMs, periodStartMs } from '../../license/period.ts';
+import { movedSeatsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { PoolView } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -16,7 +18,7 @@ export function newMeter(fields: FieldsOf<'meter'>): Meter {
 
 /** Adds a meter to the indexes. */
 export function linkMeter(state: LedgerState, meter: Meter): void {
-  state.metersByKey.set(meterKey(meter), meter);
+  state.metersByKey.set(meterKey(meter), [...metersLike(state, meter), meter]);
   if (Number.isFinite(meter.endMs)) state.meterEnds.add(meter);
 }
 
@@ -27,14 +29,20 @@ export function newConsumption(fields: FieldsOf<'consumption'>): Consumption {
 /** The identity of a meter. */
 export type MeterId = Omit<FieldsOf<'meter'>, 'serial' | 'used'>;
 
-/** The meter of the current period; undefined if nothing was used yet. The period follows from license time alone. */
-export function meterOf(state: LedgerState, pool: Pool): Meter | undefined {
-  return meterFor(state, meterIdOf(state, pool));
+/** The units of a metered pool that were used in the current period, which follows from license time alone. */
+export function unitsUsed(state: LedgerState, pool: Pool): number {
+  return readMeters(state, pool, meterIdOf(state, pool));
 }
 
-/** The meter with this id; undefined if it has counted nothing yet. */
-export function meterFor(state: LedgerState, id: MeterId): Meter | undefined {
-  return state.metersByKey.get(meterKey(id));
+/**
+ * What a meter of the pool has counted, together with those of the versions that the pool has replaced: all above the
+ * next lower licensed one. Meters never move, so a version that returns to the license finds its count.
+ */
+export function readMeters(state: LedgerState, pool: Pool, id: MeterId): number {
+  const pools = state.version < movedSeatsVersion ? [] : (state.features.get(pool.featureName)?.pools ?? []);
+  const counts = ({ version }: Meter): boolean =>
+    version.key === pool.version.key || pools.find((one) => compareParsed(one.version, version) >= 0) === pool;
+  return metersLike(state, id).reduce((sum, meter) => (counts(meter) ? sum + meter.used : sum), 0);
 }
 
 /** Counts units of a metered pool. */
@@ -44,7 +52,7 @@ export function useUnits(state: LedgerState, pool: Pool, count: number): Meter {
 
 /** Adds to a meter, which begins with its first count. */
 export function addToMeter(state: LedgerState, id: MeterId, count: number): Meter {
-  let meter = meterFor(state, id);
+  let meter = metersLike(state, id).find(({ version }) => version.key === id.version.key);
   if (meter === undefined) {
     meter = newMeter({ ...id, serial: state.nextSerial(), used: 0 });
     state.add(meter);
@@ -57,7 +65,7 @@ export function addToMeter(state: LedgerState, id: MeterId, count: number): Mete
 
 /** Units that are left within the count; never below zero, also after a license shrank. */
 export function unitsLeft(state: LedgerState, pool: Pool): number {
-  return Math.max(0, (pool.units?.count ?? 0) - (meterOf(state, pool)?.used ?? 0));
+  return Math.max(0, (pool.units?.count ?? 0) - unitsUsed(state, pool));
 }
 
 /** License time at which the pool's counter resets, UTC ms; undefined: never. */
@@ -72,6 +80,7 @@ export function dropExpiredMeters(state: LedgerState): void {
     if (meter === undefined || meter.endMs > state.timeMs) break;
     state.delete(meter);
     state.meterEnds.delete(meter);
+    // The meters of other versions have the same period, so they are not read any more.
     state.metersByKey.delete(meterKey(meter));
   }
   for (let i = 0; i < ledgerLimits.endsPerCommandMax; i++) {
@@ -94,7 +103,7 @@ export function forgetConsumption(state: LedgerState, consumption: Consumption):
 export function viewUnits(state: LedgerState, pool: Pool): Partial<PoolView> {
   const { units } = pool;
   if (units === undefined) return {};
-  const used = meterOf(state, pool)?.used ?? 0;
+  const used = unitsUsed(state, pool);
   const resets = resetsAtMs(state, pool);
   return {
     count: units.count,
@@ -118,7 +127,12 @@ function meterIdOf(state: LedgerState, pool: Pool): MeterId {
   return { featureName, version, per, startMs };
 }
 
+/** The meters of all versions with the feature and the period of this one. */
+function metersLike(state: LedgerState, id: MeterId): readonly Meter[] {
+  return state.metersByKey.get(meterKey(id)) ?? [];
+}
+
 /** Features have no spaces in their names. */
-function meterKey({ featureName, version, per, startMs }: MeterId): string {
-  return `${featureName} ${version.key} ${per} ${startMs}`;
+function meterKey({ featureName, per, startMs }: MeterId): string {
+  return `${featureName} ${per} ${startMs}`;
 }

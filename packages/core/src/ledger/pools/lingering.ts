@@ -51,8 +51,13 @@ export function linkLinger(state: LedgerState, record: Linger): void {
 
 /** Deletes lingering seats that are free again or used by their holder. */
 export function endLinger(state: LedgerState, record: Linger): void {
-  const { pool } = record;
   state.delete(record);
+  unlinkLinger(state, record);
+  state.events.push({ kind: 'lingered', grant: viewLinger(record) });
+}
+
+export function unlinkLinger(state: LedgerState, record: Linger): void {
+  const { pool } = record;
   state.lingerEnds.delete(record);
   pool.knownEnds.delete(record.inPool);
   const holder = pool.holders.get(record.key)!;
@@ -61,7 +66,6 @@ export function endLinger(state: LedgerState, record: Linger): void {
   pool.lingers--;
   pool.inUse -= record.count;
   dropUnusedHolder(pool, record.key);
-  state.events.push({ kind: 'lingered', grant: viewLinger(record) });
 }
 
 /** The lingering seats of the claim's holder, oldest first. */

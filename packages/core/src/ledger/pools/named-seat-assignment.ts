@@ -114,7 +114,7 @@ export function nameSeat(state: LedgerState, pool: NamedPool, user: string, { se
 
 function addSeat(state: LedgerState, pool: NamedPool, user: string): NamedSeat {
   const fields = { serial: state.nextSerial(), user, sinceMs: state.timeMs, change: 0, isFree: false, leaving: 0 };
-  const seat = newNamedSeat({ ...fields, pool });
+  const seat = newNamedSeat({ ...fields, pool, origin: undefined });
   state.add(seat);
   linkNamedSeat(seat);
   return seat;

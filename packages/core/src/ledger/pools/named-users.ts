@@ -27,8 +27,7 @@ export function newNames(): NamedSeats {
 }
 
 export function newNamedSeat(fields: FieldsOf<'namedSeat'>): NamedSeat {
-  const { serial, pool, user, sinceMs, change, isFree, leaving } = fields;
-  return { kind: kinds.namedSeat, serial, pool, user, sinceMs, change, isFree, leaving, isDirty: true, isLive: true };
+  return { kind: kinds.namedSeat, ...fields, isDirty: true, isLive: true };
 }
 
 /** Adds a seat to the indexes of its pool. */

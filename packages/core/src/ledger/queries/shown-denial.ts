@@ -4,7 +4,7 @@ import type { CheckoutItem, SessionOpening } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import { type DenialCodeEntry, denialCodes } from '../contract/denial-codes.ts';
 import { wordedDenial } from '../contract/denial-wording.ts';
-import { meterOf, resetsAtMs } from '../meters/meters.ts';
+import { resetsAtMs, unitsUsed } from '../meters/meters.ts';
 import { allowedSources } from '../policy/access.ts';
 import { needOf } from '../pools/claims.ts';
 import { isNamed, namedCount, useOf } from '../pools/named-users.ts';
@@ -100,7 +100,7 @@ function moreSeatsMs(state: LedgerState, { pool, covered }: Source, user: string
     );
     return Math.min(...blocking.map(({ freeMs }) => freeMs).filter((atMs) => atMs > timeMs && licensedAt(atMs) > 0));
   }
-  let taken = pool.units === undefined ? pool.inUse : (meterOf(state, pool)?.used ?? 0);
+  let taken = pool.units === undefined ? pool.inUse : unitsUsed(state, pool);
   const freeAt = (atMs: number): number => Math.floor((licensedAt(atMs) - taken) / (covered?.price ?? 1));
   const freeNow = Math.max(0, freeAt(timeMs));
   const releases = [

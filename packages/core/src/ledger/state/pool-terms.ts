@@ -9,6 +9,12 @@ export interface CoveredFeature {
   readonly price: number;
 }
 
+/** The versions that seats had when they were taken. They differ only for a suite or tokens. */
+export interface Origin {
+  readonly pool: Version;
+  readonly granted: Version;
+}
+
 /** One key for all spellings of a version. Names have no spaces. */
 export function coveredKey(feature: string, version: Version): string {
   return `${feature} ${version.key}`;

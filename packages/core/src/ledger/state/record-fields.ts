@@ -2,7 +2,7 @@ import { readVersion, type Version } from '../../license/feature-versions.ts';
 import { counterPeriods, periodSchema } from '../../license/period.ts';
 import { endReasons } from '../contract/end-reasons.ts';
 import type { FieldStream } from './field-stream.ts';
-import type { CoveredFeature, ReturnLimit } from './pool-terms.ts';
+import type { CoveredFeature, Origin, ReturnLimit } from './pool-terms.ts';
 import { kinds } from './record-kinds.ts';
 import {
   type Borrow,
@@ -43,6 +43,8 @@ const moreFollows = 2 ** 20;
 const shareFollows = 2 ** 21;
 /** Added to the count of a borrow: its limit on early returns follows. */
 const limitFollows = 2 ** 22;
+/** Added to the count of a borrow: its origin follows. */
+const originFollows = 2 ** 23;
 /** Added to the count of a queue entry: the fields about a booking follow. */
 const bookingFollows = 2 ** 21;
 /** Appended to a session's secret hash: project and product follow. */
@@ -51,7 +53,16 @@ const moreMark = '+';
  * Flags of a grant. The lower bits hold 1 if it ends on a disconnect, plus 2 × (index of the reason + 1) if it is
  * *ending*.
  */
-const grantFlags = { overdraft: 64, shared: 128, where: 256, covered: 512, booking: 1024, end: 2048 } as const;
+const grantFlags = {
+  overdraft: 64,
+  shared: 128,
+  where: 256,
+  covered: 512,
+  booking: 1024,
+  moved: 2048,
+  end: 4096,
+} as const;
+const namedSeatFlags = { free: 1, moved: 2, end: 4 } as const;
 
 /**
  * The stored fields of each kind of record, in order. They are in the state hash and in snapshots; all other fields are
@@ -137,6 +148,7 @@ export const recordFields = {
       address: hasWhere ? stream.name(grant.address) : '',
       booking: hasBooking ? stream.text(grant.booking ?? '') : undefined,
       booked: (hasBooking && stream.uint(grant.booked ?? 0)) || undefined,
+      origin: (flags & grantFlags.moved) === 0 ? undefined : originOf(stream, grant.origin),
     };
   },
 
@@ -217,19 +229,21 @@ export const recordFields = {
     const marks =
       (borrow.covered === undefined ? 0 : moreFollows) +
       (borrow.share === undefined ? 0 : shareFollows) +
-      (borrow.returnLimit === undefined ? 0 : limitFollows);
+      (borrow.returnLimit === undefined ? 0 : limitFollows) +
+      (borrow.origin === undefined ? 0 : originFollows);
     const marked = stream.uint(seatsAsked(borrow) + marks);
     const times = {
       sinceMs: stream.uint(borrow.sinceMs),
       untilMs: stream.uint(borrow.untilMs),
       freeMs: stream.uint(borrow.freeMs),
     };
-    if (marked >= 2 * limitFollows) throw new RangeError('marks that do not exist');
+    if (marked >= 2 * originFollows) throw new RangeError('marks that do not exist');
     const as = (marked & moreFollows) === 0 ? undefined : covered(stream, borrow.covered);
     const share = (marked & shareFollows) === 0 ? undefined : shareOf(stream, pool, borrow.share);
     const returnLimit = (marked & limitFollows) === 0 ? undefined : limitOf(stream, borrow.returnLimit);
+    const origin = (marked & originFollows) === 0 ? undefined : originOf(stream, borrow.origin);
     const count = (marked % moreFollows) * (as?.price ?? 1);
-    return { serial, pool, ...fields, count, covered: as, share, returnLimit, ...times };
+    return { serial, pool, ...fields, count, covered: as, share, returnLimit, origin, ...times };
   },
 
   [kinds.meter]: (stream: FieldStream, meter: Meter) => ({
@@ -241,15 +255,24 @@ export const recordFields = {
     used: stream.uint(meter.used),
   }),
 
-  [kinds.namedSeat]: (stream: FieldStream, seat: NamedSeat) => ({
-    serial: stream.uint(seat.serial),
-    pool: poolOf(stream, seat.pool),
-    user: stream.name(seat.user),
-    sinceMs: stream.uint(seat.sinceMs),
-    change: stream.uint(seat.change),
-    isFree: flag(stream, seat.isFree),
-    leaving: stream.uint(seat.leaving),
-  }),
+  [kinds.namedSeat](stream: FieldStream, seat: NamedSeat) {
+    const fields = {
+      serial: stream.uint(seat.serial),
+      pool: poolOf(stream, seat.pool),
+      user: stream.name(seat.user),
+      sinceMs: stream.uint(seat.sinceMs),
+      change: stream.uint(seat.change),
+    };
+    const { free, moved, end } = namedSeatFlags;
+    const flags = stream.uint((seat.isFree ? free : 0) + (seat.origin === undefined ? 0 : moved));
+    if (flags >= end) throw new RangeError('flags that do not exist');
+    return {
+      ...fields,
+      isFree: (flags & free) !== 0,
+      leaving: stream.uint(seat.leaving),
+      origin: (flags & moved) === 0 ? undefined : version(stream, seat.origin),
+    };
+  },
 
   [kinds.consumption]: (stream: FieldStream, consumption: Consumption) => ({
     serial: stream.uint(consumption.serial),
@@ -284,7 +307,7 @@ export function readRecord(stream: FieldStream, kind: LedgerRecord['kind']): unk
 }
 
 function flagsOf(grant: Grant): number {
-  const { endingReason, endsOnDisconnect, isOverdraft, share, display, address, covered, booking } = grant;
+  const { endingReason, endsOnDisconnect, isOverdraft, share, display, address, covered, booking, origin } = grant;
   return (
     (endingReason === undefined ? 0 : 2 + 2 * endReasons.indexOf(endingReason)) +
     (endsOnDisconnect ? 1 : 0) +
@@ -292,7 +315,8 @@ function flagsOf(grant: Grant): number {
     (share === undefined ? 0 : grantFlags.shared) +
     (display === '' && address === '' ? 0 : grantFlags.where) +
     (covered === undefined ? 0 : grantFlags.covered) +
-    (booking === undefined ? 0 : grantFlags.booking)
+    (booking === undefined ? 0 : grantFlags.booking) +
+    (origin === undefined ? 0 : grantFlags.moved)
   );
 }
 
@@ -305,7 +329,8 @@ function lingerKeys(stream: FieldStream, { key, booking = '' }: Linger): Pick<Li
 
 const noNames: readonly string[] = [];
 
-function names(stream: FieldStream, values = noNames): readonly string[] {
+/** Streams a list, with its length first. */
+export function names(stream: FieldStream, values = noNames): readonly string[] {
   const streamed: string[] = [];
   for (let at = 0, count = stream.uint(values.length); at < count; at++) streamed.push(stream.name(values[at] ?? ''));
   return streamed;
@@ -334,9 +359,13 @@ function shareOf(stream: FieldStream, pool: Pool, share: Share | undefined): Sha
 function covered(stream: FieldStream, value: CoveredFeature | undefined): CoveredFeature {
   return {
     feature: stream.name(value?.feature ?? ''),
-    version: parsed(stream.name(value?.version.text ?? ''), value?.version),
+    version: version(stream, value?.version),
     price: stream.uint(value?.price ?? 0),
   };
+}
+
+function originOf(stream: FieldStream, origin: Origin | undefined): Origin {
+  return { pool: version(stream, origin?.pool), granted: version(stream, origin?.granted) };
 }
 
 function limitOf(stream: FieldStream, limit: ReturnLimit | undefined): ReturnLimit {
@@ -346,8 +375,8 @@ function limitOf(stream: FieldStream, limit: ReturnLimit | undefined): ReturnLim
   };
 }
 
-function version(stream: FieldStream, value: Version): Version {
-  return parsed(stream.name(value.text), value);
+function version(stream: FieldStream, value: Version | undefined): Version {
+  return parsed(stream.name(value?.text ?? ''), value);
 }
 
 function parsed(text: string, given?: Version): Version {

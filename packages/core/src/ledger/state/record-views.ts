@@ -49,6 +49,7 @@ export function viewGrant(grant: Grant): GrantView {
     !grant.isOverdraft &&
     grant.share === undefined &&
     grant.booking === undefined &&
+    grant.origin === undefined &&
     pool.vendorData === undefined &&
     covered === undefined
       ? view
@@ -56,6 +57,7 @@ export function viewGrant(grant: Grant): GrantView {
           ...view,
           ...takenBy(grant),
           ...viewBooking(grant),
+          ...viewOrigin(grant),
           ...(grant.sinceMs < pool.expiresAtMs ? {} : { inGrace: true as const }),
           ...(grant.isOverdraft ? { overdraft: true as const } : {}),
           ...(pool.vendorData === undefined ? {} : { vendorData: pool.vendorData }),
@@ -70,6 +72,11 @@ function viewBooking({ booking, booked, covered }: Grant): Pick<GrantView, 'book
   return booking === undefined ? {} : { fromBooking: true };
 }
 
+function viewOrigin({ origin, pool, covered }: Grant | Borrow): Pick<GrantView, 'grantedVersion'> {
+  const isAsGranted = origin === undefined || origin.granted.key === (covered ?? pool).version.key;
+  return isAsGranted ? {} : { grantedVersion: origin.granted.text };
+}
+
 /** Shows lingering seats as their former grant. */
 export function viewLinger(linger: Linger): GrantView {
   return { ...viewUnheld(linger), id: grantId(linger.grant), state: 'lingering', untilMs: linger.untilMs };
@@ -79,6 +86,7 @@ export function viewLinger(linger: Linger): GrantView {
 export function viewBorrow(borrow: Borrow): GrantView {
   const { serial, pool, covered, share, untilMs } = borrow;
   const shown = {
+    ...viewOrigin(borrow),
     ...(pool.vendorData === undefined ? {} : { vendorData: pool.vendorData }),
     ...(share === undefined ? {} : { share: grantId(share.serial) }),
   };

@@ -3,7 +3,7 @@ import type { Version } from '../../license/feature-versions.ts';
 import type { SharingField } from '../../license/sharing.ts';
 import type { RecordTable } from '../collections/record-table.ts';
 import type { EndReason } from '../contract/end-reasons.ts';
-import type { CoveredFeature, NamedTerms, PoolPart, ReturnLimit, Units } from './pool-terms.ts';
+import type { CoveredFeature, NamedTerms, Origin, PoolPart, ReturnLimit, Units } from './pool-terms.ts';
 import type { kinds, RecordBase } from './record-kinds.ts';
 import type { Consumption, DeniedCheckout, EndedSession, Meter } from './standalone-records.ts';
 
@@ -76,7 +76,7 @@ export interface Pool extends RecordBase {
   /** The minimum time for which a seat stays taken. */
   minimumMs: number;
   /** The users of the seats, if the license names them. */
-  readonly names: NamedSeats;
+  names: NamedSeats;
   /** Holders of shared or lingering seats, and queued checkouts that could use them, by `holderKey`. */
   readonly holders: Map<string, Holder>;
   /** The license's data for the product, if any. */
@@ -141,12 +141,14 @@ export interface NamedSeats {
 }
 
 /**
- * A seat that belongs to one user. It is never deleted, so that neither freeing it nor loading another license evades
- * the limit of changes.
+ * A seat that belongs to one user. It is deleted only to join another seat of that user, so that neither freeing it nor
+ * loading another license evades the limit of changes.
  */
 export interface NamedSeat extends RecordBase {
   readonly kind: typeof kinds.namedSeat;
-  readonly pool: Pool;
+  pool: Pool;
+  /** The version of its first pool, while a reload has moved it to another one. */
+  origin?: Version | undefined;
   /** The seat's user or, if the seat is free, its last user. */
   user: string;
   /** The license time at which the seat was assigned to this user. */
@@ -196,7 +198,7 @@ export interface KnownEnd {
 /** Seats that stay taken for a while after their checkin. */
 export interface Linger extends RecordBase {
   readonly kind: typeof kinds.linger;
-  readonly pool: Pool;
+  pool: Pool;
   /** The serial of the grant that held them. */
   readonly grant: number;
   readonly key: string;
@@ -216,7 +218,9 @@ export interface Linger extends RecordBase {
 /** Seats that are taken until a certain time, without heartbeats. */
 export interface Borrow extends RecordBase {
   readonly kind: typeof kinds.borrow;
-  readonly pool: Pool;
+  pool: Pool;
+  /** Set while a reload has moved the seats to another version. */
+  origin?: Origin | undefined;
   /** The client's own id, which is never shown to others. */
   readonly id: string;
   /** Copied from the session and the borrow request, for the rules of the policy. */
@@ -229,9 +233,9 @@ export interface Borrow extends RecordBase {
   /** Seats of the pool. */
   readonly count: number;
   /** The feature that the seats were borrowed as. Undefined for the pool's own feature. */
-  readonly covered: CoveredFeature | undefined;
+  covered: CoveredFeature | undefined;
   /** The named user's share. Undefined if the seats are not shared. */
-  readonly share: Share | undefined;
+  share: Share | undefined;
   readonly sinceMs: number;
   /** License time at which the borrow expires. */
   readonly untilMs: number;
@@ -302,7 +306,7 @@ export interface LeaseUse {
 export interface Grant extends RecordBase {
   readonly kind: typeof kinds.grant;
   readonly session: Session;
-  readonly pool: Pool;
+  pool: Pool;
   readonly checkoutSeq: number;
   /** Seats of the pool. It changes only in a booking, where it is the seats that no checkout uses. */
   count: number;
@@ -316,9 +320,11 @@ export interface Grant extends RecordBase {
   previous: Grant | undefined;
   next: Grant | undefined;
   /** The feature that the seats were checked out as. Undefined for the pool's own feature. */
-  readonly covered?: CoveredFeature | undefined;
+  covered?: CoveredFeature | undefined;
+  /** Set while a reload has moved the seats to another version. */
+  origin?: Origin | undefined;
   /** Undefined if its seats are not shared. */
-  readonly share?: Share | undefined;
+  share?: Share | undefined;
   readonly endsOnDisconnect?: boolean | undefined;
   /** This grant took the pool above its licensed count. */
   readonly isOverdraft?: boolean | undefined;

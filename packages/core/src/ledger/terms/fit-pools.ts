@@ -17,7 +17,7 @@ import { fitLeases, holdOf, leaseOf } from './lease-bounds.ts';
 
 /**
  * Updates the pools from the license. A pool is identified by feature and version. A pool that the license no longer
- * names stays, *removed*, until its grants have ended. A smaller count evicts nobody (I2's exception).
+ * names stays, *removed*, until its grants have ended or moved. A smaller count evicts nobody (I2's exception).
  */
 export function fitPools(state: LedgerState, license: License, settings: LedgerSettings): void {
   const known = new Map<string, Pool>();

@@ -55,3 +55,11 @@ describe('a superseded license', () => {
     expect(fixture.ledger.superseded().map(({ id }) => id)).toEqual(['old', 'kept']);
   });
 });
+
+it('remembers the hashes of the latest licenses that were in force', () => {
+  const fixture = new LedgerFixture([{ name: 'compare', count: 1 }]);
+  const hashes = Array.from({ length: ledgerLimits.formerLicensesMax + 1 }, (_, at) => `${at + 1}`.padStart(64, '0'));
+  for (const licenseHash of hashes)
+    fixture.run({ kind: 'install', license: fixture.ledger.licenseText()!, licenseHash });
+  expect(fixture.ledger.formerLicenseHashes?.()).toEqual(hashes.slice(0, -1));
+});

@@ -5,7 +5,7 @@ import type { ServerContext } from '../../cluster/replica/context.ts';
  * Parts of the encoded commands that can end a role. Searching for them is much faster than decoding thousands of
  * entries.
  */
-const endingKinds = ['admin', 'signOut'].map((kind) => Buffer.from(`"kind":"${kind}"`));
+const endingKinds = ['admin', 'signOut', 'recover'].map((kind) => Buffer.from(`"kind":"${kind}"`));
 
 /**
  * The time by which roles expire. License time does not advance while the log is idle, and without a quorum it

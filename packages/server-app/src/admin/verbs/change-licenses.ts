@@ -1,5 +1,5 @@
 // The one path on which the licenses in force change (guarantee M2 License in force).
-import type { SupersededLicense } from '@lic/core';
+import { movedSeatsVersion, type SupersededLicense } from '@lic/core';
 import { consensusErrors, errorMessage, isLicError, LicError, type PeerId } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import * as z from 'zod';
@@ -138,7 +138,7 @@ function supersededWarning(superseded: readonly SupersededLicense[]): readonly s
   if (superseded.length === 0) return [];
   const which = superseded.map(({ id, by }) => `license ${by} has superseded license ${id}`).join(', and ');
   return [
-    `Warning: ${which}. A superseded license in force is a critical notice, and an incident in the usage record.`,
+    `Warning: ${which}. A superseded license in force is a critical notice, and an incident in the usage record and in this month's statement for the vendor.`,
   ];
 }
 
@@ -157,6 +157,7 @@ async function preview(context: VerbContext, next: VerifiedLicense) {
     timeMs: licenseTimeMs(context),
     pools: ledger.pools(),
     grants: ledger.grants(),
+    movesSeats: ledger.summary().ledgerVersion >= movedSeatsVersion,
   };
   return { ...(await inSlices(runtime, previewReload(sides))), ...(await inSlices(runtime, compareTimelines(sides))) };
 }

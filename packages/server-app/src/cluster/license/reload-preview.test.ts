@@ -54,7 +54,7 @@ function run(work: Generator<void, ReloadPreview>): { readonly preview: ReloadPr
 }
 
 function preview(before: License, after: License, more: Partial<ReloadSides> = {}): ReloadPreview {
-  const sides = { before, after, timeMs, pools: [pool(4)], grants: [grant('ann')] };
+  const sides = { before, after, timeMs, movesSeats: true, pools: [pool(4)], grants: [grant('ann')] };
   const files = { filesBefore: [before], filesAfter: [after] };
   return run(previewReload({ ...sides, ...files, ...more })).preview;
 }
@@ -140,7 +140,7 @@ it('scans the grants in steps, and names a limited number of holders', () => {
     grant(`u${at}`, { feature: at < 5_000 ? 'merge' : 'compare' }),
   );
   const after = license([{ count: 3 }]);
-  const sides = { before: inForce, after, timeMs, pools: [pool(4)], filesBefore: [], filesAfter: [] };
+  const sides = { before: inForce, after, timeMs, movesSeats: true, pools: [pool(4)], filesBefore: [], filesAfter: [] };
   const { preview, steps } = run(previewReload({ ...sides, grants }));
   expect(preview.holders).toHaveLength(previewHoldersMax);
   expect(preview.holders[0]).toMatchObject({ user: 'u5000' });
@@ -156,4 +156,23 @@ it('scans the grants in steps, and names a limited number of holders', () => {
   let most = 0;
   for (let before = 0; work.next().done !== true; before = looked) most = Math.max(most, looked - before);
   expect(most).toBeLessThanOrEqual(512);
+});
+
+it('shows a new version as one pool with the version that it replaces, and ends no grant', () => {
+  const [old, next] = [license([{ count: 10 }]), license([{ count: 3, version: '13.0' }])];
+  expect(preview(old, next)).toMatchObject({
+    pools: [{ version: '13.0', replaces: ['12.0'], before: 10, after: 3, inUse: 4, over: 1 }],
+    holders: [{ user: 'ann' }],
+    grantsEnding: 0,
+  });
+  expect(preview(old, next, { movesSeats: false }).grantsEnding).toBe(1);
+  const grants = [grant('ann', { version: '13.0', grantedVersion: '12.0' }), grant('bob', { version: '13.0' })];
+  const undone = preview(next, old, { pools: [pool(2, { version: '13.0' })], grants });
+  expect(undone).toMatchObject({ holders: [{ user: 'bob' }], grantsEnding: 1 });
+});
+
+it('does not count a feature as dropped from a suite that covers its next version', () => {
+  const suite = (version: string) => license([{ count: 10, suite: [{ name: 'mesh', version }] }]);
+  expect(preview(suite('1'), suite('2')).pools).toEqual([]);
+  expect(preview(suite('2'), suite('1')).pools).toMatchObject([{ drops: ['mesh 2'] }]);
 });

@@ -31,6 +31,8 @@ export interface ReloadSides {
   readonly timeMs: number;
   readonly pools: readonly PoolView[];
   readonly grants: Iterable<GrantView>;
+  /** Under the ledger version in force, a higher version takes over the seats of a removed one. */
+  readonly movesSeats: boolean;
 }
 
 /**
@@ -52,7 +54,7 @@ export function* previewReload(sides: ReloadSides): Generator<void, ReloadPrevie
     removed: gone.filter((id) => !next.has(id) && !superseded.has(id)),
     pools: changes,
     endChanges: yield* changedExpiries(sides),
-    ...(yield* affectedBy(changes, sides.grants)),
+    ...(yield* affectedBy(changes, sides)),
   };
 }
 
@@ -64,12 +66,12 @@ function* changedPools(sides: ReloadSides): Generator<void, readonly PoolPreview
   const { timeMs } = sides;
   const changes: PoolPreview[] = [];
   let items = 0;
-  for (const { feature, version, inUse, partsBefore, partsAfter } of poolsOf(sides)) {
+  for (const { feature, version, inUse, partsBefore, partsAfter, replaces } of poolsOf(sides)) {
     if (++items % itemsPerStep === 0) yield;
     const was = seatsNow(partsBefore, timeMs);
     const will = seatsNow(partsAfter, timeMs);
-    const drops = will.isOver ? [] : droppedBy(partsBefore, partsAfter);
-    if (was.count === will.count && was.isOver === will.isOver && drops.length === 0) continue;
+    const drops = will.isOver ? [] : droppedBy(partsBefore, partsAfter, sides);
+    if (was.count === will.count && was.isOver === will.isOver && drops.length + replaces.length === 0) continue;
     changes.push({
       feature,
       version,
@@ -80,6 +82,7 @@ function* changedPools(sides: ReloadSides): Generator<void, readonly PoolPreview
       ...(will.isOver ? { ends: true as const } : {}),
       ...(will.isInGrace ? { inGrace: true as const } : {}),
       ...(drops.length > 0 ? { drops } : {}),
+      ...(replaces.length > 0 ? { replaces } : {}),
     });
   }
   return changes;
@@ -104,40 +107,76 @@ function* changedExpiries(sides: ReloadSides): Generator<void, readonly EndChang
   return [...changes.values()];
 }
 
-/** All parts of a pool cover the same features. */
-function droppedBy([before]: readonly SuppliedFeature[], [after]: readonly SuppliedFeature[]): readonly string[] {
-  const covered = (part: SuppliedFeature | undefined): readonly Named[] => part?.suite ?? part?.tokens ?? [];
-  const kept = byName(covered(after));
-  return covered(before)
-    .filter(({ name, version }) => ofVersion(kept, name, version).length === 0)
-    .map(({ name, version }) => keyOf({ feature: name, version }));
+function coveredBy({ suite, tokens }: SuppliedFeature): readonly Named[] {
+  return suite ?? tokens ?? [];
 }
 
+/** All parts of one version cover the same features. */
+function droppedBy(
+  before: readonly SuppliedFeature[],
+  after: readonly SuppliedFeature[],
+  { movesSeats }: ReloadSides,
+): readonly string[] {
+  const kept = byName(after.slice(0, 1).flatMap(coveredBy));
+  const isKept = ({ name, version }: Named): boolean =>
+    (movesSeats ? fromVersion : ofVersion)(kept, name, version).length > 0;
+  const dropped = before.flatMap(coveredBy).filter((one) => !isKept(one));
+  return [...new Set(dropped.map(({ name, version }) => keyOf({ feature: name, version })))];
+}
+
+/** A pool together with the lower versions that it `replaces`. */
 interface PoolSides {
   readonly feature: string;
   readonly version: string;
   readonly inUse: number;
   readonly partsBefore: readonly SuppliedFeature[];
   readonly partsAfter: readonly SuppliedFeature[];
+  readonly replaces: string[];
 }
 
-/** All current pools, then the new ones. */
-function* poolsOf({ before, after, pools }: ReloadSides): Generator<PoolSides> {
+/** All current pools that no other one replaces, then the new ones. */
+function* poolsOf({ before, after, pools, timeMs, movesSeats }: ReloadSides): Generator<PoolSides> {
   const featuresBefore = byName(unpackFeatures(before?.features ?? []));
   const licensed = unpackFeatures(after.features);
   const featuresAfter = byName(licensed);
-  const seen = byName(pools.map((pool) => ({ ...pool, name: pool.feature })));
-  for (const { feature, version, inUse } of pools) {
-    const partsBefore = ofVersion(featuresBefore, feature, version);
-    yield { feature, version, inUse, partsBefore, partsAfter: ofVersion(featuresAfter, feature, version) };
+  const current = pools.map((pool) => ({ ...pool, name: pool.feature }));
+  const seen = byName(current);
+  const replaced = new Map<PoolView, Named & { readonly pool: PoolView }>();
+  for (const pool of movesSeats ? current : []) {
+    const successor = successorOf(pool, featuresAfter, timeMs);
+    if (successor !== undefined) replaced.set(pool, { name: pool.name, version: successor.version, pool });
   }
+  const bySuccessor = byName([...replaced.values()]);
+  const sidesOf = ({ name, version }: Named, own: readonly PoolView[]): PoolSides => {
+    const lower = ofVersion(bySuccessor, name, version).map(({ pool }) => pool);
+    const all = [...own, ...lower];
+    return {
+      feature: name,
+      version,
+      inUse: all.reduce((sum, { inUse }) => sum + inUse, 0),
+      partsBefore: all.flatMap((pool) => ofVersion(featuresBefore, name, pool.version)),
+      partsAfter: ofVersion(featuresAfter, name, version),
+      replaces: lower.map((pool) => pool.version),
+    };
+  };
+  for (const pool of current) if (!replaced.has(pool)) yield sidesOf(pool, [pool]);
   for (const feature of licensed) {
     const { name, version } = feature;
-    const partsAfter = ofVersion(featuresAfter, name, version);
     // Several licenses may have the same pool: the pool is yielded for the first of them.
-    const isNew = ofVersion(seen, name, version).length === 0 && partsAfter[0] === feature;
-    if (isNew) yield { feature: name, version, inUse: 0, partsBefore: [], partsAfter };
+    const isNew = ofVersion(seen, name, version).length === 0 && ofVersion(featuresAfter, name, version)[0] === feature;
+    if (isNew) yield sidesOf(feature, []);
   }
+}
+
+/** The version that takes over a pool which the license lacks, as the ledger chooses it. */
+function successorOf(
+  { feature, version, metered }: PoolView,
+  licensed: ReadonlyMap<string, readonly SuppliedFeature[]>,
+  timeMs: number,
+): Named | undefined {
+  if (ofVersion(licensed, feature, version).length > 0) return undefined;
+  const serving = fromVersion(licensed, feature, version).filter((part) => part.metered === metered);
+  return serving.find((part) => seatsNow([part], timeMs).count !== 0) ?? serving[0];
 }
 
 /** The seats of one version of a feature in all licenses together. */
@@ -180,12 +219,32 @@ function ofVersion<One extends Named>(
   return (all.get(name) ?? []).filter((one) => compareVersions(one.version, version) === 0);
 }
 
+/** The parts of this version and of higher ones, the lowest first. */
+function fromVersion<One extends Named>(
+  all: ReadonlyMap<string, readonly One[]>,
+  name: string,
+  version: string,
+): readonly One[] {
+  const serving = (all.get(name) ?? []).filter((one) => compareVersions(one.version, version) >= 0);
+  return serving.sort((a, b) => compareVersions(a.version, b.version));
+}
+
 function* affectedBy(
   changes: readonly PoolPreview[],
-  grants: Iterable<GrantView>,
+  { grants, after, timeMs }: ReloadSides,
 ): Generator<void, Pick<ReloadPreview, 'holders' | 'grantsEnding'>> {
   const shrinking = changes.filter(({ over, ends, drops }) => over > 0 || ends === true || drops !== undefined);
-  const pools = new Map(shrinking.map((pool) => [keyOf(pool), pool]));
+  const pools = new Map<string, PoolPreview>();
+  for (const pool of shrinking)
+    for (const version of [pool.version, ...(pool.replaces ?? [])]) pools.set(keyOf({ ...pool, version }), pool);
+  const licensed = byName(pools.size === 0 ? [] : unpackFeatures(after.features));
+  /** An earlier reload has moved the grant up, and a lower version still serves it. */
+  const movesBack = ({ feature, grantedVersion, takes }: GrantView): boolean =>
+    grantedVersion !== undefined &&
+    (licensed.get(takes?.feature ?? feature) ?? [])
+      .filter((part) => timeMs < featureGraceEndMs(part))
+      .flatMap((part) => (takes === undefined ? [part] : coveredBy(part)))
+      .some(({ name, version }) => name === feature && compareVersions(version, grantedVersion) >= 0);
   const holders: ReloadPreview['holders'][number][] = [];
   let grantsEnding = 0;
   let items = 0;
@@ -195,6 +254,7 @@ function* affectedBy(
     if (pool === undefined) continue;
     const { feature, version, user, host, count, state } = grant;
     const ends = pool.ends === true || pool.drops?.includes(keyOf(grant)) === true;
+    if (ends && movesBack(grant)) continue;
     if (ends && state === 'active') grantsEnding++;
     if ((ends || pool.over > 0) && holders.length < previewHoldersMax)
       holders.push({ feature, version, user, host, count });

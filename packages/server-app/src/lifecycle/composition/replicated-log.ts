@@ -22,6 +22,8 @@ export function composeStateMachine({ context, usage, server }: RoomParts): Ledg
     if (inForce === null || licenseHash === null) return;
     signerGuard.follow();
     roster.licensed(license.endpoints(inForce));
+    // The entries of these licenses may have been compacted before a restart.
+    for (const hash of ledger.formerLicenseHashes?.() ?? []) license.logged(hash);
     void license.follow(joinLicenses(ledger.licenseTexts()), licenseHash);
   };
   return createLedgerStateMachine(ledger, logger, {

@@ -25,8 +25,8 @@ export const ledgerBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${ledger}/apply/resume-command.ts`,
-        find: '  session.epoch++;',
-        replace: '  session.epoch++;\n  for (const grant of grantsOf(session)) grant.pool.inUse++;',
+        find: 'epoch) + 1;',
+        replace: 'epoch) + 1;\n  for (const grant of grantsOf(session)) grant.pool.inUse++;',
       },
     ],
   },
@@ -35,7 +35,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
     what: 'A resume does not raise the epoch.',
     breaks: ['rules'],
     focus: { faults: ['crash', 'reset'], actions: [] },
-    patches: [{ file: `${ledger}/apply/resume-command.ts`, find: '  session.epoch++;', replace: '' }],
+    patches: [{ file: `${ledger}/apply/resume-command.ts`, find: 'epoch) + 1;', replace: 'epoch);' }],
   },
   {
     name: 'older-epoch-served',

@@ -29,6 +29,10 @@ export class ModelAdministrators {
     return this.#signIns.filter((one) => isValid(one, timeMs));
   }
 
+  signOutAll(): void {
+    this.#signIns = [];
+  }
+
   signIn(command: SignInCommand, timeMs: number): ModelReply {
     this.#signIns = this.signInsAt(timeMs);
     if (this.#accepted.some(({ token, tokenUntilMs }) => token === command.token && timeMs < tokenUntilMs))

@@ -9,6 +9,7 @@ import { keyOf, type ModelDenial, type ModelReply, refused, rejected } from './m
 import { versionOf } from './model-sources.ts';
 import {
   countOf,
+  countsFor,
   endMs,
   inForce,
   isNamed,
@@ -81,7 +82,7 @@ export class ModelBorrows extends ModelCheckouts {
       [this.pool(pool)?.parts[0]?.borrow, terms].find((one) => one?.returnsMax !== undefined) ?? {};
     if (returnsMax === undefined || untilMs <= this.timeMs) return true;
     const period = new Date(this.timeMs).toISOString().slice(0, { day: 10, month: 7, year: 4 }[returnsPer]);
-    const before = this.#returned.filter((one) => one.pool === pool && one.period === period);
+    const before = this.#returned.filter((one) => countsFor(this.features, one.pool, pool) && one.period === period);
     if (sum(before.map((one) => one.count)) + count > returnsMax) return false;
     this.#returned.push({ pool, period, count });
     return true;
@@ -95,11 +96,15 @@ export class ModelBorrows extends ModelCheckouts {
     if (this.past.has(id)) return rejected('BORROW_RETURNED');
     if (borrow.untilMs + this.borrowMarginMs <= this.timeMs) return { kind: 'ok' };
     if (this.recoveredAtMs === null) return rejected('BORROW_NOT_LOST');
-    const pool = this.sources(feature).find((one) => compareVersions(versionOf(one), version) === 0);
+    const serving = this.sources(feature).filter((one) => compareVersions(versionOf(one), version) >= 0);
+    const exact = serving.find((one) => compareVersions(versionOf(one), version) === 0);
+    const pool = exact ?? serving.find((one) => inForce(one, this.timeMs).length > 0);
     if (pool === undefined) return rejected('UNKNOWN_FEATURE');
     const untilMs = Math.min(borrow.untilMs, Math.max(...pool.parts.map(endMs)));
     const asker = { user, host, project: '', product: '', display: '', address: '' };
-    this.#lend(pool, count, { id, asker, user, host, sinceMs, untilMs });
+    const granted = `${feature} ${version}`;
+    const moved = exact === undefined && { origin: { pool: pool.as === null ? granted : pool.key, granted } };
+    this.#lend(pool, count, { id, asker, user, host, sinceMs, untilMs, ...moved });
     return { kind: 'ok' };
   }
 

@@ -30,7 +30,6 @@ export class ModelCheckouts extends ModelGrants {
       held: this.held,
       lingering: this.lingering.map((one) => ({ ...one })),
       names: this.names.map((one) => ({ ...one })),
-      changes: this.changes,
     };
     this.held = this.held.map((one) => ({ ...one }));
     const asks = items.map((item) => ({ ...item, session: client.id, address, booking, book }));

@@ -1,6 +1,6 @@
 import type { Borrowed, Client, Held, Lingering } from './model-records.ts';
 import type { ModelGrant } from './model-replies.ts';
-import { licensedEndMs, type ModelPool } from './model-terms.ts';
+import { licensedEndMs, type ModelPool, versionIn } from './model-terms.ts';
 
 // Converts the model's grants to the ledger's views.
 
@@ -11,6 +11,7 @@ export function viewHeld(grant: Held, { user, host }: Client, pool: ModelPool | 
   return {
     session: grant.session,
     ...seatsOf(grant),
+    ...originOf(grant),
     user,
     host,
     sinceMs: grant.sinceMs,
@@ -36,8 +37,12 @@ export function viewLingering({ pool, count, user, host, sinceMs, untilMs }: Lin
 
 export function viewBorrowed(borrow: Borrowed, pool: ModelPool | undefined): ModelGrant {
   const { user, host, sinceMs, untilMs } = borrow;
-  const shown = { ...vendorDataOf(pool), ...shareOf(borrow) };
+  const shown = { ...vendorDataOf(pool), ...shareOf(borrow), ...originOf(borrow) };
   return { ...withoutSession, ...seatsOf(borrow), user, host, sinceMs, state: 'borrowed', ...shown, untilMs };
+}
+
+function originOf({ origin, as, pool }: Held | Borrowed): Pick<ModelGrant, 'grantedVersion'> {
+  return origin === undefined || origin.granted === (as ?? pool) ? {} : { grantedVersion: versionIn(origin.granted) };
 }
 
 function vendorDataOf(pool: ModelPool | undefined): Pick<ModelGrant, 'vendorData'> {

@@ -1,5 +1,5 @@
 import type { PolicyDocument, PolicyRule } from '../../../policy/document.ts';
-import { licenseText, startMs } from '../ledger-fixture.ts';
+import { licenseText, startMs, type TestFeature } from '../ledger-fixture.ts';
 
 // The licenses and policies that a random run of the ledger goes through.
 
@@ -114,6 +114,17 @@ export const features = [
   { name: 'y', version: '2.0', count: 1, borrow: { longestSeconds: 60, countMax: 1 } },
   { name: 'z', version: '1.0', count: 1, suite: [{ name: 'y', version: '2.0' }], named: { changesMax: 3, per: 'day' } },
 ] as const;
+
+/** The next version of a feature, and of all that it covers. */
+function upgraded(feature: TestFeature): TestFeature {
+  const next = <One extends { readonly version?: string }>(one: One) => ({
+    ...one,
+    version: `${Number(one.version) + 1}.0`,
+  });
+  const { suite, tokens } = feature;
+  return { ...next(feature), ...(suite && { suite: suite.map(next) }), ...(tokens && { tokens: tokens.map(next) }) };
+}
+
 /** Other licenses that are loaded. */
 export const licenses = [
   features,
@@ -152,6 +163,13 @@ export const licenses = [
     // No longer named, and with more seats.
     { name: 'o', version: '1.0', count: 2, sharedBy: ['user'] },
     { ...features[17], count: 2 },
+  ],
+  features.map(upgraded),
+  // Old and new versions side by side, and tokens that keep their own version.
+  [
+    ...[features[2], features[10], features[13], features[16], features[19]].flatMap((one) => [one, upgraded(one)]),
+    { ...upgraded(features[14]), version: '1.0' },
+    ...[features[1], features[9], features[12], features[18]],
   ],
 ] as const;
 /** More files. The last supersedes the first. */

@@ -6,7 +6,7 @@ import type { Ask } from './model-policy.ts';
 import { denial } from './model-reasons.ts';
 import type { Client } from './model-records.ts';
 import { type ModelDenial, type ModelReply, refused } from './model-replies.ts';
-import { countOf, inForce, licensedEndMs, type ModelPool, startMsOf, sum } from './model-terms.ts';
+import { countOf, countsFor, inForce, licensedEndMs, type ModelPool, startMsOf, sum } from './model-terms.ts';
 
 /** One consumption. The model keeps all of them. */
 interface Used {
@@ -26,7 +26,9 @@ export class ModelMeters extends ModelBorrows {
   usedOf(pool: ModelPool): number {
     const counter = counterOf(pool, this.timeMs);
     return sum(
-      this.used.filter((one) => one.pool === pool.key && one.counter === counter).map(({ view }) => view.count),
+      this.used
+        .filter((one) => countsFor(this.features, one.pool, pool.key) && one.counter === counter)
+        .map(({ view }) => view.count),
     );
   }
 

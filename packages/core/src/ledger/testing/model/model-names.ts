@@ -9,11 +9,10 @@ import { countOf, inForce, isNamed, type ModelPool, type ModelSource, poolsOf, s
 
 const refusals = { taken: 'SEATS_TAKEN', leaving: 'SEAT_IN_USE', changesUsed: 'CHANGES_USED' } as const;
 
-/** The model's named users. It keeps all changes and recounts them each time. */
+/** The model's named users. */
 export class ModelNames extends ModelReasons {
   /** In the order of first assignment. */
   names: Name[] = [];
-  changes: readonly { readonly pool: string; readonly atMs: number }[] = [];
 
   /** The first of the pools in which the user has a seat of their own and can use it once more. */
   protected ownSeat(pools: readonly ModelSource[], ask: Ask) {
@@ -114,7 +113,8 @@ export class ModelNames extends ModelReasons {
   protected useOf({ key }: ModelPool, user: string): Share | undefined {
     const held = this.held.filter((grant) => grant.pool === key && this.userOf(grant) === user);
     const borrowed = this.borrowed.filter((borrow) => borrow.pool === key && borrow.user === user);
-    return [...held, ...borrowed].find(({ share }) => share?.terms === sharingOf(['user'], [user]))?.share ?? undefined;
+    const shares = [...held, ...borrowed].flatMap(({ share }) => share ?? []).sort((a, b) => a.serial - b.serial);
+    return shares.find(({ terms }) => terms === sharingOf(['user'], [user]));
   }
 
   #isReady(pool: ModelPool, user: string, name: Name | 'new'): boolean {
@@ -140,26 +140,38 @@ export class ModelNames extends ModelReasons {
     const use = this.useOf(pool, user);
     if (names.some(({ leaving }) => leaving !== null && leaving === use)) return 'leaving';
     if (names.length < countOf(parts)) return 'new';
-    const fromMs = periodStartMs(pool.parts[0]!.named!.per, this.timeMs);
-    const changes = this.changes.filter((change) => change.pool === pool.key && change.atMs >= fromMs);
-    if (changes.length >= sum(parts.map(({ named }) => named!.changesMax))) return 'changesUsed';
+    if (this.#changes(pool) >= sum(parts.map(({ named }) => named!.changesMax))) return 'changesUsed';
     const left = names.find(
       (name) => name.isFree && this.useOf(pool, name.user) === undefined && !this.#isAlive(name.leaving),
     );
     return given ?? left ?? 'leaving';
   }
 
+  #changes({ key, parts }: ModelPool): number {
+    const fromMs = periodStartMs(parts[0]!.named!.per, this.timeMs);
+    const recent = this.names.filter(({ pool, sinceMs }) => pool === key && sinceMs >= fromMs);
+    return Math.max(0, ...recent.map(({ change }) => change));
+  }
+
   #give(pool: ModelPool, choice: Name | 'new', user: string): void {
     if (choice === 'new') {
-      this.names.push({ pool: pool.key, user, sinceMs: this.timeMs, isFree: false, leaving: null });
+      this.names.push({
+        pool: pool.key,
+        origin: pool.key,
+        change: 0,
+        user,
+        sinceMs: this.timeMs,
+        isFree: false,
+        leaving: null,
+      });
       return;
     }
     choice.isFree = false;
     if (choice.user === user) return;
     choice.leaving = this.useOf(pool, choice.user) ?? choice.leaving;
     choice.user = user;
+    choice.change = this.#changes(pool) + 1;
     choice.sinceMs = this.timeMs;
-    this.changes = [...this.changes, { pool: pool.key, atMs: this.timeMs }];
   }
 }
 

@@ -13,12 +13,18 @@ export interface Share {
   readonly serial: number;
 }
 
+/** The pool and the feature that seats were taken as, each as `name version`. Noted at the first reload. */
+interface Origin {
+  readonly pool: string;
+  readonly granted: string;
+}
+
 /** A grant of the model. */
 export interface Held {
   readonly key: Key;
   readonly session: string;
   readonly seq: number;
-  readonly pool: string;
+  pool: string;
   /** Seats of the pool. For a booking: those that no checkout uses. */
   count: number;
   /** The key of this booking, or of the booking that the seats came from. */
@@ -26,8 +32,9 @@ export interface Held {
   /** For a booking: the seats of the pool that were booked. */
   readonly booked: number | undefined;
   /** The requested feature as `name version`, if it is not the pool's own, and its price in seats of the pool. */
-  readonly as: string | null;
+  as: string | null;
   readonly price: number;
+  origin?: Origin;
   readonly sinceMs: number;
   readonly leaseMs: number;
   readonly holdMs: number;
@@ -43,7 +50,7 @@ export interface Held {
 /** Seats that stay taken although they were given back. */
 export interface Lingering {
   readonly key: Key;
-  readonly pool: string;
+  pool: string;
   /** The attributes that a checkout must have to reuse the seats. */
   readonly holder: string;
   readonly user: string;
@@ -56,11 +63,15 @@ export interface Lingering {
 
 /** A seat of a named user. */
 export interface Name {
-  readonly pool: string;
+  pool: string;
   /** The seat's user or, if the seat is free, its last user. */
   user: string;
   sinceMs: number;
   isFree: boolean;
+  /** The pool in which it was first assigned. */
+  readonly origin: string;
+  /** Which change of its period gave it to this user; 0: none. */
+  change: number;
   /** The share that the previous user still had when the seat was reassigned. */
   leaving: Share | null;
 }
@@ -70,12 +81,13 @@ export interface Borrowed {
   readonly id: string;
   /** The requester, as the policy's rules see it. */
   readonly asker: Asker;
-  readonly pool: string;
+  pool: string;
   readonly user: string;
   readonly host: string;
   readonly count: number;
-  readonly as: string | null;
+  as: string | null;
   readonly price: number;
+  origin?: Origin;
   readonly sinceMs: number;
   readonly untilMs: number;
   /** The license's terms when it was borrowed. */

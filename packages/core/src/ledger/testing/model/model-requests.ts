@@ -46,6 +46,8 @@ export class ModelRequests extends ModelMeters {
       if (request.epoch !== client.epoch) return refused('SUPERSEDED');
       this.#showEpoch(client);
     }
+    if (this.recoveredAtMs !== null && request.awaited === request.seq)
+      client.lastSeq = Math.max(client.lastSeq, request.seq - 1);
     if (request.seq > client.lastSeq + 1) return refused('REFUSED');
     client.awaited = Math.max(client.awaited, request.awaited);
     this.drop(client);
@@ -131,14 +133,13 @@ export class ModelRequests extends ModelMeters {
     const ended = this.past.get(command.session);
     if (client === undefined) return ended === undefined ? this.unknown(command) : refused('ENDED', ended.reason);
     if (client.secretHash !== command.secretHash) return refused('REFUSED');
+    const latest = this.recoveredAtMs === null ? client.epoch : Math.max(client.epoch, command.epoch);
     const isRepeat = client.resume?.request === command.request;
-    if (
-      isRepeat ? command.attempt < client.resume!.attempt : command.epoch < client.floor || command.epoch > client.epoch
-    )
+    if (isRepeat ? command.attempt < client.resume!.attempt : command.epoch < client.floor || command.epoch > latest)
       return refused('SUPERSEDED');
     if (!isRepeat && command.epoch === client.epoch) this.#showEpoch(client);
     if (!isRepeat || command.attempt > client.resume!.attempt) {
-      client.epoch++;
+      client.epoch = latest + 1;
       if (!isRepeat) client.floor = client.epoch;
       client.resume = { request: command.request, attempt: command.attempt };
       for (const past of client.past.values())

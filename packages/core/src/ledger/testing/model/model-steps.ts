@@ -149,6 +149,13 @@ export const directoryStepArbitrary = fc.oneof(
   { weight: 4, arbitrary: stepsOfKind('members' as const, 'members' as const, 'assign' as const) },
   { weight: 1, arbitrary: stepLike(fc.constant('a'), { ...drawnPolicy, policy: directoryPolicyArbitrary }) },
 );
+/** Versions come and go while their seats are held, borrowed, named, booked and metered. */
+export const versionStepArbitrary = fc.oneof(
+  { weight: 3, arbitrary: namedStepArbitrary },
+  { weight: 3, arbitrary: bookingStepArbitrary },
+  { weight: 3, arbitrary: stepOf(fc.constantFrom('b', 'h', 'm', 'v')) },
+  { weight: 2, arbitrary: stepsOfKind('install' as const, 'install' as const, 'snapshot' as const, 'opened' as const) },
+);
 /** Roles, sign-ins, and the actions that need them. */
 export const administratorStepArbitrary = stepsOfKind(...administratorKinds, 'snapshot' as const);
 /** One step of a random run. */

@@ -1,3 +1,4 @@
+import { compareVersions } from '../../../license/feature-versions.ts';
 import type { LedgerSettings } from '../../commands/commands.ts';
 import type { TestFeature } from '../ledger-fixture.ts';
 
@@ -102,6 +103,17 @@ export function sharingOf(
 
 export function keyOfPool({ name, version }: ModelFeature): string {
   return `${name} ${version}`;
+}
+
+export const nameIn = (key: string): string => key.split(' ')[0]!;
+export const versionIn = (key: string): string => key.split(' ')[1]!;
+
+/** Whether what was counted for one pool counts for `key`: it is the same, or the lowest licensed one that serves it. */
+export function countsFor(features: readonly ModelFeature[], counted: string, key: string): boolean {
+  const [lowest] = poolsOf(features)
+    .filter(({ name, version }) => name === nameIn(counted) && compareVersions(version, versionIn(counted)) >= 0)
+    .sort((a, b) => compareVersions(a.version, b.version));
+  return counted === key || lowest?.key === key;
 }
 
 /** Whether it has units instead of seats. */

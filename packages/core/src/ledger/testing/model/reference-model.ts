@@ -7,11 +7,11 @@ import type {
 } from '../../commands/commands.ts';
 import { ledgerVersions } from '../../contract/ledger-versions.ts';
 import { ModelAdministrators } from './model-administrators.ts';
+import { ModelMoves } from './model-moves.ts';
 import { denial } from './model-reasons.ts';
 import type { Held, Waiting } from './model-records.ts';
 import { type ModelGrant, type ModelReply, rejected } from './model-replies.ts';
-import { ModelRequests } from './model-requests.ts';
-import { ahead, coveredBy, inForce, type ModelFeature, poolsOf } from './model-terms.ts';
+import { ahead, inForce, type ModelFeature, poolsOf } from './model-terms.ts';
 
 interface ModelLicense {
   readonly id: string;
@@ -27,14 +27,13 @@ export type ModelCommand = Exclude<LedgerCommand, AssignCommand> | (AssignComman
  * The rules of the ledger written for reading, not for speed: linear searches, no running counters, and no derived
  * state. It has no limits, and ends everything due at once. Ids in commands are keys.
  */
-export class ReferenceModel extends ModelRequests {
+export class ReferenceModel extends ModelMoves {
   readonly administrators = new ModelAdministrators();
-  #version: number;
 
   constructor(command: InitializeCommand) {
     super(featuresOf(command), Math.floor(command.at), command.settings);
     this.isOpen = command.isNew;
-    this.#version = command.ledgerVersion;
+    this.ledgerVersion = command.ledgerVersion;
     this.administrators.servers = serversOf(command);
   }
 
@@ -140,9 +139,11 @@ export class ReferenceModel extends ModelRequests {
       case 'return':
         return this.giveBack(command.borrow);
       case 'install': {
+        const before = poolsOf(this.features).map(({ key }) => key);
         this.features = featuresOf(command);
+        this.followVersions(before);
         this.administrators.servers = serversOf(command);
-        for (const grant of this.held) if (!this.#isLicensed(grant)) grant.ending ??= { reason: 'removed' };
+        for (const grant of this.held) if (!this.isLicensed(grant)) grant.ending ??= { reason: 'removed' };
         this.lingering = this.lingering.filter((one) => this.pool(one.pool) !== undefined);
         this.#passTime();
         return { kind: 'ok' };
@@ -178,6 +179,7 @@ export class ReferenceModel extends ModelRequests {
         this.isYielding = false;
         this.isOpen = false;
         this.recoveredAtMs = this.timeMs;
+        this.administrators.signOutAll();
         return { kind: 'ok' };
       case 'extendLeases':
         this.leaseExtensionMs = command.byMs;
@@ -201,19 +203,14 @@ export class ReferenceModel extends ModelRequests {
 
   #raiseVersion(version: number): ModelReply {
     if (version > ledgerVersions.max) return rejected('LEDGER_VERSION');
-    if (version <= this.#version) return rejected('VERSION_IN_FORCE');
-    this.#version = version;
+    if (version <= this.ledgerVersion) return rejected('VERSION_IN_FORCE');
+    this.ledgerVersion = version;
+    this.#passTime();
     return { kind: 'ok' };
   }
 
   #needServer(key: string): ModelReply {
     return this.administrators.servers.includes(key) ? { kind: 'ok' } : rejected('UNKNOWN_SERVER');
-  }
-
-  #isLicensed({ pool: key, as }: Held): boolean {
-    const pool = this.pool(key);
-    if (pool === undefined || as === null) return pool !== undefined;
-    return coveredBy(pool).some(({ name, version }) => `${name} ${version}` === as);
   }
 
   #passTime(): void {
