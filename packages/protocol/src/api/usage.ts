@@ -50,6 +50,7 @@ const affected = z.object({ times: z.int(), people: z.int() });
 const featureUseSchema = z.object({
   feature: z.string(),
   version: z.string(),
+  replaces: z.array(z.string()).optional().describe('lower versions that it has replaced; its figures include theirs'),
   kind: z.enum(featureKinds).describe('`covered`: it takes its seats from the suite or the tokens in `pool`'),
   licensed: licensed.describe(
     'seats, tokens or units at the end of the period; null: uncounted; 0: expired or removed; `covered`: the seats that the whole pool would give',

@@ -14,6 +14,7 @@ export function featureUseOf(row: Row, whose: Whose): FeatureUse {
   return {
     feature: id.feature,
     version: id.version,
+    ...(row.replaces && { replaces: [...row.replaces] }),
     kind,
     licensed: count.licensed,
     counts: totals.counts.map(([fromMs, licensed]) => ({ from: instant(fromMs), licensed })),

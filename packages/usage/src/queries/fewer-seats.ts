@@ -3,6 +3,7 @@ import type { UnchainedRecord } from '../records/mask.ts';
 import { entryOf, poolKey } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import { SeatReplay } from '../renewal/seat-replay.ts';
+import { servingRows } from '../tracking/terms.ts';
 
 /** The parameter `fewer` of a summary. It replays only grants, with fewer seats than each pool had at the time. */
 export class FewerSeatsByPool {
@@ -17,9 +18,25 @@ export class FewerSeatsByPool {
 
   take(record: UnchainedRecord): void {
     const atMs = Date.parse(record.at);
-    if (!('inUse' in record && atMs < this.#span.toMs)) return;
+    if (!(atMs < this.#span.toMs)) return;
+    if (record.kind === 'license') this.#followVersions(record.files);
+    // The record of the license follows those of its moves.
+    if (!('inUse' in record) || (record.kind === 'movedIn' && !this.#pools.has(poolKey(record.takes ?? record))))
+      return;
     const begin = () => new SeatReplay({ span: this.#span, seatsFor: (licensed) => licensed - this.#fewer });
     entryOf(this.#pools, poolKey(record.takes ?? record), begin).take(record, atMs);
+  }
+
+  /** A new version continues the replay of the version that it replaces. */
+  #followVersions(files: readonly string[]): void {
+    const serving = servingRows(files);
+    for (const [key, replay] of [...this.#pools]) {
+      const [feature = '', version = ''] = key.split(' ');
+      const next = serving({ feature, version });
+      if (next === undefined || this.#pools.has(poolKey(next.id))) continue;
+      this.#pools.set(poolKey(next.id), replay);
+      this.#pools.delete(key);
+    }
   }
 
   /** Sets `fewer` of each counted pool. Call it once, after the last record. */

@@ -26,6 +26,8 @@ export class SeatEstimate {
   readonly features: readonly string[];
   readonly span: TimeSpan;
   readonly #pools: ReadonlyMap<string, Pool>;
+  /** For the key of each replaced version, the key of the pool that its records count for. */
+  readonly #successors = new Map<string, string>();
   /** Says which pool a wait or a denial counts for, as in the summary. */
   readonly #gauges = new Gauges([]);
 
@@ -42,6 +44,8 @@ export class SeatEstimate {
     const pools = features.filter(isFloating).filter((use) => priceIn.has(rowKey(use)));
     this.span = span;
     this.#pools = new Map(pools.map((use) => [rowKey(use), poolOf(use)]));
+    for (const [key, { use }] of this.#pools)
+      for (const version of use.replaces ?? []) this.#successors.set(rowKey({ feature: use.feature, version }), key);
     this.features = features.filter((use) => this.#pools.has(rowKey(use.pool ?? use))).map(({ feature }) => feature);
   }
 
@@ -49,11 +53,11 @@ export class SeatEstimate {
   take(record: UnchainedRecord): void {
     const atMs = Date.parse(record.at);
     this.#gauges.followTo(atMs);
-    if (record.kind === 'license') this.#gauges.license(record.files, atMs);
+    if (record.kind === 'license') this.#gauges.reload(record.files, atMs);
     else if ('inUse' in record) {
       const { pool } = this.#gauges.of(record, atMs);
       this.#gauges.countAs(pool, record.seats, atMs);
-      for (const replay of this.#pools.get(pool.key)?.replays.values() ?? []) replay.take(record, atMs);
+      for (const replay of this.#replaysOf(pool.key)) replay.take(record, atMs);
     } else if (record.kind === 'queued')
       this.#wished(record, atMs, (replay, wish) => replay.queued(record.place, wish, atMs));
     else if (record.kind === 'denied' && causeOf(record.code) === 'capacity')
@@ -79,10 +83,14 @@ export class SeatEstimate {
     }));
   }
 
+  #replaysOf(key: string): Iterable<SeatReplay> {
+    return this.#pools.get(this.#successors.get(key) ?? key)?.replays.values() ?? [];
+  }
+
   #wished(request: Wish & { readonly version?: string }, atMs: number, add: (replay: SeatReplay, wish: Wish) => void) {
     const { feature, version, user, count } = request;
     const { pool, terms } = this.#gauges.wanted(feature, version, atMs);
-    for (const replay of this.#pools.get(pool.key)?.replays.values() ?? []) {
+    for (const replay of this.#replaysOf(pool.key)) {
       replay.setPool(atMs, { seats: pool.count.licensed });
       add(replay, { feature, user, count: count * terms.price });
     }

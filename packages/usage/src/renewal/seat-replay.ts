@@ -72,6 +72,8 @@ export class SeatReplay {
   }
 
   take(record: SeatRecord, atMs: number): void {
+    // The replay of a replaced version goes on with the records of its successor.
+    if (record.kind === 'movedOut' && record.seats === 0) return;
     this.#advanceTo(atMs);
     const isShared = ('share' in record || 'fromBooking' in record) && record.inUse <= this.#inUse;
     if (record.kind === 'ended') {

@@ -1,4 +1,4 @@
-import { monthSpan, type Statement, type UsageLine } from '@lic/core';
+import { compareVersions, monthSpan, type Statement, type UsageLine } from '@lic/core';
 import { entryOf, isStart, poolKey, type SeatRecord } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import { IncidentCount } from '../tracking/incidents.ts';
@@ -15,6 +15,8 @@ const byPool = (a: { feature: string; version: string }, b: typeof a): number =>
 export class MonthTotals {
   readonly #span: TimeSpan;
   readonly #seats = new Map<string, SeatTotals>();
+  /** Pools that began with the seats of another version, so that none of their records can be missing. */
+  readonly #newVersions = new Set<string>();
   readonly #units = new Map<string, UnitTotals>();
   readonly #incidents = new IncidentCount();
   readonly #recoveries: Totals['recoveryLog'] = [];
@@ -42,7 +44,11 @@ export class MonthTotals {
     else if (record.kind === 'consumed' || record.kind === 'unconsumed') {
       this.#lastUseAt = record.at;
       if (atMs >= toMs) return;
-      entryOf(this.#units, poolKey(record), () => new UnitTotals(record, this.#span)).take(record, atMs, this.#counts);
+      entryOf(this.#units, poolKey(record), () => new UnitTotals(record, this.#span, this.#replacedBy(record))).take(
+        record,
+        atMs,
+        this.#counts,
+      );
     }
   }
 
@@ -61,10 +67,20 @@ export class MonthTotals {
     };
   }
 
+  /** The latest lower version of a metered feature that is no longer licensed. */
+  #replacedBy({ feature, version }: Pick<SeatRecord, 'feature' | 'version'>): UnitTotals | undefined {
+    return [...this.#units.values()]
+      .filter(({ row }) => row.feature === feature && this.#counts?.timeline(poolKey(row)) === undefined)
+      .findLast(({ row }) => compareVersions(row.version, version) < 0);
+  }
+
   #takeSeats(record: SeatRecord, atMs: number): void {
-    const pool = entryOf(this.#seats, poolKey(record.takes ?? record), () => new SeatTotals(record, this.#span));
+    const key = poolKey(record.takes ?? record);
+    // Moves come before the record of their license.
+    if (record.kind === 'movedIn' && this.#counts?.timeline(key) === undefined) this.#newVersions.add(key);
+    const pool = entryOf(this.#seats, key, () => new SeatTotals(record, this.#span));
     if (isStart(record)) this.#lastUseAt = record.at;
-    if (pool.firstMs >= this.#span.fromMs)
+    if (pool.firstMs >= this.#span.fromMs && !this.#newVersions.has(key))
       this.lacksEarlierGrants ||= pool.wasInUse || ('since' in record && Date.parse(record.since) < pool.firstMs);
     if (atMs < this.#span.toMs) pool.take(record, atMs, this.#counts);
   }

@@ -14,9 +14,12 @@ export class UnitTotals {
   #count = 0;
   #periodMs: number | undefined;
 
-  constructor({ feature, version }: UnitRecord, span: TimeSpan) {
+  /** @param replaced The version whose used units count against this one. */
+  constructor({ feature, version }: UnitRecord, span: TimeSpan, replaced?: UnitTotals) {
     this.row = { feature, version, used: 0, overdraft: 0 };
     this.#span = span;
+    if (replaced !== undefined)
+      [this.#left, this.#count, this.#periodMs] = [replaced.#left, replaced.#count, replaced.#periodMs];
   }
 
   take(record: UnitRecord, atMs: number, counts: LicensedCounts | undefined): void {

@@ -1,12 +1,14 @@
 import { compareVersions, periodEndMs, type SeatStep, type SeatTimeline, stepAt } from '@lic/core';
 import { entryOf, type SeatRecord } from '../records/seat-records.ts';
 import { type Count, Gauge } from './gauge.ts';
-import { isVersion, licensedRows, type RowId, rowKey, type Terms, type Versioned } from './terms.ts';
+import { isVersion, licensedRows, type RowId, rowKey, servingRows, type Terms, type Versioned } from './terms.ts';
 import type { Totals } from './totals.ts';
 
 /** A {@link Gauge} between two files. */
 export interface StoredGauge extends Pick<Gauge, 'id' | 'terms' | 'count' | 'level' | 'knownMs' | 'changedMs'> {
   readonly owners: readonly string[];
+  /** At the end of a report: the lower versions whose figures it has taken over. */
+  readonly replaces?: readonly string[];
 }
 
 const floating: Terms = { kind: 'floating', price: 1 };
@@ -54,7 +56,15 @@ export class Gauges {
   reload(files: readonly string[], atMs: number): void {
     this.license(files, atMs);
     if (this.#timelines.size === 0) return;
-    for (const gauge of this.#byKey.values()) if (!this.#timelines.has(gauge)) gauge.setCount(atMs, { licensed: 0 });
+    const serving = servingRows(files);
+    for (const gauge of this.all.filter((one) => !this.#timelines.has(one))) {
+      gauge.setCount(atMs, { licensed: 0 });
+      // Seats move by records of their own, but used units have none.
+      const next = gauge.terms.per && serving(gauge.id, gauge.terms.per);
+      if (next === undefined) continue;
+      if (next.terms.startsAt === gauge.terms.startsAt) this.pool(next.id, atMs).level += gauge.level;
+      gauge.level = 0;
+    }
   }
 
   /** Begins to follow the counts of licenses. */

@@ -90,6 +90,10 @@ export class SeatTracker {
       case 'lingered':
         this.#holdings.remove(lingerId(record.grant), atMs);
         return;
+      case 'movedIn':
+        this.#move(record, atMs);
+        return;
+      case 'movedOut':
       case 'ending':
     }
   }
@@ -113,6 +117,19 @@ export class SeatTracker {
     const { feature, version, project, takes } = before;
     const served = takes && { feature, version, takes: { ...takes, count: record.count } };
     const held = { ...record, ...served, ...(project && { project }) };
+    this.#hold(held, this.#books.gauges.of(held, atMs), atMs);
+  }
+
+  #move({ grant, feature, version, count, takes, seats }: SeatRecord, atMs: number): void {
+    const before = (this.#holdings.remove(grant, atMs) ?? this.#holdings.remove(lingerId(grant), atMs))?.record;
+    if (before === undefined) return;
+    const pool = takes ?? { feature, version, count };
+    const held = {
+      ...before,
+      seats,
+      ...(before.feature === feature && { version }),
+      ...(before.takes && { takes: pool }),
+    };
     this.#hold(held, this.#books.gauges.of(held, atMs), atMs);
   }
 

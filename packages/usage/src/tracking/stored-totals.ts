@@ -94,14 +94,8 @@ export function addStored(totals: Totals, { pools, people, uses, series }: Store
   let at = 0;
   const rows = pools.rows.map((stored) => {
     const row = totals.row(stored.key, stored.id);
-    row.notePeak(stored.peak, stored.peakAtMs);
-    row.seatMs += stored.seatMs;
-    row.fullMs += stored.fullMs;
-    row.unknownMs += stored.unknownMs;
-    for (const [level, ms] of stored.levels) row.addLevel(level, ms);
-    for (const [day, seats] of stored.demands) row.noteDemand(day, seats);
+    row.add(stored);
     for (const [fromMs, count] of stored.counts) row.noteCount(fromMs, count);
-    for (const wait of stored.waits) row.noteWait(wait);
     for (const length of stored.series) {
       if (series !== undefined) row.series.push(series.subarray(at, at + length));
       at += length;

@@ -1,4 +1,5 @@
 import {
+  compareVersions,
   licensesInForce,
   type Period,
   parseLicense,
@@ -10,6 +11,7 @@ import {
 } from '@lic/core';
 import { PolicyLookup, parsePolicy } from '@lic/core/policy-text';
 import type { FeatureKind } from '@lic/protocol/api';
+import { entryOf } from '../records/seat-records.ts';
 
 /** A feature and version. */
 export interface Versioned {
@@ -54,10 +56,10 @@ export const rowKey = (id: RowId): string => (id.pool === undefined ? keyOf(id) 
 export const licensedRows = lastResult((files: readonly string[]): readonly LicensedRow[] => {
   const licenses = files.map((file) => parseLicense(file));
   const entries = licensesInForce(licenses).flatMap(({ features }) => unpackFeatures(features));
-  const entryOf = new Map(entries.toReversed().map((entry) => [poolKey(entry.name, entry.version), entry]));
+  const byPool = new Map(entries.toReversed().map((entry) => [poolKey(entry.name, entry.version), entry]));
   return seatTimelines(licenses, 0).flatMap((timeline) => {
     const { feature, version, metered, suite, tokens } = timeline;
-    const { named, sharedBy, startsAt } = entryOf.get(poolKey(feature, version)) ?? {};
+    const { named, sharedBy, startsAt } = byPool.get(poolKey(feature, version)) ?? {};
     const kind = (metered && 'metered') ?? (suite && 'suite') ?? (tokens && 'tokens') ?? (named ? 'named' : 'floating');
     const isShared = (named ?? sharedBy ?? suite) !== undefined;
     const pool = { feature, version };
@@ -79,6 +81,22 @@ export const licensedRows = lastResult((files: readonly string[]): readonly Lice
     return [{ id: pool, terms, timeline }, ...covered];
   });
 });
+
+/** Finds the row that a row's use counts for: the lowest licensed one that serves it, and is metered as `per`. */
+export function servingRows(
+  files: readonly string[] | undefined,
+): (id: RowId, per?: Terms['per']) => LicensedRow | undefined {
+  const byFeature = new Map<string, LicensedRow[]>();
+  for (const row of licensedRows(files) ?? []) entryOf(byFeature, row.id.feature, () => []).push(row);
+  const serving = ({ feature, version, pool }: RowId, per?: Terms['per']): LicensedRow | undefined => {
+    const inPool = pool && keyOf(serving(pool)?.id ?? pool);
+    return (byFeature.get(feature) ?? [])
+      .filter(({ id, terms }) => terms.per === per && (id.pool && keyOf(id.pool)) === inPool)
+      .filter(({ id }) => isVersion(version) && compareVersions(id.version, version) >= 0)
+      .sort((a, b) => compareVersions(a.id.version, b.id.version))[0];
+  };
+  return serving;
+}
 
 /** Undefined if the text can't be read, as in a masked record. */
 export const policyOf = lastResult((text: string) => new PolicyLookup(parsePolicy(text)));

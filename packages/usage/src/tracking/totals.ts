@@ -44,6 +44,9 @@ export interface Use {
   denials: Map<string, number> | undefined;
 }
 
+type AddedFigures = Pick<RowTotals, 'peak' | 'peakAtMs' | 'seatMs' | 'fullMs' | 'unknownMs' | 'waits'> &
+  Record<'levels' | 'demands', Iterable<readonly [number, number]>>;
+
 /** The figures of a row. */
 export class RowTotals {
   readonly key: string;
@@ -75,6 +78,18 @@ export class RowTotals {
   useOf(person: Person): Use {
     this.#usesById[person.id] ??= entryOf(this.uses, person, unused);
     return this.#usesById[person.id]!;
+  }
+
+  /** Adds the figures of another time, except for its counts, series and people. */
+  add(other: AddedFigures): void {
+    const isEarlier = other.peak === this.peak && (other.peakAtMs ?? 0) < (this.peakAtMs ?? 0);
+    if (other.peak > this.peak || isEarlier) [this.peak, this.peakAtMs] = [other.peak, other.peakAtMs];
+    this.seatMs += other.seatMs;
+    this.fullMs += other.fullMs;
+    this.unknownMs += other.unknownMs;
+    for (const [level, ms] of other.levels) this.addLevel(level, ms);
+    for (const [day, seats] of other.demands) this.noteDemand(day, seats);
+    for (const wait of other.waits) this.noteWait(wait);
   }
 
   notePeak(level: number, atMs: number | null): void {

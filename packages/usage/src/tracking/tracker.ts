@@ -3,6 +3,7 @@ import type { UnchainedRecord } from '../records/mask.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import { Books, type EventListener } from './books.ts';
 import { DemandTracker } from './demand-tracker.ts';
+import { joinReplacedVersions } from './replaced-versions.ts';
 import { SeatTracker } from './seat-tracker.ts';
 import type { Totals } from './totals.ts';
 import { initialState, type TrackerState } from './tracker-state.ts';
@@ -123,7 +124,7 @@ export class Tracker {
     this.#advanceTo(toMs, toMs === span.toMs ? toMs - 1 : toMs);
     this.#seats.end(toMs);
     this.#demand.end(toMs);
-    return { totals, state: this.pause(), recorded: { fromMs, toMs } };
+    return { totals, state: joinReplacedVersions(totals, this.pause()), recorded: { fromMs, toMs } };
   }
 
   #begin(atMs: number): void {
