@@ -43,3 +43,7 @@ it('every command in the sentences and tables of docs/operations is in a block, 
   expect(commands).toContain('lic status');
   expect(commands.filter((text) => !inBlocks.includes(` ${text} `) && !run.includes(text))).toEqual([]);
 });
+
+it('the pages have customers send requests, since lic issue does not read what lic identity prints', () => {
+  expect([...spans, ...scripts.map(({ text }) => text)].filter((text) => text.includes('lic identity'))).toEqual([]);
+});

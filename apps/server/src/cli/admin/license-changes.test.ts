@@ -142,3 +142,16 @@ it('gets the signed files byte for byte, and keeps replaced ones on the servers'
   const kept = (await readdir(triad.at(2))).filter((name) => name.includes('.replaced-'));
   expect(await readFile(`${own}.replaced-${kept.length}`, 'utf8')).toBe(main);
 });
+
+it('loads a new version without a question, and says what undoing that means', { timeout }, async () => {
+  const old = await sign('old', current);
+  const next = await sign('next', [{ ...current[0], version: '13.0' }, ...current.slice(1)], ['old']);
+  await triad.lic('reload', old);
+  const added = await triad.lic('license', 'add', next);
+  expect(added).toMatchObject({ code: 0, stderr: '' });
+  expect(added.stdout).toMatch(/^compare +13.0 +20 +20 +0 +takes over from 12.0$/m);
+  const { stdout, stderr } = await triad.lic('reload', old);
+  expect(stdout).toContain("in this month's statement for the vendor");
+  expect(stderr).toContain('INCIDENT');
+  expect(stderr).not.toContain('lic license add');
+});

@@ -150,13 +150,16 @@ function lossesToday({ pools }: Preview): readonly { readonly feature: string; r
 /** Prints the preview, and warns of its losses on standard error. */
 function showDetails(preview: Preview, { request, files = [] }: Change, json: boolean | undefined): void {
   if (json !== true) showPreview(preview);
-  const { losses = lossesToday(preview), lossCount = losses.length, advice = [], removed } = preview;
+  const { losses = lossesToday(preview), lossCount = losses.length, advice = [], removed, superseded } = preview;
   if (lossCount === 0) return;
   if (json !== true) printError('');
   printError(style('yellow', 'Warning: with this change there are fewer seats.', process.stderr));
   for (const { text } of losses.slice(0, namedFeaturesMax)) printError(`  ${plain(text)}`);
   if (lossCount > namedFeaturesMax) printError(`  and ${lossCount - namedFeaturesMax} more features`);
-  if (request.verb === 'reload' && removed.length > 0) {
+  // `lic license add` ignores a superseded license, so only a reload goes back to one.
+  if (superseded !== undefined)
+    printError("The vendor's statement shows a superseded license as an INCIDENT. Ask the vendor for a corrected one.");
+  else if (request.verb === 'reload' && removed.length > 0) {
     printError(plain(`A reload replaces all licenses, and so unloads ${removed.join(', ')}. You probably meant:`));
     printError(plain(`  lic license add ${files.length === 0 ? 'FILE' : files.map(typed).join(' ')}`));
   }

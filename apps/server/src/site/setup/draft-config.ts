@@ -88,7 +88,7 @@ function identityAt(path: string) {
   if (existsSync(path)) return readIdentity(path);
   throw usageError(
     `There is no identity key at ${path}. Name the key that the license was made for with --identity FILE. ` +
-      `If you have no license yet, run lic identity -o ${quoted(dirname(path))} and send its output to the vendor.`,
+      `If you have no license yet, run lic request --identity ${quoted(dirname(path))} and send its file to the vendor.`,
     'IDENTITY_MISSING',
   );
 }

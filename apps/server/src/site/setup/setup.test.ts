@@ -50,7 +50,7 @@ describe('lic init', () => {
     const { path } = await loadOrMakeIdentity(site.folder.at('other'));
     expect((await site.init(2, '--vendor-key', publicKey)).stderr).toContain('LICENSE_SIGNATURE');
     expect((await site.init(2, '--identity', path)).stderr).toContain('NOT_IN_LICENSE');
-    expect((await site.init(2, '--identity', `${path}.gone`)).stderr).toContain('lic identity -o');
+    expect((await site.init(2, '--identity', `${path}.gone`)).stderr).toContain('lic request --identity');
     await using _other = await otherProgramAt(site.port(2) + 1);
     expect(await site.init(2)).toMatchObject({ code: 2, stdout: expect.stringContaining('the port is in use') });
     expect(await readdir(site.at(2))).toEqual(['identity.key']);

@@ -119,3 +119,14 @@ it('makes a new notice for each stage, and for a further feature in it', () => {
   expect(ids[1]).toBe(ids[0]);
   expect(new Set(ids).size).toBe(3);
 });
+
+it.each([
+  [17, undefined],
+  [1, 'within 30 days'],
+  [-7, 'within 7 days'],
+  [-13, 'within a day'],
+  [-14, undefined],
+])('counts the grace period of seats that a renewal drops, %i days before it', (days, within) => {
+  const notices = endings(days, { ...ending, count: 10, graceDays: 14 }, { ...compare, count: 30 });
+  expect(notices.map(({ text }) => /lose some of their seats (.*?):/.exec(text)?.[1])).toEqual(within ? [within] : []);
+});

@@ -1,4 +1,4 @@
-import { describeTimeline, endText, paidCount, type SeatTimeline, stepAt, timelineFrom } from '@lic/core';
+import { describeTimeline, endText, paidCount, type SeatTimeline, stepAt, stepCount, timelineFrom } from '@lic/core';
 import { type Notice, type NoticeCode, type NoticeSeverity, notice } from '@lic/protocol';
 import { isUsable, type LicensedFeatures, LicenseTimelines } from './license-timelines.ts';
 
@@ -88,13 +88,28 @@ function findAhead(timelines: LicenseTimelines, pool: SeatTimeline, timeMs: numb
     return { pool, stage: timelines.isUnserved(pool, atMs) ? 'grace' : 'bridged', atMs };
   }
   const expiryMs = timelines.nextExpiryMs(pool, timeMs, timeMs + noticeMs);
-  if (expiryMs !== Infinity) {
-    const days = (expiryMs - timeMs) / dayMs;
-    const within = days <= 1 ? 'day' : days <= 7 ? 'week' : 'month';
-    return { pool, stage: paidCount(stepAt(pool, expiryMs)) === 0 ? within : `${within}-fewer`, atMs: expiryMs };
-  }
+  const within = (atMs: number) => (atMs - timeMs <= dayMs ? 'day' : atMs - timeMs <= 7 * dayMs ? 'week' : 'month');
+  const lossMs = nextLossMs(timelines, pool, timeMs);
+  // All seats may expire while an earlier part of them is still in its grace period.
+  const end = steps.find((step) => step.fromMs >= expiryMs && paidCount(step) === 0);
+  if (end !== undefined && end.fromMs <= Math.min(lossMs, timeMs + noticeMs))
+    return { pool, stage: within(end.fromMs), atMs: end.fromMs };
+  if (lossMs <= timeMs + noticeMs) return { pool, stage: `${within(lossMs)}-fewer`, atMs: lossMs };
   const gap = steps.find(({ fromMs, count }) => fromMs > timeMs && count === 0 && timelines.isInGap(pool, fromMs));
   return gap && { pool, stage: 'gap', atMs: gap.fromMs };
+}
+
+/** When seats that expire without a replacement are lost: at the end of their grace period, which may have begun. */
+function nextLossMs(timelines: LicenseTimelines, pool: SeatTimeline, timeMs: number): number {
+  const { steps } = pool;
+  const paid = steps.findLastIndex(({ fromMs, withoutGrace }) => fromMs <= timeMs && withoutGrace === undefined);
+  const beforeGraceMs = Math.min(timeMs, (steps[paid + 1]?.fromMs ?? Infinity) - 1);
+  const losses = [timeMs, beforeGraceMs].map((sinceMs) => {
+    const fromMs = Math.max(timeMs + 1, timelines.nextExpiryMs(pool, sinceMs, timeMs + noticeMs));
+    const count = stepCount(stepAt(pool, sinceMs));
+    return steps.find((step) => step.fromMs >= fromMs && stepCount(step) < count)?.fromMs ?? Infinity;
+  });
+  return Math.min(...losses);
 }
 
 /** The pools that have expired or have not begun. */
