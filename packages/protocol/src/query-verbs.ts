@@ -10,6 +10,8 @@ export const queryLimits = {
   rowsDefault: 100,
   /** Features whose history is asked for at once. */
   historiesMax: 200,
+  /** Clients whose seats under the policy are asked for at once. */
+  clientsMax: 200,
   /** Steps of a curve. */
   stepsMax: 2_000,
   stepsDefault: 700,
@@ -139,6 +141,17 @@ export const querySchema = z.discriminatedUnion('verb', [
   z
     .strictObject({ verb: z.literal('users'), ...page, user, sort: sortBy('user', 'group', 'seats') })
     .describe('Searches users by name, host and group, also those who hold nothing now')
+    .meta({ role: 'viewer', isPublic: true }),
+  z
+    .strictObject({
+      verb: z.literal('policySeats'),
+      feature: nameSchema,
+      clients: z
+        .array(z.strictObject({ user: nameSchema, host: nameSchema, project: nameSchema }).partial())
+        .max(queryLimits.clientsMax)
+        .describe(`up to ${queryLimits.clientsMax}, each with any of \`user\`, \`host\` and \`project\``),
+    })
+    .describe("For schedulers: the seats that the policy allows and reserves for clients at the caller's address")
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({

@@ -42,6 +42,19 @@ export const licenseFilesSchema = z.object({
   files: z.array(z.object({ id: z.string(), text: z.string().describe('the signed file') })),
 });
 
+export const policySeatsSchema = z.object({
+  clients: z.array(
+    z.object({
+      allowed: z
+        .int()
+        .optional()
+        .describe('further seats that it may take; 0 if it is excluded, absent without a limit'),
+      max: z.int().optional().describe('its lowest `max` rule'),
+      reserved: z.int().describe('unused seats that are reserved for it'),
+    }),
+  ),
+});
+
 const groups = z.array(z.string()).optional().describe("the user's groups; absent without any, and without a role");
 
 export const grantPageSchema = pageOf(

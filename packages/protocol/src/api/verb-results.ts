@@ -13,6 +13,7 @@ import {
   historySchema,
   licenseFilesSchema,
   licensesSchema,
+  policySeatsSchema,
   queuePageSchema,
   userPageSchema,
 } from './rows.ts';
@@ -44,6 +45,7 @@ export const verbResults = {
   queue: queuePageSchema,
   denials: denialPageSchema,
   users: userPageSchema,
+  policySeats: policySeatsSchema,
   history: historySchema,
   usageSummary: usageSchema,
   usageCurve: usageCurveSchema,

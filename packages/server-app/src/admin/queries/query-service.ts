@@ -15,6 +15,7 @@ import type { Administrators } from '../access/administrators.ts';
 import type { AdminOutcome } from '../verbs/verbs.ts';
 import { groupPage } from './group-page.ts';
 import { type LeaderActivityParts, leaderActivity } from './leader-activity.ts';
+import { policySeats } from './policy-seats.ts';
 import { RecentDenials } from './recent-denials.ts';
 import { RecordQueries, type RecordQueriesParts } from './record-queries.ts';
 import { search } from './search.ts';
@@ -106,11 +107,11 @@ export class QueryService {
   async run(query: QueryRequest, address: string, by: string | undefined): Promise<AdminOutcome> {
     const [key, caller] = [by ?? address, this.callerOf(by)];
     const lane = this.#lanes[slowLanes[query.verb] ?? (needsRecordedUsers(query, caller) ? 'history' : 'ledger')];
-    const result = await lane(key, () => this.#answer(query, caller));
+    const result = await lane(key, () => this.#answer(query, caller, address));
     return { message: `Answered by ${caller.server}.`, result };
   }
 
-  async #answer(query: QueryRequest, caller: Caller): Promise<AdminOutcome['result']> {
+  async #answer(query: QueryRequest, caller: Caller, address: string): Promise<AdminOutcome['result']> {
     const { runtime, ledger } = this.#parts;
     const sliced = <Page>(work: Iterator<void, Page>) => inSlices(runtime, work, limits.lowPriority.searchSliceMsMax);
     switch (query.verb) {
@@ -132,6 +133,8 @@ export class QueryService {
         const recorded = needsRecordedUsers(query, caller) ? await this.#record.users() : [];
         return sliced(userPage({ ledger, denied: this.#denials.newestFirst(), recorded }, query, caller));
       }
+      case 'policySeats':
+        return policySeats(ledger, query, address);
       case 'history':
         return this.#record.history(query);
       case 'usageSummary':
