@@ -5,6 +5,7 @@ import * as condaPrograms from './conda-programs.mjs';
 import { installDebianPackages } from './debian-packages.mjs';
 import { installNewerEtcd } from './newer-etcd.mjs';
 import { installNewestNode } from './newest-node.mjs';
+import { installNewestSlurm } from './newest-slurm.mjs';
 
 /** @param {string} command @param {readonly string[]} args */
 const succeeds = (command, ...args) =>
@@ -34,3 +35,4 @@ bootstrap();
 installNewestNode();
 for (const program of Object.values(condaPrograms)) program.install();
 installNewerEtcd();
+installNewestSlurm();
