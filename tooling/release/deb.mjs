@@ -18,10 +18,11 @@ const layout = {
   'packaging/debian/lic.service': 'lib/systemd/system/lic.service',
   'packaging/debian/lic@.service': 'lib/systemd/system/lic@.service',
   'packaging/debian/lic-agent.service': 'lib/systemd/system/lic-agent.service',
+  'apps/server/slurm': 'usr/share/lic/slurm',
   monitoring: 'usr/share/lic/monitoring',
 };
 
-const executable = /^(usr\/bin\/|DEBIAN\/(post|pre))/;
+const executable = /^(usr\/bin\/|usr\/share\/lic\/slurm\/|DEBIAN\/(post|pre))/;
 
 /**
  * Writes the package into a directory, and returns its path.

@@ -1,55 +1,73 @@
-import { randomBytes } from 'node:crypto';
-import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
-import { hostname } from 'node:os';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { execFileAsync, spawnSync } from '@lic/support/children';
-import { licCommand, RunningProcess } from '@lic/support/lic-process';
+import { RunningProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { quoted } from '../../src/system/shell-words.ts';
 import { NetworkNamespace } from './network-namespace.ts';
+import {
+  lic,
+  mountNewest,
+  path,
+  type SlurmSite,
+  type SlurmVendors,
+  slurmUser,
+  startScript,
+  writeSite,
+} from './slurm-site.ts';
 
-/** Debian has the daemons in /usr/sbin. */
-const path = `${process.env.PATH}:/usr/sbin`;
 const probe = 'command -v slurmctld slurmd munged sbatch && slurmd -V && munged -V && unshare --net --pid --fork true';
 
 /** The suffix for the title of a test that this machine can't run; otherwise empty. */
 export const needsSlurm =
   spawnSync('sh', ['-c', probe], { env: { PATH: path } }).status === 0 ? '' : ' (needs Slurm, MUNGE and root)';
 
-/** A vendor's running servers on this machine's loopback, and Slurm's totals for its features. */
-export interface SlurmVendor {
-  readonly servers: readonly string[];
-  readonly vendorKey: string;
-  readonly totals: Readonly<Record<string, number>>;
-}
+/** The prefix that runs a command as another user. */
+export const asUser = (user: string): readonly string[] => [
+  'setpriv',
+  `--reuid=${user}`,
+  `--regid=${user}`,
+  '--clear-groups',
+  '--pdeathsig=KILL',
+];
 
-const lic = licCommand.map(quoted).join(' ');
-
-/** A controller and one node of Slurm with the hooks and the loop of `lic slurm`, in a network namespace. */
+/** A controller and two nodes of Slurm with the hooks and the loop of `lic slurm`, in a network namespace. */
 export class SlurmCluster implements AsyncDisposable {
   readonly files: TemporaryDirectory;
-  readonly #vendors: Readonly<Record<string, SlurmVendor>>;
+  readonly #vendors: SlurmVendors;
+  readonly #site: SlurmSite;
   #namespace: NetworkNamespace | undefined;
   #loop: RunningProcess | undefined;
 
-  private constructor(files: TemporaryDirectory, vendors: Readonly<Record<string, SlurmVendor>>) {
+  private constructor(files: TemporaryDirectory, vendors: SlurmVendors, site: SlurmSite) {
+    this.#site = site;
     this.files = files;
     this.#vendors = vendors;
   }
 
   /** Slurm's licenses are named `FEATURE@VENDOR`. */
-  static async start(vendors: Readonly<Record<string, SlurmVendor>>): Promise<SlurmCluster> {
-    const cluster = new SlurmCluster(await TemporaryDirectory.make(), vendors);
+  static async start(vendors: SlurmVendors, site: SlurmSite = {}): Promise<SlurmCluster> {
+    const cluster = new SlurmCluster(await TemporaryDirectory.make(), vendors, site);
     try {
-      await cluster.#configure();
+      await writeSite(cluster.files, vendors, site);
       await cluster.#startDaemons();
       await cluster.startLoop();
-      await cluster.until('the node is idle', async () => (await cluster.run('sinfo', '-ho', '%T')) === 'idle');
+      await cluster.until('the nodes are idle', async () => (await cluster.run('sinfo', '-ho', '%T')) === 'idle');
       return cluster;
     } catch (error) {
       await cluster[Symbol.asyncDispose]();
       throw error;
     }
+  }
+
+  get isNewest(): boolean {
+    return this.#site.isNewest === true;
+  }
+
+  /** The arguments of `sbatch` for two components. The second has the licenses, unless Slurm no longer allows that. */
+  components(licenses: string): readonly string[] {
+    const wanted = ['-L', licenses];
+    return ['--nodelist=n1', ...(this.isNewest ? [...wanted, ':'] : [':', ...wanted]), '--nodelist=n2'];
   }
 
   /** The newest process of `lic slurm loop`. */
@@ -58,7 +76,15 @@ export class SlurmCluster implements AsyncDisposable {
   }
 
   async startLoop(): Promise<void> {
-    this.#loop = new RunningProcess(...this.#inside(...licCommand, 'slurm', 'loop', '-c', this.files.at('slurm.yaml')));
+    const loop = [
+      process.execPath,
+      this.files.at('lic/bin/lic.js'),
+      'slurm',
+      'loop',
+      '-c',
+      this.files.at('slurm.yaml'),
+    ];
+    this.#loop = new RunningProcess(...this.#inside(...asUser(slurmUser(this.#site)), ...loop));
     await this.#loop.line('booking the licenses');
   }
 
@@ -76,7 +102,15 @@ export class SlurmCluster implements AsyncDisposable {
 
   /** Submits a shell script as a batch job. Returns its id. */
   submit(licenses: string, script: string, ...options: readonly string[]): Promise<string> {
-    return this.run('sbatch', '--parsable', `--licenses=${licenses}`, '--output=%j.out', ...options, '--wrap', script);
+    return this.run(
+      'sbatch',
+      '--parsable',
+      ...(licenses === '' ? [] : [`--licenses=${licenses}`]),
+      '--output=shared/%j.out',
+      ...options,
+      '--wrap',
+      script,
+    );
   }
 
   /** The state of each job, also of those that have ended, such as `PENDING` or `COMPLETED`. */
@@ -84,9 +118,62 @@ export class SlurmCluster implements AsyncDisposable {
     return (await this.run('squeue', '-h', '--states=all', `--jobs=${jobs.join()}`, '--format=%T')).split('\n');
   }
 
+  /** Waits until a job, or each of its tasks or components, is in this state. */
+  async untilIn(job: string, state: string): Promise<void> {
+    await this.until(`job ${job} is ${state}`, async () => (await this.states(job)).every((one) => one === state));
+  }
+
+  /** One column of `squeue` for a job, or for each of its tasks. */
+  async column(job: string, name: string): Promise<readonly string[]> {
+    return (await this.run('squeue', '-hr', '--states=all', `--jobs=${job}`, `--Format=${name}:`)).split('\n');
+  }
+
+  /** Waits until the loop's reservation has this many seats of a license. */
+  async untilReserved(license: string, seats: number): Promise<void> {
+    const pattern = new RegExp(`ReservationName=lic_${license} .*Licenses=${license}:(\\d+)`);
+    await this.until(`${seats} of ${license} are reserved`, async () => {
+      const [, reserved = 0] = pattern.exec(await this.run('scontrol', '--oneliner', 'show', 'reservations')) ?? [];
+      return Number(reserved) === seats;
+    });
+  }
+
+  /** Submits a job, and calls `meanwhile` after Slurm has started it and before its prolog books. Returns its id. */
+  async beforeProlog(submit: () => Promise<string>, meanwhile: () => Promise<unknown>): Promise<string> {
+    await writeFile(this.files.at('gate'), '');
+    const job = await submit();
+    await this.untilIn(job, 'CONFIGURING');
+    await meanwhile();
+    await rm(this.files.at('gate'));
+    return job;
+  }
+
+  /** Until the next reset. */
+  async disableEpilog(): Promise<void> {
+    await writeFile(this.files.at('no-epilog'), '');
+  }
+
+  /** How often hooks that run as root have called `squeue` for a job. */
+  async lookUps(job: string): Promise<number> {
+    const calls = await readFile(this.files.at('shared', 'squeue-0'), 'utf8').catch(() => '');
+    return calls.split(`--jobs=${job} `).length - 1;
+  }
+
+  /** Ends all jobs, and undoes what a test has done to the hooks and the loop. */
+  async reset(): Promise<void> {
+    for (const name of ['gate', 'no-epilog']) await rm(this.files.at(name), { force: true });
+    if (!this.loop.isRunning) await this.startLoop();
+    await this.until('no job is left', async () => {
+      await this.run('scancel', '--partition=all');
+      return (await this.run('squeue', '-h')) === '';
+    });
+    await this.until('no run is left', async () =>
+      (await readdir(this.files.at('state/lic'))).every((name) => !/(job|request|answer)$/.test(name)),
+    );
+  }
+
   /** What a job has printed so far. */
   output(job: string): Promise<string> {
-    return readFile(this.files.at(`${job}.out`), 'utf8').catch(() => '');
+    return readFile(this.files.at('shared', `${job}.out`), 'utf8').catch(() => '');
   }
 
   /** Like `until`, with the logs of the daemons and the loop in its error. */
@@ -100,80 +187,22 @@ export class SlurmCluster implements AsyncDisposable {
   }
 
   #inside(...command: readonly string[]): readonly [string, ...string[]] {
-    return [...this.#namespace!.enter, 'env', `PATH=${path}`, `SLURM_CONF=${this.files.at('slurm.conf')}`, ...command];
+    const newest = this.#site.isNewest ? ['unshare', '--mount', 'sh', '-c', `${mountNewest} && exec "$@"`, 'sh'] : [];
+    return [
+      ...this.#namespace!.enter,
+      ...newest,
+      'env',
+      `PATH=${path}`,
+      `SLURM_CONF=${this.files.at('slurm.conf')}`,
+      ...command,
+    ];
   }
 
   async #startDaemons(): Promise<void> {
     const ports = Object.values(this.#vendors).flatMap(({ servers }) =>
       servers.map((one) => Number(new URL(one).port)),
     );
-    const script = [
-      `cd ${quoted(this.files.path)}; export PATH=${quoted(path)} SLURM_CONF=$PWD/slurm.conf`,
-      'munged -F --force --key-file=$PWD/munge.key --socket=$PWD/munge.sock --pid-file=$PWD/munge.pid --seed-file=$PWD/munge.seed &',
-      'until test -S munge.sock; do sleep 0.05; done',
-      'slurmctld -D & slurmd -D -N n1 & true',
-    ];
-    this.#namespace = await NetworkNamespace.start(this.files, ports, script.join('\n'));
-  }
-
-  async #configure(): Promise<void> {
-    const { files } = this;
-    await chmod(files.path, 0o755);
-    for (const name of ['state', 'spool']) await mkdir(files.at(name));
-    await writeFile(files.at('munge.key'), randomBytes(128), { mode: 0o600 });
-    // Without visible cgroups, slurmd does not start with the default plug-in.
-    await writeFile(files.at('cgroup.conf'), 'CgroupPlugin=cgroup/v1\n');
-    await writeFile(files.at('slurm.conf'), this.#slurmConf());
-    const vendors = Object.entries(this.#vendors).map(([name, { servers, vendorKey }]) => [
-      name,
-      { servers, vendorKey },
-    ]);
-    const config = { directory: 'bookings', interval: '1s', wait: '2m', vendors: Object.fromEntries(vendors) };
-    await writeFile(files.at('slurm.yaml'), JSON.stringify(config));
-    const [withConfig, withMunge] = [`-c ${files.at('slurm.yaml')}`, `--munge-socket ${files.at('munge.sock')}`];
-    const hooks = { prolog: `${withConfig} ${withMunge}`, 'task-prolog': withMunge, epilog: withConfig };
-    const environment = `export PATH=${quoted(path)} SLURM_CONF=${files.at('slurm.conf')}`;
-    for (const [hook, options] of Object.entries(hooks))
-      await writeFile(files.at(hook), `#!/bin/sh\n${environment}\nexec ${lic} slurm ${hook} ${options}\n`, {
-        mode: 0o755,
-      });
-  }
-
-  #slurmConf(): string {
-    const { path: directory } = this.files;
-    const [host] = hostname().split('.');
-    const licenses = Object.entries(this.#vendors).flatMap(([vendor, { totals }]) =>
-      Object.entries(totals).map(([feature, total]) => `${feature}@${vendor}:${total}`),
-    );
-    // The ports are below those that tests choose for their servers.
-    return `ClusterName=test
-SlurmctldHost=${host}(127.0.0.1)
-SlurmctldPort=817
-SlurmdPort=818
-SlurmUser=root
-AuthInfo=socket=${directory}/munge.sock,cred_expire=10
-StateSaveLocation=${directory}/state
-SlurmdSpoolDir=${directory}/spool
-SlurmctldPidFile=${directory}/slurmctld.pid
-SlurmdPidFile=${directory}/slurmd.pid
-ProctrackType=proctrack/linuxproc
-TaskPlugin=task/none
-JobAcctGatherType=jobacct_gather/none
-MpiDefault=none
-MailProg=/bin/true
-MessageTimeout=60
-BatchStartTimeout=60
-SelectType=select/cons_tres
-SelectTypeParameters=CR_CPU
-SlurmdParameters=config_overrides
-ReturnToService=2
-SchedulerParameters=sched_interval=1,bf_interval=1,batch_sched_delay=0
-PrologSlurmctld=${directory}/prolog
-EpilogSlurmctld=${directory}/epilog
-TaskProlog=${directory}/task-prolog
-Licenses=${licenses.join()}
-NodeName=n1 NodeHostname=${host} NodeAddr=127.0.0.1 CPUs=16
-PartitionName=all Nodes=n1 Default=YES State=UP
-`;
+    const script = startScript(this.files.path, this.#vendors, this.#site);
+    this.#namespace = await NetworkNamespace.start(this.files, ports, script);
   }
 }

@@ -1,9 +1,11 @@
+import { writeFile } from 'node:fs/promises';
 import { type ClientOptions, createClient, isDenialError } from '@lic/client';
 import type { TriadUnderTest } from '@lic/support/triad-under-test';
 import { sleep } from '@lic/support/waiting';
 import { expect } from 'vitest';
 import { transportsWith } from '../../src/remote/server-list.ts';
-import { SlurmCluster, type SlurmVendor } from './slurm-cluster.ts';
+import { SlurmCluster } from './slurm-cluster.ts';
+import type { SlurmVendor } from './slurm-site.ts';
 
 /** Options of {@link runTwelveJobs}. */
 export interface TwelveJobsOptions {
@@ -34,8 +36,10 @@ export async function runTwelveJobs({ triad, servers, feature, other }: TwelveJo
     const needsOther = otherFeature !== undefined && at % 4 === 0;
     const licenses = `${feature}@first:2${needsOther ? `,${otherFeature}@other` : ''}`;
     const inner = needsOther ? cluster.licRun('other', otherFeature, 1) : '';
+    // The last job lasts until the leader is killed, so that there is a booking at that moment.
+    const gate = at < jobCount - 1 ? '' : 'until [ -e killed ]; do sleep 0.2; done; ';
     // The desktops have time to take any seat that is not booked.
-    const script = `sleep 0.5; ${cluster.licRun('first', feature, 2)} ${inner} true`;
+    const script = `${gate}sleep 0.5; ${cluster.licRun('first', feature, 2)} ${inner} true`;
     jobs.push(await cluster.submit(licenses, script, '--no-requeue'));
   }
   const ended = async () =>
@@ -43,6 +47,7 @@ export async function runTwelveJobs({ triad, servers, feature, other }: TwelveJo
   await cluster.until('a third of the jobs has ended', async () => (await ended()).length >= jobCount / 3, 240_000);
   const { inControl } = await triad.until('a job is booked', ({ grants }) => grants.some(({ booked }) => booked === 2));
   triad.killServer(inControl!);
+  await writeFile(cluster.files.at('killed'), '');
   await cluster.until('all jobs have ended', async () => (await ended()).length === jobCount, 240_000);
 
   expect(await Promise.all(jobs.map((job) => cluster.output(job)))).not.toContainEqual(expect.stringMatching(/lic:/));

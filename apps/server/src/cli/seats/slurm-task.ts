@@ -1,5 +1,6 @@
 import { errorMessage } from '@lic/interfaces';
-import { jobVariable, type MungeOptions, publishedKey } from '../../jobs/slurm/job-comment.ts';
+import { type MungeOptions, publishedKey } from '../../jobs/slurm/job-comment.ts';
+import { jobVariable } from '../../jobs/slurm/job-variables.ts';
 import { plain, print } from '../../output/print.ts';
 
 /**
@@ -11,7 +12,7 @@ export async function taskProlog(options: MungeOptions): Promise<number> {
   // The steps of a batch job inherit its key, and need not ask the controller. A job that it submits has another key.
   if (process.env['LIC_BOOKING_JOB'] === job) return 0;
   try {
-    const key = await publishedKey(options);
+    const key = await publishedKey(job, options);
     print(key === undefined ? 'unset LIC_BOOKING' : `export LIC_BOOKING=${key}`);
     print(`export LIC_BOOKING_JOB=${job}`);
   } catch (error) {

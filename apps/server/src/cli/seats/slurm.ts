@@ -1,12 +1,12 @@
 import { errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { newBookingKey } from '../../jobs/seats/booking-source.ts';
-import { jobVariable, type MungeOptions, publishKey, writeComment } from '../../jobs/slurm/job-comment.ts';
-import { JobFiles, type JobRequest, jobOf, pollMs } from '../../jobs/slurm/job-files.ts';
+import { encryptKey, type MungeOptions, writeComment } from '../../jobs/slurm/job-comment.ts';
+import { answerGraceMs, JobFiles, jobOf, pollMs } from '../../jobs/slurm/job-files.ts';
+import { componentsOf, newRequest } from '../../jobs/slurm/job-request.ts';
+import { jobVariable } from '../../jobs/slurm/job-variables.ts';
 import { pause } from '../../jobs/slurm/pause.ts';
-import { runCommand } from '../../jobs/slurm/slurm-commands.ts';
 import { readSlurmConfig } from '../../jobs/slurm/slurm-config.ts';
-import { requestedSeats } from '../../jobs/slurm/slurm-licenses.ts';
+import { findJob } from '../../jobs/slurm/slurm-jobs.ts';
 import { SlurmLoop } from '../../jobs/slurm/slurm-loop.ts';
 import { plain, print } from '../../output/print.ts';
 
@@ -14,9 +14,6 @@ import { plain, print } from '../../output/print.ts';
 export interface SlurmOptions {
   readonly config: string;
 }
-
-/** How long after the end of its wait a prolog still expects the loop's answer, ms. */
-const answerGraceMs = 5_000;
 
 /** `lic slurm loop`. Runs until it is killed. */
 export async function loop({ config }: SlurmOptions): Promise<number> {
@@ -31,7 +28,7 @@ export async function prolog(options: SlurmOptions & MungeOptions): Promise<numb
     return 0;
   } catch (error) {
     // Slurm discards the output of its prolog, so the job's comment says why it has not started.
-    await writeComment(errorMessage(error)).catch(() => undefined);
+    await comment(job, errorMessage(error)).catch(() => undefined);
     throw error;
   }
 }
@@ -45,25 +42,23 @@ export async function epilog({ config }: SlurmOptions): Promise<number> {
 }
 
 async function bookForJob(job: string, options: SlurmOptions & MungeOptions): Promise<void> {
-  const licenses = process.env['SLURM_JOB_LICENSES'] ?? '';
-  // A mistake in the configuration must not stop jobs that need no seats.
-  if (!licenses.includes('@')) return;
-  const { directory, vendors, wait } = await readSlurmConfig(options.config);
-  const seats = requestedSeats(licenses, vendors);
-  if (Object.keys(seats).length === 0) return;
-  const request = { key: newBookingKey(), identity: await identityOfJob(), seats, untilMs: runtime.now() + wait };
-  const files = await JobFiles.open(directory);
-  await untilBooked(files, await files.request(job, request), wait + answerGraceMs);
-  await publishKey(request.key, options);
+  const components = await componentsOf(process.env).catch((error: unknown) => {
+    if (process.env['SLURM_JOB_LICENSES']) throw error;
+    return [];
+  });
+  // Neither a busy controller nor a mistake in the configuration may stop jobs that need no seats.
+  if (components.length === 0) return;
+  const config = await readSlurmConfig(options.config);
+  const request = await newRequest(components, config);
+  if (Object.keys(request.seats).length === 0) return;
+  const files = await JobFiles.open(config.directory);
+  await untilBooked(files, await files.request(job, request), config.wait + answerGraceMs);
+  await comment(job, await encryptKey(request.key, jobVariable('SLURM_JOB_UID'), options));
 }
 
-/** The policy sees the job's user, its first node, and its account as the project. */
-async function identityOfJob(): Promise<JobRequest['identity']> {
-  const [host = ''] = (await runCommand(['scontrol', 'show', 'hostnames', jobVariable('SLURM_JOB_NODELIST')])).split(
-    '\n',
-  );
-  const account = process.env['SLURM_JOB_ACCOUNT'];
-  return { user: jobVariable('SLURM_JOB_USER'), host, ...(account && account !== '(null)' && { project: account }) };
+async function comment(id: string, text: string): Promise<void> {
+  const job = await findJob(id);
+  if (job !== undefined) await writeComment(job, text);
 }
 
 async function untilBooked(files: JobFiles, run: string, forMs: number): Promise<void> {

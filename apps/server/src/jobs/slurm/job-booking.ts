@@ -1,10 +1,11 @@
 import { once } from 'node:events';
 import type { ClientOptions } from '@lic/client';
+import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { SeatSupervisor } from '../run/seat-supervisor.ts';
 import { bookingSource } from '../seats/booking-source.ts';
-import { isHeld } from '../seats/held-seats.ts';
-import type { JobAnswer, JobRequest } from './job-files.ts';
+import { isHeld, type Refusal } from '../seats/held-seats.ts';
+import type { JobRequest } from './job-files.ts';
 import type { SlurmConfig } from './slurm-config.ts';
 import { licenseOf } from './slurm-licenses.ts';
 
@@ -36,19 +37,17 @@ export class JobBooking {
   }
 
   /**
-   * Books at one vendor after the other, reports the outcome, and holds the seats until the run is over. All jobs use
-   * the same order of vendors, so no two wait for each other.
+   * Books at one vendor after the other, calls `onBooked`, and holds the seats until the run is over. All jobs use the
+   * same order of vendors, so no two wait for each other. After a refusal it holds nothing.
    */
-  async book(answer: (outcome: JobAnswer) => Promise<void>): Promise<void> {
-    const bookFrom = async ([vendor, ...others]: readonly string[]): Promise<void> => {
-      if (vendor === undefined) return answer({}).then(() => this.#over());
-      const waitMs = Math.max(0, this.#request.untilMs - runtime.now());
-      const refusal = await this.#during(vendor, waitMs, () => bookFrom(others));
-      if (refusal !== undefined) await answer({ refusal });
+  async book(onBooked: () => Promise<void>): Promise<Refusal | undefined> {
+    const bookFrom = ([vendor, ...others]: readonly string[]): Promise<Refusal | undefined> => {
+      if (vendor === undefined) return onBooked().then(() => this.#over());
+      return this.#during(vendor, Math.max(0, this.#request.untilMs - runtime.now()), () => bookFrom(others));
     };
     const unknown = Object.keys(this.#request.seats).find((name) => !licenseOf(name, this.#parts.vendors));
-    if (unknown === undefined) await bookFrom(this.#vendors);
-    else await answer({ refusal: `The loop does not know the vendor of ${unknown}: restart it.` });
+    if (unknown === undefined) return bookFrom(this.#vendors);
+    throw new LicError('SLURM_LICENSES', `The loop does not know the vendor of ${unknown}: restart it.`);
   }
 
   /** Takes over what an earlier loop has booked for this run, and holds it until the run is over. */
@@ -56,8 +55,12 @@ export class JobBooking {
     await Promise.all(this.#vendors.map((vendor) => this.#during(vendor, 0, () => this.#over())));
   }
 
-  /** Holds a vendor's seats during `work`. Returns the reason if they were not booked. */
-  async #during(vendor: string, waitMs: number, work: () => Promise<void>): Promise<string | undefined> {
+  /** Holds a vendor's seats during `work`. Returns their refusal, or that of `work`. */
+  async #during(
+    vendor: string,
+    waitMs: number,
+    work: () => Promise<Refusal | undefined>,
+  ): Promise<Refusal | undefined> {
     const { access, signal, count, log } = this.#parts;
     const { key, identity } = this.#request;
     const licenses = this.#licensesOf(vendor);
@@ -72,19 +75,18 @@ export class JobBooking {
     const held = await source.take(wanted, { signal, onQueued: () => log(`waits for ${what}`) });
     if (!isHeld(held)) {
       log(`no booking of ${what}: ${held.message} (${held.code})`);
-      return `${held.message} (${held.code})`;
+      return held;
     }
     log(`booked ${what} as ${held.grants.map(({ id }) => id).join(', ')}`);
     const supervisor = new SeatSupervisor({ runtime, source, wanted, warn: log, note: () => {}, lost: log }, held);
     for (const { name, seats } of licenses) count(name, seats);
     try {
-      await work();
+      return await work();
     } finally {
-      await supervisor.giveBack();
       for (const { name, seats } of licenses) count(name, -seats);
+      await supervisor.giveBack();
       log(`released ${what}`);
     }
-    return undefined;
   }
 
   #licensesOf(vendor: string) {
@@ -94,7 +96,7 @@ export class JobBooking {
     });
   }
 
-  async #over(): Promise<void> {
+  async #over(): Promise<undefined> {
     if (!this.#parts.signal.aborted) await once(this.#parts.signal, 'abort');
   }
 }

@@ -6,6 +6,7 @@ import { runtime } from '@lic/runtime';
 import * as z from 'zod';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { replaceFile } from '../../files/replace-file.ts';
+import type { JobVariables } from './job-variables.ts';
 
 const requestSchema = z.object({
   key: id128Schema,
@@ -23,6 +24,11 @@ const answerSchema = z.object({ refusal: z.string().optional() });
 export type JobRequest = z.infer<typeof requestSchema>;
 export type JobAnswer = z.infer<typeof answerSchema>;
 
+const kinds = ['job', 'request', 'answer'] as const;
+
+/** How long after the end of its wait a prolog still expects the loop's answer, ms. */
+export const answerGraceMs = 5_000;
+
 /** How often a prolog looks for its answer, and the loop for requests, ms. */
 export const pollMs = 200;
 
@@ -30,9 +36,10 @@ export const pollMs = 200;
 export const jobOf = (run: string): string => run.replace(/-.*/, '');
 
 /**
- * The directory through which the hooks talk to the loop, and which lets either be killed at any time. A prolog writes
- * `RUN.request` and the loop `RUN.answer`. The seats stay booked while the request exists. A *run* is a job's id and a
- * random suffix, because a requeued job keeps its id.
+ * The directory through which the hooks talk to the loop, and which lets either be killed at any time. The script
+ * `lic-prolog` writes its variables to `RUN.job`, from which the loop makes `RUN.request`; `lic slurm prolog` writes the
+ * request itself. The loop writes `RUN.answer`. The seats stay booked while the job's files exist. A *run* is a job's
+ * id and a unique suffix, because a requeued job keeps its id.
  */
 export class JobFiles {
   readonly #directory: string;
@@ -51,8 +58,24 @@ export class JobFiles {
   async request(job: string, request: JobRequest): Promise<string> {
     await this.remove((run) => jobOf(run) === job);
     const run = `${job}-${Buffer.from(runtime.random(6)).toString('hex')}`;
-    await this.#write(`${run}.request`, request);
+    await this.keepRequest(run, request);
     return run;
+  }
+
+  /** `lic-prolog` expects the key first. */
+  keepRequest(run: string, { key, ...rest }: JobRequest): Promise<void> {
+    return this.#write(`${run}.request`, { key, ...rest });
+  }
+
+  /** Tells `lic-prolog`, which can't read the configuration, how long to wait and for which vendors. */
+  publishSettings(waitMs: number, vendors: readonly string[]): Promise<void> {
+    const seconds = Math.ceil((waitMs + answerGraceMs) / 1_000);
+    return replaceFile(join(this.#directory, 'settings'), `${seconds} ${vendors.join(' ')}\n`, 0o600);
+  }
+
+  async variablesOf(run: string): Promise<JobVariables> {
+    const text = await readFile(join(this.#directory, `${run}.job`), 'utf8');
+    return Object.fromEntries([...text.matchAll(/(\w+)=([^\n]*)/g)].map(([, name = '', value]) => [name, value]));
   }
 
   answer(run: string, answer: JobAnswer): Promise<void> {
@@ -67,16 +90,18 @@ export class JobFiles {
     return this.#read(`${run}.answer`, answerSchema);
   }
 
-  /** The runs that have a file of this kind. Default: of any kind. */
-  async runs(kind?: 'request'): Promise<ReadonlySet<string>> {
-    const names = (await readdir(this.#directory)).map((name) => /^(\d+-\w+)\.(request|answer)$/.exec(name) ?? []);
-    return new Set(names.flatMap(([, run, has]) => (run !== undefined && has === (kind ?? has) ? [run] : [])));
+  /** The runs that have a file of one of these kinds. */
+  async runs(wanted: readonly (typeof kinds)[number][] = kinds): Promise<ReadonlySet<string>> {
+    const names = (await readdir(this.#directory)).map((name) => /^(\d+-\w+)\.(\w+)$/.exec(name) ?? []);
+    return new Set(
+      names.flatMap(([, run, has]) => (run !== undefined && wanted.some((kind) => kind === has) ? [run] : [])),
+    );
   }
 
   /** Removes the files of some runs, so that the loop releases their seats. */
   async remove(isOver: (run: string) => boolean): Promise<void> {
     for (const run of [...(await this.runs())].filter(isOver))
-      for (const kind of ['request', 'answer']) await rm(join(this.#directory, `${run}.${kind}`), { force: true });
+      for (const kind of kinds) await rm(join(this.#directory, `${run}.${kind}`), { force: true });
   }
 
   #write(name: string, value: object): Promise<void> {

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { LicError } from '@lic/interfaces';
 
 const commandMsMax = 60_000;
-/** Enough for the ids of millions of jobs. */
-const outputBytesMax = 64 * 1024 * 1024;
+/** Enough for a list of millions of jobs. */
+const outputBytesMax = 256 * 1024 * 1024;
 
 /** Options of {@link runCommand}. */
 interface CommandOptions {
@@ -18,8 +18,12 @@ export function runCommand(
   [command = '', ...args]: readonly string[],
   { input = '', accepted = [] }: CommandOptions = {},
 ): Promise<string> {
-  // A user's defaults for squeue would filter its list.
-  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('SQUEUE_')));
+  // A user's defaults would filter the lists, or select another cluster.
+  const env = Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^(SQUEUE_|SINFO_|SCONTROL_|SLURM_CLUSTERS$)/.test(name)),
+  );
+  // Otherwise squeue 22.05 merges a held task into the pending rest of its array. Later versions refuse the option.
+  env['SQUEUE_ARRAY_UNIQUE'] = '1';
   return new Promise((resolve, reject) => {
     const options = { env, timeout: commandMsMax, maxBuffer: outputBytesMax };
     const child = execFile(command, args, options, (cause, stdout, stderr) => {
@@ -33,14 +37,11 @@ export function runCommand(
   });
 }
 
-/** The ids of the jobs that have been started and have not ended. */
-export async function startedJobs(): Promise<ReadonlySet<string>> {
-  const lines = (await runCommand(['squeue', '--all', '--noheader', '--format=%t %A'])).split('\n');
-  return new Set(lines.filter((line) => !line.startsWith('PD ')).map((line) => line.split(' ')[1] ?? ''));
-}
+/** The fields of a license or a reservation. */
+export type SlurmRecord = ReadonlyMap<string, string>;
 
-/** The fields of each license or reservation, as `scontrol show` prints them. */
-export async function show(what: 'licenses' | 'reservations'): Promise<readonly ReadonlyMap<string, string>[]> {
+/** Each license or reservation, as `scontrol show` prints it. */
+export async function show(what: 'licenses' | 'reservations'): Promise<readonly SlurmRecord[]> {
   const lines = (await runCommand(['scontrol', '--oneliner', 'show', what])).split('\n');
   return lines.map(
     (line) => new Map([...line.matchAll(/(\w+)=(\S*)/g)].map(([, key = '', value = '']) => [key, value])),

@@ -27,7 +27,7 @@ function configSchema(base: string) {
   });
   return z.strictObject({
     /** Where the hooks and the loop keep the keys of running jobs. */
-    directory: path,
+    directory: path.prefault('/var/spool/slurmctld/lic'),
     /** How long a prolog waits for seats. */
     wait: durationSchema(protocolLimits.waitMsMax).prefault('10m'),
     /** How often the loop compares Slurm with the servers. */

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { freeSeats, licenseOf, requestedSeats } from './slurm-licenses.ts';
+import { licenseOf, requestedSeats } from './slurm-licenses.ts';
 
 const vendors = { acme: { servers: [], vendorKey: '', licenses: { cad2: { feature: 'CAD', version: '2' } } } };
 
@@ -27,16 +27,4 @@ it('sums the seats of a request, however the user has spelled it', () => {
 
 it.each(['a@acme:many', 'a@acme:1:2', 'a@acme:-1', 'a@acme|b@acme'])('refuses to book %s', (text) => {
   expect(() => requestedSeats(text, vendors)).toThrow("can't be booked");
-});
-
-it('counts the free seats of all versions, suites and tokens', () => {
-  const pool = { feature: 'cad', version: '1', count: 10, inUse: 3, free: 7, queued: 0 };
-  const cad = { name: 'cad', version: '1' };
-  const pools = [
-    pool,
-    { ...pool, feature: 'office', suite: [cad] },
-    { ...pool, feature: 'units', tokens: [{ ...cad, tokens: 3 }] },
-    { ...pool, feature: 'viewer', free: null },
-  ];
-  expect(['cad', 'viewer', 'gone'].map((feature) => freeSeats(feature, { pools }))).toEqual([16, Infinity, 0]);
 });

@@ -1,5 +1,4 @@
 import { LicError } from '@lic/interfaces';
-import type { StatusReport } from '@lic/protocol';
 import type { SlurmConfig } from './slurm-config.ts';
 
 type Vendors = SlurmConfig['vendors'];
@@ -30,18 +29,18 @@ export function requestedSeats(text: string, vendors: Vendors): Record<string, n
   for (const item of text.split(/[,;|]/)) {
     const [name = '', count = '1', ...rest] = item.trim().split(/[:*=]/);
     if (licenseOf(name, vendors) === undefined) continue;
-    if (text.includes('|') || rest.length > 0 || !/^\d{1,7}$/.test(count))
+    if (text.includes('|') || rest.length > 0 || !/^\+?\d{1,7}$/.test(count))
       throw new LicError('SLURM_LICENSES', `"${text}" can't be booked: expected a list of NAME@VENDOR:COUNT.`);
     if (Number(count) > 0) seats[name] = (seats[name] ?? 0) + Number(count);
   }
   return seats;
 }
 
-/** The seats of a feature that a checkout could get now: its own, and those of suites and tokens. */
-export function freeSeats(feature: string, { pools }: Pick<StatusReport, 'pools'>): number {
-  return pools.reduce((sum, pool) => {
-    const isPlain = pool.feature === feature || pool.suite?.some(({ name }) => name === feature) === true;
-    const price = isPlain ? 1 : pool.tokens?.find(({ name }) => name === feature)?.tokens;
-    return price === undefined ? sum : sum + Math.floor((pool.free ?? Number.POSITIVE_INFINITY) / price);
-  }, 0);
+/** The seats that a pending job may come to request: all its alternatives, and nothing that can't be booked. */
+export function possibleSeats(text: string, vendors: Vendors): Record<string, number> {
+  try {
+    return requestedSeats(text.replaceAll('|', ','), vendors);
+  } catch {
+    return {};
+  }
 }

@@ -1,13 +1,20 @@
-import { type ClientOptions, createClient } from '@lic/client';
+import type { ClientOptions } from '@lic/client';
 import { errorMessage } from '@lic/interfaces';
-import { clientOptions } from '../../remote/server-list.ts';
+import { clientOptions, listServers, resolveAccess } from '../../remote/server-list.ts';
 import { JobBooking } from './job-booking.ts';
-import { type JobAnswer, JobFiles, jobOf, pollMs } from './job-files.ts';
+import { type JobAnswer, JobFiles, type JobRequest, jobOf, pollMs } from './job-files.ts';
+import { componentsOf, newRequest } from './job-request.ts';
 import { pause } from './pause.ts';
-import { startedJobs } from './slurm-commands.ts';
+import { PolicyHolds } from './policy-holds.ts';
+import { runCommand, show } from './slurm-commands.ts';
 import type { SlurmConfig } from './slurm-config.ts';
-import { reserveSeatsOfOthers } from './slurm-counts.ts';
-import { licenseOf } from './slurm-licenses.ts';
+import { reservationCommands, seatsToOffer } from './slurm-counts.ts';
+import { listJobs, type SlurmJob } from './slurm-jobs.ts';
+import { licenseOf, possibleSeats } from './slurm-licenses.ts';
+import { VendorSeats } from './vendor-seats.ts';
+
+/** Pending jobs with these reasons would not start if they had their seats. */
+const notEligible = /^(JobHeld|Dependency|BeginTime|JobArrayTaskLimit)/;
 
 /**
  * Holds the bookings that prologs request, releases those of jobs that have ended, and keeps Slurm's counts true. It
@@ -16,35 +23,41 @@ import { licenseOf } from './slurm-licenses.ts';
 export class SlurmLoop {
   readonly #config: SlurmConfig;
   readonly #files: JobFiles;
-  readonly #access: ReadonlyMap<string, ClientOptions>;
+  readonly #access = new Map<string, ClientOptions>();
+  readonly #seats = new Map<string, VendorSeats>();
+  readonly #holds: PolicyHolds;
   readonly #log: (text: string) => void;
   readonly #runs = new Map<string, AbortController>();
   /** The booked seats by Slurm's name. */
   readonly #booked = new Map<string, number>();
+  /** The free seats that Slurm was told of, by its name. */
+  readonly #offered = new Map<string, number>();
+  #pending: readonly SlurmJob[] = [];
 
-  private constructor(
-    config: SlurmConfig,
-    files: JobFiles,
-    access: ReadonlyMap<string, ClientOptions>,
-    log: (text: string) => void,
-  ) {
+  private constructor(config: SlurmConfig, files: JobFiles, log: (text: string) => void) {
     this.#config = config;
     this.#files = files;
-    this.#access = access;
+    this.#holds = new PolicyHolds({ config, seats: this.#seats, offered: this.#offered, log });
     this.#log = log;
   }
 
   /** Rejects if the directory or a vendor's files can't be used. After that it logs errors, and never settles. */
   static async run(config: SlurmConfig, log: (text: string) => void): Promise<never> {
-    const access = new Map<string, ClientOptions>();
-    for (const [vendor, { servers, vendorKey, ca }] of Object.entries(config.vendors))
-      access.set(vendor, { ...(await clientOptions({ servers: servers.join(), vendorKey, ca })), booking: false });
-    const loop = new SlurmLoop(config, await JobFiles.open(config.directory), access, log);
-    log(`booking the licenses of ${[...access.keys()].join(', ')} for Slurm`);
+    const loop = new SlurmLoop(config, await JobFiles.open(config.directory), log);
+    for (const [vendor, { servers, vendorKey, ca }] of Object.entries(config.vendors)) {
+      const options = { servers: servers.join(), vendorKey, ca };
+      loop.#access.set(vendor, { ...(await clientOptions(options)), booking: false });
+      loop.#seats.set(vendor, new VendorSeats(await listServers(options), await resolveAccess(options)));
+    }
+    const vendors = Object.keys(config.vendors);
+    await loop.#files.publishSettings(config.wait, vendors);
+    log(`booking the licenses of ${vendors.join(', ')} for Slurm`);
     return Promise.race([
       loop.#repeat('reading requests', pollMs, () => loop.#followRequests()),
-      loop.#repeat('listing jobs', config.interval, () => loop.#removeEndedJobs()),
-      ...[...access].map(([vendor, options]) => loop.#keepCounts(vendor, options)),
+      loop.#repeat('listing jobs', config.interval, () => loop.#followJobs()),
+      ...vendors.map((vendor) =>
+        loop.#repeat(`counting the seats of ${vendor}`, config.interval, () => loop.#updateCounts(vendor)),
+      ),
     ]);
   }
 
@@ -60,7 +73,7 @@ export class SlurmLoop {
   }
 
   async #followRequests(): Promise<void> {
-    const requested = await this.#files.runs('request');
+    const requested = await this.#files.runs(['job', 'request']);
     for (const [run, over] of this.#runs) {
       if (requested.has(run)) continue;
       over.abort();
@@ -81,8 +94,8 @@ export class SlurmLoop {
     const count = (name: string, seats: number): void =>
       void this.#booked.set(name, (this.#booked.get(name) ?? 0) + seats);
     try {
-      const [request, answered] = await Promise.all([this.#files.requestOf(run), this.#files.answerOf(run)]);
-      if (request === undefined || answered?.refusal !== undefined) return;
+      const [request, answered] = await Promise.all([this.#requestOf(run), this.#files.answerOf(run)]);
+      if (answered?.refusal !== undefined) return;
       const booking = new JobBooking(request, {
         vendors: this.#config.vendors,
         access: this.#access,
@@ -90,31 +103,63 @@ export class SlurmLoop {
         count,
         log,
       });
-      await (answered === undefined ? booking.book(answer) : booking.takeOver());
+      if (answered !== undefined) return await booking.takeOver();
+      const refusal = await this.#holds.admit({ id: jobOf(run), request, signal }, () =>
+        booking.book(() => answer({})),
+      );
+      if (refusal !== undefined) await answer({ refusal });
     } catch (error) {
       log(signal.aborted ? 'ended while it waited' : errorMessage(error));
       if (!signal.aborted) await answer({ refusal: errorMessage(error) }).catch((cause) => log(errorMessage(cause)));
     }
   }
 
-  /** For jobs whose epilog has not run. The files are listed first, so that Slurm already knows each of their jobs. */
-  async #removeEndedJobs(): Promise<void> {
-    const runs = await this.#files.runs();
-    if (runs.size === 0) return;
-    const started = await startedJobs();
-    await this.#files.remove((run) => runs.has(run) && !started.has(jobOf(run)));
+  /** A request is stored before it is booked, so that the next loop has its key. */
+  async #requestOf(run: string): Promise<JobRequest> {
+    const stored = await this.#files.requestOf(run);
+    if (stored !== undefined) return stored;
+    const request = await newRequest(await componentsOf(await this.#files.variablesOf(run)), this.#config);
+    await this.#files.keepRequest(run, request);
+    return request;
   }
 
-  #keepCounts(vendor: string, options: ClientOptions): Promise<never> {
-    const client = createClient(options);
-    const ownLicense = (name: string) => {
-      const license = licenseOf(name, this.#config.vendors);
-      return license?.vendor === vendor ? license : undefined;
-    };
-    return this.#repeat(`counting the seats of ${vendor}`, this.#config.interval, async () => {
-      const report = await client.status();
-      if (!report.quorum) throw new Error('the servers have no quorum');
-      await reserveSeatsOfOthers(report, ownLicense, new Map(this.#booked));
-    });
+  /** Also ends runs whose epilog has not run. The files are listed first, so that Slurm knows each of their jobs. */
+  async #followJobs(): Promise<void> {
+    const runs = await this.#files.runs();
+    const jobs = await listJobs();
+    const started = new Set(jobs.filter(({ state }) => state !== 'PD').map(({ id }) => id));
+    await this.#files.remove((run) => runs.has(run) && !started.has(jobOf(run)));
+    this.#pending = jobs.filter((job) => job.state === 'PD' && job.licenses !== '' && !notEligible.test(job.reason));
+    await this.#holds.release(jobs);
+  }
+
+  /** One license's error stops no other. While the servers don't answer, no seat is offered, so jobs stay pending. */
+  async #updateCounts(vendor: string): Promise<void> {
+    const { vendors } = this.#config;
+    const seats = this.#seats.get(vendor)!;
+    const errors: string[] = [];
+    const bookedBefore = new Map(this.#booked);
+    await seats.refresh().catch((error: unknown) => errors.push(errorMessage(error)));
+    const bookedAfter = new Map(this.#booked);
+    const reservations = await show('reservations');
+    for (const fields of await show('licenses')) {
+      const name = fields.get('LicenseName') ?? '';
+      const license = licenseOf(name, vendors);
+      if (license?.vendor !== vendor) continue;
+      try {
+        const pending = this.#pending.filter(
+          ({ licenses }) => licenses.includes(name) && name in possibleSeats(licenses, vendors),
+        );
+        const free = await seatsToOffer(seats, license, pending);
+        this.#offered.set(name, free);
+        // A seat that was booked or released meanwhile may be among the free ones, and must not count twice.
+        const booked = Math.min(bookedBefore.get(name) ?? 0, bookedAfter.get(name) ?? 0);
+        for (const command of reservationCommands(name, Number(fields.get('Total')) - free - booked, reservations))
+          await runCommand(['scontrol', ...command]);
+      } catch (error) {
+        errors.push(`${name}: ${errorMessage(error)}`);
+      }
+    }
+    if (errors.length > 0) throw new Error(errors.join('; '));
   }
 }

@@ -1,0 +1,102 @@
+import type { ServerConnection } from '@lic/client';
+import { queryLimits, type StatusReport } from '@lic/protocol';
+import { type VerbResult, verbResults } from '@lic/protocol/api';
+import { connect, isUnknownCommand, unwrapped } from '../../remote/requests.ts';
+import type { Access, KnownServer } from '../../remote/server-list.ts';
+import { type AvailableSeats, availableSeats, type Source, sourcesOf } from './available-seats.ts';
+import type { JobRequest } from './job-files.ts';
+import { oneAtATime } from './one-at-a-time.ts';
+import type { SlurmLicense } from './slurm-licenses.ts';
+
+/** Rules about what is absent don't match. */
+export type PolicyClient = Partial<JobRequest['identity']>;
+
+type Rules = VerbResult<'policySeats'>['clients'];
+
+/** What the servers of one vendor would give to jobs. It takes no seat, and causes no denial. */
+export class VendorSeats {
+  readonly #servers: readonly KnownServer[];
+  readonly #access: Access;
+  readonly #inTurn = oneAtATime();
+  /** The tasks of an array all have the same question. */
+  readonly #answers = new Map<string, Promise<AvailableSeats | undefined>>();
+  #connection: ServerConnection | undefined;
+  #attempts = 0;
+  #pools: StatusReport['pools'] = [];
+
+  constructor(servers: readonly KnownServer[], access: Access) {
+    this.#servers = servers;
+    this.#access = access;
+  }
+
+  /** Reads the pools again. If that fails, no seat is available. */
+  async refresh(): Promise<void> {
+    try {
+      this.#pools = await this.#ask(async (connection) => {
+        const { quorum, pools } = await connection.status();
+        if (!quorum) throw new Error('the servers have no quorum');
+        return pools;
+      });
+    } catch (error) {
+      this.#pools = [];
+      throw error;
+    } finally {
+      this.#answers.clear();
+    }
+  }
+
+  sources(license: SlurmLicense): readonly Source[] {
+    return sourcesOf(license, this.#pools);
+  }
+
+  /** Like {@link forClients}, for one client. The answer is kept until the next refresh. */
+  forClient(license: SlurmLicense, client: PolicyClient): Promise<AvailableSeats | undefined> {
+    const key = JSON.stringify([license, client]);
+    const answer = this.#answers.get(key) ?? this.forClients(license, [client]).then((all) => all?.[0]);
+    this.#answers.set(key, answer);
+    return answer;
+  }
+
+  /** The seats for each client. Undefined if the servers are too old to say. */
+  async forClients(license: SlurmLicense, clients: readonly PolicyClient[]): Promise<AvailableSeats[] | undefined> {
+    const sources = this.sources(license);
+    const rules = new Map<string, Rules>();
+    try {
+      for (const feature of new Set([license.feature, ...sources.map(({ pool }) => pool.feature)]))
+        rules.set(feature, await this.#rules(feature, clients));
+    } catch (error) {
+      if (isUnknownCommand(unwrapped(error))) return undefined;
+      throw error;
+    }
+    return clients.map((_, at) =>
+      availableSeats(license.feature, sources, new Map([...rules].map(([feature, rows]) => [feature, rows[at]]))),
+    );
+  }
+
+  async #rules(feature: string, all: readonly PolicyClient[]): Promise<Rules> {
+    const pages: Rules[] = [];
+    for (let from = 0; from < all.length; from += queryLimits.clientsMax) {
+      const clients = all.slice(from, from + queryLimits.clientsMax);
+      const { result } = await this.#ask((connection) => connection.admin({ verb: 'policySeats', feature, clients }));
+      pages.push(verbResults.policySeats.parse(result).clients);
+    }
+    return pages.flat();
+  }
+
+  /** Tries the open connection, and then each server. */
+  #ask<Answer>(question: (connection: ServerConnection) => Promise<Answer>): Promise<Answer> {
+    return this.#inTurn(async () => {
+      const lastAttempt = this.#attempts + this.#servers.length;
+      for (;;) {
+        try {
+          this.#connection ??= await connect(this.#servers[this.#attempts++ % this.#servers.length]!, this.#access);
+          return await question(this.#connection);
+        } catch (error) {
+          this.#connection?.close();
+          this.#connection = undefined;
+          if (this.#attempts === lastAttempt || isUnknownCommand(unwrapped(error))) throw error;
+        }
+      }
+    });
+  }
+}
