@@ -1,3 +1,4 @@
+import { sleep } from '@lic/support/waiting';
 import type { Fields } from '../driver-protocol.ts';
 import { expectError, expectFields, expectThat, Refusal } from '../runner/expectations.ts';
 import type { SeatRequest } from '../runner/product.ts';
@@ -79,6 +80,21 @@ export const fieldScenarios: readonly FakeScenario[] = [
       for (const [name, value] of Object.entries(wrong))
         await expectError(player.openBorrow(server, { ...right, [name]: value }), codes, `another "${name}"`);
       await (await player.openBorrow(server, right)).expectKept();
+    },
+  },
+  {
+    name: 'the field "controlWaitMs" lets a checkout wait for longer than the default of 10 s',
+    ability: 'failover',
+    isSlow: true,
+    async play(player) {
+      const server = await player.fake({ features, welcome: { state: 'isolated' } });
+      const takeControl = async (): Promise<void> => {
+        await server.untilHeard('hello');
+        await sleep(11_000);
+        server.options = { features };
+        server.cut();
+      };
+      await Promise.all([player.checkout(server, 'compare', { controlWaitMs: 300_000 }), takeControl()]);
     },
   },
   {
