@@ -3,6 +3,7 @@ import { runtime } from '@lic/runtime';
 import { quantile, shownMs } from '@lic/support/quantiles';
 import { startTriad } from './build.ts';
 import { clientFeature, measureClients } from './clients/client-costs.ts';
+import { measureWorkers } from './clients/many-workers.ts';
 import { etcdContender } from './contenders/etcd.ts';
 import { floorContender } from './contenders/floor.ts';
 import { floorWithLedgerContender } from './contenders/floor-with-ledger.ts';
@@ -95,6 +96,10 @@ export const parts: Readonly<Record<string, Part>> = {
   clients: async ({ clients }, report) => {
     await using triad = await startTriad(undefined, { scheme: 'tls', features: [clientFeature] });
     await measureClients(triad, clients, report);
+  },
+  workers: async ({ workers }, report) => {
+    await using triad = await startTlsTriad();
+    await measureWorkers(triad, workers, report);
   },
   ledger: ({ ledgerGrants }, report) => printLedgerCosts(ledgerGrants, (line) => report.note(line)),
   usage: ({ usage }, report) => measureUsageReports(usage, report),

@@ -1,4 +1,5 @@
 import type { ClientsPlan } from './clients/client-costs.ts';
+import type { WorkersPlan } from './clients/many-workers.ts';
 import { coldStartLoads, failoverLoads, type PeakLoad, parseLoads } from './peak-load/loads.ts';
 import type { SizingPlan } from './scale/unit-costs.ts';
 import type { ThroughputPlan } from './throughput/throughput.ts';
@@ -20,6 +21,7 @@ export interface Plan {
   readonly grants: { readonly count: number; readonly snapshots: number };
   readonly jobs: { readonly rounds: number; readonly firstCheckouts: number };
   readonly clients: ClientsPlan;
+  readonly workers: WorkersPlan;
   readonly ledgerGrants: readonly number[];
   readonly usage: UsagePlan;
 }
@@ -37,6 +39,7 @@ const full: Plan = {
   grants: { count: 1_000_000, snapshots: 3 },
   jobs: { rounds: 7, firstCheckouts: 20 },
   clients: { rounds: 15, cpuMsMin: 300, heartbeats: 12 },
+  workers: { rounds: 5, workers: 400, turns: 20 },
   ledgerGrants: [1_000, 100_000, 1_000_000],
   usage: { site: 'year', rounds: 5, coldViews: 1, seconds: 20 },
 };
@@ -81,6 +84,7 @@ const tiny: Plan = {
   grants: { count: 1_000, snapshots: 0 },
   jobs: { rounds: 1, firstCheckouts: 1 },
   clients: { rounds: 1, cpuMsMin: 10, heartbeats: 0.1 },
+  workers: { rounds: 1, workers: 10, turns: 1 },
   ledgerGrants: [1_000],
   usage: { site: 'small', rounds: 1, coldViews: 1, seconds: 0.1 },
 };
