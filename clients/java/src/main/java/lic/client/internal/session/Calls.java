@@ -251,19 +251,22 @@ final class Calls {
   }
 
   private void granted(Call call, List<Grant> grants, Issuer issuer, Moment now) {
-    // The answer to a repeat has only the grants that still exist.
-    if (call.isAbandoned || grants.size() != call.wanted.size()) {
-      checkInUnheld(grants);
+    // The answer to a repeat has only the grants that still exist, and one may have been revoked
+    // meanwhile.
+    boolean isEnding = false;
+    for (Grant grant : grants) {
+      isEnding |= grant.ending() != null;
+    }
+    if (call.isAbandoned || isEnding || grants.size() != call.wanted.size()) {
+      giveBackUnheld(grants);
       ask(call, now);
       return;
     }
     try {
       call.holdings = holdings.add(call.wanted, grants, issuer, now);
       call.deadlineMs = now.monotonicMs() + call.timeoutMs;
-      // A grant may have been revoked between a lost answer and its repeat.
-      endIfEnding(grants);
     } catch (LicenseException notCovered) {
-      checkInUnheld(grants);
+      giveBackUnheld(grants);
       refuse(call, notCovered);
     }
   }
@@ -276,10 +279,11 @@ final class Calls {
     }
   }
 
-  private void checkInUnheld(List<Grant> grants) {
+  private void giveBackUnheld(List<Grant> grants) {
     for (Grant grant : grants) {
       if (holdings.get(grant.id()) == null) {
-        unsent.add(Call.checkin(grant.id(), 0));
+        unsent.add(
+            grant.ending() == null ? Call.checkin(grant.id(), 0) : Call.acknowledge(grant.id()));
       }
     }
   }

@@ -107,12 +107,12 @@ class ClientLogicTest {
   }
 
   @Test
-  void neverHoldsAGrantThatArrivesAsEnding() {
+  void asksAgainForAGrantThatArrivesAsEnding() {
     server.answerNext(
         "checkout",
         "{'t':'granted','grant':{'id':'g1','feature':'compare','version':'12.0','count':1,"
             + "'leaseMs':60000,'state':'ending','checkoutSeq':1}}");
-    assertEquals("revoked", hold().end().code());
+    assertEquals("g3", hold().grant().id());
     assertEquals(1, server.heard("acknowledge").size());
   }
 
