@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import { fromChild } from '@lic/support/children';
 import { shortRun } from '@lic/support/java-build';
 import { outputOf } from '@lic/support/shell';
+import { until } from '@lic/support/waiting';
 
 /** Root is exempt from the limit on threads. */
 const unprivileged = process.getuid?.() === 0 ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : [];
@@ -46,6 +47,15 @@ export class JavaHost implements AsyncDisposable {
   ask(command: string): Promise<string> {
     this.#child.stdin.write(`${command}\n`);
     return this.line();
+  }
+
+  /** Repeats a command until its answer matches. */
+  askUntil(command: string, expected: RegExp): Promise<string> {
+    return until(`the answer ${expected.source}`, async () => {
+      const answer = await this.ask(command);
+      if (!expected.test(answer)) throw new Error(answer);
+      return answer;
+    });
   }
 
   /** Runs commands that must succeed. */

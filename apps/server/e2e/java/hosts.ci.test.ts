@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { needs } from '@lic/support/built-once';
 import { builtJar, compileJava } from '@lic/support/java-build';
@@ -35,7 +35,6 @@ const features = [
   { name: 'render', version: '1.0', count: units, metered: 'once', startsAt: '2020-01-01' },
 ];
 const jar = 'web/WEB-INF/lib/lic-client.jar';
-const patiently = { boundMs: 120_000 };
 
 describe.skipIf(missing !== '')(`the Java client in a host${missing && ` (${missing})`}`, { timeout: 300_000 }, () => {
   let directory: TemporaryDirectory;
@@ -61,8 +60,6 @@ describe.skipIf(missing !== '')(`the Java client in a host${missing && ` (${miss
     );
   const seatsAreFree = (user: string) =>
     triad.until(`${user} has no seat`, ({ grants }) => grants.every((grant) => grant.user !== user));
-  const untilAnswer = (host: JavaHost, command: string, expected: RegExp) =>
-    expect.poll(() => host.ask(command), { timeout: patiently.boundMs }).toMatch(expected);
 
   beforeAll(async () => {
     directory = await TemporaryDirectory.make();
@@ -87,6 +84,13 @@ describe.skipIf(missing !== '')(`the Java client in a host${missing && ` (${miss
     await using host = application('settings', ...properties.split(' '));
     await host.run('checkout', 'checkin', 'borrow', 'open', 'return');
     expect(host.errors).toBe('');
+  });
+
+  it('obeys a security policy that disables TLS 1.3, and says what it needs', async () => {
+    writeFileSync(directory.at('java.security'), 'jdk.tls.disabledAlgorithms=TLSv1.3');
+    chmodSync(directory.at('java.security'), 0o644);
+    await using host = application('policy', 'java.security.properties=java.security', 'waitSeconds=1');
+    expect(await host.askUntil('checkout', /this JVM must allow TLS 1.3/)).toContain('(NO_SERVER)');
   });
 
   it("does not use the JVM's proxies", async () => {
@@ -165,15 +169,15 @@ describe.skipIf(missing !== '')(`the Java client in a host${missing && ` (${miss
     ['file descriptors', 'nofile', /Too many open files/],
   ] as const)('keeps its seat while it has no %s for a new connection', async ([, resource, cause]) => {
     await using host = application(resource, 'waitSeconds=2');
-    await untilAnswer(host, 'checkout', /^ok$/);
+    await host.askUntil('checkout', /^ok$/);
     try {
       await using _exhausted = await host.limit(resource, 3);
       for (const { rank } of triad.servers) triad.pauseServer(rank);
-      await untilAnswer(host, 'checkout', cause);
+      await host.askUntil('checkout', cause);
     } finally {
       for (const { rank } of triad.servers) triad.resumeServer(rank);
     }
-    await untilAnswer(host, 'checkout', /^ok$/);
+    await host.askUntil('checkout', /^ok$/);
     expect([await host.ask('state?'), host.errors]).toEqual(['HOLDING', '']);
   });
 
@@ -181,7 +185,7 @@ describe.skipIf(missing !== '')(`the Java client in a host${missing && ` (${miss
     await using host = application('workers');
     const leader = await triad.healthyLeader();
     await host.run('start workers');
-    await until('all are at work', async () => Number(await host.ask('units used?')) > 400, patiently);
+    await until('all are at work', async () => Number(await host.ask('units used?')) > 400);
     triad.killServer(leader);
     await host.run('stop workers');
     expect(await host.ask('units used and left?')).toBe(String(units));
