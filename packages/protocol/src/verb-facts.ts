@@ -106,6 +106,10 @@ export const policyPreview = () =>
       .object({ added: texts(), removed: texts() })
       .optional()
       .describe('groups that begin or cease to name a directory group'),
+    matching: z
+      .object({ added: z.array(z.string()), removed: z.array(z.string()) })
+      .optional()
+      .describe('changes of `patterns` and `domains`'),
     revision: revision(),
     denied: z
       .array(z.object({ ...holder(), feature: z.string(), code: z.string(), rule: rule(), has: z.number().optional() }))

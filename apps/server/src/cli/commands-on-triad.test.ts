@@ -269,10 +269,18 @@ it('checks a policy before it is applied, and names the lines that are wrong', {
   expect((await status()).grants).toMatchObject([{ id: grant.id, state: 'active' }]);
 
   expect(
-    await json('policy', 'check', await written('features:', '  compare: { max: [{ user: ann, count: 99 }] }')),
+    await json(
+      'policy',
+      'check',
+      await written('features:', '  compare: { max: [{ user: “ann”, count: 99 }] }', 'domains: [SITE]'),
+    ),
   ).toMatchObject({
     code: 0,
-    answer: { remarks: [{ line: 3, message: expect.stringContaining('can never be reached') as string }] },
+    answer: {
+      remarks: [{ line: 3, message: expect.stringContaining('can never be reached') as string }],
+      warnings: [{ line: 3 }],
+      matching: { added: ['domain SITE'] },
+    },
   });
 
   const bad = await written('features:', '  compair: { idle: 1h }', '  compare: { exclude: [{ group: none }] }');

@@ -33,7 +33,7 @@ const unchanged = { added: [], removed: [] } as const;
 /** The preview of a policy, as `lic policy check` prints it. */
 export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
   const { added, removed, areGroupsChanged, groups, denied, remarks, warnings = [] } = preview;
-  const { directoryGroups = unchanged, prices = unchanged } = preview;
+  const { directoryGroups = unchanged, matching = unchanged, prices = unchanged } = preview;
   return (
     <>
       <Callout tone={denied.length > 0 ? 'warning' : 'good'} isAlert>
@@ -42,8 +42,8 @@ export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
       {warnings.length > 0 && <Issues tone="warning" title="These lines may not do what you mean." issues={warnings} />}
       {/* A server before 0.2.0 only says whether the groups change. */}
       <Changes
-        added={[...added, ...directoryGroups.added, ...prices.added]}
-        removed={[...removed, ...directoryGroups.removed, ...prices.removed]}
+        added={[...added, ...directoryGroups.added, ...matching.added, ...prices.added]}
+        removed={[...removed, ...directoryGroups.removed, ...matching.removed, ...prices.removed]}
         replaced={areGroupsChanged && !groups ? ['the groups'] : []}
       />
       {groups !== undefined && groups.length > 0 && (

@@ -168,9 +168,9 @@ function* changesOf(
 ): Generator<void, Pick<PolicyPreview, 'added' | 'removed' | 'areGroupsChanged'>> {
   const before = state.policyJson === '' ? undefined : (JSON.parse(state.policyJson) as PolicyDocument);
   yield;
-  const old = before === undefined ? [] : textsOf(before);
+  const old = before?.rules.map(ruleText) ?? [];
   yield;
-  const next = textsOf(document);
+  const next = document.rules.map(ruleText);
   yield;
   const [oldSet, nextSet] = [new Set(old), new Set(next)];
   yield;
@@ -181,11 +181,6 @@ function* changesOf(
     removed: old.filter((text) => !nextSet.has(text)),
     areGroupsChanged: groupsOf(before) !== groupsOf(document),
   };
-}
-
-/** The rules of a policy, and the keys that change whom they match. */
-function textsOf({ patterns, domains = [], rules }: PolicyDocument): readonly string[] {
-  return [...(patterns ? ['patterns: true'] : []), ...domains.map((name) => `domain ${name}`), ...rules.map(ruleText)];
 }
 
 /** Which rules match a client, and which of them decides. */

@@ -85,6 +85,7 @@ type Preview = PolicyPreview & {
   readonly groups: readonly GroupChange[];
   readonly prices: Readonly<Record<'added' | 'removed', readonly string[]>>;
   readonly directoryGroups: Preview['prices'];
+  readonly matching: Preview['prices'];
   readonly revision: string;
 };
 
@@ -99,16 +100,25 @@ async function previewOf(
     runtime,
     ledger.previewPolicy(document, (group) => supposed.get(group)),
   );
-  const [before, after] = [priceTexts(inForce?.document), priceTexts(document)];
-  const prices = {
-    added: [...after].filter((one) => !before.has(one)),
-    removed: [...before].filter((one) => !after.has(one)),
+  const changesOf = (textsOf: typeof priceTexts) => {
+    const [before, after] = [textsOf(inForce?.document), textsOf(document)];
+    return {
+      added: [...after].filter((one) => !before.has(one)),
+      removed: [...before].filter((one) => !after.has(one)),
+    };
   };
+  const [prices, matching] = [changesOf(priceTexts), changesOf(matchingTexts)];
   const [groups, directoryGroups] = [
     groupChanges(inForce?.document, document),
     directoryChanges(ledger, document, newGroups),
   ];
-  return { ...preview, prices, groups, directoryGroups, revision: revisionOf(inForce?.text) };
+  return { ...preview, prices, matching, groups, directoryGroups, revision: revisionOf(inForce?.text) };
+}
+
+/** The keys that change whom the same rules match. */
+function matchingTexts(document: PolicyDocument | undefined): ReadonlySet<string> {
+  const { patterns, domains = [] } = document ?? {};
+  return new Set([...(patterns ? ['patterns: true'] : []), ...domains.map((name) => `domain ${name}`)]);
 }
 
 function priceTexts(document: PolicyDocument | undefined): ReadonlySet<string> {
@@ -158,15 +168,15 @@ function linesOf({ remarks, warnings }: Record<'remarks' | 'warnings', readonly 
 }
 
 function summaryOf(preview: Preview, tense: string): readonly string[] {
-  const { added, removed, groups, directoryGroups: links, prices, denied, deniedCount } = preview;
+  const { added, removed, groups, directoryGroups: links, prices, matching, denied, deniedCount } = preview;
   const ofGroups = groups.length + links.added.length + links.removed.length > 0 ? ' Groups change.' : '';
   return [
     `${rulesText(added.length)} ${added.length === 1 && tense === 'are' ? 'is' : tense} added, ${removed.length} removed.${ofGroups}`,
     ...added.map((text) => `  + ${text}`),
     ...removed.map((text) => `  - ${text}`),
     ...groups.map(groupLine),
-    ...[...links.added, ...prices.added].map((text) => `  + ${text}`),
-    ...[...links.removed, ...prices.removed].map((text) => `  - ${text}`),
+    ...[...links.added, ...matching.added, ...prices.added].map((text) => `  + ${text}`),
+    ...[...links.removed, ...matching.removed, ...prices.removed].map((text) => `  - ${text}`),
     deniedCount === 0
       ? 'No current holder or queued request would be denied.'
       : `${deniedCount} of the current holders and queued requests would be denied. They keep their seats, but get no more:`,
