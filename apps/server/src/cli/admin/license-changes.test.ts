@@ -150,8 +150,13 @@ it('loads a new version without a question, and says what undoing that means', {
   const added = await triad.lic('license', 'add', next);
   expect(added).toMatchObject({ code: 0, stderr: '' });
   expect(added.stdout).toMatch(/^compare +13.0 +20 +20 +0 +takes over from 12.0$/m);
-  const { stdout, stderr } = await triad.lic('reload', old);
+  const { stdout, stderr } = await triad.lic('reload', old, '--dry-run');
   expect(stdout).toContain("in this month's statement for the vendor");
   expect(stderr).toContain('INCIDENT');
   expect(stderr).not.toContain('lic license add');
+  // A server that still writes its file would disturb the removal of the directory.
+  for (const rank of [1, 2, 3]) {
+    const [own = ''] = (await triad.config(rank)).license;
+    await until('the server has rewritten its file', async () => (await readFile(own, 'utf8')).includes('"13.0"'));
+  }
 });

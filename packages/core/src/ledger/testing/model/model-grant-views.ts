@@ -1,3 +1,4 @@
+import { compareVersions } from '../../../license/feature-versions.ts';
 import type { Borrowed, Client, Held, Lingering } from './model-records.ts';
 import type { ModelGrant } from './model-replies.ts';
 import { licensedEndMs, type ModelPool, versionIn } from './model-terms.ts';
@@ -42,7 +43,8 @@ export function viewBorrowed(borrow: Borrowed, pool: ModelPool | undefined): Mod
 }
 
 function originOf({ origin, as, pool }: Held | Borrowed): Pick<ModelGrant, 'grantedVersion'> {
-  return origin === undefined || origin.granted === (as ?? pool) ? {} : { grantedVersion: versionIn(origin.granted) };
+  const grantedVersion = versionIn(origin?.granted ?? as ?? pool);
+  return compareVersions(grantedVersion, versionIn(as ?? pool)) === 0 ? {} : { grantedVersion };
 }
 
 function vendorDataOf(pool: ModelPool | undefined): Pick<ModelGrant, 'vendorData'> {

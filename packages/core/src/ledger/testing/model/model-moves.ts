@@ -35,7 +35,7 @@ export class ModelMoves extends ModelRequests {
   }
 
   #serving(key: string, origin = key): string | undefined {
-    if (key === origin && this.pool(key) !== undefined) return key;
+    if (byVersion(key, origin) === 0 && this.pool(key) !== undefined) return key;
     const pools = poolsOf(this.features)
       .filter((pool) => pool.name === nameIn(key) && !isMetered(pool) && byVersion(pool.key, origin) >= 0)
       .sort((a, b) => byVersion(a.key, b.key));
@@ -43,7 +43,11 @@ export class ModelMoves extends ModelRequests {
   }
 
   #place(seats: Held | Borrowed, key: string): void {
-    seats.origin ??= { pool: seats.pool, granted: seats.as ?? seats.pool };
+    const now = { pool: seats.pool, granted: seats.as ?? seats.pool };
+    const { origin = now } = seats;
+    // Seats that are back have the license's spelling of their version.
+    seats.origin =
+      byVersion(origin.pool, now.pool) === 0 && byVersion(origin.granted, now.granted) === 0 ? now : origin;
     seats.pool = key;
     const [pool, { granted }] = [this.pool(key), seats.origin];
     if (pool === undefined || seats.as === null) return;
