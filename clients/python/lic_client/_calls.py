@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import math
 from collections import deque
 from queue import SimpleQueue
@@ -33,9 +34,9 @@ class Call:
     """A request, and its result. Only the program's own calls have a timeout. Times are monotonic."""
 
     def __init__(self, body: Message, timeout_s: float = math.inf, wait_until: float | None = None) -> None:
-        self.body, self.wait_until = body, wait_until
-        longest_s = CONSUME_S_MAX if body.get("t") == "consume" else math.inf
-        self.timeout_s, self.busy_timeout_s = min(timeout_s, longest_s), min(BUSY_WAIT_FACTOR * timeout_s, longest_s)
+        self.body, self.timeout_s, self.wait_until = body, timeout_s, wait_until
+        # When it was first sent, and how many calls were sent before it.
+        self.sent_at = self.order = math.inf
         self.deadline = math.inf
         # For the caller's thread: positions in the queue, then the result.
         self.updates: SimpleQueue[int | Message | LicenseError] = SimpleQueue()
@@ -48,7 +49,11 @@ class Call:
         self.consumed: tuple[Origin, Message] | None = None
         self.units: Use | None = None
         self.repeats = 0
-        self.was_sent = self.is_abandoned = False
+        self.is_abandoned = False
+
+    @property
+    def was_sent(self) -> bool:
+        return self.sent_at < math.inf
 
     @property
     def takes(self) -> bool:
@@ -94,7 +99,9 @@ class Calls:
         self.postponed: set[Call] = set()
         # A set that keeps the order of the calls.
         self.awaited: dict[Call, None] = {}
-        self._answered_at = -math.inf
+        self._orders = itertools.count()
+        # Of the last call that was answered.
+        self._answered_at, self._answered_order = -math.inf, math.inf
 
     def add(self, call: Call) -> None:
         if call.is_abandoned:
@@ -106,7 +113,8 @@ class Calls:
     def take_unsent(self) -> Call:
         call = self.unsent.popleft()
         self._discount_own_queue(call)
-        call.was_sent = True
+        if not call.was_sent:
+            call.sent_at, call.order = self._clock().monotonic, next(self._orders)
         return call
 
     def finish(self, call: Call, result: Message | LicenseError) -> None:
@@ -151,6 +159,8 @@ class Calls:
         for call in list(self.awaited):
             if call.holdings and all(one.cover is not None and one.state != "lost" for one in call.holdings):
                 self.finish(call, {})
+            elif call.body["t"] == "consume" and now >= call.sent_at + CONSUME_S_MAX:
+                self._fail(call, unavailable())
             elif now < call.deadline:
                 continue
             elif call in self.postponed:
@@ -163,7 +173,7 @@ class Calls:
                 self._fail(call, unavailable())
 
     def answered(self, call: Call, answer: Message) -> None:
-        self._answered_at = self._clock().monotonic
+        self._answered_at, self._answered_order = self._clock().monotonic, call.order
         if call.body["t"] == "cancel":
             checkout = self.queued.pop(call.body["checkoutSeq"], None)
             if checkout is not None and answer["t"] == "granted":
@@ -227,12 +237,12 @@ class Calls:
 
     def _discount_own_queue(self, call: Call) -> None:
         """The timeout of a call that waits behind others counts from the last answer that those have got."""
-        if not call.was_sent:
+        if self._answered_order < call.order:
             call.deadline = max(call.deadline, self._answered_at + call.timeout_s)
 
     def _is_overdue(self, call: Call, now: float, welcomed_at: float) -> bool:
         self._discount_own_queue(call)
-        busy_deadline = call.deadline - call.timeout_s + call.busy_timeout_s
+        busy_deadline = call.deadline + (BUSY_WAIT_FACTOR - 1) * call.timeout_s
         return now >= max(call.deadline, min(busy_deadline, welcomed_at + call.timeout_s))
 
     def _queue_again(self, lost_entries: set[int]) -> None:
@@ -311,7 +321,7 @@ class Calls:
 
     def _repeat(self, call: Call) -> None:
         self._give_back(call)
-        call.repeats, call.holdings, call.consumed, call.was_sent = call.repeats + 1, [], None, False
+        call.repeats, call.holdings, call.consumed, call.sent_at = call.repeats + 1, [], None, math.inf
         if call.body["t"] == "consume":
             call.body = {**call.body, "consumption": random_id(16)}
         self.add(call)

@@ -9,7 +9,7 @@ import socket
 import time
 from contextlib import suppress
 from queue import Empty
-from threading import Event
+from threading import Event, get_ident, main_thread
 from typing import TYPE_CHECKING, Callable, Literal, Sequence, TypeVar
 
 from . import _arguments as checked
@@ -278,9 +278,11 @@ class Client:
         raise update
 
     def _next_update(self, call: Call, cancel: Event | None) -> int | Message | LicenseError:
+        # Hundreds of threads that wake up for nothing would compete with the client's thread for the GIL.
+        wake_s = WAKE_S if cancel is not None or get_ident() == main_thread().ident else None
         while cancel is None or not cancel.is_set():
             with suppress(Empty):
-                return call.updates.get(timeout=WAKE_S)
+                return call.updates.get(timeout=wake_s)
             if self._runner.is_forked and (refusal := self._runner.refusal()):
                 return refusal
         raise Cancelled("CANCELLED", "The checkout was cancelled.")

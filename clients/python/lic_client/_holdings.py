@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections import Counter
 from typing import NamedTuple
 
 from ._checks import Cover, check_held
@@ -41,9 +42,14 @@ class Holdings:
         return {one: one.cover for one in self.by_id.values() if one.ended is None and one.cover is not None}
 
     def uses(self) -> list[Use]:
-        """What counts against the license."""
-        units = [Use(pool, amount) for pool, amount in self._units.items()]
-        return [cover.terms.use for cover in self._held.values()] + units
+        """What counts against the license. Seats that are not shared are summed, which keeps each check short."""
+        sums, shared = dict(self._units), []
+        for use, times in Counter(cover.terms.use for cover in self._held.values()).items():
+            if use.share is None:
+                sums[use.pool] = sums.get(use.pool, 0) + times * use.amount
+            else:
+                shared += [use] * times
+        return shared + [Use(pool, amount) for pool, amount in sums.items()]
 
     def count_units(self, use: Use, sign: int = 1) -> None:
         self._units[use.pool] = self._units.get(use.pool, 0) + sign * use.amount

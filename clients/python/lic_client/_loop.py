@@ -26,7 +26,9 @@ class Loop:
         self._posted: deque[Action] = deque()
         # Reentrant, because a signal handler may close the client.
         self._lock = threading.RLock()
-        self._is_closed = False
+        # Separate, so that no thread waits for another's system call in order to post.
+        self._writer_lock = threading.RLock()
+        self._is_closed = self._is_woken = False
         self._reader, self._writer = socket.socketpair()
         self._writer.setblocking(False)
         self.watch(self._reader, lambda: self._reader.recv(4096))
@@ -39,10 +41,9 @@ class Loop:
             if self._is_closed:
                 return False
             self._posted.append(action)
-            # If this fails, the loop is awake already, or runs the action after its timeout.
-            with suppress(OSError):
-                self._writer.send(b"\0")
-            return True
+        if not self._is_woken:
+            self._wake()
+        return True
 
     def watch(self, connection: socket.socket, on_ready: Action, is_writing: bool = False) -> None:
         """Calls `on_ready` whenever the socket is readable, and with `is_writing` also when it is writable."""
@@ -67,11 +68,24 @@ class Loop:
             self._is_closed = True
         self._run_posted()
         self._selector.close()
+        with self._writer_lock:
+            self._writer.close()
         self._reader.close()
-        self._writer.close()
         self.guard.close()
 
+    def _wake(self) -> None:
+        """One byte serves all actions until the loop runs them. If it can't be sent, the next post tries again."""
+        with suppress(OSError):
+            try:
+                self._is_woken = True
+                with self._writer_lock:
+                    self._writer.send(b"\0")
+            except BaseException:
+                self._is_woken = False
+                raise
+
     def _run_posted(self) -> None:
+        self._is_woken = False
         # Later actions wait for the next round, so that busy threads delay no heartbeat.
         for _ in range(len(self._posted)):
             self._posted.popleft()()

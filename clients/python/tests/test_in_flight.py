@@ -27,9 +27,21 @@ class Timeouts(ScriptedCase):
         self.advance(10)
         self.assertEqual(list(map(self.updates, calls[3:])), [["NO_SERVER"]] * 2)
 
+    def test_only_answers_to_earlier_requests_extend_the_timeout_of_one_in_flight(self) -> None:
+        self.take()
+        calls = [self.checkout() for _ in range(4)]
+        first, second, _, fourth = self.session.outgoing()
+        for self.last in (first, second, fourth):
+            self.advance(9)
+            self.assertEqual(self.updates(calls[2]), [])
+            self.answer("denied", denial=NO_SEATS)
+        self.advance(1)
+        self.assertEqual(self.updates(calls[2]), ["NO_SERVER"])
+
     def test_a_slow_welcome_extends_no_consumption_beyond_the_memory_of_the_servers(self) -> None:
         call = Call({"t": "consume", "consumption": "c1"}, 100)
         self.calls.add(call)
+        self.sent("consume")
         for seconds, is_pending in ((CONSUME_S_MAX - 1, True), (1, False)):
             self.advance(seconds)
             self.calls.poll(lambda: Unavailable("NO_SERVER", ""), False, math.inf)
