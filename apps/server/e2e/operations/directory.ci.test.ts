@@ -142,6 +142,7 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
       stdout: expect.stringMatching(/incomplete.*cn=agency.*uid=eve.*still apply to "hal"/s),
     });
     await noticeIs('DIRECTORY_INCOMPLETE');
+    expect((await lic(named('lic directory show', { 'lic ': '' }))).stdout).toContain('uid=eve');
     for (const user of ['eve', 'hal', 'EXAMPLE\\fay', 'hal@other.test'])
       await expect(site.client(user).checkout('compare')).rejects.toMatchObject({ code: 'EXCLUDED' });
     await site.client('EXAMPLE\\ann').checkout('compare');
