@@ -11,7 +11,8 @@ async function officeIn(directory: TemporaryDirectory) {
   await lic('office', 'init', '--vendor', 'vendor', ...office);
   await lic('keygen', '-o', directory.path);
   const requests = ['a', 'b', 'c'].map((name) => directory.at(`${name}.json`));
-  for (const file of requests) await lic('request', '--identity', `${file}.d`, '-o', file);
+  for (const [at, file] of requests.entries())
+    await lic('request', '--identity', `${file}.d`, '--address', `tls://lic${at}:7411`, '-o', file);
   const issue = ['issue', 'acme', ...office, '-k', directory.at('vendor.key')];
   const first = await lic(...issue, '--request', ...requests, '--product', 'studio=25', 'render=1', '--for', '1y');
   expect(first.code, first.stderr).toBe(0);

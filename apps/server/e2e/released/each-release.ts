@@ -28,6 +28,11 @@ export function describeExactVersionReleases(define: DefineTests): void {
   describeReleases(releases.slice(2, 4), define);
 }
 
+/** Defines tests of 0.3.0, whose office superseded all earlier licenses in each file. */
+export function describeSupersedingOffice(define: DefineTests): void {
+  describeReleases(releases.slice(3, 4), define);
+}
+
 /** Each release is built before the first of its tests. */
 function describeReleases(chosen: readonly Release[], define: DefineTests): void {
   for (const release of chosen) {

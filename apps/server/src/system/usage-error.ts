@@ -14,6 +14,7 @@ export const usageErrorCodes: ReadonlySet<string> = new Set([
   'OFFICE_MISSING',
   'CATALOG_INVALID',
   'ORDER_INVALID',
+  'REFERENCE_USED',
   'UNKNOWN_CUSTOMER',
   ...fileRefusals,
 ]);

@@ -15,6 +15,13 @@ function days(text: string): number {
   return Number.parseInt(text, 10);
 }
 
+/** Days from today, or a date, which the office checks. */
+function daysOrDate(text: string): number | string {
+  if (/^\d{4}-\d\d-\d\d$/.test(text)) return text;
+  if (!/^\d{1,5}d$/.test(text)) throw new InvalidArgumentError('expected days or a date, such as 60d or 2027-12-31');
+  return days(text);
+}
+
 function month(text: string): string {
   if (!/^[2-9]\d{3}-(?:0[1-9]|1[0-2])$/.test(text)) throw new InvalidArgumentError('expected a month, such as 2026-11');
   return text;
@@ -40,11 +47,17 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
 
   withOfficeOption(addCommand('issue <customer>', "sign and record a customer's first or next license file"))
     .option('--request <file...>', "the customer's requests; for a first license, in the order of the servers' ranks")
+    .option('--host-id <id>', 'instead of servers: the machine of a single seat or trial; another id moves the seat')
+    .option('--trial <days>', 'a trial without servers that ends this long after its first use, such as 30d', days)
     .option('--product <name=quantity...>', 'the products; with --renew, those that change (0 ends one)', quantity)
     .option('--for <term>', 'the term of a first license or add-on: 1y, 18m, 90d, its last day, or permanent')
-    .option('--start <date>', 'the first day of a first license, add-on, or renewal after a lapse (default: today)')
-    .option('--renew <term>', 'extend the license by this term')
+    .option('--start <date>', 'the first day of a first license, add-on, reduction or lapsed renewal (default: today)')
+    .option('--renew <term>', 'extend the license and its maintenance by this term')
     .option('--add <name=quantity...>', 'add products, by default until the license ends', quantity)
+    .option('--maintenance <term>', 'the maintenance of permanent products; alone, it extends what the customer has')
+    .option('--reduce <name=quantity...>', 'take this many away, from --start on', quantity)
+    .option('--undo <order>', "take back a wrong order: its reference, or its file's name")
+    .option('--merge', 'combine the orders that two copies of the office have issued to the customer')
     .option('--rehost <file>', 'replace one server with the machine of this request')
     .option('--replaces <name>', 'the server that --rehost replaces (default: the one with its name or address)')
     .option('--rekey', 'sign with another vendor key than before')
@@ -54,23 +67,26 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--bind-hosts', 'bind the servers to their machines (default: as before, else as the catalog says)')
     .option('--no-bind-hosts', "don't bind them")
     .option('--supersedes <id>', 'a license signed outside the office that the file replaces (repeatable)', collect)
-    .option('--reference <text>', 'an order number; repeating it returns the same file and issues nothing')
+    .option('--reference <text>', 'an order number; the same order again returns its file, another is refused')
+    .option('--note <text>', "a remark for the customer's history")
     .option('-k, --key <file>', "the vendor's private key; with --signer, the public key")
     .option('--signer <command>', 'a command that signs, as in lic sign')
     .option('-o, --out <file>', 'also write the license file here')
     .option('--dry-run', 'only show what would be issued; needs no key')
-    .option('--yes', 'issue despite warnings, such as lost seats')
+    .option('--yes', "issue despite warnings, such as lost seats; let -o replace another customer's file")
     .option('--json', 'one line of JSON')
     .action(runs(() => import('../office/issue.ts'), 'issue'));
 
-  withOfficeOption(addCommand('customers', 'list who has which products until when'))
-    .option('--ending <days>', 'only those who need a renewal within this time, such as 60d', days)
+  withOfficeOption(addCommand('customers [name]', 'list who has which products until when, or show one customer'))
+    .option('--ending <when>', 'only those who need a renewal by then, such as 60d or 2027-12-31', daysOrDate)
+    .option('-o, --out <file>', "with a name: write the customer's last license file here")
+    .option('--yes', "let -o replace another customer's file")
     .addOption(new Option('--csv', 'CSV instead of a table').conflicts('json'))
     .addOption(
       new Option('--revoked', "print the value of a product's option revoked instead").conflicts(['csv', 'ending']),
     )
     .option('--json', 'one line of JSON')
-    .action(runs(office, 'customers'));
+    .action(runs(() => import('../office/customers.ts'), 'customers'));
 
   const statements = () => import('../office/statement.ts');
   const statement = addCommand('statement', "write a month's totals for the vendor: without names, signed by a server");

@@ -1,4 +1,3 @@
-import { resolve, sep } from 'node:path';
 import { type IssuedFile, type IssuePlan, type LicenseRequest, Office, type Order, parseRequest } from '@lic/vendor';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
@@ -7,7 +6,7 @@ import { print, printError } from '../../output/print.ts';
 import { Questions } from '../../site/setup/questions.ts';
 import { usageError } from '../../system/usage-error.ts';
 import type { OfficeOptions } from './office.ts';
-import { checkOutput, writeOutput } from './output-file.ts';
+import { checkLicenseOutput, writeOutput } from './output-file.ts';
 import { showPlan } from './show-plan.ts';
 
 /** Options of `lic issue`. */
@@ -34,11 +33,7 @@ export async function issue(customer: string, options: IssueOptions): Promise<nu
     rehost: rehost === undefined ? undefined : await readRequest(rehost),
   };
   const office = new Office(path);
-  if (out !== undefined) {
-    await checkOutput(out, 'license');
-    if (resolve(out).startsWith(resolve(path, 'licenses') + sep))
-      throw usageError(`${out} is among the office's own license files. Choose another path.`);
-  }
+  if (out !== undefined) await checkLicenseOutput(out, { ...options, customer });
   const repeated = await office.find(order);
   if (repeated !== undefined) return deliver(repeated, options);
 
@@ -81,9 +76,12 @@ async function deliver({ text, path, entry, plan }: IssuedFile, { out, json, dry
   if (json === true)
     print(JSON.stringify({ ok: true, ...plan, file: entry.file, path, ids: entry.ids, repeated: plan === undefined }));
   else if (plan === undefined) print(`This reference was issued at ${entry.at}, as ${path}. Nothing new was issued.`);
+  else if (entry.servers.length === 0) print(`Issued ${path}. It needs no server: the product opens the file.`);
   else {
     const isForNewServers =
-      (entry.number === 1 && entry.adopted === undefined) || entry.replaced?.length === entry.servers.length;
+      ((entry.number === 1 || (plan.before.length === 0 && entry.reasons.includes('startOver'))) &&
+        entry.adopted === undefined) ||
+      entry.replaced?.length === entry.servers.length;
     const next = isForNewServers ? 'lic init --license' : 'lic license add';
     print(`Issued ${path}. The customer runs: ${next} FILE`);
   }

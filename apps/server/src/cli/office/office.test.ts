@@ -61,3 +61,33 @@ it('leads a new vendor to a first license, and asks before it takes seats away',
   const { stdout } = await issue('--add', 'compare=1', '--rehost', at('new.json'));
   expect(stdout).toMatch(/after {3}21 seats permanently\n\n5 features are unchanged\.\n.*runs: lic init --license/s);
 });
+
+it("shows a customer, writes the last file again, and overwrites nobody else's", async () => {
+  await using directory = await TemporaryDirectory.make();
+  vi.stubEnv('LIC_OFFICE', directory.path);
+  await lic('office', 'init', '--vendor', 'vendor');
+  await lic('keygen', '-o', directory.path);
+  const out = directory.at('out.lic');
+  const issue = (...args: string[]) => lic('issue', ...args, '-k', directory.at('vendor.key'), '-o', out);
+  const seat = ['--host-id', `host:m${'1'.repeat(16)}`, '--product', 'compare=1', '--for', 'permanent'];
+  await issue('ann', ...seat, '--maintenance', '2098-12-31', '--reference', 'PO-7', '--note', 'by phone');
+  const sold = readFileSync(out, 'utf8');
+  expect(await issue('ann', '--renew', '1y', '--reference', 'PO-7')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('REFERENCE_USED') as string,
+  });
+  const trial = ['ann-2', '--trial', '30d', '--product', 'studio=1'];
+  expect((await issue(...trial)).stderr).toContain('has the license ann-0001 of ann, not one of ann-2');
+  expect((await issue(...trial, '--yes')).stdout).toContain('A trial for 30 days from its first use, on any machine');
+  expect((await lic('customers', 'ann', '-o', out)).code).toBe(2);
+  await lic('customers', 'ann', '-o', out, '--yes');
+  expect(readFileSync(out, 'utf8')).toBe(sold);
+
+  expect((await lic('customers', 'ann')).stdout).toMatch(
+    /compare=1 permanently\n +maintenance until 2098-12-31\n.*ann-0001 +PO-7 +first: \+1 compare .*note: by phone/s,
+  );
+  const ending = (date: string) => lic('customers', '--ending', date);
+  expect((await ending('2098-12-30')).stdout).toBe('No license ends by 2098-12-30.\n');
+  expect((await ending('2098-12-31')).stdout).toMatch(/^ann +ann +active +2098-12-31/m);
+  expect((await ending('2098-02-30')).code).toBe(2);
+});

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { errorMessage, isLicError } from '@lic/interfaces';
-import { customersCsv, describeProducts, Office } from '@lic/vendor';
-import { plain, print, printError, printTable, writeOut } from '../../output/print.ts';
+import { Office } from '@lic/vendor';
+import { plain, print, printError } from '../../output/print.ts';
 
 /** The options of every command that works in a vendor's office. */
 export interface OfficeOptions {
@@ -13,42 +13,6 @@ export async function init({ office, vendor }: OfficeOptions & { readonly vendor
   await Office.create(office, { vendor });
   print(`Created ${join(office, 'catalog.yaml')}. Describe your products there, and then issue a license:`);
   print('\n  lic issue CUSTOMER --request FILE… --product studio=25 --for 1y -k vendor.key');
-  return 0;
-}
-
-/** Options of `lic customers`. */
-export interface CustomersOptions extends OfficeOptions {
-  /** In days. */
-  readonly ending?: number;
-  readonly csv?: boolean;
-  readonly revoked?: boolean;
-  readonly json?: boolean;
-}
-
-/** `lic customers`: lists the customers, or what is revoked. */
-export async function customers({ office, ending, csv, revoked, json }: CustomersOptions): Promise<number> {
-  if (revoked === true) {
-    print(JSON.stringify(await new Office(office).revoked(), null, json === true ? 0 : 2));
-    return 0;
-  }
-  const list = await new Office(office).customers({ endingDays: ending });
-  if (json === true) print(JSON.stringify({ customers: list }));
-  else if (csv === true) writeOut(customersCsv(list));
-  else if (list.length === 0)
-    print(ending === undefined ? 'No customers yet.' : `No license ends within ${ending} days.`);
-  else
-    printTable(
-      ['CUSTOMER', 'LICENSEE', 'STATE', 'UNTIL', 'REHOSTS', 'RECOVERIES', 'PRODUCTS'],
-      list.map((one) => [
-        one.customer,
-        plain(one.licensee),
-        one.state,
-        one.until ?? '-',
-        String(one.rehosts),
-        String(one.recoveries),
-        plain(describeProducts(one)),
-      ]),
-    );
   return 0;
 }
 

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { errorCode, errorMessage, LicError } from '@lic/interfaces';
+import { dirname, resolve, sep } from 'node:path';
+import { type License, parseLicense, splitLicenses } from '@lic/core';
+import { errorCode, errorMessage, isLicError, LicError, plain } from '@lic/interfaces';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';
@@ -19,6 +20,46 @@ export async function checkOutput(path: string, kind: keyof typeof beginnings): 
   const text = await readText(path, fileKinds[kind]);
   if (text !== '' && !beginnings[kind].test(text))
     throw usageError(`${path} exists and is not a ${kind}. Choose another path.`);
+}
+
+/** Whose license file is written. */
+export interface LicenseOutput {
+  readonly office: string;
+  readonly customer: string;
+  /** Ids of the customer's licenses that were signed outside the office. */
+  readonly supersedes?: readonly string[] | undefined;
+  /** Allows replacing the file of somebody else. */
+  readonly yes?: boolean | undefined;
+}
+
+/** As {@link checkOutput}. It also protects the office's own files, and those of other customers. */
+export async function checkLicenseOutput(
+  path: string,
+  { office, customer, supersedes = [], yes }: LicenseOutput,
+): Promise<void> {
+  await checkOutput(path, 'license');
+  if (resolve(path).startsWith(resolve(office, 'licenses') + sep))
+    throw usageError(`${path} is among the office's own license files. Choose another path.`);
+  if (yes === true || !existsSync(path)) return;
+  const other = licensesIn(await readText(path, fileKinds.license)).find(
+    ({ id }) => id.replace(/-\d{4,}(?:\.\d+)?$/, '') !== customer && !supersedes.includes(id),
+  );
+  if (other === undefined) return;
+  throw usageError(
+    plain(
+      `${path} has the license ${other.id} of ${other.licensee}, not one of ${customer}. Choose another path, or replace it with --yes.`,
+    ),
+  );
+}
+
+/** A damaged file has none that would be lost. */
+function licensesIn(text: string): License[] {
+  try {
+    return splitLicenses(text).map((one) => parseLicense(one));
+  } catch (error) {
+    if (isLicError(error, 'LICENSE_INVALID')) return [];
+    throw error;
+  }
 }
 
 /** Writes the file that `--out` names. */

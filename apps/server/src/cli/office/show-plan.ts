@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { describeTimeline, type SeatTimeline } from '@lic/core';
 import type { IssuePlan } from '@lic/vendor';
 import { plain, print, printError, printTable, style } from '../../output/print.ts';
@@ -6,19 +7,29 @@ import { plain, print, printError, printTable, style } from '../../output/print.
 const unchangedBlocksMax = 3;
 
 /** Prints a plan: the servers, and the timelines before and after. Features with the same timelines share a block. */
-export function showPlan({ customer, licenses, before, after, notes, warnings }: IssuePlan): void {
+export function showPlan({ customer, file, licenses, before, after, notes, warnings }: IssuePlan): void {
   const [first] = licenses;
   if (first === undefined) return;
-  const { licensee, servers, supersedes = [] } = first.terms;
-  print(plain(`License ${first.id} for ${licensee}${licensee === customer ? '' : ` (${customer})`}`));
-  if (supersedes.length > 0)
-    print(plain(`Supersedes ${supersedes.length > 5 ? `${supersedes.length} licenses` : supersedes.join(', ')}`));
+  const {
+    licensee,
+    servers,
+    features: [{ days } = {}],
+  } = first.terms;
+  const superseded = [...new Set(licenses.flatMap(({ terms, isKept }) => (isKept ? [] : (terms.supersedes ?? []))))];
+  const kept = licenses.flatMap(({ id, isKept }) => (isKept ? id : []));
+  print(plain(`License ${basename(file, '.lic')} for ${licensee}${licensee === customer ? '' : ` (${customer})`}`));
+  for (const [verb, ids] of Object.entries({ Supersedes: superseded, Keeps: kept }))
+    if (ids.length > 0) print(plain(`${verb} ${ids.length > 5 ? `${ids.length} licenses` : ids.join(', ')}`));
   print('');
-  printTable(
-    ['RANK', 'SERVER', 'ADDRESS', 'KEY', 'HOST ID'],
-    servers.map(({ rank, name, address, key, hostId }) => [String(rank), name, address, short(key), short(hostId)]),
-  );
+  const kind = days === undefined ? 'A single seat' : `A trial for ${days} days from its first use`;
+  if (servers.length === 0) print(`${kind}, on ${first.terms.hostId ?? 'any machine'}`);
+  else
+    printTable(
+      ['RANK', 'SERVER', 'ADDRESS', 'KEY', 'HOST ID'],
+      servers.map(({ rank, name, address, key, hostId }) => [String(rank), name, address, short(key), short(hostId)]),
+    );
   const [was, is] = [textsOf(before), textsOf(after)];
+  if (days !== undefined) for (const [feature, text] of is) is.set(feature, text.replace(' permanently', ''));
   const [changed, unchanged] = [new Map<string, string[]>(), new Map<string, string[]>()];
   for (const feature of new Set([...was.keys(), ...is.keys()])) {
     const [old = 'nothing', now = 'nothing'] = [was.get(feature), is.get(feature)];
@@ -36,7 +47,7 @@ export function showPlan({ customer, licenses, before, after, notes, warnings }:
   for (const warning of warnings) printError(`${style('yellow', 'Warning:', process.stderr)} ${plain(warning)}`);
 }
 
-function textsOf(timelines: readonly SeatTimeline[]): ReadonlyMap<string, string> {
+function textsOf(timelines: readonly SeatTimeline[]): Map<string, string> {
   return new Map(timelines.map((timeline) => [`${timeline.feature} ${timeline.version}`, describeTimeline(timeline)]));
 }
 
