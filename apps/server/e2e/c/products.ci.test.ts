@@ -127,6 +127,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
         'host-shared blocked-callback',
       ],
       ['gives its seats back when a callback exits', 'host-shared exit-in-callback'],
+      ['is closed once if a callback and another thread both close it', 'host-shared close-in-callback'],
       ['survives the cancellation of a thread', 'host-shared cancellation'],
       ['waits only once for silent servers when a program with ten seats quits', 'host-shared silence'],
       ['serves 400 OpenMP threads', 'host-shared workers'],

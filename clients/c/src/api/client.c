@@ -170,17 +170,27 @@ static bool is_all_answered(const lic_client *client, const void *unused) {
   return !calls_are_pending(&client->engine.calls);
 }
 
+/** False if the client is closed already: a running `on_change` can't know that another thread is closing it. */
+static bool end_session(lic_client *client) {
+  client_lock(client);
+  bool was_open = !client->is_closed;
+  if (was_open) {
+    client_begin_closing(client);
+    client_await(client, is_all_answered, NULL, client_release_deadline_ms(client));
+    client->is_stopping = true;
+  }
+  client_unlock(client);
+  return was_open;
+}
+
 void lic_close(lic_client *client) {
   // A forked child frees nothing either: another thread may have been changing the client during the fork.
   if (client == NULL || client_is_forked(client)) return;
   int entry = library_enter();
-  client_lock(client);
-  client_begin_closing(client);
-  client_await(client, is_all_answered, NULL, client_release_deadline_ms(client));
-  client->is_stopping = true;
-  client_unlock(client);
-  thread_join(&client->thread);
-  callbacks_stop(client);
-  client_release(client);
+  if (end_session(client)) {
+    thread_join(&client->thread);
+    callbacks_stop(client);
+    client_release(client);
+  }
   library_leave(entry);
 }

@@ -63,3 +63,23 @@ void test_exit_in_callback(void) {
   lic_client *client = open_client();
   finish(client, take_seat(client));
 }
+
+static void close_too(void *client, lic_seat *seat, lic_state state) {
+  CHECK(state == LIC_LOST && sem_post(&called) == 0);
+  while (lic_seat_end_reason(seat) == NULL) usleep(1000);
+  lic_close(client);
+}
+
+void test_close_in_callback(void) {
+  int descriptors = count_descriptors(0);
+  CHECK(sem_init(&called, 0, 0) == 0);
+  lic_client *client = open_client();
+  lic_seat *seat = take(client, (lic_request){.feature = "plenty", .on_change = close_too, .context = client});
+  suspend();
+  lic_holds(seat);
+  CHECK(sem_wait(&called) == 0);
+  lic_close(client);
+  // The seat keeps the client alive, and with it one descriptor.
+  CHECK(count_descriptors(0) == descriptors + 1);
+  lic_checkin(seat);
+}

@@ -73,6 +73,7 @@ int main(int argc, char **argv) {
       {"orphan", test_orphan},
       {"blocked-callback", test_blocked_callback},
       {"exit-in-callback", test_exit_in_callback},
+      {"close-in-callback", test_close_in_callback},
       {"numbers", test_numbers},
       {"wrong-clock", test_wrong_clock},
       {"full-disk", test_full_disk},

@@ -59,6 +59,7 @@ void test_fork_at_start(void);
 void test_orphan(void);
 void test_blocked_callback(void);
 void test_exit_in_callback(void);
+void test_close_in_callback(void);
 void test_numbers(void);
 void test_wrong_clock(void);
 void test_full_disk(void);

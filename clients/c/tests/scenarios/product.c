@@ -30,6 +30,8 @@ void product_close(void) {
       free(use->seat);
     }
   }
+  // A step may have begun the closing, which lic_close() would take for that of another thread.
+  world.client->is_closed = false;
   lic_close(world.client);
 }
 
