@@ -49,6 +49,7 @@ describe('the state hash (I9)', () => {
         for (const record of recordsOf(state).reverse()) bare.add(record);
         bare.settle();
         Object.assign(bare, globalsOf(state));
+        bare.formerLicenseHashes = state.formerLicenseHashes;
         Object.assign(bare.usage, state.usage);
         if (state.license !== null)
           bare.setLicense(
