@@ -424,4 +424,8 @@ function handleFinalError(context: HandlerContext, request: Request, message: Er
     message: `The server refused the ${request.body.t}: ${message.message}`,
     details: { ...message.details, code: message.code },
   });
+  if (message.code === 'REFUSED') return;
+  // Any other error comes before the log, so a first request has begun no session.
+  if (request.seq === 1) context.sessionOver('reclaimed');
+  else session.requests.fillGap(request);
 }

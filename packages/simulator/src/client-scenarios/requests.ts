@@ -63,6 +63,20 @@ export const requestScenarios: readonly Scenario[] = [
     ],
   },
   {
+    name: 'a request that is refused before the log leaves no gap in the numbers',
+    guarantees: ['I5'],
+    steps: [
+      firstRequest(),
+      granted('first', grant(1)),
+      result('a', 'OK'),
+      inFlight(1),
+      send({ t: 'error', id: '$r2.id', code: 'BAD_MESSAGE', message: 'Unknown field.', retryable: false }, 'r2'),
+      expect({ t: 'result', call: 'c2' }),
+      checkout('b', solve),
+      expect({ session: '$first.session', seq: 2 }),
+    ],
+  },
+  {
     name: 'a first request that is denied begins no session',
     guarantees: ['Q1'],
     steps: [

@@ -93,16 +93,7 @@ export class RequestQueue {
   }
 
   add(body: RequestBody, call: CallId | null): Request {
-    const request: Request = {
-      body,
-      call,
-      seq: 0,
-      copies: [],
-      isOut: false,
-      notBeforeMs: 0,
-      busyCount: 0,
-      refusal: null,
-    };
+    const request = newRequest(body, call, 0);
     this.#fresh.push(request);
     return request;
   }
@@ -133,6 +124,13 @@ export class RequestQueue {
     if (at < 0) return;
     this.#unanswered.splice(at, 1);
     this.#setOut(request, false);
+  }
+
+  /** Uses up the numbers of a request that was refused before the log, since later requests can't skip them (I5). */
+  fillGap({ seq, body }: Request): void {
+    for (let offset = 0; offset < numbersOf(body); offset++)
+      this.#unanswered.push(newRequest({ t: 'acknowledge', grants: ['none'] }, null, seq + offset));
+    this.#unanswered.sort((one, other) => one.seq - other.seq);
   }
 
   /** The request failed or its outcome is unknown: it is repeated at `notBeforeMs` or after the next binding. */
@@ -209,6 +207,10 @@ export class RequestQueue {
     request.isOut = isOut;
     this.#outCount += isOut ? 1 : -1;
   }
+}
+
+function newRequest(body: RequestBody, call: CallId | null, seq: number): Request {
+  return { body, call, seq, copies: [], isOut: false, notBeforeMs: 0, busyCount: 0, refusal: null };
 }
 
 /** How many sequence numbers a request takes: a checkout takes one for each feature. */
