@@ -615,6 +615,9 @@ importers:
       '@lic/core':
         specifier: workspace:*
         version: link:../core
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../interfaces
       '@lic/protocol':
         specifier: workspace:*
         version: link:../protocol
@@ -944,9 +947,6 @@ importers:
       '@lic/runtime':
         specifier: workspace:*
         version: link:../runtime
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -6,6 +6,7 @@ export default preset({
     'src/crypto/node.ts',
     'src/crypto/web.ts',
     'src/policy/policy-text.ts',
+    'src/yaml/parse-yaml.ts',
     // Modules that the client imports are entries of their own, so that a browser bundle of the client omits the
     // ledger.
     'src/borrow/borrow-token.ts',

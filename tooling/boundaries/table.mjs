@@ -22,7 +22,7 @@ export const mayImport = {
   'packages/protocol': ['packages/interfaces', 'packages/core'],
   'packages/client': ['packages/interfaces', 'packages/protocol', 'packages/core', 'packages/runtime'],
   'packages/usage': ['packages/interfaces', 'packages/protocol', 'packages/core'],
-  'packages/flexnet': ['packages/protocol', 'packages/core'],
+  'packages/flexnet': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/vendor': ['packages/interfaces', 'packages/core', 'packages/runtime'],
   'packages/server-app': [
     'packages/interfaces',

@@ -1,5 +1,5 @@
 import { adminKeyOf } from '@lic/core';
-import { LicError } from '@lic/interfaces';
+import { LicError, readNumber } from '@lic/interfaces';
 import {
   type AdminRequest,
   adminRequestSchema,
@@ -121,7 +121,7 @@ function fieldsOf({ shape }: z.ZodObject, parameters: URLSearchParams): Record<s
       const field: unknown = shape[name];
       const type = field instanceof z.ZodOptional ? field.unwrap() : field;
       if (type instanceof z.ZodArray) return [name, parameters.getAll(name)];
-      return [name, type instanceof z.ZodNumber && !Number.isNaN(Number(text)) ? Number(text) : text];
+      return [name, type instanceof z.ZodNumber && !Number.isNaN(readNumber(text)) ? readNumber(text) : text];
     }),
   );
 }

@@ -1,5 +1,6 @@
 /**
- * The contracts of lic, and what all implementations share: errors, and the escaping of untrusted text.
+ * The contracts of lic, and what all implementations share: errors, the escaping of untrusted text, and the readers of
+ * what people type.
  *
  * @packageDocumentation
  */
@@ -59,6 +60,9 @@ export type {
   VerifiedToken,
 } from './identity-provider.ts';
 export { type HeapItem, IndexedHeap } from './indexed-heap.ts';
+export { type DateReading, readDate } from './input/dates.ts';
+export { doubtAboutNumber, readNumber } from './input/numbers.ts';
+export { type DecodedText, decodeText, type Encoding, lineAt, unicodeText, withLineFeeds } from './input/text.ts';
 export type { LogEntry, LogStore, LogWrite, SnapshotMeta, StoreContents, StoreDamage, Vote } from './log-store.ts';
 export { type LogFields, type Logger, silentLogger } from './logger.ts';
 export type { PeerChannel, PeerId, PeerLink, PeerNetwork } from './peer-network.ts';

@@ -1,4 +1,4 @@
-import { errorMessage } from '@lic/interfaces';
+import { yamlProblem } from '@lic/core/yaml';
 import * as z from 'zod';
 import { parseYaml, withoutUrlSecrets } from '../files/parse-yaml.ts';
 import { usageError } from '../system/usage-error.ts';
@@ -12,7 +12,7 @@ export function parseConfig<Config>(schema: z.ZodType<Config>, text: string, pat
   try {
     value = parseYaml(text);
   } catch (error) {
-    throw usageError(`${path} is not YAML: ${errorMessage(error)}`, 'CONFIG_INVALID');
+    throw usageError(`${path} ${yamlProblem(error)}`, 'CONFIG_INVALID');
   }
   const result = schema.safeParse(value, { reportInput: true });
   if (result.success) return result.data;

@@ -130,6 +130,13 @@ it.each([
   expect(verbResults[verb as keyof typeof verbResults].parse(body.result)).toEqual(body.result);
 });
 
+it('reads a pasted policy and a number as the commands do', async () => {
+  const text = 'policy: 1\rfeatures:\r\u00a0\u00a0compare: { max: [{ user: ann, count: 1.000 }] }';
+  const { body } = await served.ask('admin/policyCheck', { token: 'vera', body: { text } });
+  expect(body.result.warnings).toMatchObject([{ line: 3 }]);
+  expect((await served.ask('grants?limit=1.000', { token: 'vera' })).status).toBe(400);
+});
+
 it('shows a viewer who holds, who waits, who was denied by which rule, and the use', async () => {
   expect((await read('grants?q=HOLLY@desk')).rows).toMatchObject([{ user: '=holly', feature: 'compare' }]);
   expect(await read('grants?feature=merge')).toEqual({ rows: [], total: 0 });

@@ -10,8 +10,7 @@ import { hostIn } from '../config/address.ts';
 import { loadOrMakeAdminToken } from '../config/admin-token.ts';
 import { asConfigError } from '../config/as-config-error.ts';
 import type { ServerConfig } from '../config/server-config.ts';
-import { fileKinds } from '../files/file-kinds.ts';
-import { readBytes } from '../files/read-file.ts';
+import { readPem } from '../files/read-file.ts';
 import { loadOrMakeCertificate } from '../keys/certificate.ts';
 import { readAlerts } from './alerts/read-alerts.ts';
 import { readDirectory } from './read-directory.ts';
@@ -112,7 +111,7 @@ async function readTls(config: ServerConfig): Promise<TlsFiles> {
 /** Reads the files of the key `tls`. Throws `CONFIG_INVALID`. */
 export async function readConfiguredTls(tls: NonNullable<ServerConfig['tls']>): Promise<TlsFiles> {
   const pem = (key: 'cert' | 'key' | 'ca', path: string): Promise<Buffer> =>
-    asConfigError(`tls.${key}`, path, 'a file in PEM', readBytes(path, fileKinds.certificates));
+    asConfigError(`tls.${key}`, path, 'a file in PEM', readPem(path));
   const listen = { cert: await pem('cert', tls.cert), key: await pem('key', tls.key) };
   const ca = tls.ca === undefined ? undefined : await pem('ca', tls.ca);
   await asConfigError(

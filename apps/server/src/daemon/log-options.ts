@@ -7,7 +7,7 @@ import type { EtcdConfig } from '../config/consensus-config.ts';
 import { logDirectory } from '../config/data-paths.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { fileKinds } from '../files/file-kinds.ts';
-import { readBytes, readText } from '../files/read-file.ts';
+import { readPem, readText } from '../files/read-file.ts';
 
 type LogOptions = Pick<DiskServerOptions, 'consensus' | 'store'> | Pick<SharedServerOptions, 'consensus'>;
 
@@ -22,10 +22,7 @@ export async function logOptions(config: ServerConfig): Promise<LogOptions> {
 async function etcdOptions(config: EtcdConfig): Promise<EtcdOptions> {
   const { endpoints, namespace, username, password, passwordFile, tls } = config;
   const files = Object.entries(tls ?? {}).map(async ([key, path]) => {
-    return [
-      key,
-      await asConfigError(`consensus.tls.${key}`, path, 'a file in PEM', readBytes(path, fileKinds.certificates)),
-    ] as const;
+    return [key, await asConfigError(`consensus.tls.${key}`, path, 'a file in PEM', readPem(path))] as const;
   });
   const secret =
     passwordFile === undefined

@@ -1,21 +1,14 @@
-import { errorMessage, LicError } from '@lic/interfaces';
-import { parse } from 'yaml';
+import { parseYaml as parse } from '@lic/core/yaml';
+import { isLicError, LicError } from '@lic/interfaces';
 
-/** Normalizes hand-edited YAML: converts lone carriage returns to line feeds, and no-break spaces to spaces. */
-export function plainYaml(text: string): string {
-  return text.replaceAll(/\r+\n|\r/g, '\n').replaceAll(/[\u00a0\u202f]/g, ' ');
-}
-
-/** Parses YAML, and so JSON. Throws `YAML_INVALID`, also if aliases or nesting would exhaust the memory. */
+/** Parses hand-edited YAML that may contain secrets. Throws `YAML_INVALID` or `NUMBER_AMBIGUOUS`. */
 export function parseYaml(text: string): unknown {
   try {
-    return parse(plainYaml(text), { logLevel: 'error' });
-  } catch (cause) {
-    // Deep nesting exhausts the stack, and too many aliases are a ReferenceError.
-    const why = cause instanceof RangeError ? 'it is nested too deeply' : errorMessage(cause).trimEnd();
-    if (!/^[^#\n]*webhook/m.test(text)) throw new LicError('YAML_INVALID', why, { cause });
+    return parse(text);
+  } catch (error) {
+    if (!isLicError(error, 'YAML_INVALID') || !/^[^#\n]*webhook/m.test(text)) throw error;
     // The parser quotes the lines around the fault, and a webhook's URL is a secret.
-    throw new LicError('YAML_INVALID', withoutUrlSecrets(why.replace(/:?\n.*/s, '')));
+    throw new LicError('YAML_INVALID', withoutUrlSecrets(error.message.replace(/:?\n.*/s, '')));
   }
 }
 

@@ -1,17 +1,10 @@
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, open, statfs } from 'node:fs/promises';
-import { errorCode, errorMessage, LicError } from '@lic/interfaces';
-import { decodeText, type Encoding } from './decode-text.ts';
-import type { FileKind } from './file-kinds.ts';
+import { type DecodedText, decodeText, errorCode, errorMessage, LicError, unicodeText } from '@lic/interfaces';
+import { type FileKind, fileKinds } from './file-kinds.ts';
 
 /** Codes of files that are refused, whatever their purpose. */
 export const fileRefusals = ['FILE_NOT_REGULAR', 'FILE_TOO_LARGE', 'FILE_ENCODING'] as const;
-
-/** A file's text, and its encoding. */
-export interface DecodedFile {
-  readonly text: string;
-  readonly encoding: Encoding;
-}
 
 /** procfs and sysfs (statfs(2)), where a read may block or never end. */
 const virtualFileSystems: ReadonlySet<number> = new Set([0x9fa0, 0x62656572]);
@@ -54,23 +47,25 @@ export async function readBytes(path: string, kind: FileKind): Promise<Buffer> {
  * `FILE_ENCODING` for other encodings.
  */
 export async function readText(path: string, kind: FileKind): Promise<string> {
-  return unicodeText(await readAnyText(path, kind), path, kind);
-}
-
-/** The text of a file that has been read. Throws `FILE_ENCODING` as {@link readText} does. */
-export function unicodeText({ text, encoding }: DecodedFile, path: string, kind: FileKind): string {
-  if (encoding !== 'Windows-1252') return text;
-  const line = text.slice(0, text.search(/[^\0-\x7f]/)).split(/\r\n|\r|\n/).length;
-  const why = `it is not in UTF-8, but in Windows-1252 ("ANSI") or another code page: see line ${line}. Save it as UTF-8`;
-  throw refusal(path, kind, why, 'FILE_ENCODING');
+  return unicodeText(await readAnyText(path, kind), subjectOf(path, kind));
 }
 
 /** Like {@link readText}, for formats that define no encoding: text that is not Unicode is read as Windows-1252. */
-export async function readAnyText(path: string, kind: FileKind): Promise<DecodedFile> {
-  const { text, encoding } = decodeText(await readBytes(path, kind));
-  if (text !== undefined) return { text, encoding };
-  const why = encoding === 'UTF-32' ? 'it is in UTF-32. Save it as UTF-8' : 'it is not text';
-  throw refusal(path, kind, why, 'FILE_ENCODING');
+export async function readAnyText(path: string, kind: FileKind): Promise<DecodedText> {
+  return decodeText(await readBytes(path, kind), subjectOf(path, kind));
+}
+
+/** Reads certificates or a key for OpenSSL, which does not understand the UTF-16 that Windows PowerShell writes. */
+export async function readPem(path: string): Promise<Buffer> {
+  const bytes = await readBytes(path, fileKinds.certificates);
+  // OpenSSL skips whatever surrounds a block, even bytes that are not text.
+  if (bytes.includes('-----BEGIN')) return bytes;
+  return Buffer.from(decodeText(bytes, subjectOf(path, fileKinds.certificates)).text);
+}
+
+/** Names a file at the beginning of a message. */
+export function subjectOf(path: string, { name }: FileKind): string {
+  return `The ${name} ${path}`;
 }
 
 async function checkReadable(file: FileHandle, path: string, kind: FileKind): Promise<void> {
@@ -105,6 +100,6 @@ function tooLarge(path: string, kind: FileKind): LicError {
   return refusal(path, kind, `it has more than the limit of ${kind.bytesMax} bytes`, 'FILE_TOO_LARGE');
 }
 
-function refusal(path: string, { name }: FileKind, why: string, code: string, cause?: unknown): LicError {
-  return new LicError(code, `The ${name} ${path} can't be read: ${why}.`, { cause });
+function refusal(path: string, kind: FileKind, why: string, code: string, cause?: unknown): LicError {
+  return new LicError(code, `${subjectOf(path, kind)} can't be read: ${why}.`, { cause });
 }

@@ -1,9 +1,10 @@
 import { joinLicenses, licenseLimits, parseJson } from '@lic/core';
-import { errorMessage, LicError } from '@lic/interfaces';
+import { yamlProblem } from '@lic/core/yaml';
+import { isLicError, LicError, unicodeText } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { fileKinds } from '../files/file-kinds.ts';
 import { parseYaml } from '../files/parse-yaml.ts';
-import { readAnyText, readText, unicodeText } from '../files/read-file.ts';
+import { readAnyText, readText, subjectOf } from '../files/read-file.ts';
 
 /** The licenses in these files as one text. Throws a usage error for a file that can't be read. */
 export async function readLicenses(files: readonly string[]): Promise<string> {
@@ -15,7 +16,7 @@ export async function readLicenseFile(path: string): Promise<string> {
   const read = await readAnyText(path, fileKinds.license);
   const why = read.text.trimStart().startsWith('{') ? undefined : await whyForeign(read.text);
   if (why !== undefined) throw new LicError('LICENSE_INVALID', `${path} is ${why}`);
-  return unicodeText(read, path, fileKinds.license);
+  return unicodeText(read, subjectOf(path, fileKinds.license));
 }
 
 async function whyForeign(text: string): Promise<string | undefined> {
@@ -39,14 +40,14 @@ export async function readTermsFile(path: string): Promise<unknown> {
   try {
     return parseYaml(text);
   } catch (error) {
-    if (isBraced) return text;
-    throw new LicError('LICENSE_INVALID', `The terms ${path} are not YAML: ${errorMessage(error)}`, { cause: error });
+    if (isBraced && !isLicError(error, 'NUMBER_AMBIGUOUS')) return text;
+    throw new LicError('LICENSE_INVALID', `The terms file ${path} ${yamlProblem(error)}`, { cause: error });
   }
 }
 
 function isJson(text: string): boolean {
   try {
-    parseJson(text, licenseLimits);
+    parseJson(text, { ...licenseLimits, isHandWritten: true });
     return true;
   } catch {
     return false;

@@ -8,7 +8,7 @@ import { httpProxy, type TcpOptions, tcp } from '@lic/transport-tcp';
 import { addressExpected, isDialable } from '../config/address.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { fileKinds } from '../files/file-kinds.ts';
-import { readBytes, readText } from '../files/read-file.ts';
+import { readPem, readText } from '../files/read-file.ts';
 import { readVendorKey } from '../keys/key-files.ts';
 import { printError } from '../output/print.ts';
 import { userName } from '../system/own-user.ts';
@@ -132,7 +132,7 @@ async function triadConfigs(directory: string) {
 /** Transports and trust: from the options, else the triad's directory, else the environment. */
 export async function resolveAccess(options: ServerListOptions): Promise<Access> {
   const path = options.ca ?? process.env['LIC_CA'];
-  const ca = path === undefined ? undefined : await readBytes(path, fileKinds.certificates);
+  const ca = path === undefined ? undefined : await readPem(path);
   const transports = transportsWith(ca, resolveProxy(options));
   return { ...(await resolveTrust(options)), transports };
 }

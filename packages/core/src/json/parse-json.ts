@@ -1,4 +1,4 @@
-import { LicError } from '@lic/interfaces';
+import { LicError, readNumber, withLineFeeds } from '@lic/interfaces';
 import { formatPath } from './json-path.ts';
 
 /** Limits for the size of a document. */
@@ -7,6 +7,11 @@ export interface JsonLimits {
   readonly textBytesMax: number;
   /** Nesting of objects and arrays. Values above 512 count as 512. */
   readonly depthMax: number;
+}
+
+interface JsonOptions extends JsonLimits {
+  /** Refuses a number such as `5.000`, whose point a person may mean as a thousands separator. */
+  readonly isHandWritten?: boolean;
 }
 
 /** The details of a `JSON_INVALID` error. Lines and columns are counted from 1. */
@@ -46,10 +51,12 @@ const words = new Map<string, unknown>([
 class Parser {
   readonly #text: string;
   readonly #depthMax: number;
+  readonly #isHandWritten: boolean;
   readonly #path: (string | number)[] = [];
   #offset = 0;
 
-  constructor(text: string, depthMax: number) {
+  constructor(text: string, { depthMax, isHandWritten = false }: JsonOptions) {
+    this.#isHandWritten = isHandWritten;
     this.#text = text;
     this.#depthMax = Math.min(depthMax, parserDepthMax);
   }
@@ -160,8 +167,9 @@ class Parser {
   }
 
   #number(token: string, start: number): number {
-    const value = Number(token);
+    const value = this.#isHandWritten ? readNumber(token) : Number(token);
     if (/[\w.+-]/.test(this.#text[this.#offset] ?? '')) this.#fail('a number as JSON writes it', start);
+    if (Number.isNaN(value)) this.#fail('a number without a thousands separator', start);
     if (!Number.isFinite(value)) this.#fail('a number below 1.8e308', start);
     // Outside this range, different numbers in the text could become the same value.
     if (Number.isInteger(value) && !Number.isSafeInteger(value)) {
@@ -217,7 +225,7 @@ class Parser {
   }
 
   #position(offset: number): { readonly line: number; readonly column: number } {
-    const lines = this.#text.slice(0, offset).split(/\r\n|\r|\n/);
+    const lines = withLineFeeds(this.#text.slice(0, offset)).split('\n');
     return { line: lines.length, column: [...(lines.at(-1) ?? '')].length + 1 };
   }
 }
@@ -254,5 +262,5 @@ const decodeText = (text: string | Uint8Array, { textBytesMax }: JsonLimits): st
  *
  * @throws `JSON_INVALID`; details: `line` and `column` from 1, `path`, `expected`, `got`.
  */
-export const parseJson = (text: string | Uint8Array, limits: JsonLimits): unknown =>
-  new Parser(decodeText(text, limits), limits.depthMax).document();
+export const parseJson = (text: string | Uint8Array, options: JsonOptions): unknown =>
+  new Parser(decodeText(text, options), options).document();

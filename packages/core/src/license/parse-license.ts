@@ -8,7 +8,7 @@ import { type License, licenseLimits, licenseSchema, type Terms, termsSchema } f
 
 const parseText = (what: 'license' | 'terms', text: string | Uint8Array): unknown => {
   try {
-    return parseJson(text, licenseLimits);
+    return parseJson(text, { ...licenseLimits, isHandWritten: what === 'terms' });
   } catch (error) {
     if (!isLicError(error, 'JSON_INVALID')) throw error;
     const { line, column, path, expected, got } = error.details as unknown as JsonProblem;

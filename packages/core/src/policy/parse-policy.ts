@@ -1,6 +1,7 @@
-import { isLicError, LicError } from '@lic/interfaces';
+import { doubtAboutNumber, isLicError, LicError } from '@lic/interfaces';
 import { isAlias, isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument, type YAMLMap } from 'yaml';
 import { versionPattern } from '../license/license.ts';
+import { commaInNumber } from '../yaml/comma-in-number.ts';
 import { readRange } from './addresses.ts';
 import { isDirectoryName, isDomains, isPolicyName } from './check-document.ts';
 import {
@@ -40,7 +41,8 @@ export function reviewPolicy(text: string): {
   const reader = new PolicyReader(text);
   const document = reader.read();
   if (reader.issues.length > 0) throw invalidPolicy(reader.issues);
-  return { document, warnings: nameWarnings(reader.names, document) };
+  const warnings = [...reader.numberWarnings, ...nameWarnings(reader.names, document)];
+  return { document, warnings: warnings.sort((a, b) => a.line - b.line) };
 }
 
 /** The line of each group that names a directory group. */
@@ -70,6 +72,8 @@ const priceKeys = new Map<string, Price['per']>([
   ['perUnit', 'unit'],
 ]);
 
+const numberWarningsMax = 100;
+
 const validName = `a name of 1 to ${policyLimits.nameCharsMax} characters`;
 
 /** YAML reads a name of digits as a number. The source has it as written: 007 is not 7. */
@@ -81,6 +85,8 @@ function textOf(node: Node | null): unknown {
 class PolicyReader {
   readonly issues: PolicyIssue[] = [];
   readonly names: WrittenName[] = [];
+  /** Not errors, because stored policies are parsed again, and must keep their meaning. */
+  readonly numberWarnings: PolicyIssue[] = [];
   readonly directoryLines = new Map<string, number>();
   readonly #lines = new LineCounter();
   readonly #text: string;
@@ -336,7 +342,7 @@ class PolicyReader {
     const [feature, version, ...rest] = name.split(' ');
     const [[key = '', value = null] = [], ...others] = isMap(node) ? this.#pairs(node) : [];
     const per = priceKeys.get(key);
-    const amount = isScalar(value) ? value.value : undefined;
+    const amount = this.#number(value, line);
     if (!isPolicyName(feature) || rest.length > 0 || (version !== undefined && !versionPattern.test(version)))
       this.#fail(line, `expected a feature, or a feature and its version such as "cad 12.0", not "${name}".`);
     else if (per === undefined || others.length > 0)
@@ -360,13 +366,23 @@ class PolicyReader {
   }
 
   #count(node: Node | null, line: number, least: number): number | undefined {
-    const value = isScalar(node) ? node.value : undefined;
+    const value = this.#number(node, line);
     // A number in quotes is accepted, too.
     const count = typeof value === 'string' && /^\d{1,9}$/.test(value) ? Number(value) : value;
     if (Number.isSafeInteger(count) && (count as number) >= least && (count as number) <= policyLimits.countMax)
       return count as number;
     this.#fail(line, `expected a whole number from ${least} to ${policyLimits.countMax}, not ${String(count)}.`);
     return undefined;
+  }
+
+  /** The value of a node that should be a number. */
+  #number(node: Node | null, keyLine: number): unknown {
+    if (!isScalar(node)) return undefined;
+    const line = this.#lineOf(node) ?? keyLine;
+    const [comma, doubt] = [commaInNumber(node, this.#text), doubtAboutNumber(node.source ?? '')];
+    if (comma !== undefined) this.#fail(line, `${comma}.`);
+    else if (doubt !== undefined) this.#warn(line, `${doubt}. It is read as ${String(node.value)}.`);
+    return node.value;
   }
 
   #name(node: Node | null, listLine: number, place: Pick<WrittenName, 'of' | 'group'>): string | undefined {
@@ -382,13 +398,20 @@ class PolicyReader {
   #pairs(map: YAMLMap): readonly (readonly [key: string, value: Node | null, line: number])[] {
     return map.items.filter(isPair).map(({ key, value }) => {
       const name = isScalar(key) ? String(key.value) : '';
-      return [name, value as Node | null, this.#lineOf(key as Node) ?? 1] as const;
+      const line = this.#lineOf(key as Node) ?? 1;
+      if (isScalar(key) && typeof key.value === 'number' && key.source !== name)
+        this.#warn(line, `${key.source} is read as the number ${name}. Put a name in quotes.`);
+      return [name, value as Node | null, line] as const;
     });
   }
 
   #lineOf(node: Node | null | undefined): number | undefined {
     const at = node?.range?.[0];
     return at === undefined ? undefined : this.#lines.linePos(at).line;
+  }
+
+  #warn(line: number, message: string): void {
+    if (this.numberWarnings.length < numberWarningsMax) this.numberWarnings.push({ line, message });
   }
 
   #fail(line: number, message: string): void {

@@ -1,3 +1,4 @@
+import { withLineFeeds } from '@lic/interfaces';
 import type { ImportNote } from './note.ts';
 
 /** A note if the encoding was guessed, since FlexNet's files don't define one. Comments are ignored. */
@@ -9,7 +10,7 @@ export function encodingNotes({
   readonly encoding: string;
 }): readonly ImportNote[] {
   if (encoding !== 'Windows-1252') return [];
-  const lines = text.split(/\r\n|\n|\r/);
+  const lines = withLineFeeds(text).split('\n');
   const at = lines.findIndex((line) => /^[^#]*[^\0-\x7f]/.test(line));
   if (at === -1) return [];
   const [keyword = ''] = lines[at]!.trim().split(/\s/);

@@ -1,3 +1,5 @@
+import { lineAt } from '@lic/interfaces';
+
 /** The license manager, other than FlexNet, that a file belongs to. */
 export interface OtherMaker {
   /** Such as `RLM`. */
@@ -58,7 +60,7 @@ export function otherMakerOf(text: string): OtherMaker | undefined {
   if (flexnetFeature.test(text)) return undefined;
   for (const [name, kind, pattern] of signs) {
     const at = text.search(pattern);
-    if (at !== -1) return { name, kind, line: text.slice(0, at).split(/\r*\n|\r/).length };
+    if (at !== -1) return { name, kind, line: lineAt(text, at) };
   }
   return undefined;
 }

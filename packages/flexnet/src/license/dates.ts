@@ -1,4 +1,4 @@
-const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
+import { readDate as readAnyDate } from '@lic/interfaces';
 
 const cache = new Map<string, string | undefined>();
 const cacheSizeMax = 1000;
@@ -21,12 +21,6 @@ export function readDate(text: string): string | undefined {
 function parseDate(text: string): string | undefined {
   if (text.toLowerCase() === 'permanent') return 'permanent';
   const [, day = '', name = '', year = ''] = /^(\d{1,2})-([a-z]{3})[a-z]*-(\d{1,4})$/i.exec(text) ?? [];
-  const month = months.indexOf(name.toLowerCase()) + 1;
-  if (month === 0) return undefined;
-  if (Number(year) === 0) return 'permanent';
-  if (year.length !== 2 && year.length !== 4) return undefined;
-  const date = `${year.length === 2 ? `19${year}` : year}-${String(month).padStart(2, '0')}-${day.padStart(2, '0')}`;
-  const time = Date.parse(`${date}T00:00:00Z`);
-  // Date.parse takes 31 February for 2 March.
-  return Number.isNaN(time) || new Date(time).toISOString().slice(0, 10) !== date ? undefined : date;
+  if (/^0+$/.test(year)) return readAnyDate(`1-${name}-2000`).iso && 'permanent';
+  return readAnyDate(`${day}-${name}-${year.length === 2 ? `19${year}` : year}`).iso;
 }

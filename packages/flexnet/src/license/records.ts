@@ -1,3 +1,4 @@
+import { withLineFeeds } from '@lic/interfaces';
 import { lineKeywords, wordsMin } from './keywords.ts';
 import { splitAtLostBreaks } from './lost-breaks.ts';
 import type { Notes } from './notes.ts';
@@ -38,7 +39,7 @@ export function* readRecords(text: string, notes: Notes): Generator<FlexnetRecor
   let isSeparated = false;
   let isContinued = false;
   let line = 0;
-  for (const raw of linesOf(text)) {
+  for (const raw of linesOf(withLineFeeds(text))) {
     line += 1;
     const content = raw.trim();
     const isComment = content.startsWith('#') && !reader.isInQuotes;
@@ -102,13 +103,12 @@ function* recordsOf({ words, isOpen }: WordReader, notes: Notes): Generator<Flex
   }
 }
 
-/** A generator, since a file may have a million lines. Some programs double carriage returns. */
+/** A generator, since a file may have a million lines. */
 function* linesOf(text: string): Generator<string> {
-  const ends = /\r+\n|\n|\r/g;
   let at = 0;
-  for (let end = ends.exec(text); end !== null; end = ends.exec(text)) {
-    yield text.slice(at, end.index);
-    at = ends.lastIndex;
+  for (let end = text.indexOf('\n'); end !== -1; end = text.indexOf('\n', at)) {
+    yield text.slice(at, end);
+    at = end + 1;
   }
   yield text.slice(at);
 }

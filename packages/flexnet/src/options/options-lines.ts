@@ -1,3 +1,4 @@
+import { withLineFeeds } from '@lic/interfaces';
 import { splitAtLostBreaks } from './lost-breaks.ts';
 
 /** A line of an options file with its continuations. */
@@ -22,7 +23,7 @@ export function readOptionsLines(text: string): readonly OptionsLine[] {
     if (open !== undefined) for (const line of splitWords(open.line, open.parts.join(' '))) lines.push(line);
     open = undefined;
   };
-  for (const [at, raw] of text.split(/\r+\n|\r|\n/).entries()) {
+  for (const [at, raw] of withLineFeeds(text).split('\n').entries()) {
     const written = withStraightQuotes(raw.replaceAll(/[\u00a0\u202f]/g, ' ').trim());
     const isContinued = written.endsWith('\\');
     const content = withoutComment(isContinued ? written.slice(0, -1) : written);

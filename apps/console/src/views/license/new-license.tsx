@@ -1,4 +1,4 @@
-import { LicError } from '@lic/interfaces';
+import { decodeText, LicError, unicodeText } from '@lic/interfaces';
 import { protocolLimits } from '@lic/protocol';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { droppedFiles, isDraggingFiles } from '../../page/dropped-files.ts';
@@ -52,6 +52,11 @@ async function tryFiles(files: readonly File[]): Promise<DryRun> {
       'LICENSE_REFUSED',
       `This file is too large for a license: it has ${bytesText(bytes)}. Licenses have up to ${bytesText(reloadBytesMax)} together.`,
     );
-  const license = (await Promise.all(files.map((file) => file.text()))).join('\n');
+  const license = (await Promise.all(files.map(textOf))).join('\n');
   return dryRun({ verb: 'licenseAdd', license });
+}
+
+async function textOf(file: File): Promise<string> {
+  const subject = `The license file ${file.name}`;
+  return unicodeText(decodeText(new Uint8Array(await file.arrayBuffer()), subject), subject);
 }

@@ -1,8 +1,8 @@
 import type { AdminResult } from '@lic/client';
+import { plainYaml } from '@lic/core/yaml';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { fileKinds } from '../../files/file-kinds.ts';
-import { plainYaml } from '../../files/parse-yaml.ts';
 import { readText } from '../../files/read-file.ts';
 import { plain, print } from '../../output/print.ts';
 import { type AdminOptions, type Ask, admin, administering, printAnswer } from './admin.ts';

@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { CommandLine } from './command-line.ts';
-import { collect, optionSet, withAdminOptions } from './options.ts';
+import { collect, date, optionSet, withAdminOptions } from './options.ts';
 
 /** Collects `NAME=QUANTITY`. */
 function quantity(text: string, before: Readonly<Record<string, number>> = {}): Readonly<Record<string, number>> {
@@ -15,9 +15,15 @@ function days(text: string): number {
   return Number.parseInt(text, 10);
 }
 
-/** Days from today, or a date, which the office checks. */
+/** A date has several numbers, and a length of time has one. */
+const isLikeDate = (text: string): boolean => /\d{4}/.test(text) && /\d\D+\d/.test(text);
+
+/** A length of time, which the office checks, or a last day. */
+const term = (text: string): string => (isLikeDate(text) ? date(text) : text);
+
+/** Days from today, or a date. */
 function daysOrDate(text: string): number | string {
-  if (/^\d{4}-\d\d-\d\d$/.test(text)) return text;
+  if (isLikeDate(text)) return date(text);
   if (!/^\d{1,5}d$/.test(text)) throw new InvalidArgumentError('expected days or a date, such as 60d or 2027-12-31');
   return days(text);
 }
@@ -50,11 +56,19 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--host-id <id>', 'instead of servers: the machine of a single seat or trial; another id moves the seat')
     .option('--trial <days>', 'a trial without servers that ends this long after its first use, such as 30d', days)
     .option('--product <name=quantity...>', 'the products; with --renew, those that change (0 ends one)', quantity)
-    .option('--for <term>', 'the term of a first license or add-on: 1y, 18m, 90d, its last day, or permanent')
-    .option('--start <date>', 'the first day of a first license, add-on, reduction or lapsed renewal (default: today)')
-    .option('--renew <term>', 'extend the license and its maintenance by this term')
+    .option('--for <term>', 'the term of a first license or add-on: 1y, 18m, 90d, its last day, or permanent', term)
+    .option(
+      '--start <date>',
+      'the first day of a first license, add-on, reduction or lapsed renewal (default: today)',
+      date,
+    )
+    .option('--renew <term>', 'extend the license and its maintenance by this term', term)
     .option('--add <name=quantity...>', 'add products, by default until the license ends', quantity)
-    .option('--maintenance <term>', 'the maintenance of permanent products; alone, it extends what the customer has')
+    .option(
+      '--maintenance <term>',
+      'the maintenance of permanent products; alone, it extends what the customer has',
+      term,
+    )
     .option('--reduce <name=quantity...>', 'take this many away, from --start on', quantity)
     .option('--undo <order>', "take back a wrong order: its reference, or its file's name")
     .option('--merge', 'combine the orders that two copies of the office have issued to the customer')

@@ -1,27 +1,40 @@
 import { isIP } from 'node:net';
 import { type Command, InvalidArgumentError, type OptionValues } from '@commander-js/extra-typings';
+import { doubtAboutNumber, readDate, readNumber } from '@lic/interfaces';
 import type { CountArgument, CountOptions } from '../../jobs/seats/feature-counts.ts';
 
+const numberParser =
+  (expected: string, isValid: (value: number) => boolean) =>
+  (text: string): number => {
+    const value = readNumber(text);
+    if (isValid(value)) return value;
+    const doubt = doubtAboutNumber(text);
+    throw new InvalidArgumentError(`expected ${expected}${doubt === undefined ? '' : `; ${doubt}`}`);
+  };
+
 /** Parses a whole number from 1. */
-export const wholeNumber = (text: string): number => {
-  const value = Number(text);
-  if (!Number.isSafeInteger(value) || value < 1) throw new InvalidArgumentError('expected a whole number from 1');
-  return value;
-};
+export const wholeNumber = numberParser('a whole number from 1', (value) => Number.isSafeInteger(value) && value >= 1);
 
 /** Parses a port, leaving room above it for the ports of the other servers. */
-export const port = (text: string): number => {
-  const value = Number(text);
-  if (!Number.isSafeInteger(value) || value < 1 || value > 65_500)
-    throw new InvalidArgumentError('expected a port from 1 to 65500');
-  return value;
-};
+export const port = numberParser(
+  'a port from 1 to 65500',
+  (value) => Number.isInteger(value) && value >= 1 && value <= 65_500,
+);
 
 /** Parses seconds from 0. */
-export const seconds = (text: string): number => {
-  const value = Number(text);
-  if (text.trim() === '' || !(value >= 0)) throw new InvalidArgumentError('expected seconds from 0');
-  return value;
+export const seconds = numberParser('seconds from 0', (value) => value >= 0);
+
+/** Converts a date, with or without a time, to ISO 8601. */
+export const date = (text: string): string => {
+  const { iso, problem } = readDate(text);
+  if (iso === undefined) throw new InvalidArgumentError(problem);
+  return iso;
+};
+
+/** Parses a point in time as JavaScript defines it: without a zone it is local, except for a bare ISO date. */
+export const moment = (text: string): Date => {
+  const iso = date(text);
+  return new Date(iso === text || iso.includes('T') ? iso : `${iso}T00:00`);
 };
 
 /** Checks an IP address. */
@@ -75,7 +88,7 @@ export const withOwnSeatOptions = optionSet((command) =>
   command
     .option('--count <n>', 'the number of seats', wholeNumber, 1)
     .option('--version <version>', 'the lowest acceptable version (default: any)')
-    .option('--released-at <date>', 'the release date of the product, for licenses with supportedUntil')
+    .option('--released-at <date>', 'the release date of the product, for licenses with supportedUntil', date)
     .option('--display <display>', "the display of the user's session, for licenses and policies that use it"),
 );
 

@@ -1,7 +1,7 @@
 import { Argument, Option } from '@commander-js/extra-typings';
 import { sortColumns } from '../reports/feature-order.ts';
 import type { CommandLine } from './command-line.ts';
-import { collect, optionSet, port, wholeNumber, withAdminOptions } from './options.ts';
+import { collect, date, optionSet, port, wholeNumber, withAdminOptions } from './options.ts';
 
 const withSourceOptions = optionSet((command) =>
   withAdminOptions(command).option(
@@ -12,8 +12,8 @@ const withSourceOptions = optionSet((command) =>
 );
 const withSpanOptions = optionSet((command) =>
   command
-    .option('--from <date>', 'from this day, or from a timestamp such as 2026-12-17T08:00Z')
-    .option('--to <date>', 'until the end of this day, or until a timestamp')
+    .option('--from <date>', 'from this day, or from a timestamp such as 2026-12-17T08:00Z', date)
+    .option('--to <date>', 'until the end of this day, or until a timestamp', date)
     .option('--zone <zone>', 'the time zone of days, such as Europe/Berlin (default: UTC)'),
 );
 const csvFile = 'the CSV file to write (default: standard output)';

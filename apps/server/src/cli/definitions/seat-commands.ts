@@ -3,6 +3,8 @@ import { runCodes } from '../../jobs/run/exit-codes.ts';
 import type { CommandLine } from './command-line.ts';
 import {
   collect,
+  date,
+  moment,
   optionSet,
   seconds,
   wholeNumber,
@@ -80,6 +82,8 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .option('-s, --server [host]', 'has no effect: all servers are always shown')
     .option('-S, --vendor [vendor]', "show the seats and holders of this vendor's features, or of all")
     .option('-t, --timeout <seconds>', 'how long to wait for an answer of a connected server', wholeNumber)
+    .option('--lm', 'also -lm: the state of the servers, which is always shown')
+    .option('--vd', 'also -vd: the state of the vendor daemon, which is always shown')
     .option('--no-user-info', 'leave out the holders and queues')
     .option('-v, --version', 'print the version, without asking a server')
     .action(runs(() => import('../status/lmstat.ts'), 'lmstat'));
@@ -166,7 +170,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
   );
   withBorrowFile(withOwnSeatOptions(withClientOptions(borrow)))
     .option('--for <duration>', 'how long to borrow, such as 8h or 5d')
-    .option('--until <time>', 'when the borrow expires, such as 2026-12-24T18:00Z')
+    .option('--until <time>', 'when the borrow expires, such as 2026-12-24T18:00Z', moment)
     .option('--present', 'after a recovery, present existing borrows to the servers instead of borrowing')
     .action(runs(loadBorrowing, 'borrow'));
   const giveBack = addCommand(
@@ -179,6 +183,6 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .option('--count <n>', 'the number of units', wholeNumber, 1)
     .option('--count-min <n>', 'the fewest units to accept if fewer than --count are left', wholeNumber)
     .option('--version <version>', 'the lowest acceptable version (default: any)')
-    .option('--released-at <date>', 'the release date of the product, for licenses with supportedUntil')
+    .option('--released-at <date>', 'the release date of the product, for licenses with supportedUntil', date)
     .action(runs(() => import('../seats/consume.ts'), 'consume'));
 }

@@ -1,10 +1,11 @@
 import { otherMakerOf } from '@lic/flexnet';
+import type { DecodedText } from '@lic/interfaces';
 import type { FileKind } from '../../files/file-kinds.ts';
-import { type DecodedFile, readAnyText } from '../../files/read-file.ts';
+import { readAnyText } from '../../files/read-file.ts';
 import { usageError } from '../../system/usage-error.ts';
 
 /** Reads a file to convert. Throws a usage error that names the maker if it belongs to another license manager. */
-export async function readFlexnetFile(path: string, kind: FileKind): Promise<DecodedFile> {
+export async function readFlexnetFile(path: string, kind: FileKind): Promise<DecodedText> {
   const read = await readAnyText(path, kind);
   const other = otherMakerOf(read.text);
   if (other === undefined) return read;

@@ -1,4 +1,4 @@
-import { errorMessage } from '@lic/interfaces';
+import { errorMessage, readDate } from '@lic/interfaces';
 import { spanOf as spanInZone, type TimeSpan } from '@lic/usage';
 import { usageError } from '../../system/usage-error.ts';
 
@@ -8,10 +8,6 @@ export interface SpanOptions {
   readonly to?: string;
   readonly zone?: string;
 }
-
-const datePattern = /^\d{4}-\d\d-\d\d$/;
-/** A time without a zone would differ between machines. */
-const timestampPattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/;
 
 /**
  * Parses `--from` and `--to`. Each is a timestamp or a date in the zone; the date of `--to` is included.
@@ -29,10 +25,8 @@ export function spanOf({ from, to, zone }: SpanOptions): TimeSpan {
 }
 
 function checkTime(option: string, text: string): void {
-  const isDate = datePattern.test(text);
-  const ms = isDate || timestampPattern.test(text) ? Date.parse(text) : Number.NaN;
-  // `Date` would read 30 February as a day in March.
-  if (!Number.isNaN(ms) && (!isDate || new Date(ms).toISOString().startsWith(text))) return;
+  // A time without a zone would differ between machines.
+  if (readDate(text).iso === text && !/T[\d:.]+$/.test(text)) return;
   const expected = 'a date, such as 2026-12-17, or a timestamp with its zone, such as 2026-12-17T08:00Z';
   throw usageError(`${option} takes ${expected}, not ${JSON.stringify(text)}.`);
 }

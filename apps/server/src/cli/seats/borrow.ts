@@ -7,7 +7,7 @@ import type { VendorKeys } from '@lic/core';
 import { errorCode, isLicError } from '@lic/interfaces';
 import { protocolLimits } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
-import { parseDurationMs } from '../../config/duration.ts';
+import { durationDoubt, parseDurationMs } from '../../config/duration.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
 import { plain, print, printTable, style } from '../../output/print.ts';
@@ -27,7 +27,7 @@ export interface BorrowFileOptions extends ConnectOptions {
 /** Options of `lic borrow`. */
 export interface BorrowCliOptions extends BorrowFileOptions, Omit<SeatOptions, 'countMin' | 'shareKey'> {
   readonly for?: string;
-  readonly until?: string;
+  readonly until?: Date;
   readonly present?: boolean;
 }
 
@@ -100,16 +100,12 @@ async function present(feature: string, options: BorrowCliOptions): Promise<void
 
 function expiryOf(options: BorrowCliOptions): { readonly for: number } | { readonly until: Date } {
   const { for: duration, until } = options;
-  if ((duration === undefined) === (until === undefined))
+  if (duration === undefined && until !== undefined) return { until };
+  if (duration === undefined || until !== undefined)
     throw usageError('For how long? Use either --for 5d, or --until 2026-12-24T18:00Z.');
-  if (duration !== undefined) {
-    const ms = parseDurationMs(duration);
-    if (ms !== undefined && ms >= 1 && ms <= protocolLimits.borrowMsMax) return { for: ms };
-    throw usageError(`--for ${duration} is not a duration such as 8h or 5d, at most 366d.`);
-  }
-  const date = new Date(until ?? '');
-  if (!Number.isNaN(date.getTime())) return { until: date };
-  throw usageError(`--until ${until} is not a time such as 2026-12-24T18:00Z.`);
+  const ms = parseDurationMs(duration);
+  if (ms !== undefined && ms >= 1 && ms <= protocolLimits.borrowMsMax) return { for: ms };
+  throw usageError(`--for ${duration} is not a duration such as 8h or 5d, at most 366d${durationDoubt(duration)}.`);
 }
 
 /** Lists the local borrows, and verifies each as a product would. Exits with 1 if any of them can't be used. */

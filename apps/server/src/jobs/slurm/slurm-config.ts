@@ -15,15 +15,14 @@ function configSchema(base: string) {
     .string()
     .min(1)
     .transform((file) => resolve(base, file));
+  const releasedAt = z.union(releaseSchema.options, 'expected a date such as 2026-12-31');
   const vendor = z.strictObject({
     servers: z.array(z.string().refine(isDialable, addressExpected)).min(1),
     /** The vendor's public key, or its file. */
     vendorKey: z.union([z.string().regex(/^(ed25519|rsa):/), path], "expected the vendor's public key, or its file"),
     ca: path.optional(),
     /** What is booked for a license of Slurm, by its name before the `@`. Default: any version of that feature. */
-    licenses: z
-      .record(name, z.strictObject({ feature: name, version: name, releasedAt: releaseSchema }).partial())
-      .default({}),
+    licenses: z.record(name, z.strictObject({ feature: name, version: name, releasedAt }).partial()).default({}),
   });
   return z.strictObject({
     /** Where the hooks and the loop keep the keys of running jobs. */

@@ -1,4 +1,4 @@
-import { errorMessage } from '@lic/interfaces';
+import { yamlProblem } from '@lic/core/yaml';
 import { configSchema } from '../../config/config-keys.ts';
 import type { ServerConfigFile } from '../../config/server-config.ts';
 import { parseYaml } from '../../files/parse-yaml.ts';
@@ -15,7 +15,7 @@ export function parseOverrides(texts: readonly string[]): Partial<ServerConfigFi
     try {
       return [key, parseYaml(text.slice(at + 1))];
     } catch (error) {
-      throw usageError(`--set ${text}: the value is not YAML: ${errorMessage(error)}`);
+      throw usageError(`--set ${text}: the value ${yamlProblem(error)}`);
     }
   });
   return Object.fromEntries(entries);

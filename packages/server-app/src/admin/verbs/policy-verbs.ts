@@ -9,6 +9,7 @@ import {
   ruleText,
 } from '@lic/core';
 import { checkPolicy, invalidPolicy, type PolicyIssue, reviewPolicy } from '@lic/core/policy-text';
+import { plainYaml } from '@lic/core/yaml';
 import { LicError } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import { revisionOf } from '../audit/policy-revision.ts';
@@ -16,7 +17,8 @@ import type { GroupUpdate } from '../directory/group-update.ts';
 import { directoryChanges, directoryWarnings, groupLines } from './policy-groups.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 
-export const policyCheck: Verb<'policyCheck'> = async (context, { text }) => {
+export const policyCheck: Verb<'policyCheck'> = async (context, request) => {
+  const text = plainYaml(request.text);
   const { document, remarks, doubts } = read(context, text);
   const newGroups = await context.directory.newGroups.read({ text, document }, 'check');
   const preview = await previewOf(context, document, newGroups);
@@ -25,7 +27,7 @@ export const policyCheck: Verb<'policyCheck'> = async (context, { text }) => {
 };
 
 export const policyApply: Verb<'policyApply'> = (context, request) =>
-  context.policyChanges.run(() => replacePolicy(context, request));
+  context.policyChanges.run(() => replacePolicy(context, { ...request, text: plainYaml(request.text) }));
 
 async function replacePolicy(context: VerbContext, { text, ifRevision }: Parameters<Verb<'policyApply'>>[1]) {
   const { ledger, commit } = context;

@@ -1,0 +1,54 @@
+import { expect, it } from 'vitest';
+import { parseJson } from '../json/parse-json.ts';
+import { licenseLimits } from '../license/license.ts';
+import { parseTerms } from '../license/parse-license.ts';
+import { parsePolicy, reviewPolicy } from '../policy/parse-policy.ts';
+import { parseYaml } from './parse-yaml.ts';
+
+it.each(['5.000', '[12.500]', '&shared 5.000', '{ count: 5,000 }', '{ count: 1,000,000, b: 1 }'])(
+  'refuses %s with its line',
+  (value) => {
+    expect(() => parseYaml(`# 1.000\na: ${value}`)).toThrow(
+      expect.objectContaining({ code: 'NUMBER_AMBIGUOUS', details: { line: 2 } }),
+    );
+  },
+);
+
+it('keeps numbers with one meaning, texts and lists', () => {
+  expect(parseYaml('[5.0, 0.500, "5.000", [1,300], { a: 1,2d: 3 }]')).toEqual([
+    5,
+    0.5,
+    '5.000',
+    [1, 300],
+    { a: 1, '2d': 3 },
+  ]);
+});
+
+it('refuses 5.000 in terms in JSON too, but not in JSON that may be signed', () => {
+  const text = '{\r\r\n"count": 5.000 }';
+  expect(() => parseTerms(text)).toThrow(/line 2.*thousands separator/s);
+  expect(parseJson(text, licenseLimits)).toEqual({ count: 5 });
+});
+
+const priced = (price: string) => `prices: { currency: EUR, features: { cad: { ${price} } } }`;
+
+it.each([
+  [priced('perYear: 5.000'), '5000 or 5'],
+  [priced('perYear: 12.500'), '12500 or 12.5'],
+  [priced('perYear: 4.995'), '4995 or 4.9950'],
+  ['features: { cad: { max: [{ user: ann, count: 1.000 }] } }', 'It is read as 1.'],
+  ['features: { 0815: { overdraft: 1 } }', 'the number 815'],
+])('warns about the policy %s, which keeps its meaning', (line, why) => {
+  const text = `policy: 1\n${line}`;
+  expect(reviewPolicy(text)).toEqual({
+    document: parsePolicy(text),
+    warnings: [{ line: 2, message: expect.stringContaining(why) }],
+  });
+});
+
+it('accepts a small price, explains a decimal comma, and limits its warnings', () => {
+  expect(reviewPolicy(`policy: 1\n${priced('perUnit: 0.125')}`).warnings).toEqual([]);
+  expect(() => parsePolicy(`policy: 1\n${priced('perYear: 4.800,50')}`)).toThrow('the comma ends the number 4.800,50');
+  const features = Array.from({ length: 101 }, (_, at) => `f${at}: { overdraft: 1.000 }`);
+  expect(reviewPolicy(`policy: 1\nfeatures: { ${features.join()} }`).warnings).toHaveLength(100);
+});
