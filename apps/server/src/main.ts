@@ -7,7 +7,7 @@
 import { CommanderError } from '@commander-js/extra-typings';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { argumentsForName } from './cli/definitions/other-names.ts';
+import { argumentsForName, withLongOptions } from './cli/definitions/other-names.ts';
 import { buildProgram } from './cli/definitions/program.ts';
 import { printError, style } from './output/print.ts';
 import { closeLostStreams } from './system/lost-terminal.ts';
@@ -29,7 +29,7 @@ export async function run(args: readonly string[]): Promise<number> {
     exitCode = code;
   });
   try {
-    await program.parseAsync(args, { from: 'user' });
+    await program.parseAsync(withLongOptions(args), { from: 'user' });
     return exitCode;
   } catch (error) {
     // Commander reports usage errors with exit code 1. `lic run` overrides that with a code of its own.

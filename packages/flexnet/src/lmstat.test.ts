@@ -154,3 +154,32 @@ it('lists the seats that expire on each day, also expired and permanent ones', (
 it('is an error if no server answers', () => {
   expect(lmstatLines(undefined, now, '1.0.0').at(-1)).toMatch(/^Error getting status: .*\(-15,/);
 });
+
+const linesFor = (report: Partial<LmstatFacts['report']>) =>
+  lmstatLines({ ...facts, report: { ...facts.report, grants: [], ...report } }, now, '1.0.0');
+
+it('lists a seat that several users share once', () => {
+  const grants = ['ann', 'bob', 'eve'].map((user, at) => ({ ...grant, id: `g${at}`, user, share: 's1' }));
+  const lines = linesFor({ pools: [{ ...pool, inUse: 1 }], grants });
+  expect(lines.filter((line) => line.includes(', start '))).toEqual([expect.stringContaining('ann ws-17')]);
+});
+
+it.each([
+  ['an unused overdraft', [{ ...pool, overdraft: 5, inUse: 9 }], 10, 9],
+  ['an overdraft', [{ ...pool, overdraft: 5, inUse: 11 }], 11, 11],
+  ['a reserved overdraft', [{ ...pool, overdraft: 5, inUse: 10, reserved: 2 }], 12, 12],
+  [
+    'an overdraft beside a free version',
+    [
+      { ...pool, overdraft: 5, inUse: 11 },
+      { ...pool, version: '11' },
+    ],
+    21,
+    11,
+  ],
+  ['expired seats in use', [{ ...pool, inUse: 2, expiresAt: '2027-01-01T00:00:00.000Z' }], 2, 2],
+])('has totals that differ by the free seats, with %s', (_, pools, issued, inUse) => {
+  expect(linesFor({ pools })).toContain(
+    `Users of compare:  (Total of ${issued} licenses issued;  Total of ${inUse} licenses in use)`,
+  );
+});

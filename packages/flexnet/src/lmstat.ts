@@ -157,27 +157,28 @@ function usageLines({ report, queue }: LmstatFacts, usage: 'all' | 'active', sha
 }
 
 /**
- * The totals of all versions of a feature. Versions that have not started or have expired issue no licenses. Reserved
- * seats count as in use, as in FlexNet, so that a scheduler starts no job for them.
+ * The totals of all versions of a feature. Schedulers take their difference for the free seats. So reserved seats count
+ * as in use, as in FlexNet, and seats in use beyond the count, as in an overdraft, count as issued.
  */
 function totalsText(pools: readonly Pool[], licenseTime: string): string {
-  const issued = pools
-    .filter(
-      ({ startsAt, expiresAt, inGrace }) =>
-        startsAt === undefined && (expiresAt === undefined || expiresAt > licenseTime || inGrace === true),
-    )
-    .reduce((sum, { count }) => sum + (count === 'uncounted' ? Infinity : count), 0);
+  const issued = pools.reduce((sum, pool) => sum + Math.max(licensedOf(pool, licenseTime), takenOf([pool])), 0);
   if (issued === Infinity) return 'Uncounted, node-locked';
   return `Total of ${licenses(issued)} issued;  Total of ${licenses(takenOf(pools))} in use`;
+}
+
+function licensedOf({ count, startsAt, expiresAt, inGrace }: Pool, licenseTime: string): number {
+  const isValid = startsAt === undefined && (expiresAt === undefined || expiresAt > licenseTime || inGrace === true);
+  if (!isValid) return 0;
+  return count === 'uncounted' ? Infinity : count;
 }
 
 function takenOf(pools: readonly Pool[]): number {
   return pools.reduce((sum, { inUse, reserved = 0 }) => sum + inUse + reserved, 0);
 }
 
-/** Scrapers add up the lines of a user, so seats that several of the user's grants share are listed once. */
+/** Scrapers add up the lines, so shared seats are listed once, with their largest grant. */
 function oncePerShare(grants: readonly Grant[]): readonly Grant[] {
-  const shares = groupBy(grants, ({ id, share, user }) => (share === undefined ? id : `${share} ${user}`));
+  const shares = groupBy(grants, ({ id, share }) => (share === undefined ? id : `share ${share}`));
   return [...shares.values()].map((same) => same.reduce((most, one) => (one.count > most.count ? one : most)));
 }
 

@@ -133,7 +133,7 @@ function readCommon(parts: readonly Part[], notes: Notes): Partial<LicenseFeatur
   };
   const sharedBy = all.some((traits) => traits.sharedBy.length === 0)
     ? []
-    : (['user', 'host', 'display', 'key'] as const).filter((by) => all.some((traits) => traits.sharedBy.includes(by)));
+    : (['user', 'host', 'key'] as const).filter((by) => all.some((traits) => traits.sharedBy.includes(by)));
   noteDifferences(
     'DUP_GROUP',
     ({ sharedBy: by }) => by.join(' '),

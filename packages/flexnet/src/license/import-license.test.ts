@@ -164,7 +164,9 @@ it.each([
   ['BORROW=24', { borrow: { longestSeconds: 24 * 3600, countMax: 5 } }],
   ['DUP_GROUP=NONE', {}],
   ['DUP_GROUP=HU', { sharedBy: ['user', 'host'] }],
-  ['DUP_GROUP=UHDV', { sharedBy: ['user', 'host', 'display', 'key'] }],
+  ['DUP_GROUP=UHDV', { sharedBy: ['user', 'host', 'key'] }],
+  ['DUP_GROUP=UHD', { sharedBy: ['user', 'host'] }],
+  ['DUP_GROUP=D', { sharedBy: ['user', 'host'] }],
   ['DUP_GROUP=SITE', { count: 'uncounted' }],
   ['LINGER=600', { lingerSeconds: 600 }],
   ['OVERDRAFT=2', { overdraft: 2 }],
@@ -238,6 +240,7 @@ it.each([
     ['FEATURE f acmed 1.0 permanent 5 COMPONENTS=a OPTIONS=SUITE'],
     ['1 COMPONENTS', '1 OPTIONS'],
   ],
+  ['sharing by display', ['FEATURE f acmed 1.0 permanent 5 DUP_GROUP=UHD'], ['1 DUP_GROUP']],
   ['SUITE_DUP_GROUP of what is no suite', ['FEATURE f acmed 1.0 permanent 5 SUITE_DUP_GROUP=U'], ['1 SUITE_DUP_GROUP']],
   [
     'a suite',

@@ -20,7 +20,11 @@ export interface Traits {
   readonly isBound: boolean;
 }
 
-const letters: Readonly<Record<string, Sharing[number]>> = { U: 'user', H: 'host', D: 'display', V: 'key' };
+/**
+ * FlexNet's library reports a display by itself. lic's clients don't, and a checkout without one would share with
+ * nobody. So a display stands for one user on one host.
+ */
+const letters: Readonly<Record<string, Sharing>> = { U: ['user'], H: ['host'], D: ['user', 'host'], V: ['key'] };
 
 /** Reads the keywords of a line, and notes those without a counterpart. */
 export function readTraits(attributes: Attributes, isSuite: boolean, notes: Notes): Traits {
@@ -76,11 +80,17 @@ function readSharing(word: Word | undefined, notes: Notes): Pick<Traits, 'shared
     notes.add(word.line, key, 'All users of the site share one seat, so the feature becomes "uncounted".');
     return { sharedBy: [], isForSite: true };
   }
-  const sharedBy = [...new Set(value)].map((letter) => letters[letter]);
+  const sharedBy = [...new Set(value)].flatMap((letter) => letters[letter]);
   if (sharedBy.includes(undefined)) {
     notes.add(word.line, key, `${word.value} is neither NONE, SITE nor letters of UHDV. The seats are not shared.`);
     return { sharedBy: [], isForSite: false };
   }
+  if (value.includes('D'))
+    notes.add(
+      word.line,
+      key,
+      'D becomes "user" and "host" in sharedBy, since clients report no display by themselves. To count each display, add "display", which the product must then pass at checkout.',
+    );
   if (value.includes('V'))
     notes.add(
       word.line,
@@ -88,7 +98,7 @@ function readSharing(word: Word | undefined, notes: Notes): Pick<Traits, 'shared
       'V becomes "key" in sharedBy. The product must pass the value as "shareKey" at checkout.',
     );
   // A fixed order, so that equal groups have equal texts.
-  const order = Object.values(letters).filter((by) => sharedBy.includes(by));
+  const order = (['user', 'host', 'key'] as const).filter((by) => sharedBy.includes(by));
   return { sharedBy: order, isForSite: false };
 }
 

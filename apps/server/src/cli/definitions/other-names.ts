@@ -13,3 +13,8 @@ export function argumentsForName({
   if (!isCalled(/(?:^|[\\/])lmutil(?:\.exe)?$/i) || args[0] === 'lmstat') return args;
   return /^-(?:v|h|-version|-help)$/.test(args[0] ?? '') ? ['lmstat', ...args] : undefined;
 }
+
+/** FlexNet's `lmstat` has long options with one dash, which Commander would read as several letters. */
+export function withLongOptions(args: readonly string[]): readonly string[] {
+  return args[0] === 'lmstat' ? args.map((arg) => arg.replace(/^-(?:lm|vd)$/, '-$&')) : args;
+}

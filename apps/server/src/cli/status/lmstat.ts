@@ -13,8 +13,10 @@ interface LmstatOptions extends ServerListOptions {
   readonly license?: string;
   readonly feature?: string | true;
   readonly info?: string | true;
-  /** Accepted for FlexNet's scripts, and ignored. */
+  /** Like `lm` and `vd`, accepted for FlexNet's scripts, and ignored. */
   readonly server?: string | true;
+  readonly lm?: boolean;
+  readonly vd?: boolean;
   readonly vendor?: string | true;
   /** Seconds. */
   readonly timeout?: number;
