@@ -1,4 +1,5 @@
 import { writeFile } from 'node:fs/promises';
+import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import { InProcessTriad } from '../../src/testing/in-process-triad.ts';
 import { SlurmCluster } from './slurm-cluster.ts';
@@ -46,7 +47,8 @@ export class SlurmLab {
     beforeEach(async () => {
       await this.cluster.reset();
       await this.applyPolicy({});
-      await this.untilFree();
+      // A test that has failed may have left seats, which are free after their lease.
+      await until('no seat is left', () => this.untilFree().then(() => true), { boundMs: timeout / 2 });
       await this.#untilLoopIsCurrent();
       await this.cluster.untilReserved('solver@acme', 0);
     }, timeout);
@@ -57,7 +59,8 @@ export class SlurmLab {
   async applyPolicy(rules: object): Promise<void> {
     const file = this.triad.folder.at('policy.yaml');
     await writeFile(file, JSON.stringify({ policy: 1, features: rules }));
-    expect(await this.triad.lic('policy', 'apply', file)).toMatchObject({ code: 0 });
+    const { code, stderr } = await this.triad.lic('policy', 'apply', file);
+    expect(code, stderr).toBe(0);
   }
 
   async untilFree(): Promise<void> {
@@ -77,11 +80,15 @@ export class SlurmLab {
   }
 
   /** Waits until a job has ended, and expects that it has succeeded. */
-  async completes(job: string): Promise<void> {
-    const states = await this.cluster.until(`job ${job} has ended`, async () => {
-      const all = await this.cluster.states(job);
-      return all.every((state) => /COMPLETED|FAILED|CANCELLED/.test(state)) && all;
-    });
+  async completes(job: string, boundMs?: number): Promise<void> {
+    const states = await this.cluster.until(
+      `job ${job} has ended`,
+      async () => {
+        const all = await this.cluster.states(job);
+        return all.every((state) => /COMPLETED|FAILED|CANCELLED/.test(state)) && all;
+      },
+      boundMs,
+    );
     expect(new Set(states), await this.cluster.output(job)).toEqual(new Set(['COMPLETED']));
   }
 

@@ -59,7 +59,7 @@ it.skipIf(needsSlurm !== '')(
 );
 
 function slowCases(): void {
-  it('has an array of 200 wait in its prologs with little memory', async ({ annotate }) => {
+  it('has an array of 200 wait in its prologs with little memory', { timeout: 3 * timeout }, async ({ annotate }) => {
     const { cluster, triad } = lab;
     await using desktop = triad.client('ann');
     await cluster.untilReserved('render@acme', 0);
@@ -79,7 +79,7 @@ function slowCases(): void {
     await annotate(`prologs: ${hooksMiB} MiB, loop: ${loopMiB} MiB`);
     expect(hooksMiB + loopMiB).toBeLessThan(400);
     await grant.checkin();
-    await lab.completes(job);
+    await lab.completes(job, 2 * timeout);
   });
 
   it('gives its key to a job that waits while the controller is reconfigured', async () => {

@@ -130,7 +130,25 @@ export class SlurmLoop {
     const started = new Set(jobs.filter(({ state }) => state !== 'PD').map(({ id }) => id));
     await this.#files.remove((run) => runs.has(run) && !started.has(jobOf(run)));
     this.#pending = jobs.filter((job) => job.state === 'PD' && job.licenses !== '' && !notEligible.test(job.reason));
+    // A prolog removes this file before its job runs, so these files are listed last.
+    const unfinished = [...(await this.#files.runs(['job']))].filter((run) => runs.has(run));
+    const running = new Map(jobs.filter(({ state }) => state === 'R').map((job) => [job.id, job]));
+    for (const run of unfinished) {
+      const job = running.get(jobOf(run));
+      if (job !== undefined) await this.#abandon(run, job);
+    }
     await this.#holds.release(jobs);
+  }
+
+  /**
+   * A controller that stops or is reconfigured kills its prologs, and takes that for success. The job then has no key,
+   * so its own booking would deny it. Slurm may also have lost the launch of its script.
+   */
+  async #abandon(run: string, job: SlurmJob): Promise<void> {
+    this.#log(`job ${job.id}: its prolog was killed, so it ${job.canRequeue ? 'is requeued' : 'has no booking'}`);
+    await this.#files.remove((one) => one === run);
+    // A heterogeneous job is requeued as a whole.
+    if (job.canRequeue) await runCommand(['scontrol', 'requeue', job.address.replace('+0', '')]);
   }
 
   /** One license's error stops no other. While the servers don't answer, no seat is offered, so jobs stay pending. */
