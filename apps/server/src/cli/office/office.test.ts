@@ -76,6 +76,9 @@ it("shows a customer, writes the last file again, and overwrites nobody else's",
     code: 2,
     stderr: expect.stringContaining('REFERENCE_USED') as string,
   });
+  expect((await issue('ann', '--renew', '1y', '--dry-run')).stdout).toMatch(
+    /before .* until 2098-12-31\n +after .* until 2099-12-31/,
+  );
   const trial = ['ann-2', '--trial', '30d', '--product', 'studio=1'];
   expect((await issue(...trial)).stderr).toContain('has the license ann-0001 of ann, not one of ann-2');
   expect((await issue(...trial, '--yes')).stdout).toContain('A trial for 30 days from its first use, on any machine');

@@ -7,7 +7,7 @@ import { plain, print, printError, printTable, style } from '../../output/print.
 const unchangedBlocksMax = 3;
 
 /** Prints a plan: the servers, and the timelines before and after. Features with the same timelines share a block. */
-export function showPlan({ customer, file, licenses, before, after, notes, warnings }: IssuePlan): void {
+export function showPlan({ customer, file, licenses, before, after, maintenance, notes, warnings }: IssuePlan): void {
   const [first] = licenses;
   if (first === undefined) return;
   const {
@@ -28,7 +28,7 @@ export function showPlan({ customer, file, licenses, before, after, notes, warni
       ['RANK', 'SERVER', 'ADDRESS', 'KEY', 'HOST ID'],
       servers.map(({ rank, name, address, key, hostId }) => [String(rank), name, address, short(key), short(hostId)]),
     );
-  const [was, is] = [textsOf(before), textsOf(after)];
+  const [was, is] = [textsOf(before, maintenance?.before), textsOf(after, maintenance?.after)];
   if (days !== undefined) for (const [feature, text] of is) is.set(feature, text.replace(' permanently', ''));
   const [changed, unchanged] = [new Map<string, string[]>(), new Map<string, string[]>()];
   for (const feature of new Set([...was.keys(), ...is.keys()])) {
@@ -47,8 +47,14 @@ export function showPlan({ customer, file, licenses, before, after, notes, warni
   for (const warning of warnings) printError(`${style('yellow', 'Warning:', process.stderr)} ${plain(warning)}`);
 }
 
-function textsOf(timelines: readonly SeatTimeline[]): Map<string, string> {
-  return new Map(timelines.map((timeline) => [`${timeline.feature} ${timeline.version}`, describeTimeline(timeline)]));
+function textsOf(timelines: readonly SeatTimeline[], maintenance: Readonly<Record<string, string>> = {}) {
+  return new Map(
+    timelines.map((timeline) => {
+      const { feature, version } = timeline;
+      const maintained = Object.hasOwn(maintenance, feature) ? `, with maintenance until ${maintenance[feature]}` : '';
+      return [`${feature} ${version}`, describeTimeline(timeline) + maintained];
+    }),
+  );
 }
 
 function short(id: string | undefined): string {
