@@ -19,7 +19,7 @@ const optionAliases = { house: { type: 'string' }, 'house-client': { type: 'stri
 const partAliases: Readonly<Record<string, string>> = { house: 'peak-load', monday: 'cold-start' };
 
 /** The parts that docs/internals/benchmarks.md and docs/operations/sizing.md show. */
-const docsParts = 'throughput,kills,handovers,idle,sizing,peak-load,grants,clients';
+const docsParts = 'throughput,kills,handovers,idle,sizing,peak-load,grants,clients,workers';
 
 /** Parses the command line. Throws if an option is unknown, or if options exclude each other. */
 export function parseOptions(args: readonly string[]) {

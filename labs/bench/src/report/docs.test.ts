@@ -27,6 +27,12 @@ it('puts the figures of TLS into README.md, and leaves the rest unchanged', () =
   expect(changed).toEqual(Array(5).fill(expect.stringMatching(/ \| 777 \S+ \|$/)));
 });
 
+it('shows the rate and the failures of many workers', () => {
+  const rate = { what: 'seats of many workers', of: 'C', unit: '/s', median: 900, min: 900, max: 900 };
+  const failures = { ...rate, what: 'failed checkouts of many workers in C', of: 'triad', unit: '', median: 2 };
+  expect(withTables(page, { ...run, rows: [rate, failures, ...run.rows] })).toContain('| C | 900 /s | 2 |');
+});
+
 it('refuses a page without markers, a README without a headline, and an incomplete run', () => {
   expect(() => withTables('# Benchmarks', run)).toThrow('lacks the markers');
   expect(() => withHeadlines('# lic', run)).toThrow('README.md has no row');

@@ -6,7 +6,7 @@ import { figure, type RowQuery, type Run, rowOf, rowsOf } from './run.ts';
 
 /** Replaces the generated parts of docs/internals/benchmarks.md. Throws if the page lacks their markers. */
 export function withTables(page: string, run: Run): string {
-  const parts = { origin, goals, throughput, failover, 'peak-load': peakLoad, memory, grants, clients };
+  const parts = { origin, goals, throughput, failover, 'peak-load': peakLoad, memory, grants, clients, workers };
   return Object.entries(parts).reduce((text, [name, render]) => withPart(text, name, render(run)), page);
 }
 
@@ -94,5 +94,16 @@ function clients(run: Run): string {
   return table(
     ['', 'CPU time of a seat ÷ that of a bare handshake', 'wake-ups of an idle client for each heartbeat'],
     languages.map((of) => [of, figure(run, seat(of)), figure(run, { what: 'wake-ups for each heartbeat', of })]),
+  );
+}
+
+function workers(run: Run): string {
+  const what = 'seats of many workers';
+  const languages = Object.keys(barePrograms).filter((of) => rowsOf(run, { what, of }).length > 0);
+  if (languages.length === 0) return 'This run lacks these figures: `npm run bench -- --only workers` prints them.';
+  const failures = (of: string): string => figure(run, { what: `failed checkouts of many workers in ${of}` });
+  return table(
+    ['', 'seats', 'failed checkouts'],
+    languages.map((of) => [of, figure(run, { what, of }), failures(of)]),
   );
 }
