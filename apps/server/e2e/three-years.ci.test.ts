@@ -154,6 +154,21 @@ it('docs/guides/vendor/office.md: three years of one customer without a denial',
   await statusWhen('the second year', ({ licenseTime }) => (licenseTime ?? '') >= '2028-01-11');
   await expectSeats({ compare: 20, merge: 20 });
 
+  // March 2028: a running seat and a borrow of 12.0 go on, and count against 13.0.
+  await travelTo('2028-03-06T09:00');
+  await writeFile(stage.folder.at('office/catalog.yaml'), stage.block('catalog').replaceAll('12.0', '13.0'));
+  const job = await colleague.checkout('merge', { version: '12.0' });
+  await stage.run('admin', 'borrow');
+  await issueAndLoad('update');
+  await expect(colleague.checkout('merge', { count: 19 })).rejects.toMatchObject({ code: 'NO_SEATS' });
+  await colleague.withLicense('merge', () => user.works(), { version: '13.0', count: 18 });
+  expect((await status()).pools.filter(({ feature }) => feature === 'merge')).toMatchObject([
+    { version: '13.0', inUse: 2, borrowed: 1 },
+  ]);
+  expect(job).toMatchObject({ version: '12.0', holds: true });
+  expect(await stage.sh('admin', 'lic borrow --file merge.borrow --json')).toContain('"version":"12.0"');
+  await job.checkin();
+
   // June 2028: the machine of the server in control dies.
   await travelTo('2028-06-05T09:00');
   await statusWhen('lic1 is in control', ({ servers }) => servers[0]?.state === 'in-control');
@@ -197,6 +212,7 @@ it('docs/guides/vendor/office.md: three years of one customer without a denial',
   );
   const customers = await stage.run('office', 'customers');
   expect(customers).toMatch(/^example +example +active +2030-01-10 +1 +0 +studio=20$/m);
+  expect(customers).toMatch(/example-0002 +PO-7 +add: \+5 compare from 2027-04-12 until 2028-01-10$/m);
   expect(customers).toContain(/ed25519:[\w-]+/.exec(await read('lic1/lic1.json'))?.[0]);
 
   await user.works();
