@@ -33,7 +33,7 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
   },
   lmstat: {
     paths: ['admin/grants', 'admin/queue'],
-    local: ['all', 'active', 'license', 'info', 'server', 'vendor', 'timeout', 'userInfo', 'version'],
+    local: ['all', 'active', 'license', 'info', 'server', 'vendor', 'timeout', 'lm', 'vd', 'userInfo', 'version'],
   },
   checkout: { ...seats, local: ['agent'] },
   run: { ...seats, local: ['agent', 'onLost', 'grace', 'offline', 'verbose'] },
