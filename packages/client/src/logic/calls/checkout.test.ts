@@ -54,6 +54,17 @@ describe('a checkout', () => {
     expect(calls.every((call) => client.outcomes.get(call)?.kind === 'granted')).toBe(true);
   });
 
+  test('does not time out while it moves up behind others', () => {
+    const world = serving({ features: [{ name: 'compare', count: 'uncounted' }], timing: { controlWaitMs: 150 } });
+    world.commitMs = 100;
+    const client = world.client();
+    client.hold();
+    world.run(1_000);
+    const calls = Array.from({ length: 2 * requestsInFlightMax + 1 }, () => client.checkout());
+    world.run(500);
+    expect(new Set(calls.map((call) => client.outcomes.get(call)?.kind))).toEqual(new Set(['granted']));
+  });
+
   test('is sent in one burst with concurrent ones once the session is open, and each is granted', () => {
     const world = serving({ features: [{ name: 'compare', count: 'uncounted' }] });
     const client = world.client();

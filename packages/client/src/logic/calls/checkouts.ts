@@ -262,7 +262,10 @@ export class Checkouts {
     let nextMs = Infinity;
     for (const checkout of this.#byCall.values()) {
       if (checkout.isAbandoned) continue;
-      const seekEndMs = this.#seekEndMs(checkout, controlWaitMs, unhealthySinceMs);
+      const seekEndMs = Math.max(
+        this.#seekEndMs(checkout, controlWaitMs, unhealthySinceMs),
+        session.requests.movedUpMs(checkout.request) + controlWaitMs,
+      );
       const waitMs = checkout.isQueued ? waitEndMs(checkout) : Infinity;
       if (nowMs < seekEndMs && nowMs < waitMs) {
         nextMs = Math.min(nextMs, seekEndMs, waitMs);

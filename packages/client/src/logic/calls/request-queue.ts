@@ -25,6 +25,8 @@ export interface Request {
   isOut: boolean;
   /** When it may be sent again, monotonic ms. */
   notBeforeMs: number;
+  /** When it was first sent, if it had waited behind `requestsInFlightMax` others, monotonic ms. */
+  turnMs: number;
   /** `BUSY` answers in a row. */
   busyCount: number;
   /** The last refusal of a server. */
@@ -60,6 +62,8 @@ export class RequestQueue {
   readonly #unanswered: Request[] = [];
   #nextSeq = 1;
   #outCount = 0;
+  #hasBacklog = false;
+  #lastTurnMs = -Infinity;
 
   /** No request is pending. */
   get isEmpty(): boolean {
@@ -90,6 +94,11 @@ export class RequestQueue {
   oldestOutMs(): number {
     if (this.#outCount === 0) return Infinity;
     return this.#unanswered.find(({ isOut }) => isOut)?.copies.at(-1)?.sentMs ?? Infinity;
+  }
+
+  /** When a request has last moved up in the client's own queue. Its timeout counts from then. */
+  movedUpMs(request: Request): number {
+    return request.seq === 0 ? this.#lastTurnMs : request.turnMs;
   }
 
   add(body: RequestBody, call: CallId | null): Request {
@@ -175,8 +184,11 @@ export class RequestQueue {
       request.seq = this.#nextSeq;
       this.#nextSeq += numbersOf(request.body);
       this.#unanswered.push(request);
+      if (this.#hasBacklog) this.#lastTurnMs = nowMs;
+      request.turnMs = this.#lastTurnMs;
       this.#send(request, nowMs, envelope, nextId(), send);
     }
+    this.#hasBacklog = this.#fresh.length > 0 && !this.isOpening;
   }
 
   /** When a postponed request may be repeated, monotonic ms. */
@@ -210,7 +222,7 @@ export class RequestQueue {
 }
 
 function newRequest(body: RequestBody, call: CallId | null, seq: number): Request {
-  return { body, call, seq, copies: [], isOut: false, notBeforeMs: 0, busyCount: 0, refusal: null };
+  return { body, call, seq, copies: [], isOut: false, notBeforeMs: 0, turnMs: -Infinity, busyCount: 0, refusal: null };
 }
 
 /** How many sequence numbers a request takes: a checkout takes one for each feature. */
