@@ -83,6 +83,11 @@ export const noticeCodes = {
     meaning: 'A server has no space for its log, so it neither votes nor acknowledges.',
     advice: 'Make space, but delete nothing in the directory `log`. The server continues automatically.',
   },
+  LOG_LINES_DROPPED: {
+    severity: 'warning',
+    meaning: 'A server has recently dropped log lines, because its standard error did not take them. It keeps serving.',
+    advice: 'Repair the program that reads its standard error, or make space for its log file.',
+  },
   USAGE_NOT_WRITTEN: {
     severity: 'warning',
     meaning: "A server can't write its usage record. Seats are still granted.",

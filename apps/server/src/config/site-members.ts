@@ -36,13 +36,13 @@ export function firstConfigPath(path: string, { site }: Pick<ServerConfig, 'site
 export async function siteFiles(first: string): Promise<readonly { path: string; changedMs: number }[]> {
   const names = await readdir(dirname(first)).catch((): string[] => []);
   const paths = [first, ...names.sort().map((name) => join(dirname(first), name, vendorConfigName))];
-  const found = paths.map((path) =>
-    stat(path).then(
-      ({ mtimeMs }) => [{ path, changedMs: mtimeMs }],
-      () => [],
-    ),
-  );
-  return (await Promise.all(found)).flat();
+  const found: { path: string; changedMs: number }[] = [];
+  // One call at a time, so that a disk that hangs takes only one thread of a server's pool.
+  for (const path of paths) {
+    const stats = await stat(path).catch(() => undefined);
+    if (stats !== undefined) found.push({ path, changedMs: stats.mtimeMs });
+  }
+  return found;
 }
 
 /**
@@ -52,8 +52,9 @@ export async function siteFiles(first: string): Promise<readonly { path: string;
  */
 export async function siteMembers(first: string, own: string): Promise<readonly SiteMember[]> {
   const paths = new Set([...(await siteFiles(first)).map(({ path }) => path), own]);
-  const members = await Promise.all([...paths].map((path) => membersIn(path, { first, isOwn: path === own })));
-  return [...members.flat(), ...(await othersOf(first))].slice(0, siteTriadsMax);
+  const members: SiteMember[] = [];
+  for (const path of paths) members.push(...(await membersIn(path, { first, isOwn: path === own })));
+  return [...members, ...(await othersOf(first))].slice(0, siteTriadsMax);
 }
 
 async function membersIn(path: string, { first, isOwn }: { first: string; isOwn: boolean }): Promise<SiteMember[]> {

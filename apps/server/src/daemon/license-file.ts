@@ -24,21 +24,22 @@ export interface LicenseSource {
  */
 export function licenseFiles(paths: readonly string[]): LicenseSource {
   const [first = '', ...others] = paths;
-  if (others.length === 0)
-    return {
-      readLicense: () => read(first),
-      writeLicense: (text) => refuseReadOnly(first).then(() => replaceLicenseFile(first, text)),
-    };
-  const journal = join(dirname(first), `.${basename(first)}.next`);
-  // Operations run one after the other, since a read during a write would also complete the journal.
+  // Operations run one after the other: a read during a write would also complete the journal, and a disk that hangs
+  // must take only one thread of the pool.
   let last: Promise<unknown> = Promise.resolve();
   const serialized = <Value>(work: () => Promise<Value>): Promise<Value> => {
     const result = last.then(work, work);
     last = result.catch(() => {});
     return result;
   };
+  if (others.length === 0)
+    return {
+      readLicense: () => serialized(() => read(first)),
+      writeLicense: (text) => serialized(() => refuseReadOnly(first).then(() => replaceLicenseFile(first, text))),
+    };
+  const journal = join(dirname(first), `.${basename(first)}.next`);
   const changesFor = async (text: string): Promise<readonly { path: string; next: string }[]> => {
-    const before = await Promise.all(paths.map((path) => read(path).catch(asMissing)));
+    const before = await readEach(paths);
     return assignToFiles(text, before).flatMap((next, at) =>
       before[at] !== undefined && asWritten(splitLicenses(before[at])) === next ? [] : [{ path: paths[at]!, next }],
     );
@@ -52,7 +53,7 @@ export function licenseFiles(paths: readonly string[]): LicenseSource {
       serialized(async () => {
         const pending = await readFile(journal, 'utf8').catch(asMissing);
         if (pending !== undefined) await write(pending);
-        const texts = await Promise.all(paths.map((path) => read(path).catch(asMissing)));
+        const texts = await readEach(paths);
         const missing = paths.filter((_, at) => texts[at] === undefined);
         // If all files are missing, they are recreated from the log. If only some are missing, the administrator has
         // probably made a mistake.
@@ -102,6 +103,13 @@ async function refuseReadOnly(path: string): Promise<void> {
 function read(path: string): Promise<string> {
   const { name, bytesMax } = fileKinds.license;
   return readText(path, { name, bytesMax });
+}
+
+/** A missing file is undefined. */
+async function readEach(paths: readonly string[]): Promise<readonly (string | undefined)[]> {
+  const texts: (string | undefined)[] = [];
+  for (const path of paths) texts.push(await read(path).catch(asMissing));
+  return texts;
 }
 
 /** Ignores white space, so that a file is not rewritten because of it. */

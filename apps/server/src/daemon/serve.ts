@@ -18,7 +18,9 @@ import { licenseFiles } from './license-file.ts';
 import { ListeningNotices } from './listening-notices.ts';
 import { LiveSettings } from './live-settings.ts';
 import { logOptions } from './log-options.ts';
+import { droppedLineNotices } from './logging/server-log.ts';
 import { ServerMetrics } from './metrics/server-metrics.ts';
+import { UsageDisk } from './usage-disk.ts';
 
 /** Composes the server for a configuration. The plug-ins are chosen only here. */
 export async function composeServer(
@@ -26,6 +28,8 @@ export async function composeServer(
   options: {
     readonly isNew: boolean;
     readonly logger: Logger;
+    /** The number of lines that the logger could not write. */
+    readonly droppedLogLines?: () => number;
     readonly live?: LiveSettings;
     /**
      * Creates the reader of the usage record. It is injected because only the `lic` executable can start the reader's
@@ -39,7 +43,7 @@ export async function composeServer(
   },
 ): Promise<Server> {
   const { license, vendorKey, identity, data } = config;
-  const { site } = options;
+  const { site, droppedLogLines = () => 0 } = options;
   const live = options.live ?? (await LiveSettings.read(config));
   const vendorKeys = await Promise.all(
     vendorKey.map((one) => asConfigError('vendorKey', one, "the vendor's public key, or its file", readVendorKey(one))),
@@ -47,7 +51,10 @@ export async function composeServer(
   const notices = new ListeningNotices(runtime, config, live);
   const disk = new DiskSpace();
   await disk.watch(runtime, data);
-  const metrics: ServerMetrics = new ServerMetrics(runtime, data, () => server.readings());
+  // Without a clock, it never writes synchronously.
+  const usageDisk = new UsageDisk(nodeFileSystem(), runtime);
+  const logNotices = droppedLineNotices(droppedLogLines, runtime);
+  const metrics: ServerMetrics = new ServerMetrics(runtime, data, () => server.readings(), droppedLogLines);
   // The license file may be missing: only a first start needs it.
   const server: Server = createServer({
     runtime,
@@ -62,7 +69,7 @@ export async function composeServer(
     vendorKey: vendorKeys,
     ...licenseFiles(license),
     usage: {
-      fileSystem: nodeFileSystem(runtime),
+      fileSystem: usageDisk.fileSystem,
       reader: options.usageReader?.(usageDirectory(data)),
       folder: usageDirectory(data),
       ...(config.usage.keepDays === undefined ? {} : { keepDays: config.usage.keepDays }),
@@ -72,7 +79,7 @@ export async function composeServer(
     get origins() {
       return live.origins;
     },
-    notices: () => [...notices.list(), ...disk.notices(live.diskFreeMiB)],
+    notices: () => [...notices.list(), ...disk.notices(live.diskFreeMiB), ...usageDisk.notices(), ...logNotices()],
     diskFreeBytes: () => disk.freeBytes,
     alerts: () => live.alerts,
     site: site && (() => site(() => server.status())),

@@ -1,23 +1,40 @@
 import { styleText } from 'node:util';
 import { plain, visible } from '@lic/interfaces';
+import { backgroundOutput } from './background-output.ts';
+import type { LineBuffer } from './line-buffer.ts';
 
 export { plain, visible };
 
 type Style = 'red' | 'green' | 'yellow' | 'cyan' | 'bold' | 'dim';
 
+type Outputs = Partial<Record<'stdout' | 'stderr', LineBuffer>>;
+
+let background: Outputs | undefined;
+
+/** From now on printing never blocks, and drops lines if a reader stalls. For commands that hold seats. */
+export function printInBackground(): void {
+  background ??= {};
+}
+
 /** Ignores errors: a closed reader (`| head`) must not release a seat or stop a server. */
-function write(stream: NodeJS.WriteStream, text: string): void {
+function write(name: keyof Outputs, text: string): void {
+  if (background !== undefined) {
+    background[name] ??= backgroundOutput(name === 'stdout' ? 1 : 2);
+    background[name].write(text);
+    return;
+  }
+  const stream = process[name];
   if (stream.listenerCount('error') === 0) stream.on('error', () => {});
   stream.write(text);
 }
 
 /** Writes to standard output, which Node opens at the first use. */
 export function writeOut(text: string): void {
-  write(process.stdout, text);
+  write('stdout', text);
 }
 
 export function writeError(text: string): void {
-  write(process.stderr, text);
+  write('stderr', text);
 }
 
 export function print(line: string): void {

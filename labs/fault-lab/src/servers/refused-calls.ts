@@ -63,7 +63,9 @@ export class RefusedCalls {
    */
   fromStart(): { readonly under: readonly string[]; readonly count: () => void } {
     const file = this.#newFile();
-    return { under: ['strace', '-D', ...tracing(file, this.#next(startGroups))], count: () => void this.#count(file) };
+    // Each thread gets each error, so a larger pool would fail the start more often.
+    const under = ['strace', '-D', '-E', 'UV_THREADPOOL_SIZE=4', ...tracing(file, this.#next(startGroups))];
+    return { under, count: () => void this.#count(file) };
   }
 
   /** How often each kind of call was refused, and with how many of the errors that it may have. */

@@ -4,6 +4,7 @@ import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
 import { errorCode, type Runtime, type Timer } from '@lic/interfaces';
 import type { Address } from '../address.ts';
+import { NameCache } from './name-cache.ts';
 import { peerProtocol } from './overload/handshake-queue.ts';
 import { warnIfChanged } from './private-apis/expect-private-api.ts';
 import { checkResetFlag, rememberTcpSocket } from './private-apis/reset-socket.ts';
@@ -11,6 +12,8 @@ import { ignoreKeyLog } from './private-apis/tls.ts';
 
 /** The next address is tried after so long without an answer, in milliseconds (RFC 8305, 5 recommends at least 100). */
 const nextAddressMs = 100;
+
+const systemNames = new NameCache(systemLookup);
 
 /** Where a TCP connection goes. */
 export interface ConnectOptions {
@@ -77,10 +80,12 @@ export async function openSocket({ proxy, tls, onAccepted, ...to }: OpenSocketOp
  * families, without waiting for silent ones (RFC 8305). Rejects with the error of one address, or the signal's reason.
  */
 export async function connectTcp(
-  { address: { host, port }, runtime, signal, lookup = systemLookup }: ConnectOptions,
+  { address: { host, port }, runtime, signal, lookup }: ConnectOptions,
   dial: typeof connectWithSharedBuffer = connect,
 ): Promise<Socket> {
-  const addresses = isIP(host) === 0 ? interleaved(await addressesOf(host, lookup, signal)) : [host];
+  // A custom resolver does its own caching.
+  const names = lookup === undefined ? systemNames : new NameCache(lookup);
+  const addresses = isIP(host) === 0 ? interleaved(await names.addressesOf(host, runtime, signal)) : [host];
   return firstOf(addresses, (to) => dial({ host: to, port }), runtime, signal);
 }
 
@@ -92,19 +97,6 @@ function connectWithSharedBuffer(to: { readonly host: string; readonly port: num
   const callback = (bytes: number, buffer: Uint8Array): boolean => socket.push(Buffer.from(buffer.subarray(0, bytes)));
   const socket = connect({ ...to, onread: { buffer: readBuffer, callback } });
   return socket;
-}
-
-function addressesOf(host: string, lookup: LookupFunction, signal: AbortSignal): Promise<readonly LookupAddress[]> {
-  return new Promise((resolve, reject) => {
-    const onAbort = (): void => reject(signal.reason as Error);
-    signal.addEventListener('abort', onAbort, { once: true });
-    lookup(host, { all: true }, (error, found, family) => {
-      signal.removeEventListener('abort', onAbort);
-      if (error !== null) reject(error);
-      // A custom resolver may return a single address.
-      else resolve(typeof found === 'string' ? [{ address: found, family: family ?? isIP(found) }] : found);
-    });
-  });
 }
 
 const noOptions: ConnectionOptions = {};

@@ -3,7 +3,7 @@ import { runtime } from '@lic/runtime';
 import { runCodes } from '../../jobs/run/exit-codes.ts';
 import { Program, type ProgramEnd } from '../../jobs/run/program.ts';
 import { runAsProxy } from '../../jobs/run/proxy-process.ts';
-import { say } from '../../jobs/run/say.ts';
+import { say, sayInBackground } from '../../jobs/run/say.ts';
 import { SeatSupervisor } from '../../jobs/run/seat-supervisor.ts';
 import type { SignalRelay } from '../../jobs/run/signals.ts';
 import { bookingSource, newBookingKey } from '../../jobs/seats/booking-source.ts';
@@ -40,6 +40,7 @@ async function runBooked(command: readonly string[], options: BookOptions, signa
   signals.ended.throwIfAborted();
   const program = await Program.start(command, { ...process.env, ...seatVariables(seats), LIC_BOOKING: key });
   signals.passTo(program);
+  sayInBackground();
   const warn = (text: string): void => say(plain(text));
   const lost = (text: string): void => warn(`${text}; the job continues without the booking`);
   const supervisor = new SeatSupervisor({ runtime, source, wanted, warn, note: () => {}, lost }, seats);

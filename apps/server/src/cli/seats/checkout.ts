@@ -12,7 +12,7 @@ import {
 import { type QueueOptions, seatRequestOf } from '../../jobs/seats/seat-options.ts';
 import { type SeatSourceOptions, seatSource } from '../../jobs/seats/seat-source.ts';
 import { denialLines } from '../../output/denial.ts';
-import { plain, print, printError, style } from '../../output/print.ts';
+import { plain, print, printError, printInBackground, style } from '../../output/print.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 
 /** Options of `lic checkout`. */
@@ -41,6 +41,7 @@ export async function checkout(features: readonly string[], options: CheckoutCli
     showRefused(outcome, options);
     return 1;
   }
+  printInBackground();
   showGranted(outcome.grants, options);
   const code = await Promise.race([untilEnded(outcome, options), interrupted.first.then(() => 0)]);
   // Gives back the other grants when one has ended.

@@ -3,7 +3,7 @@ import { runCodes } from '../../jobs/run/exit-codes.ts';
 import { guardProgram } from '../../jobs/run/guard.ts';
 import { Program, type ProgramEnd } from '../../jobs/run/program.ts';
 import { runAsProxy } from '../../jobs/run/proxy-process.ts';
-import { say } from '../../jobs/run/say.ts';
+import { say, sayInBackground } from '../../jobs/run/say.ts';
 import { SeatSupervisor } from '../../jobs/run/seat-supervisor.ts';
 import type { SignalRelay } from '../../jobs/run/signals.ts';
 import { stopBySignal, stopOnWindows } from '../../jobs/run/stop-program.ts';
@@ -44,6 +44,7 @@ async function runUnderSeat(
     sayRefused(seats);
     return ended(runCodes.noSeat);
   }
+  sayInBackground();
   let program: Program;
   try {
     signals.ended.throwIfAborted();

@@ -8,7 +8,7 @@ import { pause } from '../../jobs/slurm/pause.ts';
 import { readSlurmConfig } from '../../jobs/slurm/slurm-config.ts';
 import { findJob } from '../../jobs/slurm/slurm-jobs.ts';
 import { SlurmLoop } from '../../jobs/slurm/slurm-loop.ts';
-import { plain, print } from '../../output/print.ts';
+import { plain, print, printInBackground } from '../../output/print.ts';
 
 /** Options of the commands of `lic slurm` that run on the controller. */
 export interface SlurmOptions {
@@ -17,7 +17,9 @@ export interface SlurmOptions {
 
 /** `lic slurm loop`. Runs until it is killed. */
 export async function loop({ config }: SlurmOptions): Promise<number> {
-  return SlurmLoop.run(await readSlurmConfig(config), (text) => print(plain(text)));
+  const settings = await readSlurmConfig(config);
+  printInBackground();
+  return SlurmLoop.run(settings, (text) => print(plain(text)));
 }
 
 /** `lic slurm prolog`: ends once the job's seats are booked. If it fails, Slurm does not start the job. */

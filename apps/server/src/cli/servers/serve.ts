@@ -3,18 +3,21 @@ import { isDeepStrictEqual } from 'node:util';
 import { consoleFiles } from '@lic/console';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { SharedWork } from '@lic/server-app';
 import { asConfigError } from '../../config/as-config-error.ts';
 import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
 import { firstConfigPath } from '../../config/site-members.ts';
 import { keepTicksFast } from '../../daemon/fast-ticks.ts';
 import { LiveSettings } from '../../daemon/live-settings.ts';
 import { createPinoLogger, type LevelledLogger } from '../../daemon/logging/pino-logger.ts';
+import { openServerLog } from '../../daemon/logging/server-log.ts';
 import { answerRereadRequests, type RereadOutcome } from '../../daemon/reread-requests.ts';
 import { retryStartup } from '../../daemon/retry.ts';
 import { composeServer, runServer, type StopReason } from '../../daemon/serve.ts';
+import { enlargeThreadPool, exitNow, exitSoon } from '../../daemon/thread-pool.ts';
 import { processReader } from '../../daemon/usage-process.ts';
 import { fileRefusals } from '../../files/read-file.ts';
-import { print } from '../../output/print.ts';
+import { writeOnce } from '../../output/background-output.ts';
 import { siteView } from '../../site/vendors/site-view.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { whenParentIsGone } from '../../system/parent-process.ts';
@@ -34,36 +37,38 @@ export interface ServeOptions {
 export async function serve(options: ServeOptions): Promise<number> {
   if (options.check === true) return (await import('./check.ts')).check(options);
   if (options.reread === true) return (await import('./reread.ts')).reread(options);
+  enlargeThreadPool();
   keepTicksFast();
   let hasEarlyHangUp = false;
   process.once('SIGHUP', () => (hasEarlyHangUp = true));
   const config = await readServerConfig(options.config);
-  const logger = createPinoLogger(config.logLevel);
-  let live: LiveSettings | undefined;
+  const log = openServerLog(config.data, runtime);
+  const logger = createPinoLogger(config.logLevel, log);
+  let rereads: SharedWork<RereadOutcome> | undefined;
   using interrupted = untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
-  const stopped = stopSignal(interrupted.first, options.exitWithParent === true, () => {
-    if (live !== undefined) void reload(options.config, { config, live, logger });
-  });
+  const stopped = stopSignal(interrupted.first, options.exitWithParent === true, () => void rereads?.next());
   process.on('uncaughtException', (error) => {
     logger.error('an unhandled error stops this server', { err: error });
-    process.exit(1);
+    exitNow(1);
   });
   if (config.allowShortLeases) logger.warn('leases under 10 s are honoured (allowShortLeases): for tests only');
   const compose = async () => {
-    live = await LiveSettings.read(config);
+    const live = await LiveSettings.read(config);
+    rereads = new SharedWork(runtime, 0, () => reload(options.config, { config, live, logger }));
     const server = await composeServer(config, {
       isNew: options.new === true,
       logger,
+      droppedLogLines: () => log.dropped,
       live,
       usageReader: processReader,
       assets: consoleFiles,
       site: siteView({ first: firstConfigPath(options.config, config), own: resolvePath(options.config) }, runtime),
     });
-    return { server, running: { config, live, logger } };
+    return { server, reread: rereads };
   };
-  const { server, running } = await retryStartup(compose, { runtime, logger, stopped });
+  const { server, reread } = await retryStartup(compose, { runtime, logger, stopped });
   // The configuration may have changed after it was read.
-  if (hasEarlyHangUp) void reload(options.config, running);
+  if (hasEarlyHangUp) void reread.next();
   const started = server.start();
   try {
     await started;
@@ -73,15 +78,18 @@ export async function serve(options: ServeOptions): Promise<number> {
     if (code === 'ENOENT' || (fileRefusals as readonly string[]).includes(code))
       await asConfigError('license', config.license.join(', '), 'the signed license file', started);
     logger.error('this server could not start', { code, reason: errorMessage(error) });
-    process.exit(code === 'ADDRESS_INVALID' ? 2 : 1);
+    return await exitSoon(code === 'ADDRESS_INVALID' ? 2 : 1, runtime);
   }
-  using _requests = answerRereadRequests(config.data, runtime, () => reload(options.config, running));
+  // Node's own listener writes synchronously. There is none with `--no-warnings`.
+  if (process.listenerCount('warning') > 0)
+    process.removeAllListeners('warning').on('warning', (warning) => logger.warn('Node warns', { err: warning }));
+  using _requests = answerRereadRequests(config.data, runtime, () => reread.next());
   if (options.json === true) {
-    print(JSON.stringify({ ready: true, pid: process.pid, addresses: server.addresses }));
+    writeOnce(1, `${JSON.stringify({ ready: true, pid: process.pid, addresses: server.addresses })}\n`);
   }
   const code = await runServer(server, { logger, stopped, timing: config.profile });
   // Clients that don't close their connections would keep the process alive.
-  process.exit(code);
+  return await exitSoon(code, runtime);
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { LogFields, Logger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { destination, type Level, levels, type Logger as PinoLogger, pino, stdSerializers } from 'pino';
+import { type DestinationStream, type Level, levels, type Logger as PinoLogger, pino, stdSerializers } from 'pino';
 import { visible } from '../../output/print.ts';
 
 /** A logger whose level can be changed, also for loggers derived from it. */
@@ -8,11 +8,8 @@ export interface LevelledLogger extends Logger {
   setLevel(level: Level): void;
 }
 
-/** Logs one JSON object per line to standard error. */
-export function createPinoLogger(level: Level): LevelledLogger {
-  // Synchronous, so that the last lines before an exit are written. A closed reader must not end the server.
-  const stream = destination({ fd: 2, sync: true });
-  stream.on('error', () => {});
+/** Logs one JSON object per line. */
+export function createPinoLogger(level: Level, stream: DestinationStream): LevelledLogger {
   const threshold = { value: levels.values[level]! };
   const logger = pino(
     {

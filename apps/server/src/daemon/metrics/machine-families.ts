@@ -10,7 +10,7 @@ const startSeconds = Math.floor(runtime.now() / 1000);
 /**
  * Reads the values that need system calls, without blocking. A value that this system does not provide is undefined.
  */
-export async function readMachine(dataDirectory: string) {
+export async function readMachine(dataDirectory: string, droppedLogLines: number) {
   const unknown = () => undefined;
   // One call at a time, so that the log's writes always find a free thread.
   return {
@@ -18,6 +18,7 @@ export async function readMachine(dataDirectory: string) {
     logBytes: await directoryBytes(join(dataDirectory, 'log')).catch(unknown),
     openFiles: await openFiles().catch(unknown),
     openFilesMax: await openFilesMax().catch(unknown),
+    droppedLogLines,
     cpu: process.cpuUsage(),
     heap: getHeapStatistics(),
   };
@@ -35,6 +36,11 @@ export const machineFamilies: readonly Family<Awaited<ReturnType<typeof readMach
     ({ disk }) => disk && disk.bavail * disk.bsize,
   ),
   single('lic_disk_size_bytes', 'Size of that disk.', ({ disk }) => disk && disk.blocks * disk.bsize),
+  single(
+    'lic_dropped_log_lines_total',
+    'Log lines that standard error did not take.',
+    (machine) => machine.droppedLogLines,
+  ),
   single('process_cpu_seconds_total', 'CPU time, user and system.', ({ cpu }) => (cpu.user + cpu.system) / 1e6),
   single('process_resident_memory_bytes', 'Resident memory.', () => process.memoryUsage.rss()),
   single('process_start_time_seconds', 'Start of the process, in Unix time.', () => startSeconds),

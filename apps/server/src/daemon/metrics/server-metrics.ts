@@ -20,14 +20,19 @@ export class ServerMetrics implements ServerMeter {
   /** Undefined while nothing is sampled. */
   #samplesUntilMs: number | undefined;
 
-  constructor(runtime: Runtime, dataDirectory: string, read: () => Promise<ServerReadings>) {
+  constructor(
+    runtime: Runtime,
+    dataDirectory: string,
+    read: () => Promise<ServerReadings>,
+    droppedLogLines: () => number = () => 0,
+  ) {
     this.#runtime = runtime;
     this.#scrapes = new SharedWork(runtime, scrapePauseMs, async () =>
       [
         await inSlices(runtime, writeFamilies(serverFamilies, await read())),
         await inSlices(runtime, writeFamilies(requestFamilies, this.#requests)),
         await inSlices(runtime, writeFamilies(timingFamilies, this.#timings)),
-        await inSlices(runtime, writeFamilies(machineFamilies, await readMachine(dataDirectory))),
+        await inSlices(runtime, writeFamilies(machineFamilies, await readMachine(dataDirectory, droppedLogLines()))),
       ].join(''),
     );
   }

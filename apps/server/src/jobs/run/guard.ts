@@ -3,11 +3,11 @@ import { spawn } from 'node:child_process';
 /**
  * A watchdog script that outlives this process. It waits for a line, which is written after the program has exited. If
  * its input closes instead, it stops the program. Its arguments are the program's pid and the seconds until SIGKILL
- * (empty for never).
+ * (empty for never). The message is written in the background, since its reader may have stalled.
  */
 const script = `read -r _ && exit
 kill -TERM "$1" 2>/dev/null || exit
-echo "lic: lic run was killed, and the seat is gone with it: ending the program" >&2
+echo "lic: lic run was killed, and the seat is gone with it: ending the program" >&2 &
 [ -n "$2" ] && sleep "$2" && kill -KILL "$1" 2>/dev/null`;
 
 /**

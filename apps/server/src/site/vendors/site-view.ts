@@ -21,8 +21,11 @@ export function siteView(
   clock: Pick<Runtime, 'monotonic'>,
 ): SiteView {
   let last: { readonly files: string; readonly site: Promise<Site>; untilMs: number } | undefined;
+  // Requests share a listing. If the disk hangs, each would otherwise take a thread that the log needs.
+  let listing: ReturnType<typeof siteFiles> | undefined;
   return async (ownReport) => {
-    const files = JSON.stringify(await siteFiles(paths.first));
+    listing ??= siteFiles(paths.first).finally(() => (listing = undefined));
+    const files = JSON.stringify(await listing);
     if (last?.files === files && clock.monotonic() < last.untilMs) return last.site;
     const site = siteMembers(paths.first, paths.own)
       .then(async (members) => ({ triads: await surveyTriads(members, transportsWith(), ownReport) }))

@@ -37,6 +37,10 @@ const longTextChars = 65_536;
 const followAgainMs = 30_000;
 /** The file is read again for a status after this long, ms. */
 const fileAgeMsMax = 5_000;
+/** A status waits this long for the file, and then uses the previous reading, ms. */
+const fileWaitMs = 100;
+/** A read that takes longer is reported, ms. */
+const fileSilentMsMax = 10_000;
 /** The errors of replacing a file in a read-only mount, and a file that is a mount point. */
 const mountCodes: ReadonlySet<string> = new Set(['EROFS', 'EBUSY']);
 
@@ -54,6 +58,8 @@ export class LicenseService {
   readonly #logged = new Set<string>();
   #file: LicenseFile = { hash: null, trouble: null, isMissing: false };
   #fileReadMs = -Infinity;
+  /** The pending read that all status reports share, and the end of their wait for it. */
+  #refresh: { readonly sinceMs: number; readonly waited: Promise<void> } | undefined;
   /** The license that has yet to be written into the file. */
   #wanted: Pick<VerifiedLicense, 'text' | 'hash'> | undefined;
   #latestHash = '';
@@ -88,6 +94,10 @@ export class LicenseService {
   /** How the license file differs from the license that was applied last, at most a few seconds ago. Never throws. */
   async notices(): Promise<readonly Notice[]> {
     if (this.#options.runtime.monotonic() - this.#fileReadMs > fileAgeMsMax) await this.#refreshFile();
+    if (this.#refresh !== undefined && this.#options.runtime.monotonic() - this.#refresh.sinceMs > fileSilentMsMax) {
+      const text = "The disk of the license file does not answer. The license in force is the log's.";
+      return [notice('LICENSE_FILE_INVALID', text, { advice: 'Repair that disk.' })];
+    }
     const { hash, trouble, isMissing } = this.#file;
     if (this.#latestHash === '' || this.#isFollowing || isMissing) return [];
     if (hash === null || trouble !== null)
@@ -170,12 +180,23 @@ export class LicenseService {
     this.#options.runtime.setTimer(followAgainMs, again, { keepAlive: false });
   }
 
-  async #refreshFile(): Promise<void> {
-    try {
-      await this.read();
-    } catch {
-      // The status reports what is wrong with the file.
-    }
+  /** The file may be on a network disk that hangs, and a server that reports no status counts as lost. */
+  #refreshFile(): Promise<void> {
+    const { runtime } = this.#options;
+    this.#refresh ??= {
+      sinceMs: runtime.monotonic(),
+      waited: new Promise((resolve) => {
+        const late = runtime.setTimer(fileWaitMs, resolve);
+        const end = (): void => {
+          late.cancel();
+          this.#refresh = undefined;
+          resolve();
+        };
+        // The status reports what is wrong with the file.
+        this.read().then(end, end);
+      }),
+    };
+    return this.#refresh.waited;
   }
 
   /**
