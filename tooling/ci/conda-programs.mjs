@@ -75,3 +75,13 @@ export const dotnetSdk = condaProgram({
 
 /** Checks the workflow for GitHub Actions. */
 export const actionlint = condaProgram({ title: 'actionlint', spec: 'actionlint=1.7.12', command: 'actionlint' });
+
+/** Lints, renders and installs the chart. */
+export const helm = condaProgram({ title: 'Helm', spec: 'kubernetes-helm=4.2.0', command: 'helm' });
+
+/** A cluster for the chart's long test. */
+export const kubernetes = condaProgram({
+  title: 'Kubernetes',
+  spec: 'kubernetes-server=1.34.3 kubernetes-node=1.34.3 kubernetes-client=1.34.3 coredns=1.8.4',
+  command: 'kubelet',
+});

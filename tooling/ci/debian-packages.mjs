@@ -35,6 +35,7 @@ const debianPackages = {
   etcd: 'etcd-server',
   etcdctl: 'etcd-client',
   ip: 'iproute2',
+  iptables: 'iptables',
   munged: 'munge',
   slurmctld: 'slurmctld',
   slurmd: 'slurmd',

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { bootstrap } from '../bootstrap.mjs';
 import * as condaPrograms from './conda-programs.mjs';
+import { installContainerRuntime } from './container-runtime.mjs';
 import { installDebianPackages } from './debian-packages.mjs';
 import { installNewerEtcd } from './newer-etcd.mjs';
 import { installNewestNode } from './newest-node.mjs';
@@ -36,3 +37,4 @@ installNewestNode();
 for (const program of Object.values(condaPrograms)) program.install();
 installNewerEtcd();
 installNewestSlurm();
+installContainerRuntime();

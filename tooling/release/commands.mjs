@@ -13,6 +13,7 @@ import { regroup } from './changelog.cjs';
 import { makeDeb } from './deb.mjs';
 import { endOfLifeWarning } from './embedded-node.mjs';
 import { write, writeJson } from './files.mjs';
+import { setChartVersion } from './helm-chart.mjs';
 import { makeJavaClient, setJavaVersion } from './java-client.mjs';
 import { packAll, tarballsNeeded } from './pack.mjs';
 import { writeSbom } from './sbom.mjs';
@@ -125,5 +126,6 @@ export const bump = async () => {
   setJavaVersion(version);
   setCClientVersion(version);
   setDotnetVersion(version);
+  setChartVersion(version);
   console.log(`The version is ${version}. Add it to docs/reference/versions.md.`);
 };

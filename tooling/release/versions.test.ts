@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { manifestOf } from '../packages.mjs';
 import { root } from '../process.mjs';
 import { sourceFiles } from '../source-files.mjs';
+import { chartManifest, chartVersions } from './helm-chart.mjs';
 import { javaVersions } from './java-client.mjs';
 import { missingCommit, versions } from './versions.mjs';
 
@@ -69,4 +70,9 @@ test('the Python client has the version of the packages', () => {
 
 test('the binding for .NET has the version of the packages', () => {
   expect(declared(['clients/dotnet/Lic/Lic.csproj', '<Version>[0-9.]+'], undefined)).toBe(manifestOf(root).version);
+});
+
+test('the Helm chart and its image have the version of the packages', () => {
+  const { version } = manifestOf(root);
+  expect(readFileSync(chartManifest, 'utf8').match(chartVersions)).toEqual([version, version]);
 });

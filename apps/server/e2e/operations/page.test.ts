@@ -4,6 +4,7 @@ import { blocks, spans } from './page.ts';
 
 const tests = [
   ...readdirSync(import.meta.dirname).filter((file) => /\.(ci|long)\.test\.ts$/.test(file)),
+  'image.ts',
   'site.ts',
   '../installed/artifacts.ts',
 ]

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 const directory = new URL('../../../../docs/operations/', import.meta.url);
 
-/** The text of the notices' page and of docs/operations. The tests in `../installed` cover install.md. */
-export const page = [...readdirSync(directory), '../reference/notices.md']
+/** The text of docs/operations, the notices' page and the chart's README. The tests in `../installed` cover install.md. */
+export const page = [...readdirSync(directory), '../reference/notices.md', '../../packaging/helm/lic/README.md']
   .filter((name) => name !== 'install.md')
   .map((name) => readFileSync(new URL(name, directory), 'utf8'))
   .join('\n');
