@@ -6,11 +6,12 @@ import { Borrowing, type NewBorrow } from './borrow/borrowing.ts';
 import type { BorrowStore } from './borrow/stored-borrow.ts';
 import { callBack } from './call-back.ts';
 import { Driver, entropyBytes } from './connection/driver.ts';
-import { trustIn } from './connection/trust.ts';
+import { type Trust, trustIn } from './connection/trust.ts';
 import { type Consumed, describeConsumed } from './consumed.ts';
 import { Emitter, type Listenable } from './emitter.ts';
-import { ClientError } from './errors.ts';
+import { ClientError, closedError } from './errors.ts';
 import { type Grant, type GrantParts, HeldGrant } from './grant.ts';
+import { type LicensedFeature, listFeatures } from './licensed-features.ts';
 import { ClientLogic } from './logic/client-logic.ts';
 import { base64url } from './logic/entropy.ts';
 import type { Holding } from './logic/grants/holding.ts';
@@ -46,6 +47,7 @@ import { checkedRevoked } from './options/revoked.ts';
 import { chooseTransports } from './options/transport-choice.ts';
 import { checkedTrust } from './options/vendor-keys.ts';
 import { type Call, type CallOptions, PendingCalls } from './pending-calls.ts';
+import { RetakenGrants } from './retaken-grants.ts';
 
 /** Events of a client, for logs and tools. */
 export type ClientEvents = { readonly [Type in ClientEvent['type']]: Extract<ClientEvent, { type: Type }> };
@@ -127,35 +129,50 @@ export interface BookingClient extends Client {
   book(wanted: readonly FeatureRequest[], options: BookOptions): Promise<readonly Grant[]>;
 }
 
+/** What `createClient` returns. */
+export interface ProductClient extends BookingClient {
+  /**
+   * The licensed features, for an About box. It takes no seat and starts no trial. Rejects like {@link Client.checkout}.
+   * Empty with `insecure`, which verifies no license.
+   */
+  features(): Promise<readonly LicensedFeature[]>;
+}
+
 /**
  * Creates a client. It connects at the first call. Throws `INVALID_ARGUMENT`, or `ADDRESS_INVALID` if no transport
  * serves an address.
  */
-export function createClient(options: ClientOptions): BookingClient {
+export function createClient(options: ClientOptions): ProductClient {
   checkClientOptions(options);
   return new LicenseClient(options);
 }
 
-const eventNames = namesOf<ClientEvents>({ connected: true, disconnected: true, moving: true, serverRefused: true });
+export const clientEventNames = namesOf<ClientEvents>({
+  connected: true,
+  disconnected: true,
+  moving: true,
+  serverRefused: true,
+});
 const statusOptions = new Set(['token']);
 
-class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
+class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   readonly #runtime: Runtime;
   readonly #logic: ClientLogic;
   readonly #driver: Driver;
   readonly #calls: PendingCalls;
   readonly #borrowing: Borrowing;
   readonly #borrowedGrants: BorrowedGrants;
-  readonly #trustsAnyServer: boolean;
+  readonly #trust: Trust;
   readonly #grants = new SmallMap<Holding, HeldGrant>();
   readonly #grantParts: GrantParts;
   readonly #disposals = { isOverdue: false };
+  readonly #retaken: RetakenGrants | undefined;
   #closed: Promise<void> | undefined;
 
   constructor(options: ClientOptions) {
     const { servers, identity, runtime = platformRuntime } = options;
     const logger = checkedLogger(options.logger);
-    super(logger, eventNames);
+    super(logger, clientEventNames);
     this.#runtime = runtime;
     this.#calls = new PendingCalls(runtime, (call) => this.#driver.input({ kind: 'abandon', call }));
     const vendorKey = checkedTrust(options);
@@ -166,7 +183,7 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
       ...defaultTiming,
       ...(options.controlWaitMs === undefined ? {} : { controlWaitMs: options.controlWaitMs }),
     };
-    this.#trustsAnyServer = vendorKey === undefined;
+    this.#trust = trustIn(vendorKey, revoked);
     this.#borrowing = new Borrowing({
       runtime,
       vendorKey,
@@ -187,6 +204,8 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
       revoked,
       host: identity.host,
     });
+    if (options.retake)
+      this.#retaken = new RetakenGrants({ runtime, logger, checkout: (...request) => this.#take(...request) });
     const booking = shownKey(options.booking, logger);
     this.#logic = new ClientLogic(
       { addresses: servers, schemes, identity, timing, booking },
@@ -197,7 +216,7 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
       logger,
       transportFor,
       logic: this.#logic,
-      trust: trustIn(vendorKey, revoked),
+      trust: this.#trust,
       agent: options.agent ?? agentDefault,
       connectTimeoutMs: options.connectTimeoutMs ?? connectTimeoutMsDefault,
       acceptedTimeoutMs: options.connectTimeoutMs ?? acceptedTimeoutMsDefault,
@@ -215,7 +234,13 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
     };
   }
 
-  async checkout(feature: string, options: CheckoutOptions = {}): Promise<Grant> {
+  checkout(feature: string, options: CheckoutOptions = {}): Promise<Grant> {
+    const retaken = this.#retaken;
+    const taken = this.#take(feature, options);
+    return retaken ? taken.then((grant) => retaken.keep(grant, options)) : taken;
+  }
+
+  async #take(feature: string, options: CheckoutOptions): Promise<Grant> {
     checkCall('checkout', options);
     const { wait = 0, failFast, orBorrowed } = options;
     // Keep this order: adding a field to a spread object would take longer than the rest of the call.
@@ -242,10 +267,11 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
     const [first, ...more] = checkedSeveral(wanted);
     if (first === undefined) return [];
     if (more.length === 0) return [await this.checkout(first.feature, { ...wanted[0], signal, failFast })];
-    return this.#call<readonly Grant[]>(
+    const grants = await this.#call<readonly Grant[]>(
       (call) => this.#driver.input({ kind: 'checkout', call, wanted: { ...first, more, waitMs: 0, failFast } }),
       { signal },
     );
+    return grants.map((grant, at) => this.#retaken?.keep(grant, wanted[at]) ?? grant);
   }
 
   async book(wanted: readonly FeatureRequest[], options: BookOptions): Promise<readonly Grant[]> {
@@ -303,12 +329,19 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
     return message.t === 'statusAnswer' ? message.report : unexpected(message.t);
   }
 
+  async features(): Promise<readonly LicensedFeature[]> {
+    await this.status();
+    const { license } = this.#trust;
+    return license ? listFeatures(license.entitlements, { kind: 'server' }) : [];
+  }
+
   async admin(request: AdminRequest, token: string): Promise<AdminResult> {
     const message = await this.#ask({ t: 'admin', token, request });
     return message.t === 'adminAnswer' ? { message: message.message, result: message.result } : unexpected(message.t);
   }
 
   close(): Promise<void> {
+    this.#retaken?.close();
     this.#closed ??= Promise.all([
       this.#call<void>((call) => this.#driver.input({ kind: 'close', call, hasWaited: this.#disposals.isOverdue })),
       this.#borrowedGrants.close(),
@@ -321,7 +354,7 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
   }
 
   #requireVendorKey(): void {
-    if (!this.#trustsAnyServer) return;
+    if (this.#trust.isByLicense) return;
     const message =
       "Borrowing needs the vendor's public key, since tokens can't be verified without it. Pass vendorKey to createClient.";
     throw invalid('vendorKey', message);
@@ -333,8 +366,7 @@ class LicenseClient extends Emitter<ClientEvents> implements BookingClient {
 
   /** Starts a call, which the logic settles by its id. */
   #call<Value>(begin: (call: CallId) => void, options: CallOptions = {}): Promise<Value> {
-    if (this.#closed !== undefined)
-      return Promise.reject(new ClientError('CLOSED', 'The client is closed. Make a new one with createClient.'));
+    if (this.#closed !== undefined) return Promise.reject(closedError());
     return this.#calls.start(begin, options);
   }
 

@@ -38,6 +38,9 @@ export function isDenialError(error: unknown): error is DenialError {
   return isLicError(error) && error.name === 'DenialError' && 'denial' in error;
 }
 
+export const closedError = (): ClientError =>
+  new ClientError('CLOSED', 'The client is closed. Make a new one with createClient.');
+
 /** Throws an error of a store as `STORE_FAILED`, unless it has a code of lic. */
 export function throwStoreFailed(cause: unknown): never {
   if (isLicError(cause)) throw cause;

@@ -2,9 +2,11 @@ import type { EndReason, SeatsTaken } from '@lic/core';
 import type { Logger, Runtime } from '@lic/interfaces';
 import { clockedAbort } from './clocked-abort.ts';
 import { Emitter, type Listenable } from './emitter.ts';
-import type { GrantState, Holding } from './logic/grants/holding.ts';
+import type { GrantState, Holding, SeatSource } from './logic/grants/holding.ts';
 import type { GrantEvent } from './logic/outputs.ts';
 import { namesOf } from './options/option-names.ts';
+
+export type { SeatSource };
 
 /** Events of a grant. */
 export interface GrantEvents {
@@ -28,6 +30,7 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
   readonly version: string;
   /** Seats. */
   readonly count: number;
+  readonly source: SeatSource;
   /** In license time. */
   readonly since: Date;
   /** The licensee and the license's id: for an "About" box. Undefined with `insecure`, which verifies no license. */
@@ -114,6 +117,16 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
     super(parts.logger, eventNames);
     this.#holding = holding;
     this.#parts = parts;
+  }
+
+  /** The record behind a grant of this package. */
+  static holdingOf(grant: Grant): Holding {
+    if (#holding in grant) return grant.#holding;
+    throw new TypeError('Not a grant.');
+  }
+
+  get source(): SeatSource {
+    return this.#holding.source ?? { kind: 'server' };
   }
 
   get id(): string {

@@ -11,13 +11,21 @@ export type { NewBorrow } from './borrow/borrowing.ts';
 export type { EarlyReturn } from './borrow/early-return.ts';
 export { type Borrowed, type OpenBorrow, type OpenBorrowOptions, openBorrow } from './borrow/open-borrow.ts';
 export type { BorrowStore } from './borrow/stored-borrow.ts';
-export { type AdminResult, type BookingClient, type Client, type ClientEvents, createClient } from './client.ts';
+export {
+  type AdminResult,
+  type BookingClient,
+  type Client,
+  type ClientEvents,
+  createClient,
+  type ProductClient,
+} from './client.ts';
 export { type ConnectOptions, connectTo, type ServerConnection } from './connection/direct.ts';
 export type { Consumed } from './consumed.ts';
 export type { Listenable } from './emitter.ts';
 export { type ClientErrorCode, clientErrorCodes } from './error-codes.ts';
 export { ClientError, DenialError, isDenialError } from './errors.ts';
-export type { Grant, GrantEvents } from './grant.ts';
+export type { Grant, GrantEvents, SeatSource } from './grant.ts';
+export type { LicensedFeature } from './licensed-features.ts';
 export type { GrantState } from './logic/grants/holding.ts';
 export type {
   BookOptions,

@@ -94,6 +94,7 @@ export class BorrowedGrants {
       ...newHolding({ ...open.borrow, ...period, id: `borrowed-${this.#nextId++}`, count, reclaim: 'lease' }, coverage),
       // The token does not say which pool has lent the seats.
       takes: undefined,
+      source: { kind: 'borrow' },
       borrowedUntilMs: token.untilMs,
     };
     const end = async (code: EndReason): Promise<void> => {

@@ -13,6 +13,8 @@ const licensesMax = 8;
 export interface Trust {
   /** Hash of the most recently received license. Servers need not send that license again. */
   readonly licenseHash: string | undefined;
+  /** That license. */
+  readonly license?: KnownLicense;
   /** Whether a server must be named by a license of the vendor. */
   readonly isByLicense: boolean;
   /**
@@ -47,6 +49,9 @@ export function vendorTrust(vendorKey: VendorKeys, revoked: Revoked = {}): Trust
     isByLicense: true,
     get licenseHash() {
       return known[0]?.hash;
+    },
+    get license() {
+      return known[0];
     },
     async check(welcome, raw, nonce) {
       await checkSignature(welcome, raw, nonce);

@@ -34,6 +34,8 @@ test("the vendor's variable overrides the common one, and both override files", 
   expect(find()).toEqual(['tls://common:7411']);
   writeFileSync(own, '\uFEFFown', 'utf16le');
   expect(find()).toEqual(['tls://own:7411']);
+  writeFileSync(own, Buffer.from('own', 'utf16le').swap16());
+  expect(find()).toEqual(['tls://own:7411']);
   expect(find({ LIC_SERVERS: 'a', ACME_LABS_LICENSE_SERVERS: '' })).toEqual(['tls://a:7411']);
   expect(find({ LIC_SERVERS: 'a', ACME_LABS_LICENSE_SERVERS: 'b' })).toEqual(['tls://b:7411']);
   writeFileSync(own, ' '.repeat(serverFileBytesMax + 1));

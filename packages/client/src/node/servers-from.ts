@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { posix, win32 } from 'node:path';
-import { errorCode, errorMessage } from '@lic/interfaces';
+import { decodeText, errorCode, errorMessage } from '@lic/interfaces';
 import { ClientError } from '../errors.ts';
 import { checkOptions, mustBe } from '../options/arguments.ts';
 import { namesOf } from '../options/option-names.ts';
@@ -29,17 +29,35 @@ export const serverFileBytesMax = 65_536;
  */
 export function serversFrom(options: ServersFromOptions): readonly string[] {
   checkOptions(options, 'serversFrom', optionNames);
-  const { vendor, fallback, env = process.env } = options;
+  const servers = findSetting(options, parseServers, ({ length }) => length > 0) ?? options.fallback;
+  if (servers === undefined) throw notConfigured(options);
+  return servers;
+}
+
+function placesOf({ vendor, env = process.env }: ServersFromOptions) {
   if (typeof vendor !== 'string' || !/^[a-z\d][\w.-]*$/i.test(vendor))
     throw mustBe('vendor', "the vendor's name as in its licenses, such as 'acme'", vendor);
   const variables = [`${vendor.toUpperCase().replace(/\W/g, '_')}_LICENSE_SERVERS`, 'LIC_SERVERS'];
-  const files = serverFiles(vendor, process.platform, env);
+  return { env, variables, files: serverFiles(vendor, process.platform, env) };
+}
+
+/** The content of the first variable or standard file that has an entry. */
+export function findSetting<Parsed>(
+  options: ServersFromOptions,
+  parse: (text: string, source: string) => Parsed,
+  hasEntry: (parsed: Parsed) => boolean,
+): Parsed | undefined {
+  const { env, variables, files } = placesOf(options);
   for (const source of [...variables, ...files]) {
-    const servers = parseServers(variables.includes(source) ? (env[source] ?? '') : readList(source), source);
-    if (servers.length > 0) return servers;
+    const parsed = parse(variables.includes(source) ? (env[source] ?? '') : readList(source), source);
+    if (hasEntry(parsed)) return parsed;
   }
-  if (fallback !== undefined) return fallback;
-  throw new ClientError(
+  return undefined;
+}
+
+export function notConfigured(options: ServersFromOptions): ClientError {
+  const { variables, files } = placesOf(options);
+  return new ClientError(
     'SERVERS_NOT_CONFIGURED',
     `No license servers are configured. Set ${variables[0]} to their names, separated by commas, or write them into one of these files: ${files.join(', ')}.`,
     { variables, files },
@@ -70,12 +88,10 @@ function readList(file: string): string {
     isFound = true;
     if (!stats.isFile() || stats.size > serverFileBytesMax)
       throw new Error(`it is not a file of at most ${serverFileBytesMax} bytes`);
-    const bytes = readFileSync(file);
-    // Windows PowerShell writes UTF-16.
-    return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
+    return decodeText(readFileSync(file), 'its content').text;
   } catch (cause) {
     if (!isFound && ['ENOENT', 'ENOTDIR', 'EACCES'].includes(errorCode(cause))) return '';
-    const message = `The list of license servers in ${file} can't be read: ${errorMessage(cause)}.`;
+    const message = `The list of license servers in ${file} can't be read: ${errorMessage(cause).replace(/\.$/, '')}.`;
     throw new ClientError('SERVERS_NOT_CONFIGURED', message, { files: [file] }, cause);
   }
 }

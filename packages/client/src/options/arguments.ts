@@ -12,10 +12,15 @@ import type { BorrowOptions, CheckoutOptions, ClientOptions, FeatureRequest, Ide
  */
 export function checkClientOptions(options: ClientOptions): void {
   checkOptions(options, 'createClient', optionNames.createClient);
-  const { servers, identity, controlWaitMs, connectTimeoutMs, agent } = options;
+  const { servers } = options;
   if (!Array.isArray(servers) || servers.length === 0 || servers.some((address) => typeof address !== 'string'))
     throw mustBe('servers', "a list of addresses such as ['tls://lic1.example.com:7411']", servers);
+  checkClientSettings(options);
+}
+
+export function checkClientSettings({ identity, controlWaitMs, connectTimeoutMs, agent, retake }: ClientOptions): void {
   checkIdentity(identity);
+  if (retake !== undefined && typeof retake !== 'boolean') throw mustBe('retake', 'true or false', retake);
   if (controlWaitMs !== undefined) checkNumber(controlWaitMs, 'controlWaitMs', 0, Infinity);
   if (connectTimeoutMs !== undefined) checkNumber(connectTimeoutMs, 'connectTimeoutMs', 0, Infinity);
   if (agent !== undefined && typeof agent !== 'string') throw mustBe('agent', 'a string', agent);
@@ -124,7 +129,7 @@ function shown(value: unknown): string {
   return isObject(value) ? 'an object' : String(value);
 }
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const isListOfObjects = (value: unknown): boolean => Array.isArray(value) && value.every(isObject);

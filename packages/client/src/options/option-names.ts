@@ -38,6 +38,7 @@ export const optionNames = {
     connectTimeoutMs: true,
     agent: true,
     booking: true,
+    retake: true,
   }),
   request: namesOf<FeatureRequest>(request),
   checkout: namesOf<CheckoutOptions>({

@@ -68,6 +68,11 @@ export type ClientOptions = TrustOptions & {
    * `LIC_BOOKING`, which `false` ignores.
    */
   readonly booking?: string | false;
+  /**
+   * Takes a seat again after it was reclaimed, as after a laptop's sleep: its grant is `lost` and then `resumed`,
+   * instead of `ended`. Default false.
+   */
+  readonly retake?: boolean;
 };
 
 /** The seats of one feature in a checkout. */

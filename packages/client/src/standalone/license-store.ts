@@ -1,9 +1,11 @@
-import { type HostFacts, sha256Hex } from '@lic/core';
+import { type HostFacts, type SeatsTaken, sha256Hex } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import type { BorrowStore } from '../borrow/stored-borrow.ts';
 import { throwStoreFailed } from '../errors.ts';
+import { isObject } from '../options/arguments.ts';
 import type { Identity } from '../options/options.ts';
 import { runSerially } from '../run-serially.ts';
+import type { LocalTime } from './local-time.ts';
 
 /** The machine that a store is on: `thisMachine` of `@lic/client/node`. */
 export interface Machine {
@@ -38,19 +40,43 @@ export interface StoredSession {
   seq: number;
   /** When the session last renewed its leases, license time. */
   seenMs: number;
+  /** It was written into the shared record too, which clients before 0.4.0 don't do. */
+  readonly isHolder?: boolean;
 }
 
-/** A store's record of one license. Times are UTC milliseconds. */
-export interface StoredLicense {
+/** The record of a license that only JavaScript can write. Clients before 0.4.0 drop further fields. */
+export interface LedgerRecord {
   readonly firstUseMs: number;
   /** The latest time that was observed. */
   readonly markMs: number;
-  /** See `LocalTime`. Clients before 0.4.0 drop it. */
-  readonly floorMs?: number;
   /** A snapshot of the ledger, as chunks in base64url. */
   readonly snapshot: readonly string[];
   /** Keyed by a random id for each call of `openLicense`. */
   readonly sessions: Readonly<Record<string, StoredSession>>;
+}
+
+/** A client that has seats. */
+export interface Holder {
+  readonly processId?: string;
+  readonly user: string;
+  readonly host: string;
+  readonly seenMs: number;
+  /** The pool and count of each checkout. */
+  readonly seats: readonly SeatsTaken[];
+  /** Its seats are in the ledger record too. */
+  readonly inLedger?: boolean;
+}
+
+/** The record of a license that the clients of all languages share (docs/reference/local-licenses.md). */
+interface SharedRecord extends LocalTime {
+  readonly firstUseMs: number;
+  readonly holders: Readonly<Record<string, Holder>>;
+}
+
+/** A store's records of one license. Times are UTC milliseconds. */
+export interface StoredLicense {
+  readonly ledger?: LedgerRecord;
+  readonly shared?: SharedRecord;
 }
 
 /** The first line of a store's text: the format, and a checksum of the JSON that follows. */
@@ -60,11 +86,12 @@ const headerOf = (json: string): string => `lic-license-store 1 ${sha256Hex(json
 export function updateLicense(
   store: LicenseStore,
   key: string,
-  change: (stored: StoredLicense | undefined) => Promise<StoredLicense | undefined>,
+  change: (stored: StoredLicense) => Promise<StoredLicense>,
 ): Promise<void> {
   const changeText = async (text: string | undefined): Promise<string> => {
-    const licenses = text ? licensesIn(text) : {};
-    const json = JSON.stringify({ ...licenses, [key]: await change(licenses[key]) });
+    const { all, ...stored } = parseStore(text, key);
+    const { ledger, shared } = await change(stored);
+    const json = JSON.stringify({ ...all, [key]: ledger, [`shared:${key}`]: shared });
     return headerOf(json) + json;
   };
   const update = async (): Promise<void> =>
@@ -72,9 +99,32 @@ export function updateLicense(
   return runSerially(store, update).catch(throwStoreFailed);
 }
 
-function licensesIn(text: string): Readonly<Record<string, StoredLicense>> {
+const areTexts = (...values: unknown[]): boolean => values.every((value) => typeof value === 'string');
+const areNumbers = (...values: unknown[]): boolean => values.every(Number.isFinite);
+
+const isHolder = ({ processId = '', user, host, seenMs, seats }: Holder): boolean =>
+  areTexts(processId, user, host) &&
+  areNumbers(seenMs) &&
+  seats.every(({ feature, version, count }) => areTexts(feature, version) && areNumbers(count));
+
+const isValid = ({ ledger, shared }: StoredLicense): boolean =>
+  (ledger === undefined || areNumbers(ledger.firstUseMs, ledger.markMs)) &&
+  (shared === undefined ||
+    (areNumbers(shared.firstUseMs, shared.markMs, shared.floorMs) &&
+      isObject(shared.holders) &&
+      Object.values(shared.holders).every(isHolder)));
+
+/** The records of one license, and the whole content. Throws `LICENSE_STORE_INVALID`. */
+export function parseStore(text: string | undefined, key: string): StoredLicense & { readonly all?: object } {
+  if (!text) return {};
   const json = text.slice(text.indexOf('\n') + 1);
-  if (text.startsWith(headerOf(json))) return JSON.parse(json) as Record<string, StoredLicense>;
+  try {
+    const all = JSON.parse(json) as Record<string, LedgerRecord & SharedRecord>;
+    const stored = { all, ledger: all[key], shared: all[`shared:${key}`] };
+    if (text.startsWith(headerOf(json)) && isObject(all) && isValid(stored)) return stored;
+  } catch {
+    // It is no JSON, or lacks an object or a list.
+  }
   throw new LicError(
     'LICENSE_STORE_INVALID',
     'The license store was changed or damaged, or has other data, such as a borrow. Restore it from a backup, or ask the vendor.',

@@ -6,6 +6,7 @@ import { DenialError } from '../errors.ts';
 import type { Grant } from '../grant.ts';
 import { checkCall, checkedRequest, checkedSeveral, checkOperation } from '../options/arguments.ts';
 import type { LocalGrants, Outcome } from './local-grants.ts';
+import { waitForSeat } from './wait-for-seat.ts';
 
 /**
  * The calls that a client and a license without servers have in common. A product that takes this type works with both.
@@ -15,31 +16,18 @@ export type Seats = Pick<
   'checkout' | 'checkoutAll' | 'withLicense' | 'consume' | 'close' | typeof Symbol.asyncDispose
 >;
 
-/** A waiting checkout tries again after this time, ms. */
-const retryMs = 500;
-
 /** The calls of a license without servers. */
 export function localCalls(local: LocalGrants, runtime: Runtime): Seats {
   const checkout: Seats['checkout'] = async (feature, options = {}) => {
     checkCall('checkout', options);
-    const { wait = 0, signal, onQueued } = options;
     const wanted = checkedRequest(feature, options);
-    const untilMs = runtime.monotonic() + wait;
-    for (let isFirst = true; ; isFirst = false) {
+    const attempt = async (): Promise<Grant> => {
       const { reply, grants } = await local.request({ kind: 'checkout', ...wanted });
-      await giveBackIfAborted(grants, signal);
-      if (grants[0] !== undefined) return grants[0];
-      const denial = denialIn(reply);
-      if (wait === 0 || denial.code !== 'NO_SEATS') throw denialError(denial);
-      const leftMs = untilMs - runtime.monotonic();
-      if (leftMs <= 0) {
-        const message = `No seat of "${feature}" became free within ${wait / 1000} s. End another use of it, or wait longer.`;
-        throw denialError({ ...denial, code: 'WAIT_OVER', message });
-      }
-      if (isFirst) onQueued?.({ position: 1 });
-      await new Promise<void>((resolve) => runtime.setTimer(Math.min(retryMs, leftMs), resolve));
-      signal?.throwIfAborted();
-    }
+      await giveBackIfAborted(grants, options.signal);
+      if (grants[0] === undefined) throw denialError(denialIn(reply));
+      return grants[0];
+    };
+    return waitForSeat(attempt, options, runtime);
   };
   return {
     checkout,

@@ -1,7 +1,7 @@
 import type { EndReason, GrantView, LedgerReply } from '@lic/core';
-import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { errorMessage, type Timer } from '@lic/interfaces';
 import { ClientError } from '../errors.ts';
-import { type Grant, type GrantParts, HeldGrant } from '../grant.ts';
+import { type Grant, type GrantParts, HeldGrant, type SeatSource } from '../grant.ts';
 import { type Holding, newHolding } from '../logic/grants/holding.ts';
 import { runSerially } from '../run-serially.ts';
 import type { LedgerTransaction, SeatRequest } from './ledger-transaction.ts';
@@ -29,6 +29,7 @@ export interface Outcome {
  */
 export class LocalGrants {
   readonly #stored: StoredLedger;
+  readonly #source: SeatSource;
   readonly #parts: GrantParts;
   readonly #held = new Map<string, LocalGrant>();
   /** License time of the last saved transaction. */
@@ -37,7 +38,8 @@ export class LocalGrants {
   #isRenewing = false;
   #closed: Promise<void> | undefined;
 
-  constructor(stored: StoredLedger, runtime: Runtime, logger: Logger) {
+  constructor(stored: StoredLedger, { runtime, logger }: Pick<GrantParts, 'runtime' | 'logger'>, source: SeatSource) {
+    this.#source = source;
     this.#stored = stored;
     this.#parts = {
       runtime,
@@ -102,7 +104,7 @@ export class LocalGrants {
     const { feature, version } = view.takes ?? view;
     const pool = ledger.pools().find((one) => one.feature === feature && one.version === version);
     const license = ledger.license();
-    const holding = { ...newHolding(view), licensee: license?.licensee, licenseId: license?.id };
+    const holding = { ...newHolding(view), licensee: license?.licensee, licenseId: license?.id, source: this.#source };
     const grant = new HeldGrant(holding, this.#parts);
     this.#held.set(view.id, { holding, grant, endMs: pool?.graceUntilMs ?? view.expiresAtMs ?? Infinity });
     return grant;

@@ -1,7 +1,8 @@
 import {
   encodeBase64url,
   featureEndMs,
-  featureGraceEndMs,
+  type HostFacts,
+  hostBindingOf,
   isHost,
   type License,
   type LicenseFeature,
@@ -19,11 +20,10 @@ import { namesOf } from '../options/option-names.ts';
 import type { ClientLogger, Identity, Revoked } from '../options/options.ts';
 import { checkedRevoked, findRevoked } from '../options/revoked.ts';
 import { checkedKeys } from '../options/vendor-keys.ts';
-import { dayOf } from '../recorded-time.ts';
 import type { LicenseStore, Machine } from './license-store.ts';
 import { localCalls, type Seats } from './local-calls.ts';
 import { LocalGrants } from './local-grants.ts';
-import { clockBehindMsMax } from './local-time.ts';
+import { checkClock } from './local-time.ts';
 import { StoredLedger } from './stored-ledger.ts';
 
 /** Options of {@link openLicense}. */
@@ -79,9 +79,7 @@ export async function openLicense(options: OpenLicenseOptions): Promise<OpenLice
   const logger = checkedLogger(options.logger);
 
   const license = await verifyLicense(text, checkedKeys(options.vendorKey));
-  const revoked = findRevoked(checkedRevoked(options.revoked), [license]);
-  if (revoked !== undefined)
-    throw new ClientError('LICENSE_REVOKED', `The license cannot be used: ${revoked}. Ask the vendor for a new one.`);
+  checkNotRevoked(license, checkedRevoked(options.revoked));
   await checkUsableHere(license, machine);
   const stored = new StoredLedger(license, store, {
     id: encodeBase64url(runtime.random(16)),
@@ -89,22 +87,28 @@ export async function openLicense(options: OpenLicenseOptions): Promise<OpenLice
     machine,
     runtime,
   });
-  const features = await stored.transact(({ ledger, atMs }) => {
+  const [features, firstUsedAt] = await stored.transact(({ ledger, atMs }, firstUseMs) => {
     const inForce = ledger.license()?.features ?? [];
     checkClock(inForce, atMs, runtime.now());
-    return inForce;
+    return [inForce, new Date(firstUseMs)] as const;
   });
   return {
     id: license.id,
     licensee: license.licensee,
     features,
-    firstUsedAt: new Date(stored.firstUseMs),
+    firstUsedAt,
     expiresAt: dateOf(unpackFeatures(features).reduce((lastMs, feature) => Math.max(lastMs, featureEndMs(feature)), 0)),
-    ...localCalls(new LocalGrants(stored, runtime, logger), runtime),
+    ...localCalls(new LocalGrants(stored, { runtime, logger }, { kind: 'file' }), runtime),
   };
 }
 
-async function checkUsableHere({ id, servers, hostId }: License, machine: Machine | undefined): Promise<void> {
+export function checkNotRevoked(license: License, revoked: Revoked): void {
+  const why = findRevoked(revoked, [license]);
+  if (why !== undefined)
+    throw new ClientError('LICENSE_REVOKED', `The license cannot be used: ${why}. Ask the vendor for a new one.`);
+}
+
+export async function checkUsableHere({ id, servers, hostId }: License, machine: Machine | undefined): Promise<void> {
   if (servers.length > 0)
     throw new LicError(
       'LICENSE_NEEDS_SERVERS',
@@ -117,22 +121,19 @@ async function checkUsableHere({ id, servers, hostId }: License, machine: Machin
       'HOST_ID_UNKNOWN',
       `License ${id} is bound to a host, and the store does not know its machine. Use fileLicenseStore of @lic/client/node, or add "machine: thisMachine" to your store.`,
     );
-  if (!isHost(hostId, await machine.hostFacts()))
+  const facts = await machine.hostFacts();
+  if (!isHost(hostId, facts))
     throw new LicError(
       'HOST_ID_MISMATCH',
-      `License ${id} is for another machine. Use it there, or ask the vendor for a license for this one.`,
+      `License ${id} is for another machine. Use it there, or ask the vendor for a license for this one (${shownHostId(facts)}).`,
       { details: { licensed: hostId } },
     );
 }
 
-/** Refuses a clock that was set back. Otherwise a trial would count only the hours in which the product runs. */
-function checkClock(features: readonly LicenseFeature[], latestMs: number, wallMs: number): void {
-  const hasEndAhead = features.map(featureGraceEndMs).some((endMs) => endMs > latestMs && endMs < Infinity);
-  if (!hasEndAhead || latestMs - wallMs <= clockBehindMsMax) return;
-  const [now, latest] = [wallMs, latestMs].map(dayOf);
-  throw new LicError(
-    'CLOCK_SET_BACK',
-    `This machine's date is ${now}, but the license was issued or used on ${latest}. Correct the clock, or ask the vendor for a new license.`,
-    { details: { wallMs, latestMs } },
-  );
+function shownHostId(facts: HostFacts): string {
+  try {
+    return hostBindingOf(facts);
+  } catch {
+    return 'it has no host id';
+  }
 }

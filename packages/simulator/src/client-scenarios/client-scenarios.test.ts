@@ -4,12 +4,12 @@ import { fileText, scenarioFiles } from './scenario-files.ts';
 
 it.each(Object.entries(scenarioFiles))('the published %s is up to date', (name, scenarios) => {
   const file = new URL(`../../../protocol/scenarios/${name}`, import.meta.url);
-  if (process.env.LIC_GENERATE === '1') writeFileSync(file, fileText(scenarios));
-  expect(readFileSync(file, 'utf8')).toBe(fileText(scenarios));
+  if (process.env.LIC_GENERATE === '1') writeFileSync(file, fileText(name, scenarios));
+  expect(readFileSync(file, 'utf8')).toBe(fileText(name, scenarios));
 });
 
 /** The guarantees that demand nothing of a client. A new guarantee needs a scenario, or a place here. */
-const ofServers = /^(I[124789]|L[238]|B[12]|F[237]|[TM]\d+)$/;
+const ofServers = /^(I[124789]|L[238]|L10|B[12]|F[237]|[TM]\d+)$/;
 
 it('every guarantee that a client has a part in has a scenario', () => {
   const guarantees = ['guarantees.md', 'cluster-guarantees.md']

@@ -1,4 +1,5 @@
 import { borrowScenarios } from './borrows.ts';
+import { callScenarios } from './calls.ts';
 import { failoverScenarios } from './failover.ts';
 import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
@@ -13,6 +14,7 @@ export const scenarioFiles: Readonly<Record<string, readonly Scenario[]>> = {
   'sessions.json': [...requestScenarios, ...leaseScenarios, ...failoverScenarios, ...licenseScenarios].map(
     withLastCheck,
   ),
+  'calls.json': callScenarios.map(withLastCheck),
   'borrows.json': borrowScenarios,
   'scheduler.json': schedulerScenarios.map(withLastCheck),
 };
@@ -20,7 +22,7 @@ export const scenarioFiles: Readonly<Record<string, readonly Scenario[]>> = {
 const linesOf = (steps: Steps): string[] => ('do' in steps ? [`    ${JSON.stringify(steps)}`] : steps.flatMap(linesOf));
 
 /** JSON with one step on each line, and with the values that the steps refer to. */
-export function fileText(scenarios: readonly Scenario[]): string {
+export function fileText(fileName: string, scenarios: readonly Scenario[]): string {
   const list = scenarios
     .map(({ name, guarantees, steps }) => {
       const head = `"name":${JSON.stringify(name)},"guarantees":${JSON.stringify(guarantees)}`;
@@ -30,5 +32,6 @@ export function fileText(scenarios: readonly Scenario[]): string {
   const used = Object.entries(values)
     .filter(([name]) => list.includes(`"$${name}"`))
     .map(([name, value]) => `  "${name}":${JSON.stringify(value)}`);
-  return `{"setup":${JSON.stringify(setup)},\n"scenarios":[\n${list}\n],\n"values":{\n${used.join(',\n')}\n}}\n`;
+  const options = fileName === 'calls.json' ? { ...setup, retake: true } : setup;
+  return `{"setup":${JSON.stringify(options)},\n"scenarios":[\n${list}\n],\n"values":{\n${used.join(',\n')}\n}}\n`;
 }

@@ -3,6 +3,14 @@ import type { WireGrant } from '@lic/protocol';
 import type { WantedFeature } from '../inputs.ts';
 import type { Licensed } from './known-license.ts';
 
+/** Where a seat or a feature comes from. */
+export interface SeatSource {
+  /** `file`: a license without servers. `trial`: the one that the product ships. */
+  readonly kind: 'server' | 'borrow' | 'file' | 'trial';
+  /** The absolute path of a file that the customer's setting names. */
+  readonly path?: string;
+}
+
 /** A grant, as the logic keeps it. */
 export interface Holding {
   readonly id: string;
@@ -16,6 +24,8 @@ export interface Holding {
   readonly expiresAtMs: number | undefined;
   /** When the borrow expires, if the seats are borrowed. */
   readonly borrowedUntilMs?: number;
+  /** Undefined for the servers. */
+  readonly source: SeatSource | undefined;
   /** Granted in the grace period. */
   readonly inGrace: boolean;
   /** The grant exceeds the licensed count. */
@@ -65,6 +75,7 @@ export function newHolding(grant: Omit<WireGrant, 'state' | 'checkoutSeq'>, cove
     vendorData,
     licensee: coverage?.licensee,
     licenseId: coverage?.licenseId,
+    source: undefined,
     request: undefined,
     licensed: undefined,
     validUntilMs: Infinity,

@@ -17,6 +17,7 @@ interface Seats {
 export type Call =
   | ({ readonly call: 'checkout' | 'consume' | 'openBorrow' | 'book' } & Seats)
   | { readonly call: 'checkin'; readonly seat: string }
+  | { readonly call: 'features'; readonly as: string }
   | { readonly call: 'close' };
 
 export type Step =
@@ -35,6 +36,7 @@ export interface Setup {
   readonly vendorKey: string;
   readonly user: string;
   readonly host: string;
+  readonly retake?: boolean;
   readonly booking: string;
   readonly servers: readonly string[];
   readonly wallMs: number;
@@ -60,6 +62,7 @@ const knownFields: Readonly<Record<Exclude<Step['do'], 'call'> | Call['call'], r
   checkout: ['call', 'as', 'feature', 'count', 'version', 'releasedAt', 'waitMs'],
   consume: ['call', 'as', 'feature', 'count'],
   checkin: ['call', 'seat'],
+  features: ['call', 'as'],
   close: ['call'],
   openBorrow: ['call', 'as', 'feature', 'version'],
   book: ['call', 'as', 'feature', 'count'],

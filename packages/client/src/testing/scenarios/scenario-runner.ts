@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { type OpenBorrow, openBorrow } from '../../borrow/open-borrow.ts';
-import { type BookingClient, createClient } from '../../client.ts';
+import { createClient, type ProductClient } from '../../client.ts';
 import type { Grant } from '../../grant.ts';
 import { memoryStore } from '../borrow-stores.ts';
 import { type Call, checkKnown, type ScenarioFile, type Setup, type Step } from './format.ts';
@@ -15,7 +15,7 @@ export class ScenarioRunner {
   readonly #runtime: ScriptedRuntime;
   readonly #observations: Observations;
   readonly #network: ScriptedNetwork;
-  readonly #client: BookingClient;
+  readonly #client: ProductClient;
   readonly #store = memoryStore();
   readonly #seats = new Map<string, Grant | OpenBorrow>();
 
@@ -30,6 +30,7 @@ export class ScenarioRunner {
       servers,
       vendorKey,
       booking,
+      retake: setup.retake,
       identity: { user, host },
       runtime: this.#runtime,
       transports: [() => this.#network],
@@ -85,11 +86,15 @@ export class ScenarioRunner {
     if (step.call === 'close') void this.#client.close();
     else if (step.call === 'checkin') void this.#seat(step.seat)[Symbol.asyncDispose]();
     else {
-      const report = (code: string): void => this.#observations.add({ t: 'result', call: step.as, code });
-      void this.#call(step)
-        .then(() => 'OK', errorCode)
-        .then(report);
+      const result = step.call === 'features' ? this.#features() : this.#call(step).then(() => ({}));
+      void result
+        .catch((error: unknown) => ({ code: errorCode(error) }))
+        .then((fields) => this.#observations.add({ t: 'result', call: step.as, code: 'OK', ...fields }));
     }
+  }
+
+  async #features(): Promise<object> {
+    return { features: (await this.#client.features()).map(({ feature, version }) => `${feature} ${version}`) };
   }
 
   async #call({
@@ -100,7 +105,7 @@ export class ScenarioRunner {
     version,
     releasedAt,
     waitMs,
-  }: Extract<Call, { as: string }>): Promise<unknown> {
+  }: Extract<Call, { feature: string }>): Promise<unknown> {
     const { vendorKey, host, booking } = this.#setup;
     switch (call) {
       case 'checkout':

@@ -1,0 +1,99 @@
+import { errorCode, errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { type Grant, HeldGrant } from './grant.ts';
+import type { Holding } from './logic/grants/holding.ts';
+import type { CheckoutOptions } from './options/options.ts';
+
+/** The ends of a grant that nobody has decided on. */
+const accidents = new Set(['reclaimed', 'disconnected', 'sessionEnded', 'recovered']);
+const finalDenials = new Set(['EXPIRED', 'UNKNOWN_FEATURE', 'VERSION_NOT_LICENSED', 'EXCLUDED', 'NOT_INCLUDED']);
+const retryMs = 15_000;
+
+type End = NonNullable<Holding['end']>;
+
+interface RetakeParts {
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  checkout(feature: string, options: CheckoutOptions): Promise<Grant>;
+}
+
+/** The option `retake`: the product's grant stands for a series of grants. */
+export class RetakenGrants {
+  readonly #parts: RetakeParts;
+  readonly #disposals = { isOverdue: false };
+  /** Ends each grant that is between two of its series. */
+  readonly #pending = new Set<(end: End) => void>();
+
+  constructor(parts: RetakeParts) {
+    this.#parts = parts;
+  }
+
+  /** `options` are those with which `first` was checked out. */
+  keep(first: Grant, options?: CheckoutOptions): Grant {
+    const { runtime, logger } = this.#parts;
+    const abort = new AbortController();
+    const again = { ...options, count: first.count, countMin: undefined, wait: 0, signal: abort.signal };
+    const holding = { ...HeldGrant.holdingOf(first) };
+    let current = first;
+    let timer: Timer | undefined;
+    const grant = new HeldGrant(holding, {
+      runtime,
+      logger,
+      disposals: this.#disposals,
+      holds: () => current.holds,
+      stateOf: () => (holding.end ? 'ended' : current.ended ? 'lost' : current.state),
+      active: () => current.active(),
+      checkin: async () => (current.ended ? finish({ code: 'checkedIn' }) : current.checkin()),
+    });
+    const finish = (end: End): void => {
+      if (abort.signal.aborted) return;
+      abort.abort();
+      timer?.cancel();
+      this.#pending.delete(finish);
+      holding.end = end;
+      grant.handle({ type: 'ended', ...end });
+    };
+    const setLost = (isLost: boolean): void => {
+      if (isLost && holding.isLost) return;
+      holding.isLost = isLost;
+      grant.handle({ type: isLost ? 'lost' : 'resumed' });
+    };
+    const retake = async (end: End): Promise<void> => {
+      try {
+        const next = await this.#parts.checkout(first.feature, again);
+        if (holding.end) return await next[Symbol.asyncDispose]();
+        this.#pending.delete(finish);
+        // A product that has reported activity stays subject to the idle rule.
+        if (HeldGrant.holdingOf(current).activeMs !== null) next.active();
+        current = next;
+        Object.assign(holding, HeldGrant.holdingOf(next), { isLost: true });
+        follow();
+        if (next.holds) setLost(false);
+      } catch (error) {
+        if (finalDenials.has(errorCode(error))) finish({ ...end, note: errorMessage(error) });
+        if (!holding.end) timer = runtime.setTimer(retryMs, () => void retake(end), { keepAlive: false });
+      }
+    };
+    const onEnded = (): void => {
+      const end = current.ended;
+      if (end === undefined) return;
+      if (accidents.has(end.code)) {
+        this.#pending.add(finish);
+        setLost(true);
+        void retake(end);
+      } else finish(end);
+    };
+    const follow = (): void => {
+      holding.end = null;
+      for (const type of ['reconnecting', 'moving'] as const) current.on(type, (event) => grant.handle(event));
+      for (const type of ['lost', 'resumed'] as const) current.on(type, () => setLost(type === 'lost'));
+      current.on('ended', onEnded);
+      onEnded();
+    };
+    follow();
+    return grant;
+  }
+
+  close(): void {
+    for (const finish of this.#pending) finish({ code: 'checkedIn' });
+  }
+}

@@ -1,0 +1,31 @@
+import type { Runtime } from '@lic/interfaces';
+import { DenialError, isDenialError } from '../errors.ts';
+import type { Grant } from '../grant.ts';
+import type { CheckoutOptions } from '../options/options.ts';
+
+/** A waiting checkout tries again after this time, ms. */
+const retryMs = 500;
+
+/** Repeats a checkout while it finds no free seat, since licenses without servers have no queue. */
+export async function waitForSeat(
+  attempt: () => Promise<Grant>,
+  { wait = 0, signal, onQueued }: CheckoutOptions,
+  runtime: Runtime,
+): Promise<Grant> {
+  const untilMs = runtime.monotonic() + wait;
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (wait === 0 || !isDenialError(error) || error.code !== 'NO_SEATS') throw error;
+      if (runtime.monotonic() >= untilMs) {
+        const tried = / Tried: .*/.exec(error.message)?.[0] ?? '';
+        const message = `No seat of "${error.denial.feature}" became free within ${wait / 1000} s. End another use of it, or wait longer.${tried}`;
+        throw new DenialError({ ...error.denial, code: 'WAIT_OVER', message });
+      }
+    }
+    if (isFirst) onQueued?.({ position: 1 });
+    await new Promise<void>((resolve) => runtime.setTimer(Math.min(retryMs, untilMs - runtime.monotonic()), resolve));
+    signal?.throwIfAborted();
+  }
+}
