@@ -7,11 +7,12 @@ const durationPattern = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/;
 /** Parses a duration such as `250ms`, `60s`, `1.5m`, `24h` or `1d`. Returns undefined for any other text. */
 export function parseDurationMs(text: string): number | undefined {
   const [, amount = '', unit = ''] = durationPattern.exec(text.trim()) ?? [];
-  const ms = readNumber(amount) * (unitMs[unit] ?? 0);
+  // Released configurations may have `1.500s`, and a server must start with them.
+  const ms = (unit === 'ms' ? readNumber(amount) : Number.parseFloat(amount)) * (unitMs[unit] ?? 0);
   return Number.isNaN(ms) ? undefined : ms;
 }
 
-/** Why a duration such as `3.600s` is refused, to append to a message. Empty for any other text. */
+/** Why a duration such as `3.600ms` is refused, to append to a message. Empty for any other text. */
 export function durationDoubt(text: string): string {
   const doubt = doubtAboutNumber(durationPattern.exec(text.trim())?.[1] ?? '');
   return doubt === undefined ? '' : `; ${doubt}`;

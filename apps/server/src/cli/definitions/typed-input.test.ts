@@ -28,7 +28,8 @@ it.each(['2027-01-02', '2027-01-02 18:00', '2027-1-2', 'Jan 2 2027', '12/24/2026
 );
 
 it('refuses a duration with a thousands separator', () => {
-  expect(durationSchema().safeParse('3.600s').error?.message).toContain('3600 or 3.6');
+  expect(durationSchema().parse('1.500s')).toBe(1_500);
+  expect(durationSchema().safeParse('3.600ms').error?.message).toContain('3600 or 3.6');
 });
 
 it("accepts lmstat's long options with one dash", async () => {
