@@ -34,7 +34,7 @@ const serve = (terms: Partial<LicenseFeature> = {}) => startTestServer({ feature
 function start(
   name: string,
   server: Pick<TestServer, 'vendorKey' | 'tlsServers'>,
-  [command = '', ...args] = [process.execPath],
+  [command = '', ...args]: readonly string[] = [process.execPath],
 ): RunningProcess {
   const host = new RunningProcess(command, ...args, outfile, name, server.vendorKey, ...server.tlsServers);
   onTestFinished(() => host[Symbol.asyncDispose]());
