@@ -29,9 +29,21 @@ export const commandSchema = z.discriminatedUnion('do', [
     user: z.string(),
     host: z.string(),
     controlWaitMs: z.int(),
+    localLicenses: z.boolean().optional(),
+    trial: z.string().optional(),
+    licenseStore: z.string().optional(),
+    retake: z.boolean().optional(),
+    proxy: z.string().optional(),
     ...trust,
   }),
-  command('checkout', { client: handle, requests: z.array(request), waitMs: z.int().optional() }),
+  command('checkout', {
+    client: handle,
+    requests: z.array(request),
+    waitMs: z.int().optional(),
+    orBorrowed: z.string().optional(),
+  }),
+  command('features', { client: handle }),
+  command('hostId', {}),
   command('cancel', { call: z.int() }),
   command('holds', { seat: handle }),
   command('active', { seat: handle }),
@@ -49,6 +61,7 @@ export const commandSchema = z.discriminatedUnion('do', [
     ...trust,
   }),
   command('return', { client: handle, file: z.string() }),
+  command('present', { client: handle, file: z.string() }),
   command('close', { client: handle }),
 ]);
 
@@ -68,6 +81,8 @@ const seatSchema = z.object({
   licenseId: z.string(),
   vendorData: optional(z.string()),
   expiresAtMs: optional(z.number()),
+  source: optional(z.string()),
+  sourcePath: optional(z.string()),
 });
 
 /** What a driver reports of a seat. */
@@ -80,6 +95,8 @@ export const answerSchema = z.object({
   reason: optional(z.string()),
   message: optional(z.string()),
   seats: optional(z.array(seatSchema)),
+  features: optional(z.array(seatSchema.omit({ count: true }))),
+  hostId: optional(z.string()),
   holds: optional(z.boolean()),
   count: optional(z.int()),
   left: optional(z.int()),

@@ -56,8 +56,6 @@ export function capabilityTable(clients: readonly ClientUnderTest[], results: re
       return own.length > 0 && own.every(({ outcome }) => outcome === 'passed') ? 'yes' : 'no';
     }),
   );
-  // The driver protocol has no commands for these, because no other client has them.
-  const javascriptOnly = row('Trials and single seats', ({ id }) => (id === 'javascript' ? 'yes' : 'no'));
   const head = [row('Capability', ({ name }) => name), `${'|---'.repeat(clients.length + 1)}|`];
-  return [...head, ...tested, javascriptOnly].join('\n');
+  return [...head, ...tested].join('\n');
 }

@@ -153,6 +153,8 @@ export class FakeServer {
         return [
           { t: 'statusAnswer', id: message.id, report: emptyReport(Date.now() - (this.options.clockBehindMs ?? 0)) },
         ];
+      case 'present':
+        return [{ t: 'presented', id: message.id }];
       case 'return':
         return [{ t: 'returned', id: message.id }];
       default:

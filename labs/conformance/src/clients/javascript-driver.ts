@@ -1,13 +1,13 @@
 // The driver of `@lic/client`: a program, and the reference for the drivers of other languages.
 import { createInterface } from 'node:readline';
-import { type Client, createClient, type Grant, type OpenBorrow, openBorrow } from '@lic/client';
-import { fileBorrowStore, serversFrom } from '@lic/client/node';
+import { type Grant, type LicensedFeature, type OpenBorrow, openBorrow, type ProductClient } from '@lic/client';
+import { createClient, fileBorrowStore, hostHere } from '@lic/client/node';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
-import { tls } from '@lic/transport-tcp';
+import { httpProxy, tls } from '@lic/transport-tcp';
 import * as z from 'zod';
 import { commandSchema, type Fields } from '../driver-protocol.ts';
 
-const clients = new Map<number, Client>();
+const clients = new Map<number, ProductClient>();
 const grants = new Map<number, Grant>();
 const borrows = new Map<number, OpenBorrow>();
 const checkouts = new Map<number, AbortController>();
@@ -27,21 +27,25 @@ function trustOf({ vendorKeys, revokedLicenses, revokedServerKeys }: Fields<'ope
 }
 
 function open(command: Fields<'open'>): void {
-  const { vendor, servers = serversFrom({ vendor }), user, host, controlWaitMs } = command;
-  const options = { servers, transports: [tls()], identity: { user, host }, controlWaitMs };
+  const { vendor, servers, user, host, controlWaitMs, localLicenses, trial, licenseStore, retake } = command;
+  const transports = [tls({ proxy: httpProxy(command.proxy) })];
+  const sources = { vendor, servers, localLicenses, trial, licenseStore };
+  const options = { ...sources, transports, identity: { user, host }, controlWaitMs, retake };
   clients.set(command.client, createClient({ ...options, ...trustOf(command) }));
 }
 
-async function checkout(call: number, { client, requests, waitMs }: Fields<'checkout'>): Promise<object> {
+async function checkout(call: number, { client, requests, waitMs, orBorrowed }: Fields<'checkout'>): Promise<object> {
   const abort = new AbortController();
   checkouts.set(call, abort);
   const wanted = requests.map(({ seat: _, ...request }) => request);
   const onQueued = ({ position }: { position: number }): void => write({ event: 'queued', call, position });
   const [{ feature, ...options } = { feature: '' }] = wanted;
+  const store = orBorrowed === undefined ? undefined : fileBorrowStore(orBorrowed);
+  const how = { wait: waitMs, signal: abort.signal, onQueued, orBorrowed: store };
   const granted =
     wanted.length > 1
       ? await find(clients, client).checkoutAll(wanted)
-      : [await find(clients, client).checkout(feature, { ...options, wait: waitMs, signal: abort.signal, onQueued })];
+      : [await find(clients, client).checkout(feature, { ...options, ...how })];
   return { seats: granted.map((grant, at) => watch(requests[at]?.seat ?? 0, grant)) };
 }
 
@@ -52,8 +56,20 @@ function watch(seat: number, grant: Grant): object {
   grant.on('ended', ({ code }) => write({ event: 'ended', seat, code }));
   // A short lease may be over before the checkout has returned.
   if (grant.state === 'lost') write({ event: 'lost', seat });
-  const { feature, version, count, licensee, licenseId, vendorData, expiresAt } = grant;
-  return { feature, version, count, licensee, licenseId, vendorData, expiresAtMs: expiresAt?.getTime() };
+  return { ...factsOf(grant), count: grant.count };
+}
+
+function factsOf({
+  feature,
+  version,
+  licensee,
+  licenseId,
+  vendorData,
+  expiresAt,
+  source,
+}: Grant | LicensedFeature): object {
+  const origin = { licensee, licenseId, source: source.kind, sourcePath: source.path };
+  return { feature, version, vendorData, expiresAtMs: expiresAt?.getTime(), ...origin };
 }
 
 async function openFile(command: Fields<'openBorrow'>): Promise<object> {
@@ -71,6 +87,12 @@ async function carryOut(id: number, fields: object): Promise<unknown> {
       return open(command);
     case 'checkout':
       return checkout(id, command);
+    case 'features':
+      return { features: (await find(clients, command.client).features()).map(factsOf) };
+    case 'hostId':
+      return { hostId: (await hostHere()).hostId };
+    case 'present':
+      return find(clients, command.client).presentBorrow(fileBorrowStore(command.file));
     case 'cancel':
       return find(checkouts, command.call).abort();
     case 'holds':

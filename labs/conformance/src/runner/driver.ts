@@ -69,6 +69,12 @@ export class Driver {
     return this.#errorOutput.trimEnd();
   }
 
+  async kill(): Promise<void> {
+    this.#isEnding = true;
+    this.#child.kill('SIGKILL');
+    await this.#exited;
+  }
+
   /** The number for a new client or seat. */
   newHandle(): number {
     if (this.#lastHandle === handleMax) throw new Error('The scenarios need too many clients and seats.');

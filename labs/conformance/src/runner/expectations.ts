@@ -30,13 +30,17 @@ export class Refusal extends Error {
 }
 
 /** Throws unless the call fails with this code, or one of these. `when` names the case for the report. */
-export async function expectError(call: Promise<unknown>, codes: string | readonly string[], when = ''): Promise<void> {
+export async function expectError(
+  call: Promise<unknown>,
+  codes: string | readonly string[],
+  when = '',
+): Promise<Refusal> {
   const expected = [codes].flat();
   const wanted = `Expected the error ${expected.join(' or ')}${when && ` for ${when}`}`;
   const error = await call.then(
     () => new Error('The call succeeded.'),
     (error: unknown) => error,
   );
-  if (error instanceof Refusal && expected.includes(error.code)) return;
+  if (error instanceof Refusal && expected.includes(error.code)) return error;
   throw new Error(`${wanted}. ${error instanceof Error ? error.message : show(error)}`);
 }

@@ -5,7 +5,7 @@ import type { Fields } from '../driver-protocol.ts';
 import { Gate } from '../servers/gate.ts';
 import { TlsFake } from '../servers/tls-fake.ts';
 import { Driver } from './driver.ts';
-import { type Channel, Product, Seat } from './product.ts';
+import { answerTo, type Channel, Product, Seat } from './product.ts';
 import type { Trace } from './trace.ts';
 
 /** Servers, and the keys that verify their license. */
@@ -67,6 +67,16 @@ export class Player {
     const driver = new Driver(this.#command, variables);
     this.#drivers.push(driver);
     return driver;
+  }
+
+  /** `kill -9` of a driver that it has started. */
+  async kill(driver: Driver): Promise<void> {
+    this.#drivers.splice(this.#drivers.indexOf(driver), 1);
+    await driver.kill();
+  }
+
+  async hostId(): Promise<string | undefined> {
+    return (await answerTo(this.#channel.driver.send({ do: 'hostId' }, this.trace))).hostId;
   }
 
   async fake(options: FakeServerOptions): Promise<TlsFake> {

@@ -7,6 +7,8 @@ import type { Trace } from './trace.ts';
 /** The seats of one feature that a product asks for. */
 export type SeatRequest = Omit<Fields<'checkout'>['requests'][number], 'seat'>;
 
+type CheckoutFields = Pick<Fields<'checkout'>, 'waitMs' | 'orBorrowed'>;
+
 /** The pause between two questions whether a seat is held. */
 const pollMs = 100;
 
@@ -132,9 +134,9 @@ export class Product {
     return product;
   }
 
-  checkout(feature: string, options: Omit<SeatRequest, 'feature'> & { waitMs?: number } = {}): Promise<Seat> {
-    const { waitMs, ...request } = options;
-    return Seat.of(this.#channel, this.#checkout([{ feature, ...request }], waitMs));
+  checkout(feature: string, options: Omit<SeatRequest, 'feature'> & CheckoutFields = {}): Promise<Seat> {
+    const { waitMs, orBorrowed, ...request } = options;
+    return Seat.of(this.#channel, this.#checkout([{ feature, ...request }], { waitMs, orBorrowed }));
   }
 
   checkoutAll(requests: readonly SeatRequest[]): Promise<readonly Seat[]> {
@@ -144,7 +146,7 @@ export class Product {
 
   /** Begins a checkout that waits for longer than any scenario. */
   queue(feature: string, options: Omit<SeatRequest, 'feature'> = {}): Waiter {
-    const call = this.#checkout([{ feature, ...options }], 3_600_000);
+    const call = this.#checkout([{ feature, ...options }], { waitMs: 3_600_000 });
     return {
       untilPosition: async (position) => {
         const isThere = () => call.events.some((event) => event.event === 'queued' && event.position === position);
@@ -164,6 +166,14 @@ export class Product {
     await answerTo(this.#send({ do: 'borrow', client: this.#client, ...options }));
   }
 
+  async features(): Promise<NonNullable<Answer['features']>> {
+    return (await answerTo(this.#send({ do: 'features', client: this.#client }))).features ?? [];
+  }
+
+  async presentBorrow(file: string): Promise<void> {
+    await answerTo(this.#send({ do: 'present', client: this.#client, file }));
+  }
+
   async returnBorrow(file: string): Promise<void> {
     await answerTo(this.#send({ do: 'return', client: this.#client, file }));
   }
@@ -175,9 +185,9 @@ export class Product {
     await answerTo(this.#send({ do: 'close', client: this.#client }));
   }
 
-  #checkout(wanted: readonly SeatRequest[], waitMs?: number): Call {
+  #checkout(wanted: readonly SeatRequest[], fields?: CheckoutFields): Call {
     const requests = wanted.map((request) => ({ seat: this.#channel.driver.newHandle(), ...request }));
-    return this.#send({ do: 'checkout', client: this.#client, requests, waitMs });
+    return this.#send({ do: 'checkout', client: this.#client, requests, ...fields });
   }
 
   #send(command: Command): Call {

@@ -16,6 +16,13 @@ export const abilities = {
   checks: 'Checks of servers, licenses and grants',
   frames: 'Malformed and oversized frames',
   releases: 'Servers of earlier releases',
+  localLicenses: 'Trials, single seats and license files',
+  features: 'List of features',
+  retake: 'Retaking a reclaimed seat',
+  log: 'Diagnostic log',
+  proxy: 'HTTP proxy',
+  presentBorrow: 'Presenting a borrow',
+  orBorrowed: 'Falling back to a borrow',
 } as const;
 
 interface Described {

@@ -1,12 +1,14 @@
 import type { Scenario } from '../runner/scenario.ts';
 import { bookingScenarios } from './bookings.ts';
 import { borrowScenarios } from './borrows.ts';
+import { callScenarios } from './calls.ts';
 import { environmentScenarios } from './environment.ts';
 import { failoverScenarios } from './failover.ts';
 import { fieldScenarios } from './fields.ts';
 import { grantScenarios } from './grants.ts';
 import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
+import { localLicenseScenarios } from './local-licenses.ts';
 import { seatScenarios } from './seats.ts';
 import { welcomeScenarios } from './welcomes.ts';
 import { wireScenarios } from './wire.ts';
@@ -24,4 +26,6 @@ export const scenarios: readonly Scenario[] = [
   ...wireScenarios,
   ...environmentScenarios,
   ...bookingScenarios,
+  ...callScenarios,
+  ...localLicenseScenarios,
 ];

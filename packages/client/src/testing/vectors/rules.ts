@@ -93,7 +93,7 @@ const storeWith = (changes: object, more = {}): string =>
     JSON.stringify({ 'shared:acme T-1': { ...times, floorMs: issuedMs, holders: { a: holder }, ...changes }, ...more }),
   );
 
-export const storeCases = Object.entries({
+export const storeCases: readonly object[] = Object.entries({
   'zero bytes': '',
   'other licenses': sealed('{"acme T-2":7,"shared:globex T-1":null}'),
   'a ledger record': sealed(JSON.stringify({ 'acme T-1': ledger })),
