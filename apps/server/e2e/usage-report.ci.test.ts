@@ -45,7 +45,7 @@ it('reports one history from the servers, over a failover, and verifies it on ea
     const { result: summed } = await report('--no-verify');
     return summed.costs && summed;
   });
-  expect(quick).toMatchObject({ users: result.users, record: null, features: [{ advice: { recommended: 3 } }] });
+  expect(quick).toMatchObject({ users: result.users, record: null, features: [{ advice: { reason: 'TOO_SHORT' } }] });
   expect(quick.costs.groups).toMatchObject([{ name: '', cents: quick.costs.cents }]);
   const csv = await runLic(['report', '--no-verify', '--csv', 'users', '--dir', triad.triadPath]);
   expect(csv.stdout).toMatch(/^feature,user,.*\r\ncompare,ana,1,2,/);

@@ -21,6 +21,8 @@ export {
   type Costs,
   type Estimate,
   estimateSchema,
+  type Outcome,
+  type Sizing,
   type TablePage,
   tablePageSchema,
 } from './api/renewal.ts';

@@ -58,6 +58,12 @@ const range = {
   to: dayOrMoment.optional().describe('the last day, or an instant'),
   zone: nameSchema.optional().describe('the time zone of days and hours, such as `Europe/Berlin`, by default UTC'),
 };
+const target = z
+  .number()
+  .min(50)
+  .max(100)
+  .optional()
+  .describe('for the advice: the percentage of requests that should get a seat at once, by default 99');
 const selection = {
   ...range,
   feature: nameSchema
@@ -69,6 +75,7 @@ const selection = {
     .describe("this user's shares, waits and denials only; peaks, levels and periods stay everybody's"),
   group: nameSchema.optional().describe('the same for a group of the policy, as it was at the time'),
   per: z.enum(['day', 'month', 'year']).optional().describe('`day`, the default, `month` or `year`'),
+  target,
 };
 const seatCount = z.int().min(1).max(protocolLimits.countMax).optional();
 
@@ -195,6 +202,7 @@ export const querySchema = z.discriminatedUnion('verb', [
       verb: z.literal('usageEstimate'),
       feature: nameSchema,
       ...range,
+      target,
       more: seatCount.describe('with this many more seats'),
       fewer: seatCount.describe('with this many fewer seats; without either, with several counts'),
     })

@@ -55,8 +55,9 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     const unused =
       (await summary()).features?.flatMap(({ feature, advice }) => (advice?.action === 'cancel' ? feature : [])) ?? [];
     expect(unused).toEqual(expect.arrayContaining(Object.keys(unusedFeatures)));
-    expect(await feature('piping')).toMatch(/Cancel\s+0\s+Nobody used it. The change saves €17,600 a year/);
-    expect((await names('Use of all features')).slice(0, unused.length)).toEqual(unused);
+    expect(await feature('piping')).toMatch(
+      /Cancel\s+0\s+[\d-]{10}\s+\d+ days, no use on record.*saves €17,600 a year/,
+    );
     await tab.page.getByRole('button', { name: /^To cancel \d+ features saves €/ }).click();
     await tab.shows(/^\d+ of \d+ features/);
     expect(await names('Use of all features')).toEqual(unused);
@@ -69,8 +70,19 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     const scarce = (await summary()).features?.filter(({ advice }) => advice?.action === 'buy') ?? [];
     expect(scarce.map((row) => row.feature)).toContain('merge');
     expect(await names('Use of all features')).toEqual(scarce.map((row) => row.feature));
-    const { change, recommended, text } = scarce.find((row) => row.feature === 'merge')!.advice!;
-    expect((await feature('merge')).replaceAll(/\s+/g, ' ')).toContain(`Buy ${change} ${recommended} ${text}`);
+    const { change, recommended, due } = scarce.find((row) => row.feature === 'merge')!.advice!;
+    expect((await feature('merge')).replaceAll(/\s+/g, ' ')).toContain(`Buy ${change} ${recommended} ${due}`);
+    expect(await feature('merge')).toMatch(/Gain: \d+ people no longer short \(€/);
+  });
+
+  it('begins with what to renew, says what the advice rests on, and takes a target', async () => {
+    await openUsage();
+    expect(await feature('mesher')).toContain('Renew');
+    expect((await names('Use of all features')).slice(0, 2)).toEqual(['cam', 'mesher']);
+    await tab.button('12 months').click();
+    await tab.shows(/days of records, not on all \d+ days/);
+    await tab.button('90 %').click();
+    await tab.shows('90 % of requests');
   });
 
   it('says after two clicks what the group structures costs', async () => {

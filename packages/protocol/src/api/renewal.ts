@@ -2,6 +2,27 @@ import * as z from 'zod';
 
 const cents = z.int().describe('hundredths of the currency');
 
+const outcomeSchema = z.object({
+  seats: z.int().describe('the seats that there would have been throughout the period, besides the overdraft'),
+  short: z.int().describe('requests that would have got no seat at once; asking again is no new request'),
+  servedPercent: z.number().describe('the other requests, as a percentage of all'),
+  people: z.int().describe('people who would have waited or been denied'),
+  waits: z.int().describe('checkouts that would have waited'),
+  waitedMs: z.number().describe('all waits together'),
+  denied: z.int().describe('checkouts that would have been denied for lack of seats'),
+});
+
+/** The count of a floating pool that meets a target, however short the period is. */
+export const sizingSchema = z.object({
+  target: z.number().describe('the percentage of requests that should get a seat at once'),
+  requests: z.int(),
+  needed: z.int().describe('the count that met the target in the period, including any overdraft'),
+  growth: z.int().describe('seats to add because demand grows'),
+  margin: z.int().describe('seats to add because demand varies from week to week'),
+  present: outcomeSchema.describe('the period with the licensed count'),
+  proposed: outcomeSchema.describe('the period with the count that is advised if the evidence suffices'),
+});
+
 /** What to do with a feature at its renewal. */
 export const adviceSchema = z.object({
   action: z
@@ -11,8 +32,23 @@ export const adviceSchema = z.object({
   change: z.int().describe('the recommended count minus the licensed count; 0 without a recommended count'),
   reason: z.string().describe('a stable code, such as `UNUSED` or `SHORT`'),
   text: z.string().describe('the reason, in a sentence or two'),
-  rank: z.int().describe('the position in a list that begins with unused and scarce features, from 0'),
+  rank: z.int().describe('the position in a list that begins with the earliest `due`, from 0'),
   centsPerYear: cents.optional().describe('with a price: what the change costs in a year; negative if it saves money'),
+  decision: z
+    .string()
+    .optional()
+    .describe('`renew` if the feature is wanted, and has expired or will within 90 days; otherwise the `action`'),
+  due: z.string().optional().describe('the UTC day of the expiry; for a purchase, at the latest the end of the period'),
+  evidenceDays: z.int().optional().describe('the days of the period that have records, and on which it was licensed'),
+  gain: z
+    .object({
+      people: z.int().describe('people who would no longer have been short'),
+      waitedMs: z.number().describe('waiting that would have been avoided'),
+      centsPerPerson: cents.optional().describe('`centsPerYear` for each of these people'),
+      centsPerHour: cents.optional().describe('what the change costs in the period, for each of these hours'),
+    })
+    .optional()
+    .describe('what a change of a floating count would have done in the period; negative for a reduction'),
 });
 
 const pool = { feature: z.string(), version: z.string() };
@@ -33,14 +69,10 @@ export const costsSchema = z.object({
   unpriced: z.array(z.object(pool)).describe('features without a price'),
 });
 
-const outcomeSchema = z.object({
+// Servers up to 0.3.0 don't count requests.
+const estimatedSchema = outcomeSchema.partial({ short: true, servedPercent: true }).extend({
   change: z.int().describe('seats more than at the end of the period, or fewer if negative'),
-  seats: z.int().describe('the seats that there would have been throughout the period'),
-  people: z.int().describe('people who would have waited or been denied'),
-  waits: z.int().describe('checkouts that would have waited'),
-  waitedMs: z.number().describe('all waits together'),
   longestMs: z.number(),
-  denied: z.int().describe('checkouts that would have been denied for lack of seats'),
 });
 
 /** The result of `usageEstimate`. */
@@ -51,7 +83,8 @@ export const estimateSchema = z.object({
       z.object({
         ...pool,
         seats: z.int().describe('the licensed count at the end of the period'),
-        outcomes: z.array(outcomeSchema).describe('from the fewest seats to the most'),
+        recommended: z.int().optional().describe('the count of the advice, if there is one'),
+        outcomes: z.array(estimatedSchema).describe('from the fewest seats to the most'),
         assumptions: z.array(z.string()).describe('sentences to show with the outcomes'),
       }),
     )
@@ -69,5 +102,7 @@ export const tablePageSchema = z.object({
 
 export type TablePage = z.infer<typeof tablePageSchema>;
 export type Advice = z.infer<typeof adviceSchema>;
+export type Outcome = z.infer<typeof outcomeSchema>;
+export type Sizing = z.infer<typeof sizingSchema>;
 export type Costs = z.infer<typeof costsSchema>;
 export type Estimate = z.infer<typeof estimateSchema>;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { adviceSchema, costsSchema } from './renewal.ts';
+import { adviceSchema, costsSchema, sizingSchema } from './renewal.ts';
 
 const seatMs = z.number().describe('the time in use, summed over all seats');
 const seatUse = {
@@ -115,6 +115,9 @@ const featureUseSchema = z.object({
     .describe('`metered`'),
   periods: periodsOf(z.object({ period, ...seatUse, licensed: highestLicensed, units: z.int() })),
   heat,
+  lastUsedAt: z.string().optional().describe('also if that was before the period; absent if the record has no use'),
+  expires: z.string().optional().describe('the last UTC day before the count next falls, or before its grace period'),
+  sizing: sizingSchema.optional().describe('of floating seats, suites and tokens; absent with `user` or `group`'),
   advice: adviceSchema.optional().describe('absent with `user` or `group`'),
 });
 
@@ -135,6 +138,7 @@ export const usageSchema = z.object({
   from: z.string().nullable().describe('the start of the part of the period that has records; null if there are none'),
   to: z.string().nullable(),
   zone: z.string(),
+  target: z.number().optional().describe('the target of the advice, in percent; absent up to 0.3.0'),
   features: z
     .array(featureUseSchema)
     .optional()

@@ -16,7 +16,7 @@ const use = 'peak peakAt fullMs seatMs denied';
 /** A column whose name ends in `Hours` shows the field that ends in `Ms`. */
 const tables: Readonly<Record<SummaryTable, Table>> = {
   features: {
-    columns: `feature version kind pool licensed peak peakAt level95 level99 busyHours fullHours seatHours units users grants owners idleOwners waits waitedHours deniedCapacity deniedPolicy deniedOther peopleShort action recommended change reason advice currency cost unusedCost changePerYear`,
+    columns: `feature version kind pool licensed peak peakAt level95 level99 busyHours fullHours seatHours units users grants owners idleOwners waits waitedHours deniedCapacity deniedPolicy deniedOther peopleShort action recommended change reason advice currency cost unusedCost changePerYear decision due expires evidenceDays lastUsedAt target servedPercent peopleHelped avoidedHours costPerPerson costPerHour`,
     rows: featureRows,
   },
   pools: { columns: `feature version seats ${use} fullHours seatHours`, rows: ({ pools }) => pools },
@@ -87,7 +87,7 @@ const amountOf = (cents: number | undefined) => (cents === undefined ? undefined
 
 function featureRows({ features = [], costs }: Usage): Row[] {
   const priced = new Map(costs?.features.map((cost) => [`${cost.feature} ${cost.version}`, cost]));
-  return features.map(({ pool, named, units, waited, denied, advice, ...row }) => {
+  return features.map(({ pool, named, units, waited, denied, advice, sizing, ...row }) => {
     const cost = pool === undefined ? priced.get(`${row.feature} ${row.version}`) : undefined;
     return {
       ...row,
@@ -106,6 +106,12 @@ function featureRows({ features = [], costs }: Usage): Row[] {
       cost: amountOf(cost?.cents),
       unusedCost: amountOf(cost?.unusedCents),
       changePerYear: amountOf(advice?.centsPerYear),
+      target: sizing?.target,
+      servedPercent: sizing?.present.servedPercent,
+      peopleHelped: advice?.gain?.people,
+      avoidedMs: advice?.gain?.waitedMs,
+      costPerPerson: amountOf(advice?.gain?.centsPerPerson),
+      costPerHour: amountOf(advice?.gain?.centsPerHour),
     };
   });
 }

@@ -1,9 +1,12 @@
 import type { Query } from '@lic/protocol';
 import type { FeatureUse, Usage } from '@lic/protocol/api';
 import { isAbout, type TimeSpan } from '../records/selection.ts';
+import { DemandModel, hasDemandModel } from '../renewal/demand-model.ts';
+import { sizingOf } from '../renewal/sizing.ts';
 import { type RowTotals, type Wait, waitsShown } from '../tracking/totals.ts';
 import type { Tally } from '../tracking/tracker.ts';
 import { Calendar, instant } from './calendar.ts';
+import { expiriesOf } from './expiries.ts';
 import { featureUseOf, peakOf } from './feature-rows.ts';
 import { isListed, type Row, rowsOf } from './rows.ts';
 import { denialsOf, sharesOf, unitsByUser } from './share-rows.ts';
@@ -16,11 +19,17 @@ import { Zone } from './zone.ts';
  */
 export const summaryRowsMax = 2_000;
 
+/** The percentage of requests that should get a seat at once. */
+const defaultTarget = 99;
+
 /** A summary with the lists that servers before 0.2.0 don't send. */
 export type Figures = Usage & { features: FeatureUse[]; groups: NonNullable<Usage['groups']> };
 
 /** What a summary shows of a tally. */
-export type FigureOptions = Omit<Query<'usageSummary'>, 'verb' | 'from' | 'to' | 'fewer'>;
+export type FigureOptions = Omit<Query<'usageSummary'>, 'verb' | 'from' | 'to' | 'fewer'> & {
+  /** Receives the model of demand of each floating pool that is listed. */
+  readonly onModel?: (use: FeatureUse, model: Pick<DemandModel, 'outcomeWith'>) => void;
+};
 
 /** Whether the figures need the series of a tally. */
 export const needsSeries = ({ feature, detail }: FigureOptions): boolean => (feature ?? detail) !== undefined;
@@ -28,7 +37,7 @@ export const needsSeries = ({ feature, detail }: FigureOptions): boolean => (fea
 /** Derives all figures of a summary. Call it once for a tally. */
 export function figuresOf(tally: Tally, span: TimeSpan, options: FigureOptions): Figures {
   const { recorded, totals } = tally;
-  const { feature, features, zone = 'UTC', detail } = options;
+  const { feature, features, zone = 'UTC', detail, target = defaultTarget } = options;
   const all = rowsOf(tally);
   addUnknownGrants(tally, all);
   const names = (feature ?? features) === undefined ? undefined : new Set([feature ?? [], features ?? []].flat());
@@ -36,11 +45,19 @@ export function figuresOf(tally: Tally, span: TimeSpan, options: FigureOptions):
     isAbout({ feature: id.feature, ...(id.pool && { takes: id.pool }) }, names);
   const rows = all.filter((row) => (isWanted(row) || row.members.some(isWanted)) && isListed(row));
   const listed = featuresOf(rows, tally, span, options);
+  addDates(listed, tally);
+  for (const [row, use] of listed) {
+    if ((options.user ?? options.group) !== undefined || !hasDemandModel(row)) continue;
+    const model = new DemandModel(row);
+    use.sizing = sizingOf(row, model, target);
+    options.onModel?.(use, model);
+  }
   const wanted = [...totals.rows.values()].filter(isWanted);
   return {
     from: recorded === undefined ? null : instant(recorded.fromMs),
     to: recorded === undefined ? null : instant(recorded.toMs),
     zone,
+    target,
     features: [...listed.values()].sort((a, b) => b.seatMs - a.seatMs),
     pools: poolsOf(listed, options),
     ...sharesOf(rows.filter(isWanted), options),
@@ -75,6 +92,16 @@ function featuresOf(rows: readonly Row[], { recorded }: Tally, span: TimeSpan, o
   for (const [{ pool }, { periods = [] }] of listed)
     for (const [at, { fullMs }] of ((pool && listed.get(pool)?.periods) ?? []).entries()) periods[at]!.fullMs = fullMs;
   return listed;
+}
+
+function addDates(listed: ReadonlyMap<Row, FeatureUse>, { recorded, state }: Tally): void {
+  if (recorded === undefined) return;
+  const expiries = expiriesOf(state.licenses, recorded.toMs);
+  for (const [{ kind, level, usedMs, totals }, use] of listed) {
+    const lastMs = level > 0 && kind !== 'metered' ? recorded.toMs : usedMs;
+    if (lastMs > 0) use.lastUsedAt = instant(lastMs);
+    if (expiries.has(totals.key)) use.expires = expiries.get(totals.key);
+  }
 }
 
 /** A pool's figures are everybody's, whatever is selected. */

@@ -1,7 +1,7 @@
 import type { Runtime } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import type { EstimateQuery } from '../queries/usage-reader.ts';
-import { hourMs, Story, timeAt } from '../testing/records.ts';
+import { hourMs, msAt, Story, timeAt } from '../testing/records.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { directoryReader } from './directory-reader.ts';
 import { withEstimates } from './estimates.ts';
@@ -15,7 +15,7 @@ async function estimateOf(story: Story, query: Partial<EstimateQuery>) {
   const reader = withEstimates(directoryReader(pathOf()), never);
   const { pools: [pool] = [] } = await reader.estimate({ feature: 'cad', nowMs: 0, ...query });
   const outcomes = pool?.outcomes.map((one) => `${one.seats}: ${one.people}, ${one.denied}, ${one.waitedMs / hourMs}`);
-  return { pool, outcomes };
+  return { pool, outcomes, reader };
 }
 
 const two = { seats: 2 };
@@ -26,7 +26,7 @@ const full = () =>
     .hold([20, 40], 'ann', 'cad', two)
     .hold([30, 35], 'bob', 'cad', two);
 
-it('gives added seats to denied users for as long as an average checkout, and once to a user who retries', async () => {
+it('gives added seats to denied users for an hour, and once to a user who retries', async () => {
   const story = full().deny(31, 'cy', 'cad').deny(31.5, 'cy', 'cad', { times: 5 }).deny(32, 'dan', 'cad');
   const { pool, outcomes } = await estimateOf(
     story.deny(33.5, 'eve', 'cad').deny(34, 'x', 'cad', { code: 'EXCLUDED' }),
@@ -45,7 +45,7 @@ it('shortens recorded waits with more seats, and lengthens them with fewer', asy
     .add(36, 'unqueued', { place: 'q2', feature: 'cad', count: 1, why: 'waitOver', code: 'WAIT_OVER' });
   // The period begins while ann holds a seat, in a later file than her grant.
   const { outcomes } = await estimateOf(story, { from: timeAt(25), more: 1, fewer: 1 });
-  expect(outcomes).toEqual(['1: 3, 1, 18', '2: 2, 1, 8', '3: 1, 0, 3']);
+  expect(outcomes).toEqual(['1: 3, 1, 18', '2: 2, 1, 8', '3: 1, 1, 2']);
 });
 
 it('counts the tokens of all features of a pool, also in the last record', async () => {
@@ -66,6 +66,19 @@ it('judges the whole period by the count at its end', async () => {
   const { pool, outcomes } = await estimateOf(story, { fewer: 7 });
   expect(outcomes).toEqual(['2: 1, 1, 0', '9: 0, 0, 0']);
   expect(pool?.assumptions.at(-1)).toContain('The count changed');
+});
+
+it('agrees with the advice, and keeps the overdraft with every count', async () => {
+  const story = new Story().license(0, { name: 'cad', count: 2, overdraft: 1 });
+  for (const user of ['ann', 'bob', 'cy']) story.hold([1, 21], user, 'cad', two);
+  for (let hour = 2; hour < 14; hour += 2) story.deny(hour, 'dan', 'cad');
+  const nowMs = msAt(30 * 24);
+  const { pool, outcomes, reader } = await estimateOf(story, { nowMs });
+  const { advice, sizing } = (await reader.summary({ nowMs })).features[0]!;
+  expect(advice).toMatchObject({ action: 'buy', recommended: pool?.recommended });
+  expect(pool?.outcomes).toContainEqual(expect.objectContaining(sizing?.present));
+  expect(pool?.outcomes).toContainEqual(expect.objectContaining(sizing?.proposed));
+  expect(outcomes?.slice(0, 3)).toEqual(['1: 2, 6, 20', '2: 1, 6, 0', '3: 0, 0, 0']);
 });
 
 it.each(['named', 'unknown'])('has no estimate for the feature %s', async (feature) => {

@@ -40,8 +40,8 @@ export class EstimateJobs {
   }
 
   async ask(query: EstimateQuery): Promise<Estimate> {
-    const { feature, from, to, zone, more, fewer } = query;
-    const key = JSON.stringify([feature, from, to, zone, more, fewer]);
+    const { feature, from, to, zone, target, more, fewer } = query;
+    const key = JSON.stringify([feature, from, to, zone, target, more, fewer]);
     const job = this.#jobs.get(key) ?? this.#start(key, query);
     if (job?.isOver === false) this.#keep(key, job);
     let late: Timer | undefined;

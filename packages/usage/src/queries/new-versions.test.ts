@@ -9,9 +9,10 @@ import {
   type UsageLine,
 } from '@lic/core';
 import { expect, it } from 'vitest';
-import { SeatEstimate } from '../renewal/estimate.ts';
+import { type Models, SeatEstimate } from '../renewal/estimate.ts';
 import { MonthTotals } from '../statement/month-totals.ts';
 import { hourMs, licenseOf, msAt } from '../testing/records.ts';
+import { rowKey } from '../tracking/terms.ts';
 import { CapacityReport } from './capacity-report.ts';
 import type { SummaryQuery } from './usage-reader.ts';
 
@@ -94,9 +95,11 @@ it.each([{}, { feature: 'cad', fewer: 1 }, { feature: 'mesh' }, { feature: 'page
 
 it('estimates other counts from the history of both versions', () => {
   const [actual, expected] = [upgraded, unchanged].map((records) => {
-    const estimate = new SeatEstimate(figures(records), { feature: 'cad' });
+    const models: Models = new Map();
+    const usage = figures(records, { onModel: (use, model) => models.set(rowKey(use), model) });
+    const estimate = new SeatEstimate(usage, { feature: 'cad' });
     for (const record of records) estimate.take(record);
-    return estimate.end();
+    return estimate.end(models);
   });
   expect(actual).toEqual(expected);
 });

@@ -1,6 +1,7 @@
 import type { PriceList } from '@lic/core';
 import type { Query } from '@lic/protocol';
 import type { ActPage, Estimate, History, TablePage, Usage, UsageCurve, UserHistory } from '@lic/protocol/api';
+import type { FigureOptions } from '../figures/usage-figures.ts';
 import type { StatementFigures, StatementQuery } from '../statement/statement-figures.ts';
 import type { InForce } from '../tracking/tracker-state.ts';
 
@@ -11,6 +12,7 @@ export interface RecordContext {
 
 /** The parameters of `GET /api/v1/usage`, and the time up to which the record is known to be complete. */
 export type SummaryQuery = Omit<Query<'usageSummary'>, 'verb'> &
+  Pick<FigureOptions, 'onModel'> &
   RecordContext & {
     readonly nowMs: number;
     /** Returns all rows. Otherwise each list is cut at 2 000. */

@@ -18,19 +18,28 @@ const metered = (used: number, per: 'month' | 'year' = 'month') =>
 const pool = { feature: 'credits', version: '1', kind: 'tokens', price: 5, licensed: 50, peak: 50, fullMs: 1 } as const;
 const short = { ...denied('capacity', 3), fullMs: 31 * hourMs };
 
+/** The licensed ten seats served a percentage of the requests, and `seats` are proposed. */
+function sized(servedPercent: number, needed: number, seats: number, growth = 0): Partial<FeatureUse> {
+  const proposed = { seats, short: 0, servedPercent: 100, people: 0, waits: 0, waitedMs: 0, denied: 0 };
+  const present = { ...proposed, seats: 10, servedPercent };
+  return {
+    peak: Math.min(10, needed),
+    sizing: { target: 99, requests: 500, needed, growth, margin: 1, present, proposed },
+  };
+}
+
 const cases: readonly (readonly [string, Partial<FeatureUse>, string, string])[] = [
-  ['unused', {}, 'cancel 0 UNUSED', 'Nobody used it.'],
-  ['with seats to spare', { peak: 6, level99: 4 }, 'reduce 6 SPARE', 'The peak was 6 of 10 seats, and 4 sufficed'],
-  ['with just enough seats', { peak: 10 }, 'keep 10 ENOUGH', 'nobody waited'],
-  ['scarce', { peak: 10, demand: 13, ...short }, 'buy 13 SHORT', '3 people were denied, and it was full for 31 h.'],
-  ['short on one day', { peak: 10, demand: 9, ...short }, 'keep 10 RARELY_SHORT', '10 seats were enough'],
-  ['bought since', { ...counts(4, 14), peak: 9, demand: 9, ...short }, 'keep 14 RARELY_SHORT', 'the present 14 seats'],
+  ['unused', {}, 'cancel 0 UNUSED', 'Nobody used it in 30 days.'],
+  ['with seats to spare', sized(100, 5, 6), 'reduce 6 SPARE', 'The target takes 5, plus 1 as a margin.'],
+  ['with just enough seats', sized(100, 10, 10), 'keep 10 ENOUGH', '100 % of 500 requests'],
+  ['scarce', { ...sized(80, 12, 13), ...short }, 'buy 13 SHORT', 'With 13: nobody short.'],
+  ['rarely short', { ...sized(99.4, 10, 10), ...short }, 'keep 10 RARELY_SHORT', 'With 10 seats, 99.4 %'],
+  ['that grows', sized(100, 9, 13, 3), 'buy 13 GROWING', 'plus 3 for growth and 1 as a margin'],
   ['reserved', { feature: 'kept', peak: 2, demand: 4, ...short }, 'keep 10 RESERVED', 'the policy reserves'],
-  ['in its overdraft', { overdraft: 5, peak: 14, level99: 12 }, 'buy 12 ABOVE_COUNT', 'With the overdraft'],
-  ['rarely in its overdraft', { overdraft: 5, peak: 14, level99: 9 }, 'keep 10 ENOUGH', 'With the overdraft'],
-  ['cut too far', { ...counts(20, 10), peak: 15 }, 'buy 15 ABOVE_COUNT', 'Before the count fell'],
-  ['of tokens', { kind: 'tokens', peak: 10, demand: 15, ...short }, 'buy 15 SHORT', '15 tokens would have been'],
-  ['that is a suite', { kind: 'suite', peak: 3 }, 'reduce 3 SPARE', '3 of 10 seats'],
+  ['beyond its overdraft', { overdraft: 5, ...sized(90, 16, 12), ...short }, 'buy 12 SHORT', 'less the overdraft'],
+  ['cut too far', { ...counts(20, 10), ...sized(70, 14, 15) }, 'buy 15 ABOVE_COUNT', '70 %'],
+  ['of tokens', { kind: 'tokens', ...sized(80, 14, 15), ...short }, 'buy 15 SHORT', 'With 10 tokens'],
+  ['in a summary of 0.3.0', { peak: 10, demand: 13, ...short }, 'buy 13 SHORT', 'up to 13 seats'],
   [
     'of a full token pool',
     { kind: 'covered', peak: 6, seatMs: 2_064, pool: { ...pool, seatMs: 6_428 }, ...short },
@@ -52,7 +61,7 @@ const cases: readonly (readonly [string, Partial<FeatureUse>, string, string])[]
   ['in its grace period', { peak: 10, inGrace: true }, 'keep 10 ENOUGH', 'is in its grace period'],
   ['new and unused', counts(0, 10, '20'), 'none null TOO_SHORT', 'this period has 11 days'],
   ['new and hardly used', { ...counts(0, 10, '20'), peak: 1 }, 'none null TOO_SHORT', 'The peak was 1 seat.'],
-  ['new and scarce', { ...counts(0, 10, '30'), peak: 10, demand: 12, ...short }, 'buy 12 SHORT', 'were denied'],
+  ['new and scarce', { ...counts(0, 10, '30'), peak: 10, demand: 12, ...short }, 'none null TOO_SHORT', 'were denied'],
 ];
 const denials = [{ feature: 'kept', code: 'RESERVED', cause: 'capacity', times: 3, users: 3 } as const];
 
@@ -73,8 +82,8 @@ it('names the other version of a feature', () => {
     featureRow({ version: '0', ...counts(3, 0) }),
   ];
   expect(advise(summaryWith({ features })).features?.map(({ advice }) => advice?.text)).toEqual([
-    'Nobody used this version, only version 2.',
-    expect.stringContaining('All of the count'),
+    'Nobody used this version in 30 days, only version 2.',
+    expect.stringContaining('10 seats'),
     'This version is no longer licensed, but version 2 is.',
   ]);
 });

@@ -1,5 +1,6 @@
 import type { PriceList } from '@lic/core';
 import type { Advice, FeatureUse, Usage } from '@lic/protocol/api';
+import { lastDayBefore } from '../figures/expiries.ts';
 import { entryOf } from '../records/seat-records.ts';
 import { centsPerMonth, costsOf, pricedCount, priceFor } from './costs.ts';
 import { licensedSpans } from './licensed-spans.ts';
@@ -7,8 +8,12 @@ import { type Evidence, isUnused, type Recommendation, recommend } from './recom
 
 type Advised = Omit<FeatureUse, 'advice'> & { readonly advice: Omit<Advice, 'rank'> };
 
+const [hourMs, dayMs] = [3_600_000, 86_400_000];
+/** An order takes time, so a renewal is advised this long before the expiry. */
+const renewalMs = 90 * dayMs;
+
 /**
- * Adds advice to each feature of a summary, and puts unused and scarce features first. With prices, it also adds costs.
+ * Adds advice to each feature of a summary, and puts the earliest decisions first. With prices, it also adds costs.
  *
  * @param usage Must have all rows, and everybody's use.
  */
@@ -16,8 +21,11 @@ export function advise(usage: Usage, prices?: PriceList): Usage {
   const evidenceOf = evidenceIn(usage);
   const features = (usage.features ?? [])
     .map((use): Advised => {
-      const recommendation = recommend(use, evidenceOf(use));
-      return { ...use, advice: { ...recommendation, ...priceOfChange(use, recommendation, prices) } };
+      const evidence = evidenceOf(use);
+      const recommendation = recommend(use, evidence);
+      const priced = { ...recommendation, ...priceOfChange(use, recommendation, prices) };
+      const dated = decisionOf(use, recommendation, Date.parse(usage.to ?? '') || 0);
+      return { ...use, advice: { ...priced, ...dated, evidenceDays: evidence.days, ...gainOf(use, priced, evidence) } };
     })
     .sort(byUrgency)
     .map((use, rank) => ({ ...use, advice: { ...use.advice, rank } }));
@@ -36,8 +44,11 @@ function evidenceIn({ features = [], denials, to }: Usage): (use: FeatureUse) =>
   return (use) => {
     const others = (versions.get(use.feature) ?? []).filter(({ version }) => version !== use.version);
     const all = [use.feature, ...(served.get(use.feature) ?? [])].flatMap((feature) => codes.get(feature) ?? []);
+    const licensedMs =
+      licensedSpans(use, Date.parse(to ?? '')).reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0) || 0;
     return {
-      licensedMs: licensedSpans(use, Date.parse(to ?? '')).reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0),
+      licensedMs,
+      days: Math.round(licensedMs / dayMs),
       otherVersion: others.sort((a, b) => b.users - a.users)[0],
       isOnlyReserved: all.includes('RESERVED') && all.every((code) => code === 'RESERVED' || code === 'WAIT_OVER'),
     };
@@ -52,6 +63,39 @@ function priceOfChange(use: FeatureUse, { recommended }: Recommendation, prices:
   return centsPerYear === 0 ? {} : { centsPerYear };
 }
 
+/** A purchase is due at once. Anything else is decided when the feature expires. */
+function decisionOf(
+  use: FeatureUse,
+  { action, reason }: Recommendation,
+  toMs: number,
+): Pick<Advice, 'decision' | 'due'> {
+  if (reason === 'COVERED' || reason === 'LAPSED') return { decision: action };
+  const { expires } = use;
+  const isExpiring = expires !== undefined && Date.parse(expires) < toMs + renewalMs;
+  const renews = reason === 'LAPSED_WANTED' || (isExpiring && !isUnused(use));
+  const [due] = [expires ?? [], action === 'buy' ? lastDayBefore(toMs) : []].flat().sort();
+  return { decision: renews ? 'renew' : action, ...(due !== undefined && { due }) };
+}
+
+function gainOf(
+  { sizing }: FeatureUse,
+  { action, centsPerYear = 0 }: Pick<Advice, 'action' | 'centsPerYear'>,
+  { licensedMs }: Evidence,
+): Pick<Advice, 'gain'> {
+  if (sizing === undefined || (action !== 'buy' && action !== 'reduce')) return {};
+  const { present, proposed } = sizing;
+  const [people, waitedMs] = [present.people - proposed.people, present.waitedMs - proposed.waitedMs];
+  const centsInPeriod = (centsPerYear * licensedMs) / (365 * dayMs);
+  return {
+    gain: {
+      people,
+      waitedMs,
+      ...(centsPerYear * people > 0 && { centsPerPerson: Math.round(centsPerYear / people) }),
+      ...(centsPerYear * waitedMs > 0 && { centsPerHour: Math.round((centsInPeriod * hourMs) / waitedMs) }),
+    },
+  };
+}
+
 /** What to cancel, what to buy, what else needs a look, what to reduce, and the rest. */
 function bandOf({ advice, ...use }: Advised): number {
   const { action, reason } = advice;
@@ -63,7 +107,10 @@ function bandOf({ advice, ...use }: Advised): number {
 
 const stake = ({ advice }: Advised): number => Math.abs(advice.centsPerYear ?? 0);
 
+const dueMs = ({ advice }: Advised): number => Date.parse(advice.due ?? '') || Number.MAX_SAFE_INTEGER;
+
 const byUrgency = (a: Advised, b: Advised): number =>
+  dueMs(a) - dueMs(b) ||
   bandOf(a) - bandOf(b) ||
   b.peopleShort - a.peopleShort ||
   stake(b) - stake(a) ||

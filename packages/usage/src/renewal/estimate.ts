@@ -5,11 +5,15 @@ import type { TimeSpan } from '../records/selection.ts';
 import { causeOf } from '../tracking/denials.ts';
 import { Gauges } from '../tracking/gauges.ts';
 import { rowKey } from '../tracking/terms.ts';
+import type { DemandModel } from './demand-model.ts';
 import { SeatReplay, type Wish } from './seat-replay.ts';
-import { countText, hoursText, unitOf } from './wording.ts';
+import { countText, unitOf } from './wording.ts';
 
 type Asked = Pick<Query<'usageEstimate'>, 'feature' | 'more' | 'fewer'>;
 type Counted = FeatureUse & { readonly licensed: number };
+
+/** The model of each floating pool, by the key of its row. */
+export type Models = Map<string, Pick<DemandModel, 'outcomeWith'>>;
 
 interface Pool {
   readonly use: Counted;
@@ -20,7 +24,11 @@ interface Pool {
 /** Without `more` and `fewer`, these many checkouts of the feature are added and taken away. */
 const defaultSteps = [1, 2, 5];
 
-/** Estimates the waits and denials that other counts would have given, for the floating pools that serve a feature. */
+/**
+ * Estimates the waits and denials that other counts would have given, for the floating pools that serve a feature. The
+ * figures come from the model that the advice uses. Only the longest wait depends on the order of the requests, and is
+ * found by a replay.
+ */
 export class SeatEstimate {
   /** The features whose records it needs. */
   readonly features: readonly string[];
@@ -38,7 +46,8 @@ export class SeatEstimate {
     const priceIn = new Map(own.map((use) => [rowKey(use.pool ?? use), use.pool?.price ?? 1]));
     const poolOf = (use: Counted): Pool => {
       const changes = changesOf(use, asked, priceIn.get(rowKey(use)) ?? 1);
-      const replayOf = (change: number) => new SeatReplay({ span, seatsFor: () => use.licensed + change });
+      const replayOf = (change: number) =>
+        new SeatReplay({ span, overdraft: use.overdraft, seatsFor: () => use.licensed + change });
       return { use, replays: new Map(changes.map((change) => [change, replayOf(change)])) };
     };
     const pools = features.filter(isFloating).filter((use) => priceIn.has(rowKey(use)));
@@ -61,25 +70,26 @@ export class SeatEstimate {
     } else if (record.kind === 'queued')
       this.#wished(record, atMs, (replay, wish) => replay.queued(record.place, wish, atMs));
     else if (record.kind === 'denied' && causeOf(record.code) === 'capacity')
-      this.#wished(record, atMs, (replay, wish) => replay.denied(wish, record.times ?? 1, atMs));
+      this.#wished(record, atMs, (replay, wish) => replay.denied(wish, atMs));
     else if (record.kind === 'unqueued')
       for (const { replays } of this.#pools.values())
-        for (const replay of replays.values())
-          replay.unqueued(record.place, causeOf(record.code ?? '') === 'capacity', atMs);
+        for (const replay of replays.values()) replay.unqueued(record.place, atMs);
   }
 
   /** Call it once, after the last record. */
-  end(): NonNullable<Estimate['pools']> {
+  end(models: Models): NonNullable<Estimate['pools']> {
     return [...this.#pools.values()].map(({ use, replays }) => ({
       feature: use.feature,
       version: use.version,
       seats: use.licensed,
-      outcomes: [...replays].map(([change, replay]) => ({
-        ...replay.end(this.span.toMs),
-        change,
-        seats: use.licensed + change,
-      })),
-      assumptions: assumptionsOf(use, replays.get(0)!.assumedMs),
+      ...(use.advice?.recommended && { recommended: use.advice.recommended }),
+      outcomes: [...replays].map(([change, replay]) => {
+        const outcome = models.get(rowKey(use))!.outcomeWith(use.licensed + change);
+        const { waits, waitedMs } = outcome;
+        const longestMs = Math.max(replay.end(this.span.toMs).longestMs, Math.round(waitedMs / (waits || 1)));
+        return { ...outcome, change, longestMs: Math.min(longestMs, waitedMs) };
+      }),
+      assumptions: assumptionsOf(use),
     }));
   }
 
@@ -107,13 +117,13 @@ function changesOf({ licensed, advice }: Counted, { more, fewer }: Asked, price:
   return [...new Set([0, ...changes])].sort((a, b) => a - b);
 }
 
-function assumptionsOf({ kind, licensed, counts, overdraft }: Counted, assumedMs: number): string[] {
+function assumptionsOf({ kind, licensed, counts, overdraft }: Counted): string[] {
   const seats = `${unitOf(kind)}s`;
   return [
     `The same checkouts come at the same times, and all work ends when it did. With fewer ${seats}, a checkout waits for them; real waits would be longer, since delayed work ends later.`,
-    `A denied checkout has no recorded duration. It is assumed to last as long as the average checkout, about ${hoursText(assumedMs)}, and a user who asks again wants the same ${seats}.`,
+    `A denied checkout has no recorded duration. It is assumed to last an hour, and a user who asks again wants the same ${seats}.`,
     `People who did not ask, because they knew that no ${seats} were free, are not in the record.`,
-    ...(overdraft === undefined ? [] : [`With fewer ${seats}, the overdraft is not used.`]),
+    ...(overdraft === undefined ? [] : [`The overdraft of ${overdraft} comes on top of every count.`]),
     ...(counts.length > 1
       ? [
           `The count changed in this period. Each outcome has one count throughout, such as the last ${countText(licensed, unitOf(kind))}.`,

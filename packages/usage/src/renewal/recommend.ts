@@ -1,14 +1,15 @@
-import type { Advice, FeatureUse } from '@lic/protocol/api';
-import { countText, hoursText, peopleText, unitOf } from './wording.ts';
+import type { Advice, FeatureUse, Sizing } from '@lic/protocol/api';
+import { countText, hoursText, peopleText, percentText, unitOf } from './wording.ts';
 
-/** The reasons for a recommended count. docs/guides/administrator/usage.md lists them. */
+/** The reasons for a recommended count. docs/reference/advice.md lists them. */
 export const adviceReasons = {
   UNUSED: 'Nobody used it or asked for it. Cancel it.',
-  SHORT: 'People waited or were denied. The count meets the demand on 95 % of the days with use.',
-  ABOVE_COUNT: 'Use was above the count, by an overdraft or before the count fell. The count is the 99 % level.',
-  RARELY_SHORT: 'People waited or were denied, but the present count meets the demand on 95 % of the days.',
+  SHORT: 'So many requests waited or were denied that the count misses the target.',
+  ABOVE_COUNT: 'Nobody was short, but the count has fallen, and the earlier use would miss the target with it.',
+  GROWING: 'The count met the target, but will miss it if demand keeps growing.',
+  RARELY_SHORT: 'People waited or were denied, but the count meets the target, or fewer than 5 requests were short.',
   RESERVED: 'People were denied only because free seats were reserved. Check the policy before you buy.',
-  SPARE: 'Some of the count was never needed. The count is the peak, so nobody would have waited.',
+  SPARE: 'A lower count meets the target, with a margin. Metered units are counted as for `USED_UP`.',
   ENOUGH: 'The count fits the use.',
   NAMED_SHORT: 'People had no named seat. The count is the owners who used their seat, plus those people.',
   NAMED_IDLE: 'Named seats have no owner, or one who did not use it. The count is the owners who did.',
@@ -18,16 +19,18 @@ export const adviceReasons = {
   BLOCKED: 'Nobody used it, but people were denied for another reason than its count, such as the policy.',
   LAPSED: 'It has expired or was removed, and nobody misses it.',
   LAPSED_WANTED: 'It has expired or was removed, and people were denied. The count is its peak, or those people.',
-  TOO_SHORT: 'It was licensed for less than 14 days of the period, which is too short to advise fewer seats.',
+  TOO_SHORT: 'It was licensed for less than 28 recorded days of the period, which is too short to advise a count.',
 } as const;
 
-/** A feature that nobody used for a week may be one whose users were on holiday. */
-export const evidenceDaysMin = 14;
+/** A shorter time may be a holiday or a deadline, and lacks the rhythm of a month. */
+const evidenceDaysMin = 28;
 
 /** What is known about a feature besides its row. */
 export interface Evidence {
   /** How long it was licensed in the period. */
   readonly licensedMs: number;
+  /** The same, rounded to days. */
+  readonly days: number;
   /** Another version that is still licensed. */
   readonly otherVersion: Pick<FeatureUse, 'version' | 'users'> | undefined;
   /** Reservations were the only cause of its denials for lack of capacity. */
@@ -50,8 +53,7 @@ export const isUnused = ({ peak, grants, units }: FeatureUse): boolean => peak +
 /** Recommends a count for the renewal of one feature and version. */
 export function recommend(use: FeatureUse, evidence: Evidence): Recommendation {
   const found = findingOf(use, evidence);
-  const saves = found[0] === 'UNUSED' || (found[1] !== null && found[1] < (use.licensed ?? 0));
-  const isTooShort = saves && evidence.licensedMs < evidenceDaysMin * dayMs;
+  const isTooShort = evidence.days < evidenceDaysMin && found[1] !== null && use.licensed !== 0;
   const [reason, recommended, finding] = isTooShort ? tooShort(use, found, evidence) : found;
   const change = recommended === null ? 0 : recommended - (use.licensed ?? 0);
   const text = use.inGrace === true ? `${finding} It has expired, and is in its grace period.` : finding;
@@ -64,11 +66,11 @@ function actionOf(reason: Recommendation['reason'], recommended: number | null, 
   return reason === 'UNCOUNTED' || (recommended ?? 0) > 0 ? 'keep' : 'none';
 }
 
-function tooShort(use: FeatureUse, [reason, , text]: Finding, { licensedMs }: Evidence): Finding {
-  const days = Math.floor(licensedMs / dayMs);
+function tooShort(use: FeatureUse, [reason, , text]: Finding, { days }: Evidence): Finding {
   const time = days === 0 ? 'less than a day' : countText(days, 'day');
-  const seen = reason === 'NAMED_SHORT' ? text : isUnused(use) ? 'Nobody used it.' : `The peak was ${peakText(use)}.`;
-  return ['TOO_SHORT', null, `${seen} Advice needs ${evidenceDaysMin} days of use, and this period has ${time}.`];
+  const used = isUnused(use) ? 'Nobody used it.' : `The peak was ${peakText(use)}.`;
+  const seen = ['NAMED_SHORT', 'RESERVED'].includes(reason) ? text : use.peopleShort > 0 ? `${shortText(use)}.` : used;
+  return ['TOO_SHORT', null, `${seen} Advice needs ${evidenceDaysMin} days of records, and this period has ${time}.`];
 }
 
 function findingOf(use: FeatureUse, evidence: Evidence): Finding {
@@ -111,34 +113,50 @@ function lapsed(use: FeatureUse, { otherVersion }: Evidence): Finding {
   return ['LAPSED_WANTED', count, `It is no longer licensed, and ${deniedText(people)}.${before}`];
 }
 
-function unused({ denied: { policy, other } }: FeatureUse, { otherVersion }: Evidence): Finding {
+function unused({ denied: { policy, other } }: FeatureUse, { otherVersion, days }: Evidence): Finding {
   if (policy.times > 0) return ['BLOCKED', null, `Nobody used it, but ${deniedText(policy.people)} by the policy.`];
   if (other.times > 0) return ['BLOCKED', null, `Nobody used it, but ${deniedText(other.people)}: see the denials.`];
-  if (otherVersion === undefined || otherVersion.users === 0) return ['UNUSED', 0, 'Nobody used it.'];
-  return ['UNUSED', 0, `Nobody used this version, only version ${otherVersion.version}.`];
+  if (otherVersion === undefined || otherVersion.users === 0) return ['UNUSED', 0, `Nobody used it in ${days} days.`];
+  return ['UNUSED', 0, `Nobody used this version in ${days} days, only version ${otherVersion.version}.`];
 }
 
 function floating(use: Counted, { isOnlyReserved }: Evidence): Finding {
-  const { licensed, peak, level99, peopleShort, fullMs, kind } = use;
-  const many = (count: number) => countText(count, unitOf(kind));
-  const short = shortText(use);
+  const { licensed, peak, peopleShort, kind, sizing } = use;
   if (peopleShort > 0 && isOnlyReserved && peak < licensed)
-    return ['RESERVED', licensed, `${short}, but it was never full: the policy reserves the free ${unitOf(kind)}s.`];
-  const demand = use.demand ?? peak;
-  const full = fullMs === 0 ? '' : `, and it was full for ${hoursText(fullMs)}`;
-  if (peopleShort > 0 && demand > licensed)
-    return ['SHORT', demand, `${short}${full}. ${many(demand)} would have been enough on 95 % of the days.`];
-  const above = `${use.overdraft === undefined ? 'Before the count fell' : 'With the overdraft'}, the peak was ${many(peak)}`;
-  if (level99 > licensed) return ['ABOVE_COUNT', level99, `${above}, and ${level99} sufficed 99 % of the busy time.`];
-  if (peopleShort > 0) {
-    const wasLower = use.counts.some((count) => (count.licensed ?? licensed) < licensed);
-    const enough = wasLower ? `the present ${many(licensed)} would have been` : `${many(licensed)} were`;
-    return ['RARELY_SHORT', licensed, `${short}, but ${enough} enough on 95 % of the days.`];
-  }
-  if (peak > licensed) return ['ENOUGH', licensed, `${above}, but ${licensed} sufficed 99 % of the busy time.`];
-  if (peak === licensed) return ['ENOUGH', licensed, 'All of the count was needed, and nobody waited or was denied.'];
-  const mostly = level99 < peak ? `, and ${level99} sufficed 99 % of the busy time` : '';
-  return ['SPARE', peak, `The peak was ${peak} of ${many(licensed)}${mostly}.`];
+    return [
+      'RESERVED',
+      licensed,
+      `${shortText(use)}, but it was never full: the policy reserves the free ${unitOf(kind)}s.`,
+    ];
+  if (sizing !== undefined) return [reasonOf(use, sizing), sizing.proposed.seats, sizingText(use, sizing)];
+  // A summary of 0.3.0 or earlier has only peaks.
+  const count = Math.max(peak, use.demand ?? 0);
+  const reason = count < licensed ? 'SPARE' : count === licensed ? 'ENOUGH' : peopleShort > 0 ? 'SHORT' : 'ABOVE_COUNT';
+  return [reason, count, `The demand was up to ${countText(count, unitOf(kind))}.`];
+}
+
+function reasonOf({ licensed, overdraft = 0, peopleShort }: Counted, { needed, proposed }: Sizing): Finding[0] {
+  if (proposed.seats < licensed) return 'SPARE';
+  if (proposed.seats === licensed) return peopleShort > 0 ? 'RARELY_SHORT' : 'ENOUGH';
+  if (needed <= licensed + overdraft) return 'GROWING';
+  return peopleShort > 0 ? 'SHORT' : 'ABOVE_COUNT';
+}
+
+/** How the licensed count does, what the proposed one consists of, and how it would do. */
+function sizingText({ kind, licensed, overdraft }: Counted, sizing: Sizing): string {
+  const { target, requests, needed, growth, margin, present, proposed } = sizing;
+  const having = `With ${countText(licensed, unitOf(kind))}${overdraft ? ` and the overdraft of ${overdraft}` : ''}`;
+  const served = `${percentText(present.servedPercent)} of ${countText(requests, 'request')}`;
+  const now = requests === 0 ? 'There were no new requests.' : `${having}, ${served} are served at once.`;
+  if (proposed.seats === licensed)
+    return present.servedPercent < target ? `${now} Only ${present.short} fell short, too few for a purchase.` : now;
+  const added = [growth > 0 && `${growth} for growth`, margin > 0 && `${margin} as a margin`].filter(Boolean);
+  const plus = added.length === 0 ? '' : `, plus ${added.join(' and ')}`;
+  const less = overdraft && proposed.seats > licensed ? ', less the overdraft' : '';
+  const waiting = proposed.waitedMs === 0 ? '' : `, ${hoursText(proposed.waitedMs)} of waiting`;
+  const short = `${peopleText(proposed.people)} short${waiting}`;
+  const then = proposed.people === 0 ? 'nobody short' : `${percentText(proposed.servedPercent)}, ${short}`;
+  return `${now} The target takes ${needed}${plus}${less}. With ${proposed.seats}: ${then}.`;
 }
 
 function named({ licensed, named: seats, peopleShort, peak }: Counted): Finding {

@@ -1,5 +1,6 @@
 import { isEnd, isStart, type SeatRecord } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
+import { wantedMs } from '../tracking/unmet-demand.ts';
 
 /** A request for seats of the pool that was not granted at once. `count` is in seats or tokens of the pool. */
 export interface Wish {
@@ -23,9 +24,9 @@ export interface ReplayOptions {
   readonly span: TimeSpan;
   /** The count in the replay, given the real count of that time. */
   readonly seatsFor: (licensed: number) => number;
+  /** What grants may take above a lower count. */
+  readonly overdraft?: number | undefined;
 }
-
-const firstAssumedMs = 3_600_000;
 
 const keyOf = ({ user, feature }: Omit<Wish, 'count'>): string => `${feature} ${user}`;
 
@@ -45,8 +46,7 @@ export class SeatReplay {
   /** By queue entry; for denials by feature and user, since a user who asks again wants the same seat. */
   readonly #guests = new Map<string, Guest>();
   readonly #people = new Set<string>();
-  readonly #totals = { waits: 0, waitedMs: 0, longestMs: 0, denied: 0 };
-  readonly #ended = { grants: 0, ms: 0 };
+  readonly #totals = { waits: 0, waitedMs: 0, longestMs: 0 };
   /** The real count, the count in the replay, and the seats that were really in use. */
   #licensed = Number.POSITIVE_INFINITY;
   #seats = Number.POSITIVE_INFINITY;
@@ -55,11 +55,6 @@ export class SeatReplay {
 
   constructor(options: ReplayOptions) {
     this.#options = options;
-  }
-
-  /** How long a checkout that was never granted is assumed to last: the mean of the grants so far. */
-  get assumedMs(): number {
-    return this.#ended.grants === 0 ? firstAssumedMs : this.#ended.ms / this.#ended.grants;
   }
 
   /** Sets the real state of the pool. */
@@ -76,10 +71,6 @@ export class SeatReplay {
     if (record.kind === 'movedOut' && record.seats === 0) return;
     this.#advanceTo(atMs);
     const isShared = ('share' in record || 'fromBooking' in record) && record.inUse <= this.#inUse;
-    if (record.kind === 'ended') {
-      this.#ended.grants++;
-      this.#ended.ms += atMs - Date.parse(record.since);
-    }
     if (isEnd(record)) this.#undelay(record.grant, atMs);
     else if (isStart(record)) {
       const place = ('place' in record && record.place) || '';
@@ -105,22 +96,20 @@ export class SeatReplay {
   }
 
   /** A queue entry has ended without a grant. */
-  unqueued(place: string, isDenied: boolean, atMs: number): void {
+  unqueued(place: string, atMs: number): void {
     this.#advanceTo(atMs);
     const [entry, guest] = [this.#queue.get(place), this.#guests.get(place)];
     this.#queue.delete(place);
-    if (guest !== undefined) guest.untilMs = Math.max(atMs, guest.sinceMs + this.assumedMs);
+    if (guest !== undefined) guest.untilMs = Math.max(atMs, guest.sinceMs + wantedMs);
     if (entry !== undefined) this.#countWait(entry, atMs);
-    if (entry !== undefined && isDenied) this.#countDenial(entry, 1, atMs);
     this.#serve(atMs);
   }
 
   /** A denial for lack of seats. */
-  denied(wish: Wish, times: number, atMs: number): void {
+  denied(wish: Wish, atMs: number): void {
     this.#advanceTo(atMs);
-    if (this.#guests.has(keyOf(wish))) return;
-    if (this.#queue.size > 0 || !this.#fits(wish)) this.#countDenial(wish, times, atMs);
-    else this.#guests.set(keyOf(wish), { count: wish.count, sinceMs: atMs, untilMs: atMs + this.assumedMs });
+    if (this.#guests.has(keyOf(wish)) || this.#queue.size > 0 || !this.#fits(wish)) return;
+    this.#guests.set(keyOf(wish), { count: wish.count, sinceMs: atMs, untilMs: atMs + wantedMs });
   }
 
   /** Ends the waits that still last. */
@@ -141,7 +130,7 @@ export class SeatReplay {
 
   #serve(atMs: number): void {
     for (const [grant, { count }] of this.#delayed) {
-      if (this.#inUse - this.#delayedSeats + count > this.#seats) break;
+      if (this.#inUse - this.#delayedSeats + count > this.#seats + (this.#options.overdraft ?? 0)) break;
       this.#undelay(grant, atMs);
     }
     for (const [place, entry] of this.#queue) {
@@ -177,11 +166,5 @@ export class SeatReplay {
     this.#totals.waits++;
     this.#totals.waitedMs += waitedMs;
     this.#totals.longestMs = Math.max(this.#totals.longestMs, waitedMs);
-  }
-
-  #countDenial({ user }: Wish, times: number, atMs: number): void {
-    if (atMs < this.#options.span.fromMs) return;
-    this.#people.add(user);
-    this.#totals.denied += times;
   }
 }

@@ -12,5 +12,7 @@ export function hoursText(ms: number): string {
   return `${Number((ms / hourMs).toFixed(ms < 10 * hourMs ? 1 : 0))} h`;
 }
 
+export const percentText = (percent: number): string => `${percent} %`;
+
 /** What the count of a feature counts. */
 export const unitOf = (kind: string): string => (kind === 'tokens' ? 'token' : kind === 'metered' ? 'unit' : 'seat');

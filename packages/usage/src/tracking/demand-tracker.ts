@@ -2,6 +2,8 @@ import type { UnchainedRecord } from '../records/mask.ts';
 import type { Books } from './books.ts';
 import { causeOf, reasonOf } from './denials.ts';
 import type { Gauge } from './gauge.ts';
+import { seatsOf } from './holdings.ts';
+import { addTo, type Shortfall } from './needs.ts';
 import { addDenials, addHost } from './totals.ts';
 import type { Consumption, QueuedRecord, TrackerState } from './tracker-state.ts';
 import { UnmetDemand } from './unmet-demand.ts';
@@ -17,6 +19,7 @@ interface Waiting {
   readonly gauge: Gauge;
   /** The seats or tokens of the pool. */
   readonly seats: number;
+  readonly shortfall: Shortfall;
 }
 
 /** How many uses of units are remembered, and for how long, in case they are given back. */
@@ -34,13 +37,18 @@ export class DemandTracker {
     this.#consumed = [...consumed];
     this.#unmet = new UnmetDemand(unmet);
     const atMs = last?.atMs ?? 0;
-    for (const { record, row, seats } of queue)
-      this.#join({ record, seats, gauge: books.gauges.find(row) ?? this.#wanted(record, atMs) }, atMs);
+    for (const { record, row, ...asked } of queue)
+      this.#join({ record, ...asked, gauge: books.gauges.find(row) ?? this.#wanted(record, atMs) }, atMs);
   }
 
   store(atMs: number): Pick<TrackerState, 'queue' | 'unmet' | 'consumed'> {
     return {
-      queue: [...this.#queue.values()].map(({ record, gauge, seats }) => ({ record, row: gauge.key, seats })),
+      queue: [...this.#queue.values()].map(({ record, gauge, seats, shortfall }) => ({
+        record,
+        row: gauge.key,
+        seats,
+        shortfall,
+      })),
       unmet: this.#unmet.store(atMs),
       consumed: this.#consumed.filter((one) => atMs - one.atMs <= remembered.ms),
     };
@@ -49,15 +57,30 @@ export class DemandTracker {
   enqueue(record: QueuedRecord, atMs: number): void {
     const gauge = this.#wanted(record, atMs);
     this.#leave(record.place, atMs);
-    this.#unmet.end(gauge.pool.key, record.user);
-    this.#join({ record, gauge, seats: seatsAsked(record, gauge) }, atMs);
+    const seats = seatsAsked(record, gauge);
+    const earlier = this.#unmet.take(gauge.pool, record.user, atMs);
+    const shortfall = this.#shortfall(gauge.pool, seats, atMs);
+    if (earlier === undefined) gauge.pool.totals?.needs.addRequest(shortfall.need, seats, atMs);
+    this.#join({ record, gauge, seats, shortfall }, atMs);
     gauge.note(atMs);
     gauge.pool.note(atMs, this.#unmet.seatsOf(gauge.pool, atMs));
   }
 
-  granted(record: Kind<'granted'>, atMs: number): void {
-    if (record.place !== undefined) this.endWait(record.place, 'granted', atMs, record.at);
-    this.#unmet.end(this.#books.gauges.pool(record.takes ?? record, atMs).key, record.user);
+  /** Call it before the pool's level changes. */
+  granted(record: Kind<'granted' | 'borrowed'>, atMs: number): void {
+    const gauge = this.#books.gauges.of(record, atMs);
+    const { pool } = gauge;
+    const earlier = this.#unmet.take(pool, record.user, atMs);
+    if (record.kind === 'granted' && record.place !== undefined) {
+      this.endWait(record.place, 'granted', atMs, record.at);
+      return;
+    }
+    const takesNoSeat = ('share' in record || 'fromBooking' in record) && record.inUse <= pool.level;
+    if (takesNoSeat || pool.totals === undefined) return;
+    if (earlier === undefined) pool.totals.needs.addRequest(record.inUse, seatsOf(record), atMs);
+    addTo(pool.totals.needs.waits, record.inUse, 1);
+    const use = this.#books.useOf(gauge, record);
+    if (use !== undefined) use.need = Math.max(use.need, record.inUse);
   }
 
   /** Counts a wait. Without `until`, it outlasts the report. */
@@ -69,6 +92,8 @@ export class DemandTracker {
     const waitedMs = atMs - Date.parse(at);
     use.waits++;
     use.waitedMs += waitedMs;
+    use.need = Math.max(use.need, entry.shortfall.need);
+    entry.gauge.pool.totals?.needs.addWait(entry.shortfall, waitedMs);
     entry.gauge.totals?.noteWait({ feature, count, user, host, since: at, waitedMs, outcome });
     this.#books.onEvent?.(user, { kind: 'wait', at, until, feature, version, count, host, outcome });
   }
@@ -77,22 +102,18 @@ export class DemandTracker {
     const entry = this.#queue.get(place);
     const { user = '', host = '', version } = entry?.record ?? {};
     this.endWait(place, why, atMs, at);
-    if (code !== undefined) this.deny({ at, code, feature, version, count, user, host }, atMs, entry?.gauge);
+    if (code !== undefined) this.deny({ at, code, feature, version, count, user, host }, atMs, entry);
   }
 
-  deny(denial: Denial, atMs: number, gauge = this.#wanted(denial, atMs)): void {
+  /** @param waited The queue entry that ends with this denial. */
+  deny(denial: Denial, atMs: number, waited?: Waiting): void {
     const { at, code, feature, version, count, user, host, times = 1 } = denial;
-    if (causeOf(code) === 'capacity') {
-      for (const one of new Set([gauge, gauge.pool])) {
-        one.advanceTo(atMs);
-        if (one.series !== undefined) one.series.at(atMs).denied += times;
-      }
-      this.#unmet.add({ pool: gauge.pool.key, user, seats: seatsAsked(denial, gauge), atMs });
-      gauge.pool.note(atMs, this.#unmet.seatsOf(gauge.pool, atMs));
-    }
+    const gauge = waited?.gauge ?? this.#wanted(denial, atMs);
+    const need = causeOf(code) === 'capacity' ? this.#addUnmet(denial, gauge, atMs, waited) : 0;
     const use = this.#books.useOf(gauge, denial);
     if (use === undefined) return;
     addDenials(use, code, times);
+    use.need = Math.max(use.need, need);
     const { onEvent, policy } = this.#books;
     const event = { kind: 'denial', at, feature, version, count, host, code, times } as const;
     onEvent?.(user, { ...event, ...reasonOf(denial, gauge.pool, policy) });
@@ -100,6 +121,7 @@ export class DemandTracker {
 
   consume({ at, feature, version, count, user, host, left }: Kind<'consumed'>, atMs: number): void {
     const gauge = this.#addUnits({ feature, version, count, user, atMs });
+    gauge.usedMs = atMs;
     const { licensed } = gauge.count;
     // `left` also covers records that are missing, but it stays 0 in an overdraft.
     if (licensed) gauge.level = left > 0 ? Math.max(0, licensed - left) : Math.max(gauge.level, licensed);
@@ -126,6 +148,35 @@ export class DemandTracker {
   /** Forgets who waits at a gap in the record. */
   forget(atMs: number): void {
     for (const place of this.#queue.keys()) this.#leave(place, atMs);
+  }
+
+  /** Counts a denial for lack of seats, and returns its need. */
+  #addUnmet(denial: Denial, gauge: Gauge, atMs: number, waited: Waiting | undefined): number {
+    const { user, times = 1 } = denial;
+    const { pool } = gauge;
+    for (const one of new Set([gauge, pool])) {
+      one.advanceTo(atMs);
+      if (one.series !== undefined) one.series.at(atMs).denied += times;
+    }
+    const seats = seatsAsked(denial, gauge);
+    const earlier = this.#unmet.take(pool, user, atMs);
+    const first = waited?.shortfall ?? earlier;
+    const { need } = first ?? this.#shortfall(pool, seats, atMs);
+    if (first === undefined) pool.totals?.needs.addRequest(need, seats, atMs);
+    if (pool.totals !== undefined) addTo(pool.totals.needs.denials, need, times);
+    this.#unmet.add({ pool: pool.key, user, seats, atMs, need });
+    pool.note(atMs, this.#unmet.seatsOf(pool, atMs));
+    return need;
+  }
+
+  /** A request that gets no seat comes after those who hold seats, who wait, and who were just denied. */
+  #shortfall(pool: Gauge, seats: number, atMs: number): Shortfall {
+    const capacity = (pool.count.licensed ?? pool.level) + (pool.count.overdraft ?? 0);
+    const asked = pool.queuedSeats + Math.max(1, seats);
+    // If the free seats had been enough, they were reserved for others.
+    const taken = pool.level + asked > capacity ? pool.level : capacity;
+    const need = taken + asked + this.#unmet.seatsOf(pool, atMs);
+    return { need, lacking: need - capacity };
   }
 
   #wanted({ feature, version }: Pick<Denial, 'feature' | 'version'>, atMs: number): Gauge {

@@ -30,6 +30,8 @@ export class Gauge implements Reading {
   knownMs: number | undefined;
   /** The time of the pool's latest record. */
   changedMs = 0;
+  /** When seats were last taken or returned, or units used; 0 if never. */
+  usedMs = 0;
   /** The seats of the pool that the known grants of this row take. For a pool, those of all its rows. */
   heldSeats = 0;
   /**

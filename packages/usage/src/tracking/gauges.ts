@@ -5,7 +5,8 @@ import { isVersion, licensedRows, type RowId, rowKey, servingRows, type Terms, t
 import type { Totals } from './totals.ts';
 
 /** A {@link Gauge} between two files. */
-export interface StoredGauge extends Pick<Gauge, 'id' | 'terms' | 'count' | 'level' | 'knownMs' | 'changedMs'> {
+export interface StoredGauge
+  extends Pick<Gauge, 'id' | 'terms' | 'count' | 'level' | 'knownMs' | 'changedMs' | 'usedMs'> {
   readonly owners: readonly string[];
   /** At the end of a report: the lower versions whose figures it has taken over. */
   readonly replaces?: readonly string[];
@@ -41,8 +42,8 @@ export class Gauges {
   store(): readonly StoredGauge[] {
     return this.all
       .filter(({ id }) => id.version !== '')
-      .map(({ id, terms, count, level, knownMs, changedMs, owners }) => {
-        return { id, terms, count, level, knownMs, changedMs, owners: [...owners] };
+      .map(({ id, terms, count, level, knownMs, changedMs, usedMs, owners }) => {
+        return { id, terms, count, level, knownMs, changedMs, usedMs, owners: [...owners] };
       });
   }
 

@@ -23,7 +23,8 @@ export function joinReplacedVersions(totals: Totals, state: TrackerState): Track
     if (key === toKey) continue;
     const [row, into] = [totals.row(key, id), totals.row(toKey, to)];
     if (newPool === undefined && countsOf(row, into).some(([, one, other]) => one !== 0 && other !== 0)) continue;
-    const next = gauges.get(toKey) ?? { ...gauges.get(key)!, id: to };
+    const known = gauges.get(toKey) ?? { ...gauges.get(key)!, id: to };
+    const next = { ...known, usedMs: Math.max(known.usedMs, gauges.get(key)!.usedMs) };
     const isShown = id.version !== to.version && row.counts.some(([, count]) => count !== 0);
     gauges.set(toKey, isShown ? { ...next, replaces: [...new Set([id.version, ...(next.replaces ?? [])])] } : next);
     gauges.delete(key);
@@ -49,11 +50,13 @@ function joinRows(totals: Totals, row: RowTotals, into: RowTotals): void {
   into.counts.length = 0;
   for (const [atMs, one, other] of counts) into.noteCount(atMs, other === 0 ? one : other);
   into.add(row);
+  into.needs.add(row.needs.store());
   into.series.unshift(...row.series);
   for (const [person, use] of row.uses) {
     const sum = into.useOf(person);
     for (const field of ['seatMs', 'heldMs', 'grants', 'units', 'waits', 'waitedMs'] as const) sum[field] += use[field];
     sum.longestMs = Math.max(sum.longestMs, use.longestMs);
+    sum.need = Math.max(sum.need, use.need);
     for (const host of hostsOf(use)) addHost(sum, host);
     for (const [code, times] of use.denials ?? []) addDenials(sum, code, times);
   }

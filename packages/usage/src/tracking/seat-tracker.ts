@@ -36,6 +36,8 @@ export class SeatTracker {
     gauge.advanceTo(atMs);
     pool.knownMs ??= atMs;
     pool.changedMs = atMs;
+    pool.usedMs = atMs;
+    gauge.usedMs = atMs;
     pool.level = record.inUse;
     this.#books.gauges.countAs(pool, record.seats ?? null, atMs);
     this.#change(record, gauge, atMs);

@@ -1,4 +1,5 @@
 import { entryOf } from '../records/seat-records.ts';
+import type { StoredNeeds } from './needs.ts';
 import type { RowId } from './terms.ts';
 import {
   addDenials,
@@ -20,6 +21,7 @@ interface StoredRow
   readonly id: RowId;
   readonly levels: readonly (readonly [level: number, ms: number])[];
   readonly demands: readonly (readonly [day: number, seats: number])[];
+  readonly needs: StoredNeeds;
   readonly waits: readonly Wait[];
   /** The length of each of its series. */
   readonly series: readonly number[];
@@ -60,10 +62,10 @@ export function storeTotals(totals: Totals): StoredTotals {
   for (const row of all) {
     numbers.put(row.uses.size);
     for (const [person, use] of row.uses) {
-      const { seatMs, heldMs, grants, longestMs, units, waits, waitedMs, denials } = use;
+      const { seatMs, heldMs, grants, longestMs, units, waits, waitedMs, need, denials } = use;
       const [hosts, wholeMs] = [hostsOf(use), Math.floor(seatMs)];
       const share = [wholeMs, (seatMs - wholeMs) * partsPerMs, heldMs - wholeMs];
-      for (const value of [people.of(person), ...share, grants, longestMs, units, waits, waitedMs, hosts.length])
+      for (const value of [people.of(person), ...share, grants, longestMs, units, waits, waitedMs, need, hosts.length])
         numbers.put(value);
       for (const host of hosts) numbers.put(texts.of(host));
       numbers.put(denials?.size ?? 0);
@@ -72,10 +74,11 @@ export function storeTotals(totals: Totals): StoredTotals {
   }
   const crossing = totals.crossing.map((grant) => ({ ...grant, row: grant.row.key, person: people.of(grant.person) }));
   const rows = all.map(
-    ({ key, id, peak, peakAtMs, seatMs, fullMs, unknownMs, counts, waits, levels, demands, series }) => ({
+    ({ key, id, peak, peakAtMs, seatMs, fullMs, unknownMs, counts, waits, levels, demands, needs, series }) => ({
       ...{ key, id, peak, peakAtMs, seatMs, fullMs, unknownMs, counts, waits },
       levels: [...levels],
       demands: [...demands],
+      needs: needs.store(),
       series: series.map(({ length }) => length),
     }),
   );
@@ -95,6 +98,7 @@ export function addStored(totals: Totals, { pools, people, uses, series }: Store
   const rows = pools.rows.map((stored) => {
     const row = totals.row(stored.key, stored.id);
     row.add(stored);
+    row.needs.add(stored.needs);
     for (const [fromMs, count] of stored.counts) row.noteCount(fromMs, count);
     for (const length of stored.series) {
       if (series !== undefined) row.series.push(series.subarray(at, at + length));
@@ -121,6 +125,7 @@ function addUses(row: RowTotals, numbers: VarintReader, people: readonly Person[
     use.units += numbers.next();
     use.waits += numbers.next();
     use.waitedMs += numbers.next();
+    use.need = Math.max(use.need, numbers.next());
     for (let hosts = numbers.next(); hosts > 0; hosts--) addHost(use, texts[numbers.next()]!);
     for (let codes = numbers.next(); codes > 0; codes--) addDenials(use, texts[numbers.next()]!, numbers.next());
   }

@@ -1,5 +1,6 @@
 import { entryOf } from '../records/seat-records.ts';
 import { IncidentCount } from './incidents.ts';
+import { Needs } from './needs.ts';
 import type { RowId } from './terms.ts';
 
 /** The number of waits that are kept for each row, and that a report lists. */
@@ -37,6 +38,8 @@ export interface Use {
   units: number;
   waits: number;
   waitedMs: number;
+  /** The highest need of the person's requests: see {@link Needs}. */
+  need: number;
   /** The first host. Most people have one, and a set for each of them would double the time of a query. */
   host: string | undefined;
   otherHosts: Set<string> | undefined;
@@ -61,6 +64,7 @@ export class RowTotals {
   readonly levels = new Map<number, number>();
   /** The most seats that were used or wanted at one time, by the number of the UTC day. */
   readonly demands = new Map<number, number>();
+  readonly needs = new Needs();
   /** Each change of the licensed count; null: uncounted. */
   readonly counts: [fromMs: number, count: number | null][] = [];
   /** Longest first. */
@@ -80,7 +84,7 @@ export class RowTotals {
     return this.#usesById[person.id]!;
   }
 
-  /** Adds the figures of another time, except for its counts, series and people. */
+  /** Adds the figures of another time, except for its counts, needs, series and people. */
   add(other: AddedFigures): void {
     const isEarlier = other.peak === this.peak && (other.peakAtMs ?? 0) < (this.peakAtMs ?? 0);
     if (other.peak > this.peak || isEarlier) [this.peak, this.peakAtMs] = [other.peak, other.peakAtMs];
@@ -123,6 +127,7 @@ const unused = (): Use => ({
   units: 0,
   waits: 0,
   waitedMs: 0,
+  need: 0,
   host: undefined,
   otherHosts: undefined,
   denials: undefined,

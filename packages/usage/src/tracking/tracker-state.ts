@@ -3,6 +3,7 @@ import { poolKey } from '../records/seat-records.ts';
 import type { StoredMembers } from './directory-members.ts';
 import { Gauges, type StoredGauge } from './gauges.ts';
 import { type HeldRecord, seatsOf } from './holdings.ts';
+import type { Shortfall } from './needs.ts';
 import type { Versioned } from './terms.ts';
 import type { Unmet } from './unmet-demand.ts';
 
@@ -29,7 +30,12 @@ export interface TrackerState {
   readonly gauges: readonly StoredGauge[];
   readonly held: readonly HeldRecord[];
   /** `row`: the key of the row that the wait counts for. `seats`: the seats or tokens of its pool. */
-  readonly queue: readonly { readonly record: QueuedRecord; readonly row: string; readonly seats: number }[];
+  readonly queue: readonly {
+    readonly record: QueuedRecord;
+    readonly row: string;
+    readonly seats: number;
+    readonly shortfall: Shortfall;
+  }[];
   readonly unmet: readonly Unmet[];
   readonly consumed: readonly Consumption[];
 }

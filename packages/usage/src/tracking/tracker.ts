@@ -160,7 +160,7 @@ export class Tracker {
   }
 
   #apply(record: UnchainedRecord, atMs: number): void {
-    if (record.kind === 'granted') this.#demand.granted(record, atMs);
+    if (record.kind === 'granted' || record.kind === 'borrowed') this.#demand.granted(record, atMs);
     if ('inUse' in record) {
       this.#seats.take(record, atMs);
       return;

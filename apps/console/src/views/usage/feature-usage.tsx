@@ -8,6 +8,7 @@ import { User } from '../../parts/texts.tsx';
 import { countText } from '../../text/numbers.ts';
 import { CurveCard } from '../curve/curve-card.tsx';
 import { chosenVariant, VariantChoice } from '../curve/variants.tsx';
+import { AdviceBasis } from './advice-basis.tsx';
 import { CsvButton } from './csv-button.tsx';
 import { DenialCounts } from './denial-counts.tsx';
 import { FeatureFigures } from './feature-figures.tsx';
@@ -15,7 +16,7 @@ import { HeatMap } from './heat-map.tsx';
 import type { Period } from './period.ts';
 import { Ranking, type Share, sharesOf } from './ranking.tsx';
 import { WhatIf } from './what-if.tsx';
-import { actionOf, unitOf, yearlyText } from './wording.ts';
+import { actionOf, evidenceText, gainText, unitOf, yearlyText } from './wording.ts';
 
 interface FeatureUsageProps {
   readonly usage: Usage;
@@ -56,6 +57,7 @@ export function FeatureUsage({ usage, period, feature }: FeatureUsageProps) {
   return (
     <>
       <VariantChoice variants={variants} />
+      <AdviceBasis usage={usage} period={period} />
       <AdviceBanner
         row={bought}
         servedFeature={bought === row ? undefined : feature}
@@ -121,16 +123,19 @@ function AdviceBanner({ row, servedFeature, currency }: AdviceProps) {
   const { action, recommended } = advice;
   const count = recommended === null || action === 'cancel' ? '' : countText(recommended, unitOf(row));
   const money = yearlyText(advice.centsPerYear, currency);
+  const evidence = evidenceText(row);
   const sentences = [
     servedFeature && `${servedFeature} takes its seats from ${row.feature}.`,
     advice.text,
     money && `The change ${money}.`,
+    gainText(advice, currency),
+    advice.due && `Decision due: ${advice.due}.`,
   ];
   return (
     <Banner
       tone={tone === 'neutral' ? 'info' : tone}
       title={plain(
-        `${poolKey(row)}: ${text.toLowerCase()}${count && (action === 'keep' ? ` ${count}` : `, for ${count} in all`)}`,
+        `${poolKey(row)}: ${text.toLowerCase()}${count && (action === 'keep' ? ` ${count}` : `, for ${count} in all`)}${evidence && ` (${evidence})`}`,
       )}
       text={plain(sentences.filter(Boolean).join(' '))}
     />

@@ -11,6 +11,8 @@ export type Period = {
   readonly to: string;
   readonly per: 'day' | 'month';
   readonly zone: string;
+  /** The target of the advice, if one was chosen. */
+  readonly target?: string;
 };
 
 /** The first days of the usual periods that end today, each with its name. */
@@ -28,17 +30,18 @@ export function usualPeriods(nowMs: number) {
 
 /** The period that the URL names, by default the last 30 days. */
 export function periodOf(parameters: Readonly<Record<string, string>>, nowMs: number): Period {
-  const { from = usualPeriods(nowMs)[1][0], to = dayOf(new Date(nowMs)) } = parameters;
+  const { from = usualPeriods(nowMs)[1][0], to = dayOf(new Date(nowMs)), target } = parameters;
   return {
     from,
     to,
     per: Date.parse(to) - Date.parse(from) < daysShownMax * dayMs ? 'day' : 'month',
     zone: userZone,
+    ...(target && { target }),
   };
 }
 
 /** A link to another report about the same period. */
 export function linkToReport(query: Query = {}): string {
-  const { from, to } = route.value.parameters;
-  return linkTo('usage', { ...query, from, to });
+  const { from, to, target } = route.value.parameters;
+  return linkTo('usage', { ...query, from, to, target });
 }

@@ -9,15 +9,21 @@ import { type Column, Table } from '../../parts/table.tsx';
 import { Feature, Message } from '../../parts/texts.tsx';
 import { countText, numberText, sumOf } from '../../text/numbers.ts';
 import { variantParameters } from '../curve/variants.tsx';
+import { AdviceBasis } from './advice-basis.tsx';
 import { CsvButton } from './csv-button.tsx';
 import { linkToReport, type Period } from './period.ts';
-import { actionOf, hoursText, kindText, namesText, yearlyText } from './wording.ts';
+import { actionOf, evidenceText, gainText, hoursText, kindText, namesText, yearlyText } from './wording.ts';
 
 const actions = [
+  ['renew', 'To renew'],
   ['cancel', 'To cancel'],
   ['buy', 'To buy'],
   ['reduce', 'To reduce'],
 ] as const;
+
+/** A renewal with another count is also listed as a purchase or a reduction. */
+const isAdvised = ({ advice }: FeatureUse, action: string): boolean =>
+  advice?.action === action || advice?.decision === action;
 
 const none = <span class="muted zero">–</span>;
 
@@ -85,13 +91,22 @@ function columnsFor(currency: string | undefined): readonly Column<FeatureUse>[]
       cell: (row) => <Recommendation row={row} />,
     },
     {
+      title: 'Due',
+      hint: 'The day of the expiry. A purchase is due at once',
+      kind: 'number',
+      sortBy: ({ advice }) => advice?.due,
+      cell: ({ advice }) => advice?.due ?? none,
+    },
+    {
       title: 'Reason',
       kind: 'prose',
-      cell: ({ advice }) => {
-        const money = yearlyText(advice?.centsPerYear, currency);
+      cell: (row) => {
+        const { advice } = row;
+        const [money, evidence] = [yearlyText(advice?.centsPerYear, currency), evidenceText(row)];
         return (
           <span class="reason">
-            <Message text={advice?.text ?? ''} /> {money && <b>The change {money}.</b>}
+            {evidence && <b>{evidence}.</b>} <Message text={advice?.text ?? ''} /> {money && <b>The change {money}.</b>}{' '}
+            {advice && gainText(advice, currency)}
           </span>
         );
       },
@@ -100,7 +115,7 @@ function columnsFor(currency: string | undefined): readonly Column<FeatureUse>[]
 }
 
 function Recommendation({ row: { advice, peopleShort } }: { readonly row: FeatureUse }) {
-  if (advice === undefined || advice.action === 'none') return none;
+  if (advice === undefined || (advice.decision ?? advice.action) === 'none') return none;
   const { tone, text } = actionOf(advice, peopleShort);
   return (
     <>
@@ -110,7 +125,7 @@ function Recommendation({ row: { advice, peopleShort } }: { readonly row: Featur
   );
 }
 
-/** All features with the servers' advice, in their order: unused and scarce ones first. */
+/** All features with the servers' advice, in their order: the earliest decision first. */
 export function Renewal({ usage, period }: { readonly usage: Usage; readonly period: Period }) {
   const { action } = route.value.parameters;
   const find = searched();
@@ -121,13 +136,14 @@ export function Renewal({ usage, period }: { readonly usage: Usage; readonly per
     () =>
       ranked.filter(
         (row) =>
-          (action === undefined || row.advice?.action === action) &&
+          (action === undefined || isAdvised(row, action)) &&
           `${poolKey(row)} ${row.pool?.feature ?? ''}`.toLowerCase().includes(find.trim().toLowerCase()),
       ),
     [ranked, action, find],
   );
   return (
     <>
+      <AdviceBasis usage={usage} period={period} />
       <div class="actions-summary">
         {actions.map(([name, label]) => (
           <button
@@ -136,7 +152,11 @@ export function Renewal({ usage, period }: { readonly usage: Usage; readonly per
             aria-pressed={name === action}
             onClick={() => setParameters({ action: name === action ? undefined : name })}
           >
-            <Summary label={label} rows={ranked.filter(({ advice }) => advice?.action === name)} currency={currency} />
+            <Summary
+              label={label}
+              rows={ranked.filter((row) => isAdvised(row, name))}
+              currency={name === 'renew' ? undefined : currency}
+            />
           </button>
         ))}
       </div>

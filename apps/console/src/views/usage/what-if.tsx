@@ -33,9 +33,15 @@ async function estimate(endpoint: Endpoint, query: Query, signal: AbortSignal, o
 }
 
 /** Who would have waited with fewer and with more seats of a pool. */
-export function WhatIf({ period: { from, to, zone }, pool }: { readonly period: Period; readonly pool: FeatureUse }) {
+export function WhatIf({
+  period: { from, to, zone, target },
+  pool,
+}: {
+  readonly period: Period;
+  readonly pool: FeatureUse;
+}) {
   const { fewer, more } = route.value.parameters;
-  const query = { from, to, zone, feature: pool.feature };
+  const query = { from, to, zone, target, feature: pool.feature };
   const [progress, setProgress] = useState(0);
   const { value, error, isPending } = useAnswer(
     JSON.stringify([query, fewer, more]),
@@ -60,7 +66,7 @@ export function WhatIf({ period: { from, to, zone }, pool }: { readonly period: 
         <Table
           label={`With ${name}`}
           rows={rows}
-          columns={columnsFor(unit)}
+          columns={columnsFor(unit, own[0]?.recommended)}
           empty={`There is no estimate with ${name}.`}
         />
       )}
@@ -69,7 +75,7 @@ export function WhatIf({ period: { from, to, zone }, pool }: { readonly period: 
   return (
     <Card
       title={`What if there were fewer or more ${unit}s?`}
-      note={`Estimates for ${plain(poolKey(pool))}, from a replay of this period`}
+      note={`Estimates for ${plain(poolKey(pool))}, from the same requests as the advice`}
       aside={isPending && <progress aria-label="Progress of the estimate" value={progress} />}
     >
       <Failure error={error} />
@@ -104,7 +110,7 @@ function unchangedText({ seats, people, waitedMs, denied }: Outcome, unit: strin
   return `${premise}, ${peopleText(people)} would have waited or been denied: ${durationText(waitedMs)} of waiting, and ${countText(denied, 'denial')}.`;
 }
 
-function columnsFor(unit: string): readonly Column<Outcome>[] {
+function columnsFor(unit: string, recommended: number | undefined): readonly Column<Outcome>[] {
   return [
     {
       title: 'Count',
@@ -113,7 +119,10 @@ function columnsFor(unit: string): readonly Column<Outcome>[] {
           <b>
             {numberText(Math.abs(change))} {change < 0 ? 'fewer' : 'more'}
           </b>{' '}
-          <small>{countText(seats, unit)}</small>
+          <small>
+            {countText(seats, unit)}
+            {seats === recommended && ', as advised'}
+          </small>
         </>
       ),
     },
@@ -125,6 +134,12 @@ function columnsFor(unit: string): readonly Column<Outcome>[] {
     },
     { title: 'Waiting', hint: 'All waits together', kind: 'number', cell: ({ waitedMs }) => durationText(waitedMs) },
     { title: 'Denials', kind: 'number', cell: ({ denied }) => numberText(denied) },
+    {
+      title: 'At once',
+      hint: 'The requests that would have got a seat at once',
+      kind: 'number',
+      cell: ({ servedPercent }) => (servedPercent === undefined ? '–' : `${servedPercent} %`),
+    },
   ];
 }
 

@@ -2,6 +2,7 @@ import { plain } from '@lic/interfaces';
 import type { Advice, FeatureUse } from '@lic/protocol/api';
 import type { Tone } from '../../parts/blocks.tsx';
 import { countText, numberText } from '../../text/numbers.ts';
+import { dayOf } from '../../text/times.ts';
 
 const hourMs = 3_600_000;
 
@@ -30,11 +31,34 @@ export function yearlyText(cents: number | undefined, currency: string | undefin
   return `${cents < 0 ? 'saves' : 'costs'} ${moneyText(Math.abs(cents), currency)} a year`;
 }
 
+/** What a purchase gains, with the price of each; empty for other advice. */
+export function gainText({ gain }: Advice, currency: string | undefined): string {
+  const { people = 0, waitedMs = 0, centsPerPerson, centsPerHour } = gain ?? {};
+  const price = (cents: number | undefined, per: string) =>
+    cents && currency ? ` (${moneyText(cents, currency)} ${per})` : '';
+  const gains = [
+    people > 0 && `${peopleText(people)} no longer short${price(centsPerPerson, 'a year each')}`,
+    waitedMs > 0 && `${hoursText(waitedMs)} h less waiting${price(centsPerHour, 'an hour')}`,
+  ].filter(Boolean);
+  return gains.length === 0 ? '' : `Gain: ${gains.join(', ')}.`;
+}
+
+/** What the advice rests on; empty if an older server does not say. */
+export function evidenceText({ advice, lastUsedAt }: FeatureUse): string {
+  if (advice?.evidenceDays === undefined) return '';
+  const last = lastUsedAt === undefined ? 'no use on record' : `last used ${dayOf(new Date(lastUsedAt))}`;
+  return `${countText(advice.evidenceDays, 'day')}, ${last}`;
+}
+
 /** The servers' advice in a few words. It is green only if nobody was short of a seat. */
 export function actionOf(
-  { action, change }: Advice,
+  { action, decision, change, recommended }: Advice,
   peopleShort: number,
 ): { readonly tone: Tone | 'neutral'; readonly text: string } {
+  if (decision === 'renew') {
+    const changed = `, ${change > 0 ? 'buy' : 'drop'} ${numberText(Math.abs(change))}`;
+    return { tone: 'warning', text: `Renew${change === 0 || change === recommended ? '' : changed}` };
+  }
   if (action === 'cancel') return { tone: 'info', text: 'Cancel' };
   if (action === 'buy') return { tone: 'warning', text: `Buy ${numberText(change)}` };
   if (action === 'reduce') return { tone: 'info', text: `Drop ${numberText(-change)}` };

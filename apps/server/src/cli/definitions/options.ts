@@ -15,6 +15,9 @@ const numberParser =
 /** Parses a whole number from 1. */
 export const wholeNumber = numberParser('a whole number from 1', (value) => Number.isSafeInteger(value) && value >= 1);
 
+/** Parses the target of the advice. */
+export const targetPercent = numberParser('a percentage from 50 to 100', (value) => value >= 50 && value <= 100);
+
 /** Parses a port, leaving room above it for the ports of the other servers. */
 export const port = numberParser(
   'a port from 1 to 65500',

@@ -1,7 +1,7 @@
 import { Argument, Option } from '@commander-js/extra-typings';
 import { sortColumns } from '../reports/feature-order.ts';
 import type { CommandLine } from './command-line.ts';
-import { collect, date, optionSet, port, wholeNumber, withAdminOptions } from './options.ts';
+import { collect, date, optionSet, port, targetPercent, wholeNumber, withAdminOptions } from './options.ts';
 
 const withSourceOptions = optionSet((command) =>
   withAdminOptions(command).option(
@@ -16,6 +16,7 @@ const withSpanOptions = optionSet((command) =>
     .option('--to <date>', 'until the end of this day, or until a timestamp', date)
     .option('--zone <zone>', 'the time zone of days, such as Europe/Berlin (default: UTC)'),
 );
+const target = 'advise the counts with which this share of requests gets a seat at once (default: 99)';
 const csvFile = 'the CSV file to write (default: standard output)';
 const withSelectionOptions = optionSet((command) =>
   withSpanOptions(withSourceOptions(command))
@@ -36,6 +37,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
         .choices(['day', 'month', 'year'])
         .default('month'),
     )
+    .option('--target <percent>', target, targetPercent)
     .option('--user <user>', "this user's shares, waits and denials only, without advice and costs")
     .option('--group <group>', 'the same for a group of the policy, as it was at the time')
     .addOption(new Option('--sort <column>', 'the order of the features').choices(sortColumns).default('advice'))
@@ -62,6 +64,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(loadFeature, 'reportCurve'));
   withSpanOptions(withAdminOptions(report.command('estimate <feature> [directory]')))
     .description('estimate the waits and denials with more seats and with fewer (default: several counts)')
+    .option('--target <percent>', target, targetPercent)
     .option('--more <n>', 'with this many more seats or tokens', wholeNumber)
     .option('--fewer <n>', 'with this many fewer', wholeNumber)
     .action(runs(loadFeature, 'reportEstimate'));

@@ -39,6 +39,7 @@ export async function reportCurve(feature: string, path: string | undefined, opt
 
 /** Options of `lic report estimate`. */
 export interface EstimateOptions extends AdminOptions, SpanOptions {
+  readonly target?: number;
   readonly more?: number;
   readonly fewer?: number;
 }
@@ -49,13 +50,13 @@ export async function reportEstimate(
   path: string | undefined,
   options: EstimateOptions,
 ): Promise<number> {
-  const { from, to, zone, more, fewer, json } = options;
+  const { from, to, zone, target, more, fewer, json } = options;
   spanOf(options);
   const source = await requireFigures(path, options);
   let estimate: Estimate;
   try {
     do {
-      estimate = await source.estimate({ feature, from, to, zone, more, fewer });
+      estimate = await source.estimate({ feature, from, to, zone, target, more, fewer });
       showProgress(`Replaying the record: ${Math.floor(100 * estimate.progress)} %`);
     } while (estimate.pools === undefined);
   } finally {
@@ -78,13 +79,22 @@ function showProgress(text: string): void {
   if (process.stderr.isTTY) writeError(`\r\u001b[K${text}`);
 }
 
-function showEstimate({ feature, version, outcomes, assumptions }: NonNullable<Estimate['pools']>[number]): void {
+function showEstimate({
+  feature,
+  version,
+  recommended,
+  outcomes,
+  assumptions,
+}: NonNullable<Estimate['pools']>[number]): void {
   showSection({
     title: plain(`${feature} ${version}: an estimate with other counts`),
-    head: ['COUNT>', 'CHANGE', 'PEOPLE SHORT>', 'DENIED>', 'WAITS>', 'WAITED', 'LONGEST'],
-    rows: outcomes.map(({ seats, change, people, denied, waits, waitedMs, longestMs }) => [
+    head: ['COUNT>', 'CHANGE', 'AT ONCE>', 'PEOPLE SHORT>', 'DENIED>', 'WAITS>', 'WAITED', 'LONGEST'],
+    rows: outcomes.map(({ seats, change, servedPercent, people, denied, waits, waitedMs, longestMs }) => [
       String(seats),
-      change === 0 ? style('bold', 'as licensed') : `${Math.abs(change)} ${change > 0 ? 'more' : 'fewer'}`,
+      change === 0
+        ? style('bold', 'as licensed')
+        : `${Math.abs(change)} ${change > 0 ? 'more' : 'fewer'}${seats === recommended ? ', as advised' : ''}`,
+      servedPercent === undefined ? '-' : `${servedPercent.toFixed(2)} %`,
       ...[people, denied, waits].map((count) => warningText(count)),
       ...[waitedMs, longestMs].map((ms) => warningText(ms, spanText(ms))),
     ]),

@@ -32,6 +32,10 @@ it('splits costs by group and project, alike from the records and from the summa
   expect(await readdir(directory.path)).not.toContain('summaries');
 });
 
+it.each(['--verify', '--no-verify'])('advises for the chosen target with %s', async (flag) => {
+  expect((await lic('report', example, flag, '--target', '97.5')).stdout).toContain('for a target of 97.5 %');
+});
+
 it('uses the days and times of a zone', async () => {
   const day = ['--from', '2026-12-17', '--to', '2026-12-17', '--zone', 'Asia/Tokyo'];
   expect((await lic('report', example, ...day)).stdout).toContain(
@@ -51,6 +55,7 @@ it.each([
   ['-o', 'report.txt'],
   ['--mask', '--user', 'ana'],
   ['--sort', 'size'],
+  ['--target', '0.99'],
 ])('exits with 2 for %s %s', async (...args) => {
   expect(await lic('report', example, ...args)).toMatchObject({ code: 2, stdout: '' });
 });

@@ -18,6 +18,7 @@ import { writeCsv } from './whole-file.ts';
 export interface ReportOptions extends SelectionOptions {
   readonly per: Period;
   readonly sort: SortColumn;
+  readonly target?: number;
   readonly user?: string;
   readonly group?: string;
   readonly csv?: string;
@@ -58,7 +59,7 @@ function tableOf({ csv }: ReportOptions): SummaryTable | undefined {
 }
 
 function selectionOf(options: ReportOptions): Selection {
-  const { from, to, zone, per, user, group, feature = [], out, json, mask } = options;
+  const { from, to, zone, per, target, user, group, feature = [], out, json, mask } = options;
   parseSelection(options);
   const csv = tableOf(options);
   if (csv !== undefined && json === true) throw usageError('Use either --csv or --json.');
@@ -66,7 +67,7 @@ function selectionOf(options: ReportOptions): Selection {
   if (csv === 'heat' && feature.length !== 1) throw usageError('--csv heat needs one --feature.');
   if (mask === true && (user ?? group) !== undefined) throw usageError('--mask hides what --user and --group select.');
   const features = csv === 'heat' ? { feature: feature[0] } : feature.length > 0 && { features: [...feature] };
-  return { from, to, zone, per, user, group, ...features };
+  return { from, to, zone, per, target, user, group, ...features };
 }
 
 /** Servers before 0.2.0 refuse the query, but their records can be read. */
@@ -137,9 +138,11 @@ async function show(
     return writeCsv(out, (after) => pages.page({ ...selection, table, after, nowMs: 0 }));
   }
   if (json === true) {
-    const { zone, features, groups, projects, costs, cut } = usage;
+    const { zone, target, features, groups, projects, costs, cut } = usage;
     const record = verdict === undefined ? null : verdictJson(verdict);
-    return print(JSON.stringify({ ...usageSummaryOf(usage), zone, features, groups, projects, costs, cut, record }));
+    return print(
+      JSON.stringify({ ...usageSummaryOf(usage), zone, target, features, groups, projects, costs, cut, record }),
+    );
   }
   showSummary(usage, options);
   if (verdict?.broken) return;

@@ -30,9 +30,9 @@ describe('docs/guides/administrator/usage.md', () => {
     }
   });
 
-  it('has a row for each reason of the advice', () => {
+  it('links to a row for each reason of the advice', () => {
     const rows = Object.entries(adviceReasons).map(([reason, meaning]) => `| \`${reason}\` | ${meaning} |`);
-    expectGenerated('guides/administrator/usage.md', 'reasons', ['| Reason | |', '|---|---|', ...rows].join('\n'));
+    expectGenerated('reference/advice.md', 'reasons', ['| Reason | |', '|---|---|', ...rows].join('\n'));
   });
 
   it('has valid prices', () => {
