@@ -70,7 +70,7 @@ export class RetakenGrants {
         if (next.holds) setLost(false);
       } catch (error) {
         if (finalDenials.has(errorCode(error))) finish({ ...end, note: errorMessage(error) });
-        if (!holding.end) timer = runtime.setTimer(retryMs, () => void retake(end), { keepAlive: false });
+        if (!holding.end) timer = runtime.setTimer(retryMs, () => void retake(end));
       }
     };
     const onEnded = (): void => {

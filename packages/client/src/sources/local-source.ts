@@ -29,7 +29,7 @@ export function localSource(license: License, name: SeatSource, parts: LocalSour
     const { dated, atMs } = await stored.peek();
     if (isClosed) throw closedError();
     checkClock(dated.features, atMs, runtime.now());
-    seats ??= localCalls(new LocalGrants(stored, { runtime, logger }, name), runtime);
+    seats ??= localCalls(new LocalGrants(stored, { runtime, logger, source: name, keepAlive: true }), runtime);
     return seats;
   };
   return {

@@ -4,7 +4,7 @@ import { ed25519Scheme, signLicense } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { fileLicenseStore } from '../node/file-stores.ts';
 import { type Holder, updateLicense } from '../standalone/license-store.ts';
 import { serveTriad } from '../testing/served-triad.ts';
@@ -65,6 +65,16 @@ test('a client of another language can reclaim a seat, and keeps it for its hold
   expect(grant.ended).toEqual({ code: 'reclaimed' });
   runtime.stepWall(1);
   expect((await client.checkout('compare')).holds).toBe(true);
+});
+
+test('a local seat keeps the process alive, as a seat of servers does', async () => {
+  const { open, runtime } = machine();
+  const setTimer = vi.spyOn(runtime, 'setTimer');
+  await using client = open();
+  const grant = await client.checkout('compare');
+  expect(setTimer.mock.lastCall?.[2]).toEqual({ keepAlive: true });
+  await grant.checkin();
+  expect(setTimer.mock.lastCall?.[2]).toEqual({ keepAlive: false });
 });
 
 test('a local seat is taken again', async () => {

@@ -17,6 +17,12 @@ interface LocalGrant {
   readonly endMs: number;
 }
 
+interface LocalGrantsOptions extends Pick<GrantParts, 'runtime' | 'logger'> {
+  readonly source: SeatSource;
+  /** Whether grants keep the process alive, as those of servers do. */
+  readonly keepAlive?: boolean;
+}
+
 /** The reply to a request, and the grants that it made. */
 export interface Outcome {
   readonly reply: LedgerReply | undefined;
@@ -29,6 +35,7 @@ export interface Outcome {
  */
 export class LocalGrants {
   readonly #stored: StoredLedger;
+  readonly #keepAlive: boolean;
   readonly #source: SeatSource;
   readonly #parts: GrantParts;
   readonly #held = new Map<string, LocalGrant>();
@@ -38,7 +45,8 @@ export class LocalGrants {
   #isRenewing = false;
   #closed: Promise<void> | undefined;
 
-  constructor(stored: StoredLedger, { runtime, logger }: Pick<GrantParts, 'runtime' | 'logger'>, source: SeatSource) {
+  constructor(stored: StoredLedger, { runtime, logger, source, keepAlive = false }: LocalGrantsOptions) {
+    this.#keepAlive = keepAlive;
     this.#source = source;
     this.#stored = stored;
     this.#parts = {
@@ -161,7 +169,8 @@ export class LocalGrants {
       const eventMs = held.holding.isLost ? held.endMs : this.#heldUntilMs(held);
       waitMs = Math.min(waitMs, held.holding.leaseMs / 4, eventMs - nowMs);
     }
-    this.#timer = this.#parts.runtime.setTimer(Math.max(1, waitMs), () => this.#wake(), { keepAlive: false });
+    const keepAlive = this.#keepAlive && this.#held.size > 0;
+    this.#timer = this.#parts.runtime.setTimer(Math.max(1, waitMs), () => this.#wake(), { keepAlive });
   }
 
   #warn(error: unknown): void {

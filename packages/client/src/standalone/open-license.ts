@@ -98,7 +98,7 @@ export async function openLicense(options: OpenLicenseOptions): Promise<OpenLice
     features,
     firstUsedAt,
     expiresAt: dateOf(unpackFeatures(features).reduce((lastMs, feature) => Math.max(lastMs, featureEndMs(feature)), 0)),
-    ...localCalls(new LocalGrants(stored, { runtime, logger }, { kind: 'file' }), runtime),
+    ...localCalls(new LocalGrants(stored, { runtime, logger, source: { kind: 'file' } }), runtime),
   };
 }
 
