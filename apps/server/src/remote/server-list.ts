@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { ClientOptions, TrustOptions } from '@lic/client';
-import { parseServers } from '@lic/client/node';
+import { parseSetting, type Setting } from '@lic/client/node';
 import { errorCode, errorMessage, type TransportFactory } from '@lic/interfaces';
 import { httpProxy, type TcpOptions, tcp } from '@lic/transport-tcp';
 import { addressExpected, isDialable } from '../config/address.ts';
@@ -83,8 +83,17 @@ export async function listServers(options: ServerListOptions): Promise<readonly 
 /** Products read the same variable, so it accepts the same short forms. */
 function serversFromEnvironment(): string | undefined {
   const text = process.env['LIC_SERVERS'];
+  const { addresses, paths } = settingOf({});
+  if (addresses.length === 0 && paths.length > 0)
+    throw usageError('LIC_SERVERS names only license files, and this command needs addresses. Pass --servers.');
+  return text && addresses.join(',');
+}
+
+/** What `--servers` names, or else LIC_SERVERS unless there is a `--dir`. */
+export function settingOf({ servers, dir }: ConnectOptions): Setting {
   try {
-    return text && parseServers(text, 'LIC_SERVERS').join(',');
+    if (servers !== undefined) return parseSetting(servers, '--servers');
+    return parseSetting((dir === undefined && process.env['LIC_SERVERS']) || '', 'LIC_SERVERS');
   } catch (error) {
     throw usageError(errorMessage(error));
   }
@@ -174,6 +183,13 @@ export interface Purpose {
 /** The client options for these command-line options. */
 export async function clientOptions(options: ServerListOptions & Purpose): Promise<ClientOptions> {
   const servers = (await listServers(options)).map(({ address }) => address);
+  return { ...(await accessAs(options)), servers };
+}
+
+/** The client options other than the servers. */
+export async function accessAs(
+  options: ServerListOptions & Purpose,
+): Promise<Access & Pick<ClientOptions, 'identity' | 'agent'>> {
   const identity = { user: userName(), host: hostname(), project: options.project, product: options.product };
-  return { ...(await resolveAccess(options)), servers, identity, agent: 'lic' };
+  return { ...(await resolveAccess(options)), identity, agent: 'lic' };
 }

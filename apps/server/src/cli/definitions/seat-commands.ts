@@ -28,8 +28,15 @@ const asProxy = <Declared extends CommandUnknownOpts>(command: Declared): Declar
     throw new CommanderError(error.exitCode === 0 ? 0 : runCodes.failed, error.code, error.message);
   });
 
+const withLocalOptions = optionSet((command) =>
+  command
+    .option('--local-licenses', 'accept licenses without servers from the files in --servers or LIC_SERVERS')
+    .option('--trial <file>', 'a license without servers, used only if no server or license is named')
+    .option('--license-store <file>', "the store of licenses without servers (default: that of the vendor's products)"),
+);
+
 const withPurposeOptions = optionSet((command) =>
-  withPolicyOptions(command)
+  withLocalOptions(withPolicyOptions(command))
     .option(
       '--agent',
       'use the local agent at its default socket; an agent named in LIC_AGENT is used without this option',
@@ -179,7 +186,9 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
   );
   withBorrowFile(withAdminOptions(giveBack)).action(runs(loadBorrowing, 'giveBack'));
 
-  withClientOptions(addCommand('consume <feature>', 'use up units of a metered feature (exit code 1: denied)'))
+  withLocalOptions(
+    withClientOptions(addCommand('consume <feature>', 'use up units of a metered feature (exit code 1: denied)')),
+  )
     .option('--count <n>', 'the number of units', wholeNumber, 1)
     .option('--count-min <n>', 'the fewest units to accept if fewer than --count are left', wholeNumber)
     .option('--version <version>', 'the lowest acceptable version (default: any)')

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createClient } from '@lic/client';
+import { createClient } from '@lic/client/node';
 import { runtime } from '@lic/runtime';
 import { Agent, stopWaitMs } from '../../jobs/agent/agent.ts';
 import { listenForJobs } from '../../jobs/agent/listen.ts';
@@ -11,8 +11,9 @@ import { Program } from '../../jobs/run/program.ts';
 import { runAsProxy } from '../../jobs/run/proxy-process.ts';
 import { askAgentStatus } from '../../jobs/seats/agent-seats.ts';
 import { agentAddress, configuredSocketPath, defaultSocketPath } from '../../jobs/seats/agent-socket-path.ts';
-import { print, printTable, style } from '../../output/print.ts';
-import { type ConnectOptions, clientOptions } from '../../remote/server-list.ts';
+import { print, printInBackground, printTable, style } from '../../output/print.ts';
+import { seatClientOptions } from '../../remote/seat-client.ts';
+import type { ConnectOptions } from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 
 /** Options of `lic agent status`. */
@@ -57,7 +58,7 @@ async function start(
   options: AgentOptions,
   path: string,
 ): Promise<{ readonly seatAgent: Agent; readonly server: Server }> {
-  const toServers = await clientOptions(options);
+  const toServers = await seatClientOptions(options);
   const seatAgent = new Agent({
     runtime,
     keepMs: options.keep * 1_000,
@@ -70,6 +71,7 @@ async function serve(options: AgentOptions): Promise<number> {
   const path = socketOf(options);
   using stop = untilInterrupted();
   const { seatAgent, server } = await start(options, path);
+  printInBackground();
   if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, socket: path }));
   else {
     print('Holding seats for programs on this machine. They find this agent with');

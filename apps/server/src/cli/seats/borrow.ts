@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { type Borrowed, createClient, openBorrow } from '@lic/client';
+import { type Borrowed, openBorrow } from '@lic/client';
 import { fileBorrowStore } from '@lic/client/node';
 import type { VendorKeys } from '@lic/core';
 import { errorCode, isLicError } from '@lic/interfaces';
@@ -11,7 +11,8 @@ import { durationDoubt, parseDurationMs } from '../../config/duration.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
 import { plain, print, printTable, style } from '../../output/print.ts';
-import { type ConnectOptions, clientOptions, resolveAccess, type ServerListOptions } from '../../remote/server-list.ts';
+import { seatClient } from '../../remote/seat-client.ts';
+import { type ConnectOptions, resolveAccess, type ServerListOptions } from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { homeDirectory } from '../../system/own-user.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -51,7 +52,7 @@ export function giveBack(what: string, options: BorrowFileOptions & ServerListOp
   return attempt(options, async () => {
     const store = fileBorrowStore(borrowPath(what, options));
     if ((await store.load()) === undefined) throw usageError(`Nothing is borrowed in ${borrowPath(what, options)}.`);
-    await using client = createClient(await clientOptions(options));
+    await using client = await seatClient(options);
     await client.returnBorrow(store);
     say(options, { returned: true }, `Returned: the seats of ${plain(what)} are free.`);
   });
@@ -62,7 +63,7 @@ async function take(feature: string, options: BorrowCliOptions): Promise<void> {
   const file = borrowPath(feature, options);
   using interrupted = untilInterrupted();
   await makeDirectory(dirname(file));
-  await using client = createClient(await clientOptions(options));
+  await using client = await seatClient(options);
   const borrowed = await client.borrow(feature, {
     ...seats,
     ...expiryOf(options),
@@ -93,7 +94,7 @@ function clockWarning(aheadMs: number, leftMs: number): string {
 }
 
 async function present(feature: string, options: BorrowCliOptions): Promise<void> {
-  await using client = createClient(await clientOptions(options));
+  await using client = await seatClient(options);
   await client.presentBorrow(fileBorrowStore(borrowPath(feature, options)));
   say(options, { presented: true }, `The servers have the borrowed seats of ${plain(feature)}.`);
 }

@@ -1,13 +1,16 @@
-import { createClient } from '@lic/client';
 import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
 import { plain, style } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
-import { type ConnectOptions, clientOptions } from '../../remote/server-list.ts';
+import { type LocalLicenseOptions, seatClient } from '../../remote/seat-client.ts';
+import type { ConnectOptions } from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { attempt, say } from './attempt.ts';
 
 /** Options of `lic consume`. */
-export interface ConsumeCliOptions extends ConnectOptions, Omit<SeatOptions, 'display' | 'shareKey'> {
+export interface ConsumeCliOptions
+  extends ConnectOptions,
+    LocalLicenseOptions,
+    Omit<SeatOptions, 'display' | 'shareKey'> {
   readonly json?: boolean;
 }
 
@@ -16,7 +19,7 @@ export function consume(feature: string, options: ConsumeCliOptions): Promise<nu
   return attempt(options, async () => {
     const units = seatsAskedFor(options);
     using interrupted = untilInterrupted();
-    await using client = createClient(await clientOptions(options));
+    await using client = await seatClient(options);
     const used = await client.consume(feature, { ...units, signal: interrupted.signal });
     const { count, left, resetsAt } = used;
     const until = resetsAt === undefined ? '' : ` until ${momentText(resetsAt.toISOString())}`;

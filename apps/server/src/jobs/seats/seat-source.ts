@@ -1,4 +1,5 @@
 import { errorMessage, isLicError } from '@lic/interfaces';
+import type { LocalLicenseOptions } from '../../remote/seat-client.ts';
 import type { ConnectOptions, Purpose } from '../../remote/server-list.ts';
 import { takeFromAgent } from './agent-seats.ts';
 import { agentAddress, configuredSocketPath, defaultSocketPath } from './agent-socket-path.ts';
@@ -7,7 +8,7 @@ import type { HeldSeats, Refusal, TakeOptions } from './held-seats.ts';
 import type { SeatRequest } from './seat-options.ts';
 
 /** Options of commands that take seats from an agent or the servers. */
-export interface SeatSourceOptions extends ConnectOptions, Purpose {
+export interface SeatSourceOptions extends ConnectOptions, Purpose, LocalLicenseOptions {
   /** Use the agent at `LIC_AGENT`, or else at the default socket. */
   readonly agent?: boolean;
 }
@@ -27,7 +28,8 @@ export function seatSource(options: SeatSourceOptions, warn: (line: string) => v
   const { project, product } = options;
   const namesServers = options.servers !== undefined || options.dir !== undefined;
   const isAgentNamed = options.agent === true || (configuredSocketPath() !== undefined && !namesServers);
-  const isAgentWanted = isAgentNamed && !process.env['LIC_BOOKING'];
+  const mayBeLocal = options.localLicenses === true || options.trial !== undefined;
+  const isAgentWanted = isAgentNamed && !mayBeLocal && !process.env['LIC_BOOKING'];
   let client: Promise<SeatClient> | undefined;
   return {
     async take(wanted, how) {
@@ -51,7 +53,5 @@ export function seatSource(options: SeatSourceOptions, warn: (line: string) => v
 }
 
 async function createSeatClient(options: SeatSourceOptions): Promise<SeatClient> {
-  const { createClient } = await import('@lic/client');
-  const { clientOptions } = await import('../../remote/server-list.ts');
-  return createClient(await clientOptions(options));
+  return (await import('../../remote/seat-client.ts')).seatClient(options);
 }
