@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { LicProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -112,10 +114,12 @@ it('lic borrow that is interrupted says so, without a stack trace', { timeout },
   await using directory = await TemporaryDirectory.make();
   await mkdir(directory.at('vendor'));
   await lic('keygen', '-o', directory.at('vendor'));
-  const to = ['--servers', 'tcp://127.0.0.1:1', '--vendor-key', directory.at('vendor', 'vendor.pub')];
+  await using silent = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1');
+  await once(silent, 'listening');
+  const { port } = silent.address() as AddressInfo;
+  const to = ['--servers', `tcp://127.0.0.1:${port}`, '--vendor-key', directory.at('vendor', 'vendor.pub')];
   await using borrow = new LicProcess('borrow', 'cad', '--for', '1h', '--file', directory.at('b', 'cad.borrow'), ...to);
-  // The pending borrow is saved to a file before any server is contacted.
-  await expect.poll(() => readFile(directory.at('b', 'cad.borrow'), 'utf8').catch(() => ''), { timeout }).not.toBe('');
+  await once(silent, 'connection');
   expect(await borrow.stop('SIGTERM')).toBe(1);
   expect(borrow.lines).toEqual([expect.stringMatching(/INTERRUPTED: SIGTERM/)]);
 });
