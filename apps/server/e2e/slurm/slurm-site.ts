@@ -52,7 +52,7 @@ export async function writeSite(files: TemporaryDirectory, vendors: SlurmVendors
   const access = Object.entries(vendors).map(([name, { servers, vendorKey }]) => [name, { servers, vendorKey }]);
   const config = { directory: 'state/lic', interval: '1s', wait: '5m', vendors: Object.fromEntries(access) };
   await writeFile(files.at('slurm.yaml'), JSON.stringify(config));
-  // Slurm's user can't read the tests' own copy.
+  // Other users than root can't read the tests' own copy.
   for (const name of ['bin', 'dist/command'])
     await cp(join(licCommand[1], '../..', name), files.at('lic', name), { recursive: true });
   await writeHooks(files, site);
@@ -95,7 +95,11 @@ async function writeHooks(files: TemporaryDirectory, { hasCommandHooks }: SlurmS
     const [withConfig, withMunge] = [`-c ${files.at('slurm.yaml')}`, `--munge-socket ${files.at('munge.sock')}`];
     const hooks = { prolog: `${withConfig} ${withMunge}`, 'task-prolog': withMunge, epilog: withConfig };
     for (const [hook, options] of Object.entries(hooks))
-      await script(`lic-${hook}`, environment, `exec ${lic} slurm ${hook} ${options}`);
+      await script(
+        `lic-${hook}`,
+        environment,
+        `exec ${quoted(process.execPath)} ${files.at('lic/bin/lic.js')} slurm ${hook} ${options}`,
+      );
   } else {
     await cp(fileURLToPath(new URL('../../slurm', import.meta.url)), files.path, { recursive: true });
     const settings = { directory: 'state/lic', munge_socket: 'munge.sock', cache_directory: 'shared' };
