@@ -260,14 +260,19 @@ public final class Engine {
             failure);
   }
 
-  /** Sleeps until an action arrives, or until the logic's next deadline. */
+  /**
+   * Sleeps until an action arrives, or until the logic's next deadline. Then runs all actions that
+   * wait: a pass looks at every call and grant, and must not take unread answers for silence.
+   */
   private void runNext(double dueMs) {
     try {
       Runnable action =
           mailbox.poll(
               (long) Math.ceil(dueMs - Clocks.SYSTEM.now().monotonicMs()), TimeUnit.MILLISECONDS);
-      if (action != null) {
+      for (int left = mailbox.size(); action != null && !isStopped; left--) {
         action.run();
+        logic.receive();
+        action = left > 0 ? mailbox.poll() : null;
       }
     } catch (InterruptedException cause) {
       // A container that interrupts all threads must not end the heartbeats of seats in use.

@@ -1,5 +1,6 @@
 package lic.client.internal.runtime;
 
+import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +38,10 @@ final class TlsConnection implements Connection {
   private static final int CONNECT_MS_MAX = 5000;
 
   /** The reader waits while so many messages are on their way to the logic. */
-  private static final int UNHANDLED_MAX = 16;
+  private static final int UNHANDLED_MAX = 512;
+
+  /** A longer message counts as several. */
+  private static final int MESSAGE_CHARS = 4096;
 
   private static final String PROTOCOL = "TLSv1.3";
   private static final List<String> CIPHER_SUITES =
@@ -122,7 +126,7 @@ final class TlsConnection implements Connection {
       String certificateSha256 =
           Encodings.sha256(tls.getSession().getPeerCertificates()[0].getEncoded());
       InputStream input = tls.getInputStream();
-      OutputStream output = tls.getOutputStream();
+      OutputStream output = new BufferedOutputStream(tls.getOutputStream());
       // A pong as the first frame announces that this client aborts with a reset, so that a bare
       // FIN means its end.
       outbox.add(new Frame(Frame.PONG, ""));
@@ -149,7 +153,8 @@ final class TlsConnection implements Connection {
     while (!isEnded) {
       Frame frame = Frame.read(input);
       if (frame.kind() == Frame.TEXT) {
-        tell(() -> listener.received(frame.text()));
+        int weight = Math.min(1 + frame.text().length() / MESSAGE_CHARS, UNHANDLED_MAX);
+        tell(() -> listener.received(frame.text()), weight);
       } else if (frame.kind() == Frame.END) {
         throw new EOFException();
       } else if (frame.kind() == Frame.PING && outbox.isEmpty()) {
@@ -164,6 +169,9 @@ final class TlsConnection implements Connection {
       do {
         frame = outbox.take();
         output.write(frame.encode());
+        if (outbox.isEmpty() || frame.kind() == Frame.END) {
+          output.flush();
+        }
       } while (frame.kind() != Frame.END);
       closeSocket(false);
     } catch (Throwable cause) {
@@ -218,10 +226,14 @@ final class TlsConnection implements Connection {
   }
 
   private void tell(Runnable event) {
-    unhandled.acquireUninterruptibly();
+    tell(event, 1);
+  }
+
+  private void tell(Runnable event, int weight) {
+    unhandled.acquireUninterruptibly(weight);
     logic.execute(
         () -> {
-          unhandled.release();
+          unhandled.release(weight);
           if (!isEnded) {
             event.run();
           }

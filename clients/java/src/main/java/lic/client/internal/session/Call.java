@@ -84,6 +84,7 @@ public final class Call {
   Use units;
   int position;
   boolean wasSent;
+  boolean wasAnswered;
   boolean isAbandoned;
 
   private final BlockingQueue<Update> updates = new LinkedBlockingQueue<>();
@@ -160,6 +161,17 @@ public final class Call {
     return deadlineMs
         - timeoutMs
         + (type == Type.CONSUME ? Math.min(longerMs, CONSUME_MS_MAX) : longerMs);
+  }
+
+  /** The time behind other calls does not count while the server answers those. */
+  void othersAnswered(double atMs) {
+    if (!wasAnswered && !type.givesBack()) {
+      double latestMs =
+          wasSent && type == Type.CONSUME
+              ? startedMs + CONSUME_MS_MAX - BUSY_WAIT_FACTOR * timeoutMs
+              : atMs;
+      deadlineMs = Math.max(deadlineMs, Math.min(atMs, latestMs) + timeoutMs);
+    }
   }
 
   double waitEndMs() {

@@ -154,10 +154,7 @@ final class Calls {
    */
   void poll(Step step, boolean isBound, double welcomedMs, Supplier<LicenseException> unavailable) {
     for (Call call : List.copyOf(awaited)) {
-      if (!call.wasSent && !call.type.givesBack()) {
-        // The time behind other calls does not count while the server answers those.
-        call.deadlineMs = Math.max(call.deadlineMs, answeredMs + call.timeoutMs);
-      }
+      call.othersAnswered(answeredMs);
       if (isConfirmed(call.holdings, step.now())) {
         finish(call, new Body.Empty());
       } else if (isOverdue(call, welcomedMs, step)) {
@@ -169,6 +166,7 @@ final class Calls {
 
   void answered(Call call, ServerMessage answer, Issuer issuer, Moment now) {
     answeredMs = now.monotonicMs();
+    call.wasAnswered = true;
     isStalled = false;
     Body body = answer.body();
     if (call.type == Call.Type.CANCEL) {

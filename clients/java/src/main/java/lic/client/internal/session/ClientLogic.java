@@ -18,7 +18,7 @@ import lic.client.internal.wire.ServerMessage;
 
 /**
  * A client without I/O, threads and clocks of its own. It connects the session to the leader. Its
- * owner calls {@link #advance} after every event, and when the time that it has returned comes.
+ * owner calls {@link #advance} after events, and when the time that it has returned comes.
  */
 public final class ClientLogic {
   private static final double STAGGER_MS = 50;
@@ -146,6 +146,15 @@ public final class ClientLogic {
     }
     search(step);
     calls.holdings.report(step);
+  }
+
+  /**
+   * Handles what has arrived, before a later event can end its link. {@link #advance} must follow.
+   */
+  public void receive() {
+    if (link != null) {
+      receive(new Step(clocks.now()));
+    }
   }
 
   private void receive(Step step) {

@@ -215,7 +215,8 @@ class ClientLogicTest {
   @Test
   void doesNotCountTheTimeBehindOtherCallsAndStaysWithTheServer() {
     server.license = Signer.license("\"count\":2000");
-    server.eventMs = 15;
+    // Even the requests in flight take longer than the timeout.
+    server.eventMs = 2 * TIMEOUT_MS / Requests.IN_FLIGHT_MAX;
     for (Call call : checkouts(2 * Requests.IN_FLIGHT_MAX, 0)) {
       assertInstanceOf(Call.Done.class, call.updates().poll());
     }
