@@ -93,6 +93,7 @@ export const summaryTables = [
   'denials',
   'waits',
   'units',
+  'longHolds',
 ] as const;
 export type SummaryTable = (typeof summaryTables)[number];
 

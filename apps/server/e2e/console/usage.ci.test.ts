@@ -56,7 +56,7 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
       (await summary()).features?.flatMap(({ feature, advice }) => (advice?.action === 'cancel' ? feature : [])) ?? [];
     expect(unused).toEqual(expect.arrayContaining(Object.keys(unusedFeatures)));
     expect(await feature('piping')).toMatch(
-      /Cancel\s+0\s+[\d-]{10}\s+\d+ days, no use on record.*saves €17,600 a year/,
+      /Cancel\s+0\s+due [\d-]{10}\s+\d+ days, no use on record.*saves €17,600 a year/,
     );
     await tab.page.getByRole('button', { name: /^To cancel \d+ features saves €/ }).click();
     await tab.shows(/^\d+ of \d+ features/);
@@ -71,7 +71,7 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     expect(scarce.map((row) => row.feature)).toContain('merge');
     expect(await names('Use of all features')).toEqual(scarce.map((row) => row.feature));
     const { change, recommended, due } = scarce.find((row) => row.feature === 'merge')!.advice!;
-    expect((await feature('merge')).replaceAll(/\s+/g, ' ')).toContain(`Buy ${change} ${recommended} ${due}`);
+    expect((await feature('merge')).replaceAll(/\s+/g, ' ')).toContain(`Buy ${change} ${recommended} due ${due}`);
     expect(await feature('merge')).toMatch(/Gain: \d+ people no longer short \(€/);
   });
 
@@ -83,6 +83,13 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await tab.shows(/days of records, not on all \d+ days/);
     await tab.button('90 %').click();
     await tab.shows('90 % of requests');
+  });
+
+  it('says after two clicks who hoards', async () => {
+    await openUsage();
+    await tab.openTab('Who hoards');
+    expect(await textOf(tab.row('Long checkouts', 'kira'))).toContain('merge: { idle: 1h }');
+    expect(await saved('Save CSV of longHolds')).toContain('\r\nkira,merge,12.0,,grant,');
   });
 
   it('says after two clicks what the group structures costs', async () => {
@@ -223,6 +230,7 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await tab.page.setViewportSize({ width: 320, height: 640 });
     for (const [route, text] of [
       ['usage?tab=payers', 'The licenses cost'],
+      ['usage?tab=holds', 'Long borrows'],
       ['usage?feature=flow', 'With the licensed'],
       ['feature?name=cad', 'in steps of'],
     ] as const) {

@@ -133,6 +133,20 @@ const share = {
 };
 const userTimes = z.array(z.object({ user: z.string(), times: z.int() }));
 
+const longHoldsSchema = z.object({
+  user: z.string(),
+  feature: z.string(),
+  version: z.string(),
+  pool: share.pool,
+  kind: z.enum(['grant', 'borrow']),
+  blocked: z.int().describe('at least this many requests of others waited or were denied meanwhile'),
+  holds: z.int(),
+  overnight: z.int().describe('the holds that had included 3:00 in the zone by then'),
+  longestMs: z.number().describe('the longest that a seat had been held at such a request'),
+  lastAt: z.string().describe('the last such request'),
+  rule: z.string().describe("an entry for the policy's `features`; `idle` frees only seats without activity"),
+});
+
 /** The result of `usageSummary`. Each list begins with its largest row. */
 export const usageSchema = z.object({
   from: z.string().nullable().describe('the start of the part of the period that has records; null if there are none'),
@@ -194,6 +208,10 @@ export const usageSchema = z.object({
       }),
     )
     .describe('metered features'),
+  longHolds: z
+    .array(longHoldsSchema)
+    .optional()
+    .describe('who had held seats for 10 hours or more while others were short; absent up to 0.3.0'),
   incidents: z
     .array(
       z.object({

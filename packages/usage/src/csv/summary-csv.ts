@@ -39,6 +39,10 @@ const tables: Readonly<Record<SummaryTable, Table>> = {
   denials: { columns: 'feature code times users cause', rows: ({ denials }) => denials },
   waits: { columns: 'feature count user host since waitedMs outcome waitedHours', rows: ({ waits }) => waits },
   units: { columns: 'feature version used', rows: ({ units }) => units },
+  longHolds: {
+    columns: 'user feature version pool kind blocked holds overnight longestHours lastAt rule',
+    rows: ({ longHolds = [] }) => longHolds,
+  },
 };
 
 /** The names of a table's columns, in their order. */

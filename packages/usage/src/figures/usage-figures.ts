@@ -8,6 +8,7 @@ import type { Tally } from '../tracking/tracker.ts';
 import { Calendar, instant } from './calendar.ts';
 import { expiriesOf } from './expiries.ts';
 import { featureUseOf, peakOf } from './feature-rows.ts';
+import { longHoldsOf } from './long-holds.ts';
 import { isListed, type Row, rowsOf } from './rows.ts';
 import { denialsOf, sharesOf, unitsByUser } from './share-rows.ts';
 import { addUnknownGrants } from './unknown-grants.ts';
@@ -63,6 +64,7 @@ export function figuresOf(tally: Tally, span: TimeSpan, options: FigureOptions):
     ...sharesOf(rows.filter(isWanted), options),
     denials: denialsOf(wanted, options, detail !== undefined),
     waits: longestWaits(wanted, options),
+    longHolds: longHoldsOf(rows.filter(isWanted), options, zone),
     units: unitsOf(listed, options),
     ...(detail !== undefined && { incidents: [...totals.incidents.all] }),
     cut: false,
@@ -73,9 +75,9 @@ export function figuresOf(tally: Tally, span: TimeSpan, options: FigureOptions):
 
 /** Keeps the first rows of each list. */
 export function cutRows(figures: Figures): Figures {
-  const lists = ['features', 'pools', 'users', 'groups', 'projects', 'denials', 'units'] as const;
-  const long = lists.filter((name) => figures[name].length > summaryRowsMax);
-  const first = Object.fromEntries(long.map((name) => [name, figures[name].slice(0, summaryRowsMax)]));
+  const lists = ['features', 'pools', 'users', 'groups', 'projects', 'denials', 'units', 'longHolds'] as const;
+  const long = lists.filter((name) => (figures[name]?.length ?? 0) > summaryRowsMax);
+  const first = Object.fromEntries(long.map((name) => [name, figures[name]?.slice(0, summaryRowsMax)]));
   return { ...figures, ...first, cut: long.length > 0 };
 }
 

@@ -5,7 +5,7 @@ import { crc32, gunzipSync, gzipSync } from 'node:zlib';
 import * as z from 'zod';
 
 /** Raise it with every change to what summaries hold or mean. Summaries of another format are made again. */
-const format = 6;
+const format = 7;
 /** The start of a file: the length of the header, and its checksum. */
 const prefixBytes = 8;
 const headerBytesMax = 1_048_576;

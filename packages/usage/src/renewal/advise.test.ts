@@ -88,7 +88,7 @@ it('names the other version of a feature', () => {
   ]);
 });
 
-it('ranks unused and scarce features first, and prices the change', () => {
+it('ranks scarce and unused features first, and prices the change', () => {
   const features = [
     featureRow({ feature: 'fits', peak: 10 }),
     featureRow({ feature: 'spare', peak: 6 }),
@@ -100,9 +100,9 @@ it('ranks unused and scarce features first, and prices the change', () => {
   const prices = ['dear', 'scarce', 'spare'].map((feature) => ({ line: 1, feature, amount: 1, per: 'month' }) as const);
   const advised = advise(summaryWith({ features }), { currency: 'EUR', features: prices }).features ?? [];
   expect(advised.map(({ feature, advice }) => [advice?.rank, feature, advice?.centsPerYear])).toEqual([
-    [0, 'dear', -12_000],
-    [1, 'cheap', undefined],
-    [2, 'scarce', 2_400],
+    [0, 'scarce', 2_400],
+    [1, 'dear', -12_000],
+    [2, 'cheap', undefined],
     [3, 'refusing', undefined],
     [4, 'spare', -4_800],
     [5, 'fits', undefined],

@@ -110,8 +110,13 @@ export class SeatEstimate {
 const isFloating = (use: FeatureUse): use is Counted =>
   ['floating', 'suite', 'tokens'].includes(use.kind) && use.named === undefined && (use.licensed ?? 0) > 0;
 
-function changesOf({ licensed, advice }: Counted, { more, fewer }: Asked, price: number): number[] {
-  const usual = [...defaultSteps.flatMap((step) => [step * price, -step * price]), advice?.change ?? 0];
+function changesOf(
+  { licensed, overdraft = 0, advice, sizing }: Counted,
+  { more, fewer }: Asked,
+  price: number,
+): number[] {
+  const advised = advice?.change && sizing ? [advice.change, sizing.needed - overdraft - licensed] : [];
+  const usual = [...defaultSteps.flatMap((step) => [step * price, -step * price]), ...advised];
   const asked = [more ?? 0, -Math.min(fewer ?? 0, licensed)];
   const changes = (more ?? fewer) === undefined ? usual.filter((change) => licensed + change > 0) : asked;
   return [...new Set([0, ...changes])].sort((a, b) => a - b);

@@ -175,7 +175,7 @@ const licensePeriodMs = { day: dayMs, month: 30.5 * dayMs, year: 365 * dayMs, on
 function metered(use: Counted, { licensedMs }: Evidence): Finding {
   const { licensed, peak, fullMs, peopleShort, units: { used = 0, per = 'once' } = {} } = use;
   // While the units are used up, the record shows no demand. The floor keeps a few hours from deciding a year.
-  const availableMs = Math.max(licensedMs - fullMs, licensedMs / 2, evidenceDaysMin * dayMs);
+  const availableMs = Math.max(licensedMs - fullMs, licensedMs / 2, dayMs);
   const need = Math.max(peak, Math.round((used * licensePeriodMs[per]) / availableMs));
   const count = roundedUp(1.1 * Math.max(need, peopleShort > 0 ? licensed : 0));
   const period = per === 'once' ? 'year' : per;

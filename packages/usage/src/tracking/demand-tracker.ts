@@ -6,7 +6,7 @@ import { seatsOf } from './holdings.ts';
 import { addTo, type Shortfall } from './needs.ts';
 import { addDenials, addHost } from './totals.ts';
 import type { Consumption, QueuedRecord, TrackerState } from './tracker-state.ts';
-import { UnmetDemand } from './unmet-demand.ts';
+import { type Unmet, UnmetDemand } from './unmet-demand.ts';
 
 type Kind<Name> = Extract<UnchainedRecord, { readonly kind: Name }>;
 type Denial = Pick<Kind<'denied'>, 'at' | 'code' | 'feature' | 'count' | 'user' | 'host'> & {
@@ -60,7 +60,7 @@ export class DemandTracker {
     const seats = seatsAsked(record, gauge);
     const earlier = this.#unmet.take(gauge.pool, record.user, atMs);
     const shortfall = this.#shortfall(gauge.pool, seats, atMs);
-    if (earlier === undefined) gauge.pool.totals?.needs.addRequest(shortfall.need, seats, atMs);
+    if (earlier === undefined) addShortRequest(gauge.pool, { user: record.user, need: shortfall.need, seats, atMs });
     this.#join({ record, gauge, seats, shortfall }, atMs);
     gauge.note(atMs);
     gauge.pool.note(atMs, this.#unmet.seatsOf(gauge.pool, atMs));
@@ -162,7 +162,7 @@ export class DemandTracker {
     const earlier = this.#unmet.take(pool, user, atMs);
     const first = waited?.shortfall ?? earlier;
     const { need } = first ?? this.#shortfall(pool, seats, atMs);
-    if (first === undefined) pool.totals?.needs.addRequest(need, seats, atMs);
+    if (first === undefined) addShortRequest(pool, { user, need, seats, atMs });
     if (pool.totals !== undefined) addTo(pool.totals.needs.denials, need, times);
     this.#unmet.add({ pool: pool.key, user, seats, atMs, need });
     pool.note(atMs, this.#unmet.seatsOf(pool, atMs));
@@ -208,6 +208,13 @@ export class DemandTracker {
 }
 
 const seatsAsked = ({ count = 1 }: { readonly count?: number }, { terms }: Gauge): number => count * terms.price;
+
+function addShortRequest({ totals, terms, shortages }: Gauge, { user, need, seats, atMs }: Omit<Unmet, 'pool'>): void {
+  // No checkin frees a named seat or a unit.
+  if (totals === undefined || terms.isNamed === true || terms.kind === 'metered') return;
+  totals.needs.addRequest(need, seats, atMs);
+  shortages.add(user, atMs);
+}
 
 function changeQueue({ gauge, seats }: Waiting, change: number, atMs: number): void {
   for (const one of new Set([gauge, gauge.pool])) {

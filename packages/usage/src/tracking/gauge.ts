@@ -1,4 +1,5 @@
 import { type Reading, SeriesWriter } from './series.ts';
+import { Shortages } from './shortages.ts';
 import { type RowId, rowKey, type Terms } from './terms.ts';
 import type { RowTotals, Totals } from './totals.ts';
 
@@ -24,6 +25,8 @@ export class Gauge implements Reading {
   /** The checkouts that wait, and the seats or tokens that they wait for. */
   queued = 0;
   queuedSeats = 0;
+  /** Since this tracker began to count. */
+  readonly shortages = new Shortages();
   /** The users who own a named seat. */
   readonly owners = new Set<string>();
   /** The time of the pool's first record, or of its first after a gap. */

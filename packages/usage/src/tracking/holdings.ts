@@ -1,5 +1,6 @@
 import { entryOf, type SeatRecord } from '../records/seat-records.ts';
 import type { Gauge } from './gauge.ts';
+import { longHoldMs } from './shortages.ts';
 import type { Use } from './totals.ts';
 
 /** The first record of a grant or borrow, or the latest of lingering seats. */
@@ -21,6 +22,8 @@ export interface Holding {
   /** Up to when its time is counted, in real time and on the pool's `shareClockMs`. */
   countedMs: number;
   clockMs: number;
+  /** How many of the pool's shortages are counted. */
+  shortages: number;
 }
 
 /** The seats or tokens of the pool that a record is about. */
@@ -46,7 +49,8 @@ export class Holdings {
   add(record: HeldRecord, gauge: Gauge, use: Use | undefined, atMs: number): void {
     this.remove(idOf(record), atMs);
     gauge.advanceTo(atMs);
-    const holding = { record, gauge, use, seats: 0, level: 0, countedMs: atMs, clockMs: gauge.pool.shareClockMs };
+    const { shareClockMs: clockMs, shortages } = gauge.pool;
+    const holding = { record, gauge, use, seats: 0, level: 0, countedMs: atMs, clockMs, shortages: shortages.length };
     this.#byId.set(idOf(record), holding);
     if (record.share === undefined)
       resize(holding, seatsOf(record), record.kind === 'lingering' ? 0 : record.count, atMs);
@@ -95,9 +99,20 @@ export function settle(holding: Holding, atMs: number): void {
   if (use !== undefined) {
     use.seatMs += holding.seats * (gauge.pool.shareClockMs - holding.clockMs);
     if (record.kind !== 'lingering') use.heldMs += record.count * (atMs - holding.countedMs);
+    if (holding.shortages < gauge.pool.shortages.length) noteIfLong(holding);
   }
   holding.countedMs = atMs;
+  holding.shortages = gauge.pool.shortages.length;
   holding.clockMs = gauge.pool.shareClockMs;
+}
+
+function noteIfLong({ record, gauge, shortages }: Holding): void {
+  if (record.kind === 'lingering' || 'booked' in record) return;
+  const { grant, user, kind, at } = record;
+  const sinceMs = Date.parse(at);
+  const blocked = gauge.pool.shortages.ofOthers(user, shortages, sinceMs + longHoldMs);
+  if (blocked !== undefined)
+    gauge.totals?.noteLongHold({ grant, user, isBorrow: kind === 'borrowed', sinceMs, ...blocked });
 }
 
 function resize(holding: Holding, seats: number, level: number, atMs: number): void {

@@ -1,5 +1,6 @@
 import { entryOf } from '../records/seat-records.ts';
 import type { StoredNeeds } from './needs.ts';
+import type { LongHold } from './shortages.ts';
 import type { RowId } from './terms.ts';
 import {
   addDenials,
@@ -22,6 +23,7 @@ interface StoredRow
   readonly levels: readonly (readonly [level: number, ms: number])[];
   readonly demands: readonly (readonly [day: number, seats: number])[];
   readonly needs: StoredNeeds;
+  readonly longHolds: readonly LongHold[];
   readonly waits: readonly Wait[];
   /** The length of each of its series. */
   readonly series: readonly number[];
@@ -74,11 +76,27 @@ export function storeTotals(totals: Totals): StoredTotals {
   }
   const crossing = totals.crossing.map((grant) => ({ ...grant, row: grant.row.key, person: people.of(grant.person) }));
   const rows = all.map(
-    ({ key, id, peak, peakAtMs, seatMs, fullMs, unknownMs, counts, waits, levels, demands, needs, series }) => ({
+    ({
+      key,
+      id,
+      peak,
+      peakAtMs,
+      seatMs,
+      fullMs,
+      unknownMs,
+      counts,
+      waits,
+      levels,
+      demands,
+      needs,
+      longHolds,
+      series,
+    }) => ({
       ...{ key, id, peak, peakAtMs, seatMs, fullMs, unknownMs, counts, waits },
       levels: [...levels],
       demands: [...demands],
       needs: needs.store(),
+      longHolds: [...longHolds.values()],
       series: series.map(({ length }) => length),
     }),
   );

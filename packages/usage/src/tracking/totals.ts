@@ -1,6 +1,7 @@
 import { entryOf } from '../records/seat-records.ts';
 import { IncidentCount } from './incidents.ts';
 import { Needs } from './needs.ts';
+import type { LongHold } from './shortages.ts';
 import type { RowId } from './terms.ts';
 
 /** The number of waits that are kept for each row, and that a report lists. */
@@ -48,7 +49,9 @@ export interface Use {
 }
 
 type AddedFigures = Pick<RowTotals, 'peak' | 'peakAtMs' | 'seatMs' | 'fullMs' | 'unknownMs' | 'waits'> &
-  Record<'levels' | 'demands', Iterable<readonly [number, number]>>;
+  Record<'levels' | 'demands', Iterable<readonly [number, number]>> & {
+    readonly longHolds: { values(): Iterable<LongHold> };
+  };
 
 /** The figures of a row. */
 export class RowTotals {
@@ -65,6 +68,7 @@ export class RowTotals {
   /** The most seats that were used or wanted at one time, by the number of the UTC day. */
   readonly demands = new Map<number, number>();
   readonly needs = new Needs();
+  readonly longHolds = new Map<string, LongHold>();
   /** Each change of the licensed count; null: uncounted. */
   readonly counts: [fromMs: number, count: number | null][] = [];
   /** Longest first. */
@@ -94,6 +98,7 @@ export class RowTotals {
     for (const [level, ms] of other.levels) this.addLevel(level, ms);
     for (const [day, seats] of other.demands) this.noteDemand(day, seats);
     for (const wait of other.waits) this.noteWait(wait);
+    for (const hold of other.longHolds.values()) this.noteLongHold(hold);
   }
 
   notePeak(level: number, atMs: number | null): void {
@@ -111,6 +116,18 @@ export class RowTotals {
   noteCount(fromMs: number, count: number | null): void {
     if (this.counts.at(-1)?.[0] === fromMs) this.counts.pop();
     if (this.counts.at(-1)?.[1] !== count) this.counts.push([fromMs, count]);
+  }
+
+  /** Joins the parts of a hold, which may come from several files. */
+  noteLongHold(part: LongHold): void {
+    const key = `${part.grant} ${part.sinceMs}`;
+    const { requests, firstMs, lastMs } = this.longHolds.get(key) ?? { ...part, requests: 0 };
+    this.longHolds.set(key, {
+      ...part,
+      requests: requests + part.requests,
+      firstMs: Math.min(firstMs, part.firstMs),
+      lastMs: Math.max(lastMs, part.lastMs),
+    });
   }
 
   noteWait(wait: Wait): void {

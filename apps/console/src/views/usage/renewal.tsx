@@ -41,8 +41,6 @@ function figure(
   return { title, hint, kind: 'number', sortBy: valueIn, cell };
 }
 
-const levelHint = (percent: number) => `The count that sufficed for ${percent} % of the time in which any was in use`;
-
 function columnsFor(currency: string | undefined): readonly Column<FeatureUse>[] {
   return [
     {
@@ -63,8 +61,6 @@ function columnsFor(currency: string | undefined): readonly Column<FeatureUse>[]
       cell: ({ kind, licensed }) => (kind === 'covered' ? none : licensed === null ? 'no limit' : numberText(licensed)),
     },
     figure('Peak', 'The most in use at one time; of a metered feature, in one license period', ({ peak }) => peak),
-    figure('95\u00a0%', levelHint(95), ({ kind, level95 }) => (kind === 'metered' ? undefined : level95)),
-    figure('99\u00a0%', levelHint(99), ({ kind, level99 }) => (kind === 'metered' ? undefined : level99)),
     figure('Hours full', 'How long nothing was free, in the feature or in its pool', ({ fullMs }) => fullMs, hoursText),
     {
       title: 'Waited or denied',
@@ -91,13 +87,6 @@ function columnsFor(currency: string | undefined): readonly Column<FeatureUse>[]
       cell: (row) => <Recommendation row={row} />,
     },
     {
-      title: 'Due',
-      hint: 'The day of the expiry. A purchase is due at once',
-      kind: 'number',
-      sortBy: ({ advice }) => advice?.due,
-      cell: ({ advice }) => advice?.due ?? none,
-    },
-    {
       title: 'Reason',
       kind: 'prose',
       cell: (row) => {
@@ -120,7 +109,8 @@ function Recommendation({ row: { advice, peopleShort } }: { readonly row: Featur
   return (
     <>
       <Badge tone={tone}>{text}</Badge>{' '}
-      <b class="recommended">{advice.recommended === null ? '' : numberText(advice.recommended)}</b>
+      <b class="recommended">{advice.recommended === null ? '' : numberText(advice.recommended)}</b>{' '}
+      {advice.due && <small class="below">due {advice.due}</small>}
     </>
   );
 }

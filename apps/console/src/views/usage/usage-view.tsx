@@ -11,6 +11,7 @@ import { countText } from '../../text/numbers.ts';
 import { CsvButton } from './csv-button.tsx';
 import { DenialCounts } from './denial-counts.tsx';
 import { FeatureUsage } from './feature-usage.tsx';
+import { LongHolds } from './long-holds.tsx';
 import { Payers } from './payers.tsx';
 import { type Period, periodOf } from './period.ts';
 import { Renewal } from './renewal.tsx';
@@ -19,6 +20,7 @@ import { UsageFilters } from './usage-filters.tsx';
 const tabs = [
   { name: 'features', label: 'Features' },
   { name: 'payers', label: 'Who pays' },
+  { name: 'holds', label: 'Who hoards' },
   { name: 'denials', label: 'Denials' },
 ] as const;
 
@@ -67,6 +69,7 @@ function AllFeatures({ usage, period }: { readonly usage: Usage; readonly period
       <Tabs label="Reports" tabs={tabs} chosen={tab} onChoose={(tab) => setParameters({ tab, payer: undefined })}>
         {tab === 'features' && <Renewal usage={usage} period={period} />}
         {tab === 'payers' && <Payers usage={usage} period={period} />}
+        {tab === 'holds' && <LongHolds usage={usage} period={period} />}
         {tab === 'denials' && (
           <>
             <div class="spread">

@@ -7,6 +7,7 @@ import { countText, hoursText, localTimes, mostText, type Section, showSection, 
 import { showFeatures } from './show-features.ts';
 import { showIncidents } from './show-incidents.ts';
 import { showPayers } from './show-payers.ts';
+import { longHoldSections, usersSection } from './user-sections.ts';
 
 /** The maximum rows of a table. A table by period has room for the days of a month. */
 const rowsMax = 10;
@@ -62,7 +63,8 @@ function periodsOf({ features = [] }: Usage, per: Period): Section {
   };
 }
 
-function peopleOf({ units, denials, waits, users }: Usage, timeText: (time: string) => string): Section[] {
+function peopleOf(usage: Usage, timeText: (time: string) => string): Section[] {
+  const { units, denials, waits } = usage;
   return [
     {
       title: 'Units',
@@ -98,21 +100,7 @@ function peopleOf({ units, denials, waits, users }: Usage, timeText: (time: stri
         plain(outcome).replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`),
       ]),
     },
-    {
-      title: 'Users',
-      head: ['USER', 'FEATURE', 'GRANTS>', 'HOSTS>', 'SEAT HOURS>', 'LONGEST'],
-      rows: users
-        .filter(({ grants, seatMs }) => grants + seatMs > 0)
-        .slice(0, rowsMax + 1)
-        .map(({ user, feature, pool, grants, hosts, seatMs, longestMs }) => [
-          plain(user) || '?',
-          plain(pool === undefined ? feature : `${feature} in ${pool}`),
-          String(grants),
-          String(hosts),
-          hoursText(seatMs),
-          spanText(longestMs),
-        ]),
-      cut: { rowsMax, csv: 'users' },
-    },
+    ...longHoldSections(usage, rowsMax),
+    usersSection(usage, rowsMax),
   ];
 }

@@ -117,8 +117,8 @@ async function readWhole(paths: readonly string[], selection: Selection, options
 
 /** A server's summary is cut, so the long lists stay those of the records. */
 function withTermsOf(summed: Usage, read: Usage): Usage {
-  const { users, projects, denials } = read;
-  return summed.cut ? { ...summed, users, projects, denials, cut: false } : summed;
+  const { users, projects, denials, longHolds } = read;
+  return summed.cut ? { ...summed, users, projects, denials, longHolds, cut: false } : summed;
 }
 
 const onlyHashesVerified = 'Verified: the chain of records is unbroken. Add --verify to check its signatures too.';
@@ -138,10 +138,21 @@ async function show(
     return writeCsv(out, (after) => pages.page({ ...selection, table, after, nowMs: 0 }));
   }
   if (json === true) {
-    const { zone, target, features, groups, projects, costs, cut } = usage;
+    const { zone, target, features, groups, projects, costs, longHolds, cut } = usage;
     const record = verdict === undefined ? null : verdictJson(verdict);
     return print(
-      JSON.stringify({ ...usageSummaryOf(usage), zone, target, features, groups, projects, costs, cut, record }),
+      JSON.stringify({
+        ...usageSummaryOf(usage),
+        zone,
+        target,
+        features,
+        groups,
+        projects,
+        costs,
+        longHolds,
+        cut,
+        record,
+      }),
     );
   }
   showSummary(usage, options);

@@ -45,6 +45,15 @@ export function scheduleDay(stage: Stage, daysAgo: number, pace: number): void {
     const job = { ...plainJob(random.pick(stage.people), 'export'), count: random.between(5, 35) };
     triad.at(midnightMs + startHour(random) * hourMs, () => triad.consume(job));
   }
+  if (weekdayOf(nowMs, daysAgo) === 1 && daysAgo > 4) leaveOpen(stage, midnightMs + 6 * hourMs);
+}
+
+/** Somebody takes a scarce seat before the others come, and keeps it for days. */
+function leaveOpen({ triad, people }: Stage, atMs: number): void {
+  const job = plainJob(personNamed(people, 'kira'), 'merge');
+  triad.at(atMs, () =>
+    triad.checkout(job, ({ session }) => triad.at(atMs + 3.5 * dayMs, () => triad.goodbye(session))),
+  );
 }
 
 /** Mostly in office hours, and less often before lunch. */

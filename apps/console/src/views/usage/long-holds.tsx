@@ -1,0 +1,68 @@
+import type { Usage } from '@lic/http-api';
+import { plain } from '@lic/interfaces';
+import { poolKey } from '../../api/pools.ts';
+import { Callout } from '../../parts/blocks.tsx';
+import { type Column, Table } from '../../parts/table.tsx';
+import { Feature, User } from '../../parts/texts.tsx';
+import { numberText } from '../../text/numbers.ts';
+import { durationText } from '../../text/times.ts';
+import { CsvButton } from './csv-button.tsx';
+import { linkToReport, type Period } from './period.ts';
+
+type Row = NonNullable<Usage['longHolds']>[number];
+
+function figure(
+  title: string,
+  hint: string,
+  sortBy: (row: Row) => number,
+  text: (value: number) => string = numberText,
+): Column<Row> {
+  return { title, hint, kind: 'number', sortBy, cell: (row) => text(sortBy(row)) };
+}
+
+const columns: readonly Column<Row>[] = [
+  { title: 'User', sortBy: ({ user }) => user, cell: ({ user }) => <User user={user} /> },
+  {
+    title: 'Feature',
+    sortBy: poolKey,
+    cell: ({ feature, version }) => <Feature feature={feature} version={version} href={linkToReport({ feature })} />,
+  },
+  figure('Requests blocked', 'Requests of others that waited or were denied meanwhile', ({ blocked }) => blocked),
+  figure('Holds', 'Long holds during which that happened', ({ holds }) => holds),
+  figure('Overnight', 'Those of them that included 3:00 at night', ({ overnight }) => overnight),
+  figure('Held for', 'The longest that a seat had been held by then', ({ longestMs }) => longestMs, durationText),
+  { title: 'Rule that frees the seats', kind: 'prose', cell: ({ rule }) => <code>{plain(rule)}</code> },
+];
+
+/** Who kept seats for long while others got none. */
+export function LongHolds({ usage: { longHolds }, period }: { readonly usage: Usage; readonly period: Period }) {
+  if (longHolds === undefined)
+    return <Callout tone="warning">This server runs an older version, which does not list long holds.</Callout>;
+  const table = (kind: Row['kind'], label: string) => (
+    <>
+      <h2>{label}</h2>
+      <Table
+        label={label}
+        rows={longHolds.filter((row) => row.kind === kind)}
+        columns={columns}
+        keyOf={(row) => `${poolKey(row)} ${row.pool} ${row.user}`}
+        limit={10}
+        empty="None while others were short."
+      />
+    </>
+  );
+  return (
+    <>
+      <div class="spread">
+        <p class="muted">Seats that had been held for 10 hours or more while others waited or were denied.</p>
+        <CsvButton table="longHolds" query={period} />
+      </div>
+      {table('grant', 'Long checkouts')}
+      <small>
+        The record does not say whether a holder was working. <code>idle</code> frees a seat only if the product reports
+        activity, and there is none.
+      </small>
+      {table('borrow', 'Long borrows')}
+    </>
+  );
+}
