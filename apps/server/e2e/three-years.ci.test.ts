@@ -80,6 +80,8 @@ it('docs/guides/vendor/office.md: three years of one customer without a denial',
   for (const machine of machines) stage.serve(machine, 'serve');
   Object.assign(stage.env, { LIC_SERVERS: stage.addresses.join(), LIC_VENDOR_KEY: 'vendor.pub' });
   await inSync();
+  // The token is that of lic1, which need not have won the first election.
+  await statusWhen('lic1 is in control', ({ servers }) => servers[0]?.state === 'in-control');
   await stage.sh('admin', 'lic admin add olga --role admin -o secret --token-file ../lic1/data/admin.token');
   stage.env['LIC_ADMIN_TOKEN'] = (await read('admin/secret')).trim();
 
