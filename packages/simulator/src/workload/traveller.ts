@@ -163,8 +163,7 @@ export class Traveller {
       host: this.name,
       runtime: this.#laptop,
     }).catch((error: unknown) => {
-      if (errorCode(error) !== 'BORROW_OVER')
-        fail('bug', `${this.name} can't open its borrow: ${errorMessage(error)}`);
+      if (errorCode(error) !== 'BORROW_OVER') fail('bug', `${this.name} can't open its borrow: ${errorMessage(error)}`);
     });
     if (open === undefined) return;
     const { feature, count, sinceMs, untilMs } = open.borrow;
