@@ -58,10 +58,10 @@ export const staticOpenssl = condaProgram({
 /** For an MPI program that uses the C client. */
 export const mpich = condaProgram({ title: 'MPICH', spec: 'mpich=5.0.2', command: 'mpiexec' });
 
-/** They share one newer JDK. Debian's Checkstyle can't parse Java 17. */
+/** They share a JDK, on which the client is also tested. Debian's Checkstyle can't parse Java 17. */
 export const javaLinters = condaProgram({
   title: 'Checkstyle and google-java-format',
-  spec: 'checkstyle=13.0.0 google-java-format=1.34.1',
+  spec: 'checkstyle=13.0.0 google-java-format=1.34.1 openjdk=25.0.2',
   command: 'checkstyle',
 });
 
@@ -72,6 +72,10 @@ export const dotnetSdk = condaProgram({
   command: 'dotnet',
   directory: 'lib/dotnet',
 });
+
+/** The Python client's long test runs on its oldest supported version, and on the newest. */
+export const oldestPython = condaProgram({ title: 'Python 3.9', spec: 'python=3.9.23', command: 'python3.9' });
+export const newestPython = condaProgram({ title: 'Python 3.14', spec: 'python=3.14.8', command: 'python3.14' });
 
 /** Checks the workflow for GitHub Actions. */
 export const actionlint = condaProgram({ title: 'actionlint', spec: 'actionlint=1.7.12', command: 'actionlint' });

@@ -66,6 +66,7 @@ describe.skipIf(!hasVenv)(
       [0, 'working with compare 12.0\n'],
       [1, 'working with compare\n'],
       [2, 'working offline: True\n'],
+      [3, 'licensed by server\n'],
     ])('runs program %i of its README', async (at, stdout) => {
       const programs = (await readFile(join(sources, 'README.md'), 'utf8')).match(/(?<=```python\n).*?(?=```)/gs);
       const program = programs?.[at]?.replace('ed25519:…', triad.vendorKey) ?? '';

@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING
 
 from ._addresses import servers_from
 from ._client import Client
+from ._features import Feature
+from ._held import SeatSource
 from ._request import Request
 from ._seat import Seat, Seats
 from ._version import __version__
@@ -20,6 +22,7 @@ if TYPE_CHECKING:
     from ._async_client import AsyncClient
     from ._borrow import Borrow, Borrowed, open_borrow
     from ._consumption import Consumption
+    from ._host_facts import host_id
 else:
     # A program that only takes seats starts faster without these modules.
     def __getattr__(name):
@@ -27,6 +30,8 @@ else:
             from . import _consumption as module
         elif name == "AsyncClient":
             from . import _async_client as module
+        elif name == "host_id":
+            from . import _host_facts as module
         elif name in __all__:
             from . import _borrow as module
         else:
@@ -45,15 +50,18 @@ __all__ = [
     "Client",
     "Consumption",
     "Denied",
+    "Feature",
     "InvalidArgument",
     "LicenseError",
     "NotTrusted",
     "Request",
     "Seat",
     "SeatLost",
+    "SeatSource",
     "Seats",
     "Unavailable",
     "__version__",
+    "host_id",
     "open_borrow",
     "servers_from",
 ]

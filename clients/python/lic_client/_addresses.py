@@ -34,15 +34,24 @@ def parse_address(text: str) -> Address:
     raise invalid("servers", f"has {text!r:.80}: write host, host:port, port@host, tls://host:port or tcp://host:port")
 
 
-def parse_addresses(servers: str | Sequence[str], tls_only: bool = False) -> list[Address]:
-    """WebSocket addresses are skipped, so that one list serves all products of a site."""
+def parse_setting(servers: str | Sequence[str]) -> list[str]:
+    """The entries of a setting: addresses, and paths as they are written."""
     try:
-        texts = _split(servers if isinstance(servers, str) else ",".join(servers))
+        return _split(servers if isinstance(servers, str) else "\n".join(servers))
     except TypeError:
-        raise invalid("servers", "must be a list of addresses, or one string with commas") from None
+        raise invalid("servers", "must be a list of addresses and paths, or one string with commas") from None
+
+
+def is_path(entry: str) -> bool:
+    if "://" in entry:
+        return False
+    return bool(re.search(r"^[./]|\\|/\S", entry)) or (entry.endswith(".lic") and os.path.exists(entry))
+
+
+def parse_addresses(servers: str | Sequence[str], tls_only: bool = False) -> list[Address]:
+    """Paths are skipped. So are WebSocket addresses, so that one list serves all products of a site."""
+    texts = [entry for entry in parse_setting(servers) if not is_path(entry)]
     addresses = [parse_address(text) for text in texts if not text.lower().startswith(("ws://", "wss://"))]
-    if not addresses:
-        raise invalid("servers", f"must have at least one tls:// {'' if tls_only else 'or tcp:// '}address")
     for address in addresses:
         if tls_only and address.scheme != "tls":
             raise invalid("servers", f"has {address}, but this product connects only with TLS: use a tls:// address")
@@ -50,9 +59,9 @@ def parse_addresses(servers: str | Sequence[str], tls_only: bool = False) -> lis
 
 
 def servers_from(vendor: str, fallback: Sequence[str] | None = None) -> list[str]:
-    """The servers of the customer's site: from `ACME_LICENSE_SERVERS` for "acme", else `LIC_SERVERS`, else a file.
+    """The customer's servers and license files: from `ACME_LICENSE_SERVERS` for "acme", `LIC_SERVERS` or a file.
 
-    If no source names a server, it returns `fallback`, or raises `SERVERS_NOT_CONFIGURED` with a list of the sources.
+    If no source has an entry, it returns `fallback`, or raises `SERVERS_NOT_CONFIGURED` with a list of the sources.
     """
     with ShortTraceback():
         variables = [re.sub("[^A-Z0-9]", "_", name("vendor", vendor).upper()) + "_LICENSE_SERVERS", "LIC_SERVERS"]
@@ -74,7 +83,11 @@ def servers_from(vendor: str, fallback: Sequence[str] | None = None) -> list[str
 
 def _split(text: str) -> list[str]:
     """Splits a list, also at a colon before `port@`, as in FlexNet's lists on Unix."""
-    return [entry for entry in re.split(r"[\s,;]+|:(?=\d*@)", re.sub("#.*", "", text)) if entry]
+    entries = []
+    for piece in re.split(r"[,;\r\n]", re.sub(r"#[^\r\n]*", "", text)):
+        piece = re.sub('^"(.*)"$', r"\1", piece.strip())
+        entries += [piece] if is_path(piece) else re.split(r"\s+|:(?=\d*@)", piece)
+    return [entry for entry in entries if entry]
 
 
 def _files_of(vendor: str) -> list[str]:
@@ -93,11 +106,21 @@ def _read(file: str) -> str:
     if not os.path.exists(file):
         return ""
     try:
-        if not os.path.isfile(file) or os.path.getsize(file) > FILE_BYTES_MAX:
-            raise OSError(0, f"it is not a file of at most {FILE_BYTES_MAX} bytes")
-        with open(file, "rb") as opened:
-            content = opened.read()
+        return text_in(file, FILE_BYTES_MAX)
     except OSError as error:
         raise LicenseError("SERVERS_NOT_CONFIGURED", f"{file} can't be read: {error.strerror}.") from None
-    # Windows tools write UTF-16, or UTF-8 with a byte order mark.
-    return content.decode("utf-16" if content.startswith(b"\xff\xfe") else "utf-8-sig", "replace")
+
+
+def text_in(file: str, bytes_max: int) -> str:
+    """Raises OSError."""
+    if os.path.getsize(file) > bytes_max or not os.path.isfile(file):
+        raise OSError(0, f"it is not a file of at most {bytes_max} bytes")
+    with open(file, "rb") as opened:
+        content = opened.read()
+    # Windows tools write UTF-16, UTF-8 with a byte order mark, or their code page.
+    if content.startswith((b"\xff\xfe", b"\xfe\xff")):
+        return content.decode("utf-16", "replace")
+    try:
+        return content.decode("utf-8-sig")
+    except UnicodeDecodeError:
+        return content.removeprefix(b"\xef\xbb\xbf").decode("cp1252", "replace")

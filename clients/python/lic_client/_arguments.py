@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from types import TracebackType
 
 from .errors import InvalidArgument, LicenseError
@@ -41,6 +42,13 @@ def flag(argument: str, value: object) -> bool:
     if not isinstance(value, bool):
         raise invalid(argument, f"must be True or False, not {value!r:.40}")
     return value
+
+
+def path(argument: str, value: object) -> str:
+    """Returns the absolute path."""
+    if not isinstance(value, (str, os.PathLike)) or not os.fspath(value) or "\0" in os.fsdecode(value):
+        raise invalid(argument, f"must be the path of a file, not {value!r:.40}")
+    return os.path.abspath(os.fsdecode(value))
 
 
 def callbacks(**values: object) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import os
 import time
 from contextlib import asynccontextmanager, suppress
 from functools import partial
@@ -14,6 +15,7 @@ from ._calls import Call
 from ._client import Client
 from ._consumption import Consumption, consumption_of
 from ._encoding import Message
+from ._features import Feature
 from ._request import Request
 from ._seat import Seat, Seats
 from .errors import LicenseError
@@ -45,6 +47,7 @@ class AsyncClient:
         wait: float = 0,
         on_queued: Callable[[int], object] | None = None,
         on_change: Callable[[Seat], object] | None = None,
+        or_borrowed: str | os.PathLike[str] | None = None,
     ) -> AsyncIterator[Seat]:
         """Holds seats during an `async with` statement. See `Client.seat`."""
         request = Request(
@@ -56,7 +59,8 @@ class AsyncClient:
             display=display,
             share_key=share_key,
         )
-        async with self._holding(self._client._checkout_call([request], wait), on_queued, on_change) as seats:
+        call = self._client._checkout_call([request], wait, or_borrowed)
+        async with self._holding(call, on_queued, on_change) as seats:
             yield seats[0]
 
     @asynccontextmanager
@@ -79,6 +83,10 @@ class AsyncClient:
         """See `Client.consume`."""
         request = Request(feature, count=count, count_min=count_min, version=version, released_at=released_at)
         return consumption_of(await self._ask(self._client._consume_call(request), None))
+
+    async def features(self) -> list[Feature]:
+        """See `Client.features`."""
+        return list((await self._ask(self._client._features_call(), None))["features"])
 
     async def close(self) -> None:
         """Closes the `Client`, as the end of `async with` does."""
@@ -105,7 +113,7 @@ class AsyncClient:
             yield self._runner.seats_of(call, in_loop)
         finally:
             # The checkins begin before the first suspension, so another cancellation ends only the wait.
-            await self._wait_for(self._runner.begin_release(call.holdings))
+            await self._wait_for(self._runner.begin_release(call.seats))
 
     async def _ask(self, call: Call, on_queued: Callable[[int], object] | None) -> Message:
         try:

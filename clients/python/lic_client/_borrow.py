@@ -180,13 +180,20 @@ def open_borrow(
             releasedAt=checked.optional_name("released_at", released_at),
         )
         host = checked.name("host", socket.gethostname() if host is None else host)
-        trust, store = Trust(vendor_key, revoked_licenses, revoked_server_keys), borrow_file(file)
-        stored = stored_token(store)
-        token = verify_token(stored["token"], trust)
-        # A borrow never outlasts its license, so it is checked as of its start.
-        coverage = check_token(token, trust, host, request, token.fields["sinceMs"])
-        borrow = Borrow(token, coverage, store, stored["markMs"], system_clock)
-        _begin(borrow, on_change)
+        trust = Trust(vendor_key, revoked_licenses, revoked_server_keys)
+        return open_stored(borrow_file(file), trust, host, request, on_change)
+
+
+def open_stored(
+    file: BorrowFile, trust: Trust, host: str, request: Message, on_change: Callable[[Borrow], object] | None
+) -> Borrow:
+    """An empty request accepts any feature."""
+    stored = stored_token(file)
+    token = verify_token(stored["token"], trust)
+    # A borrow never outlasts its license, so it is checked as of its start.
+    coverage = check_token(token, trust, host, request or {"feature": token.fields["feature"]}, token.fields["sinceMs"])
+    borrow = Borrow(token, coverage, file, stored["markMs"], system_clock)
+    _begin(borrow, on_change)
     return borrow
 
 

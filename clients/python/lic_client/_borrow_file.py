@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import Callable
 from weakref import WeakValueDictionary
 
-from ._arguments import invalid
+from . import _arguments as checked
 from ._encoding import Message, random_id
 from ._messages import is_stored_borrow
 from ._token import unusable
@@ -65,7 +65,7 @@ class BorrowFile:
                 file.flush()
                 os.fsync(file.fileno())
             os.replace(draft, self.path)
-            _sync(directory)
+            sync_directory(directory)
         except OSError as error:
             with suppress(OSError):
                 os.remove(draft)
@@ -75,7 +75,7 @@ class BorrowFile:
         try:
             with suppress(FileNotFoundError):
                 os.remove(self.path)
-                _sync(os.path.dirname(self.path))
+                sync_directory(os.path.dirname(self.path))
         except OSError as error:
             raise self._failure("removed", error) from None
 
@@ -89,9 +89,7 @@ _files_lock = threading.Lock()
 
 def borrow_file(path: str | os.PathLike[str]) -> BorrowFile:
     """A process has one object for each path, so that a return finds all users of the borrow."""
-    if not isinstance(path, (str, os.PathLike)) or not os.fspath(path) or "\0" in os.fsdecode(path):
-        raise invalid("file", f"must be the path of a file, not {path!r:.40}")
-    whole = os.path.abspath(path)
+    whole = checked.path("file", path)
     with _files_lock:
         return _files.setdefault(whole, BorrowFile(whole))
 
@@ -108,7 +106,7 @@ if sys.platform != "win32":
     os.register_at_fork(after_in_child=_after_fork)
 
 
-def _sync(directory: str) -> None:
+def sync_directory(directory: str) -> None:
     """A rename is durable once its directory is synced. Windows needs no sync and has none."""
     if sys.platform != "win32":
         descriptor = os.open(directory, os.O_RDONLY)

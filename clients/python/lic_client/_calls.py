@@ -6,17 +6,21 @@ import itertools
 import math
 from collections import deque
 from queue import SimpleQueue
-from typing import Callable
+from typing import TYPE_CHECKING, Callable, Sequence
 
 from ._checks import Cover, Unverified, check_new
 from ._coverage import Claim, NotCovered, Use
 from ._encoding import Message, random_id
+from ._held import Held
 from ._holdings import Holdings
 from ._issuer import Issuer, Origin
 from ._lease import Clock
 from ._seat import Holding
 from ._trust import distrust
 from .errors import Denied, LicenseError
+
+if TYPE_CHECKING:
+    from ._borrow_source import BorrowSource
 
 # The client ends a wait later than the servers, since their denial says more.
 WAIT_GRACE_S = 1
@@ -43,8 +47,11 @@ class Call:
         # Wakes a caller that can't block on `updates`. It must neither block nor raise.
         self.on_update: Callable[[], None] = lambda: None
         self.position: int | None = None
-        # One for each feature of a granted checkout.
+        # One for each feature that the servers have granted.
         self.holdings: list[Holding] = []
+        # The result of a checkout, from whichever source, and the borrow that it may fall back to.
+        self.seats: Sequence[Held] = []
+        self.fallback: BorrowSource | None = None
         # A `consumed` answer that awaits its check, and the units once the check has passed.
         self.consumed: tuple[Origin, Message] | None = None
         self.units: Use | None = None
@@ -168,7 +175,7 @@ class Calls:
                 call.deadline = math.inf
                 self.add(call)
             elif call in self.queued.values():
-                self._fail(call, _wait_over(call) if is_bound else unavailable())
+                self._fail(call, wait_over(call) if is_bound else unavailable())
             elif self._is_overdue(call, now, welcomed_at):
                 self._fail(call, unavailable())
 
@@ -349,6 +356,6 @@ class Calls:
         call.report(error)
 
 
-def _wait_over(call: Call) -> Denied:
+def wait_over(call: Call) -> Denied:
     feature = call.body["feature"]
     return Denied("WAIT_OVER", f'No seat of "{feature}" became free in time.', {"feature": feature})

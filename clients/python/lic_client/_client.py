@@ -13,14 +13,19 @@ from threading import Event, get_ident, main_thread
 from typing import TYPE_CHECKING, Callable, Literal, Sequence, TypeVar
 
 from . import _arguments as checked
-from ._addresses import parse_addresses
+from ._addresses import Address, is_path, parse_addresses, parse_setting
 from ._arguments import ShortTraceback
 from ._calls import Call
 from ._encoding import Message, given, random_id
 from ._exit_hook import ExitHook
+from ._failures import no_servers
+from ._features import Feature
+from ._file_sources import FileSource
+from ._held import SeatSource
 from ._lease import system_clock
 from ._log import INFO, log
 from ._request import Request, fields_of
+from ._router import Routing
 from ._runner import Runner
 from ._seat import Seat, Seats
 from ._session import Session
@@ -33,6 +38,7 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from ._borrow import Borrowed
+    from ._borrow_source import BorrowSource
     from ._borrowing import Borrowing
     from ._consumption import Consumption
     from ._proxy import Proxy
@@ -49,7 +55,7 @@ class Client:
 
     Args:
         servers: A list of addresses, or one string with commas: `host`, `host:port`, `port@host`, `tls://host:port`.
-            Only `tcp://host:port` is without TLS.
+            Only `tcp://host:port` is without TLS. A path names a license file, or a directory of them.
         vendor_key: The text in `vendor.pub`, or a list of such texts. Put it into the program, not into a setting.
         user, host: Who holds the seats. By default the login name and the name of the machine.
         project, product: For rules of the administrator's policy.
@@ -61,6 +67,10 @@ class Client:
         booking: The key of a scheduler's booking, from which checkouts take their seats. By default the variable
             `LIC_BOOKING`; False ignores that.
         close_at_exit: False leaves it to the program to call `close`, for example in an exit handler of its own.
+        local_licenses: Accepts licenses without servers from `servers`. They are easier to abuse.
+        trial: The text of a license without servers. It is used only if `servers` is empty.
+        license_store: The file in which such licenses keep their first use, time and seats, in place of the default.
+        retake: A seat that was reclaimed, as after a laptop's sleep, is `lost` until the client has taken it again.
     """
 
     def __init__(
@@ -79,6 +89,10 @@ class Client:
         proxy: str | None = None,
         booking: str | Literal[False] | None = None,
         close_at_exit: bool = True,
+        local_licenses: bool = False,
+        trial: str | None = None,
+        license_store: str | os.PathLike[str] | None = None,
+        retake: bool = False,
     ) -> None:
         with ShortTraceback():
             identity = given(
@@ -88,15 +102,25 @@ class Client:
                 product=checked.optional_name("product", product),
             )
             self._timeout_s = checked.seconds("timeout", timeout, least=0.1)
-            addresses = parse_addresses(servers, checked.flag("tls_only", tls_only))
             self._trust = Trust(vendor_key, revoked_licenses, revoked_server_keys)
+            self._user: str = identity["user"]
+            self._host: str = identity["host"]
+            addresses, local = self._sources(
+                parse_setting(servers),
+                trial=trial,
+                store=None if license_store is None else checked.path("license_store", license_store),
+                tls_only=checked.flag("tls_only", tls_only),
+                accepts_local=checked.flag("local_licenses", local_licenses),
+            )
+            routing = Routing(local, checked.flag("retake", retake))
             session = Session(identity, system_clock, random_id, _booking_key(booking))
             checked.flag("close_at_exit", close_at_exit)
             try:
-                self._runner = Runner(session, addresses, self._trust, _proxy(proxy))
+                self._runner = Runner(session, addresses, self._trust, _proxy(proxy), routing)
             except OSError as error:
                 raise no_resources(error) from None
-        self._host: str = identity["host"]
+        self._has_servers = bool(addresses)
+        self._fallbacks: dict[str, BorrowSource] = {}
         self._exit_hook = ExitHook(self._begin_close) if close_at_exit else None
 
     def seat(
@@ -113,6 +137,7 @@ class Client:
         on_queued: Callable[[int], object] | None = None,
         on_change: Callable[[Seat], object] | None = None,
         cancel: Event | None = None,
+        or_borrowed: str | os.PathLike[str] | None = None,
     ) -> Seat:
         """Checks seats out. Raises `Denied`, `Unavailable` or `NotTrusted`.
 
@@ -126,6 +151,7 @@ class Client:
                 server reports another.
             on_change: Called in another thread when the seat is lost, is held again, or is ended by the servers.
             cancel: If another thread sets this event, the checkout leaves the queue and raises `Cancelled`.
+            or_borrowed: The file of a borrow, which serves the checkout if no server can decide.
         """
         with ShortTraceback():
             checked.callbacks(on_queued=on_queued, on_change=on_change)
@@ -138,7 +164,7 @@ class Client:
                 display=display,
                 share_key=share_key,
             )
-            call = self._checkout_call([request], wait)
+            call = self._checkout_call([request], wait, or_borrowed)
             return self._ask(call, lambda _: self._runner.seats_of(call, on_change)[0], on_queued, cancel)
 
     # The name in the protocol and in the other clients.
@@ -172,6 +198,11 @@ class Client:
         with ShortTraceback():
             request = Request(feature, count=count, count_min=count_min, version=version, released_at=released_at)
             return self._ask(self._consume_call(request), consumption_of)
+
+    def features(self) -> list[Feature]:
+        """The licensed features of all sources that answer, also expired ones. It takes no seat and starts no trial."""
+        with ShortTraceback():
+            return self._ask(self._features_call(), lambda answer: list(answer["features"]))
 
     def borrow(
         self,
@@ -219,6 +250,29 @@ class Client:
     def __exit__(self, *_: object) -> None:
         self.close()
 
+    def _sources(
+        self, entries: list[str], *, trial: str | None, store: str | None, tls_only: bool, accepts_local: bool
+    ) -> tuple[list[Address], list[FileSource]]:
+        if trial is not None and not (isinstance(trial, str) and "{" in trial):
+            raise checked.invalid("trial", f"must be the text of a license, not {trial!r:.40}")
+        addresses, paths = parse_addresses(entries, tls_only), dict.fromkeys(filter(is_path, entries))
+        trial = None if entries else trial
+        if not paths and trial is None:
+            if not addresses:
+                schemes = "tls://" if tls_only else "tls:// or tcp://"
+                raise checked.invalid("servers", f"must have at least one {schemes} address, or a license file")
+            return addresses, []
+        from ._license_files import LicenseFiles
+        from ._local_license import Holder
+
+        holder = Holder(self._user, self._host, store, system_clock)
+        files = LicenseFiles(self._trust, holder, tls_only=tls_only, accepts_local=accepts_local)
+        for path in paths:
+            files.add_path(path)
+        if trial is not None:
+            files.add_text(SeatSource("trial"), trial)
+        return addresses + files.addresses, files.sources
+
     def _say_goodbye(self) -> list[Call]:
         if self._exit_hook is not None:
             self._exit_hook.cancel()
@@ -237,9 +291,22 @@ class Client:
 
         return finish if goodbye else lambda: None
 
-    def _checkout_call(self, requests: Sequence[Request | str], wait: float = 0) -> Call:
+    def _checkout_call(self, requests: Sequence[Request | str], wait: float = 0, or_borrowed: object = None) -> Call:
         wait_until = time.monotonic() + wait if checked.seconds("wait", wait) else None
-        return Call({"t": "checkout", **fields_of(requests)}, self._timeout_s, wait_until)
+        call = Call({"t": "checkout", **fields_of(requests)}, self._timeout_s, wait_until)
+        if or_borrowed is not None:
+            # So that the thread of the files imports nothing, during which a fork would inherit a lock.
+            __import__("datetime")
+            from ._borrow_file import borrow_file
+            from ._borrow_source import BorrowSource
+
+            file = borrow_file(checked.path("or_borrowed", or_borrowed))
+            source = BorrowSource(file, self._trust, self._host, self._fallbacks)
+            call.fallback = self._fallbacks.setdefault(file.path, source)
+        return call
+
+    def _features_call(self) -> Call:
+        return Call({"t": "features"}, self._timeout_s)
 
     def _consume_call(self, request: Request) -> Call:
         return Call({"t": "consume", "consumption": random_id(16), **fields_of([request])}, self._timeout_s)
@@ -253,6 +320,8 @@ class Client:
 
         if refusal := self._runner.refusal():
             raise refusal
+        if not self._has_servers:
+            raise no_servers()
         return Borrowing(borrow_file(file), self._trust, self._host, ask, system_clock)
 
     def _ask(

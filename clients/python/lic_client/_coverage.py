@@ -62,7 +62,7 @@ def check_coverage(licensed: Entitlements, claim: Claim, now_ms: float, held: Se
     feature, version = claim.answer["feature"], claim.answer["version"]
     if feature not in licensed:
         return NotCovered("FEATURE", f'"{feature}" is not licensed.')
-    held = [_in_licensed_pool(licensed, use) for use in held]
+    held = [in_licensed_pool(licensed, use) for use in held]
     refusals = []
     for source in _sources_for(licensed[feature], claim):
         coverage = _check_source(source, claim, now_ms, held)
@@ -112,7 +112,7 @@ def _sources_for(sources: list[Source], claim: Claim) -> list[Source]:
     return [one for one in serving if claim.kind == "renewal" or _version_of(one) == _version_of(serving[0])]
 
 
-def _in_licensed_pool(licensed: Entitlements, use: Use) -> Use:
+def in_licensed_pool(licensed: Entitlements, use: Use) -> Use:
     """Seats of a pool that the license no longer has count against its next higher version."""
     name, version, *period = use.pool
     own = [source for source in licensed.get(str(name), ()) if source.price is None]
@@ -129,7 +129,7 @@ def _check_source(source: Source, claim: Claim, now_ms: float, held: Sequence[Us
     else:
         refusal = (
             _check_kind(terms, claim)
-            or _check_release(terms, claim)
+            or check_release(terms, claim)
             or _check_expiry(pool, now_ms)
             or _check_borrow(pool, claim, use)
             or _check_count(pool, use, held, _most_at_once(pool, claim, now_ms - CLOCK_AHEAD_MS_MAX))
@@ -178,7 +178,7 @@ def _check_kind(terms: Message, claim: Claim) -> NotCovered | None:
     return NotCovered("FEATURE", f'"{claim.answer["feature"]}" is licensed as {has}.')
 
 
-def _check_release(terms: Message, claim: Claim) -> NotCovered | None:
+def check_release(terms: Message, claim: Claim) -> NotCovered | None:
     feature, released_at = claim.request["feature"], claim.request.get("releasedAt")
     # A borrow may be opened by a program that does not state its release.
     if "supportedUntil" not in terms or (claim.kind == "borrow" and released_at is None):

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import math
+from typing import Callable
 
 from ._addresses import Address
 from ._calls import Call
 from ._encoding import Message, random_fraction
 from ._link import Dialler, Link
 from ._log import INFO
+from ._router import Router, Routing
 from ._servers import Servers
 from ._session import Session
 from ._watchers import Watchers
@@ -26,11 +28,12 @@ SILENCE_S_MIN, SILENCE_S_MAX = 3, 20
 
 
 class Driver:
-    def __init__(self, session: Session, addresses: list[Address], dialler: Dialler) -> None:
+    def __init__(self, session: Session, addresses: list[Address], dialler: Dialler, routing: Routing) -> None:
         self._session, self._clock, self._log = session, dialler.clock, dialler.log
         self.calls = session.calls
         self.watchers = Watchers()
         self._servers = Servers(addresses, dialler, self._receive)
+        self.router = Router(self.calls, self._servers, dialler, routing)
         self._link: Link | None = None
         self._term = 0
         self._search_from: float | None = None
@@ -45,18 +48,19 @@ class Driver:
             self.calls.fail_all(self._servers.failure)
         self._choose_link(now)
         self.calls.poll(self._servers.failure, self._session.is_bound, self._servers.welcomed_at)
+        self.router.poll(now)
         if self._link is not None and (messages := self._session.outgoing()):
             self._link.send(*messages)
         self._servers.fetch_licenses(now)
         self._search(now)
         self.watchers.poll()
-        return self._pause_s(self._clock().monotonic)
+        now = self._clock().monotonic
+        return min(self._pause_s(now), max(TICK_S, self.router.due_at() - now))
 
     def say_goodbye(self, goodbye: Call) -> None:
         """Ends all calls and grants. No server is dialled for a session that holds nothing."""
+        self.router.end_all("checkedIn", closed)
         self.calls.fail_all(closed)
-        for holding in self.calls.holdings.by_id.values():
-            holding.end("checkedIn")
         if self._session.is_bound or self._session.needs_server:
             self.calls.add(goodbye)
         else:
@@ -66,10 +70,9 @@ class Driver:
         """Resets the connections. The next step connects again."""
         self._servers.drop(lambda _: True)
 
-    def stop(self) -> None:
-        """Ends the grants that no goodbye has ended, and closes the connections in order."""
-        for holding in self.calls.holdings.by_id.values():
-            holding.end("failed")
+    def stop(self, error: Callable[[], LicenseError]) -> None:
+        """Ends the checkouts and grants that no goodbye has ended, and closes the connections in order."""
+        self.router.end_all("failed", error)
         self.watchers.poll()
         if self._link is not None:
             self._link.has_carried_session = False

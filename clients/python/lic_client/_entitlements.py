@@ -53,7 +53,7 @@ def in_force(files: Sequence[Message]) -> list[Message]:
     return [file for file in files if file["id"] not in superseded]
 
 
-def entitlements_of(files: Sequence[Message]) -> Entitlements:
+def entitlements_of(files: Sequence[Message], first_use_ms: float = math.inf) -> Entitlements:
     """Raises ValueError for entries that don't add up: the terms of one file would apply to the seats of another."""
     pools: dict[object, Pool] = {}
     for file in in_force(files):
@@ -62,7 +62,7 @@ def entitlements_of(files: Sequence[Message]) -> Entitlements:
             pool = pools.setdefault(key, Pool(key, terms, []))
             if pool.parts and _fixed_terms(terms) != _fixed_terms(pool.terms):
                 raise ValueError("the terms of a feature differ")
-            pool.parts.append(_part_of(file, terms))
+            pool.parts.append(_part_of(file, terms, first_use_ms))
     sources: Entitlements = {}
     for pool in pools.values():
         versions = sources.setdefault(pool.terms["name"], [])
@@ -93,8 +93,8 @@ def _fixed_terms(terms: Message) -> Message:
     return {field: value for field, value in terms.items() if field not in variable}
 
 
-def _part_of(file: Message, terms: Message) -> Part:
+def _part_of(file: Message, terms: Message, first_use_ms: float) -> Part:
     starts_at_ms = start_ms(terms["startsAt"]) if "startsAt" in terms else 0
-    expires_at_ms = end_ms(terms.get("expiresAt"))
+    expires_at_ms = min(end_ms(terms.get("expiresAt")), first_use_ms + terms.get("days", math.inf) * DAY_MS)
     ends_at_ms = expires_at_ms + terms.get("graceDays", 0) * DAY_MS
     return Part(file, terms["count"], terms["overdraft"], starts_at_ms, expires_at_ms, ends_at_ms)

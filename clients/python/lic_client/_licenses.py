@@ -38,7 +38,7 @@ def verify_licenses(texts: Sequence[str], vendor_keys: Sequence[Verifier]) -> Li
     hashes: list[str] = []
     files: list[Message] = []
     try:
-        for file in (file for text in texts for file in _files_in(text)):
+        for file in (file for text in texts for file in files_in(text)):
             if len(files) == FILES_MAX:
                 raise LicenseError("LICENSE_SET", f"it has more than {FILES_MAX} license files")
             hashes.append(_hash(canonical(file)))
@@ -55,7 +55,7 @@ def verify_licenses(texts: Sequence[str], vendor_keys: Sequence[Verifier]) -> Li
         raise LicenseError("LICENSE_INVALID", "its license is missing or malformed") from None
 
 
-def _files_in(text: str) -> Iterator[Message]:
+def files_in(text: str) -> Iterator[Message]:
     if not text.isascii():
         # Mail programs insert other kinds of white space. Those in strings are signed, and stay.
         spaces = r'("(?:[^"\\]|\\.)*"?)|[\u00a0\u2000-\u200b\u202f\u3000\ufeff]'

@@ -6,6 +6,8 @@ import sys
 from contextlib import suppress
 
 DEBUG, INFO = 10, 20
+# Only for the diagnostic log, so that checkouts cost nothing without it.
+TRACE = 5
 
 
 def may_log() -> bool:

@@ -39,6 +39,18 @@ def is_stored_borrow(value: object) -> bool:
     return _object({"disabled": _text, "markMs": _duration}, returning=_text)(value)
 
 
+def is_license_store(value: object, key: str) -> bool:
+    """Whether it is the content of a store in which the records of one license are missing or well-formed."""
+    seats = _list(_object(feature=_text, version=_text, count=_whole(1)))
+    holder = _object({"processId": _text}, user=_text, host=_text, seenMs=_duration, seats=seats)
+
+    def holders(value: object) -> bool:
+        return isinstance(value, dict) and all(map(holder, value.values()))
+
+    shared = _object(firstUseMs=_duration, markMs=_duration, floorMs=_duration, holders=holders)
+    return _object({key: _object(firstUseMs=_duration, markMs=_duration), f"shared:{key}": shared})(value)
+
+
 def _whole(least: int = 0, most: int = NUMBER_MAX) -> Check:
     return lambda value: type(value) is int and least <= value <= most
 

@@ -14,13 +14,16 @@ from ._addresses import Address
 from ._callbacks import Callbacks
 from ._calls import Call
 from ._connection import SocketConnection
+from ._diagnostic_log import DiagnosticLog
 from ._driver import Driver, closed
 from ._encoding import random_id
+from ._held import Held
 from ._lease import system_clock
 from ._link import Dialler
-from ._log import INFO, log_exception
+from ._log import INFO, TRACE, log_exception
 from ._loop import Action, Loop
-from ._seat import Holding, Seat, Seats
+from ._router import Routing
+from ._seat import Seat, Seats
 from ._session import Session
 from ._threads import start_thread
 from ._trust import Trust
@@ -38,10 +41,16 @@ RETRY_S = 0.1
 class Runner:
     """Any thread may use it. The constructor raises OSError if the process has no thread or descriptor to spare."""
 
-    def __init__(self, session: Session, addresses: list[Address], trust: Trust, proxy: Proxy | None) -> None:
+    def __init__(
+        self, session: Session, addresses: list[Address], trust: Trust, proxy: Proxy | None, routing: Routing
+    ) -> None:
+        self._diagnostics = DiagnosticLog()
         self._loop, self._callbacks = Loop(), Callbacks()
         connect = partial(SocketConnection, self._loop, proxy)
-        self._driver = Driver(session, addresses, Dialler(connect, trust, system_clock, random_id, self._callbacks.log))
+        dialler = Dialler(connect, trust, system_clock, random_id, self._log)
+        self._driver = Driver(session, addresses, dialler, routing._replace(wake=self.wake))
+        self._router = self._driver.router
+        self._workers = (self._router.files.worker, self._diagnostics.worker)
         self._pid = os.getpid()
         self._is_closed = self._is_stopped = False
         self._failure: BaseException | None = None
@@ -52,6 +61,9 @@ class Runner:
         except OSError:
             self._loop.close()
             raise
+        if self._diagnostics.is_on:
+            sources = ", ".join(map(str, [*(one.name for one in routing.local), *addresses]))
+            self.post(partial(self._log, TRACE, f"sources: {sources}"))
 
     @property
     def is_forked(self) -> bool:
@@ -79,41 +91,49 @@ class Runner:
             if refusal := self.refusal():
                 call.report(refusal)
             else:
-                self._driver.calls.add(call)
+                self._router.add(call)
 
         if not self.post(add):
             call.report(self.refusal() or closed())
 
     def abandon(self, call: Call) -> None:
         """Gives back whatever the call has obtained, or will obtain."""
-        self.post(lambda: self._driver.calls.abandon(call))
+        self.post(lambda: self._router.abandon(call))
 
     def seats_of(self, call: Call, on_change: Callable[[Seat], object] | None) -> Seats:
-        seats = Seats(Seat(holding, self) for holding in call.holdings)
+        def changed(seat: Seat) -> None:
+            self._log(TRACE, f"the seat of {seat.feature} is {seat.ended or seat._holding.state}")
+            if on_change is not None:
+                self._callbacks.post(partial(on_change, seat))
+
+        seats = Seats(Seat(holding, self) for holding in call.seats)
         if on_change is not None:
-            self._callbacks.is_needed, callback = True, on_change
-            self.post(lambda: self._driver.watchers.add(seats, lambda one: self._callbacks.post(lambda: callback(one))))
+            self._callbacks.is_needed = True
+        if on_change is not None or self._diagnostics.is_on:
+            self.post(lambda: self._driver.watchers.add(seats, changed))
         return seats
 
-    def release(self, holdings: Sequence[Holding]) -> None:
+    def release(self, holdings: Sequence[Held]) -> None:
         self.wait_for(self.begin_release(holdings), self.release_deadline())
 
-    def begin_release(self, holdings: Sequence[Holding]) -> list[Call]:
+    def begin_release(self, holdings: Sequence[Held]) -> list[Call]:
         """Returns the checkins to wait for."""
         calls = [Call({}) for _ in holdings]
         # Posted first, so that an interrupt leaves no seat that has ended but still gets heartbeats.
-        is_posted = not self._is_closed and self.post(lambda: list(map(self._driver.calls.release, holdings, calls)))
+        is_posted = not self._is_closed and self.post(lambda: list(map(self._router.release, holdings, calls)))
         for holding in holdings:
             holding.end("checkedIn")
         return calls if is_posted else []
 
     def begin_close(self) -> list[Call]:
-        """Returns the goodbye to wait for before `stop`, unless the client is closed already."""
+        """Returns the calls to wait for before `stop`, unless the client is closed already."""
         if self.refusal() is not None:
             return []
         self._is_closed, goodbye = True, Call({"t": "goodbye"})
         self.post(lambda: self._driver.say_goodbye(goodbye))
-        return [goodbye]
+        checkins = Call({})
+        self.post(lambda: self._router.files.maintain(checkins))
+        return [checkins, goodbye]
 
     def release_deadline(self) -> float:
         """Until when a checkin or goodbye is awaited. Silent servers cost that time once, not once for each seat."""
@@ -122,6 +142,10 @@ class Runner:
 
     def wait_for(self, calls: Iterable[Call], deadline: float) -> None:
         for call in calls:
+            # In older Pythons, the first wait on a SimpleQueue never ends if its timeout passes before it blocks.
+            with suppress(Empty):
+                call.updates.get_nowait()
+                continue
             left_s = deadline - time.monotonic()
             try:
                 call.updates.get(timeout=max(0, left_s))
@@ -137,12 +161,20 @@ class Runner:
 
     def join(self) -> None:
         if not self._is_own_thread:
+            deadline = time.monotonic() + STOP_WAIT_S
             self._thread.join(STOP_WAIT_S)
+            for worker in self._workers:
+                worker.join(max(0, deadline - time.monotonic()))
 
     @property
     def _is_own_thread(self) -> bool:
         """The garbage collector may run a `__del__` of the program in the client's thread."""
         return threading.get_ident() == self._thread.ident
+
+    def _log(self, level: int, message: str) -> None:
+        self._diagnostics.write(message)
+        if level > TRACE:
+            self._callbacks.log(level, message)
 
     def _stop(self) -> None:
         self._is_stopped = True
@@ -159,6 +191,8 @@ class Runner:
             with self._loop.guard.lock:
                 self._end()
         finally:
+            for worker in self._workers:
+                worker.stop()
             self._callbacks.finish()
 
     def _step(self, pause_s: float) -> float:
@@ -173,12 +207,12 @@ class Runner:
             with suppress(MemoryError), self._loop.guard.lock:
                 self._driver.disconnect()
                 self._driver.watchers.poll()
-                self._callbacks.log(INFO, f"connecting again after {error!r}")
+                self._log(INFO, f"connecting again after {error!r}")
             return 0
 
     def _end(self) -> None:
         try:
-            self._driver.stop()
+            self._driver.stop(lambda: self.refusal() or closed())
         finally:
             self._loop.close()
             # Closing has run the last posted actions, which may have added seats to watch.

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import math
 from functools import cached_property
-from typing import TYPE_CHECKING, Literal, Protocol, Sequence
+from typing import TYPE_CHECKING, Protocol, Sequence
 
 from ._checks import Cover
-from ._coverage import Claim
+from ._coverage import Claim, Covered
 from ._encoding import Message
+from ._held import SERVER, Held, SeatSource, State
 from ._issuer import Origin
 from ._lease import Lease
 from ._terms import utc_time
@@ -17,23 +18,19 @@ from .errors import SeatLost
 if TYPE_CHECKING:
     from datetime import datetime
 
-State = Literal["holding", "lost", "ended"]
 
-
-class Holding:
+class Holding(Held):
     """A session's state for one grant."""
 
     def __init__(self, request: Message, grant: Message, origin: Origin, lease: Lease) -> None:
-        self.request, self.grant, self.lease = request, grant, lease
+        super().__init__(grant, SERVER, lease.clock)
+        self.request, self.lease = request, lease
         # The origin of the newest answer that lists the grant.
         self.origin = origin
         # None until the grant has passed its check.
         self.cover: Cover | None = None
-        self.ended: str | None = None
-        self.note: str | None = None
         # The servers have ended it, and keep its seats until that is acknowledged.
         self.is_ending = grant["state"] == "ending"
-        self.active_at: float | None = None
 
     @property
     def claim(self) -> Claim:
@@ -48,18 +45,16 @@ class Holding:
         return float(self.grant["leaseMs"]) / 1000
 
     @property
-    def state(self) -> State:
-        if self.ended is not None:
-            return "ended"
-        is_held = self.lease.age_s() < self.lease_s and self.lease.clock().wall_ms < self.valid_until_ms
-        return "holding" if is_held else "lost"
+    def terms(self) -> Covered:
+        assert self.cover is not None
+        return self.cover.terms
+
+    @property
+    def is_confirmed(self) -> bool:
+        return self.lease.age_s() < self.lease_s and self.clock().wall_ms < self.valid_until_ms
 
     def skew_grace_s(self) -> float:
         return self.lease.skew_grace_s(self.lease_s)
-
-    def end(self, reason: str, note: str | None = None) -> None:
-        if self.ended is None:
-            self.note, self.ended = note, reason
 
 
 class Owner(Protocol):
@@ -69,7 +64,7 @@ class Owner(Protocol):
     def is_forked(self) -> bool:
         """Whether the client belongs to a parent of this process."""
 
-    def release(self, holdings: Sequence[Holding]) -> None:
+    def release(self, holdings: Sequence[Held]) -> None:
         """Ends the grants, and gives them back."""
 
     def wake(self) -> None:
@@ -82,14 +77,12 @@ class Seat:
     `vendor_data`, `expires_at`, `licensee` and `license_id` are those of the verified license at the checkout.
     """
 
-    def __init__(self, holding: Holding, owner: Owner) -> None:
+    def __init__(self, holding: Held, owner: Owner) -> None:
         self._holding, self._owner = holding, owner
         self._last_state: State = "holding"
         # Then the program may wait for a callback with `holding`, even if it had none with `lost`.
         self._was_seen_lost = False
-        assert holding.cover is not None
-        grant, terms = holding.grant, holding.cover.terms
-        self.id: str = grant["id"]
+        grant, terms = holding.grant, holding.terms
         self.feature: str = grant["feature"]
         self.version: str = grant["version"]
         self.count: int = grant["count"]
@@ -99,6 +92,15 @@ class Seat:
         self._expires_at_ms = terms.expires_at_ms
         self.licensee: str = terms.licensee
         self.license_id: str = terms.license_id
+
+    @property
+    def id(self) -> str:
+        """Like `source`, it may change when the seat is taken again."""
+        return str(self._holding.grant["id"])
+
+    @property
+    def source(self) -> SeatSource:
+        return self._holding.source
 
     @cached_property
     def expires_at(self) -> datetime | None:
@@ -130,7 +132,8 @@ class Seat:
         """Raises `SeatLost` unless the seats are held."""
         state, note = self.state, self._holding.note
         if state == "lost":
-            raise SeatLost("LOST", f'The license servers have not confirmed the seat of "{self.feature}" in time.')
+            who = "servers have" if self.source == SERVER else "store has"
+            raise SeatLost("LOST", f'The license {who} not confirmed the seat of "{self.feature}" in time.')
         if state == "ended":
             why = f"{self.ended}, {note}" if note else self.ended
             details = {"reason": self.ended, "note": note}
@@ -138,7 +141,7 @@ class Seat:
 
     def active(self) -> None:
         """Reports activity of the user. From the first call on, the administrator's policy may end the seat as idle."""
-        self._holding.active_at = self._holding.lease.clock().monotonic
+        self._holding.note_activity()
 
     def checkin(self) -> None:
         """Gives the seats back. Waits at most 2 s, then continues in the background. Idempotent; never raises."""

@@ -11,7 +11,7 @@ from ._addresses import Address, parse_address
 from ._encoding import Message, random_fraction
 from ._fetch import Fetch
 from ._link import Dialler, Link
-from ._log import DEBUG
+from ._log import DEBUG, TRACE
 from .errors import InvalidArgument, LicenseError, Unavailable
 
 # The delay before the next server is dialled, while a dial is not accepted.
@@ -62,6 +62,15 @@ class Servers:
     @property
     def links(self) -> list[Link]:
         return [server.trusted for server in self._servers.values() if server.trusted is not None]
+
+    @property
+    def are_configured(self) -> bool:
+        return bool(self._servers)
+
+    @property
+    def all_failed_at(self) -> float:
+        """Every address has failed at this time or later, and none has sent a welcome since."""
+        return min((server.failed_at for server in self._servers.values()), default=-math.inf)
 
     @property
     def is_busy(self) -> bool:
@@ -156,6 +165,7 @@ class Servers:
 
     def _read(self, server: _Server, link: Link, message: Message) -> None:
         if message["t"] == "welcome":
+            self._dialler.log(TRACE, f"connected to {server.address}")
             server.failure, server.pause_s, server.failed_at = None, 0, -math.inf
             for hint in message["servers"]:
                 self._learn(hint)

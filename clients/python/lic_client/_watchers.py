@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import Callable
 
-from ._seat import Seat, Seats, State
+from ._held import State
+from ._seat import Seat, Seats
 
 
 class Watchers:

@@ -8,18 +8,39 @@ import threading
 import traceback
 from typing import Any, Callable
 
-from lic_client import Borrow, Client, InvalidArgument, LicenseError, Request, Seat, open_borrow, servers_from
+from lic_client import (
+    Borrow,
+    Client,
+    Feature,
+    InvalidArgument,
+    LicenseError,
+    Request,
+    Seat,
+    host_id,
+    open_borrow,
+    servers_from,
+)
 
 Fields = dict[str, Any]
 
 # The suite's names of the optional arguments.
 WANTED = {"count": "count", "countMin": "count_min", "version": "version", "releasedAt": "released_at"}
 REVOKED = {"revokedLicenses": "revoked_licenses", "revokedServerKeys": "revoked_server_keys"}
+OPTIONS = {
+    "localLicenses": "local_licenses",
+    "trial": "trial",
+    "licenseStore": "license_store",
+    "retake": "retake",
+    "proxy": "proxy",
+}
 TRUST = {"vendor", "vendorKeys", *REVOKED}
 # The fields of each command, beside `id` and `do`.
-FIELDS = {
-    "open": {"client", "servers", "user", "host", "controlWaitMs", *TRUST},
-    "checkout": {"client", "requests", "waitMs"},
+FIELDS: dict[str, set[str]] = {
+    "open": {"client", "servers", "user", "host", "controlWaitMs", *OPTIONS, *TRUST},
+    "checkout": {"client", "requests", "waitMs", "orBorrowed"},
+    "features": {"client"},
+    "hostId": set(),
+    "present": {"client", "file"},
     "cancel": {"call"},
     "holds": {"seat"},
     "active": {"seat"},
@@ -54,13 +75,15 @@ class Driver:
         self._print(id=command["id"], **answer)
 
     def do_open(self, command: Fields) -> None:
+        fallback = () if "trial" in command else None
         self._clients[command["client"]] = Client(
-            command["servers"] if "servers" in command else servers_from(command["vendor"]),
+            command["servers"] if "servers" in command else servers_from(command["vendor"], fallback),
             command["vendorKeys"],
             command["user"],
             command["host"],
             timeout=command["controlWaitMs"] / 1000,
             tls_only=True,
+            **_arguments(command, OPTIONS),
             **_arguments(command, REVOKED),
         )
 
@@ -77,11 +100,21 @@ class Driver:
                 on_queued=lambda position: self._print(event="queued", call=call, position=position),
                 on_change=on_change,
                 cancel=self._cancels.setdefault(call, threading.Event()),
+                or_borrowed=command.get("orBorrowed"),
                 **_arguments(requests[0], WANTED),
             )
             seats = [seat]
         self._seats.update((request["seat"], seat) for request, seat in zip(requests, seats))
         return {"seats": list(map(_described, seats))}
+
+    def do_features(self, command: Fields) -> Fields:
+        return {"features": list(map(_described, self._clients[command["client"]].features()))}
+
+    def do_hostid(self, _: Fields) -> Fields:
+        return {"hostId": host_id()}
+
+    def do_present(self, command: Fields) -> None:
+        self._clients[command["client"]].present_borrow(command["file"])
 
     def do_cancel(self, command: Fields) -> None:
         self._cancels[command["call"]].set()
@@ -150,7 +183,7 @@ def _check_fields(command: Fields) -> None:
     for request in requests:
         unknown |= request.keys() - {"seat", "feature", *WANTED}
     if len(requests) > 1:
-        unknown |= command.keys() & {"waitMs"}
+        unknown |= command.keys() & {"waitMs", "orBorrowed"}
     if unknown:
         raise ValueError(f"unknown fields: {sorted(unknown)}")
 
@@ -159,12 +192,15 @@ def _arguments(command: Fields, names: dict[str, str]) -> Fields:
     return {argument: command[field] for field, argument in names.items() if field in command}
 
 
-def _described(seat: Seat | Borrow) -> Fields:
-    expires_at = seat.expires_at if isinstance(seat, Seat) else None
+def _described(seat: Seat | Borrow | Feature) -> Fields:
+    expires_at = None if isinstance(seat, Borrow) else seat.expires_at
+    source, path = ("borrow", None) if isinstance(seat, Borrow) else seat.source
     return {
         "feature": seat.feature,
         "version": seat.version,
-        "count": seat.count,
+        "count": None if isinstance(seat, Feature) else seat.count,
+        "source": source,
+        "sourcePath": path,
         "licensee": seat.licensee,
         "licenseId": seat.license_id,
         "vendorData": seat.vendor_data,

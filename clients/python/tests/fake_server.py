@@ -62,6 +62,7 @@ def license_file(
         id=id,
         vendor="acme",
         licensee="Contoso",
+        issuedAt="2020-01-01T00:00:00Z",
         supersedes=supersedes,
         servers=[{"key": server.public} for server in servers],
         features=[{"version": "12.0", "count": 1, **one} for one in (compare, *others)],

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import unittest
 from pathlib import Path
-from typing import Sequence
+from typing import Any, Callable, Sequence
 
 from lic_client import LicenseError, Unavailable
-from lic_client._calls import Call, Calls
+from lic_client._calls import Call
 from lic_client._encoding import Message, random_id
 from lic_client._entitlements import entitlements_of
+from lic_client._held import Held
 from lic_client._issuer import Issuer, License
 from lic_client._lease import Instant
 from lic_client._seat import Holding
@@ -32,12 +33,12 @@ class DirectOwner:
 
     is_forked = False
 
-    def __init__(self, calls: Calls) -> None:
-        self._calls = calls
+    def __init__(self, release: Callable[[Any, Call], None]) -> None:
+        self._release = release
 
-    def release(self, holdings: Sequence[Holding]) -> None:
+    def release(self, holdings: Sequence[Held]) -> None:
         for holding in holdings:
-            self._calls.release(holding, Call({}))
+            self._release(holding, Call({}))
 
     def wake(self) -> None:
         pass

@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 import json
 import os
+import socket
 import tempfile
 import unittest
 from datetime import datetime, timezone
@@ -13,7 +14,7 @@ from queue import SimpleQueue
 from typing import Any, Callable
 from unittest import mock
 
-from lic_client import Borrow, Borrowed, Denied, LicenseError, Unavailable, open_borrow
+from lic_client import Borrow, Borrowed, Client, Denied, LicenseError, Unavailable, open_borrow
 from lic_client._borrow_file import borrow_file
 from lic_client._borrowing import Borrowing, ends_of
 from lic_client._encoding import Message, canonical
@@ -72,6 +73,32 @@ class BorrowCase(unittest.TestCase):
         except LicenseError as error:
             return error.code
         return None
+
+
+class FallingBack(BorrowCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.borrow()
+        clock = mock.patch("lic_client._borrow.system_clock", lambda: self.now)
+        clock.start()
+        self.addCleanup(clock.stop)
+
+    def test_it_does_not_wait_for_servers_that_refuse_and_ends_with_the_borrow(self) -> None:
+        with socket.socket() as port:
+            port.bind(("127.0.0.1", 0))
+            with Client(f"127.0.0.1:{port.getsockname()[1]}", VENDOR.public, host="desk", timeout=DAY_S) as client:
+                client.seat("compare", or_borrowed=self.file).checkin()
+                seat = client.seat("compare", count=2, count_min=1, or_borrowed=self.file)
+                self.assertEqual((seat.source.kind, seat.count, seat.holds), ("borrow", 1, True))
+                self.now = Instant(0, START_S + HOUR_S)
+                self.assertEqual(seat.ended, "expired")
+
+    def test_an_expiry_is_recorded_although_another_source_grants_another_feature(self) -> None:
+        self.now, trial = Instant(0, START_S + DAY_S), json.dumps(license_file(servers=(), name="merge"))
+        with Client([], VENDOR.public, host="desk", trial=trial, license_store=self.file.with_name("store")) as client:
+            client.seat("merge", or_borrowed=self.file)
+        self.now = Instant(0, START_S)
+        self.assertEqual(self.code_of(self.open), "BORROW_OVER")
 
 
 class Opening(BorrowCase):

@@ -41,6 +41,10 @@ class WithoutServers(unittest.TestCase):
             "timeout": [0, "10"],
             "booking": ["", "short", True],
             "tls_only": ["yes", None],
+            "local_licenses": ["no"],
+            "retake": [1],
+            "trial": ["trial.lic", b"{}"],
+            "license_store": ["", 1],
             "revoked_licenses": [None, [""], [1], ["L  1"], b"L1"],
             "revoked_server_keys": [None, ["vendor.pub"], [VALID["vendorKey"][:-1]], [VALID["vendorKey"][:-1] + "x"]],
         }
@@ -52,6 +56,7 @@ class WithoutServers(unittest.TestCase):
             "wait": [-1, True, float("nan"), 86_401],
             "on_change": ["stop"],
             "cancel": [True],
+            "or_borrowed": [True, ""],
         }
         for argument, values in {**of_client, **of_seat}.items():
             for value in values:
@@ -86,13 +91,14 @@ class WithoutServers(unittest.TestCase):
         servers._learn({"addresses": [f"tls://c:{port}" for port in range(1, 1000)]})
         self.assertEqual(len(servers.failure().details["servers"]), ADDRESSES_MAX)
 
-    def test_only_addresses_borrows_and_the_booking_come_from_the_environment_or_from_files(self) -> None:
+    def test_only_known_modules_read_the_environment_or_files(self) -> None:
         # A default TLS context would read SSLKEYLOGFILE.
         settings = re.compile(r"environ\b|getenv|(?<![.\w])open\((?!cls)|read_text|read_bytes|default_context")
         modules = Path(lic_client.__file__).parent.glob("*.py")
         reading = {one.name: len(settings.findall(one.read_text("utf-8"))) for one in modules}
         self.assertEqual(reading.pop("_client.py"), 1)
-        self.assertEqual({name for name, count in reading.items() if count}, {"_addresses.py", "_borrow_file.py"})
+        known = "addresses borrow_file diagnostic_log host_facts local_store shared_file".split()
+        self.assertEqual({name for name, count in reading.items() if count}, {f"_{one}.py" for one in known})
 
     def test_an_error_names_the_addresses_and_has_no_inner_frames(self) -> None:
         try:
@@ -140,8 +146,9 @@ class Addresses(unittest.TestCase):
             self.assertEqual(servers_from("acme-cad", fallback=["lic0"]), ["lic0"])
             file.write_text("a" * 65_537)
             self.assertRaisesRegex(LicenseError, "at most 65536 bytes", servers_from, "acme-cad")
-            file.write_text("# ours\r\nlic1\r\nlic2 # new\r\n", "utf-16")
-            self.assertEqual(servers_from("acme-cad"), ["lic1", "lic2"])
+            for encoding in ("utf-8", "utf-16-le", "utf-16-be"):
+                file.write_text("\ufeff# ours\r\nlic1\r\n/my licenses # new\r\n", encoding)
+                self.assertEqual(servers_from("acme-cad"), ["lic1", "/my licenses"])
             for variable in ("LIC_SERVERS", "ACME_CAD_LICENSE_SERVERS"):
                 os.environ[variable] = variable
                 self.assertEqual(servers_from("acme-cad"), [variable])

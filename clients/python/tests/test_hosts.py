@@ -41,6 +41,9 @@ class Hosts(unittest.TestCase):
         self.server.ignored = {"checkin", "goodbye"}
         self.passes("exits.with_many_seats_and_clients")
 
+    def test_a_wait_ends_although_almost_no_time_was_left(self) -> None:
+        self.passes("exits.just_before_a_deadline")
+
     def test_seats_are_given_back_after_the_exit_handlers_of_the_host(self) -> None:
         self.passes("exits.with_a_handler_that_saves_work", "holding\n")
         self.server.next("goodbye")

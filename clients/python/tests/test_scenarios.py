@@ -16,11 +16,12 @@ from unittest import mock
 from lic_client import Borrow, LicenseError, Request, Seat, Seats, open_borrow
 from lic_client._calls import Call
 from lic_client._client import TIMEOUT_S
-from lic_client._driver import Driver
+from lic_client._driver import Driver, closed
 from lic_client._encoding import Message, given, random_id
 from lic_client._lease import Instant
 from lic_client._link import Dialler
 from lic_client._request import fields_of
+from lic_client._router import Routing
 from lic_client._session import Session
 from lic_client._trust import Trust
 
@@ -49,7 +50,7 @@ class Player:
         session = Session({"user": setup["user"], "host": setup["host"]}, self._now, random_id, setup["booking"])
         trust, nonce = Trust(setup["vendorKey"]), str(setup["nonce"])
         dialler = Dialler(self._network.connect, trust, self._now, lambda _: nonce, lambda *_: None)
-        self._driver = Driver(session, self._network.addresses, dialler)
+        self._driver = Driver(session, self._network.addresses, dialler, Routing(retakes=setup.get("retake", False)))
 
     def play(self, step: Message) -> None:
         fields = {ARGUMENTS.get(name, _snake_case(name)): value for name, value in step.items()}
@@ -98,18 +99,22 @@ class Player:
     def call_checkout(self, name: str, wait_ms: int = 0, **wanted: Any) -> None:
         wait_until = (self._monotonic_ms + wait_ms) / 1000 if wait_ms else None
         self._calls[name] = Call({"t": "checkout", **fields_of([Request(**wanted)])}, TIMEOUT_S, wait_until)
-        self._driver.calls.add(self._calls[name])
+        self._driver.router.add(self._calls[name])
 
     def call_consume(self, name: str, feature: str, count: int) -> None:
         self._calls[name] = Call(given(t="consume", consumption=random_id(16), feature=feature, count=count), TIMEOUT_S)
-        self._driver.calls.add(self._calls[name])
+        self._driver.router.add(self._calls[name])
+
+    def call_features(self, name: str) -> None:
+        self._calls[name] = Call({"t": "features"}, TIMEOUT_S)
+        self._driver.router.add(self._calls[name])
 
     def call_checkin(self, seat: str) -> None:
         self._seats[seat].__exit__()
 
     def call_close(self) -> None:
         goodbye = Call({"t": "goodbye"})
-        goodbye.on_update = lambda: self._network.arrivals.append(self._driver.stop)
+        goodbye.on_update = lambda: self._network.arrivals.append(lambda: self._driver.stop(closed))
         self._driver.say_goodbye(goodbye)
 
     def call_open_borrow(self, name: str, feature: str, version: str | None = None) -> None:
@@ -148,9 +153,11 @@ class Player:
 
     def _report(self, name: str, call: Call, update: int | Message | LicenseError) -> None:
         if not isinstance(update, int):
-            self._observe({"t": "result", "call": name, "code": getattr(update, "code", "OK")})
-        if isinstance(update, dict) and call.holdings:
-            seat = self._seats[name] = Seat(call.holdings[0], DirectOwner(self._driver.calls))
+            listed = update.get("features", ()) if isinstance(update, dict) else ()
+            features = [f"{one.feature} {one.version}" for one in listed]
+            self._observe({"t": "result", "call": name, "code": getattr(update, "code", "OK"), "features": features})
+        if isinstance(update, dict) and call.seats:
+            seat = self._seats[name] = Seat(call.seats[0], DirectOwner(self._driver.router.release))
             self._driver.watchers.add(Seats([seat]), lambda _: self._changed(name, seat))
 
     def _changed(self, name: str, seat: Seat) -> None:
@@ -194,8 +201,11 @@ class Scenarios(unittest.TestCase):
     def test_borrows(self) -> None:
         self.play_file("borrows")
 
+    def test_calls(self) -> None:
+        self.play_file("calls")
+
     def test_no_file_is_left_out_but_that_for_clients_which_book(self) -> None:
-        self.assertEqual({one.stem for one in SCENARIOS.glob("*.json")}, {"sessions", "borrows", "scheduler"})
+        self.assertEqual({one.stem for one in SCENARIOS.glob("*.json")}, {"sessions", "borrows", "calls", "scheduler"})
 
     def play_file(self, name: str, seed: int = 1) -> None:
         file = json.loads((SCENARIOS / f"{name}.json").read_text("utf-8"))

@@ -17,7 +17,7 @@ from .fixtures import DirectOwner, ScriptedCase
 class Notifications(ScriptedCase):
     def test_a_program_that_has_seen_an_unreported_loss_hears_of_its_end(self) -> None:
         heard: list[str] = []
-        seat, watchers = Seat(self.take(), DirectOwner(self.calls)), Watchers()
+        seat, watchers = Seat(self.take(), DirectOwner(self.calls.release)), Watchers()
         watchers.add(Seats([seat]), lambda _: heard.append(seat.state))
         self.advance(0, asleep=2)
         self.assertFalse(seat.holds)

@@ -8,6 +8,9 @@ import signal
 import sys
 import threading
 from contextlib import ExitStack, suppress
+from unittest import mock
+
+from lic_client._calls import Call
 
 from . import BOUND_S, new_client
 
@@ -19,6 +22,13 @@ def with_many_seats_and_clients() -> None:
         for client in clients:
             client.seat("compare")
             seats.enter_context(clients[0].seat("compare"))
+
+
+def just_before_a_deadline() -> None:
+    runner = new_client()._runner
+    with mock.patch("lic_client._runner.time", mock.Mock(monotonic=lambda: 0)):
+        for _ in range(5000):
+            runner.wait_for([Call({})], 1e-9)
 
 
 def with_a_handler_that_saves_work() -> None:

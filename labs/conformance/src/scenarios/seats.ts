@@ -15,7 +15,7 @@ export const seatScenarios: readonly TriadScenario[] = [
       const seat = await ann.checkout(solve, { version: '11.5' });
       const license = { licensee: 'Test', licenseId: 'lic-test', vendorData: 'größe=XL "quoted" \\ 😀' };
       const terms = { feature: solve, version: '12.0', count: 1, expiresAtMs: Date.parse('2099-01-01') };
-      expectEqual('the seat', seat.facts, { ...terms, ...license });
+      expectFields('the seat', seat.facts, { ...terms, ...license });
       await expectError(bob.checkout(solve), 'NO_SEATS');
       await seat.expectKept();
       await seat.checkin();

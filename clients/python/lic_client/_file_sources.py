@@ -1,0 +1,101 @@
+"""Runs the sources that need no server: local licenses and borrows."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from contextlib import suppress
+from typing import Callable, Sequence
+
+from ._calls import Call
+from ._encoding import Message
+from ._features import Feature
+from ._held import Held, SeatSource
+from ._threads import no_resources
+from ._worker import Worker
+from .errors import LicenseError
+
+
+class FileSource(ABC):
+    """Its methods may block, and run in one worker thread. Other threads may read its properties."""
+
+    def __init__(self, name: SeatSource) -> None:
+        self.name = name
+        # The list is replaced, never changed.
+        self.seats: Sequence[Held] = []
+
+    @property
+    def is_in_use(self) -> bool:
+        return bool(self.seats)
+
+    @abstractmethod
+    def checkout(self, requests: Sequence[Message]) -> Sequence[Held]:
+        """Takes all or none."""
+
+    def features(self) -> list[Feature]:
+        return []
+
+    def maintain(self) -> None:
+        """Gives back the seats that have ended, and renews the others if that is due."""
+
+
+class FileSources:
+    """For the client's thread, which `wake` wakes when a call has its result."""
+
+    def __init__(self, wake: Callable[[], None]) -> None:
+        self._wake = wake
+        self.worker = Worker("lic-files")
+        self._used: set[FileSource] = set()
+
+    @property
+    def are_in_use(self) -> bool:
+        return any(source.is_in_use for source in self._used)
+
+    def ask(self, source: FileSource, call: Call) -> None:
+        def answer() -> Message:
+            if call.body["t"] == "features":
+                return {"features": source.features()}
+            if not call.is_abandoned:
+                call.seats = source.checkout(call.items)
+            return {}
+
+        self._used.add(source)
+        self.run(answer, call)
+
+    def abandon(self, call: Call) -> None:
+        call.is_abandoned = True
+        self.run(lambda: self._give_back(call.seats), Call({}))
+
+    def maintain(self, call: Call) -> None:
+        if self._used:
+            self.run(self._give_back, call)
+        else:
+            call.report({})
+
+    def end_all(self, reason: str) -> None:
+        for source in self._used:
+            for seat in source.seats:
+                seat.end(reason)
+
+    def run(self, job: Callable[[], Message], call: Call) -> None:
+        def report() -> None:
+            try:
+                call.report(job())
+            except LicenseError as error:
+                call.report(error)
+            except Exception as error:
+                call.report(LicenseError("STORE_FAILED", f"A license or borrow can't be used: {error!r}."))
+            self._wake()
+
+        try:
+            self.worker.post(report)
+        except OSError as error:
+            call.report(no_resources(error))
+
+    def _give_back(self, seats: Sequence[Held] = ()) -> Message:
+        for seat in seats:
+            seat.end("checkedIn")
+        for source in self._used.copy():
+            # The next round tries again.
+            with suppress(LicenseError):
+                source.maintain()
+        return {}

@@ -1,0 +1,110 @@
+"""Reads what identifies this machine (docs/reference/license-file.md, Host ids)."""
+
+from __future__ import annotations
+
+import os
+import re
+import socket
+import subprocess
+import sys
+from contextlib import suppress
+from pathlib import Path
+
+from ._encoding import Message
+from ._host_ids import host_id_of
+from .errors import LicenseError
+
+PROGRAM_S_MAX = 5
+# From netdevice(7).
+_GET_FLAGS, _GET_ADDRESS, _GET_HARDWARE_ADDRESS, _UP_AND_RUNNING = 0x8913, 0x8915, 0x8927, 0x41
+
+
+def host_id() -> str:
+    """This machine's host id, which the vendor needs for a single seat. Raises `HOST_ID_UNKNOWN`."""
+    if found := host_id_of(host_facts()):
+        return found
+    advice = "Give it a machine id (systemd-machine-id-setup), or ask for a license without host id."
+    raise LicenseError("HOST_ID_UNKNOWN", f"This machine has no host id. {advice}")
+
+
+def host_facts() -> Message:
+    return {"win32": _windows_facts, "darwin": _macos_facts}.get(sys.platform, _linux_facts)()
+
+
+def _linux_facts() -> Message:
+    cards = [one for one in _entries(Path("/sys/class/net")) if _entries(one / "device")]
+    disks = [one for one in _entries(Path("/sys/block")) if _text(one, "removable") != "1"]
+    return {
+        "machineId": _text(Path("/"), "etc/machine-id", "var/lib/dbus/machine-id"),
+        "productUuid": _text(Path("/sys/class/dmi/id"), "product_uuid"),
+        "cards": [address for address in map(_permanent_address, cards) if address],
+        "disks": [_text(one, "serial", "device/serial", "device/wwid", "wwid") for one in disks],
+        "macs": _linux_macs(),
+    }
+
+
+def _permanent_address(card: Path) -> str:
+    own = _text(card, "address") if _text(card, "addr_assign_type") == "0" else ""
+    return _text(card, "bonding_slave/perm_hwaddr") or own
+
+
+def _linux_macs() -> list[str]:
+    """Of the interfaces that are up and have an IP address."""
+    import fcntl
+
+    macs, with_ipv6 = [], _text(Path("/proc/net"), "if_inet6").split()
+    with suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as handle:
+        for _, name in socket.if_nameindex():
+            request = os.fsencode(name).ljust(40, b"\0")
+            with suppress(OSError):
+                flags = int.from_bytes(fcntl.ioctl(handle, _GET_FLAGS, request)[16:18], sys.byteorder)
+                has_address = name in with_ipv6 or fcntl.ioctl(handle, _GET_ADDRESS, request)
+                if has_address and flags & _UP_AND_RUNNING == _UP_AND_RUNNING:
+                    macs.append(fcntl.ioctl(handle, _GET_HARDWARE_ADDRESS, request)[18:24].hex())
+    return macs
+
+
+def _macos_facts() -> Message:
+    platform = _output("/usr/sbin/ioreg", "-rd1", "-c", "IOPlatformExpertDevice")
+    interfaces = [one for one in re.split(r"\n(?=\S)", _output("/sbin/ifconfig", "-u")) if "\tinet" in one]
+    return {
+        "machineId": "".join(re.findall('"IOPlatformUUID" = "([^"]+)"', platform)[:1]),
+        "macs": re.findall(r"\tether (\S+)", "\n".join(one for one in interfaces if "RUNNING" in one)),
+    }
+
+
+def _windows_facts() -> Message:
+    system = os.path.join(os.environ.get("SystemRoot", r"C:\Windows"), "System32")
+
+    def registry_value(key: str, name: str) -> str:
+        output = _output(rf"{system}\reg.exe", "query", key, "/v", name, "/reg:64")
+        return "".join(re.findall(rf"{name}\s+REG_SZ\s+(\S+)", output)[:1])
+
+    return {
+        "machineId": registry_value(r"HKLM\SOFTWARE\Microsoft\Cryptography", "MachineGuid"),
+        "productUuid": registry_value(r"HKLM\SYSTEM\HardwareConfig", "LastConfig"),
+        "macs": re.findall(r'"([0-9A-F-]{17})","\\Device', _output(rf"{system}\getmac.exe", "/fo", "csv", "/nh")),
+    }
+
+
+def _output(*command: str) -> str:
+    quiet, flags = subprocess.DEVNULL, getattr(subprocess, "CREATE_NO_WINDOW", 0)
+    with suppress(OSError, subprocess.SubprocessError):
+        output = subprocess.check_output(command, stdin=quiet, stderr=quiet, timeout=PROGRAM_S_MAX, creationflags=flags)
+        return output.decode(errors="replace")
+    return ""
+
+
+def _entries(directory: Path) -> list[Path]:
+    with suppress(OSError):
+        return list(directory.iterdir())
+    return []
+
+
+def _text(directory: Path, *names: str) -> str:
+    """Of the first file that can be read and is not blank."""
+    for name in names:
+        with suppress(OSError):
+            if text := (directory / name).read_text("utf-8", "replace").strip():
+                return text
+    return ""

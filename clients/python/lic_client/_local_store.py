@@ -1,0 +1,46 @@
+"""The place and format of the license store (docs/reference/local-licenses.md, The store)."""
+
+from __future__ import annotations
+
+import json
+import os
+import sys
+from hashlib import sha256
+
+from ._encoding import Message
+from ._messages import is_license_store
+from .errors import LicenseError
+
+
+def default_store(vendor: str) -> str:
+    home, variable = os.path.expanduser("~"), os.environ.get
+    bases = {
+        "win32": (variable("ProgramData") or "C:/ProgramData", variable("LOCALAPPDATA") or f"{home}/AppData/Local"),
+        "darwin": ("/Library/Application Support", f"{home}/Library/Application Support"),
+    }.get(sys.platform, ("/var/lib", variable("XDG_STATE_HOME") or f"{home}/.local/state"))
+    of_machine, of_user = (os.path.join(base, vendor, "license-store") for base in bases)
+    return os.path.abspath(os.path.join(of_machine if os.path.exists(of_machine) else of_user, "licenses.store"))
+
+
+def parse_store(content: bytes, key: str, path: str) -> Message:
+    """Only the records of the license with this key are checked."""
+    if not content:
+        return {}
+    header, _, body = content.partition(b"\n")
+    try:
+        records: Message = json.loads(body.decode())
+        if header == _header(body) and is_license_store(records, key):
+            return records
+    except (RecursionError, ValueError):
+        pass
+    message = f"The license store {path} is damaged or of a newer product. Restore it, or ask the vendor."
+    raise LicenseError("LICENSE_STORE_INVALID", message, {"file": path})
+
+
+def format_store(records: Message) -> bytes:
+    body = json.dumps(records, separators=(",", ":")).encode()
+    return _header(body) + b"\n" + body
+
+
+def _header(body: bytes) -> bytes:
+    return f"lic-license-store 1 {sha256(body).hexdigest()}".encode()

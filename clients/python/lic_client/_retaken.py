@@ -1,0 +1,73 @@
+"""A seat that is taken again after it was reclaimed (docs/reference/client-calls.md)."""
+
+from __future__ import annotations
+
+import math
+
+from ._calls import Call
+from ._coverage import Covered
+from ._encoding import Message
+from ._held import Held
+from .errors import LicenseError
+
+# The ends of a grant that nobody has decided on.
+ACCIDENTS = ("reclaimed", "disconnected", "sessionEnded", "recovered")
+FINAL_DENIALS = ("EXPIRED", "UNKNOWN_FEATURE", "VERSION_NOT_LICENSED", "EXCLUDED", "NOT_INCLUDED")
+RETRY_S = 15
+
+
+class Retaken(Held):
+    """Stands for a series of grants, and is lost between them."""
+
+    def __init__(self, first: Held, request: Message, call: Call) -> None:
+        super().__init__(first.grant, first.source, first.clock)
+        self.current = first
+        self.attempt: Call | None = None
+        self._retry_at = -math.inf
+        wanted = {name: value for name, value in request.items() if name not in ("more", "countMin")}
+        self._body: Message = {**wanted, "t": "checkout", "count": first.grant["count"]}
+        self._timeout_s, self._fallback = call.timeout_s, call.fallback
+
+    @property
+    def terms(self) -> Covered:
+        return self.current.terms
+
+    @property
+    def is_confirmed(self) -> bool:
+        return self.current.state == "holding"
+
+    @property
+    def ended(self) -> str | None:
+        current = self.current
+        if (reason := current.ended) and reason not in ACCIDENTS:
+            self.end(reason, current.note)
+        return self._ended
+
+    @property
+    def due_at(self) -> float:
+        """When the next attempt is due, monotonic."""
+        return self._retry_at if self.current.ended and not self.ended and self.attempt is None else math.inf
+
+    def skew_grace_s(self) -> float:
+        return 0 if self.current.ended else self.current.skew_grace_s()
+
+    def note_activity(self) -> None:
+        self.current.note_activity()
+
+    def begin_attempt(self) -> Call:
+        attempt = self.attempt = Call(self._body, self._timeout_s)
+        attempt.fallback, attempt.on_update = self._fallback, lambda: self._answered(attempt)
+        return attempt
+
+    def _answered(self, attempt: Call) -> None:
+        result = attempt.updates.get()
+        if isinstance(result, LicenseError):
+            self.attempt, self._retry_at = None, self.clock().monotonic + RETRY_S
+            if result.code in FINAL_DENIALS:
+                self.end(self.current.ended or "reclaimed", result.message)
+        elif attempt.seats:
+            [seat] = attempt.seats
+            # A product that has reported activity stays subject to the idle rule.
+            if self.current.active_at is not None:
+                seat.note_activity()
+            self.attempt, self.grant, self.source, self.current = None, seat.grant, seat.source, seat

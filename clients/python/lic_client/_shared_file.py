@@ -1,0 +1,137 @@
+"""A file that processes replace one at a time (docs/reference/local-licenses.md, Locking)."""
+
+from __future__ import annotations
+
+import os
+import re
+import socket
+import sys
+import time
+from contextlib import suppress
+from functools import cache
+from hashlib import sha256
+from typing import Callable
+
+from ._borrow_file import sync_directory
+from ._encoding import random_fraction, random_id
+from .errors import LicenseError
+
+DRAFT_S_MAX, UPDATE_S_MAX, PAUSE_S_MAX = 5, 60, 0.2
+# Returns the new content, or None to leave the file as it is. It may be called several times.
+Change = Callable[[bytes], "bytes | None"]
+
+
+def process_id() -> str:
+    return f"{_scope(os.getpid())}-{os.getpid()}"
+
+
+def has_ended(process: str) -> bool:
+    match = re.fullmatch(_scope(os.getpid()) + "-([0-9]{1,9})", process)
+    return match is not None and _is_missing(int(match[1]))
+
+
+def _is_missing(pid: int) -> bool:
+    try:
+        if sys.platform == "win32":
+            import _winapi
+
+            # There `os.kill` would signal the process.
+            _winapi.CloseHandle(_winapi.OpenProcess(_winapi.SYNCHRONIZE, False, pid))
+        else:
+            os.kill(pid, 0)
+    except OSError as error:
+        invalid_parameter = 87
+        return isinstance(error, ProcessLookupError) or getattr(error, "winerror", 0) == invalid_parameter
+    return False
+
+
+@cache
+def _scope(_pid: int) -> str:
+    """Cached for each process, since a child may be in another namespace."""
+    namespace = ""
+    with suppress(OSError):
+        namespace = os.readlink("/proc/self/ns/pid")
+    return sha256(os.fsencode(f"{socket.gethostname()} {namespace}")).hexdigest()[:16]
+
+
+class SharedFile:
+    """The lock is a file's name and no descriptor, so a forked child inherits none. Methods raise `STORE_FAILED`."""
+
+    def __init__(self, path: str) -> None:
+        self.path = path
+        self._directory, name = os.path.split(path)
+        self._prefix = f".{name}.draft."
+
+    def read(self) -> bytes:
+        try:
+            with open(self.path, "rb") as file:
+                return file.read()
+        except FileNotFoundError:
+            return b""
+        except OSError as error:
+            raise self._failure(error) from None
+
+    def update(self, change: Change) -> None:
+        until, pause_s = time.monotonic() + UPDATE_S_MAX, 0.001
+        first_seen: dict[str, float] = {}
+        try:
+            os.makedirs(self._directory, exist_ok=True)
+            while self._has_other_writer(first_seen) or not self._attempt(change, first_seen):
+                if time.monotonic() >= until:
+                    raise LicenseError("STORE_IN_USE", f"Other processes kept {self.path} busy. Try again.")
+                pause_s = min(2 * pause_s, PAUSE_S_MAX)
+                time.sleep(pause_s * random_fraction())
+        except OSError as error:
+            raise self._failure(error) from None
+
+    def _attempt(self, change: Change, first_seen: dict[str, float]) -> bool:
+        name = f"{self._prefix}{process_id()}.{random_id(9)}"
+        draft = os.path.join(self._directory, name)
+        try:
+            # Unbuffered, so that a forked child has nothing to flush.
+            with open(draft, "xb", buffering=0) as file:
+                if self._has_other_writer(first_seen, name):
+                    return False
+                if (content := change(self.read())) is None:
+                    return True
+                while content:
+                    content = content[file.write(content) :]
+                os.fsync(file.fileno())
+            return self._replace_with(draft)
+        finally:
+            with suppress(OSError):
+                os.remove(draft)
+
+    def _replace_with(self, draft: str) -> bool:
+        until = time.monotonic() + DRAFT_S_MAX
+        while True:
+            try:
+                os.replace(draft, self.path)
+                break
+            except FileNotFoundError:
+                # Another writer took this one for stalled.
+                return False
+            except PermissionError:
+                # Windows refuses while a reader or a virus scanner has either file open.
+                if os.name != "nt" or time.monotonic() >= until:
+                    raise
+                time.sleep(PAUSE_S_MAX * random_fraction())
+        sync_directory(self._directory)
+        return True
+
+    def _has_other_writer(self, first_seen: dict[str, float], own: str = "") -> bool:
+        """Removes the drafts of dead and stalled writers."""
+        is_found, now = False, time.monotonic()
+        for name in os.listdir(self._directory):
+            if name == own or not name.startswith(self._prefix):
+                continue
+            writer = name.removeprefix(self._prefix).partition(".")[0]
+            if now - first_seen.setdefault(name, now) < DRAFT_S_MAX and not has_ended(writer):
+                is_found = True
+            else:
+                with suppress(FileNotFoundError):
+                    os.remove(os.path.join(self._directory, name))
+        return is_found
+
+    def _failure(self, error: OSError) -> LicenseError:
+        return LicenseError("STORE_FAILED", f"{self.path} can't be used: {error.strerror}.", {"file": self.path})
