@@ -16,6 +16,7 @@ import lic.client.Consumption;
 import lic.client.LicenseClient;
 import lic.client.LicenseClientBuilder;
 import lic.client.LicenseException;
+import lic.client.LicensedFeature;
 import lic.client.Request;
 import lic.client.Seat;
 import lic.client.internal.json.JsonObject;
@@ -69,6 +70,11 @@ final class Driver {
   private JsonObject run(JsonObject command) {
     return switch (command.text("do")) {
       case "checkout" -> checkout(command);
+      case "features" ->
+          JsonObject.EMPTY.with(
+              "features",
+              client(command).features().stream().map(Driver::describeFeature).toList());
+      case "hostId" -> JsonObject.EMPTY.with("hostId", LicenseClient.hostId());
       case "holds" -> JsonObject.EMPTY.with("holds", seat(command).holds());
       case "consume" -> consume(command);
       case "openBorrow" -> openBorrow(command);
@@ -89,6 +95,7 @@ final class Driver {
       case "borrow" ->
           client(command).borrow(request(command), millis(command, "forMs"), file(command));
       case "return" -> client(command).returnBorrow(file(command));
+      case "present" -> client(command).presentBorrow(file(command));
       case "close" -> clients.remove(command.whole("client")).close();
       default -> throw new LicenseException("UNKNOWN_COMMAND", command.text("do"));
     }
@@ -98,6 +105,21 @@ final class Driver {
     LicenseClientBuilder builder = builder(command).user(command.text("user"));
     if (command.has("servers")) {
       builder.servers(texts(command, "servers"));
+    }
+    if (command.has("trial")) {
+      builder.trial(command.text("trial"));
+    }
+    if (command.has("licenseStore")) {
+      builder.licenseStore(Path.of(command.text("licenseStore")));
+    }
+    if (command.has("proxy")) {
+      builder.proxy(command.text("proxy"));
+    }
+    if (command.has("localLicenses")) {
+      builder.localLicenses(command.flag("localLicenses"));
+    }
+    if (command.has("retake")) {
+      builder.retake(command.flag("retake"));
     }
     clients.put(
         command.whole("client"), builder.controlWait(millis(command, "controlWaitMs")).build());
@@ -116,6 +138,9 @@ final class Driver {
         requests[0]
             .waitFor(millis(command, "waitMs"))
             .onQueued(position -> output.println(queued.with("position", position)));
+    if (command.has("orBorrowed")) {
+      request = request.orBorrowed(Path.of(command.text("orBorrowed")));
+    }
     return keep(wanted, List.of(client(command).checkout(request)));
   }
 
@@ -149,15 +174,18 @@ final class Driver {
 
   private static String fieldsOf(String command) {
     return switch (command) {
-      case "open" -> "client servers user controlWaitMs" + BUILDER;
-      case "checkout" -> "client requests waitMs";
+      case "open" ->
+          "client servers user controlWaitMs localLicenses trial licenseStore retake proxy"
+              + BUILDER;
+      case "checkout" -> "client requests waitMs orBorrowed";
       case "cancel" -> "call";
       case "holds", "active", "checkin" -> "seat";
       case "consume" -> "client" + REQUEST;
       case "borrow" -> "client file forMs" + REQUEST;
       case "openBorrow" -> "seat file" + REQUEST + BUILDER;
-      case "return" -> "client file";
-      case "close" -> "client";
+      case "return", "present" -> "client file";
+      case "close", "features" -> "client";
+      case "hostId" -> "";
       default -> throw new LicenseException("UNKNOWN_COMMAND", command);
     };
   }
@@ -194,14 +222,28 @@ final class Driver {
   }
 
   private static JsonObject describe(Seat seat) {
+    var feature =
+        new LicensedFeature(
+            seat.feature(),
+            seat.version(),
+            seat.expiresAt(),
+            seat.vendorData(),
+            seat.licensee(),
+            seat.licenseId(),
+            seat.source());
+    return describeFeature(feature).with("count", seat.count());
+  }
+
+  private static JsonObject describeFeature(LicensedFeature one) {
     return JsonObject.EMPTY
-        .with("feature", seat.feature())
-        .with("version", seat.version())
-        .with("count", seat.count())
-        .with("licensee", seat.licensee())
-        .with("licenseId", seat.licenseId())
-        .with("vendorData", seat.vendorData().orElse(null))
-        .with("expiresAtMs", seat.expiresAt().map(Instant::toEpochMilli).orElse(null));
+        .with("feature", one.feature())
+        .with("version", one.version())
+        .with("licensee", one.licensee())
+        .with("licenseId", one.licenseId())
+        .with("vendorData", one.vendorData().orElse(null))
+        .with("expiresAtMs", one.expiresAt().map(Instant::toEpochMilli).orElse(null))
+        .with("source", one.source().kind().toString())
+        .with("sourcePath", one.source().path().map(Path::toString).orElse(null));
   }
 
   private static JsonObject change(Seat seat, Seat.State state) {

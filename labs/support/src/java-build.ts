@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { builtOnce, needs } from './built-once.ts';
 import { inRepository } from './repository.ts';
@@ -11,6 +11,13 @@ const librarySources = ['Build.java', 'pom.xml', 'src/main'].map((path) => `clie
 
 /** The reason for skipping a test in Java. Empty if a JDK is installed. */
 export const missingForJava = (): string => needs('java', 'javac');
+
+/** The JVM of the newest release with long-term support, where tooling/ci/conda-programs.mjs installs it. */
+export const java25: string = inRepository('node_modules/.conda-checkstyle/lib/jvm/bin/java');
+
+/** The reason for skipping a test on {@link java25}. Empty if it is installed. */
+export const missingForJava25 = (): string =>
+  existsSync(java25) ? missingForJava() : 'needs Java 25: see tooling/ci/conda-programs.mjs';
 
 /** Builds the Java client, and fails on every warning. Resolves to the path of its jar. */
 export async function builtJar(): Promise<string> {

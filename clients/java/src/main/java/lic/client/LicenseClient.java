@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -12,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import lic.client.internal.borrow.BorrowedSeat;
 import lic.client.internal.borrow.Borrowing;
@@ -20,19 +18,22 @@ import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.Dates;
 import lic.client.internal.license.Encodings;
-import lic.client.internal.license.Vendor;
+import lic.client.internal.local.Machine;
 import lic.client.internal.runtime.Engine;
+import lic.client.internal.runtime.Options;
+import lic.client.internal.runtime.SeatSource;
+import lic.client.internal.runtime.Setting;
+import lic.client.internal.runtime.Site;
 import lic.client.internal.runtime.Threads;
-import lic.client.internal.servers.Address;
 import lic.client.internal.session.Call;
-import lic.client.internal.session.Holding;
-import lic.client.internal.session.Identity;
+import lic.client.internal.sources.Retakes;
+import lic.client.internal.sources.Sources;
 import lic.client.internal.time.Clocks;
 import lic.client.internal.wire.Body;
 
 /**
- * A product's session at the license servers. One is enough for a program, and any thread may use
- * it.
+ * A product's access to license servers and license files. One is enough for a program, and any
+ * thread may use it.
  *
  * <pre>{@code
  * try (var client = LicenseClient.builder("acme", VENDOR_KEY).build();
@@ -54,28 +55,18 @@ public final class LicenseClient implements AutoCloseable {
   /** The threads get this long to end, also if the goodbye has used up the time. */
   private static final long JOIN_MS_MIN = 250;
 
-  private final Vendor vendor;
-  private final Identity identity;
-  private final Supplier<List<Address>> servers;
-  private final double controlWaitMs;
-  private final boolean closesAtExit;
+  private final Options options;
+  private final Supplier<Setting> setting;
   private final Threads threads = new Threads();
   private final SecureRandom random = new SecureRandom();
   private final Set<Seat> openBorrows = ConcurrentHashMap.newKeySet();
-  private Engine engine;
+  private final Retakes retakes = new Retakes(threads);
+  private Sources sources;
   private boolean isClosed;
 
-  LicenseClient(
-      Vendor vendor,
-      Identity identity,
-      Supplier<List<Address>> servers,
-      Duration controlWait,
-      boolean closesAtExit) {
-    this.vendor = vendor;
-    this.identity = identity;
-    this.servers = servers;
-    this.closesAtExit = closesAtExit;
-    controlWaitMs = controlWait.toMillis();
+  LicenseClient(Options options, Supplier<Setting> setting) {
+    this.options = options;
+    this.setting = setting;
   }
 
   /**
@@ -92,7 +83,33 @@ public final class LicenseClient implements AutoCloseable {
   }
 
   /**
-   * Takes seats of one feature.
+   * {@return the id of this machine, which a vendor needs to issue a single seat}
+   *
+   * @throws LicenseException {@code HOST_ID_UNKNOWN}
+   */
+  public static String hostId() {
+    return Machine.facts(Site.here())
+        .hostId()
+        .orElseThrow(
+            () ->
+                new LicenseException(
+                    "HOST_ID_UNKNOWN",
+                    "This machine has no host id. Give it a machine id, or ask for a license"
+                        + " without host id."));
+  }
+
+  /**
+   * Lists the licensed features, also expired ones. It takes no seat and starts no trial.
+   *
+   * @return the features of all sources that answer, by source, name, version and expiry
+   * @throws LicenseException as {@link #checkout}, if all sources fail
+   */
+  public List<LicensedFeature> features() {
+    return sources().features();
+  }
+
+  /**
+   * Takes seats of one feature: from the first local license that has them, else from the servers.
    *
    * @param request the feature, the count, and how long to wait
    * @return the seats, until they are closed
@@ -101,10 +118,7 @@ public final class LicenseClient implements AutoCloseable {
    *     CANCELLED} and others
    */
   public Seat checkout(Request request) {
-    Call call =
-        Call.checkout(
-            List.of(Arguments.given("request", request).wanted()), controlWaitMs, request.waitMs());
-    return seatsOf(call, request.queueListener()).get(0);
+    return seatsOf(Arguments.given("request", request).order()).get(0);
   }
 
   /**
@@ -125,7 +139,7 @@ public final class LicenseClient implements AutoCloseable {
       Claim.Wanted one = Arguments.given("request", request).wantedAtOnce();
       Arguments.check(wanted.put(one.feature(), one) == null, "requests", "for different features");
     }
-    return new Seats(seatsOf(Call.checkout(List.copyOf(wanted.values()), controlWaitMs, 0), null));
+    return new Seats(seatsOf(new SeatSource.Order(List.copyOf(wanted.values()), 0, null, null)));
   }
 
   /**
@@ -137,7 +151,8 @@ public final class LicenseClient implements AutoCloseable {
    */
   public Consumption consume(Request request) {
     Call call =
-        Call.consume(newId(), Arguments.given("request", request).wantedAtOnce(), controlWaitMs);
+        Call.consume(
+            newId(), Arguments.given("request", request).wantedAtOnce(), options.controlWaitMs());
     var answer = (Body.Consumed) engine().ask(call, null).answer();
     Claim.Given units = answer.units();
     return new Consumption(
@@ -197,7 +212,12 @@ public final class LicenseClient implements AutoCloseable {
     Claim.Wanted wanted = Arguments.given("request", request).wanted();
     Seat seat =
         BorrowedSeat.open(
-            Arguments.given("file", file), wanted, vendor, host(), Clocks.SYSTEM, threads);
+            Arguments.given("file", file),
+            wanted,
+            options.vendor(),
+            options.host(),
+            Clocks.SYSTEM,
+            threads);
     openBorrows.removeIf(open -> !open.holds());
     openBorrows.add(seat);
     return seat;
@@ -216,17 +236,29 @@ public final class LicenseClient implements AutoCloseable {
   }
 
   /**
+   * Shows a borrow to servers that have lost their data, so that they count its seats again.
+   *
+   * @param file the file of the borrow
+   * @throws LicenseException {@code BORROW_UNKNOWN} without a borrow; {@code REFUSED}, {@code
+   *     NO_SERVER} and others
+   */
+  public void presentBorrow(Path file) {
+    engine().ask(Call.present(borrowing(file).tokenToPresent(), options.controlWaitMs()), null);
+  }
+
+  /**
    * Gives all seats back, fails pending calls, and ends the client's threads. Borrows stay in their
    * files. Waits about 2 s at most. Idempotent; never throws.
    */
   @Override
   public void close() {
     long sinceNanos = System.nanoTime();
-    Engine started;
+    Sources started;
     synchronized (this) {
       isClosed = true;
-      started = engine;
+      started = sources;
     }
+    retakes.close();
     for (Seat borrow : openBorrows) {
       borrow.close();
     }
@@ -238,45 +270,36 @@ public final class LicenseClient implements AutoCloseable {
     threads.join(Duration.ofMillis(Math.max(leftMs, JOIN_MS_MIN)));
   }
 
-  private List<Seat> seatsOf(Call checkout, IntConsumer onQueued) {
-    Engine started = engine();
-    var seats = new ArrayList<Seat>();
-    for (Holding holding : started.ask(checkout, onQueued).holdings()) {
-      seats.add(started.seatOf(holding));
-    }
-    return seats;
+  private List<Seat> seatsOf(SeatSource.Order order) {
+    return List.copyOf(
+        options.retakes() ? retakes.checkout(sources(), order) : sources().checkout(order));
   }
 
   private Borrowing borrowing(Path file) {
     return new Borrowing(
         Arguments.given("file", file),
-        new ServerLender(engine(), controlWaitMs),
-        vendor,
-        host(),
+        new ServerLender(engine(), options.controlWaitMs()),
+        options.vendor(),
+        options.host(),
         Clocks.SYSTEM);
   }
 
-  private synchronized Engine engine() {
+  private Engine engine() {
+    return sources().engine();
+  }
+
+  private synchronized Sources sources() {
     checkOpen();
-    if (engine != null && engine.hasFailed()) {
-      engine.closeAtExit(false);
-      engine = null;
+    if (sources == null) {
+      sources = new Sources(setting.get(), options, threads);
     }
-    if (engine == null) {
-      engine = Engine.start(servers.get(), identity, vendor, threads);
-      engine.closeAtExit(closesAtExit);
-    }
-    return engine;
+    return sources;
   }
 
   private void checkOpen() {
     if (isClosed) {
       throw Engine.closed();
     }
-  }
-
-  private String host() {
-    return identity.opening().text("host");
   }
 
   private String newId() {

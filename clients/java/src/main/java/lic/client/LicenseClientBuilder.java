@@ -1,5 +1,6 @@
 package lic.client;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,12 +8,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import lic.client.internal.Log;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.MalformedException;
 import lic.client.internal.license.Vendor;
 import lic.client.internal.license.VerifyingKey;
+import lic.client.internal.runtime.HttpProxy;
+import lic.client.internal.runtime.Options;
+import lic.client.internal.runtime.Setting;
 import lic.client.internal.runtime.Site;
-import lic.client.internal.servers.Address;
 import lic.client.internal.session.Call;
 import lic.client.internal.session.Identity;
 
@@ -27,14 +31,19 @@ public final class LicenseClientBuilder {
   private final Site site = Site.here();
   private final String vendor;
   private final List<VerifyingKey> vendorKeys = new ArrayList<>();
-  private List<Address> servers = List.of();
-  private List<Address> fallback = List.of();
+  private Setting servers = Setting.EMPTY;
+  private Setting fallback = Setting.EMPTY;
   private Set<String> revokedLicenses = Set.of();
   private Set<String> revokedServerKeys = Set.of();
   private JsonObject opening = JsonObject.EMPTY;
   private String booking = site.booking();
   private Duration controlWait = Duration.ofMillis(Call.TIMEOUT_MS_DEFAULT);
   private boolean closesAtExit = true;
+  private boolean localLicenses;
+  private String trial;
+  private Path licenseStore;
+  private boolean retakes;
+  private HttpProxy proxy;
 
   LicenseClientBuilder(String vendor, String... keys) {
     Arguments.check(
@@ -53,12 +62,13 @@ public final class LicenseClientBuilder {
   }
 
   /**
-   * Names the servers. By default the client uses those of the site: for the vendor {@code acme}
-   * the variable {@code ACME_LICENSE_SERVERS}, else {@code LIC_SERVERS}, else the first standard
-   * {@code license-servers.conf}.
+   * Names the servers and license files. By default the client uses those of the site: for the
+   * vendor {@code acme} the variable {@code ACME_LICENSE_SERVERS}, else {@code LIC_SERVERS}, else
+   * the first standard {@code license-servers.conf}.
    *
    * @param addresses {@code host}, {@code host:port}, {@code port@host} or {@code tls://host:port},
-   *     or lists of them with commas; the preferred one first
+   *     paths of license files or of their directories, or lists of them with commas; the preferred
+   *     one first
    * @return this builder
    */
   public LicenseClientBuilder servers(String... addresses) {
@@ -182,20 +192,95 @@ public final class LicenseClientBuilder {
     return this;
   }
 
-  /** {@return a new client} It looks for servers only at its first call. */
+  /**
+   * Accepts licenses without servers from the customer's setting. They are easier to abuse than
+   * servers.
+   *
+   * @param accepts by default false
+   * @return this builder
+   */
+  public LicenseClientBuilder localLicenses(boolean accepts) {
+    localLicenses = accepts;
+    return this;
+  }
+
+  /**
+   * Sets a trial that the product ships. It is used only if no server or license file is
+   * configured, and there are no fallback servers.
+   *
+   * @param license the text of a license without servers
+   * @return this builder
+   */
+  public LicenseClientBuilder trial(String license) {
+    trial = Arguments.given("trial", license);
+    return this;
+  }
+
+  /**
+   * Sets where the first use, the latest time and the seats of local licenses are kept. Never take
+   * it from the customer: a new store restarts a trial.
+   *
+   * @param file by default the vendor's store of the machine, or else of the user
+   * @return this builder
+   */
+  public LicenseClientBuilder licenseStore(Path file) {
+    Arguments.check(
+        file != null && file.getFileName() != null, "licenseStore", "the path of a file");
+    licenseStore = file;
+    return this;
+  }
+
+  /**
+   * Takes a seat again after it was reclaimed, as after a laptop's sleep. Until that succeeds, the
+   * seat is {@code LOST}.
+   *
+   * @param takesAgain by default false
+   * @return this builder
+   */
+  public LicenseClientBuilder retake(boolean takesAgain) {
+    retakes = takesAgain;
+    return this;
+  }
+
+  /**
+   * Connects through an HTTP proxy. The JVM's proxy settings are never used.
+   *
+   * @param url {@code http://[user:password@]host:port}, with percent-encoded credentials
+   * @return this builder
+   */
+  public LicenseClientBuilder proxy(String url) {
+    try {
+      proxy = new HttpProxy(Arguments.given("proxy", url));
+    } catch (IllegalArgumentException cause) {
+      throw Arguments.invalid("proxy", "http://[user:password@]host:port");
+    }
+    return this;
+  }
+
+  /** {@return a new client} It looks for servers and license files only at its first call. */
   public LicenseClient build() {
     JsonObject who =
         opening
             .with("user", opening.has("user") ? null : Arguments.name("user", Site.user()))
             .with("host", opening.has("host") ? null : Arguments.name("host", site.host()));
-    List<Address> named = servers;
-    List<Address> otherwise = fallback;
+    Setting named = servers;
+    Setting otherwise = fallback;
+    var options =
+        new Options(
+            new Vendor(List.copyOf(vendorKeys), revokedLicenses, revokedServerKeys),
+            new Identity(who, booking),
+            site,
+            controlWait.toMillis(),
+            closesAtExit,
+            localLicenses,
+            trial,
+            licenseStore,
+            retakes,
+            proxy,
+            new Log(site.variable("LIC_LOG", "")));
     return new LicenseClient(
-        new Vendor(List.copyOf(vendorKeys), revokedLicenses, revokedServerKeys),
-        new Identity(who, booking),
-        () -> named.isEmpty() ? site.servers(vendor, otherwise) : named,
-        controlWait,
-        closesAtExit);
+        options,
+        () -> named.isEmpty() ? site.setting(vendor, otherwise, options.trial() != null) : named);
   }
 
   private LicenseClientBuilder opening(String argument, String value) {
@@ -203,10 +288,10 @@ public final class LicenseClientBuilder {
     return this;
   }
 
-  private static List<Address> parse(String argument, String... addresses) {
-    List<Address> parsed =
-        Address.parseList(String.join("\n", checked(argument, addresses)), "the list of servers");
-    Arguments.check(!parsed.isEmpty(), argument, "at least one address");
+  private static Setting parse(String argument, String... addresses) {
+    Setting parsed =
+        Setting.parse(String.join("\n", checked(argument, addresses)), "the list of servers");
+    Arguments.check(!parsed.isEmpty(), argument, "at least one address or path");
     return parsed;
   }
 

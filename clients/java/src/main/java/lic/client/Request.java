@@ -1,13 +1,16 @@
 package lic.client;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.function.IntConsumer;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.Versions;
+import lic.client.internal.runtime.SeatSource;
 
 /**
  * What a product asks for. A request is immutable: each method returns a changed copy, and throws
@@ -23,11 +26,13 @@ public final class Request {
   private final Claim.Wanted wanted;
   private final Duration wait;
   private final IntConsumer onQueued;
+  private final Path orBorrowed;
 
-  private Request(Claim.Wanted wanted, Duration wait, IntConsumer onQueued) {
+  private Request(Claim.Wanted wanted, Duration wait, IntConsumer onQueued, Path orBorrowed) {
     this.wanted = wanted;
     this.wait = wait;
     this.onQueued = onQueued;
+    this.orBorrowed = orBorrowed;
   }
 
   /**
@@ -40,6 +45,7 @@ public final class Request {
     return new Request(
         new Claim.Wanted(Arguments.name("feature", feature), null, null, null, null, 1, 1),
         Duration.ZERO,
+        null,
         null);
   }
 
@@ -63,15 +69,7 @@ public final class Request {
   public Request count(int min, int max) {
     Arguments.check(
         Arguments.count("count", min) <= Arguments.count("count", max), "min", "at most max");
-    return with(
-        new Claim.Wanted(
-            wanted.feature(),
-            wanted.version(),
-            wanted.releasedAt(),
-            wanted.display(),
-            wanted.shareKey(),
-            max,
-            min));
+    return with(wanted.withCount(min, max));
   }
 
   /**
@@ -152,7 +150,10 @@ public final class Request {
    */
   public Request waitFor(Duration longest) {
     return new Request(
-        wanted, Arguments.duration("waitFor", longest, 0, Arguments.WAIT_MAX), onQueued);
+        wanted,
+        Arguments.duration("waitFor", longest, 0, Arguments.WAIT_MAX),
+        onQueued,
+        orBorrowed);
   }
 
   /**
@@ -163,7 +164,19 @@ public final class Request {
    * @return the changed copy
    */
   public Request onQueued(IntConsumer listener) {
-    return new Request(wanted, wait, Arguments.given("onQueued", listener));
+    return new Request(wanted, wait, Arguments.given("onQueued", listener), orBorrowed);
+  }
+
+  /**
+   * Lets a checkout of one feature take its seats from a borrow if it would fail with {@code
+   * NO_SERVER} or {@code NO_QUORUM}. With a usable borrow, it does so as soon as a connection to
+   * every server has failed.
+   *
+   * @param file the file of the borrow; it is ignored unless it covers the request
+   * @return the changed copy
+   */
+  public Request orBorrowed(Path file) {
+    return new Request(wanted, wait, onQueued, Arguments.given("orBorrowed", file));
   }
 
   @Override
@@ -178,15 +191,13 @@ public final class Request {
   /** For the calls that have no queue. */
   Claim.Wanted wantedAtOnce() {
     Arguments.check(wait.isZero(), "waitFor", "left out: only a checkout of one feature can wait");
+    Arguments.check(
+        orBorrowed == null, "orBorrowed", "left out: it is for a checkout of one feature");
     return wanted;
   }
 
-  long waitMs() {
-    return wait.toMillis();
-  }
-
-  IntConsumer queueListener() {
-    return onQueued;
+  SeatSource.Order order() {
+    return new SeatSource.Order(List.of(wanted), wait.toMillis(), onQueued, orBorrowed);
   }
 
   private Request with(String version, String releasedAt, String display, String shareKey) {
@@ -202,6 +213,6 @@ public final class Request {
   }
 
   private Request with(Claim.Wanted changed) {
-    return new Request(changed, wait, onQueued);
+    return new Request(changed, wait, onQueued, orBorrowed);
   }
 }

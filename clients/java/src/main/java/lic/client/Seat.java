@@ -68,6 +68,11 @@ public interface Seat extends AutoCloseable {
    */
   void active();
 
+  /** {@return where the seats come from} */
+  default Source source() {
+    return new Source(borrowedUntil().isPresent() ? Source.Kind.BORROW : Source.Kind.SERVER);
+  }
+
   /** {@return the name of the feature} */
   String feature();
 
@@ -89,10 +94,7 @@ public interface Seat extends AutoCloseable {
   /** {@return when the feature expires, without its grace period; empty if it is permanent} */
   Optional<Instant> expiresAt();
 
-  /**
-   * {@return when the borrow expires; empty unless the seats are from {@link
-   * LicenseClient#openBorrow}}
-   */
+  /** {@return when the borrow expires; empty unless the seats are from a borrow} */
   Optional<Instant> borrowedUntil();
 
   /**

@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import lic.client.LicenseException;
 import lic.client.Seat;
+import lic.client.Source;
+import lic.client.internal.Log;
 import lic.client.internal.borrow.BorrowedSeat;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
@@ -18,6 +21,9 @@ import lic.client.internal.license.Trust;
 import lic.client.internal.license.Vendor;
 import lic.client.internal.license.VerifyingKey;
 import lic.client.internal.runtime.Engine;
+import lic.client.internal.runtime.GrantedSeat;
+import lic.client.internal.runtime.LicensedSeat;
+import lic.client.internal.runtime.RetakenSeat;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.servers.Address;
 import lic.client.internal.servers.Connection;
@@ -29,7 +35,7 @@ import lic.client.internal.session.Identity;
 import lic.client.internal.time.Clocks;
 
 /** Makes the calls of a scenario, and observes their results and events. */
-final class Product implements AutoCloseable {
+final class Product implements AutoCloseable, GrantedSeat.Owner {
   /** The welcomes of the scenarios are signed for a nonce of zeros. */
   private static final class Zeros extends Random {
     private static final long serialVersionUID = 1;
@@ -42,9 +48,14 @@ final class Product implements AutoCloseable {
 
   private final Random random = new Random(1);
   private final Threads threads = new Threads();
-  private final Map<String, Call> calls = new LinkedHashMap<>();
+  private final Map<Call, Consumer<Call.Update>> calls = new LinkedHashMap<>();
+
+  /** When each attempt to take a seat again begins. */
+  private final Map<Call, Double> attemptsMs = new LinkedHashMap<>();
+
+  private final Map<String, Seat> seats = new HashMap<>();
   private final Map<String, Holding> grants = new HashMap<>();
-  private final Map<String, Seat> borrows = new HashMap<>();
+  private final boolean retakes;
   private final String host;
   private final Vendor vendor;
   private final Clocks clocks;
@@ -55,6 +66,7 @@ final class Product implements AutoCloseable {
   Product(JsonObject setup, Connection.Network network, Clocks clocks, Observations seen) {
     this.clocks = clocks;
     this.seen = seen;
+    retakes = setup.flag("retake");
     host = setup.text("host");
     vendor = new Vendor(List.of(VerifyingKey.parse(setup.text("vendorKey"))), Set.of(), Set.of());
     JsonObject opening = JsonObject.EMPTY.with("user", setup.text("user")).with("host", host);
@@ -62,7 +74,7 @@ final class Product implements AutoCloseable {
         new ClientLogic(
             Address.parseList(String.join(",", setup.textsIfAny("servers")), "the scenario"),
             new Identity(opening, setup.text("booking")),
-            new Dialer(network, new Trust(vendor), clocks, new Zeros()),
+            new Dialer(network, new Trust(vendor), clocks, new Zeros(), Log.NONE),
             clocks,
             random);
   }
@@ -78,7 +90,8 @@ final class Product implements AutoCloseable {
           begin(
               step,
               Call.consume(Encodings.randomId(random, 16), wanted(step), Call.TIMEOUT_MS_DEFAULT));
-      case "checkin" -> checkin(step.text("seat"));
+      case "checkin" -> seats.get(step.text("seat")).close();
+      case "features" -> begin(step, Call.status(Call.TIMEOUT_MS_DEFAULT));
       case "openBorrow" -> openBorrow(step, borrowFile);
       case "close" -> {
         goodbye = Call.goodbye(Engine.RELEASE_WAIT_MS);
@@ -89,15 +102,28 @@ final class Product implements AutoCloseable {
   }
 
   boolean holds(String seat) {
-    return borrows.containsKey(seat)
-        ? borrows.get(seat).holds()
-        : grants.get(seat).state(clocks.now()) == Seat.State.HOLDING;
+    // A product that has seen a loss is told of its end, but this look must have no effect.
+    return grants.containsKey(seat) && !retakes
+        ? grants.get(seat).state(clocks.now()) == Seat.State.HOLDING
+        : seats.get(seat).holds();
   }
 
   /** Runs the client. Returns when it is due again. */
   double advance() {
     double dueMs = isClosed() ? Double.POSITIVE_INFINITY : logic.advance();
-    calls.forEach(this::collect);
+    for (Call call : List.copyOf(calls.keySet())) {
+      while (!call.updates().isEmpty()) {
+        calls.get(call).accept(call.updates().remove());
+      }
+    }
+    for (Call call : attemptsMs.keySet()) {
+      if (attemptsMs.get(call) <= clocks.now().monotonicMs()) {
+        attemptsMs.remove(call);
+        logic.begin(call);
+        return advance();
+      }
+      dueMs = Math.min(dueMs, attemptsMs.get(call));
+    }
     if (isClosed()) {
       logic.stop();
     }
@@ -106,7 +132,7 @@ final class Product implements AutoCloseable {
 
   @Override
   public void close() {
-    borrows.values().forEach(Seat::close);
+    seats.values().forEach(Seat::close);
     threads.join(Duration.ofMinutes(1));
   }
 
@@ -114,41 +140,77 @@ final class Product implements AutoCloseable {
     return goodbye != null && !goodbye.updates().isEmpty();
   }
 
+  @Override
+  public void checkin(Holding holding) {
+    logic.checkin(holding, Call.checkin(holding.grant().id(), Engine.RELEASE_WAIT_MS));
+  }
+
+  @Override
+  public void wake() {
+    // The runner advances the logic.
+  }
+
   private void begin(JsonObject step, Call call) {
-    calls.put(step.text("as"), call);
+    calls.put(call, update -> updated(step, call, update));
     logic.begin(call);
   }
 
-  private void checkin(String seat) {
-    if (borrows.containsKey(seat)) {
-      borrows.get(seat).close();
-    } else {
-      Holding holding = grants.get(seat);
-      logic.checkin(holding, Call.checkin(holding.grant().id(), Engine.RELEASE_WAIT_MS));
-    }
+  private RetakenSeat.Attempts attempts(Claim.Wanted wanted) {
+    return (afterMs, granted, failed) -> {
+      Call call = Call.checkout(List.of(wanted), Call.TIMEOUT_MS_DEFAULT, 0);
+      attemptsMs.put(call, clocks.now().monotonicMs() + afterMs);
+      calls.put(
+          call,
+          update -> {
+            if (update instanceof Call.Done done) {
+              granted.accept(seatOf(done));
+            } else {
+              failed.accept(((Call.Failed) update).error());
+            }
+          });
+      return () -> {
+        attemptsMs.remove(call);
+        logic.abandon(call);
+      };
+    };
+  }
+
+  private LicensedSeat seatOf(Call.Done done) {
+    return new GrantedSeat(done.holdings().get(0), this, clocks, threads);
   }
 
   private void openBorrow(JsonObject step, Path file) {
     String name = step.text("as");
     try {
-      borrows.put(name, BorrowedSeat.open(file, wanted(step), vendor, host, clocks, threads));
+      seats.put(name, BorrowedSeat.open(file, wanted(step), vendor, host, clocks, threads));
       result(name, "OK");
     } catch (LicenseException error) {
       result(name, error.code());
     }
   }
 
-  private void collect(String name, Call call) {
-    while (!call.updates().isEmpty()) {
-      Call.Update update = call.updates().remove();
-      if (update instanceof Call.Failed failed) {
-        result(name, failed.error().code());
-      } else if (update instanceof Call.Done done) {
-        result(name, "OK");
-        for (Holding holding : done.holdings()) {
-          grants.put(name, holding);
-          holding.watch(state -> changed(name, state, holding.end()));
-        }
+  private void updated(JsonObject step, Call call, Call.Update update) {
+    String name = step.text("as");
+    if (update instanceof Call.Failed failed) {
+      result(name, failed.error().code());
+    } else if (step.has("call", "features")) {
+      List<String> features =
+          call.license().entitlements().features(new Source(Source.Kind.SERVER)).stream()
+              .map(one -> one.feature() + " " + one.version())
+              .toList();
+      seen.list.add(
+          Observations.of("result")
+              .with("call", name)
+              .with("code", "OK")
+              .with("features", features));
+    } else if (update instanceof Call.Done done) {
+      result(name, "OK");
+      if (!done.holdings().isEmpty()) {
+        LicensedSeat seat =
+            retakes ? new RetakenSeat(seatOf(done), attempts(wanted(step)), threads) : seatOf(done);
+        seats.put(name, seat);
+        grants.put(name, done.holdings().get(0));
+        seat.watch(state -> changed(name, state, seat.end().orElse(null)));
       }
     }
   }

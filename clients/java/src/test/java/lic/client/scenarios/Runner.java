@@ -31,6 +31,7 @@ final class Runner {
           entry("checkout", "call as feature count version releasedAt waitMs"),
           entry("consume", "call as feature count"),
           entry("checkin", "call seat"),
+          entry("features", "call as"),
           entry("close", "call"),
           entry("openBorrow", "call as feature version"));
 
@@ -42,7 +43,7 @@ final class Runner {
 
   Runner(JsonObject file, Path borrowFile) {
     JsonObject setup = file.object("setup");
-    assertKnown(setup, "vendorKey user host booking servers wallMs nonce certificateSha256");
+    assertKnown(setup, "vendorKey user host booking retake servers wallMs nonce certificateSha256");
     this.borrowFile = borrowFile;
     clocks = new VirtualClocks(setup.number("wallMs"));
     seen = new Observations(file.object("values"));

@@ -26,6 +26,11 @@ class ScenariosTest {
     return scenariosIn("borrows.json");
   }
 
+  @TestFactory
+  Stream<DynamicTest> calls() {
+    return scenariosIn("calls.json");
+  }
+
   private Stream<DynamicTest> scenariosIn(String name) {
     JsonObject file = JsonParser.object(Repository.read("packages/protocol/scenarios/" + name));
     assertFalse(file.objects("scenarios").isEmpty());

@@ -26,11 +26,14 @@ public final class Repository {
     }
   }
 
-  /** One test for each named object of a JSON array. */
+  /** One test for each object of a JSON array. */
   public static Stream<DynamicTest> testEach(String path, Consumer<JsonObject> test) {
     List<JsonObject> cases = JsonParser.object("{\"cases\":" + read(path) + "}").objects("cases");
     assertFalse(cases.isEmpty());
     return cases.stream()
-        .map(one -> DynamicTest.dynamicTest(one.text("name"), () -> test.accept(one)));
+        .map(
+            one ->
+                DynamicTest.dynamicTest(
+                    one.text("name", "case " + cases.indexOf(one)), () -> test.accept(one)));
   }
 }

@@ -42,13 +42,23 @@ public final class Signer {
    * A signed license for the feature {@code compare}, with further terms such as {@code "count":2}.
    */
   public static JsonObject license(String terms) {
+    return signed(terms, List.of(JsonObject.EMPTY.with("key", SERVER.key())));
+  }
+
+  /** Like {@link #license}, without servers. */
+  public static JsonObject localLicense(String terms) {
+    return signed(terms, List.of());
+  }
+
+  private static JsonObject signed(String terms, List<JsonObject> servers) {
     JsonObject feature =
         JsonParser.object("{\"name\":\"compare\",\"version\":\"12.0\"," + terms + "}");
     JsonObject signature = JsonObject.EMPTY.with("alg", "Ed25519");
     JsonObject file =
         JsonParser.object(
                 "{\"lic\":1,\"id\":\"ACME-1\",\"vendor\":\"acme\",\"licensee\":\"Contoso\"}")
-            .with("servers", List.of(JsonObject.EMPTY.with("key", SERVER.key())))
+            .with("servers", servers)
+            .with("issuedAt", "2020-01-01T00:00:00Z")
             .with("features", List.of(feature))
             .with("signature", signature);
     return file.with("signature", signature.with("value", VENDOR.sign(JsonWriter.canonical(file))));

@@ -3,7 +3,6 @@ package lic.client.internal.borrow;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,6 +15,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import lic.client.LicenseException;
 import lic.client.internal.json.MalformedException;
+import lic.client.internal.runtime.Disk;
 
 /**
  * A file with one borrow, which is replaced atomically and durably. Its methods throw {@code
@@ -88,7 +88,7 @@ final class BorrowFile {
       } finally {
         Files.deleteIfExists(draft);
       }
-      syncDirectory();
+      Disk.syncDirectory(path.getParent());
     } catch (IOException cause) {
       throw failure(cause);
     }
@@ -97,27 +97,9 @@ final class BorrowFile {
   synchronized void remove() {
     try {
       Files.deleteIfExists(path);
-      syncDirectory();
+      Disk.syncDirectory(path.getParent());
     } catch (IOException cause) {
       throw failure(cause);
-    }
-  }
-
-  /**
-   * A rename is durable once its directory is synced. Windows needs no sync, and can't open a
-   * directory.
-   */
-  private void syncDirectory() {
-    // An interrupt would close the channel.
-    boolean isInterrupted = Thread.interrupted();
-    try (FileChannel directory = FileChannel.open(path.getParent())) {
-      directory.force(true);
-    } catch (IOException unsupported) {
-      return;
-    } finally {
-      if (isInterrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 

@@ -110,6 +110,13 @@ record BorrowToken(
     return (Verdict.Covered) verdict;
   }
 
+  /** Like {@link #check}, for a product that needs at least the wanted seats. */
+  Verdict.Covered checkAtLeast(Vendor vendor, String here, Claim.Wanted wanted) {
+    int countMax = Math.max(wanted.count(), seats.count());
+    // A borrow never outlasts its license, so it is checked as of its start.
+    return check(vendor, here, wanted.withCount(wanted.countMin(), countMax), seats.sinceMs());
+  }
+
   /** Case and domain are ignored, because macOS changes both with the network. */
   boolean isFor(String otherHost) {
     return withoutDomain(host).equalsIgnoreCase(withoutDomain(otherHost));

@@ -2,7 +2,6 @@ package lic.client.internal.borrow;
 
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -33,7 +32,7 @@ public final class BorrowedSeat extends LicensedSeat {
   private final BorrowToken token;
   private final Verdict.Covered terms;
   private final Clocks clocks;
-  private final Threads threads;
+  private final int count;
 
   /**
    * Added to the monotonic clock, this gives the stored mark plus the time since the borrow was
@@ -44,19 +43,20 @@ public final class BorrowedSeat extends LicensedSeat {
   private final CompletableFuture<End> end = new CompletableFuture<>();
   private final CountDownLatch isOver = new CountDownLatch(1);
 
-  private BorrowedSeat(
+  BorrowedSeat(
       BorrowFile file,
       BorrowToken token,
       Verdict.Covered terms,
       Clocks clocks,
       Threads threads,
-      double markMs) {
-    super(token.seats());
+      double markMs,
+      int count) {
+    super(threads);
     this.file = file;
     this.token = token;
     this.terms = terms;
     this.clocks = clocks;
-    this.threads = threads;
+    this.count = count;
     Moment now = clocks.now();
     markOffsetMs =
         token.advance(Math.max(markMs, token.seats().sinceMs()), now.wallMs()) - now.monotonicMs();
@@ -70,21 +70,22 @@ public final class BorrowedSeat extends LicensedSeat {
       throw unknown(path);
     }
     BorrowToken token = BorrowToken.verify(stored.token(), vendor);
-    int countMax = Math.max(wanted.count(), token.seats().count());
-    var atLeast =
-        new Claim.Wanted(
-            wanted.feature(),
-            wanted.version(),
-            wanted.releasedAt(),
-            null,
-            null,
-            countMax,
-            wanted.countMin());
-    // A borrow never outlasts its license, so it is checked as of its start.
-    Verdict.Covered terms = token.check(vendor, host, atLeast, token.seats().sinceMs());
-    var seat = new BorrowedSeat(file, token, terms, clocks, threads, stored.markMs());
+    Verdict.Covered terms = token.checkAtLeast(vendor, host, wanted);
+    var seat =
+        new BorrowedSeat(
+            file, token, terms, clocks, threads, stored.markMs(), token.seats().count());
     seat.start(path);
     return seat;
+  }
+
+  @Override
+  protected Claim.Given seats() {
+    return token.seats();
+  }
+
+  @Override
+  public int count() {
+    return count;
   }
 
   @Override
@@ -122,24 +123,13 @@ public final class BorrowedSeat extends LicensedSeat {
   }
 
   @Override
-  public boolean isOverdraft() {
-    return false;
-  }
-
-  @Override
   public Optional<Instant> borrowedUntil() {
     return Optional.of(token.until());
   }
 
   @Override
-  public void onChange(Consumer<State> listener) {
-    Consumer<State> tell = threads.inBackground(Objects.requireNonNull(listener));
-    end.thenRun(() -> tell.accept(State.ENDED));
-  }
-
-  @Override
-  public void active() {
-    // No server watches a borrow, so it is never idle.
+  public void watch(Consumer<State> watcher) {
+    end.thenRun(() -> watcher.accept(State.ENDED));
   }
 
   @Override
@@ -148,7 +138,11 @@ public final class BorrowedSeat extends LicensedSeat {
     mark();
   }
 
-  private void start(Path path) {
+  String borrowId() {
+    return token.id();
+  }
+
+  void start(Path path) {
     synchronized (file) {
       End why = end().orElse(null);
       if (why != null) {
@@ -158,13 +152,13 @@ public final class BorrowedSeat extends LicensedSeat {
       if (end.isDone()) {
         throw unknown(path);
       }
-      threads.start("lic-borrow", () -> Threads.despiteFullHeap(this::watch));
+      threads.start("lic-borrow", () -> Threads.despiteFullHeap(this::keepMarking));
       file.users.add(this);
     }
   }
 
   /** Saves the time now and then, and so also notices a return by another process. */
-  private void watch() {
+  private void keepMarking() {
     while (holds()) {
       try {
         double leftMs = token.seats().untilMs() - markMs(clocks.now());

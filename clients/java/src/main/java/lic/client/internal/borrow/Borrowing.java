@@ -1,5 +1,6 @@
 package lic.client.internal.borrow;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +11,7 @@ import java.util.Set;
 import lic.client.ClockDifference;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
+import lic.client.internal.json.JsonWriter;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.Vendor;
 import lic.client.internal.runtime.Engine;
@@ -21,6 +23,9 @@ import lic.client.internal.time.Clocks;
  */
 public final class Borrowing {
   private static final String NOT_RETURNABLE = "BORROW_NOT_RETURNABLE";
+
+  /** A server can't read the id of a message above 512 KiB, so it would never answer. */
+  private static final int PRESENTED_BYTES_MAX = 512 * 1024 - 64;
 
   /** After these errors it is unknown whether a server has lent the seats. */
   private static final Set<String> UNDECIDED =
@@ -107,6 +112,22 @@ public final class Borrowing {
     } finally {
       file.transaction.unlock();
     }
+  }
+
+  /** The stored token. Throws {@code BORROW_UNKNOWN}, or {@code REFUSED} if it is too long. */
+  public String tokenToPresent() {
+    if (!(file.load() instanceof StoredBorrow.Usable usable)) {
+      throw new LicenseException(
+          "BORROW_UNKNOWN", "The file has no borrow to present to the servers.");
+    }
+    if (JsonWriter.text(usable.token()).getBytes(StandardCharsets.UTF_8).length
+        > PRESENTED_BYTES_MAX) {
+      throw new LicenseException(
+          "REFUSED",
+          "With its licenses the borrow is too long to be presented. It remains valid.",
+          Map.of("code", "BAD_MESSAGE"));
+    }
+    return usable.token();
   }
 
   /** Throws if no server is reached. */

@@ -28,6 +28,11 @@ public record Claim(Kind kind, Wanted wanted, Given given) {
       String shareKey,
       int count,
       int countMin) {
+    /** The same request for another range of seats. */
+    public Wanted withCount(int min, int max) {
+      return new Wanted(feature, version, releasedAt, display, shareKey, max, min);
+    }
+
     /** The fields of a checkout. */
     public JsonObject toJson() {
       return JsonObject.EMPTY

@@ -14,7 +14,8 @@ import lic.client.internal.json.MalformedException;
  * Dates and instants as licenses write them. Times are UTC milliseconds, and infinite for "never".
  */
 public final class Dates {
-  static final double DAY_MS = 86_400_000;
+  /** The length of a day. */
+  public static final double DAY_MS = 86_400_000;
 
   private static final Pattern DATE =
       Pattern.compile(

@@ -1,5 +1,6 @@
 package lic.client.internal.license;
 
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
@@ -18,6 +19,11 @@ public final class Encodings {
     } catch (NoSuchAlgorithmException cause) {
       throw new IllegalStateException("Every Java platform has SHA-256.", cause);
     }
+  }
+
+  /** The first hexadecimal digits of a text's SHA-256. */
+  public static String shortHash(String text, int digits) {
+    return sha256(text.getBytes(StandardCharsets.UTF_8)).substring(0, digits);
   }
 
   /** Random bytes in base64url. */

@@ -1,11 +1,16 @@
 package lic.client.internal.license;
 
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.DoubleStream;
+import lic.client.LicensedFeature;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.JsonWriter;
 
@@ -53,6 +58,46 @@ public final class Entitlements {
       }
     }
     return isLent;
+  }
+
+  /** All features, by name, version and expiry. */
+  public List<LicensedFeature> features(lic.client.Source origin) {
+    var features = new ArrayList<LicensedFeature>();
+    for (String name : sources.keySet()) {
+      for (Source source : sources.get(name)) {
+        for (Pool.Part part : source.pool.parts()) {
+          features.add(
+              new LicensedFeature(
+                  name,
+                  source.version,
+                  Dates.instantIfEver(part.expiresAtMs()),
+                  Optional.ofNullable(source.pool.terms().text("vendorData", null)),
+                  part.file().text("licensee"),
+                  part.file().text("id"),
+                  origin));
+        }
+      }
+    }
+    features.sort(
+        Comparator.comparing(LicensedFeature::feature)
+            .thenComparing(LicensedFeature::version, Versions::compare)
+            .thenComparing(feature -> feature.expiresAt().orElse(Instant.MAX)));
+    return features;
+  }
+
+  /** The end of each pool's grace period. */
+  public DoubleStream endsMs() {
+    return pools.values().stream().mapToDouble(pool -> pool.lastPart().endsAtMs());
+  }
+
+  /** A new list of the feature's own pools and then the others, each group by version. */
+  List<Source> candidates(String feature) {
+    var candidates = new ArrayList<>(sources.getOrDefault(feature, List.of()));
+    candidates.sort(
+        Comparator.comparing(Source::isOwn)
+            .reversed()
+            .thenComparing(Source::version, Versions::compare));
+    return candidates;
   }
 
   /** The files that no other file supersedes. */

@@ -10,27 +10,24 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import lic.client.LicenseException;
 import lic.client.Seat;
 import lic.client.internal.license.Trust;
-import lic.client.internal.license.Vendor;
 import lic.client.internal.servers.Address;
 import lic.client.internal.servers.Connection;
 import lic.client.internal.servers.Dialer;
 import lic.client.internal.session.Call;
 import lic.client.internal.session.ClientLogic;
 import lic.client.internal.session.Holding;
-import lic.client.internal.session.Identity;
 import lic.client.internal.time.Clocks;
 
 /**
  * Runs a client's logic in a thread of its own, on the real network and clocks. Any thread may call
  * it.
  */
-public final class Engine {
+public final class Engine implements GrantedSeat.Owner {
   /** How long a checkin and a goodbye are waited for. */
   public static final long RELEASE_WAIT_MS = 2000;
 
@@ -42,7 +39,6 @@ public final class Engine {
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private final ClientLogic logic;
   private final Threads threads;
-  private final Thread exitHook = Threads.create("lic-exit", this::close);
   private volatile boolean isStopped;
 
   /** The error that has ended the logic, or null. */
@@ -56,35 +52,24 @@ public final class Engine {
   }
 
   /** Starts the thread. Throws {@code SYSTEM}. */
-  public static Engine start(
-      List<Address> addresses, Identity identity, Vendor vendor, Threads threads) {
+  public static Engine start(List<Address> addresses, Options options, Threads threads) {
     var random = new SecureRandom();
     return new Engine(
         threads,
         events -> {
           Connection.Network network =
-              (address, listener) -> TlsConnection.dial(address, listener, events, threads);
-          var dialer = new Dialer(network, new Trust(vendor), Clocks.SYSTEM, random);
-          return new ClientLogic(addresses, identity, dialer, Clocks.SYSTEM, random);
+              (address, listener) ->
+                  TlsConnection.dial(address, options.proxy(), listener, events, threads);
+          var dialer =
+              new Dialer(
+                  network, new Trust(options.vendor()), Clocks.SYSTEM, random, options.log());
+          return new ClientLogic(addresses, options.identity(), dialer, Clocks.SYSTEM, random);
         });
   }
 
   /** Whether an error has ended the engine with all its seats. */
   public boolean hasFailed() {
     return failure != null;
-  }
-
-  /** Adds or removes the shutdown hook. */
-  public void closeAtExit(boolean closes) {
-    try {
-      if (closes) {
-        Runtime.getRuntime().addShutdownHook(exitHook);
-      } else {
-        Runtime.getRuntime().removeShutdownHook(exitHook);
-      }
-    } catch (IllegalStateException | SecurityException exitingOrForbidden) {
-      return;
-    }
   }
 
   /** The error for calls of a closed client. */
@@ -141,8 +126,8 @@ public final class Engine {
   }
 
   /** The seat of a grant that a checkout has obtained. */
-  public Seat seatOf(Holding holding) {
-    return new GrantedSeat(holding, this);
+  public LicensedSeat seatOf(Holding holding) {
+    return new GrantedSeat(holding, this, Clocks.SYSTEM, threads);
   }
 
   /** Gives everything back, and ends the threads. Idempotent. */
@@ -152,20 +137,16 @@ public final class Engine {
       await(goodbye, () -> logic.sayGoodbye(goodbye, Engine::closed));
       post(() -> isStopped = true);
     }
-    closeAtExit(false);
   }
 
-  void checkin(Holding holding) {
+  @Override
+  public void checkin(Holding holding) {
     Call checkin = Call.checkin(holding.grant().id(), RELEASE_WAIT_MS);
     await(checkin, () -> logic.checkin(holding, checkin));
   }
 
-  void watch(Holding holding, Consumer<Seat.State> listener) {
-    holding.watch(threads.inBackground(listener));
-  }
-
-  /** Makes the logic look at the clocks. */
-  void wake() {
+  @Override
+  public void wake() {
     if (mailbox.isEmpty()) {
       post(() -> {});
     }

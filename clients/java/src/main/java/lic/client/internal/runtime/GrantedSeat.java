@@ -1,22 +1,38 @@
 package lic.client.internal.runtime;
 
-import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import lic.client.internal.license.Claim;
 import lic.client.internal.license.Verdict;
 import lic.client.internal.session.Holding;
 import lic.client.internal.time.Clocks;
 
 /** Seats that a server has granted. */
-final class GrantedSeat extends LicensedSeat {
-  private final Holding holding;
-  private final Engine engine;
+public final class GrantedSeat extends LicensedSeat {
+  /** Runs the logic that has the grant. */
+  public interface Owner {
+    /** Gives the grant back. */
+    void checkin(Holding holding);
 
-  GrantedSeat(Holding holding, Engine engine) {
-    super(holding.grant().seats());
+    /** Makes the logic look at the clocks. */
+    void wake();
+  }
+
+  private final Holding holding;
+  private final Owner owner;
+  private final Clocks clocks;
+
+  /** The product's view of this grant. */
+  public GrantedSeat(Holding holding, Owner owner, Clocks clocks, Threads threads) {
+    super(threads);
     this.holding = holding;
-    this.engine = engine;
+    this.owner = owner;
+    this.clocks = clocks;
+  }
+
+  @Override
+  protected Claim.Given seats() {
+    return holding.grant().seats();
   }
 
   @Override
@@ -26,11 +42,11 @@ final class GrantedSeat extends LicensedSeat {
 
   @Override
   public State state() {
-    State state = holding.state(Clocks.SYSTEM.now());
+    State state = holding.state(clocks.now());
     // After a sleep of the machine, the logic would notice only at its next heartbeat.
     if (state == State.LOST && holding.reported() == State.HOLDING) {
-      holding.seenLost(Clocks.SYSTEM.now());
-      engine.wake();
+      holding.seenLost(clocks.now());
+      owner.wake();
     }
     return state;
   }
@@ -51,23 +67,18 @@ final class GrantedSeat extends LicensedSeat {
   }
 
   @Override
-  public Optional<Instant> borrowedUntil() {
-    return Optional.empty();
-  }
-
-  @Override
-  public void onChange(Consumer<State> listener) {
-    engine.watch(holding, Objects.requireNonNull(listener));
+  public void watch(Consumer<State> watcher) {
+    holding.watch(watcher);
   }
 
   @Override
   public void active() {
-    holding.active(Clocks.SYSTEM.now());
+    holding.active(clocks.now());
   }
 
   @Override
   public void close() {
     holding.end(End.CHECKED_IN);
-    engine.checkin(holding);
+    owner.checkin(holding);
   }
 }

@@ -2,7 +2,6 @@ package lic.client.internal.runtime;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -13,7 +12,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import lic.client.LicenseException;
-import lic.client.internal.servers.Address;
 
 /**
  * What the machine and its environment say: the servers, the user, the host, and a scheduler's
@@ -59,24 +57,24 @@ public record Site(Map<String, String> env, String osName) {
   }
 
   /**
-   * The servers of a vendor, from the first variable or file that names any. Throws {@code
+   * The setting for a vendor, from the first variable or file that has an entry. Throws {@code
    * SERVERS_NOT_CONFIGURED} or {@code ADDRESS_INVALID}.
    */
-  public List<Address> servers(String vendor, List<Address> fallback) {
+  public Setting setting(String vendor, Setting fallback, boolean mayBeEmpty) {
     String own =
         vendor.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_') + "_LICENSE_SERVERS";
     List<String> variables = List.of(own, "LIC_SERVERS");
     List<String> files = serverFiles(vendor);
     for (List<String> sources : List.of(variables, files)) {
       for (String source : sources) {
-        List<Address> servers =
-            Address.parseList(sources == files ? readList(source) : variable(source), source);
-        if (!servers.isEmpty()) {
-          return servers;
+        Setting setting =
+            Setting.parse(sources == files ? readList(source) : variable(source), source);
+        if (!setting.isEmpty()) {
+          return setting;
         }
       }
     }
-    if (!fallback.isEmpty()) {
+    if (mayBeEmpty || !fallback.isEmpty()) {
       return fallback;
     }
     throw new LicenseException(
@@ -87,6 +85,43 @@ public record Site(Map<String, String> env, String osName) {
             + String.join(", ", files)
             + ".",
         Map.of("variables", variables, "files", files));
+  }
+
+  /**
+   * The store of a vendor's local licenses: the machine's if its directory exists, else the user's.
+   * Throws {@code STORE_FAILED}.
+   */
+  public Path licenseStore(String vendor) {
+    String home = variable("HOME", System.getProperty("user.home"));
+    String machine = "/var/lib";
+    String user = variable("XDG_STATE_HOME", home + "/.local/state");
+    if (osName.startsWith("Windows")) {
+      machine = variable("ProgramData", "C:\\ProgramData");
+      user = variable("LOCALAPPDATA", home + "\\AppData\\Local");
+    } else if (osName.startsWith("Mac")) {
+      machine = "/Library/Application Support";
+      user = home + machine;
+    }
+    try {
+      boolean isShared = Files.exists(Path.of(machine, vendor, "license-store"));
+      Path store = Path.of(isShared ? machine : user, vendor, "license-store", "licenses.store");
+      // Otherwise each working directory would have its own trial.
+      if (!store.isAbsolute()) {
+        throw new InvalidPathException(user, "The user's directory is not absolute");
+      }
+      return store;
+    } catch (InvalidPathException cause) {
+      throw new LicenseException(
+          "STORE_FAILED",
+          "The license store has no valid path. " + cause.getMessage(),
+          Map.of(),
+          cause);
+    }
+  }
+
+  /** A variable of the environment, unless it is missing or empty. */
+  public String variable(String name, String otherwise) {
+    return variable(name).isEmpty() ? otherwise : variable(name);
   }
 
   /**
@@ -108,15 +143,11 @@ public record Site(Map<String, String> env, String osName) {
 
   private List<String> settingsDirectories() {
     if (osName.startsWith("Windows")) {
-      return List.of(
-          variable("APPDATA"),
-          variable("ProgramData").isEmpty() ? "C:\\ProgramData" : variable("ProgramData"));
+      return List.of(variable("APPDATA"), variable("ProgramData", "C:\\ProgramData"));
     } else if (osName.startsWith("Mac")) {
       return List.of(inHome("Library/Application Support"), "/Library/Application Support");
     }
-    return List.of(
-        variable("XDG_CONFIG_HOME").isEmpty() ? inHome(".config") : variable("XDG_CONFIG_HOME"),
-        "/etc");
+    return List.of(variable("XDG_CONFIG_HOME", inHome(".config")), "/etc");
   }
 
   private String inHome(String path) {
@@ -139,15 +170,7 @@ public record Site(Map<String, String> env, String osName) {
   private static String readList(String file) {
     try {
       Path path = Path.of(file);
-      if (!Files.exists(path)) {
-        return "";
-      } else if (!Files.isRegularFile(path) || Files.size(path) > SERVER_FILE_BYTES_MAX) {
-        throw new IOException("it is not a file of at most " + SERVER_FILE_BYTES_MAX + " bytes");
-      }
-      byte[] bytes = Files.readAllBytes(path);
-      // Windows PowerShell writes UTF-16.
-      boolean isUtf16 = bytes.length >= 2 && bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe;
-      return new String(bytes, isUtf16 ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8);
+      return Files.exists(path) ? Disk.readText(path, SERVER_FILE_BYTES_MAX) : "";
     } catch (IOException | InvalidPathException cause) {
       throw new LicenseException(
           "SERVERS_NOT_CONFIGURED",

@@ -17,12 +17,13 @@ public final class Threads {
   private final Listeners listeners = new Listeners(this);
 
   /** Starts a thread. Throws {@code SYSTEM}. */
-  public synchronized void start(String name, Runnable body) {
+  public synchronized Thread start(String name, Runnable body) {
     started.removeIf(thread -> !thread.isAlive());
     try {
       Thread thread = create(name, body);
       started.add(thread);
       thread.start();
+      return thread;
     } catch (OutOfMemoryError | SecurityException cause) {
       throw new LicenseException(
           "SYSTEM",

@@ -48,6 +48,10 @@ final class TlsConnection implements Connection {
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
   private final Address address;
+
+  /** Null for a direct connection. */
+  private final HttpProxy proxy;
+
   private final Listener listener;
   private final Executor logic;
   private final Threads threads;
@@ -57,8 +61,10 @@ final class TlsConnection implements Connection {
   private volatile boolean isSecured;
   private volatile boolean isEnded;
 
-  private TlsConnection(Address address, Listener listener, Executor logic, Threads threads) {
+  private TlsConnection(
+      Address address, HttpProxy proxy, Listener listener, Executor logic, Threads threads) {
     this.address = address;
+    this.proxy = proxy;
     this.listener = listener;
     this.logic = logic;
     this.threads = threads;
@@ -78,8 +84,9 @@ final class TlsConnection implements Connection {
   }
 
   /** Calls the listener through {@code logic}. */
-  static Connection dial(Address address, Listener listener, Executor logic, Threads threads) {
-    var connection = new TlsConnection(address, listener, logic, threads);
+  static Connection dial(
+      Address address, HttpProxy proxy, Listener listener, Executor logic, Threads threads) {
+    var connection = new TlsConnection(address, proxy, listener, logic, threads);
     try {
       threads.start("lic-reader", connection::read);
     } catch (LicenseException noThread) {
@@ -120,7 +127,10 @@ final class TlsConnection implements Connection {
 
   private void read() {
     try {
-      connect();
+      connect(proxy == null ? address : proxy.address);
+      if (proxy != null) {
+        proxy.tunnel(socket, address);
+      }
       tell(listener::accepted);
       SSLSocket tls = handshake();
       String certificateSha256 =
@@ -142,7 +152,8 @@ final class TlsConnection implements Connection {
   /** Also a lack of threads, file descriptors or memory costs only this connection. */
   private void fail(Throwable cause) {
     try {
-      String why = describe(cause);
+      String why =
+          describe(cause) + (proxy == null ? "" : " (through the proxy " + proxy.address + ")");
       tell(() -> listener.failed(why));
     } catch (OutOfMemoryError noticedAsSilence) {
       return;
@@ -181,16 +192,16 @@ final class TlsConnection implements Connection {
   }
 
   /** Tries each IP address of the host. */
-  private void connect() throws IOException {
+  private void connect(Address peer) throws IOException {
     IOException failure = new UnknownHostException();
-    for (InetAddress host : InetAddress.getAllByName(address.host())) {
+    for (InetAddress host : InetAddress.getAllByName(peer.host())) {
       socket = new Socket(Proxy.NO_PROXY);
       if (isEnded) {
         socket.close();
       }
       try {
         socket.setTcpNoDelay(true);
-        socket.connect(new InetSocketAddress(host, address.port()), CONNECT_MS_MAX);
+        socket.connect(new InetSocketAddress(host, peer.port()), CONNECT_MS_MAX);
         return;
       } catch (IOException cause) {
         socket.close();

@@ -1,6 +1,7 @@
 package lic.client.internal.servers;
 
 import java.util.Random;
+import lic.client.internal.Log;
 import lic.client.internal.Release;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Encodings;
@@ -13,6 +14,8 @@ public final class Dialer {
   /** Every released server has this version. */
   private static final int PROTOCOL = 3;
 
+  final Log log;
+
   private final Connection.Network network;
   private final Trust trust;
   private final Clocks clocks;
@@ -20,15 +23,17 @@ public final class Dialer {
   private String receipt;
 
   /** {@code random} makes the nonces, so outside tests it must be secure. */
-  public Dialer(Connection.Network network, Trust trust, Clocks clocks, Random random) {
+  public Dialer(Connection.Network network, Trust trust, Clocks clocks, Random random, Log log) {
     this.network = network;
     this.trust = trust;
     this.clocks = clocks;
     this.random = random;
+    this.log = log;
   }
 
   /** Begins to connect to a server, and to verify it. */
   public Link dial(Address address) {
+    log.write("connecting", "address", address);
     var link = new Link(address, this, clocks);
     link.attach(network.dial(address, link));
     return link;

@@ -95,6 +95,7 @@ public final class Link implements Connection.Listener {
     if (failure == null) {
       failure = cause;
       connection.abort();
+      dialer.log.write("connection failed", "address", address, "why", cause.getMessage());
     }
   }
 
@@ -197,6 +198,7 @@ public final class Link implements Connection.Listener {
     issuer = dialer.trust().check(body.json(), nonce, certificateSha256);
     welcome = message;
     control = body.control();
+    dialer.log.write("connected", "address", address, "state", control.state());
     controlSinceMs = clocks.now().monotonicMs();
     handshakeMs = controlSinceMs - dialled.monotonicMs();
   }

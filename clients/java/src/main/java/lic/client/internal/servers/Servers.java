@@ -150,6 +150,18 @@ public final class Servers {
     return true;
   }
 
+  /**
+   * The time since which every address has failed, monotonic. Infinitely long ago if one has not.
+   */
+  public double allFailedSinceMs() {
+    double sinceMs = Double.POSITIVE_INFINITY;
+    for (Server server : servers.values()) {
+      sinceMs =
+          Math.min(sinceMs, server.failure == null ? Double.NEGATIVE_INFINITY : server.failedAtMs);
+    }
+    return sinceMs;
+  }
+
   /** Why a call has no answer, with the state of each address. */
   public LicenseException failure() {
     var states = new LinkedHashMap<String, Object>();

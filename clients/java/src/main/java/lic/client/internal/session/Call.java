@@ -8,6 +8,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
+import lic.client.internal.license.License;
 import lic.client.internal.license.Use;
 import lic.client.internal.wire.Body;
 
@@ -19,6 +20,7 @@ public final class Call {
     CONSUME("consumed", "denied"),
     BORROW("borrowed", "denied"),
     RETURN("returned"),
+    PRESENT("presented"),
     STATUS("statusAnswer"),
     CANCEL("done", "granted"),
     CHECKIN("done"),
@@ -43,7 +45,7 @@ public final class Call {
 
     /** Whether it belongs to a session. */
     boolean isNumbered() {
-      return this != RETURN && this != STATUS;
+      return this != RETURN && this != PRESENT && this != STATUS;
     }
   }
 
@@ -83,6 +85,8 @@ public final class Call {
   List<Holding> holdings = List.of();
   Use units;
   int position;
+  License license;
+  boolean failsFast;
   boolean wasSent;
   boolean wasAnswered;
   boolean isAbandoned;
@@ -125,6 +129,11 @@ public final class Call {
     return new Call(Type.RETURN, JsonObject.EMPTY.with("borrow", id), List.of(), timeoutMs, 0);
   }
 
+  /** Makes the servers count a borrow again. */
+  public static Call present(String token, double timeoutMs) {
+    return new Call(Type.PRESENT, JsonObject.EMPTY.with("token", token), List.of(), timeoutMs, 0);
+  }
+
   /** Asks for the time of the servers. */
   public static Call status(double timeoutMs) {
     return new Call(Type.STATUS, JsonObject.EMPTY, List.of(), timeoutMs, 0);
@@ -148,6 +157,17 @@ public final class Call {
   static Call cancel(long checkoutSeq) {
     return new Call(
         Type.CANCEL, JsonObject.EMPTY.with("checkoutSeq", checkoutSeq), List.of(), 0, 0);
+  }
+
+  /** Makes the call fail as soon as a connection to every address has failed. */
+  public Call failingFast() {
+    failsFast = true;
+    return this;
+  }
+
+  /** The verified license of the server that has answered. */
+  public License license() {
+    return license;
   }
 
   /** For the caller's thread. */

@@ -140,6 +140,15 @@ final class Calls {
     }
   }
 
+  /** Fails the calls that try each address only once, if they began by this time. */
+  void failFast(double beganByMs, Supplier<LicenseException> error) {
+    for (Call call : List.copyOf(awaited)) {
+      if (call.failsFast && call.startedMs <= beganByMs) {
+        fail(call, error.get());
+      }
+    }
+  }
+
   /** Gives a grant back in the background. */
   void release(Holding holding) {
     if (holdings.remove(holding, Seat.End.CHECKED_IN)) {
@@ -167,6 +176,7 @@ final class Calls {
   void answered(Call call, ServerMessage answer, Issuer issuer, Moment now) {
     answeredMs = now.monotonicMs();
     call.wasAnswered = true;
+    call.license = issuer.license();
     isStalled = false;
     Body body = answer.body();
     if (call.type == Call.Type.CANCEL) {

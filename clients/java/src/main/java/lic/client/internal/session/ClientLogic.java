@@ -134,6 +134,8 @@ public final class ClientLogic {
     servers.poll(step, link);
     if (servers.haveFailedPermanently(searchFromMs)) {
       calls.failAll(servers::failure);
+    } else if (link == null) {
+      calls.failFast(servers.allFailedSinceMs(), servers::failure);
     }
     calls.poll(step, session.isBound(), servers.welcomedMs(), this::unavailable);
     use(servers.best(step, isRelayed ? link : null, searchFromMs), step);

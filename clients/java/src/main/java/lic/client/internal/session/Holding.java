@@ -1,7 +1,5 @@
 package lic.client.internal.session;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import lic.client.Seat;
@@ -23,9 +21,8 @@ public final class Holding {
   private volatile Use use;
   private volatile double leaseMs;
   private volatile double activeMs = Double.NaN;
-  private volatile Seat.State reported = Seat.State.HOLDING;
   private volatile double seenLostMs = Double.POSITIVE_INFINITY;
-  private final List<Consumer<Seat.State>> listeners = new ArrayList<>();
+  private final Watchers watchers = new Watchers();
 
   Holding(Grant grant, Claim claim, Cover cover, Lease lease) {
     this.grant = grant;
@@ -59,7 +56,7 @@ public final class Holding {
 
   /** The state that the logic has reported last. */
   public Seat.State reported() {
-    return reported;
+    return watchers.reported();
   }
 
   /** The product has seen a loss that is not reported, so it may wait to hear of its end. */
@@ -83,11 +80,8 @@ public final class Holding {
   }
 
   /** The listener must not block. A change that it has missed is reported at once. */
-  public synchronized void watch(Consumer<Seat.State> listener) {
-    listeners.add(listener);
-    if (reported != Seat.State.HOLDING) {
-      listener.accept(reported);
-    }
+  public void watch(Consumer<Seat.State> listener) {
+    watchers.add(listener);
   }
 
   /** Tells the listeners of a new state. */
@@ -99,23 +93,10 @@ public final class Holding {
     }
     boolean isDeferred = lease.defersLoss(step, leaseMs) && state == Seat.State.LOST;
     boolean isHeldAgain = state == Seat.State.HOLDING && step.nowMs() >= seenLostMs;
-    if (state != reported && !isDeferred || isHeldAgain) {
+    if (state != reported() && !isDeferred || isHeldAgain) {
       seenLostMs = Double.POSITIVE_INFINITY;
-      tell(state);
+      watchers.tell(state);
     }
-  }
-
-  /**
-   * If the heap is too full to tell the end, the next report continues with the other listeners.
-   */
-  private synchronized void tell(Seat.State state) {
-    for (var each = listeners.iterator(); each.hasNext(); ) {
-      each.next().accept(state);
-      if (state == Seat.State.ENDED) {
-        each.remove();
-      }
-    }
-    reported = state;
   }
 
   Claim claim() {

@@ -18,7 +18,7 @@ final class Requests {
     /** What all copies share. */
     final JsonObject fields;
 
-    /** 0 for a resume, a return and a status, which have no number. */
+    /** 0 for a resume, a return, a presentation and a status, which have no number. */
     final long seq;
 
     final double sinceMs;

@@ -27,7 +27,8 @@ final class Session {
   private static final int EARLY_NOTICES_MAX = 1024;
 
   /** The answers that extend no lease. */
-  private static final Set<String> UNCONFIRMING = Set.of("denied", "returned", "statusAnswer");
+  private static final Set<String> UNCONFIRMING =
+      Set.of("denied", "returned", "presented", "statusAnswer");
 
   /** A notice that may have overtaken the answer to a request with an id up to {@code lastId}. */
   private record EarlyNotice(ServerMessage message, long lastId) {}

@@ -336,4 +336,19 @@ class BorrowTest implements Borrowing.Lender {
           }
         });
   }
+
+  @Test
+  void aFallbackRecordsAnExpiryOfAnyFeatureButNotAnImplausibleOne() {
+    borrowing().borrow("a", COMPARE, HOUR);
+    var fallback = new BorrowFallback(Signer.vendor(), "desk", clocks, threads);
+    for (int days : new int[] {365, 1}) {
+      assertTrue(fallback.canServe(file(), COMPARE));
+      setClockAhead(Duration.ofDays(days));
+      assertFalse(
+          fallback.canServe(file(), new Claim.Wanted("merge", null, null, null, null, 1, 1)));
+      setClockAhead(Duration.ZERO);
+    }
+    assertFalse(fallback.canServe(file(), COMPARE));
+    Failures.assertFails("BORROW_OVER", this::open);
+  }
 }

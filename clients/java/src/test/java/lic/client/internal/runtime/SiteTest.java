@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import lic.client.internal.servers.Address;
 import lic.client.testing.Failures;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +23,8 @@ class SiteTest {
       env.put(variables[at], variables[at + 1]);
     }
     return new Site(env, "Linux")
-        .servers("big-co", List.of(new Address("tls", "fallback", 1)))
+        .setting("big-co", Setting.parse("fallback", "the test"), false)
+        .addresses()
         .get(0)
         .host();
   }

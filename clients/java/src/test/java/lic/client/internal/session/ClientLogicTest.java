@@ -294,4 +294,12 @@ class ClientLogicTest {
     server.run(0);
     assertInstanceOf(Call.Done.class, goodbye.updates().poll());
   }
+
+  @Test
+  void failsFastOnceEveryAddressHasFailed() {
+    server.isDown = true;
+    assertEquals(
+        "NO_SERVER",
+        errorOf(begin(Call.checkout(List.of(COMPARE), TIMEOUT_MS, 0).failingFast(), 0)));
+  }
 }

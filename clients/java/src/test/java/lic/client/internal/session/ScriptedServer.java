@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Executor;
+import lic.client.internal.Log;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.JsonParser;
 import lic.client.internal.json.JsonWriter;
@@ -67,7 +68,7 @@ public final class ScriptedServer implements Connection.Network {
   public ScriptedServer(long seed) {
     var random = new Random(seed);
     var identity = new Identity(JsonObject.EMPTY.with("user", "ann").with("host", "desk"), null);
-    var dialer = new Dialer(this, new Trust(Signer.vendor()), clocks, random);
+    var dialer = new Dialer(this, new Trust(Signer.vendor()), clocks, random, Log.NONE);
     client =
         new ClientLogic(
             List.of(new Address("tls", "lic1", 7411)), identity, dialer, clocks, random);

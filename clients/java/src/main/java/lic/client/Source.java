@@ -1,0 +1,44 @@
+package lic.client;
+
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Where a seat or a listed feature comes from.
+ *
+ * @param kind the kind of license
+ * @param path the absolute path of a {@link Kind#FILE}, otherwise empty
+ */
+public record Source(Kind kind, Optional<Path> path) {
+  /** The kinds of sources. */
+  public enum Kind {
+    /** A license without servers that the customer's setting names. */
+    FILE,
+    /** The trial that the product ships. */
+    TRIAL,
+    /** The license servers. */
+    SERVER,
+    /** A borrow. */
+    BORROW;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * Makes a source without a path.
+   *
+   * @param kind the kind of license
+   */
+  public Source(Kind kind) {
+    this(kind, Optional.empty());
+  }
+
+  @Override
+  public String toString() {
+    return path.map(Path::toString).orElse(kind.toString());
+  }
+}

@@ -1,0 +1,178 @@
+package lic.client.internal.runtime;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import lic.client.LicenseException;
+import lic.client.Source;
+import lic.client.internal.license.Claim;
+import lic.client.internal.license.Verdict;
+import lic.client.internal.session.Watchers;
+
+/** A seat with the option {@code retake}. It stands for a series of seats. */
+public final class RetakenSeat extends LicensedSeat {
+  /** Repeats the seat's checkout. */
+  public interface Attempts {
+    /**
+     * Begins a checkout after a pause, without blocking. Returns how to cancel it. Throws {@code
+     * SYSTEM}.
+     */
+    Runnable begin(long afterMs, Consumer<LicensedSeat> granted, Consumer<LicenseException> failed);
+  }
+
+  private static final long RETRY_MS = 15_000;
+
+  /** The ends that nobody has decided on. */
+  private static final Set<String> ACCIDENTS =
+      Set.of("reclaimed", "disconnected", "sessionEnded", "recovered");
+
+  private static final Set<String> FINAL_DENIALS =
+      Set.of("EXPIRED", "UNKNOWN_FEATURE", "VERSION_NOT_LICENSED", "EXCLUDED", "NOT_INCLUDED");
+
+  private final Attempts attempts;
+  private final Watchers watchers = new Watchers();
+  private volatile LicensedSeat current;
+  private volatile End end;
+  private volatile boolean wasActive;
+  private Runnable cancel = () -> {};
+
+  /** Continues {@code first}. */
+  public RetakenSeat(LicensedSeat first, Attempts attempts, Threads threads) {
+    super(threads);
+    this.attempts = attempts;
+    current = first;
+    first.watch(this::changed);
+  }
+
+  @Override
+  protected Claim.Given seats() {
+    return current.seats();
+  }
+
+  @Override
+  protected Verdict.Covered terms() {
+    return current.terms();
+  }
+
+  @Override
+  public Source source() {
+    return current.source();
+  }
+
+  @Override
+  public State state() {
+    boolean holds = current.holds();
+    if (end().isPresent()) {
+      return State.ENDED;
+    }
+    return holds ? State.HOLDING : State.LOST;
+  }
+
+  @Override
+  public Optional<End> end() {
+    return end != null
+        ? Optional.of(end)
+        : current.end().filter(why -> !ACCIDENTS.contains(why.code()));
+  }
+
+  @Override
+  public boolean inGrace() {
+    return current.inGrace();
+  }
+
+  @Override
+  public boolean isOverdraft() {
+    return current.isOverdraft();
+  }
+
+  @Override
+  public Optional<Instant> borrowedUntil() {
+    return current.borrowedUntil();
+  }
+
+  @Override
+  public void watch(Consumer<State> watcher) {
+    watchers.add(watcher);
+  }
+
+  @Override
+  public void active() {
+    wasActive = true;
+    current.active();
+  }
+
+  @Override
+  public void close() {
+    stop();
+    current.close();
+  }
+
+  /** Ends the series, and leaves the checkin to the client that is closing. */
+  public void stop() {
+    finish(end().orElse(End.CHECKED_IN));
+  }
+
+  private void changed(State state) {
+    if (state != State.ENDED) {
+      watchers.tell(state);
+      return;
+    }
+    End why = current.end().orElseThrow();
+    if (ACCIDENTS.contains(why.code())) {
+      watchers.tell(State.LOST);
+      attempt(0, why);
+    } else {
+      finish(why);
+    }
+  }
+
+  private synchronized void attempt(long afterMs, End why) {
+    try {
+      if (end == null) {
+        cancel = attempts.begin(afterMs, this::granted, error -> failed(error, why));
+      }
+    } catch (LicenseException noThread) {
+      finish(new End(why.code(), noThread.getMessage()));
+    }
+  }
+
+  private void granted(LicensedSeat next) {
+    if (!adopt(next)) {
+      next.close();
+      return;
+    }
+    // A product that has reported activity stays subject to the idle rule.
+    if (wasActive) {
+      next.active();
+    }
+    watchers.tell(State.HOLDING);
+    next.watch(this::changed);
+  }
+
+  private synchronized boolean adopt(LicensedSeat next) {
+    if (end == null) {
+      current = next;
+      cancel = () -> {};
+    }
+    return end == null;
+  }
+
+  private void failed(LicenseException error, End why) {
+    if (FINAL_DENIALS.contains(error.code())) {
+      finish(new End(why.code(), error.getMessage()));
+    } else if (error.code().equals("CLOSED")) {
+      finish(End.CHECKED_IN);
+    } else {
+      attempt(RETRY_MS, why);
+    }
+  }
+
+  private synchronized void finish(End why) {
+    if (end == null) {
+      end = why;
+      cancel.run();
+    }
+    watchers.tell(State.ENDED);
+  }
+}

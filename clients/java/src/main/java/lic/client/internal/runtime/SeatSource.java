@@ -1,0 +1,27 @@
+package lic.client.internal.runtime;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntConsumer;
+import lic.client.LicenseException;
+import lic.client.LicensedFeature;
+import lic.client.Source;
+import lic.client.internal.license.Claim;
+
+/** A local license, or the servers. The calls throw {@link LicenseException}. */
+public interface SeatSource {
+  /** A checkout. {@code onQueued} and the file {@code orBorrowed} may be null. */
+  record Order(List<Claim.Wanted> wanted, double waitMs, IntConsumer onQueued, Path orBorrowed) {}
+
+  /** What its seats report as their source. */
+  Source name();
+
+  /** Takes seats of all features, or of none. */
+  List<LicensedSeat> checkout(Order order);
+
+  /** Takes no seat. */
+  List<LicensedFeature> features();
+
+  /** Gives all seats back. Idempotent; never throws. */
+  default void close() {}
+}
