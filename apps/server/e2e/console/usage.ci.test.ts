@@ -141,7 +141,8 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     expect(await figures()).toMatch(/Owners\s+25 of 25.*Idle owners\s+8.*Refused\s+3 people/s);
     expect(await tab.card('Idle owners').getByRole('link').count()).toBe(8);
     await visit('usage?feature=export', 'Units used');
-    await chart('export 1.0: units. Used so far: 0 to [1-9]').waitFor();
+    // The lowest value is 0 only if the period has the start of a month, and nothing was used in that step.
+    expect(await chart('export 1.0: units').getAttribute('aria-label')).toMatch(/Used so far: [\d,]+ to [1-9]/);
   });
 
   it('counts the denials of two versions once', async () => {

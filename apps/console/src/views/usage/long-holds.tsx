@@ -60,7 +60,7 @@ export function LongHolds({ usage: { longHolds }, period }: { readonly usage: Us
       {table('grant', 'Long checkouts')}
       <small>
         The record does not say whether a holder was working. <code>idle</code> frees a seat only if the product reports
-        activity, and there is none.
+        that its user is inactive.
       </small>
       {table('borrow', 'Long borrows')}
     </>
