@@ -1,4 +1,4 @@
-import { constants, setPriority } from 'node:os';
+import { constants, getPriority, setPriority } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 // On Windows the tools in node_modules/.bin are batch files, which Node's own `spawn` can't start.
@@ -59,7 +59,8 @@ const launch = (command, args, options, onOutput) =>
     children.add(child);
     if (onOutput !== undefined) {
       // Background commands get a low priority, so that the servers of concurrent tests answer in time.
-      if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
+      const niceness = Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL);
+      if (child.pid !== undefined) setPriority(child.pid, niceness);
       child.stdout?.on('data', onOutput);
       child.stderr?.on('data', onOutput);
     }
