@@ -1,16 +1,16 @@
 import type { Query } from '@lic/protocol';
 import type { FeatureUse, Usage } from '@lic/protocol/api';
 import { isAbout, type TimeSpan } from '../records/selection.ts';
-import { DemandModel, hasDemandModel } from '../renewal/demand-model.ts';
-import { sizingOf } from '../renewal/sizing.ts';
 import { type RowTotals, type Wait, waitsShown } from '../tracking/totals.ts';
 import type { Tally } from '../tracking/tracker.ts';
 import { Calendar, instant } from './calendar.ts';
+import { DemandModel, hasDemandModel } from './demand-model.ts';
 import { expiriesOf } from './expiries.ts';
 import { featureUseOf, peakOf } from './feature-rows.ts';
 import { longHoldsOf } from './long-holds.ts';
 import { isListed, type Row, rowsOf } from './rows.ts';
 import { denialsOf, sharesOf, unitsByUser } from './share-rows.ts';
+import { sizingOf } from './sizing.ts';
 import { addUnknownGrants } from './unknown-grants.ts';
 import { visitUses, type Whose } from './uses.ts';
 import { Zone } from './zone.ts';

@@ -1,11 +1,11 @@
 import type { Query } from '@lic/protocol';
 import type { Estimate, FeatureUse, Usage } from '@lic/protocol/api';
+import type { DemandModel } from '../figures/demand-model.ts';
 import type { UnchainedRecord } from '../records/mask.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import { causeOf } from '../tracking/denials.ts';
 import { Gauges } from '../tracking/gauges.ts';
 import { rowKey } from '../tracking/terms.ts';
-import type { DemandModel } from './demand-model.ts';
 import { SeatReplay, type Wish } from './seat-replay.ts';
 import { countText, unitOf } from './wording.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { forecast } from '../figures/forecast.ts';
 import { patterns, scoreOf, trial } from '../testing/simulated-year.ts';
-import { forecast } from './forecast.ts';
 
 /** Each week has ten requests with every need up to its peak. */
 const forecastOf = (weeks: number, peakOf: (week: number) => number) => {

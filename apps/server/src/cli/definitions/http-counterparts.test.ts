@@ -22,6 +22,7 @@ interface Counterpart {
 }
 
 const seats = { paths: ['checkout', 'renew', 'checkin'], as: { wait: 'waitMs' } };
+const licenseFiles = ['localLicenses', 'trial', 'licenseStore'];
 
 /** Commands that don't map to the admin request of the same name. */
 const counterparts: Readonly<Record<string, Counterpart>> = {
@@ -35,14 +36,14 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
     paths: ['admin/grants', 'admin/queue'],
     local: ['all', 'active', 'license', 'info', 'server', 'vendor', 'timeout', 'lm', 'vd', 'userInfo', 'version'],
   },
-  checkout: { ...seats, local: ['agent'] },
-  run: { ...seats, local: ['agent', 'onLost', 'grace', 'offline', 'verbose'] },
+  checkout: { ...seats, local: ['agent', ...licenseFiles] },
+  run: { ...seats, local: ['agent', 'onLost', 'grace', 'offline', 'verbose', ...licenseFiles] },
   // HTTP takes the key of a booking. Only the protocol makes one.
   book: seats,
-  agent: { ...seats, local: ['socket', 'keep'] },
+  agent: { ...seats, local: ['socket', 'keep', ...licenseFiles] },
   borrow: { paths: ['borrow', 'present'], as: { for: 'inMs', until: 'atMs', present: 'token' }, local: ['file'] },
   return: { paths: ['return', 'admin/return'], local: ['file'] },
-  consume: { paths: ['consume'] },
+  consume: { paths: ['consume'], local: licenseFiles },
   report: {
     paths: ['admin/usageSummary', 'admin/usageTable', 'admin/acts'],
     as: { acts: 'admin/acts', csv: 'table' },

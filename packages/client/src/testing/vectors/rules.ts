@@ -1,6 +1,6 @@
 import { type HostFacts, hostBindingOf, hostIdOf, isHost, sha256Hex, withFirstUse } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
-import { parseSetting } from '../../sources/setting.ts';
+import { parseSetting } from '../../node/sources/setting.ts';
 import { parseStore } from '../../standalone/license-store.ts';
 import { checkClock, readClock } from '../../standalone/local-time.ts';
 import { dayMs, issuedMs, picker, unsigned } from './decisions.ts';

@@ -1,6 +1,6 @@
 import type { Outcome } from '@lic/protocol/api';
-import type { Row } from '../figures/rows.ts';
 import { addTo, type Histogram } from '../tracking/needs.ts';
+import type { Row } from './rows.ts';
 
 /**
  * What the requests of a period would have met with any count. The advice and the estimate both ask this model. It

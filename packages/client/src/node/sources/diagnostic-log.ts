@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { LogFields, Logger, Runtime } from '@lic/interfaces';
-import { checkedLogger } from '../options/client-logger.ts';
+import { checkedLogger } from '../../options/client-logger.ts';
 
 /** Adds the log that `LIC_LOG` names to the product's logger. Errors of writing are ignored. */
 export function withDiagnosticLog(logger: Logger, runtime: Runtime): Logger {

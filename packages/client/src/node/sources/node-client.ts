@@ -5,19 +5,19 @@ import {
   clientEventNames,
   createClient as createServerClient,
   type ProductClient,
-} from '../client.ts';
-import { Emitter } from '../emitter.ts';
-import { ClientError, closedError } from '../errors.ts';
-import { type Grant, HeldGrant } from '../grant.ts';
-import type { LicensedFeature } from '../licensed-features.ts';
-import { checkCall, checkedSeveral, checkOperation, invalid } from '../options/arguments.ts';
-import { checkedLogger } from '../options/client-logger.ts';
-import type { CheckoutOptions, ClientOptions } from '../options/options.ts';
-import { checkedRevoked } from '../options/revoked.ts';
-import { chooseTransports } from '../options/transport-choice.ts';
-import { checkedTrust } from '../options/vendor-keys.ts';
-import { RetakenGrants } from '../retaken-grants.ts';
-import { waitForSeat } from '../standalone/wait-for-seat.ts';
+} from '../../client.ts';
+import { Emitter } from '../../emitter.ts';
+import { ClientError, closedError } from '../../errors.ts';
+import { type Grant, HeldGrant } from '../../grant.ts';
+import type { LicensedFeature } from '../../licensed-features.ts';
+import { checkCall, checkedSeveral, checkOperation, invalid } from '../../options/arguments.ts';
+import { checkedLogger } from '../../options/client-logger.ts';
+import type { CheckoutOptions, ClientOptions } from '../../options/options.ts';
+import { checkedRevoked } from '../../options/revoked.ts';
+import { chooseTransports } from '../../options/transport-choice.ts';
+import { checkedTrust } from '../../options/vendor-keys.ts';
+import { RetakenGrants } from '../../retaken-grants.ts';
+import { waitForSeat } from '../../standalone/wait-for-seat.ts';
 import { withDiagnosticLog } from './diagnostic-log.ts';
 import { type NodeClientOptions, readOptions } from './node-options.ts';
 import { resultsOf, type Source } from './source.ts';
@@ -139,7 +139,8 @@ class NodeClient extends Emitter<ClientEvents> implements ProductClient {
       return result;
     });
     try {
-      return (await results.next()).value;
+      for await (const result of results) return result;
+      throw new ClientError('SERVERS_NOT_CONFIGURED', 'The setting names no license and no server.');
     } catch (error) {
       this.#logger.debug('checkout failed', { feature, code: errorCode(error), reason: errorMessage(error) });
       throw options?.signal?.aborted ? options.signal.reason : error;

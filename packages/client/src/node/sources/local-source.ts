@@ -1,14 +1,14 @@
 import { encodeBase64url, entitlementsOf, type License } from '@lic/core';
 import type { Logger, Runtime } from '@lic/interfaces';
-import { closedError } from '../errors.ts';
-import type { SeatSource } from '../grant.ts';
-import { listFeatures } from '../licensed-features.ts';
-import type { Identity } from '../options/options.ts';
-import type { LicenseStore } from '../standalone/license-store.ts';
-import { localCalls, type Seats } from '../standalone/local-calls.ts';
-import { LocalGrants } from '../standalone/local-grants.ts';
-import { checkClock } from '../standalone/local-time.ts';
-import { StoredLedger } from '../standalone/stored-ledger.ts';
+import { closedError } from '../../errors.ts';
+import type { SeatSource } from '../../grant.ts';
+import { listFeatures } from '../../licensed-features.ts';
+import type { Identity } from '../../options/options.ts';
+import type { LicenseStore } from '../../standalone/license-store.ts';
+import { localCalls, type Seats } from '../../standalone/local-calls.ts';
+import { LocalGrants } from '../../standalone/local-grants.ts';
+import { checkClock } from '../../standalone/local-time.ts';
+import { StoredLedger } from '../../standalone/stored-ledger.ts';
 import type { SourceCalls } from './source.ts';
 
 export interface LocalSourceParts {

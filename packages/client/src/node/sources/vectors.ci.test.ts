@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { decisionCase } from '../testing/vectors/decisions.ts';
-import { hostCases, settingCases, storeCases, timeCases } from '../testing/vectors/rules.ts';
+import { decisionCase } from '../../testing/vectors/decisions.ts';
+import { hostCases, settingCases, storeCases, timeCases } from '../../testing/vectors/rules.ts';
 
 const decisions = await Promise.all(Array.from({ length: 60 }, (_, seed) => decisionCase(seed)));
 
@@ -14,7 +14,7 @@ it.each(
     'local-stores': storeCases,
   }),
 )('the published %s.json has the results of this client', (name, cases) => {
-  const file = new URL(`../../../core/vectors/${name}.json`, import.meta.url);
+  const file = new URL(`../../../../core/vectors/${name}.json`, import.meta.url);
   const text = `[\n${cases.map((one) => JSON.stringify(one)).join(',\n')}\n]\n`;
   if (process.env.LIC_GENERATE === '1') writeFileSync(file, text);
   expect(readFileSync(file, 'utf8')).toBe(text);

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { parseServers } from '../node/parse-servers.ts';
+import { parseServers } from '../parse-servers.ts';
 
 /** What a customer's setting names. */
 export interface Setting {

@@ -1,7 +1,7 @@
 import type { Sizing } from '@lic/protocol/api';
-import type { Row } from '../figures/rows.ts';
 import type { DemandModel } from './demand-model.ts';
 import { forecast, quantile } from './forecast.ts';
+import type { Row } from './rows.ts';
 
 /** Fewer requests without a seat may be chance, so they justify no purchase. */
 const shortRequestsMin = 5;

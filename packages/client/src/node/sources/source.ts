@@ -1,7 +1,7 @@
 import { isLicError, LicError } from '@lic/interfaces';
-import type { ProductClient } from '../client.ts';
-import { DenialError, isDenialError } from '../errors.ts';
-import type { SeatSource } from '../grant.ts';
+import type { ProductClient } from '../../client.ts';
+import { DenialError, isDenialError } from '../../errors.ts';
+import type { SeatSource } from '../../grant.ts';
 
 export type SourceCalls = Pick<ProductClient, 'checkout' | 'checkoutAll' | 'consume' | 'features' | 'close'>;
 

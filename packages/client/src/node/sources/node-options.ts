@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
-import { findSetting, notConfigured } from '../node/servers-from.ts';
-import { thisMachine } from '../node/this-machine.ts';
-import { checkClientSettings, checkOptions, invalid, mustBe } from '../options/arguments.ts';
-import { namesOf, optionNames } from '../options/option-names.ts';
-import type { ClientOptions, Identity, TrustOptions } from '../options/options.ts';
+import { checkClientSettings, checkOptions, invalid, mustBe } from '../../options/arguments.ts';
+import { namesOf, optionNames } from '../../options/option-names.ts';
+import type { ClientOptions, Identity, TrustOptions } from '../../options/options.ts';
+import { findSetting, notConfigured } from '../servers-from.ts';
+import { thisMachine } from '../this-machine.ts';
 import { parseSetting, type Setting } from './setting.ts';
 
 /** Where a product's seats may come from. */

@@ -1,10 +1,10 @@
 import { type License, type VendorKeys, verifyLicense } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
-import type { SeatSource } from '../grant.ts';
-import { fileLicenseStore } from '../node/file-stores.ts';
-import { thisMachine } from '../node/this-machine.ts';
-import type { Revoked } from '../options/options.ts';
-import { checkNotRevoked, checkUsableHere } from '../standalone/open-license.ts';
+import type { SeatSource } from '../../grant.ts';
+import type { Revoked } from '../../options/options.ts';
+import { checkNotRevoked, checkUsableHere } from '../../standalone/open-license.ts';
+import { fileLicenseStore } from '../file-stores.ts';
+import { thisMachine } from '../this-machine.ts';
 import { type LicenseText, readLicenses } from './license-files.ts';
 import { type LocalSourceParts, localSource } from './local-source.ts';
 import type { Source } from './source.ts';

@@ -2,7 +2,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { licenseLimits, splitLicenses } from '@lic/core';
 import { decodeText, errorMessage, LicError } from '@lic/interfaces';
-import type { SeatSource } from '../grant.ts';
+import type { SeatSource } from '../../grant.ts';
 
 /** The most license files in one directory. */
 export const directoryFilesMax = 256;
