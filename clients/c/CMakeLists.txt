@@ -26,7 +26,7 @@ file(GLOB sources CONFIGURE_DEPENDS src/*/*.c)
 if(WIN32)
   list(FILTER sources EXCLUDE REGEX "posix\\.c$")
   set(definitions _WIN32_WINNT=0x0A00 WIN32_LEAN_AND_MEAN NOGDI NOUSER LIC_BUILDING_DLL)
-  set(system_libraries ws2_32 advapi32)
+  set(system_libraries ws2_32 advapi32 iphlpapi)
   # The isfinite of mingw-w64 has a branch for float, which causes this warning.
   add_compile_options(-Wno-float-conversion)
 else()

@@ -4,6 +4,7 @@ module lic
     c_int64_t, c_loc, c_null_char, c_null_funptr, c_null_ptr, c_ptr, c_size_t, c_sizeof
   implicit none(type, external)
   private
+  public :: lic_host_id
 
   !> The values of lic_error%status, which are those of lic_status.
   integer, parameter, public :: lic_ok = 0, lic_denied = 1, lic_unavailable = 2, lic_not_trusted = 3, &
@@ -22,6 +23,7 @@ module lic
   contains
     procedure :: open => open_client
     procedure :: checkout
+    procedure :: features => list_features
     procedure :: close => close_client
   end type lic_client
 
@@ -35,8 +37,25 @@ module lic
     procedure :: holds
     procedure :: was_lost
     procedure :: count => seat_count
+    procedure :: source => seat_source
     procedure :: checkin
   end type lic_seat
+
+  !> A licensed feature. Absent texts are empty, and `expires_at_ms` is 0 if it is permanent.
+  type, public :: lic_feature
+    character(:), allocatable :: feature, version, vendor_data, licensee, license_id, source, source_path
+    integer(c_int64_t) :: expires_at_ms = 0
+  end type lic_feature
+
+  type :: listing
+    type(lic_feature), allocatable :: features(:)
+  end type listing
+
+  type, bind(c) :: c_entry
+    integer(c_size_t) :: size
+    type(c_ptr) :: feature, version, vendor_data, licensee, license_id, source, source_path
+    integer(c_int64_t) :: expires_at_ms
+  end type c_entry
 
   type, bind(c) :: c_error
     integer(c_int) :: status
@@ -48,7 +67,8 @@ module lic
     type(c_ptr) :: vendor = c_null_ptr, vendor_keys = c_null_ptr, servers = c_null_ptr, user = c_null_ptr, &
       host = c_null_ptr, project = c_null_ptr, product = c_null_ptr, booking = c_null_ptr, &
       revoked_licenses = c_null_ptr, revoked_server_keys = c_null_ptr
-    integer(c_int32_t) :: timeout_ms = 0, offline = 0
+    integer(c_int32_t) :: timeout_ms = 0, offline = 0, local_licenses = 0, retake = 0
+    type(c_ptr) :: trial = c_null_ptr, license_store = c_null_ptr, proxy = c_null_ptr
   end type c_options
 
   type, bind(c) :: c_request
@@ -87,6 +107,29 @@ module lic
       type(c_ptr), value :: seat
     end function c_seat_count
 
+    type(c_ptr) function c_seat_source(seat) bind(c, name='lic_seat_source')
+      import :: c_ptr
+      type(c_ptr), value :: seat
+    end function c_seat_source
+
+    integer(c_int) function c_list_features(client, on_feature, context, error) bind(c, name='lic_list_features')
+      import :: c_error, c_funptr, c_int, c_ptr
+      type(c_ptr), value :: client, context
+      type(c_funptr), value :: on_feature
+      type(c_error), intent(out) :: error
+    end function c_list_features
+
+    integer(c_int) function c_host_id(id, error) bind(c, name='lic_host_id')
+      import :: c_char, c_error, c_int
+      character(kind=c_char), intent(out) :: id(256)
+      type(c_error), intent(out) :: error
+    end function c_host_id
+
+    integer(c_size_t) function c_strlen(text) bind(c, name='strlen')
+      import :: c_ptr, c_size_t
+      type(c_ptr), value :: text
+    end function c_strlen
+
     subroutine c_checkin(seat) bind(c, name='lic_checkin')
       import :: c_ptr
       type(c_ptr), value :: seat
@@ -101,12 +144,13 @@ module lic
 contains
 
   !> Makes the client, which connects at its first checkout. `vendor_keys` is the text of vendor.pub.
-  subroutine open_client(client, vendor, vendor_keys, error, servers)
+  subroutine open_client(client, vendor, vendor_keys, error, servers, local_licenses, trial, license_store, retake, proxy)
     class(lic_client), intent(out) :: client
     character(*), intent(in) :: vendor, vendor_keys
     type(lic_error), intent(out) :: error
-    character(*), intent(in), optional :: servers
-    character(kind=c_char, len=:), allocatable, target :: c_vendor, c_keys, c_servers
+    character(*), intent(in), optional :: servers, trial, license_store, proxy
+    logical, intent(in), optional :: local_licenses, retake
+    character(kind=c_char, len=:), allocatable, target :: c_vendor, c_keys, c_servers, c_trial, c_store, c_proxy
     type(c_options) :: options
     type(c_error) :: failure
 
@@ -114,6 +158,11 @@ contains
     call pass_text(vendor, c_vendor, options%vendor)
     call pass_text(vendor_keys, c_keys, options%vendor_keys)
     if (present(servers)) call pass_text(servers, c_servers, options%servers)
+    if (present(trial)) call pass_text(trial, c_trial, options%trial)
+    if (present(license_store)) call pass_text(license_store, c_store, options%license_store)
+    if (present(proxy)) call pass_text(proxy, c_proxy, options%proxy)
+    if (present(local_licenses)) options%local_licenses = merge(1_c_int32_t, 0_c_int32_t, local_licenses)
+    if (present(retake)) options%retake = merge(1_c_int32_t, 0_c_int32_t, retake)
     error%status = c_open(options, client%handle, failure)
     call describe(error, failure)
   end subroutine open_client
@@ -145,6 +194,32 @@ contains
     call describe(error, failure)
     if (error%status /= lic_ok) deallocate (seat%has_changed)
   end subroutine checkout
+
+  !> The licensed features. It takes no seat and starts no trial.
+  subroutine list_features(client, features, error)
+    class(lic_client), intent(in) :: client
+    type(lic_feature), allocatable, intent(out) :: features(:)
+    type(lic_error), intent(out) :: error
+    type(listing), target :: list
+    type(c_error) :: failure
+
+    allocate (list%features(0))
+    error%status = c_list_features(client%handle, c_funloc(add_feature), c_loc(list), failure)
+    call describe(error, failure)
+    call move_alloc(list%features, features)
+  end subroutine list_features
+
+  !> This machine's host id, which the vendor needs for a single seat.
+  subroutine lic_host_id(id, error)
+    character(:), allocatable, intent(out) :: id
+    type(lic_error), intent(out) :: error
+    character(kind=c_char) :: chars(256)
+    type(c_error) :: failure
+
+    error%status = c_host_id(chars, failure)
+    call describe(error, failure)
+    id = text_of(chars)
+  end subroutine lic_host_id
 
   !> Gives all seats back. They still need their checkin, which frees their memory.
   subroutine close_client(client)
@@ -180,6 +255,16 @@ contains
     if (c_associated(seat%handle)) seat_count = c_seat_count(seat%handle)
   end function seat_count
 
+  !> Where the seats are from: server, file or trial. Blank after the checkin.
+  character(16) function seat_source(seat)
+    class(lic_seat), intent(in) :: seat
+    character(:), allocatable :: text
+
+    text = ''
+    if (c_associated(seat%handle)) call read_text(c_seat_source(seat%handle), text)
+    seat_source = text
+  end function seat_source
+
   !> Gives the seats back. It does nothing after a failed checkout.
   subroutine checkin(seat)
     class(lic_seat), intent(inout) :: seat
@@ -198,6 +283,36 @@ contains
     call c_f_pointer(context, has_changed)
     if (c_associated(seat) .and. state /= 0) has_changed = 1
   end subroutine note_change
+
+  !> The callback `on_feature`.
+  recursive subroutine add_feature(context, given) bind(c, name='')
+    type(c_ptr), value :: context
+    type(c_entry), intent(in) :: given
+    type(listing), pointer :: list
+    type(lic_feature) :: one
+
+    call read_text(given%feature, one%feature)
+    call read_text(given%version, one%version)
+    call read_text(given%vendor_data, one%vendor_data)
+    call read_text(given%licensee, one%licensee)
+    call read_text(given%license_id, one%license_id)
+    call read_text(given%source, one%source)
+    call read_text(given%source_path, one%source_path)
+    one%expires_at_ms = given%expires_at_ms
+    call c_f_pointer(context, list)
+    list%features = [list%features, one]
+  end subroutine add_feature
+
+  subroutine read_text(address, text)
+    type(c_ptr), intent(in) :: address
+    character(:), allocatable, intent(out) :: text
+    character(kind=c_char), pointer :: chars(:)
+
+    text = ''
+    if (.not. c_associated(address)) return
+    call c_f_pointer(address, chars, [c_strlen(address) + 1])
+    text = text_of(chars)
+  end subroutine read_text
 
   !> Copies a text without its trailing blanks into `storage`, which must live as long as `address` is used.
   subroutine pass_text(text, storage, address)

@@ -20,6 +20,9 @@
 /** The version of this header. lic_version() returns that of the library. */
 #define LIC_VERSION "0.3.0"
 
+/** The size of an array that holds any host id. */
+#define LIC_HOST_ID_SIZE 256
+
 #if defined(_WIN32) && defined(LIC_BUILDING_DLL)
 #define LIC_API __declspec(dllexport)
 #elif defined(__GNUC__) && !defined(_WIN32)
@@ -90,6 +93,7 @@ typedef struct lic_options {
   /**
    * Addresses such as `lic1.example.com`, `host:7411` or `7411@host`, separated by commas. Default: the variable
    * `ACME_LICENSE_SERVERS` for the vendor `acme`, then `LIC_SERVERS`, then the files `license-servers.conf`.
+   * Each of them may also name license files, and directories of them, which lic_open() reads.
    */
   const char *servers;
   /** Who holds the seats. Default: the login name. */
@@ -110,6 +114,16 @@ typedef struct lic_options {
   int32_t timeout_ms;
   /** Nonzero: the client needs no servers and never connects, so it serves only borrowed seats. */
   int32_t offline;
+  /** Nonzero: accept licenses without servers from the customer's setting. They are easier to abuse. */
+  int32_t local_licenses;
+  /** Nonzero: a seat that was reclaimed, as after a laptop's sleep, is LIC_LOST until its source grants it again. */
+  int32_t retake;
+  /** The text of a license without servers. It is used only if no server and no license file is configured. */
+  const char *trial;
+  /** The path of the file that counts the seats and days of licenses without servers, in place of the default. */
+  const char *license_store;
+  /** An HTTP proxy for all connections: `http://[user:password@]host:port`. */
+  const char *proxy;
 } lic_options;
 
 /** What a checkout, a consumption or a borrow asks for. Each function ignores the members that it does not name. */
@@ -165,6 +179,19 @@ typedef struct lic_consumption {
   int64_t resets_at_ms;
 } lic_consumption;
 
+/** An entry of lic_list_features(). The members mean the same as the getters of a seat. */
+typedef struct lic_feature {
+  size_t size;
+  const char *feature;
+  const char *version;
+  const char *vendor_data;
+  const char *licensee;
+  const char *license_id;
+  const char *source;
+  const char *source_path;
+  int64_t expires_at_ms;
+} lic_feature;
+
 /** The version of the library, such as `1.2.3`. */
 LIC_API const char *lic_version(void);
 
@@ -177,7 +204,7 @@ LIC_API lic_status lic_open(const lic_options *options, lic_client **client, lic
 
 /**
  * Gives all seats back, ends the pending calls of other threads with `CLOSED`, and frees the client. It waits at most
- * 2 s for the servers. Seats end, but their handles stay valid until lic_checkin(). NULL is ignored.
+ * 2 s for the servers and the disk. Seats end, but their handles stay valid until lic_checkin(). NULL is ignored.
  *
  * @warning It then waits for a running `on_change`, so it deadlocks under a lock that `on_change` takes.
  */
@@ -233,7 +260,7 @@ LIC_API void lic_seat_active(lic_seat *seat);
  */
 /** How many seats were granted. */
 LIC_API int32_t lic_seat_count(const lic_seat *seat);
-/** The id of the grant, as `lic status` shows it. Empty for a borrowed seat. */
+/** The id of the grant, as `lic status` shows it. Empty unless it is from the servers. */
 LIC_API const char *lic_seat_id(const lic_seat *seat);
 LIC_API const char *lic_seat_feature(const lic_seat *seat);
 /** The licensed version, which may be higher than the requested one. */
@@ -241,6 +268,10 @@ LIC_API const char *lic_seat_version(const lic_seat *seat);
 /** The customer, from the verified license. */
 LIC_API const char *lic_seat_licensee(const lic_seat *seat);
 LIC_API const char *lic_seat_license_id(const lic_seat *seat);
+/** Where the seat is from: `server`, `file`, `trial` or `borrow`. */
+LIC_API const char *lic_seat_source(const lic_seat *seat);
+/** The absolute path of a `file`; otherwise NULL. */
+LIC_API const char *lic_seat_source_path(const lic_seat *seat);
 /** What the vendor wrote into the license for the product; NULL if nothing. */
 LIC_API const char *lic_seat_vendor_data(const lic_seat *seat);
 /** When the license expires; 0 if never. */
@@ -307,6 +338,16 @@ LIC_API lic_status lic_return_borrow(lic_client *client, const char *borrow_file
 
 /** Shows a borrow to servers that may have forgotten it in a recovery, so that they count its seats again. */
 LIC_API lic_status lic_present_borrow(lic_client *client, const char *borrow_file, lic_error *error);
+
+/**
+ * Calls `on_feature` in this thread for each licensed feature, with an entry that is valid until it returns. It takes
+ * no seat and starts no trial. It fails only if all sources fail.
+ */
+LIC_API lic_status lic_list_features(lic_client *client, void (*on_feature)(void *context, const lic_feature *feature),
+                                     void *context, lic_error *error);
+
+/** Writes this machine's host id, which the vendor needs for a single seat, or fails with `HOST_ID_UNKNOWN`. */
+LIC_API lic_status lic_host_id(char id[LIC_HOST_ID_SIZE], lic_error *error);
 
 /** Makes a canceller for calls of this client; NULL if there is no memory. Free it with lic_canceller_free(). */
 LIC_API lic_canceller *lic_canceller_new(lic_client *client);

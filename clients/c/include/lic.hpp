@@ -55,6 +55,8 @@ struct Options {
   std::optional<std::string> booking{};
   std::chrono::milliseconds timeout{};
   bool offline = false;
+  bool local_licenses = false, retake = false;
+  std::string trial{}, license_store{}, proxy{};
 };
 
 class Canceller;
@@ -87,6 +89,12 @@ struct Request {
 struct Consumption {
   int64_t count, left;
   std::optional<Time> resets_at;
+};
+
+/** An entry of Client::features(). */
+struct Feature {
+  std::string feature, version, vendor_data, licensee, license_id, source, source_path;
+  std::optional<Time> expires_at;
 };
 
 namespace detail {
@@ -180,7 +188,30 @@ class Checkin {
   std::shared_ptr<Callbacks> callbacks_;
 };
 
+struct Listing {
+  static void add(void *context, const lic_feature *one) noexcept {
+    auto *self = static_cast<Listing *>(context);
+    try {
+      self->features.push_back({text(one->feature), text(one->version), text(one->vendor_data), text(one->licensee),
+                                text(one->license_id), text(one->source), text(one->source_path),
+                                time(one->expires_at_ms)});
+    } catch (...) {
+      self->lacks_memory = true;
+    }
+  }
+
+  std::vector<Feature> features;
+  bool lacks_memory = false;
+};
+
 }  // namespace detail
+
+/** This machine's host id, which the vendor needs for a single seat. */
+inline std::string host_id() {
+  std::vector<char> id(LIC_HOST_ID_SIZE);
+  detail::call(lic_host_id, id.data());
+  return id.data();
+}
 
 /** Granted seats, which the destructor checks in. It may outlive its Client. An empty or moved seat holds nothing. */
 class Seat {
@@ -214,6 +245,8 @@ class Seat {
   [[nodiscard]] std::string version() const { return detail::text(read(lic_seat_version)); }
   [[nodiscard]] std::string licensee() const { return detail::text(read(lic_seat_licensee)); }
   [[nodiscard]] std::string license_id() const { return detail::text(read(lic_seat_license_id)); }
+  [[nodiscard]] std::string source() const { return detail::text(read(lic_seat_source)); }
+  [[nodiscard]] std::string source_path() const { return detail::text(read(lic_seat_source_path)); }
   [[nodiscard]] std::string vendor_data() const { return detail::text(read(lic_seat_vendor_data)); }
   [[nodiscard]] std::optional<Time> expires_at() const { return detail::time(read(lic_seat_expires_at_ms)); }
   [[nodiscard]] std::optional<Time> borrowed_until() const { return detail::time(read(lic_seat_borrowed_until_ms)); }
@@ -275,6 +308,11 @@ class Client {
     native.revoked_server_keys = detail::or_default(options.revoked_server_keys);
     native.timeout_ms = detail::narrow(options.timeout);
     native.offline = options.offline ? 1 : 0;
+    native.local_licenses = options.local_licenses ? 1 : 0;
+    native.retake = options.retake ? 1 : 0;
+    native.trial = detail::or_default(options.trial);
+    native.license_store = detail::or_default(options.license_store);
+    native.proxy = detail::or_default(options.proxy);
     lic_client *client = nullptr;
     detail::call(lic_open, &native, &client);
     client_.reset(client);
@@ -319,6 +357,16 @@ class Client {
   void return_borrow(const std::string &file) { detail::call(lic_return_borrow, client_.get(), file.c_str()); }
   /** Shows a borrow to servers that may have forgotten it in a recovery. */
   void present_borrow(const std::string &file) { detail::call(lic_present_borrow, client_.get(), file.c_str()); }
+
+  /** The licensed features, for an About box. It takes no seat and starts no trial. */
+  [[nodiscard]] std::vector<Feature> features() {
+    detail::Listing listing;
+    detail::call(lic_list_features, client_.get(), detail::Listing::add, &listing);
+    if (listing.lacks_memory) {
+      throw std::bad_alloc();
+    }
+    return std::move(listing.features);
+  }
 
   /** Makes a canceller for calls of this client. */
   [[nodiscard]] Canceller canceller() {

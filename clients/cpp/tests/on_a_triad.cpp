@@ -133,6 +133,7 @@ int main(int argc, char **argv) try {
   lic::Client client(options);
   frees_seats_when_they_go_out_of_scope(client);
   reads_what_was_granted(client);
+  expect(client.features().at(1).vendor_data == "größe" && orphan.source() == "server", "features and sources");
   cancels_a_wait(client);
   reports_a_revocation(client);
   survives_a_callback_that_blocks_and_throws(options);

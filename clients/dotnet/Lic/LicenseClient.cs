@@ -91,6 +91,25 @@ public sealed unsafe class LicenseClient : IDisposable
         Native.Check(Native.lic_present_borrow(handle, file, &error), &error);
     }
 
+    /// <summary>The licensed features, for an About box. It takes no seat and starts no trial.</summary>
+    public IReadOnlyList<LicensedFeature> Features()
+    {
+        List<LicensedFeature> features = [];
+        using var call = new NativeCall();
+        Native.Error error;
+        Native.Check(Native.lic_list_features(handle, &LicensedFeature.Add, call.ContextOf(features), &error), &error);
+        return features;
+    }
+
+    /// <summary>This machine's host id, which the vendor needs for a single seat.</summary>
+    public static string HostId()
+    {
+        var id = stackalloc sbyte[Native.HostIdSize];
+        Native.Error error;
+        Native.Check(Native.lic_host_id(id, &error), &error);
+        return new string(id);
+    }
+
     /// <summary>Cancels the pending checkouts, and gives all seats back.</summary>
     public void Dispose()
     {

@@ -6,7 +6,7 @@ namespace Lic;
 public sealed record LicenseOptions(string Vendor, string VendorKeys)
 {
     /// <summary>
-    /// Addresses, separated by commas. Default: the variable <c>ACME_LICENSE_SERVERS</c> for the vendor <c>acme</c>,
+    /// Addresses and license files. Default: the variable <c>ACME_LICENSE_SERVERS</c> for the vendor <c>acme</c>,
     /// then <c>LIC_SERVERS</c>, then the files <c>license-servers.conf</c>.
     /// </summary>
     public string? Servers { get; init; }
@@ -37,6 +37,21 @@ public sealed record LicenseOptions(string Vendor, string VendorKeys)
 
     /// <summary>The key of a scheduler's booking. Default: the variable <c>LIC_BOOKING</c>. Empty: none.</summary>
     public string? Booking { get; init; }
+
+    /// <summary>Accepts licenses without servers from the customer's setting. They are easier to abuse.</summary>
+    public bool LocalLicenses { get; init; }
+
+    /// <summary>The text of a license that is used only if no server and no license file is configured.</summary>
+    public string? Trial { get; init; }
+
+    /// <summary>The file that counts the seats and days of such licenses, in place of the default.</summary>
+    public string? LicenseStore { get; init; }
+
+    /// <summary>A seat that was reclaimed, as after a laptop's sleep, is lost until it is granted again.</summary>
+    public bool Retake { get; init; }
+
+    /// <summary>An HTTP proxy: <c>http://[user:password@]host:port</c>.</summary>
+    public string? Proxy { get; init; }
 
     /// <summary>The vendor's name. The key of a booking is a secret, which must not reach a log.</summary>
     public override string ToString() => Vendor;

@@ -44,8 +44,18 @@ internal static unsafe partial class Native
     {
         public nint Size, Vendor, VendorKeys, Servers, User, Host, Project, Product, Booking;
         public nint RevokedLicenses, RevokedServerKeys;
-        public int TimeoutMs, Offline;
+        public int TimeoutMs, Offline, LocalLicenses, Retake;
+        public nint Trial, LicenseStore, Proxy;
     }
+
+    [StructLayout(LayoutKind.Sequential)]
+    internal struct Feature
+    {
+        public nint Size, Name, Version, VendorData, Licensee, LicenseId, Source, SourcePath;
+        public long ExpiresAtMs;
+    }
+
+    internal const int HostIdSize = 256;
 
     internal struct Request
     {
@@ -135,6 +145,19 @@ internal static unsafe partial class Native
 
     [LibraryImport(Library)]
     internal static partial nint lic_seat_vendor_data(nint seat);
+
+    [LibraryImport(Library)]
+    internal static partial nint lic_seat_source(nint seat);
+
+    [LibraryImport(Library)]
+    internal static partial nint lic_seat_source_path(nint seat);
+
+    [LibraryImport(Library)]
+    internal static partial int lic_host_id(sbyte* id, Error* error);
+
+    [LibraryImport(Library)]
+    internal static partial int lic_list_features(
+        ClientHandle client, delegate* unmanaged[Cdecl]<nint, Feature*, void> onFeature, nint context, Error* error);
 
     [LibraryImport(Library)]
     internal static partial long lic_seat_expires_at_ms(nint seat);

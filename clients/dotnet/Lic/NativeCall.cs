@@ -26,6 +26,11 @@ internal sealed unsafe class NativeCall : IDisposable
         RevokedServerKeys = Lines(options.RevokedServerKeys),
         TimeoutMs = Native.MsOf(options.Timeout),
         Offline = options.Offline ? 1 : 0,
+        LocalLicenses = options.LocalLicenses ? 1 : 0,
+        Retake = options.Retake ? 1 : 0,
+        Trial = Text(options.Trial),
+        LicenseStore = Text(options.LicenseStore),
+        Proxy = Text(options.Proxy),
     };
 
     public Native.Request RequestOf(SeatRequest request, CancellerHandle canceller)
@@ -59,6 +64,13 @@ internal sealed unsafe class NativeCall : IDisposable
     {
         contexts.Remove(request.Context);
         return new SeatHandle(seat, request.Context);
+    }
+
+    /// <summary>The context for <see cref="LicensedFeature.Add"/>.</summary>
+    public nint ContextOf(List<LicensedFeature> features)
+    {
+        contexts.Add(GCHandle.ToIntPtr(GCHandle.Alloc(features)));
+        return contexts[^1];
     }
 
     public void Dispose()

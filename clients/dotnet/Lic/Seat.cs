@@ -35,6 +35,8 @@ public sealed class Seat : IDisposable
         Version = Marshal.PtrToStringUTF8(Native.lic_seat_version(seat)) ?? "";
         Licensee = Marshal.PtrToStringUTF8(Native.lic_seat_licensee(seat)) ?? "";
         LicenseId = Marshal.PtrToStringUTF8(Native.lic_seat_license_id(seat)) ?? "";
+        Source = Marshal.PtrToStringUTF8(Native.lic_seat_source(seat)) ?? "";
+        SourcePath = Marshal.PtrToStringUTF8(Native.lic_seat_source_path(seat));
         VendorData = Marshal.PtrToStringUTF8(Native.lic_seat_vendor_data(seat));
         ExpiresAt = Native.TimeOf(Native.lic_seat_expires_at_ms(seat));
         BorrowedUntil = Native.TimeOf(Native.lic_seat_borrowed_until_ms(seat));
@@ -64,6 +66,12 @@ public sealed class Seat : IDisposable
 
     /// <summary>The id of that license.</summary>
     public string LicenseId { get; }
+
+    /// <summary>Where the seat is from: <c>server</c>, <c>file</c>, <c>trial</c> or <c>borrow</c>.</summary>
+    public string Source { get; }
+
+    /// <summary>The absolute path of a <c>file</c>.</summary>
+    public string? SourcePath { get; }
 
     /// <summary>What the vendor wrote into the license for the product, if anything.</summary>
     public string? VendorData { get; }

@@ -34,7 +34,7 @@ void FreesSeatsOnDisposal()
     Expect(denial is { Kind: LicenseErrorKind.Denied, Code: "NO_SEATS", Details: ['{', ..] });
     seat.Dispose();
     seat.Dispose();
-    Expect(seat is { Holds: false, Feature: "one" });
+    Expect(seat is { Holds: false, Feature: "one", Source: "server", SourcePath: null });
     using var other = new LicenseClient(options);
     using var orphan = other.Checkout(one);
     other.Dispose();
@@ -56,6 +56,8 @@ void FreesForgottenSeats()
 
 void ReadsWhatWasGranted()
 {
+    Expect(client.Features()[1] is { Feature: "many", VendorData: "größe", Source: "server", ExpiresAt.Year: 3000 });
+    Expect(Thrown<LicenseException>(() => new LicenseClient(options with { Proxy = "x" })).Reason == "proxy");
     var seats = client.CheckoutAll([one, new("many", 8) { CountMin = 2, ReleasedAt = new DateOnly(2020, 1, 2) }]);
     using Seat first = seats[0], second = seats[1];
     Expect(first is { Count: 1, ExpiresAt: null, VendorData: null });

@@ -5,13 +5,19 @@ program openmp
   implicit none(type, external)
   type(lic_client) :: client
   type(lic_error) :: error
+  type(lic_feature), allocatable :: features(:)
   character(100) :: key
   logical :: flags(size(ieee_usual))
   integer :: task, solved
 
   call get_environment_variable('LIC_VENDOR_KEY', key)
+  call client%open('acme', key, error, proxy='x')
+  if (error%status /= lic_invalid) error stop 'a bad proxy was accepted'
   call client%open('acme', key, error)
   if (error%status /= lic_ok) error stop error%message
+  call client%features(features, error)
+  if (error%status /= lic_ok) error stop error%message
+  if (features(2)%feature /= 'many' .or. features(2)%version /= '12.0') error stop 'wrong features'
   solved = 0
   !$omp parallel do num_threads(8) reduction(+:solved)
   do task = 1, 32
@@ -29,6 +35,7 @@ contains
 
     call client%checkout('solve', seat, outcome, released_at='2026-03-31', wait_ms=300000)
     if (outcome%status /= lic_ok) error stop outcome%message
+    if (seat%source() /= 'server') error stop 'wrong source'
     solves = .not. seat%was_lost()
     call seat%checkin()
   end function solves

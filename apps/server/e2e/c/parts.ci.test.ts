@@ -73,7 +73,14 @@ describe.skipIf(missingClang !== '')(
       expect(await unit(group, path)).toBe('');
     });
 
-    it.for(['sessions', 'borrows'])('the C client plays the shared scenarios of %s', async (name) => {
+    it.for(['settings', 'host-ids', 'local-decisions', 'local-time', 'local-stores'])(
+      'the C client agrees with the vectors of %s',
+      async (group) => {
+        expect(await unit(group, inRepository(`packages/core/vectors/${group}.json`))).toBe('');
+      },
+    );
+
+    it.for(['sessions', 'borrows', 'calls'])('the C client plays the shared scenarios of %s', async (name) => {
       await using directory = await TemporaryDirectory.make();
       const file = inRepository(`packages/protocol/scenarios/${name}.json`);
       expect(await outputOf([join(programs, 'scenarios'), file, '3'], directory.path)).toBe('');

@@ -1,7 +1,9 @@
 // Programs that use the C client, against one real triad.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { signLicense } from '@lic/core';
 import { cSources, installedC, missingForC } from '@lic/support/c-build';
+import { vendor } from '@lic/support/fake-server';
 import { freeBasePort } from '@lic/support/free-ports';
 import { runLic } from '@lic/support/run-lic';
 import { outputOf } from '@lic/support/shell';
@@ -133,11 +135,28 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       ['serves 400 OpenMP threads', 'host-shared workers'],
       ['reports or refuses a wrong clock when it borrows, and loses no borrow to one', 'host-shared wrong-clock'],
       ['opens and returns a borrow on a full disk', 'host-shared full-disk'],
+      ['talks to the servers while the mark of a borrow waits for the disk', 'host-shared stalled-disk'],
       ['does not borrow over a damaged file', 'host-shared damaged-file'],
       ['records the expiry of a borrow that a checkout might have used', 'host-shared expired-fallback'],
       ['works in a plug-in that CMake has linked, and that is unloaded', 'loader host/libplug-in.so'],
     ])('%s', async ([, command]) => {
       expect(await run(`host/${command}`)).toBe('');
+    });
+
+    it.for([
+      ["leaves the parent's seat alone in a forked child", 'fork'],
+      ['renews, ends or retakes its seat after a sleep, with floating-point traps', 'local-sleep'],
+    ])('with a single seat, %s', async ([, test]) => {
+      const terms = {
+        vendor: 'acme',
+        licensee: 'Ann',
+        servers: [],
+        features: [{ name: 'one', version: '1.0', count: 1 }],
+      };
+      const { privateKeyPem, publicKey } = vendor;
+      const text = await signLicense({ terms, id: 'ONE', issuedAt: '2020-01-01T00:00:00Z', privateKeyPem });
+      writeFileSync(directory.at('one.lic'), `\ufeff${text}`, 'utf16le');
+      expect(await run(`host/host-shared ${test}`, { LIC_SERVERS: 'one.lic', LIC_VENDOR_KEY: publicKey })).toBe('');
     });
 
     it('works in a plug-in that is linked with pkg-config', async () => {

@@ -5,6 +5,7 @@
 #include "api/borrow_file.h"
 #include "api/borrowing.h"
 #include "api/seat.h"
+#include "api/waiting.h"
 #include "base/failure.h"
 
 /** 366 days. */
@@ -18,6 +19,7 @@ struct arguments {
 
 /** Two operations at once could both find a file empty, and borrow twice. */
 static bool run_alone(struct borrowing *borrowing, const char *file, bool (*operation)(const struct borrowing *)) {
+  if (!waiting_check_servers(borrowing->client, borrowing->error)) return false;
   char *path = borrow_file_path(file, borrowing->error);
   if (path == NULL) return false;
   borrowing->path = path;
@@ -29,11 +31,13 @@ static bool run_alone(struct borrowing *borrowing, const char *file, bool (*oper
 }
 
 static bool open_seat(lic_client *client, lic_seat *seat, struct borrowed *borrowed, lic_error *error) {
+  monitor_lock(&client->marking);
+  bool is_open = disk_start(client, error) && borrowed_open(borrowed, system_now(), error);
   client_lock(client);
-  bool is_open = client->is_closed ? fail(error, "CLOSED", "The client is closed.")
-                                   : borrowed_open(borrowed, client->engine.clock.now, error);
+  is_open = waiting_may_continue(client, NULL, error) && is_open;
   if (is_open) seat_open_borrowed(seat, client, borrowed, borrowed->token.offer.count);
   client_unlock(client);
+  monitor_unlock(&client->marking);
   return is_open;
 }
 

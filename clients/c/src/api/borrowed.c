@@ -62,23 +62,20 @@ struct term borrowed_term(const struct borrowed *borrowed) {
   return (struct term){borrowed->marked_at_ms + until_ms - borrowed->mark_ms, until_ms, ANY_OFFSET};
 }
 
-/** Also ends the borrow if it is over. A full disk costs no working day: the next save tries again. */
-static void save_mark(struct borrowed *borrowed, struct instant now) {
+/** Also ends the borrow if it is over. */
+static struct borrow_mark advance(struct borrowed *borrowed, struct instant now) {
   bool has_expired = !term_lasts(borrowed_term(borrowed), now);
   int64_t elapsed_ms = now.monotonic_ms - borrowed->marked_at_ms;
   borrowed->mark_ms = borrowed_next_mark_ms(&borrowed->token, borrowed->mark_ms + elapsed_ms, now.wall_ms);
   borrowed->marked_at_ms = now.monotonic_ms;
   if (has_expired) borrowed->end_reason = "expired";
-  struct borrow_file file;
-  lic_error ignored;
-  bool is_read = borrow_file_load(&file, borrowed->path, &ignored);
-  if (file.record.stage != BORROW_USABLE || !text_equal(file.record.token, borrowed->token_text)) {
-    if (is_read && !has_expired) borrowed->end_reason = "checkedIn";
-  } else if (file.record.mark_ms < lesser(borrowed->mark_ms, borrowed->token.offer.until_ms)) {
-    file.record.mark_ms = borrowed->mark_ms;
-    borrow_file_save(borrowed->path, &file.record, &ignored);
-  }
-  borrow_file_free(&file);
+  return (struct borrow_mark){NULL, borrowed->path, borrowed->token_text, borrowed->mark_ms,
+                              borrowed->token.offer.until_ms};
+}
+
+static void save_mark(struct borrowed *borrowed, struct instant now) {
+  struct borrow_mark mark = advance(borrowed, now);
+  if (!borrow_mark_save(&mark) && borrowed->end_reason == NULL) borrowed->end_reason = "checkedIn";
 }
 
 int64_t borrowed_next_mark_ms(const struct token *token, int64_t mark_ms, int64_t wall_ms) {
@@ -116,14 +113,16 @@ static bool is_due(const struct borrowed *borrowed, struct clock *clock) {
          clock_reached_wall(clock, term.until_wall_ms);
 }
 
-void borrowed_step(struct borrowed *borrowed, struct clock *clock) {
+void borrowed_step(struct borrowed *borrowed, struct clock *clock, struct borrow_mark **queue) {
   if (borrowed->end_reason != NULL || !is_due(borrowed, clock)) return;
-  save_mark(borrowed, clock->now);
+  struct borrow_mark mark = advance(borrowed, clock->now);
+  borrow_mark_queue(queue, &mark);
   clock_step_again(clock);
 }
 
-void borrowed_close(struct borrowed *borrowed, struct instant now) {
+void borrowed_close(struct borrowed *borrowed, struct instant now, struct borrow_mark **queue) {
   if (borrowed->end_reason != NULL) return;
-  save_mark(borrowed, now);
+  struct borrow_mark mark = advance(borrowed, now);
+  borrow_mark_queue(queue, &mark);
   if (borrowed->end_reason == NULL) borrowed->end_reason = "checkedIn";
 }

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 
+#include "api/borrow_mark.h"
 #include "license/token.h"
 #include "logic/holdings.h"
 
@@ -39,7 +40,7 @@ void borrowed_free(struct borrowed *borrowed);
 
 struct term borrowed_term(const struct borrowed *borrowed);
 
-// These write the file. They need the client's lock, so that they can't restore a borrow that is being returned.
+// These write the file before the borrow has a seat. They need the client's `marking`, and not its lock.
 
 /** Returns whether the borrow has expired, and writes the file only then. */
 bool borrowed_record_expiry(struct borrowed *borrowed, struct instant now);
@@ -47,9 +48,11 @@ bool borrowed_record_expiry(struct borrowed *borrowed, struct instant now);
 /** Fails if the borrow has expired, or is no longer in its file. */
 bool borrowed_open(struct borrowed *borrowed, struct instant now, lic_error *error);
 
-/** Saves the time every minute, and ends the borrow when it has expired or another process has returned it. */
-void borrowed_step(struct borrowed *borrowed, struct clock *clock);
+// These need the client's lock, and leave the writing to the thread of the disk.
 
-void borrowed_close(struct borrowed *borrowed, struct instant now);
+/** Queues a mark every minute, and ends the borrow when it has expired. */
+void borrowed_step(struct borrowed *borrowed, struct clock *clock, struct borrow_mark **queue);
+
+void borrowed_close(struct borrowed *borrowed, struct instant now, struct borrow_mark **queue);
 
 #endif

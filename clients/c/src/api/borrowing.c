@@ -38,10 +38,12 @@ static bool run_call(const struct borrowing *borrowing, struct call *call, char 
 
 /** The product stops using the seats before their return is sent (guarantee L5 Ending grants). */
 static bool replace_and_end(const struct borrowing *borrowing, const struct borrow_record *record, const char *id) {
-  client_lock(borrowing->client);
+  monitor_lock(&borrowing->client->marking);
   bool is_saved = borrow_file_save(borrowing->path, record, borrowing->error);
+  client_lock(borrowing->client);
   if (is_saved) seats_end_borrow(borrowing->client, id);
   client_unlock(borrowing->client);
+  monitor_unlock(&borrowing->client->marking);
   return is_saved;
 }
 

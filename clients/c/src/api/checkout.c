@@ -3,8 +3,12 @@
 
 #include "api/arguments.h"
 #include "api/seat.h"
+#include "api/transaction.h"
 #include "api/waiting.h"
 #include "base/failure.h"
+#include "local/attempts.h"
+
+enum { LOCAL_RETRY_MS = 500 };
 
 struct checkout {
   lic_client *client;
@@ -74,9 +78,12 @@ static struct borrowed *usable_borrow(lic_client *client, const char *file, cons
   lic_error ignored;
   struct borrowed *borrowed = borrowed_load(client, file, &ignored);
   if (borrowed == NULL) return NULL;
+  monitor_lock(&client->marking);
+  bool has_expired = borrowed_record_expiry(borrowed, system_now());
+  monitor_unlock(&client->marking);
   client_lock(client);
-  bool is_usable = !borrowed_record_expiry(borrowed, client->engine.clock.now) &&
-                   borrowed_check(borrowed, client, wanted, &ignored) && seats_left(client, borrowed, wanted);
+  bool is_usable =
+      !has_expired && borrowed_check(borrowed, client, wanted, &ignored) && seats_left(client, borrowed, wanted);
   monitor_unlock(&client->monitor);
   if (is_usable) return borrowed;
   borrowed_free(borrowed);
@@ -85,12 +92,15 @@ static struct borrowed *usable_borrow(lic_client *client, const char *file, cons
 
 static bool take_borrowed(lic_client *client, lic_seat *seat, struct borrowed *borrowed, const struct wanted *wanted) {
   lic_error ignored;
+  monitor_lock(&client->marking);
+  bool is_open = disk_start(client, &ignored) && borrowed_open(borrowed, system_now(), &ignored);
   client_lock(client);
   int32_t count = seats_left(client, borrowed, wanted);
   borrowed->is_for_checkout = true;
-  bool is_taken = count > 0 && !client->is_closed && borrowed_open(borrowed, client->engine.clock.now, &ignored);
+  bool is_taken = count > 0 && !client->is_closed && is_open;
   if (is_taken) seat_open_borrowed(seat, client, borrowed, count);
   client_unlock(client);
+  monitor_unlock(&client->marking);
   return is_taken;
 }
 
@@ -106,6 +116,64 @@ static bool ask_servers_or_borrow(lic_client *client, struct checkout *checkout,
   return is_granted;
 }
 
+static bool ask_files(const struct checkout *checkout, const struct call *call, struct attempts *attempts,
+                      lic_error *error) {
+  struct local_request request = {call, checkout->seats, checkout->first.canceller};
+  for (struct local_source *source = checkout->client->sources; source != NULL; source = source->next) {
+    if (transaction_run(checkout->client, source, &request, error)) return true;
+    attempts_add(attempts, source, error);
+  }
+  return false;
+}
+
+static bool ask_borrow(const struct checkout *checkout, const struct wanted *wanted) {
+  if (checkout->first.borrow_file == NULL) return false;
+  struct borrowed *borrowed = usable_borrow(checkout->client, checkout->first.borrow_file, wanted);
+  if (borrowed != NULL && take_borrowed(checkout->client, checkout->seats[0], borrowed, wanted)) return true;
+  borrowed_free(borrowed);
+  return false;
+}
+
+static bool is_cancelled(const lic_client *client, const void *canceller) {
+  lic_error ignored;
+  return !waiting_may_continue(client, canceller, &ignored);
+}
+
+static bool ask_without_servers(const struct checkout *checkout, const struct call *call, lic_error *error) {
+  const lic_request *request = &checkout->first;
+  int64_t until_ms = system_now().monotonic_ms + request->wait_ms;
+  for (bool is_first = true;; is_first = false) {
+    struct attempts attempts = {0};
+    bool is_done = ask_files(checkout, call, &attempts, error) ||
+                   (attempts.telling.status != LIC_CANCELLED && ask_borrow(checkout, &call->items[0].wanted));
+    if (attempts_end(&attempts, is_done, error) || request->wait_ms == 0 || !failure_is(error, "NO_SEATS"))
+      return is_done;
+    int64_t now_ms = system_now().monotonic_ms;
+    if (now_ms >= until_ms) break;
+    if (is_first && request->on_queued != NULL) request->on_queued(request->context, 1);
+    client_lock(checkout->client);
+    client_await(checkout->client, is_cancelled, request->canceller, lesser(now_ms + LOCAL_RETRY_MS, until_ms));
+    monitor_unlock(&checkout->client->monitor);
+  }
+  text_copy(error->code, sizeof error->code, "WAIT_OVER");
+  return false;
+}
+
+/** Takes the call. */
+static bool ask_sources(lic_client *client, struct checkout *checkout, struct call *call, lic_error *error) {
+  struct attempts attempts = {0};
+  bool is_done =
+      client->is_local_only ? ask_without_servers(checkout, call, error) : ask_files(checkout, call, &attempts, error);
+  if (is_done || client->is_local_only) {
+    free(call);
+    return is_done && attempts_end(&attempts, true, error);
+  }
+  is_done = checkout->first.borrow_file == NULL ? ask_servers(client, checkout, call, error)
+                                                : ask_servers_or_borrow(client, checkout, call, error);
+  if (!is_done) attempts_add(&attempts, NULL, error);
+  return attempts_end(&attempts, is_done, error);
+}
+
 static bool check_out(lic_client *client, void *argument, lic_error *error) {
   struct checkout *checkout = argument;
   if (checkout->seats == NULL) return fail_argument(error, "seat", "must not be NULL");
@@ -116,9 +184,12 @@ static bool check_out(lic_client *client, void *argument, lic_error *error) {
     return false;
   }
   struct call *call = make_call(client, checkout, error);
-  bool is_done =
-      call != NULL && (checkout->first.borrow_file == NULL ? ask_servers(client, checkout, call, error)
-                                                           : ask_servers_or_borrow(client, checkout, call, error));
+  bool is_done = call != NULL && ask_sources(client, checkout, call, error);
+  if (call != NULL && !is_done) {
+    client_lock(client);
+    log_add(&client->log, "checkout of %s failed: %s: %s", checkout->first.feature, error->code, error->message);
+    client_unlock(client);
+  }
   for (size_t i = 0; !is_done && i < checkout->count; i++) {
     free(checkout->seats[i]);
     checkout->seats[i] = NULL;

@@ -16,11 +16,15 @@ void client_retain(lic_client *client) { atomic_fetch_add(&client->references, 1
 void client_release(lic_client *client) {
   if (atomic_fetch_sub(&client->references, 1) > 1) return;
   engine_free(&client->engine);
+  sources_free(client->sources);
+  log_free(&client->log);
   trust_free(&client->trust);
   if (client->waker != NO_SOCKET) socket_close(client->waker, false);
   sockets_stop();
   monitor_free(&client->monitor);
   monitor_free(&client->borrowing);
+  monitor_free(&client->marking);
+  borrow_marks_free(client->disk.marks);
   process_mark_free(&client->process);
   free(client);
 }
@@ -103,23 +107,39 @@ lic_status client_perform(lic_client *client, client_action *action, void *argum
   return error->status;
 }
 
+static bool find_sources(lic_client *client, const lic_options *options, struct setting *setting, lic_error *error) {
+  bool is_found = discovery_find_servers(setting, options, error) &&
+                  sources_open(&client->sources, setting, options, &client->trust, error);
+  buffer_free(&setting->paths);
+  client->is_local_only = client->sources != NULL && setting->servers.count == 0;
+  for (const struct local_source *source = client->sources; source != NULL; source = source->next) {
+    log_add(&client->log, "source %s %s", source_name(source), source->failure.message);
+  }
+  for (size_t i = 0; i < setting->servers.count; i++) {
+    log_add(&client->log, "source %s", address_format(&setting->servers.addresses[i]).text);
+  }
+  return is_found;
+}
+
 static bool configure(lic_client *client, const lic_options *options, lic_error *error) {
   struct identity identity;
-  struct address_list addresses;
+  struct setting setting = {0};
+  log_init(&client->log);
+  client->retakes = options->retake != 0;
   if (!trust_init(&client->trust, options, error) || !arguments_read_identity(&identity, options, error) ||
       !arguments_check_duration(options->timeout_ms, "timeout_ms", error) ||
-      !discovery_find_servers(&addresses, options, error)) {
+      !proxy_parse(&client->proxy, options->proxy, error) || !find_sources(client, options, &setting, error)) {
     return false;
   }
   client->timeout_ms = options->timeout_ms == 0 ? TIMEOUT_MS_DEFAULT : options->timeout_ms;
-  engine_init(&client->engine, &client->trust, &identity, &addresses);
+  engine_init(&client->engine, &client->trust, &identity, &setting.servers);
   return true;
 }
 
 static bool start(lic_client *client, lic_error *error) {
   int cause = waker_open(&client->waker);
   if (cause != 0) return fail(error, "SYSTEM", "The license client can't start: %s.", system_describe(cause).text);
-  network_init(&client->network, &client->engine, client->waker);
+  network_init(&client->network, &client->engine, client->waker, &client->proxy, &client->log);
   return thread_start(&client->thread, client_run_loop, client) ||
          fail(error, "SYSTEM", "The license client can't start its thread.");
 }
@@ -140,9 +160,14 @@ static bool open_client(const lic_options *given, lic_client **result, lic_error
   client->waker = NO_SOCKET;
   process_mark_init(&client->process);
   monitor_init(&client->borrowing);
+  monitor_init(&client->marking);
   monitor_init(&client->monitor);
   if (!configure(client, &options, error) || !start(client, error)) {
     client_release(client);
+    return false;
+  }
+  if ((client->sources != NULL || client->log.target.length > 0) && !disk_start(client, error)) {
+    lic_close(client);
     return false;
   }
   *result = client;
@@ -166,8 +191,7 @@ void client_begin_closing(lic_client *client) {
 }
 
 static bool is_all_answered(const lic_client *client, const void *unused) {
-  (void)unused;
-  return !calls_are_pending(&client->engine.calls);
+  return !calls_are_pending(&client->engine.calls) && disk_is_idle(client, unused);
 }
 
 /** False if the client is closed already: a running `on_change` can't know that another thread is closing it. */
@@ -189,6 +213,7 @@ void lic_close(lic_client *client) {
   int entry = library_enter();
   if (end_session(client)) {
     thread_join(&client->thread);
+    disk_stop(client);
     callbacks_stop(client);
     client_release(client);
   }

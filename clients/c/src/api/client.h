@@ -6,6 +6,8 @@
 #include <stdbool.h>
 
 #include "api/callbacks.h"
+#include "api/disk.h"
+#include "local/sources.h"
 #include "network/network.h"
 #include "system/system.h"
 
@@ -17,17 +19,23 @@ enum {
 struct waiter;
 
 struct lic_client {
-  /** One for the product until lic_close(), and one for each seat, canceller, pending function and thread of callbacks.
-   */
+  /** One for the product until lic_close(), and one for each seat, canceller, pending function and further thread. */
   atomic_size_t references;
   // These never change, and neither does the identity in the engine's session.
   struct process_mark process;
   socket_handle waker;
   struct thread thread;
   int64_t timeout_ms;
+  struct proxy proxy;
+  struct local_source *sources;
+  /** It has local sources, and no servers. */
+  bool is_local_only;
+  bool retakes;
 
   /** Held while a function borrows or returns, and taken before `monitor`. */
   struct monitor borrowing;
+  /** Keeps a mark from restoring a borrow that is being returned. Taken after `borrowing`, and before `monitor`. */
+  struct monitor marking;
 
   /** Guards everything below. */
   struct monitor monitor;
@@ -37,6 +45,8 @@ struct lic_client {
   lic_seat *seats;
   struct waiter *waiters;
   struct callbacks callbacks;
+  struct disk disk;
+  struct log log;
   bool is_closed;
   bool is_stopping;
 };

@@ -6,48 +6,31 @@
 #include "system/files.h"
 #include "system/system.h"
 
-#ifdef _WIN32
-#define SLASH "\\"
-#else
-#define SLASH "/"
-#endif
-
 enum { FILE_BYTES_MAX = 65536, VENDOR_CHARS_MAX = 64 };
 
-/** A search, which is over once `list` has an address. */
+/** A search, which is over once the setting has an entry. */
 struct search {
-  struct address_list *list;
+  struct setting *setting;
   /** The files that were tried, for the message. */
   struct buffer tried;
   lic_error *error;
 };
 
 static bool try_variable(const struct search *search, const char *name) {
-  if (search->list->count > 0) return true;
+  if (setting_has_entry(search->setting)) return true;
   struct buffer value = {0};
   system_variable(name, &value);
-  bool is_valid = address_list_parse(search->list, buffer_text(&value), name, search->error);
+  bool is_valid = setting_parse(search->setting, buffer_text(&value), name, search->error);
   buffer_free(&value);
   return is_valid;
-}
-
-/** Windows tools write UTF-16, or UTF-8 with a byte order mark. Only comments can have more than ASCII. */
-static void decode(struct buffer *content) {
-  if (text_starts_with(buffer_text(content), "\xEF\xBB\xBF")) buffer_drop(content, 3);
-  if (!text_starts_with(buffer_text(content), "\xFF\xFE")) return;
-  struct buffer text = {0};
-  const unsigned char *bytes = (const unsigned char *)content->bytes;
-  for (size_t i = 2; i + 1 < content->length; i += 2) utf8_add(&text, bytes[i] + 256U * bytes[i + 1]);
-  buffer_free(content);
-  *content = text;
 }
 
 static bool read_file(const struct search *search, const char *path) {
   struct buffer content = {0};
   int error = file_read(path, FILE_BYTES_MAX, &content);
-  decode(&content);
+  text_decode(&content);
   bool is_valid = error == 0
-                      ? address_list_parse(search->list, buffer_text(&content), path, search->error)
+                      ? setting_parse(search->setting, buffer_text(&content), path, search->error)
                       : fail(search->error, "SERVERS_NOT_CONFIGURED",
                              "The list of license servers in %s can't be read: %s.", path, system_describe(error).text);
   buffer_free(&content);
@@ -55,7 +38,7 @@ static bool read_file(const struct search *search, const char *path) {
 }
 
 static bool try_file(struct search *search, const struct buffer *directory, const char *owner) {
-  if (search->list->count > 0 || directory->length == 0) return true;
+  if (setting_has_entry(search->setting) || directory->length == 0) return true;
   struct buffer path = {0};
   buffer_add_text(&path, buffer_text(directory));
   buffer_add_text(&path, SLASH);
@@ -102,12 +85,12 @@ static void name_variable(char name[NAME_SIZE], const char *vendor) {
   }
 }
 
-static bool search_site(struct search *search, const char *vendor) {
+static bool search_site(struct search *search, const char *vendor, bool has_trial) {
   char variable[NAME_SIZE];
   name_variable(variable, vendor);
   if (!try_variable(search, variable) || !try_variable(search, "LIC_SERVERS") || !try_files(search, vendor))
     return false;
-  if (search->list->count > 0) return true;
+  if (setting_has_entry(search->setting) || has_trial) return true;
   return fail(search->error, "SERVERS_NOT_CONFIGURED",
               "No license servers are configured. Set %s to their names, separated by commas, or write them into one "
               "of these files: %s.",
@@ -119,17 +102,15 @@ static bool is_vendor_name(const char *name) {
          strlen(name) <= VENDOR_CHARS_MAX;
 }
 
-bool discovery_find_servers(struct address_list *list, const lic_options *options, lic_error *error) {
-  list->count = 0;
+bool discovery_find_servers(struct setting *setting, const lic_options *options, lic_error *error) {
   if (options->offline) return true;
-  if (options->servers != NULL && !address_list_parse(list, options->servers, "the list of servers", error))
-    return false;
-  if (list->count > 0) return true;
+  if (options->servers != NULL && !setting_parse(setting, options->servers, "the list of servers", error)) return false;
+  if (setting_has_entry(setting)) return true;
   if (!is_vendor_name(options->vendor)) {
     return fail_argument(error, "vendor", "must be the vendor's name as in its licenses, such as acme");
   }
-  struct search search = {.list = list, .error = error};
-  bool is_found = search_site(&search, options->vendor);
+  struct search search = {.setting = setting, .error = error};
+  bool is_found = search_site(&search, options->vendor, options->trial != NULL && options->trial[0] != '\0');
   buffer_free(&search.tried);
   return is_found;
 }

@@ -5,9 +5,9 @@
 #include <stdbool.h>
 
 #include "lic.h"
-#include "logic/address.h"
+#include "local/setting.h"
 
-/** Takes the first of these that names a server: the option, two variables, four files. An offline client has none. */
-bool discovery_find_servers(struct address_list *list, const lic_options *options, lic_error *error);
+/** Takes the first of these that has an entry: the option, two variables, four files. An offline client has none. */
+bool discovery_find_servers(struct setting *setting, const lic_options *options, lic_error *error);
 
 #endif

@@ -7,6 +7,10 @@ void client_step(lic_client *client) {
   seats_report_activity(client);
   engine_step(&client->engine);
   seats_publish(client);
+  for (const struct local_source *source = client->sources; source != NULL; source = source->next) {
+    // Sets the alarm, so that a step wakes the thread of the disk.
+    clock_reached(&client->engine.clock, source->due_ms);
+  }
   client_wake_waiters(client);
 }
 

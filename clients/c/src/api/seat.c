@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "api/retake.h"
 #include "base/failure.h"
 
 lic_seat *seat_new(lic_client *client, const lic_request *request, lic_error *error) {
@@ -17,10 +18,25 @@ lic_seat *seat_new(lic_client *client, const lic_request *request, lic_error *er
   return seat;
 }
 
+static void set_state(lic_seat *seat, lic_state state) {
+  static const char *const names[] = {
+      [LIC_HOLDING] = "is held again", [LIC_LOST] = "is lost", [LIC_ENDED] = "has ended: "};
+  if (atomic_exchange(&seat->state, state) == state) return;
+  log_add(&seat->client->log, "seat of %s %s%s", seat->offer->feature, names[state],
+          state == LIC_ENDED ? lic_seat_end_reason(seat) : "");
+  // After a jump of the clock, a renewal is not due yet.
+  if (seat->local != NULL && state == LIC_LOST) seat->local->due_ms = LONG_AGO_MS;
+}
+
 static void publish(lic_seat *seat) {
   struct clock *clock = &seat->client->engine.clock;
+  if (retake_is_wanted(seat)) {
+    set_state(seat, LIC_LOST);
+    if (seat->announced != LIC_LOST) seat->owes_loss = true;
+    return;
+  }
   if (seat->holding != NULL ? holding_has_ended(seat->holding) : seat->borrowed->end_reason != NULL) {
-    atomic_store(&seat->state, LIC_ENDED);
+    set_state(seat, LIC_ENDED);
     return;
   }
   struct term term = seat->holding != NULL ? holding_term(seat->holding) : borrowed_term(seat->borrowed);
@@ -29,8 +45,8 @@ static void publish(lic_seat *seat) {
   atomic_store(&seat->until_wall_ms, term.until_wall_ms);
   atomic_store(&seat->clock_offset_ms, term.clock_offset_ms);
   bool holds = !clock_reached(clock, term.until_monotonic_ms) && term_lasts(term, clock->now);
-  atomic_store(&seat->state, holds ? LIC_HOLDING : LIC_LOST);
-  bool defers_loss = seat->holding != NULL && holding_defers_loss(seat->holding, clock);
+  set_state(seat, holds ? LIC_HOLDING : LIC_LOST);
+  bool defers_loss = seat->local == NULL && seat->holding != NULL && holding_defers_loss(seat->holding, clock);
   if (!holds && !defers_loss && seat->announced != LIC_LOST) seat->owes_loss = true;
 }
 
@@ -39,16 +55,30 @@ static void open_seat(lic_seat *seat, lic_client *client) {
   seat->client = client;
   seat->next = client->seats;
   client->seats = seat;
+  log_add(&client->log, "checkout of %s from %s", seat->offer->feature,
+          seat->borrowed == NULL ? source_name(seat->local) : "borrow");
   publish(seat);
 }
 
 void seat_open_granted(lic_seat *seat, lic_client *client, struct holding *holding) {
   holding->awaits_product = seat->on_change != NULL;
-  seat->holding = holding;
+  seat->first = seat->holding = holding;
+  seat->retakes = client->retakes;
   seat->offer = &holding->offer;
   seat->terms = holding->cover.terms;
   seat->count = holding->offer.count;
   open_seat(seat, client);
+}
+
+static void disown(const lic_seat *seat, struct holding *holding) {
+  holding->is_owned = false;
+  if (seat->local != NULL) free(holding);
+}
+
+void seat_replace_holding(lic_seat *seat, struct holding *holding) {
+  if (seat->holding != seat->first) disown(seat, seat->holding);
+  holding->awaits_product = seat->on_change != NULL;
+  seat->holding = holding;
 }
 
 void seat_open_borrowed(lic_seat *seat, lic_client *client, struct borrowed *borrowed, int32_t count) {
@@ -65,16 +95,26 @@ void seats_report_activity(const lic_client *client) {
   }
 }
 
+/** A product may exit when it is told of the expiry, so the file learns it first, unless the disk stalls. */
+static bool is_recording_expiry(const lic_seat *seat) {
+  return seat->borrowed != NULL && text_equal(seat->borrowed->end_reason, "expired") &&
+         !disk_is_idle(seat->client, NULL) &&
+         !clock_reached(&seat->client->engine.clock, seat->borrowed->marked_at_ms + RELEASE_WAIT_MS);
+}
+
 void seats_publish(lic_client *client) {
   for (lic_seat *seat = client->seats; seat != NULL; seat = seat->next) {
-    if (seat->borrowed != NULL) borrowed_step(seat->borrowed, &client->engine.clock);
-    publish(seat);
+    retake_step(seat);
+    if (seat->borrowed != NULL) borrowed_step(seat->borrowed, &client->engine.clock, &client->disk.marks);
+    if (!is_recording_expiry(seat)) publish(seat);
   }
 }
 
 static void end_seat(lic_seat *seat) {
+  retake_stop(seat);
+  if (seat->local != NULL) seat->local->due_ms = LONG_AGO_MS;
   if (seat->holding != NULL) holding_end(seat->holding, "checkedIn", NULL);
-  if (seat->borrowed != NULL) borrowed_close(seat->borrowed, seat->client->engine.clock.now);
+  if (seat->borrowed != NULL) borrowed_close(seat->borrowed, seat->client->engine.clock.now, &seat->client->disk.marks);
   publish(seat);
 }
 
@@ -97,7 +137,8 @@ static void unlist(lic_client *client, const lic_seat *seat) {
 void seat_free(lic_seat *seat) {
   lic_client *client = seat->client;
   client_lock(client);
-  if (seat->holding != NULL) seat->holding->is_owned = false;
+  if (seat->holding != seat->first) disown(seat, seat->holding);
+  if (seat->first != NULL) disown(seat, seat->first);
   monitor_unlock(&client->monitor);
   if (seat->on_freed != NULL) seat->on_freed(seat->context);
   borrowed_free(seat->borrowed);
@@ -133,7 +174,11 @@ static bool withdraw(lic_seat *seat, bool waits, void (*on_freed)(void *context)
   unlist(client, seat);
   end_seat(seat);
   if (waits) client_await(client, is_outside_callback, seat, NEVER_MS);
-  if (seat->holding != NULL) give_back(client, seat->holding, waits);
+  if ((seat->local != NULL || seat->borrowed != NULL) && waits) {
+    client_wake_waiters(client);
+    client_await(client, disk_is_idle, NULL, client->engine.clock.now.monotonic_ms + RELEASE_WAIT_MS);
+  }
+  if (seat->holding != NULL && seat->local == NULL) give_back(client, seat->holding, waits);
   seat->is_abandoned = !is_outside_callback(client, seat);
   return !seat->is_abandoned;
 }

@@ -8,9 +8,11 @@
 #include "api/client.h"
 
 struct lic_seat {
-  // These never change. The seat owns one of `holding` and `borrowed`, which keep its texts alive.
+  // These never change. The seat owns one of `first` and `borrowed`, which keep its texts alive.
   lic_client *client;
-  struct holding *holding;
+  struct holding *first;
+  /** Set for a seat of a local license. The engine does not know its holdings. */
+  struct local_source *local;
   struct borrowed *borrowed;
   const struct offer *offer;
   struct covered terms;
@@ -20,6 +22,12 @@ struct lic_seat {
 
   // Guarded by the client's lock.
   lic_seat *next;
+  /** `first`, or the grant that was taken in its place. It stays the same once the seat has ended. */
+  struct holding *holding;
+  bool retakes;
+  /** The pending checkout for that, or when the next is due. */
+  struct call *retake;
+  int64_t retake_at_ms;
   lic_state announced;
   /** `on_change` has yet to be told of a loss, even if the seat is held again by now. */
   bool owes_loss;
@@ -49,6 +57,8 @@ void seat_free(lic_seat *seat);
 
 void seat_open_granted(lic_seat *seat, lic_client *client, struct holding *holding);
 void seat_open_borrowed(lic_seat *seat, lic_client *client, struct borrowed *borrowed, int32_t count);
+
+void seat_replace_holding(lic_seat *seat, struct holding *holding);
 
 /** Passes the product's reports of activity to the engine. */
 void seats_report_activity(const lic_client *client);

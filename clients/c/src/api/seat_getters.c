@@ -28,7 +28,7 @@ void lic_seat_active(lic_seat *seat) {
 
 int32_t lic_seat_count(const lic_seat *seat) { return seat->count; }
 
-const char *lic_seat_id(const lic_seat *seat) { return seat->holding == NULL ? "" : seat->holding->id; }
+const char *lic_seat_id(const lic_seat *seat) { return seat->first == NULL ? "" : seat->first->id; }
 
 const char *lic_seat_feature(const lic_seat *seat) { return seat->offer->feature; }
 
@@ -44,9 +44,9 @@ int64_t lic_seat_expires_at_ms(const lic_seat *seat) {
   return seat->terms.expires_at_ms == NEVER_MS ? 0 : seat->terms.expires_at_ms;
 }
 
-int lic_seat_in_grace(const lic_seat *seat) { return seat->holding != NULL && seat->holding->is_in_grace; }
+int lic_seat_in_grace(const lic_seat *seat) { return seat->first != NULL && seat->first->is_in_grace; }
 
-int lic_seat_overdraft(const lic_seat *seat) { return seat->holding != NULL && seat->holding->is_overdraft; }
+int lic_seat_overdraft(const lic_seat *seat) { return seat->first != NULL && seat->first->is_overdraft; }
 
 int64_t lic_seat_borrowed_until_ms(const lic_seat *seat) { return seat->borrowed == NULL ? 0 : seat->offer->until_ms; }
 
@@ -64,10 +64,16 @@ int64_t lic_seat_borrow_left_ms(const lic_seat *seat) {
 const char *lic_seat_end_reason(const lic_seat *seat) {
   if (client_is_forked(seat->client)) return "forked";
   if (atomic_load(&seat->state) != LIC_ENDED) return NULL;
-  return seat->holding == NULL ? seat->borrowed->end_reason : seat->holding->end_reason;
+  return seat->first == NULL ? seat->borrowed->end_reason : seat->holding->end_reason;
 }
 
 const char *lic_seat_end_note(const lic_seat *seat) {
-  if (seat->holding == NULL || atomic_load(&seat->state) != LIC_ENDED) return NULL;
+  if (seat->first == NULL || atomic_load(&seat->state) != LIC_ENDED) return NULL;
   return seat->holding->end_note[0] == '\0' ? NULL : seat->holding->end_note;
 }
+
+const char *lic_seat_source(const lic_seat *seat) {
+  return seat->borrowed == NULL ? source_kind(seat->local) : "borrow";
+}
+
+const char *lic_seat_source_path(const lic_seat *seat) { return seat->local == NULL ? NULL : seat->local->path; }

@@ -33,7 +33,16 @@ void lic_canceller_free(lic_canceller *canceller) {
   library_leave(entry);
 }
 
+bool waiting_check_servers(const lic_client *client, lic_error *error) {
+  return !client->is_local_only ||
+         fail(error, "SERVERS_NOT_CONFIGURED", "This call needs license servers, and none are configured.");
+}
+
 struct call *waiting_new_call(const lic_client *client, enum call_kind kind, size_t item_count, lic_error *error) {
+  if (client->is_local_only && kind != CALL_CHECKOUT) {
+    waiting_check_servers(client, error);
+    return NULL;
+  }
   struct call *call = call_new(kind, item_count);
   if (call == NULL) {
     fail_without_memory(error);
@@ -43,8 +52,7 @@ struct call *waiting_new_call(const lic_client *client, enum call_kind kind, siz
   return call;
 }
 
-/** Returns false, with the reason, if the call must not go on. */
-static bool may_continue(const lic_client *client, const lic_canceller *canceller, lic_error *error) {
+bool waiting_may_continue(const lic_client *client, const lic_canceller *canceller, lic_error *error) {
   if (client->is_closed) return fail(error, "CLOSED", "The client is closed.");
   if (canceller == NULL) return true;
   if (canceller->client != client) return fail_argument(error, "canceller", "belongs to another client");
@@ -71,7 +79,8 @@ static bool has_new_position(const struct wait *wait) {
 static bool has_news(const lic_client *client, const void *subject) {
   const struct wait *wait = subject;
   lic_error ignored;
-  return wait->call->has_result || has_new_position(wait) || !may_continue(client, wait->request->canceller, &ignored);
+  return wait->call->has_result || has_new_position(wait) ||
+         !waiting_may_continue(client, wait->request->canceller, &ignored);
 }
 
 bool waiting_run(lic_client *client, struct call *call, const lic_request *request, lic_error *error) {
@@ -79,7 +88,7 @@ bool waiting_run(lic_client *client, struct call *call, const lic_request *reque
   call->fails_fast = request->fail_fast != 0;
   engine_begin(&client->engine, call);
   for (struct wait wait = {call, request, 0}; !call->has_result;) {
-    if (!may_continue(client, request->canceller, &call->error)) {
+    if (!waiting_may_continue(client, request->canceller, &call->error)) {
       calls_abandon(&client->engine.calls, call);
     } else if (has_new_position(&wait)) {
       wait.position = call->position;

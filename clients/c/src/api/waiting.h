@@ -15,4 +15,10 @@ struct call *waiting_new_call(const lic_client *client, enum call_kind kind, siz
  */
 bool waiting_run(lic_client *client, struct call *call, const lic_request *request, lic_error *error);
 
+/** With the lock: returns false, with the reason, if the call must not go on. */
+bool waiting_may_continue(const lic_client *client, const lic_canceller *canceller, lic_error *error);
+
+/** Fails if the client has only local licenses. */
+bool waiting_check_servers(const lic_client *client, lic_error *error);
+
 #endif

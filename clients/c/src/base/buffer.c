@@ -48,3 +48,7 @@ void buffer_free(struct buffer *buffer) {
   free(buffer->bytes);
   *buffer = (struct buffer){0};
 }
+
+void buffer_add_texts(struct buffer *buffer, const char *const *texts) {
+  while (*texts != NULL) buffer_add_text(buffer, *texts++);
+}

@@ -20,6 +20,10 @@ void buffer_add(struct buffer *buffer, const void *bytes, size_t length);
 void buffer_add_text(struct buffer *buffer, const char *text);
 void buffer_add_char(struct buffer *buffer, char character);
 
+/** The list ends with NULL. */
+void buffer_add_texts(struct buffer *buffer, const char *const *texts);
+#define BUFFER_JOIN(buffer, ...) buffer_add_texts(buffer, (const char *const[]){__VA_ARGS__, NULL})
+
 /** Removes the first `length` bytes. */
 void buffer_drop(struct buffer *buffer, size_t length);
 

@@ -7,6 +7,9 @@ static lic_status status_of(const char *code) {
   } statuses[] = {
       {"NOT_COVERED", LIC_DENIED},
       {"WAIT_OVER", LIC_DENIED},
+      {"HOST_ID_MISMATCH", LIC_DENIED},
+      {"CLOCK_SET_BACK", LIC_DENIED},
+      {"LOCAL_LICENSES_DISABLED", LIC_DENIED},
       {"NO_SERVER", LIC_UNAVAILABLE},
       {"NO_QUORUM", LIC_UNAVAILABLE},
       {"BUSY", LIC_UNAVAILABLE},
@@ -18,6 +21,7 @@ static lic_status status_of(const char *code) {
       {"INVALID_ARGUMENT", LIC_INVALID},
       {"ADDRESS_INVALID", LIC_INVALID},
       {"SERVERS_NOT_CONFIGURED", LIC_INVALID},
+      {"LICENSE_UNREADABLE", LIC_INVALID},
       {"CANCELLED", LIC_CANCELLED},
       {"CLOSED", LIC_CANCELLED},
   };

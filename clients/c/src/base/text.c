@@ -114,3 +114,28 @@ bool text_next_entry(const char **list, const char *separators, char *entry, siz
   copy_part(entry, size, start, length);
   return length > 0;
 }
+
+bool text_is_among(const char *text, const char *words) {
+  char word[64];
+  while (text_next_entry(&words, " ", word, sizeof word)) {
+    if (text_equal(word, text)) return true;
+  }
+  return false;
+}
+
+void text_decode(struct buffer *content) {
+  if (text_starts_with(buffer_text(content), "\xEF\xBB\xBF")) buffer_drop(content, 3);
+  size_t high = text_starts_with(buffer_text(content), "\xFF\xFE");
+  if (!high && !text_starts_with(buffer_text(content), "\xFE\xFF")) return;
+  struct buffer text = {0};
+  const unsigned char *bytes = (const unsigned char *)content->bytes;
+  uint32_t plane = 0;
+  for (size_t i = 2; i + 1 < content->length; i += 2) {
+    uint32_t unit = bytes[i + 1 - high] + 256U * bytes[i + high];
+    bool is_first_half = unit >= 0xD800 && unit < 0xDC00;
+    if (!is_first_half) utf8_add(&text, plane == 0 ? unit : plane + unit % 0x400);
+    plane = is_first_half ? 0x10000 + (unit - 0xD800) * 0x400 : 0;
+  }
+  buffer_free(content);
+  *content = text;
+}

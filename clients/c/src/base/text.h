@@ -62,4 +62,10 @@ char *text_duplicate(const char *text);
  */
 bool text_next_entry(const char **list, const char *separators, char *entry, size_t size);
 
+/** Whether the text is one of the words, which spaces separate. */
+bool text_is_among(const char *text, const char *words);
+
+/** Windows tools write UTF-16, or UTF-8 with a byte order mark. Turns both into plain UTF-8. */
+void text_decode(struct buffer *content);
+
 #endif

@@ -108,3 +108,14 @@ void json_write_canonical(struct buffer *out, const struct json *value, const st
   struct canonical_writer writer = {out, {omitted, also_omitted}};
   write_value(&writer, NULL, value);
 }
+
+void json_put_member(struct buffer *out, const struct json *member) {
+  struct canonical_writer writer = {out, {NULL, NULL}};
+  write_value(&writer, member->key, member);
+}
+
+void json_put_members_but(struct buffer *out, const struct json *object, const char *keys) {
+  for (size_t i = 0; object != NULL && i < object->count; i++) {
+    if (!text_is_among(object->items[i].key, keys)) json_put_member(out, &object->items[i]);
+  }
+}

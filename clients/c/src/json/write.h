@@ -22,4 +22,10 @@ void json_put_flag(struct buffer *out, const char *key, bool flag);
 void json_write_canonical(struct buffer *out, const struct json *value, const struct json *omitted,
                           const struct json *also_omitted);
 
+/** Copies a member of an object, with its key. */
+void json_put_member(struct buffer *out, const struct json *member);
+
+/** Copies the members of an object, which may be NULL, except for `keys`, which spaces separate. */
+void json_put_members_but(struct buffer *out, const struct json *object, const char *keys);
+
 #endif

@@ -26,19 +26,11 @@ static const char *keys_in(const char *field) {
   return "";
 }
 
-static bool is_listed(const char *keys, const char *key) {
-  char entry[32];
-  while (text_next_entry(&keys, " ", entry, sizeof entry)) {
-    if (text_equal(entry, key)) return true;
-  }
-  return false;
-}
-
 static bool is_known(const struct json *value, const char *field) {
   const char *keys = value->type == JSON_OBJECT ? keys_in(field) : NULL;
   for (size_t i = 0; i < value->count; i++) {
     const struct json *item = &value->items[i];
-    if (keys != NULL && !is_listed(keys, item->key)) return false;
+    if (keys != NULL && !text_is_among(item->key, keys)) return false;
     if (!is_known(item, keys == NULL ? field : item->key)) return false;
   }
   return true;

@@ -10,8 +10,9 @@ enum {
 
 _Static_assert(LINKS_MAX + 1 <= WATCHES_MAX, "one wait has to watch all links and the waker");
 
-void network_init(struct network *network, struct engine *engine, socket_handle waker) {
-  *network = (struct network){.engine = engine, .waker = waker};
+void network_init(struct network *network, struct engine *engine, socket_handle waker, const struct proxy *proxy,
+                  struct log *log) {
+  *network = (struct network){.engine = engine, .waker = waker, .proxy = proxy, .log = log};
   for (size_t i = 0; i < LINKS_MAX; i++) network->connections[i].socket = NO_SOCKET;
 }
 
@@ -44,7 +45,12 @@ static void connect_next(struct connection *connection, struct link *link, int e
 }
 
 static void dial(const struct network *network, struct connection *connection, struct link *link) {
-  if (connection->lookup == NULL) connection->lookup = lookup_start(&link->address, network->waker);
+  if (connection->lookup == NULL) {
+    bool has_proxy = network->proxy->address.port != 0;
+    log_add(network->log, "connecting to %s%s", address_format(&link->address).text,
+            has_proxy ? " through the proxy" : "");
+    connection->lookup = lookup_start(has_proxy ? &network->proxy->address : &link->address, network->waker);
+  }
   if (connection->lookup == NULL) {
     fail_link(link, "the system has no resources for a connection");
   } else if (connection->socket == NO_SOCKET) {
@@ -54,7 +60,8 @@ static void dial(const struct network *network, struct connection *connection, s
 
 static void flush(struct connection *connection, struct link *link) {
   struct buffer *unsent = &connection->unsent;
-  if (!tls_send(connection->tls, &link->outbox, unsent) || unsent->length > UNSENT_BYTES_MAX) {
+  if ((connection->tls != NULL && !tls_send(connection->tls, &link->outbox, unsent)) ||
+      unsent->length > UNSENT_BYTES_MAX) {
     fail_link(link, "it takes no more data");
     return;
   }
@@ -81,8 +88,12 @@ void network_act(struct network *network) {
     struct link *link = engine_link(network->engine, i);
     struct connection *connection = &network->connections[i];
     if (link->stage == LINK_DIALING) dial(network, connection, link);
-    if (link_is_open(link) && connection->tls != NULL) flush(connection, link);
-    if (link->stage == LINK_CLOSING) close_connection(connection, link);
+    if (link_is_open(link) && (connection->tls != NULL || connection->unsent.length > 0)) flush(connection, link);
+    if (link->stage == LINK_CLOSING) {
+      log_add(network->log, "closing %s %s", address_format(&link->address).text,
+              link->failure.code[0] == '\0' ? "" : link->failure.message);
+      close_connection(connection, link);
+    }
     bool wants_to_write = link->stage == LINK_DIALING || connection->unsent.length > 0;
     network->watches[i] = (struct watch){.handle = connection->socket, .wants_to_write = wants_to_write};
   }
@@ -94,6 +105,14 @@ void network_wait(struct network *network, int64_t timeout_ms) {
   if (network->watches[network->watched_links].is_ready) waker_reset(network->waker);
 }
 
+static void start_tls(struct network *network, struct connection *connection, struct link *link) {
+  if (network->context == NULL) network->context = tls_new_context();
+  connection->tls = tls_new_client(network->context, link->address.host);
+  if (connection->tls == NULL || !tls_receive(connection->tls, NULL, 0, &link->inbox)) {
+    fail_link(link, "TLS could not be started");
+  }
+}
+
 static void finish_dial(struct network *network, struct connection *connection, struct link *link) {
   int error = socket_outcome(connection->socket);
   if (error != 0) {
@@ -103,10 +122,26 @@ static void finish_dial(struct network *network, struct connection *connection, 
   link_accepted(link);
   lookup_free(connection->lookup);
   connection->lookup = NULL;
-  if (network->context == NULL) network->context = tls_new_context();
-  connection->tls = tls_new_client(network->context, link->address.host);
-  if (connection->tls == NULL || !tls_receive(connection->tls, NULL, 0, &link->inbox)) {
-    fail_link(link, "TLS could not be started");
+  if (network->proxy->address.port == 0) {
+    start_tls(network, connection, link);
+  } else {
+    proxy_write_request(&connection->unsent, network->proxy, &link->address);
+  }
+}
+
+static void receive_from_proxy(struct network *network, struct connection *connection, struct link *link) {
+  char text[SENTENCE_SIZE];
+  size_t length = sizeof text;
+  int error = socket_receive(connection->socket, text, &length);
+  if (error == 0) buffer_add(&link->inbox, text, length);
+  int status = error == 0 ? proxy_status(&link->inbox) : PROXY_MALFORMED;
+  if (status == PROXY_INCOMPLETE) return;
+  buffer_free(&link->inbox);
+  if (status / 100 == 2) {
+    start_tls(network, connection, link);
+  } else {
+    text_format(text, sizeof text, "the proxy answered with status %d", status);
+    fail_link(link, status == PROXY_MALFORMED ? "the proxy gave no HTTP answer" : text);
   }
 }
 
@@ -115,7 +150,7 @@ static const char *why_ended(const struct link *link, int error) {
   return error == 0 ? "the TLS connection ended" : "the connection was closed";
 }
 
-static void receive(const struct network *network, struct connection *connection, struct link *link) {
+static void receive(struct network *network, struct connection *connection, struct link *link) {
   char bytes[READ_BYTES_MAX];
   size_t length = sizeof bytes;
   int error = socket_receive(connection->socket, bytes, &length);
@@ -136,7 +171,7 @@ void network_report(struct network *network) {
     if (link->stage == LINK_DIALING) {
       finish_dial(network, &network->connections[i], link);
     } else {
-      receive(network, &network->connections[i], link);
+      (network->connections[i].tls == NULL ? receive_from_proxy : receive)(network, &network->connections[i], link);
     }
   }
 }

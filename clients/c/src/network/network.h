@@ -3,8 +3,10 @@
 #define LIC_NETWORK_NETWORK_H
 
 #include "logic/engine.h"
+#include "logic/proxy.h"
 #include "network/lookup.h"
 #include "network/tls.h"
+#include "system/log.h"
 
 /** The I/O of one link. */
 struct connection {
@@ -12,6 +14,7 @@ struct connection {
   /** How many of the host's IP addresses have been tried. */
   size_t tried;
   socket_handle socket;
+  /** NULL until the proxy, if there is one, has opened the tunnel. */
   SSL *tls;
   /** Encrypted bytes that the socket has not taken yet. */
   struct buffer unsent;
@@ -20,6 +23,8 @@ struct connection {
 struct network {
   struct engine *engine;
   socket_handle waker;
+  const struct proxy *proxy;
+  struct log *log;
   /** Made for the first connection. */
   SSL_CTX *context;
   struct connection connections[LINKS_MAX];
@@ -28,8 +33,9 @@ struct network {
   size_t watched_links;
 };
 
-/** The waker belongs to the caller. */
-void network_init(struct network *network, struct engine *engine, socket_handle waker);
+/** The arguments belong to the caller. */
+void network_init(struct network *network, struct engine *engine, socket_handle waker, const struct proxy *proxy,
+                  struct log *log);
 
 /** Call engine_stop() first. */
 void network_free(struct network *network);

@@ -7,6 +7,12 @@
 
 #include "base/buffer.h"
 
+#ifdef _WIN32
+#define SLASH "\\"
+#else
+#define SLASH "/"
+#endif
+
 /** Fails for anything but a regular file of at most `bytes_max` bytes. */
 int file_read(const char *path, size_t bytes_max, struct buffer *content);
 
@@ -27,5 +33,15 @@ int file_remove(const char *path);
 
 /** Makes a path independent of the working directory. */
 int file_absolute_path(const char *path, struct buffer *absolute);
+
+/** Adds the names in a directory, each with its zero byte. */
+int file_list(const char *path, struct buffer *names);
+
+/** The two halves of file_replace(), for a file that users share. The second fails if the draft is missing. */
+int file_create_draft(const char *draft);
+int file_commit_draft(const char *path, const char *draft, const struct buffer *content);
+
+/** NULL stands for standard error. A new file is for the owner alone. Failures are ignored. */
+void file_append(const char *path, const struct buffer *content);
 
 #endif

@@ -1,3 +1,4 @@
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -67,19 +68,24 @@ static int write_all(int file, const struct buffer *content) {
     if (length < 0 && errno != EINTR) return errno;
     if (length > 0) written += (size_t)length;
   }
-  return fsync(file) == 0 ? 0 : errno;
+  return 0;
 }
 
-int file_replace(const char *path, const char *draft, const struct buffer *content) {
-  make_directories_of(path);
-  int file = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR);
+/** `file` is the result of opening the draft. */
+static int replace_with(int file, const char *path, const char *draft, const struct buffer *content) {
   if (file < 0) return errno;
   int error = write_all(file, content);
+  if (error == 0 && fsync(file) != 0) error = errno;
   if (close(file) != 0 && error == 0) error = errno;
   if (error == 0 && rename(draft, path) != 0) error = errno;
   if (error != 0) unlink(draft);
   sync_directory_of(path);
   return error;
+}
+
+int file_replace(const char *path, const char *draft, const struct buffer *content) {
+  make_directories_of(path);
+  return replace_with(open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR), path, draft, content);
 }
 
 int file_remove(const char *path) {
@@ -97,4 +103,33 @@ int file_absolute_path(const char *path, struct buffer *absolute) {
   }
   buffer_add_text(absolute, path);
   return absolute->has_failed ? ENOMEM : 0;
+}
+
+int file_list(const char *path, struct buffer *names) {
+  DIR *directory = opendir(path);
+  if (directory == NULL) return errno;
+  const struct dirent *entry = NULL;
+  for (errno = 0; (entry = readdir(directory)) != NULL; errno = 0)
+    buffer_add(names, entry->d_name, strlen(entry->d_name) + 1);
+  int error = names->has_failed ? ENOMEM : errno;
+  closedir(directory);
+  return error;
+}
+
+int file_create_draft(const char *draft) {
+  make_directories_of(draft);
+  int file = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
+  return file >= 0 && close(file) == 0 ? 0 : errno;
+}
+
+int file_commit_draft(const char *path, const char *draft, const struct buffer *content) {
+  return replace_with(open(draft, O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK), path, draft, content);
+}
+
+void file_append(const char *path, const struct buffer *content) {
+  int flags = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK | O_NOCTTY;
+  int file = path == NULL ? STDERR_FILENO : open(path, flags, S_IRUSR | S_IWUSR);
+  if (file < 0) return;
+  write_all(file, content);
+  if (path != NULL) close(file);
 }

@@ -60,19 +60,20 @@ static void make_directories_of(wchar_t *path) {
   }
 }
 
-static int write_new(const wchar_t *path, const struct buffer *content) {
-  HANDLE file = CreateFileW(path, GENERIC_WRITE, 0, NULL, CREATE_NEW, FILE_ATTRIBUTE_NORMAL, NULL);
+static int write_file(DWORD creation, const wchar_t *path, const struct buffer *content) {
+  HANDLE file = CreateFileW(path, GENERIC_WRITE, 0, NULL, creation, FILE_ATTRIBUTE_NORMAL, NULL);
   if (file == INVALID_HANDLE_VALUE) return last_error();
   DWORD length = 0;
-  bool is_written = WriteFile(file, content->bytes, (DWORD)content->length, &length, NULL) && FlushFileBuffers(file);
+  bool is_written =
+      WriteFile(file, buffer_text(content), (DWORD)content->length, &length, NULL) && FlushFileBuffers(file);
   int error = is_written ? 0 : last_error();
   CloseHandle(file);
   return error;
 }
 
-static int replace(wchar_t *path, const wchar_t *draft, const struct buffer *content) {
+static int replace(DWORD creation, wchar_t *path, const wchar_t *draft, const struct buffer *content) {
   make_directories_of(path);
-  int error = write_new(draft, content);
+  int error = write_file(creation, draft, content);
   for (int attempt = 1; error == 0 && !MoveFileExW(draft, path, MOVEFILE_REPLACE_EXISTING | MOVEFILE_WRITE_THROUGH);
        attempt++) {
     if (!waits_for_file(attempt)) error = last_error();
@@ -81,10 +82,11 @@ static int replace(wchar_t *path, const wchar_t *draft, const struct buffer *con
   return error;
 }
 
-int file_replace(const char *path, const char *draft, const struct buffer *content) {
+static int replace_with(DWORD creation, const char *path, const char *draft, const struct buffer *content) {
   wchar_t *wide_path = wide_from_text(path);
   wchar_t *wide_draft = wide_from_text(draft);
-  int error = wide_path == NULL || wide_draft == NULL ? ERROR_INVALID_NAME : replace(wide_path, wide_draft, content);
+  int error =
+      wide_path == NULL || wide_draft == NULL ? ERROR_INVALID_NAME : replace(creation, wide_path, wide_draft, content);
   free(wide_path);
   free(wide_draft);
   return error;
@@ -108,4 +110,53 @@ int file_absolute_path(const char *path, struct buffer *absolute) {
   free(full);
   free(wide);
   return absolute->has_failed ? ERROR_NOT_ENOUGH_MEMORY : error;
+}
+
+int file_replace(const char *path, const char *draft, const struct buffer *content) {
+  return replace_with(CREATE_NEW, path, draft, content);
+}
+
+int file_commit_draft(const char *path, const char *draft, const struct buffer *content) {
+  return replace_with(OPEN_EXISTING, path, draft, content);
+}
+
+int file_create_draft(const char *draft) {
+  wchar_t *wide = wide_from_text(draft);
+  if (wide == NULL) return ERROR_INVALID_NAME;
+  make_directories_of(wide);
+  int error = write_file(CREATE_NEW, wide, &(struct buffer){0});
+  free(wide);
+  return error;
+}
+
+int file_list(const char *path, struct buffer *names) {
+  struct buffer pattern = {0};
+  BUFFER_JOIN(&pattern, path, "\\*");
+  wchar_t *wide = wide_from_text(buffer_text(&pattern));
+  buffer_free(&pattern);
+  if (wide == NULL) return ERROR_INVALID_NAME;
+  WIN32_FIND_DATAW entry;
+  HANDLE search = FindFirstFileW(wide, &entry);
+  for (bool has_entry = search != INVALID_HANDLE_VALUE; has_entry; has_entry = FindNextFileW(search, &entry)) {
+    wide_add_to(names, entry.cFileName);
+    buffer_add_char(names, '\0');
+  }
+  int error = names->has_failed ? ERROR_NOT_ENOUGH_MEMORY : last_error();
+  if (search != INVALID_HANDLE_VALUE) FindClose(search);
+  free(wide);
+  return error == ERROR_NO_MORE_FILES ? 0 : error;
+}
+
+void file_append(const char *path, const struct buffer *content) {
+  wchar_t *wide = path == NULL ? NULL : wide_from_text(path);
+  if (path != NULL && wide == NULL) return;
+  DWORD sharing = FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE;
+  HANDLE file = path == NULL
+                    ? GetStdHandle(STD_ERROR_HANDLE)
+                    : CreateFileW(wide, FILE_APPEND_DATA, sharing, NULL, OPEN_ALWAYS, FILE_ATTRIBUTE_NORMAL, NULL);
+  free(wide);
+  if (file == INVALID_HANDLE_VALUE) return;
+  DWORD length = 0;
+  WriteFile(file, content->bytes, (DWORD)content->length, &length, NULL);
+  if (path != NULL) CloseHandle(file);
 }

@@ -54,6 +54,11 @@ static lic_status open_client(const struct json *fields, lic_client **client, li
       .user = optional(fields, "user"),
       .host = optional(fields, "host"),
       .timeout_ms = (int32_t)json_whole(fields, "controlWaitMs"),
+      .local_licenses = json_is_true(fields, "localLicenses"),
+      .retake = json_is_true(fields, "retake"),
+      .trial = optional(fields, "trial"),
+      .license_store = optional(fields, "licenseStore"),
+      .proxy = optional(fields, "proxy"),
       .offline = json_is(fields, "do", "openBorrow"),
   };
   lic_status status = lic_open(&options, client, error);
@@ -101,6 +106,7 @@ static lic_request seat_request(const struct command *command, const struct json
   *slot = (struct slot){command->driver, json_number(fields, "seat"), json_number(&command->fields, "id"), NULL, NULL};
   lic_request request = request_of(fields);
   request.wait_ms = (int32_t)json_number(&command->fields, "waitMs");
+  request.borrow_file = json_text_or(&command->fields, "orBorrowed", request.borrow_file);
   request.canceller = command->canceller;
   request.on_queued = print_position;
   request.on_change = print_change;
@@ -119,10 +125,38 @@ static void put_seats(struct buffer *answer, const lic_request *requests, lic_se
     json_put_text(answer, "licensee", lic_seat_licensee(seat));
     json_put_text(answer, "licenseId", lic_seat_license_id(seat));
     json_put_optional_text(answer, "vendorData", lic_seat_vendor_data(seat));
+    json_put_text(answer, "source", lic_seat_source(seat));
+    json_put_optional_text(answer, "sourcePath", lic_seat_source_path(seat));
     if (lic_seat_expires_at_ms(seat) != 0) json_put_whole(answer, "expiresAtMs", lic_seat_expires_at_ms(seat));
     json_close(answer, '}');
   }
   json_close(answer, ']');
+}
+
+static void put_feature(void *answer, const lic_feature *feature) {
+  json_open(answer, NULL, '{');
+  json_put_optional_text(answer, "feature", feature->feature);
+  json_put_optional_text(answer, "version", feature->version);
+  json_put_optional_text(answer, "licensee", feature->licensee);
+  json_put_optional_text(answer, "licenseId", feature->license_id);
+  json_put_optional_text(answer, "vendorData", feature->vendor_data);
+  json_put_optional_text(answer, "source", feature->source);
+  json_put_optional_text(answer, "sourcePath", feature->source_path);
+  if (feature->expires_at_ms != 0) json_put_whole(answer, "expiresAtMs", feature->expires_at_ms);
+  json_close(answer, '}');
+}
+
+static lic_status list_features(lic_client *client, struct buffer *answer, lic_error *error) {
+  json_open(answer, "features", '[');
+  lic_status status = lic_list_features(client, put_feature, answer, error);
+  json_close(answer, ']');
+  return status;
+}
+
+static lic_status put_host_id(struct buffer *answer, lic_error *error) {
+  char id[LIC_HOST_ID_SIZE];
+  if (lic_host_id(id, error) == LIC_OK) json_put_text(answer, "hostId", id);
+  return error->status;
 }
 
 static void replace_canceller(struct command *command, lic_canceller *canceller) {
@@ -189,8 +223,12 @@ static void use_seat(const struct command *command, struct buffer *answer) {
 
 static const char *known_fields(const struct json *fields) {
   static const char *const commands[][2] = {
-      {"open", "id do client servers user host controlWaitMs" TRUST_FIELDS},
-      {"checkout", "id do client requests waitMs"},
+      {"open",
+       "id do client servers user host controlWaitMs localLicenses trial licenseStore retake proxy" TRUST_FIELDS},
+      {"checkout", "id do client requests waitMs orBorrowed"},
+      {"features", "id do client"},
+      {"hostId", "id do"},
+      {"present", "id do client file"},
       {"cancel", "id do call"},
       {"holds", "id do seat"},
       {"active", "id do seat"},
@@ -226,6 +264,9 @@ lic_status driver_carry_out(struct command *command, struct buffer *answer, lic_
   if (json_is(fields, "do", "borrow")) return lic_borrow(client, &request, NULL, error);
   if (json_is(fields, "do", "openBorrow")) return open_borrow(command, answer, error);
   if (json_is(fields, "do", "return")) return lic_return_borrow(client, request.borrow_file, error);
+  if (json_is(fields, "do", "present")) return lic_present_borrow(client, request.borrow_file, error);
+  if (json_is(fields, "do", "features")) return list_features(client, answer, error);
+  if (json_is(fields, "do", "hostId")) return put_host_id(answer, error);
   if (json_is(fields, "do", "open")) {
     if (open_client(fields, &client, error)) return error->status;
     set_client(command, client);

@@ -22,6 +22,8 @@ const lic_request one = {.size = sizeof one, .feature = "one"};
 
 lic_client *open_client(void) {
   lic_options options = {.size = sizeof options, .vendor = "acme", .vendor_keys = getenv("LIC_VENDOR_KEY")};
+  options.local_licenses = 1;
+  options.license_store = "host.store";
   options.timeout_ms = 60000;
   lic_client *client = NULL;
   CHECK(lic_open(&options, &client, NULL) == LIC_OK);
@@ -74,6 +76,8 @@ int main(int argc, char **argv) {
       {"blocked-callback", test_blocked_callback},
       {"exit-in-callback", test_exit_in_callback},
       {"close-in-callback", test_close_in_callback},
+      {"local-sleep", test_local_sleep},
+      {"stalled-disk", test_stalled_disk},
       {"numbers", test_numbers},
       {"wrong-clock", test_wrong_clock},
       {"full-disk", test_full_disk},

@@ -24,6 +24,7 @@ extern struct faults {
   atomic_bool drops_packets;
   /** If set, it is called while a lock of the resolver is held, and now and then for those of OpenSSL. */
   void (*under_lock)(void);
+  void (*_Atomic before_sync)(void);
 } faults;
 
 /** How often any thread has waited for a condition. */
@@ -60,6 +61,8 @@ void test_orphan(void);
 void test_blocked_callback(void);
 void test_exit_in_callback(void);
 void test_close_in_callback(void);
+void test_local_sleep(void);
+void test_stalled_disk(void);
 void test_numbers(void);
 void test_wrong_clock(void);
 void test_full_disk(void);

@@ -34,6 +34,14 @@ int clock_gettime(clockid_t clock_id, struct timespec *tp) {
 
 void *realloc(void *ptr, size_t size) { return fails(&faults.allocations, ENOMEM) ? NULL : __libc_realloc(ptr, size); }
 
+/** It syncs nothing, so that a busy disk can't make a thread outlast its client. */
+int fsync(int fd) {
+  (void)fd;
+  void (*before_sync)(void) = faults.before_sync;
+  if (before_sync != NULL) before_sync();
+  return 0;
+}
+
 int socket(int domain, int type, int protocol) {
   return fails(&faults.sockets, EMFILE) ? -1 : (int)syscall(SYS_socket, domain, type, protocol);
 }

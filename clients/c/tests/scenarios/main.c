@@ -16,6 +16,7 @@ static void settle(void) {
   do {
     REQUIRE(steps++ < STEPS_AT_ONCE_MAX);
     client_step(world.client);
+    if (!disk_is_idle(world.client, NULL)) disk_work(world.client);
     product_take_results();
     callbacks_announce(world.client);
     servers_act();
@@ -106,7 +107,8 @@ static void play(const struct json *file, const struct json *scenario, int seed)
   world.values = json_member(file, "values");
   world.now = (struct instant){1000000, json_whole(world.setup, "wallMs")};
   world.random = (uint64_t)seed;
-  CHECK(unknown_field(world.setup, "vendorKey user host booking servers wallMs nonce certificateSha256") == NULL);
+  CHECK(unknown_field(world.setup, "vendorKey user host booking retake servers wallMs nonce certificateSha256") ==
+        NULL);
   CHECK(unknown_field(scenario, "name guarantees steps") == NULL);
   product_open();
   for (size_t i = 0; i < steps->count; i++) {

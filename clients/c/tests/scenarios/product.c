@@ -1,4 +1,5 @@
 // The product's calls. Those that would block are split into their beginning and their result.
+#include "api/about.h"
 #include "api/arguments.h"
 #include "api/waiting.h"
 #include "scenarios.h"
@@ -16,6 +17,7 @@ void product_open(void) {
       .servers = buffer_text(&servers),
       .user = json_text(world.setup, "user"),
       .host = json_text(world.setup, "host"),
+      .retake = json_is_true(world.setup, "retake"),
       .booking = json_text(world.setup, "booking"),
   };
   REQUIRE(lic_open(&options, &world.client, NULL) == LIC_OK);
@@ -54,10 +56,21 @@ static void observe_change(void *context, lic_seat *seat, lic_state state) {
   observation_add(&text);
 }
 
+static void put_feature(void *out, const lic_feature *feature) {
+  char text[SENTENCE_SIZE];
+  text_format(text, sizeof text, "%s %s", feature->feature, feature->version);
+  json_put_text(out, NULL, text);
+}
+
 static void observe_result(const struct use_of_client *use, const lic_error *error) {
   struct buffer text = observation_begin("result");
   json_put_text(&text, "call", use->name);
   json_put_text(&text, "code", error->status == LIC_OK ? "OK" : error->code);
+  if (use->call != NULL && use->call->kind == CALL_STATUS && error->status == LIC_OK) {
+    json_open(&text, "features", '[');
+    about_list(&(struct listing){put_feature, &text}, world.client->engine.issuer.license, NULL, 0, &(lic_error){0});
+    json_close(&text, ']');
+  }
   observation_add(&text);
 }
 
@@ -67,7 +80,7 @@ static void begin(struct use_of_client *use, enum call_kind kind, lic_request *r
   request->context = use;
   use->seat = seat_new(world.client, request, &error);
   use->call = waiting_new_call(world.client, kind, 1, &error);
-  REQUIRE(use->call != NULL && arguments_read_feature(&use->call->items[0].wanted, request, &error));
+  REQUIRE(use->call != NULL && arguments_read_wanted(&use->call->items[0].wanted, request, &error));
   use->call->wait_ms = request->wait_ms;
   use->call->has_caller = true;
   engine_begin(&world.client->engine, use->call);
@@ -90,6 +103,8 @@ static void call_by_name(const struct json *step) {
     lic_error error;
     lic_open_borrow(world.client, &request, &use->seat, &error);
     observe_result(use, &error);
+  } else if (json_is(step, "call", "features")) {
+    begin(use, CALL_STATUS, &request);
   } else {
     REQUIRE(json_is(step, "call", "checkout") || json_is(step, "call", "consume"));
     begin(use, json_is(step, "call", "checkout") ? CALL_CHECKOUT : CALL_CONSUME, &request);

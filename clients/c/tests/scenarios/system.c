@@ -5,9 +5,9 @@ struct instant __wrap_system_now(void) {
   return world.now;
 }
 
-/** The thread of the callbacks would release its reference when it ends. */
+/** These threads would release their references when they end. */
 void __wrap_thread_join(struct thread *thread) {
-  if (thread == &world.client->callbacks.thread) client_release(world.client);
+  if (thread == &world.client->callbacks.thread || thread == &world.client->disk.thread) client_release(world.client);
 }
 
 bool __wrap_thread_start(struct thread *thread, void (*run)(void *argument), void *argument) {

@@ -33,6 +33,11 @@ int main(int argc, char **argv) {
       {"canonical", NULL, test_canonical_case},
       {"coverage", NULL, test_coverage_case},
       {"welcomes", NULL, test_welcome_case},
+      {"settings", NULL, test_setting_case},
+      {"host-ids", NULL, test_host_id_case},
+      {"local-decisions", NULL, test_decision_case},
+      {"local-time", NULL, test_time_case},
+      {"local-stores", NULL, test_store_case},
       {"tokens", NULL, test_token_case},
   };
   // No result may depend on the program's locale or rounding.

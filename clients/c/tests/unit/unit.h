@@ -13,6 +13,11 @@ void test_engine(void);
 void test_canonical_case(const struct json *vector);
 void test_coverage_case(const struct json *vector);
 void test_welcome_case(const struct json *vector);
+void test_setting_case(const struct json *vector);
+void test_host_id_case(const struct json *vector);
+void test_decision_case(const struct json *vector);
+void test_time_case(const struct json *vector);
+void test_store_case(const struct json *vector);
 void test_token_case(const struct json *vector);
 
 #endif

@@ -1,0 +1,83 @@
+#include "local/store_lock.h"
+#include <string.h>
+#include "license/crypto.h"
+#include "system/files.h"
+#include "system/machine.h"
+#include "system/system.h"
+
+enum {
+  STALLED_MS = 5000,
+  /** With the hyphen. */
+  SCOPE_CHARS = 17,
+};
+
+bool store_lock_init(struct store_lock *lock, const char *path) {
+  *lock = (struct store_lock){0};
+  struct buffer scope = {0};
+  char hash[HASH_SIZE] = "";
+  char random[ID_SIZE];
+  machine_process_scope(&scope);
+  bool is_hashed = !scope.has_failed && crypto_hash(hash, scope.bytes, scope.length);
+  buffer_free(&scope);
+  crypto_random_id(random, sizeof random);
+  text_format(lock->process_id, sizeof lock->process_id, "%.16s-%ld", hash, machine_process_id());
+  const char *name = strrchr(path, SLASH[0]) + 1;
+  buffer_add(&lock->directory, path, (size_t)(name - path));
+  BUFFER_JOIN(&lock->prefix, ".", name, ".draft.");
+  BUFFER_JOIN(&lock->draft, buffer_text(&lock->directory), buffer_text(&lock->prefix), lock->process_id, ".", random);
+  return is_hashed && !lock->directory.has_failed && !lock->prefix.has_failed && !lock->draft.has_failed;
+}
+
+void store_lock_free(struct store_lock *lock) {
+  if (lock->is_held) file_remove(lock->draft.bytes);
+  buffer_free(&lock->directory);
+  buffer_free(&lock->prefix);
+  buffer_free(&lock->draft);
+  buffer_free(&lock->rival);
+}
+
+bool store_process_has_ended(const struct store_lock *lock, const char *process_id) {
+  if (strncmp(process_id, lock->process_id, SCOPE_CHARS) != 0) return false;
+  long id = strtol(process_id + SCOPE_CHARS, NULL, 10);
+  return id > 0 && id < INT32_MAX && machine_process_has_ended(id);
+}
+
+/** Removes another writer's draft if it is abandoned, and otherwise clears `is_held`. */
+static int meet_rival(struct store_lock *lock, const char *name) {
+  struct buffer path = {0};
+  int64_t now_ms = system_now().monotonic_ms;
+  BUFFER_JOIN(&path, lock->directory.bytes, name);
+  bool is_stalled = text_equal(path.bytes, lock->rival.bytes) && now_ms - lock->rival_since_ms >= STALLED_MS;
+  bool is_abandoned = !path.has_failed && (is_stalled || store_process_has_ended(lock, name + lock->prefix.length));
+  int cause = is_abandoned ? file_remove(path.bytes) : 0;
+  if (!is_abandoned) lock->is_held = false;
+  if (!is_abandoned && !file_exists(buffer_text(&lock->rival))) {
+    buffer_free(&lock->rival);
+    buffer_add_text(&lock->rival, buffer_text(&path));
+    lock->rival_since_ms = now_ms;
+  }
+  buffer_free(&path);
+  return cause;
+}
+
+static int look_for_rivals(struct store_lock *lock) {
+  struct buffer names = {0};
+  const char *own = lock->draft.bytes + lock->directory.length;
+  int cause = file_list(lock->directory.bytes, &names);
+  if (file_is_missing(cause)) cause = 0;
+  lock->is_held = true;
+  for (size_t at = 0; cause == 0 && at < names.length; at += strlen(names.bytes + at) + 1) {
+    const char *name = names.bytes + at;
+    if (text_starts_with(name, lock->prefix.bytes) && !text_equal(name, own)) cause = meet_rival(lock, name);
+  }
+  buffer_free(&names);
+  return cause;
+}
+
+int store_lock_try(struct store_lock *lock) {
+  int cause = look_for_rivals(lock);
+  if (cause != 0 || !lock->is_held) return cause;
+  cause = file_create_draft(lock->draft.bytes);
+  if (cause == 0) cause = look_for_rivals(lock);
+  return cause != 0 || lock->is_held ? cause : file_remove(lock->draft.bytes);
+}

@@ -1,0 +1,24 @@
+// What identifies this machine and its processes (docs/reference/license-file.md, Host ids).
+#ifndef LIC_SYSTEM_MACHINE_H
+#define LIC_SYSTEM_MACHINE_H
+
+#include "license/host_id.h"
+
+/** Free them with host_facts_free(). */
+struct host_facts machine_facts(void);
+
+/** Adds a text that is the same for all processes that see the same process ids. */
+void machine_process_scope(struct buffer *scope);
+
+long machine_process_id(void);
+
+/** False if the system does not know. */
+bool machine_process_has_ended(long id);
+
+/** Whether the program has more rights than the user who has set its environment. */
+bool machine_is_privileged(void);
+
+/** Adds where programs keep their state; nothing if that is unknown. */
+void machine_state_directory(struct buffer *path, bool is_for_all_users);
+
+#endif
