@@ -18,7 +18,7 @@ it('the built JavaScript client passes the quick scenarios against fake servers'
   const results = await runSuite({ clients, scenarios: quick });
   expect(summary(clients, results)).toBe(`JavaScript: ${quick.length} passed, 0 failed`);
   // The bundler names each file that it has read.
-  expect(readFileSync(directory.at('driver.mjs'), 'utf8')).toContain('packages/client/dist/index.js');
+  expect(readFileSync(directory.at('driver.mjs'), 'utf8')).toContain('packages/client/dist/node.js');
 });
 
 it.for(registeredClients())('the client for $name is in the table that CI checks', (client, { skip }) => {
