@@ -89,3 +89,20 @@ export const kubernetes = condaProgram({
   spec: 'kubernetes-server=1.34.3 kubernetes-node=1.34.3 kubernetes-client=1.34.3 coredns=1.8.4',
   command: 'kubelet',
 });
+
+/** Compiles the released C libraries for every platform. */
+export const zig = condaProgram({ title: 'zig', spec: 'zig=0.15.2', command: 'zig' });
+
+/** The released C libraries for Linux are run with the oldest glibc that they support. */
+export const oldestGlibcX64 = condaProgram({
+  title: 'glibc 2.17 for x64',
+  spec: 'sysroot_linux-64=2.17',
+  command: 'ld-linux-x86-64.so.2',
+  directory: 'x86_64-conda-linux-gnu/sysroot/lib64',
+});
+export const oldestGlibcArm64 = condaProgram({
+  title: 'glibc 2.17 for ARM64',
+  spec: 'sysroot_linux-aarch64=2.17',
+  command: 'ld-linux-aarch64.so.1',
+  directory: 'aarch64-conda-linux-gnu/sysroot/lib64',
+});
