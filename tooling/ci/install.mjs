@@ -1,6 +1,7 @@
 // Installs every program that tests need. CONTRIBUTING.md lists them.
 import { spawnSync } from 'node:child_process';
 import { bootstrap } from '../bootstrap.mjs';
+import { downloadCSources } from '../release/c-dependencies.mjs';
 import * as condaPrograms from './conda-programs.mjs';
 import { installContainerRuntime } from './container-runtime.mjs';
 import { installDebianPackages } from './debian-packages.mjs';
@@ -35,6 +36,7 @@ installDebianPackages();
 bootstrap();
 installNewestNode();
 for (const program of Object.values(condaPrograms)) program.install();
+downloadCSources();
 installNewerEtcd();
 installNewestSlurm();
 installContainerRuntime();
