@@ -4,7 +4,7 @@
 //
 // The exit code is 3 if the seat was ever lost. A real product has its vendor key compiled in.
 #include <lic.h>
-#include <stdatomic.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -12,10 +12,10 @@ enum { EXIT_LOST = 3 };
 
 static void note_change(void *was_lost, lic_seat *seat, lic_state state) {
   (void)seat;
-  if (state != LIC_HOLDING) atomic_store((atomic_bool *)was_lost, 1);
+  if (state != LIC_HOLDING) *(bool *)was_lost = true;
 }
 
-static void work(lic_seat *seat, atomic_bool *was_lost) {
+static void work(lic_seat *seat, bool *was_lost) {
   static const char *const states[] = {[LIC_HOLDING] = "holding", [LIC_LOST] = "lost", [LIC_ENDED] = "ended"};
   printf("granted %s\n", lic_seat_id(seat));
   for (int character = 0; fflush(stdout) == 0 && character != EOF;) {
@@ -27,14 +27,16 @@ static void work(lic_seat *seat, atomic_bool *was_lost) {
 }
 
 int main(int argc, char **argv) {
-  atomic_bool was_lost = 0;
+  bool was_lost = false;
+  // Another thread sets it. lic_checkin() waits for that thread.
+  bool was_told_of_loss = false;
   lic_options options = {.size = sizeof options, .vendor = "acme", .vendor_keys = getenv("LIC_VENDOR_KEY")};
   lic_request request = {
       .size = sizeof request,
       .feature = argc > 1 ? argv[1] : NULL,
       .wait_ms = argc > 2 ? (int32_t)(1000 * strtol(argv[2], NULL, 10)) : 0,
       .on_change = note_change,
-      .context = &was_lost,
+      .context = &was_told_of_loss,
   };
   lic_client *client = NULL;
   lic_seat *seat = NULL;
@@ -47,5 +49,5 @@ int main(int argc, char **argv) {
   work(seat, &was_lost);
   lic_checkin(seat);
   lic_close(client);
-  return atomic_load(&was_lost) ? EXIT_LOST : EXIT_SUCCESS;
+  return was_lost || was_told_of_loss ? EXIT_LOST : EXIT_SUCCESS;
 }

@@ -14,6 +14,7 @@
 #include <functional>
 #include <limits>
 #include <memory>
+#include <new>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -110,14 +111,15 @@ struct Deleter {
 inline std::string text(const char *value) { return value == nullptr ? "" : value; }
 inline const char *or_default(const std::string &value) { return value.empty() ? nullptr : value.c_str(); }
 
+// The parentheses around min and max keep the macros of windows.h away.
 inline std::optional<Time> time(int64_t ms) {
-  const auto last = std::chrono::floor<std::chrono::milliseconds>(Time::duration::max());
-  return ms == 0 ? std::nullopt : std::optional(Time(std::min(std::chrono::milliseconds(ms), last)));
+  const auto last = std::chrono::floor<std::chrono::milliseconds>((Time::duration::max)());
+  return ms == 0 ? std::nullopt : std::optional(Time((std::min)(std::chrono::milliseconds(ms), last)));
 }
 
 /** A duration beyond 32 bits must stay out of range, so that the library refuses it. */
 inline int32_t narrow(std::chrono::milliseconds duration) {
-  return static_cast<int32_t>(std::clamp<int64_t>(duration.count(), -1, std::numeric_limits<int32_t>::max()));
+  return static_cast<int32_t>(std::clamp<int64_t>(duration.count(), -1, (std::numeric_limits<int32_t>::max)()));
 }
 
 /** Calls a function of the library whose last parameter is the error. */

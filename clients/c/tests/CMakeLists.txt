@@ -12,15 +12,28 @@ file(GLOB unit_sources CONFIGURE_DEPENDS unit/*.c)
 file(GLOB api_sources CONFIGURE_DEPENDS api/*.c)
 add_test_program(driver driver/main.c driver/commands.c)
 add_test_program(unit ${unit_sources} scene.c)
-target_link_libraries(unit m)
+if(NOT WIN32)
+  target_link_libraries(unit m)
+endif()
 add_test_program(api ${api_sources})
 
-file(GLOB scenario_sources CONFIGURE_DEPENDS scenarios/*.c)
-add_test_program(scenarios ${scenario_sources})
-# scenarios/system.c replaces these.
-foreach(name system_now thread_start thread_join thread_is_current condition_wait crypto_random_id crypto_random_up_to)
-  target_link_options(scenarios PRIVATE LINKER:--wrap=${name})
+# These need no server, so ctest can run them on any system.
+foreach(group json text arguments engine)
+  add_test(NAME ${group} COMMAND unit ${group})
 endforeach()
+foreach(group coverage settings host-ids local-decisions local-time local-stores)
+  add_test(NAME ${group} COMMAND unit ${group} "${PROJECT_SOURCE_DIR}/../../packages/core/vectors/${group}.json")
+endforeach()
+
+# The linkers of Apple and Microsoft have no --wrap.
+if(NOT APPLE AND NOT MSVC)
+  file(GLOB scenario_sources CONFIGURE_DEPENDS scenarios/*.c)
+  add_test_program(scenarios ${scenario_sources})
+  # scenarios/system.c replaces these.
+  foreach(name system_now thread_start thread_join thread_is_current condition_wait crypto_random_id crypto_random_up_to)
+    target_link_options(scenarios PRIVATE LINKER:--wrap=${name})
+  endforeach()
+endif()
 
 if(LIC_BUILD_FUZZERS)
   add_test_program(fuzz fuzz/fuzz.c scene.c)

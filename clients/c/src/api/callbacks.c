@@ -6,9 +6,9 @@
 static bool has_change(const lic_seat *seat) {
   if (seat->on_change == NULL) return false;
   if (seat->owes_loss) return true;
-  lic_state state = atomic_load(&seat->state);
+  lic_state state = (lic_state)atomic_get(&seat->state);
   // The product may have seen the loss after the last step, so the clocks are read again.
-  return state != LIC_LOST && (seat->announced != state || (atomic_load(&seat->was_seen_lost) && lic_holds(seat)));
+  return state != LIC_LOST && (seat->announced != state || (atomic_get(&seat->was_seen_lost) && lic_holds(seat)));
 }
 
 static lic_seat *first_changed(const lic_client *client) {
@@ -18,9 +18,9 @@ static lic_seat *first_changed(const lic_client *client) {
 }
 
 static void announce(lic_client *client, lic_seat *seat) {
-  lic_state state = seat->announced = seat->owes_loss ? LIC_LOST : atomic_load(&seat->state);
+  lic_state state = seat->announced = seat->owes_loss ? LIC_LOST : (lic_state)atomic_get(&seat->state);
   seat->owes_loss = false;
-  atomic_store(&seat->was_seen_lost, false);
+  atomic_set(&seat->was_seen_lost, false);
   client->callbacks.changing = seat;
   monitor_unlock(&client->monitor);
   seat->on_change(seat->context, seat, state);

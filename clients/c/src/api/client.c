@@ -11,15 +11,15 @@ enum { TIMEOUT_MS_DEFAULT = 10000 };
 
 const char *lic_version(void) { return LIC_VERSION; }
 
-void client_retain(lic_client *client) { atomic_fetch_add(&client->references, 1); }
+void client_retain(lic_client *client) { atomic_add(&client->references, 1); }
 
 void client_release(lic_client *client) {
-  if (atomic_fetch_sub(&client->references, 1) > 1) return;
+  if (atomic_add(&client->references, -1) > 1) return;
   engine_free(&client->engine);
   sources_free(client->sources);
   log_free(&client->log);
   trust_free(&client->trust);
-  if (client->waker != NO_SOCKET) socket_close(client->waker, false);
+  waker_close(client->waker);
   sockets_stop();
   monitor_free(&client->monitor);
   monitor_free(&client->borrowing);
@@ -156,8 +156,8 @@ static bool open_client(const lic_options *given, lic_client **result, lic_error
     free(client);
     return fail(error, "SYSTEM", "The license client can't start OpenSSL or the network.");
   }
-  atomic_init(&client->references, 1);
-  client->waker = NO_SOCKET;
+  atomic_set(&client->references, 1);
+  client->waker = (struct waker){NO_SOCKET, NO_SOCKET};
   process_mark_init(&client->process);
   monitor_init(&client->borrowing);
   monitor_init(&client->marking);

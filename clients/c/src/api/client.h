@@ -2,7 +2,6 @@
 #ifndef LIC_API_CLIENT_H
 #define LIC_API_CLIENT_H
 
-#include <stdatomic.h>
 #include <stdbool.h>
 
 #include "api/callbacks.h"
@@ -20,10 +19,10 @@ struct waiter;
 
 struct lic_client {
   /** One for the product until lic_close(), and one for each seat, canceller, pending function and further thread. */
-  atomic_size_t references;
+  struct atomic references;
   // These never change, and neither does the identity in the engine's session.
   struct process_mark process;
-  socket_handle waker;
+  struct waker waker;
   struct thread thread;
   int64_t timeout_ms;
   struct proxy proxy;

@@ -56,6 +56,9 @@ static void find_directories(struct buffer *users, struct buffer *machines) {
   system_variable("APPDATA", users);
   system_variable("ProgramData", machines);
   if (machines->length == 0) buffer_add_text(machines, "C:\\ProgramData");
+#elif defined(__APPLE__)
+  machine_state_directory(users, false);
+  machine_state_directory(machines, true);
 #else
   system_variable("XDG_CONFIG_HOME", users);
   if (users->length == 0) {

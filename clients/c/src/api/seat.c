@@ -14,14 +14,14 @@ lic_seat *seat_new(lic_client *client, const lic_request *request, lic_error *er
   }
   seat->on_change = request->on_change;
   seat->context = request->context;
-  atomic_init(&seat->active_at_ms, LONG_AGO_MS);
+  atomic_set(&seat->active_at_ms, LONG_AGO_MS);
   return seat;
 }
 
 static void set_state(lic_seat *seat, lic_state state) {
   static const char *const names[] = {
       [LIC_HOLDING] = "is held again", [LIC_LOST] = "is lost", [LIC_ENDED] = "has ended: "};
-  if (atomic_exchange(&seat->state, state) == state) return;
+  if (atomic_set(&seat->state, state) == state) return;
   log_add(&seat->client->log, "seat of %s %s%s", seat->offer->feature, names[state],
           state == LIC_ENDED ? lic_seat_end_reason(seat) : "");
   // After a jump of the clock, a renewal is not due yet.
@@ -41,9 +41,9 @@ static void publish(lic_seat *seat) {
   }
   struct term term = seat->holding != NULL ? holding_term(seat->holding) : borrowed_term(seat->borrowed);
   // The offset comes last: with an earlier end it would make a lease count again that a sleep has voided.
-  atomic_store(&seat->until_monotonic_ms, term.until_monotonic_ms);
-  atomic_store(&seat->until_wall_ms, term.until_wall_ms);
-  atomic_store(&seat->clock_offset_ms, term.clock_offset_ms);
+  atomic_set(&seat->until_monotonic_ms, term.until_monotonic_ms);
+  atomic_set(&seat->until_wall_ms, term.until_wall_ms);
+  atomic_set(&seat->clock_offset_ms, term.clock_offset_ms);
   bool holds = !clock_reached(clock, term.until_monotonic_ms) && term_lasts(term, clock->now);
   set_state(seat, holds ? LIC_HOLDING : LIC_LOST);
   bool defers_loss = seat->local == NULL && seat->holding != NULL && holding_defers_loss(seat->holding, clock);
@@ -91,7 +91,7 @@ void seat_open_borrowed(lic_seat *seat, lic_client *client, struct borrowed *bor
 
 void seats_report_activity(const lic_client *client) {
   for (lic_seat *seat = client->seats; seat != NULL; seat = seat->next) {
-    if (seat->holding != NULL) seat->holding->active_at_ms = atomic_load(&seat->active_at_ms);
+    if (seat->holding != NULL) seat->holding->active_at_ms = atomic_get(&seat->active_at_ms);
   }
 }
 

@@ -2,8 +2,6 @@
 #ifndef LIC_API_SEAT_H
 #define LIC_API_SEAT_H
 
-#include <stdatomic.h>
-
 #include "api/borrowed.h"
 #include "api/client.h"
 
@@ -36,15 +34,15 @@ struct lic_seat {
   bool is_abandoned;
   void (*on_freed)(void *context);
 
-  /** As of the last step. A seat that is held then is held as long as its term lasts. */
-  _Atomic lic_state state;
-  _Atomic int64_t until_monotonic_ms;
-  _Atomic int64_t until_wall_ms;
-  _Atomic int64_t clock_offset_ms;
+  /** The lic_state as of the last step. A seat that is held then is held as long as its term lasts. */
+  struct atomic state;
+  struct atomic until_monotonic_ms;
+  struct atomic until_wall_ms;
+  struct atomic clock_offset_ms;
   /** Written by the product. */
-  _Atomic int64_t active_at_ms;
+  struct atomic active_at_ms;
   /** The product has asked for the state while the seat was lost, so it may wait for LIC_HOLDING in `on_change`. */
-  atomic_bool was_seen_lost;
+  struct atomic was_seen_lost;
 };
 
 /** Made before a call, so that nothing can fail after it. Open it, or free() it. NULL after a failure. */

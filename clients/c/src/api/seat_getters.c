@@ -2,17 +2,17 @@
 #include "api/seat.h"
 
 /** No seat is a constant object, so the cast is safe. Returns whether the note is new. */
-static bool note_seen_loss(const lic_seat *seat) { return !atomic_exchange(&((lic_seat *)seat)->was_seen_lost, true); }
+static bool note_seen_loss(const lic_seat *seat) { return !atomic_set(&((lic_seat *)seat)->was_seen_lost, true); }
 
 lic_state lic_seat_state(const lic_seat *seat) {
   if (seat == NULL || client_is_forked(seat->client)) return LIC_ENDED;
-  lic_state published = atomic_load(&seat->state);
+  lic_state published = (lic_state)atomic_get(&seat->state);
   if (published == LIC_LOST && note_seen_loss(seat)) waker_wake(seat->client->waker);
   if (published != LIC_HOLDING) return published;
   struct term term;
-  term.clock_offset_ms = atomic_load(&seat->clock_offset_ms);
-  term.until_wall_ms = atomic_load(&seat->until_wall_ms);
-  term.until_monotonic_ms = atomic_load(&seat->until_monotonic_ms);
+  term.clock_offset_ms = atomic_get(&seat->clock_offset_ms);
+  term.until_wall_ms = atomic_get(&seat->until_wall_ms);
+  term.until_monotonic_ms = atomic_get(&seat->until_monotonic_ms);
   if (term_lasts(term, system_now())) return LIC_HOLDING;
   note_seen_loss(seat);
   // After a suspend or a jump of the clock, the client's thread would sleep on until its next heartbeat.
@@ -23,7 +23,7 @@ lic_state lic_seat_state(const lic_seat *seat) {
 int lic_holds(const lic_seat *seat) { return lic_seat_state(seat) == LIC_HOLDING; }
 
 void lic_seat_active(lic_seat *seat) {
-  if (seat != NULL) atomic_store(&seat->active_at_ms, system_now().monotonic_ms);
+  if (seat != NULL) atomic_set(&seat->active_at_ms, system_now().monotonic_ms);
 }
 
 int32_t lic_seat_count(const lic_seat *seat) { return seat->count; }
@@ -57,18 +57,18 @@ int64_t lic_seat_clock_ahead_ms(const lic_seat *seat) {
 int64_t lic_seat_borrow_left_ms(const lic_seat *seat) {
   if (seat->borrowed == NULL || !lic_holds(seat)) return 0;
   struct instant now = system_now();
-  int64_t by_elapsed_ms = atomic_load(&seat->until_monotonic_ms) - now.monotonic_ms;
+  int64_t by_elapsed_ms = atomic_get(&seat->until_monotonic_ms) - now.monotonic_ms;
   return greater(lesser(by_elapsed_ms, seat->offer->until_ms - now.wall_ms), 0);
 }
 
 const char *lic_seat_end_reason(const lic_seat *seat) {
   if (client_is_forked(seat->client)) return "forked";
-  if (atomic_load(&seat->state) != LIC_ENDED) return NULL;
+  if (atomic_get(&seat->state) != LIC_ENDED) return NULL;
   return seat->first == NULL ? seat->borrowed->end_reason : seat->holding->end_reason;
 }
 
 const char *lic_seat_end_note(const lic_seat *seat) {
-  if (seat->first == NULL || atomic_load(&seat->state) != LIC_ENDED) return NULL;
+  if (seat->first == NULL || atomic_get(&seat->state) != LIC_ENDED) return NULL;
   return seat->holding->end_note[0] == '\0' ? NULL : seat->holding->end_note;
 }
 

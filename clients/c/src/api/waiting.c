@@ -6,7 +6,7 @@
 
 struct lic_canceller {
   lic_client *client;
-  atomic_bool is_cancelled;
+  struct atomic is_cancelled;
 };
 
 lic_canceller *lic_canceller_new(lic_client *client) {
@@ -14,13 +14,13 @@ lic_canceller *lic_canceller_new(lic_client *client) {
   if (canceller == NULL) return NULL;
   client_retain(client);
   canceller->client = client;
-  atomic_init(&canceller->is_cancelled, false);
+  atomic_set(&canceller->is_cancelled, false);
   return canceller;
 }
 
 void lic_cancel(lic_canceller *canceller) {
   if (canceller == NULL || client_is_forked(canceller->client)) return;
-  atomic_store(&canceller->is_cancelled, true);
+  atomic_set(&canceller->is_cancelled, true);
   // A signal handler can take no lock. The client's thread wakes the waiting threads after its step.
   waker_wake(canceller->client->waker);
 }
@@ -56,7 +56,7 @@ bool waiting_may_continue(const lic_client *client, const lic_canceller *cancell
   if (client->is_closed) return fail(error, "CLOSED", "The client is closed.");
   if (canceller == NULL) return true;
   if (canceller->client != client) return fail_argument(error, "canceller", "belongs to another client");
-  return !atomic_load(&canceller->is_cancelled) || fail(error, "CANCELLED", "The call was cancelled.");
+  return !atomic_get(&canceller->is_cancelled) || fail(error, "CANCELLED", "The call was cancelled.");
 }
 
 static void announce_position(lic_client *client, const lic_request *request, int32_t position) {

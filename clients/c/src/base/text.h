@@ -14,7 +14,11 @@
 #define WHITE_SPACE " \t\r\n\v\f"
 
 /** Lets the compiler check the arguments of a function like printf. */
+#ifdef __GNUC__
 #define PRINTF_LIKE(format_index) __attribute__((format(printf, format_index, (format_index) + 1)))
+#else
+#define PRINTF_LIKE(format_index)
+#endif
 
 enum {
   /** The protocol's limit for users, hosts, features and ids, in UTF-16 code units. */

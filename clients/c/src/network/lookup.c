@@ -16,7 +16,7 @@
 /** The owner frees a lookup that is done. One that is abandoned earlier is freed by its thread. */
 struct lookup {
   struct address address;
-  socket_handle waker;
+  struct waker waker;
   struct thread thread;
   bool has_thread;
   struct monitor monitor;
@@ -62,7 +62,7 @@ static void join(struct lookup *lookup) {
   forks_end_lookup();
 }
 
-struct lookup *lookup_start(const struct address *address, socket_handle waker) {
+struct lookup *lookup_start(const struct address *address, struct waker waker) {
   struct lookup *lookup = malloc(sizeof *lookup);
   if (lookup == NULL) return NULL;
   forks_begin_lookup();

@@ -11,7 +11,7 @@
 struct lookup;
 
 /** Wakes `waker` when it is done. NULL if the system has no memory or no thread for it. */
-struct lookup *lookup_start(const struct address *address, socket_handle waker);
+struct lookup *lookup_start(const struct address *address, struct waker waker);
 
 bool lookup_is_done(struct lookup *lookup);
 

@@ -10,7 +10,7 @@ enum {
 
 _Static_assert(LINKS_MAX + 1 <= WATCHES_MAX, "one wait has to watch all links and the waker");
 
-void network_init(struct network *network, struct engine *engine, socket_handle waker, const struct proxy *proxy,
+void network_init(struct network *network, struct engine *engine, struct waker waker, const struct proxy *proxy,
                   struct log *log) {
   *network = (struct network){.engine = engine, .waker = waker, .proxy = proxy, .log = log};
   for (size_t i = 0; i < LINKS_MAX; i++) network->connections[i].socket = NO_SOCKET;
@@ -97,7 +97,7 @@ void network_act(struct network *network) {
     bool wants_to_write = link->stage == LINK_DIALING || connection->unsent.length > 0;
     network->watches[i] = (struct watch){.handle = connection->socket, .wants_to_write = wants_to_write};
   }
-  network->watches[network->watched_links] = (struct watch){.handle = network->waker};
+  network->watches[network->watched_links] = (struct watch){.handle = network->waker.watched};
 }
 
 void network_wait(struct network *network, int64_t timeout_ms) {

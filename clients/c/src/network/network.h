@@ -22,7 +22,7 @@ struct connection {
 
 struct network {
   struct engine *engine;
-  socket_handle waker;
+  struct waker waker;
   const struct proxy *proxy;
   struct log *log;
   /** Made for the first connection. */
@@ -34,7 +34,7 @@ struct network {
 };
 
 /** The arguments belong to the caller. */
-void network_init(struct network *network, struct engine *engine, socket_handle waker, const struct proxy *proxy,
+void network_init(struct network *network, struct engine *engine, struct waker waker, const struct proxy *proxy,
                   struct log *log);
 
 /** Call engine_stop() first. */

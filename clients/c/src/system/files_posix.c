@@ -51,6 +51,14 @@ static void make_directories_of(const char *path) {
   }
 }
 
+/** On macOS, fsync leaves the data in the drive's cache. Some file systems there have nothing better. */
+static int sync_file(int file) {
+#ifdef F_FULLFSYNC
+  if (fcntl(file, F_FULLFSYNC) != -1) return 0;
+#endif
+  return fsync(file);
+}
+
 /** Makes a rename or a removal durable. Some file systems can't, and then nothing else can. */
 static void sync_directory_of(const char *path) {
   char directory[PATH_MAX];
@@ -58,7 +66,7 @@ static void sync_directory_of(const char *path) {
   strrchr(directory, '/')[1] = '\0';
   int file = open(directory, O_RDONLY | O_CLOEXEC);
   if (file < 0) return;
-  fsync(file);
+  sync_file(file);
   close(file);
 }
 
@@ -75,7 +83,7 @@ static int write_all(int file, const struct buffer *content) {
 static int replace_with(int file, const char *path, const char *draft, const struct buffer *content) {
   if (file < 0) return errno;
   int error = write_all(file, content);
-  if (error == 0 && fsync(file) != 0) error = errno;
+  if (error == 0 && sync_file(file) != 0) error = errno;
   if (close(file) != 0 && error == 0) error = errno;
   if (error == 0 && rename(draft, path) != 0) error = errno;
   if (error != 0) unlink(draft);

@@ -25,7 +25,8 @@
 
 static const unsigned char *mac_of(const struct sockaddr *address) {
   const struct sockaddr_dl *link = (const void *)address;
-  return address->sa_family == AF_LINK ? (const unsigned char *)link->sdl_data + link->sdl_nlen : NULL;
+  bool has_mac = address->sa_family == AF_LINK && link->sdl_alen == 6;
+  return has_mac ? (const unsigned char *)link->sdl_data + link->sdl_nlen : NULL;
 }
 
 static void add_hardware(struct host_facts *facts) {

@@ -1,5 +1,6 @@
 #include <pwd.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -9,6 +10,13 @@
 #include "base/text.h"
 #include "system/forks.h"
 #include "system/system.h"
+
+#ifdef __APPLE__
+// This is mach_continuous_time(). The clock of the same name on Linux stops during sleep.
+#define CLOCK_WITH_SLEEP CLOCK_MONOTONIC_RAW
+#else
+#define CLOCK_WITH_SLEEP CLOCK_BOOTTIME
+#endif
 
 enum { WAIT_MS_MAX = 86400000, PASSWD_BYTES_MAX = 16384 };
 
@@ -20,9 +28,9 @@ static int64_t read_clock_ms(clockid_t clock) {
 
 struct instant system_now(void) {
   for (;;) {
-    struct instant now = {read_clock_ms(CLOCK_BOOTTIME), read_clock_ms(CLOCK_REALTIME)};
+    struct instant now = {read_clock_ms(CLOCK_WITH_SLEEP), read_clock_ms(CLOCK_REALTIME)};
     // A thread that was stopped between the two readings would take its pause for a jump of the clock.
-    if (read_clock_ms(CLOCK_BOOTTIME) - now.monotonic_ms < CLOCK_SKEW_MS_MAX / 4) return now;
+    if (read_clock_ms(CLOCK_WITH_SLEEP) - now.monotonic_ms < CLOCK_SKEW_MS_MAX / 4) return now;
   }
 }
 
@@ -57,10 +65,18 @@ struct system_message system_describe(int error_number) {
   return message;
 }
 
+int64_t atomic_get(const struct atomic *atomic) { return atomic_load(&atomic->value); }
+
+int64_t atomic_set(struct atomic *atomic, int64_t value) { return atomic_exchange(&atomic->value, value); }
+
+int64_t atomic_add(struct atomic *atomic, int64_t amount) { return atomic_fetch_add(&atomic->value, amount); }
+
 void condition_init(struct condition *condition) {
   pthread_condattr_t attributes;
   pthread_condattr_init(&attributes);
+#ifndef __APPLE__
   pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+#endif
   pthread_cond_init(&condition->handle, &attributes);
   pthread_condattr_destroy(&attributes);
 }
@@ -89,10 +105,20 @@ void monitor_wait(struct monitor *monitor, int64_t timeout_ms) {
   condition_wait(&monitor->condition, monitor, timeout_ms);
 }
 
+static struct timespec timespec_of(int64_t ms) {
+  return (struct timespec){.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000};
+}
+
+/** Setting the wall clock must not prolong a wait. macOS has no other clock for deadlines, but it takes a duration. */
 void condition_wait(struct condition *condition, struct monitor *monitor, int64_t timeout_ms) {
-  int64_t until_ms = read_clock_ms(CLOCK_MONOTONIC) + lesser(timeout_ms, WAIT_MS_MAX) + 1;
-  struct timespec until = {.tv_sec = until_ms / 1000, .tv_nsec = until_ms % 1000 * 1000000};
+  int64_t wait_ms = lesser(greater(timeout_ms, 0), WAIT_MS_MAX) + 1;
+#ifdef __APPLE__
+  struct timespec duration = timespec_of(wait_ms);
+  pthread_cond_timedwait_relative_np(&condition->handle, &monitor->mutex, &duration);
+#else
+  struct timespec until = timespec_of(read_clock_ms(CLOCK_MONOTONIC) + wait_ms);
   pthread_cond_timedwait(&condition->handle, &monitor->mutex, &until);
+#endif
 }
 
 static void *run_thread(void *argument) {

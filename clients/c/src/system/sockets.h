@@ -50,12 +50,19 @@ struct watch {
 /** It may return early. The timeout may be NEVER_MS. */
 void sockets_wait(struct watch *watches, size_t count, int64_t timeout_ms);
 
-/** Makes a handle that any thread can make ready, in order to end a wait. Close it with socket_close(). */
-int waker_open(socket_handle *waker);
+/** Lets any thread end a wait, by making a socket ready. */
+struct waker {
+  socket_handle watched;
+  socket_handle written;
+};
+
+/** Both sockets begin as NO_SOCKET. Close the waker in either case. */
+int waker_open(struct waker *waker);
+void waker_close(struct waker waker);
 
 /** A signal handler may call it. */
-void waker_wake(socket_handle waker);
+void waker_wake(struct waker waker);
 
-void waker_reset(socket_handle waker);
+void waker_reset(struct waker waker);
 
 #endif

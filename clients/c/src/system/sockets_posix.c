@@ -1,9 +1,9 @@
 #include <errno.h>
+#include <fcntl.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
-#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -11,11 +11,28 @@
 #include "system/forks.h"
 #include "system/sockets.h"
 
+// Without these flags, as on macOS, the options of configure() have the same effect. Only a posix_spawn() just before
+// them still inherits the socket, since it runs no fork handlers.
+#ifndef SOCK_CLOEXEC
+#define SOCK_CLOEXEC 0
+#endif
+#ifndef MSG_NOSIGNAL
+#define MSG_NOSIGNAL 0
+#endif
+
 enum { WAIT_MS_MAX = 86400000 };
 
 int sockets_start(void) { return 0; }
 
 void sockets_stop(void) {}
+
+static int configure(socket_handle handle) {
+#ifdef SO_NOSIGPIPE
+  int on = 1;
+  if (setsockopt(handle, SOL_SOCKET, SO_NOSIGPIPE, &on, sizeof on) != 0) return errno;
+#endif
+  return fcntl(handle, F_SETFD, FD_CLOEXEC) == -1 || fcntl(handle, F_SETFL, O_NONBLOCK) == -1 ? errno : 0;
+}
 
 /** While forks are blocked: takes the result of a call that opens a descriptor. */
 static int adopt(socket_handle *handle, int opened) {
@@ -26,12 +43,12 @@ static int adopt(socket_handle *handle, int opened) {
     return ENOMEM;
   }
   *handle = opened;
-  return 0;
+  return configure(opened);
 }
 
 int socket_connect(socket_handle *handle, const struct addrinfo *address) {
   forks_block();
-  int error = adopt(handle, socket(address->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  int error = adopt(handle, socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
   forks_unblock();
   if (error != 0) return error;
   int on = 1;
@@ -74,24 +91,37 @@ void sockets_wait(struct watch *watches, size_t count, int64_t timeout_ms) {
     polled[i] =
         (struct pollfd){.fd = watches[i].handle, .events = watches[i].wants_to_write ? POLLIN | POLLOUT : POLLIN};
   }
-  poll(polled, count, timeout_ms <= 0 ? 0 : (int)lesser(timeout_ms, WAIT_MS_MAX) + 1);
+  poll(polled, (nfds_t)count, timeout_ms <= 0 ? 0 : (int)lesser(timeout_ms, WAIT_MS_MAX) + 1);
   for (size_t i = 0; i < count; i++) watches[i].is_ready = polled[i].revents != 0;
 }
 
-int waker_open(socket_handle *waker) {
+int waker_open(struct waker *waker) {
+  int pair[2];
   forks_block();
-  int error = adopt(waker, eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  int error = socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) == 0 ? 0 : errno;
+  if (error == 0) {
+    int first = adopt(&waker->watched, pair[0]);
+    int second = adopt(&waker->written, pair[1]);
+    error = first != 0 ? first : second;
+  }
   forks_unblock();
   return error;
 }
 
-void waker_wake(socket_handle waker) {
+void waker_close(struct waker waker) {
+  if (waker.written != NO_SOCKET) socket_close(waker.written, false);
+  if (waker.watched != NO_SOCKET) socket_close(waker.watched, false);
+}
+
+/** It fails if the socket is full, which is then ready anyway. */
+void waker_wake(struct waker waker) {
   int saved = errno;
-  eventfd_write(waker, 1);
+  sendto(waker.written, "", 1, MSG_NOSIGNAL, NULL, 0);
   errno = saved;
 }
 
-void waker_reset(socket_handle waker) {
-  eventfd_t count = 0;
-  eventfd_read(waker, &count);
+/** It reads only once, so that threads which keep waking can't hold it here. What is left ends the next wait. */
+void waker_reset(struct waker waker) {
+  char bytes[4096];
+  recv(waker.watched, bytes, sizeof bytes, 0);
 }

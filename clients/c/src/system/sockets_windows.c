@@ -82,20 +82,25 @@ void sockets_wait(struct watch *watches, size_t count, int64_t timeout_ms) {
 }
 
 /** select takes only sockets, so the waker is a datagram socket on the loopback interface that sends to itself. */
-int waker_open(socket_handle *waker) {
+int waker_open(struct waker *waker) {
   struct sockaddr_in loopback = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
   struct sockaddr *address = (struct sockaddr *)&loopback;
   int size = sizeof loopback;
-  int error = open_socket(waker, AF_INET, SOCK_DGRAM);
+  int error = open_socket(&waker->watched, AF_INET, SOCK_DGRAM);
   if (error != 0) return error;
-  bool is_open = bind(*waker, address, size) == 0 && getsockname(*waker, address, &size) == 0 &&
-                 connect(*waker, address, size) == 0;
+  waker->written = waker->watched;
+  bool is_open = bind(waker->watched, address, size) == 0 && getsockname(waker->watched, address, &size) == 0 &&
+                 connect(waker->watched, address, size) == 0;
   return is_open ? 0 : WSAGetLastError();
 }
 
-void waker_wake(socket_handle waker) { send(waker, "", 1, 0); }
+void waker_close(struct waker waker) {
+  if (waker.watched != NO_SOCKET) socket_close(waker.watched, false);
+}
 
-void waker_reset(socket_handle waker) {
+void waker_wake(struct waker waker) { send(waker.written, "", 1, 0); }
+
+void waker_reset(struct waker waker) {
   char byte = 0;
-  while (recv(waker, &byte, 1, 0) > 0) continue;
+  while (recv(waker.watched, &byte, 1, 0) > 0) continue;
 }

@@ -27,6 +27,20 @@ struct system_message {
 /** Describes an error number of a socket or a file. */
 struct system_message system_describe(int error_number);
 
+/** A number that threads and signal handlers share without a lock. MSVC lacks the atomics of C11. */
+struct atomic {
+#ifdef _WIN32
+  int64_t value;
+#else
+  _Atomic int64_t value;
+#endif
+};
+
+/** All are sequentially consistent, and return the value before the call. */
+int64_t atomic_get(const struct atomic *atomic);
+int64_t atomic_set(struct atomic *atomic, int64_t value);
+int64_t atomic_add(struct atomic *atomic, int64_t amount);
+
 struct condition {
 #ifdef _WIN32
   /** A CONDITION_VARIABLE. Like an SRWLOCK it is one pointer, which spares all users the slow windows.h. */

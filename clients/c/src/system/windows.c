@@ -74,6 +74,12 @@ struct system_message system_describe(int error_number) {
   return message;
 }
 
+int64_t atomic_get(const struct atomic *atomic) { return InterlockedCompareExchange64((LONG64 *)&atomic->value, 0, 0); }
+
+int64_t atomic_set(struct atomic *atomic, int64_t value) { return InterlockedExchange64(&atomic->value, value); }
+
+int64_t atomic_add(struct atomic *atomic, int64_t amount) { return InterlockedExchangeAdd64(&atomic->value, amount); }
+
 void monitor_init(struct monitor *monitor) {
   InitializeSRWLock((SRWLOCK *)&monitor->mutex);
   condition_init(&monitor->condition);

@@ -79,7 +79,7 @@ void test_close_in_callback(void) {
   lic_holds(seat);
   CHECK(sem_wait(&called) == 0);
   lic_close(client);
-  // The seat keeps the client alive, and with it one descriptor.
-  CHECK(count_descriptors(0) == descriptors + 1);
+  // The seat keeps the client alive, and with it the two descriptors of its waker.
+  CHECK(count_descriptors(0) == descriptors + 2);
   lic_checkin(seat);
 }
