@@ -6,11 +6,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /**
- * @param {{ title: string; spec: string; command: string; platform?: 'win-64'; directory?: string }} program `spec`
- * names the packages for micromamba, with spaces between them, and `directory` is where the package puts the command.
+ * @param {{ title: string; spec: string; command: string; platform?: 'win-64'; directory?: string; name?: string }} program
+ * `spec` names the packages for micromamba, with spaces between them, and `directory` is where the package puts the
+ * command. `name` tells two versions of a command apart.
  */
-const condaProgram = ({ title, spec, command, platform, directory = platform === undefined ? 'bin' : '.' }) => {
-  const prefix = fileURLToPath(new URL(`../../node_modules/.conda-${command}`, import.meta.url));
+const condaProgram = ({ title, spec, command, name, platform, directory = platform === undefined ? 'bin' : '.' }) => {
+  const prefix = fileURLToPath(new URL(`../../node_modules/.conda-${name ?? command}`, import.meta.url));
   const args = ['create', '--yes', '--prefix', prefix, '--override-channels', '--channel', 'conda-forge'];
   args.push(...spec.split(' '));
   if (platform !== undefined) args.push('--platform', platform);
@@ -29,6 +30,9 @@ const condaProgram = ({ title, spec, command, platform, directory = platform ===
     },
   };
 };
+
+/** For the tests that run again on the newest supported Node. */
+export const newestNode = condaProgram({ title: 'Node 26', spec: 'nodejs=26.10.0', command: 'node' });
 
 /** Node for Windows, with npm: for `lic.exe` and the tests under Wine. Node 26 crashes under Debian 12's Wine. */
 export const windowsNode = condaProgram({
@@ -72,6 +76,18 @@ export const dotnetSdk = condaProgram({
   command: 'dotnet',
   directory: 'lib/dotnet',
 });
+
+/** Builds the NuGet package. */
+export const oldestDotnetSdk = condaProgram({
+  title: 'the .NET 8 SDK',
+  spec: 'dotnet-sdk=8.0.408',
+  name: 'dotnet8',
+  command: 'dotnet',
+  directory: 'lib/dotnet',
+});
+
+/** Has the reference assemblies of .NET Framework 4.8, and runs what is built with them. */
+export const mono = condaProgram({ title: 'Mono', spec: 'mono=6.12.0.199', command: 'mono' });
 
 /** The Python client's long test runs on its oldest supported version, and on the newest. */
 export const oldestPython = condaProgram({ title: 'Python 3.9', spec: 'python=3.9.23', command: 'python3.9' });

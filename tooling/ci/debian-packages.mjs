@@ -33,6 +33,7 @@ const debianPackages = {
   tinyproxy: 'tinyproxy-bin',
   curl: 'curl',
   openssl: 'openssl',
+  'ssh-keygen': 'openssh-client',
   jq: 'jq',
   xxd: 'xxd',
   etcd: 'etcd-server',

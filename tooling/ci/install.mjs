@@ -6,7 +6,6 @@ import * as condaPrograms from './conda-programs.mjs';
 import { installContainerRuntime } from './container-runtime.mjs';
 import { installDebianPackages } from './debian-packages.mjs';
 import { installNewerEtcd } from './newer-etcd.mjs';
-import { installNewestNode } from './newest-node.mjs';
 import { installNewestSlurm } from './newest-slurm.mjs';
 
 /** @param {string} command @param {readonly string[]} args */
@@ -34,7 +33,6 @@ if (missing.length > 0) {
 installDebianPackages();
 // pnpm must make node_modules, into which the other programs go.
 bootstrap();
-installNewestNode();
 for (const program of Object.values(condaPrograms)) program.install();
 downloadCSources();
 installNewerEtcd();

@@ -1,8 +1,9 @@
 // Which tests `npm run test:ci` and `npm run test:long` run: see docs/internals/testing.md.
 import { readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
+import { newestNode } from '../ci/conda-programs.mjs';
 import { missingNewerEtcd, newerEtcdDirectory } from '../ci/newer-etcd.mjs';
-import { missingNewestNode, newestNodeDirectory, newestNodeMajor } from '../ci/newest-node.mjs';
+import { newestNodeMajor } from '../ci/newest-node.mjs';
 import { root } from '../process.mjs';
 import { sourceFiles } from '../source-files.mjs';
 import { failInvalidSkips, isCi, runVitest } from './tests.mjs';
@@ -27,11 +28,10 @@ const testsOnNewestNode = [
   'apps/server/e2e/triad.test.ts',
 ];
 
-/** The floods that depend most on Node, all floods at once, and the Debian package's executable. */
+/** The floods that depend most on Node, and all floods at once. */
 const longTestsOnNewestNode = [
   'apps/server/e2e/flood.long.test.ts',
-  'apps/server/e2e/installed/debian.long.test.ts',
-  '--testNamePattern=checkouts: (pipelined|uploads|ws|all kinds)|has one executable',
+  '--testNamePattern=checkouts: (pipelined|uploads|ws|all kinds)',
 ];
 
 /** Tests that depend on etcd's version: its error format and its permissions. */
@@ -67,9 +67,9 @@ const pathWith = (directory) => [directory, process.env.PATH].join(delimiter);
 
 /** @param {readonly string[]} args @param {Record<string, string>} [env] */
 const runOnNewestNode = (args, env) =>
-  runAgain(`Node ${newestNodeMajor}`, missingNewestNode(), [
+  runAgain(`Node ${newestNodeMajor}`, newestNode.missing(), [
     args,
-    { node: join(newestNodeDirectory, 'node'), env: { ...env, PATH: pathWith(newestNodeDirectory) } },
+    { node: newestNode.path, env: { ...env, PATH: pathWith(dirname(newestNode.path)) } },
   ]);
 
 /** The long tests of one project of `vitest.config.ts`. @param {string} name @returns {Run['parts'][string]} */
