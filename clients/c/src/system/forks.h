@@ -5,7 +5,9 @@
 
 #include <stdbool.h>
 
-/** Between these calls, a fork in another thread waits. They don't nest, and nothing that waits belongs between them.
+/**
+ * Between these calls, a fork in another thread waits. Only one thread is between them at a time, on Windows too, so
+ * they also guard the global state of a TLS library. They don't nest, and nothing that waits belongs between them.
  */
 void forks_block(void);
 void forks_unblock(void);

@@ -140,15 +140,17 @@ void system_pin_library(void) {
   GetModuleHandleExW(GET_MODULE_HANDLE_EX_FLAG_FROM_ADDRESS | GET_MODULE_HANDLE_EX_FLAG_PIN, inside, &module);
 }
 
+static SRWLOCK global_lock = SRWLOCK_INIT;
+
+void forks_block(void) { AcquireSRWLockExclusive(&global_lock); }
+
+void forks_unblock(void) { ReleaseSRWLockExclusive(&global_lock); }
+
 // Windows has no cancellation of threads, and no fork.
 
 int thread_defer_cancellation(void) { return 0; }
 
 void thread_restore_cancellation(int state) { (void)state; }
-
-void forks_block(void) {}
-
-void forks_unblock(void) {}
 
 void forks_begin_lookup(void) {}
 
