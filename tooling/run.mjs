@@ -136,7 +136,8 @@ const commands = {
       ...args.filter((arg) => arg !== '--windows'),
     ),
   deb: artifact('deb', { needsBuild: false }),
-  release: artifact('release', { needsBuild: true }),
+  // It builds by itself, after it has checked its settings.
+  release: artifact('release', { needsBuild: false }),
   bump: artifact('bump', { needsBuild: false }),
   check,
   conformance,

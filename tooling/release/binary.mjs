@@ -1,31 +1,18 @@
-// `npm run binary`: the command inside a copy of the Node that runs this, as a single executable application.
-import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+// `npm run binary`: the command inside a copy of Node, as a single executable application.
+import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { bundleCommand, commandScript, serverDirectory } from '../bundle-command.mjs';
-import { StepError, succeed } from '../process.mjs';
-import { inTemporaryDirectory, writeJson } from './files.mjs';
+import { root, succeed } from '../process.mjs';
+import { inTemporaryDirectory, write, writeJson } from './files.mjs';
+import { fuse } from './node-builds.mjs';
 import { componentsOf, noticesOf } from './sbom.mjs';
 import { withoutSignature } from './windows-target.mjs';
 
-/** The marker in Node's binary that postject switches on when it injects an application. */
-const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
+/** @typedef {import('./node-builds.mjs').NodeBuild} NodeBuild */
 
-/**
- * The Node that becomes the executable.
- *
- * @typedef {{ path: string; platform: NodeJS.Platform; run(args: readonly string[]): unknown }} Target
- */
-
-/** @type {Target} */
-const thisNode = { path: process.execPath, platform: process.platform, run: (args) => succeed(process.execPath, args) };
-
-/** Writes the executable into a directory, and returns its path. @param {string} destination */
-export const makeBinary = (destination, target = thisNode) =>
+/** Writes the executable into a directory, and returns its path. @param {string} destination @param {NodeBuild} target */
+export const makeBinary = (destination, target) =>
   inTemporaryDirectory(async (directory) => {
-    if (!readFileSync(target.path).includes(fuse))
-      throw new StepError(
-        `${target.path} can't be made a single executable, because it loads Node from a shared library. Use an official build of Node.`,
-      );
     const blob = await makeBlob(directory, target);
     const name = target.platform === 'win32' ? 'lic.exe' : 'lic';
     const draft = join(directory, name);
@@ -52,13 +39,13 @@ export const makeBinary = (destination, target = thisNode) =>
  * Bundles the command again, so that the code cache matches the target.
  *
  * @param {string} directory
- * @param {Target} target
+ * @param {NodeBuild} target
  */
 const makeBlob = async (directory, target) => {
   await bundleCommand(directory);
   const script = join(directory, commandScript);
   const caches = () => readdirSync(dirname(script)).filter((name) => name.endsWith('.cache'));
-  if (target !== thisNode) {
+  if (target.path !== process.execPath) {
     for (const name of caches()) rmSync(join(dirname(script), name));
     await target.run([join(directory, 'bin/lic.js'), '--version']);
   }
@@ -70,12 +57,21 @@ const makeBlob = async (directory, target) => {
   return output;
 };
 
-/** The license texts of the third-party code in the executable: packages and Node. */
-export const binaryNotices = () => {
-  const candidates = ['../LICENSE', 'LICENSE', '../share/doc/nodejs/LICENSE', '../share/doc/nodejs/copyright'];
-  const paths = candidates.map((path) => join(dirname(process.execPath), path));
-  const license = paths.find((path) => existsSync(path));
-  if (license === undefined)
-    throw new StepError(`The executable must come with Node's license text, which is in none of ${paths.join(', ')}.`);
-  return `${noticesOf(componentsOf([serverDirectory]))}\n== Node.js ${process.versions.node}\n\n${readFileSync(license, 'utf8')}`;
+/** The license texts of the third-party code in the executable: packages and Node. @param {NodeBuild} node */
+export const binaryNotices = ({ version, licenseText }) =>
+  `${noticesOf(componentsOf([serverDirectory]))}\n== Node.js ${version}\n\n${licenseText}`;
+
+/**
+ * Writes the texts that have to be distributed with the executable, and returns their paths.
+ *
+ * @param {string} directory
+ * @param {NodeBuild} node
+ */
+export const writeLicenseTexts = (directory, node) => {
+  const license = join(directory, 'LICENSE');
+  // `lic.exe` may share the directory with this system's executable, which has another Node.
+  const notices = join(directory, `THIRD-PARTY-LICENSES${node.platform === process.platform ? '' : '-WINDOWS'}`);
+  cpSync(join(root, 'LICENSE'), license);
+  write(notices, binaryNotices(node));
+  return [license, notices];
 };

@@ -1,39 +1,32 @@
 // The commands that make release artifacts. Each takes the output directory.
-import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { cpSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { readFileSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { serverDirectory } from '../bundle-command.mjs';
 import { clientDirectories, manifestOf, packageDirectories, publishedDirectories } from '../packages.mjs';
 import { root, StepError, succeed } from '../process.mjs';
-import { binaryNotices, makeBinary } from './binary.mjs';
-import { packBindings, setDotnetVersion } from './bindings.mjs';
-import { packCClient, setCClientVersion } from './c-client.mjs';
+import { makeBinary, writeLicenseTexts } from './binary.mjs';
+import { setDotnetVersion } from './bindings.mjs';
+import { setCClientVersion } from './c-client.mjs';
 import { regroup } from './changelog.cjs';
 import { makeDeb } from './deb.mjs';
 import { endOfLifeWarning } from './embedded-node.mjs';
 import { write, writeJson } from './files.mjs';
 import { setChartVersion } from './helm-chart.mjs';
-import { makeJavaClient, setJavaVersion } from './java-client.mjs';
+import { setJavaVersion } from './java-client.mjs';
+import { localNode, missingForWindows, nodeForWindows } from './node-builds.mjs';
 import { packAll, tarballsNeeded } from './pack.mjs';
-import { writeSbom } from './sbom.mjs';
 import { assertDescribedSince } from './undescribed-changes.mjs';
 import { lastRelease, missingCommit } from './versions.mjs';
-import { windowsTarget } from './windows-target.mjs';
 
 export { assembleAllInOne as prepare } from './all-in-one.mjs';
 
-/** @param {string} path */
-const report = (path) => {
-  console.log(`Wrote ${path} (${(statSync(path).size / 1e6).toFixed(0)} MB)`);
-  return path;
-};
+/** @typedef {import('./node-builds.mjs').NodeBuild} NodeBuild */
 
-/** Reports a file that contains the Node that runs this. @param {string} path */
-const reportWithNode = (path) => {
-  const warning = endOfLifeWarning(process.versions.node, Date.now());
+/** @param {string} path @param {NodeBuild} node The Node that the file contains. */
+const report = (path, { version }) => {
+  const warning = endOfLifeWarning(version, Date.now());
   if (warning !== undefined) console.error(warning);
-  return report(path);
+  console.log(`Wrote ${path} (${(statSync(path).size / 1e6).toFixed(0)} MB, with Node ${version})`);
 };
 
 /** @param {string} directory */
@@ -41,71 +34,33 @@ export const pack = async (directory) => {
   const tarballs = await packAll(directory);
   console.log(`Wrote ${tarballs.length} tarballs. To install all:\n  npm install ${join(directory, '*.tgz')}`);
   console.log(`Each package needs these tarballs:\n${tarballsNeeded().join('\n')}`);
-  return tarballs;
 };
 
-/** The license texts that have to be distributed with the executable. @param {string} directory */
-const licenseTextsIn = (directory) => ({
-  license: join(directory, 'LICENSE'),
-  notices: join(directory, 'THIRD-PARTY-LICENSES'),
-});
-
-/** Makes the executable, with its license texts beside it. @param {string} directory */
-export const binary = async (directory) => {
-  const executable = await makeBinary(directory);
-  const { license, notices } = licenseTextsIn(directory);
-  cpSync(join(root, 'LICENSE'), license);
-  write(notices, binaryNotices());
-  return reportWithNode(executable);
+/** Makes an executable, with its license texts beside it. @param {string} directory @param {NodeBuild} node */
+const binaryOf = async (directory, node) => {
+  report(await makeBinary(directory, node), node);
+  writeLicenseTexts(directory, node);
 };
-
-/** Makes `lic.exe`, on any system. @param {string} directory */
-export const windowsBinary = async (directory) =>
-  report(await makeBinary(directory, process.platform === 'win32' ? undefined : windowsTarget()));
 
 /** @param {string} directory */
-export const deb = async (directory) => reportWithNode(await makeDeb(directory));
+export const binary = async (directory) => binaryOf(directory, await localNode());
 
-/** Makes the wheel and the source archive of the Python client. @param {string} directory */
-const pythonClient = async (directory) => {
-  if (spawnSync('python3', ['--version']).status !== 0) {
-    console.error('This release lacks the Python client: it needs python3.');
-    return [];
-  }
-  const names = await succeed('python3', [join(root, 'clients/python/build_backend.py'), directory]);
-  return names
-    .trim()
-    .split(/\r?\n/)
-    .map((name) => report(join(directory, name)));
+/** Makes `lic.exe`, on any system. @param {string} directory */
+export const windowsBinary = async (directory) => {
+  if (process.platform === 'win32') return binary(directory);
+  const missing = missingForWindows();
+  if (missing !== '') throw new StepError(`Making lic.exe on this system ${missing}`);
+  return binaryOf(directory, await nodeForWindows());
 };
 
-/**
- * Makes everything, with license texts, a bill of materials and checksums. It publishes nothing.
- *
- * @param {string} directory
- */
-export const release = async (directory) => {
-  // Packagers build from shallow clones. `bump` has refused to work without the history.
-  const missing = missingCommit(lastRelease().commit);
-  if (missing === '') await assertDescribedSince(lastRelease());
-  else console.error(`The changelogs are not checked: that ${missing}`);
-  const tarballs = await pack(directory);
-  const executable = await binary(directory);
-  const debs = process.platform === 'linux' ? [report(await makeDeb(directory, executable))] : [];
-  const clients = [...(await pythonClient(directory)), ...makeJavaClient(directory), ...(await packCClient(directory))];
-  const bindings = await packBindings(directory);
-  const { license, notices } = licenseTextsIn(directory);
-  const sbom = join(directory, 'lic.cdx.json');
-  writeSbom(sbom, { node: process.versions.node });
-  const sums = [...tarballs, executable, ...debs, ...clients, ...bindings, license, notices, sbom].map(
-    (path) => `${createHash('sha256').update(readFileSync(path)).digest('hex')}  ${relative(directory, path)}\n`,
-  );
-  write(join(directory, 'SHA256SUMS'), sums.join(''));
-  const { version } = manifestOf(root);
-  console.log(`lic ${version} is in ${directory}, with SHA256SUMS.`);
-  if (readdirSync(join(root, '.changeset')).some((name) => name.endsWith('.md')))
-    console.log(`It contains unreleased changes since ${version}. Before you publish: npm run bump`);
+/** @param {string} directory */
+export const deb = async (directory) => {
+  const node = await localNode();
+  report(await makeDeb(directory, node), node);
 };
+
+/** Loaded on demand, since an installation from git needs none of it. @param {string} directory */
+export const release = async (directory) => (await import('./release.mjs')).release(directory);
 
 /** Turns the changesets into the next version and the changelogs of the published packages and the clients. */
 export const bump = async () => {

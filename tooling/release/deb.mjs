@@ -28,17 +28,18 @@ const executable = /^(usr\/bin\/|usr\/share\/lic\/slurm\/|DEBIAN\/(post|pre))/;
  * Writes the package into a directory, and returns its path.
  *
  * @param {string} destination
+ * @param {import('./node-builds.mjs').NodeBuild} node
  * @param {string} [binary] The executable, if it has been built already.
  */
-export const makeDeb = (destination, binary) =>
+export const makeDeb = (destination, node, binary) =>
   inTemporaryDirectory(async (tree) => {
     const architecture = (await succeed('dpkg', ['--print-architecture'])).trim();
     // In Debian's order of versions a tilde marks a pre-release.
     const version = manifestOf(root).version.replace('-', '~');
-    if (binary === undefined) await makeBinary(join(tree, 'usr/bin'));
+    if (binary === undefined) await makeBinary(join(tree, 'usr/bin'), node);
     else cpSync(binary, join(tree, 'usr/bin/lic'));
     for (const [from, to] of Object.entries(layout)) install(from, join(tree, to));
-    writeDocumentation(join(tree, 'usr/share/doc/lic'));
+    writeDocumentation(join(tree, 'usr/share/doc/lic'), binaryNotices(node));
     const depends = [...debianDependencies(await succeed('ldd', [join(tree, 'usr/bin/lic')])), 'passwd'];
     writeControl(tree, { Version: version, Architecture: architecture, Depends: depends.join(', ') });
     for (const path of ['.', ...pathsIn(tree)])
@@ -62,8 +63,8 @@ const install = (from, to) => {
   else cpSync(join(root, from), to, { recursive: true });
 };
 
-/** @param {string} directory */
-const writeDocumentation = (directory) => {
+/** @param {string} directory @param {string} notices */
+const writeDocumentation = (directory, notices) => {
   const pages = pathsIn(join(root, 'docs')).filter((path) => path.endsWith('.md'));
   writeManual(
     root,
@@ -71,7 +72,7 @@ const writeDocumentation = (directory) => {
     pages.map((path) => join(root, 'docs', path)),
   );
   const own = 'lic is under the Apache License 2.0: /usr/share/common-licenses/Apache-2.0.';
-  write(join(directory, 'copyright'), `${own}\n\n${binaryNotices()}`);
+  write(join(directory, 'copyright'), `${own}\n\n${notices}`);
   write(join(directory, 'changelog.gz'), gzipSync(read('apps/server/CHANGELOG.md'), { level: 9 }));
 };
 

@@ -21,7 +21,7 @@ const endOfLife = new Map([
 export const endOfLifeWarning = (version, nowMs) => {
   const end = endOfLife.get(Number.parseInt(version, 10));
   if (end === undefined || nowMs <= Date.parse(end)) return undefined;
-  return `Warning: this contains Node ${version}, whose security updates ended on ${end}. To build with the newest Node, put this before the command:\n  PATH=$(node tooling/ci/newest-node.mjs):$PATH`;
+  return `Warning: this contains Node ${version}, whose security updates ended on ${end}. Name a newer one in LIC_NODE, or for lic.exe in LIC_WINDOWS_NODE.`;
 };
 
 /** The Debian package of each library that official builds of Node load. */

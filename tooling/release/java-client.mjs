@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,22 +23,17 @@ export const setJavaVersion = (version) => {
 };
 
 /**
- * Writes the jar, its sources, its Javadoc and its pom, and returns their paths. Without a JDK it only warns.
+ * Writes the jar, its sources, its Javadoc and its pom, and returns their paths.
  *
  * @param {string} directory
  */
 export const makeJavaClient = (directory) => {
-  if (spawnSync('javac', ['--version']).status !== 0) {
-    console.error('This release lacks the Java client: it needs a JDK 17 or later.');
-    return [];
-  }
   const built = mkdtempSync(join(tmpdir(), 'lic-java-'));
   try {
     const options = { cwd: sources, encoding: /** @type {const} */ ('utf8') };
     execFileSync('java', ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', 'Build.java', built, '--all'], options);
     const names = readdirSync(built).filter((name) => name.startsWith('lic-client-'));
     for (const name of names) copyFileSync(join(built, name), join(directory, name));
-    console.log(`Wrote ${names.join(', ')}`);
     return names.map((name) => join(directory, name));
   } finally {
     rmSync(built, { recursive: true, force: true });

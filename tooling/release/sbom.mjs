@@ -1,9 +1,10 @@
-// Lists the third-party dependencies of the published packages, as a software bill of materials (CycloneDX 1.6) and
-// with their license texts.
+// Lists the third-party code in the published packages, the C libraries and the executables, as a software bill of
+// materials (CycloneDX 1.6), and the license texts of packages.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { manifestOf, packageDirectories, publishedDirectories, withDependencies } from '../packages.mjs';
 import { root } from '../process.mjs';
+import { cDependencies } from './c-dependencies.mjs';
 
 /** @typedef {{ name: string; version: string; license?: string; directory: string }} Component */
 
@@ -35,14 +36,31 @@ export const noticesOf = (components) => {
  * `npm run sbom -- FILE`.
  *
  * @param {string} [file]
- * @param {{ node?: string }} [bundled] The version of Node, if the release contains Node.
+ * @param {readonly Omit<import('./node-builds.mjs').NodeBuild, 'path' | 'licenseText' | 'run'>[]} [nodes] The Node of
+ * each executable in the release.
  */
-export const writeSbom = (file = 'lic.cdx.json', { node } = {}) => {
-  const components = componentsOf(publishedDirectories()).map((component) =>
-    entryOf('library', `npm/${component.name.replace('@', '%40')}`, component),
-  );
-  if (node !== undefined)
-    components.push(entryOf('platform', 'generic/node', { name: 'node', version: node, license: 'MIT' }));
+export const writeSbom = (file = 'lic.cdx.json', nodes = []) => {
+  const components = [
+    ...componentsOf(publishedDirectories()).map((component) =>
+      entryOf('library', `pkg:npm/${component.name.replace('@', '%40')}@${component.version}`, component),
+    ),
+    ...cDependencies.map((library) => ({
+      ...entryOf(
+        'library',
+        `pkg:generic/${encodeURIComponent(library.name)}@${encodeURIComponent(library.version)}`,
+        library,
+      ),
+      ...provenanceOf(library, 'the C libraries'),
+    })),
+    ...nodes.map(({ version, arch, platform, ...node }) => ({
+      ...entryOf('platform', `pkg:generic/node@${version}?arch=${arch}&os=${platform}`, {
+        name: 'node',
+        version,
+        license: 'MIT',
+      }),
+      ...provenanceOf(node, platform === 'win32' ? 'lic.exe' : 'lic'),
+    })),
+  ];
   const sbom = {
     bomFormat: 'CycloneDX',
     specVersion: '1.6',
@@ -55,19 +73,21 @@ export const writeSbom = (file = 'lic.cdx.json', { node } = {}) => {
   return 0;
 };
 
-/**
- * @param {string} type
- * @param {string} id The package URL's type and name.
- * @param {Omit<Component, 'directory'>} component
- */
-const entryOf = (type, id, { name, version, license }) => {
-  const purl = `pkg:${id}@${version}`;
-  return {
-    type,
-    'bom-ref': purl,
-    name,
-    version,
-    purl,
-    ...(license === undefined ? {} : { licenses: [{ expression: license }] }),
-  };
-};
+/** @param {string} type @param {string} purl @param {Omit<Component, 'directory'>} component */
+const entryOf = (type, purl, { name, version, license }) => ({
+  type,
+  'bom-ref': purl,
+  name,
+  version,
+  purl,
+  ...(license === undefined ? {} : { licenses: [{ expression: license }] }),
+});
+
+/** For code that the lockfile does not pin. @param {{ sha256: string; origin: string }} code @param {string} container */
+const provenanceOf = ({ sha256, origin }, container) => ({
+  hashes: [{ alg: 'SHA-256', content: sha256 }],
+  properties: [
+    { name: 'lic:origin', value: origin },
+    { name: 'lic:contained-in', value: container },
+  ],
+});

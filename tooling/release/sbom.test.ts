@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { publishedDirectories } from '../packages.mjs';
+import { cDependencies } from './c-dependencies.mjs';
 import { componentsOf, writeSbom } from './sbom.mjs';
 
 /** The first version of each package without a known vulnerability, and the latest advisory for older ones. */
@@ -36,13 +37,24 @@ it('no published package depends on a test tool', () => {
   expect(names.filter((name) => /playwright|axe-core|vitest|fast-check|smtp-server/.test(name))).toEqual([]);
 });
 
-it('the bill of materials names every package with its version and license', () => {
+it('the bill of materials names every package with its license, and the origin of Node and of C code', () => {
   const file = join(tmpdir(), `lic-sbom-${process.pid}.json`);
-  writeSbom(file);
+  const node = { name: 'node', version: '26.1.0', arch: 'x64', sha256: 'ab'.repeat(32), origin: 'its makers' };
+  writeSbom(file, [
+    { ...node, platform: 'linux' },
+    { ...node, platform: 'win32' },
+  ]);
   const { components } = JSON.parse(readFileSync(file, 'utf8')) as { components: readonly Record<string, unknown>[] };
   rmSync(file);
   expect(components).toContainEqual(
     expect.objectContaining({ name: '@noble/hashes', purl: expect.stringMatching(/^pkg:npm\/%40noble\/hashes@\d/) }),
   );
   expect(components.filter(({ licenses }) => licenses === undefined)).toEqual([]);
+  for (const { name, version, sha256, origin } of [...cDependencies, node])
+    expect(components.find((one) => one.name === name)).toMatchObject({
+      version,
+      hashes: [{ content: sha256 }],
+      properties: expect.arrayContaining([{ name: 'lic:origin', value: origin }]),
+    });
+  expect(new Set(components.map((one) => one['bom-ref'])).size).toBe(components.length);
 });

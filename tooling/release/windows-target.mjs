@@ -2,27 +2,17 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { windowsNode } from '../ci/conda-programs.mjs';
 import { root, StepError } from '../process.mjs';
 import { inTemporaryDirectory } from './files.mjs';
 
 /**
- * Node for Windows, run by Wine: only the same build of Node can prepare an application and its code cache.
+ * Runs Node for Windows, and resolves to its output. Only the same build of Node can prepare an application and its
+ * code cache.
  *
- * @returns {import('./binary.mjs').Target}
+ * @param {string} node
+ * @param {readonly string[]} args
  */
-export const windowsTarget = () => {
-  if (spawnSync('wine', ['--version'], { stdio: 'ignore' }).status !== 0)
-    throw new StepError(
-      'Making lic.exe on this system needs Wine (apt install wine). Or run npm run binary on Windows.',
-    );
-  windowsNode.install();
-  if (windowsNode.missing() !== '') throw new StepError(`Making lic.exe ${windowsNode.missing()}`);
-  return { path: windowsNode.path, platform: 'win32', run: runInWine };
-};
-
-/** @param {readonly string[]} args */
-const runInWine = (args) =>
+export const runInWine = (node, args) =>
   inTemporaryDirectory(async (directory) => {
     const env = {
       ...process.env,
@@ -35,13 +25,15 @@ const runInWine = (args) =>
     // Under Wine, Node can't write to a Unix pipe.
     const log = join(directory, 'log');
     const output = openSync(log, 'w');
-    const { status } = spawnSync('wine', [windowsNode.path, ...args], {
+    const { status } = spawnSync('wine', [node, ...args], {
       cwd: root,
       env,
       stdio: ['ignore', output, output],
     });
     closeSync(output);
-    if (status !== 0) throw new StepError(`This failed: wine node.exe ${args.join(' ')}\n${readFileSync(log, 'utf8')}`);
+    const text = readFileSync(log, 'utf8');
+    if (status !== 0) throw new StepError(`This failed: wine ${node} ${args.join(' ')}\n${text}`);
+    return text;
   });
 
 /**

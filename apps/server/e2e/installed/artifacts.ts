@@ -40,16 +40,33 @@ export function snapshot(): Promise<string> {
   });
 }
 
-/** A fresh clone in which `npm run release` has run. */
+/** A fresh clone in which `npm run release` has run. It shares the checkout's compilers and built C libraries. */
 export function builtClone(): Promise<string> {
-  return madeOnce('clone', async (directory) =>
-    sh(`git clone -q '${await snapshot()}' . && npm run release`, directory),
-  );
+  return madeOnce('clone', async (directory) => {
+    const script = `git clone -q '${await snapshot()}' . && mkdir node_modules
+      shopt -s nullglob
+      for tool in '${repository}'/node_modules/.{c,conda,debian,node}-*; do ln -s "$tool" node_modules; done
+      ssh-keygen -q -t ed25519 -N '' -f ../releaser
+      WINEPREFIX=$PWD.wine LIC_RELEASE_KEY=../releaser npm run release`;
+    await sh(script, directory);
+  });
 }
 
 /** The directory that `npm run release` fills. `LIC_RELEASE` names one that exists already. */
 export async function releaseDirectory(): Promise<string> {
   return process.env.LIC_RELEASE ?? join(await builtClone(), 'release');
+}
+
+/** The reason for skipping the tests of a file that a release leaves out without its tools. Empty if it is there. */
+export async function missingInRelease(name: string): Promise<string> {
+  return existsSync(join(await releaseDirectory(), name))
+    ? ''
+    : `needs the tools for ${name}: see docs/reference/release-files.md`;
+}
+
+/** The release's Debian package, which has the pinned Node. `LIC_DEB` names another. */
+export async function releasedDeb(): Promise<string> {
+  return process.env.LIC_DEB ?? (await sh('realpath -e lic_*.deb', await releaseDirectory())).trim();
 }
 
 /** The package that `npm run deb` makes. `LIC_DEB` names one that exists already. */

@@ -6,7 +6,7 @@ import { spawnSync } from '@lic/support/children';
 import { RunningProcess } from '@lic/support/lic-process';
 import { outputOf, sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { builtDeb, madeOnce, repository } from './artifacts.ts';
+import { madeOnce, releasedDeb, repository } from './artifacts.ts';
 
 /** Why there can be no {@link DebianSystem} here, as the reason of a skipped test. Undefined if there can be one. */
 export const whyNoDebian =
@@ -75,7 +75,7 @@ export class DebianSystem implements AsyncDisposable {
 
   /** With the Debian package installed. Its file stays at `/tmp/lic.deb`. */
   static async withLic(): Promise<DebianSystem> {
-    const deb = await builtDeb();
+    const deb = await releasedDeb();
     const system = await DebianSystem.make();
     await copyFile(deb, system.at('/tmp/lic.deb'));
     await system.sh('apt-get install -y /tmp/lic.deb');

@@ -40,6 +40,10 @@ describe.skipIf(whyNoDebian !== undefined)(`the Debian package${whyNoDebian ? ` 
     expect(await triad.stop('SIGINT')).toBe(0);
   });
 
+  it('has the hooks for Slurm, which every user can run', async () => {
+    expect(await system.sh('stat -c %a /usr/share/lic/slurm/lic-*')).toBe('755\n'.repeat(3));
+  });
+
   it.each(['lic', 'lic@acme', 'lic-agent'])(
     'has a unit %s that systemd accepts, with an exposure of at most 2 of 10',
     async (unit) => {

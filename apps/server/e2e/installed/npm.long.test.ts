@@ -2,7 +2,6 @@
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { freeBasePort } from '@lic/support/free-ports';
-import { missingForJava } from '@lic/support/java-build';
 import { RunningProcess } from '@lic/support/lic-process';
 import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -128,6 +127,28 @@ describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ way, source, a
       expect(await run(`node ${program}`)).toBe('example-0001\n');
   });
 
+  it('has the hooks for Slurm where the reference says', async () => {
+    const server = way === 'from git' ? 'lic/apps/server' : '@lic/server';
+    await run(`for hook in prolog task-prolog epilog; do test -x node_modules/${server}/slurm/lic-$hook; done`);
+  });
+
+  it("the client's Node entry throws the errors of its main entry, by import and by require", async () => {
+    const code = `const [{ DenialError }, { createClient }] = [await load('@lic/client'), await load('@lic/client/node')];
+      const read = (path) => fs.readFileSync(path, 'utf8');
+      const client = createClient({ vendor: 'acme', transports: [], vendorKey: read('keys/vendor.pub'), localLicenses: true,
+        trial: read('trial.lic'), licenseStore: 'trial.store' });
+      console.log((await client.checkout('compare')).source.kind, await client.checkout('other').catch((error) => error instanceof DenialError));
+      await client.close();`;
+    await run(`PATH=node_modules/.bin:$PATH; lic keygen -o keys; lic office init --office trials --vendor acme
+      lic issue trial --office trials --product studio=1 --trial 30d -k keys/vendor.key -o trial.lic`);
+    for (const load of ['import', 'require'])
+      expect(
+        await run(
+          `node --no-experimental-require-module -e "(async () => { ${adapt(code).replaceAll('load', load)} })()"`,
+        ),
+      ).toBe('trial true\n');
+  });
+
   it('import and require give the same classes', async () => {
     const same =
       "import('@lic/client').then((module) => console.log(module.DenialError === require('@lic/client').DenialError))";
@@ -167,30 +188,6 @@ it('a clone still works after a plain npm install, which removes what pnpm has i
 });
 
 describe('a release', { timeout: buildMsMax }, () => {
-  it('has checksums of all files, and a bill of materials with Node', async () => {
-    const directory = await releaseDirectory();
-    const checked = (await sh('sha256sum --check SHA256SUMS', directory)).match(/^.+(?=: OK$)/gm) ?? [];
-    expect([...checked, 'SHA256SUMS'].sort()).toEqual(readdirSync(directory).sort());
-    expect(checked).toContain(`lic_client-${productVersion}-py3-none-any.whl`);
-    expect(readFileSync(join(directory, 'lic.cdx.json'), 'utf8')).toContain('pkg:generic/node@');
-  });
-
-  it('has the Java client with its sources, its Javadoc and its pom', async ({ skip }) => {
-    skip(missingForJava() !== '', missingForJava());
-    const stem = `lic-client-${productVersion}`;
-    const listing = await sh(`ls ${stem}.pom; for jar in ${stem}*.jar; do jar tf $jar; done`, await releaseDirectory());
-    for (const end of ['class', 'java', 'html']) expect(listing).toContain(`lic/client/LicenseClient.${end}`);
-  });
-
-  it('has the sources of the C client, and libraries that link', async () => {
-    await using directory = await TemporaryDirectory.make();
-    const name = `lic-c-${productVersion}`;
-    const built = `${name}-linux-${process.arch}`;
-    const script = `for archive in ${name} ${built}; do tar -xf ${await releaseDirectory()}/$archive.tar.gz; done
-      cc ${name}/examples/hold.c -I${built}/include ${built}/lib/liblic.a -o hold; ./hold 2>&1 || ls ${built}`;
-    expect(await sh(script, directory.path)).toMatch(/"vendor_keys" must be.*\bTHIRD-PARTY-LICENSES\b/s);
-  });
-
   it('has packages with a license text, a README that says how to install them, and no dead links', async () => {
     await using directory = await TemporaryDirectory.make();
     await sh(

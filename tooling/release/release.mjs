@@ -1,0 +1,96 @@
+// `npm run release`: makes everything, with license texts, a bill of materials and checksums. It publishes nothing.
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { manifestOf } from '../packages.mjs';
+import { root, succeed } from '../process.mjs';
+import { makeBinary, writeLicenseTexts } from './binary.mjs';
+import { packBindings } from './bindings.mjs';
+import { buildPublished } from './build.mjs';
+import { missingForCLibraries, packCClient } from './c-client.mjs';
+import { signingKey, writeChecksums } from './checksums.mjs';
+import { makeDeb } from './deb.mjs';
+import { endOfLifeWarning } from './embedded-node.mjs';
+import { packChart } from './helm-chart.mjs';
+import { makeJavaClient } from './java-client.mjs';
+import { missingForWindows, nodeForWindows, releaseNode } from './node-builds.mjs';
+import { missingForNuget, packNuget } from './nuget.mjs';
+import { packAll } from './pack.mjs';
+import { makeParts, missingTool } from './parts.mjs';
+import { writeSbom } from './sbom.mjs';
+import { assertDescribedSince } from './undescribed-changes.mjs';
+import { lastRelease, missingCommit } from './versions.mjs';
+
+/** @typedef {import('./node-builds.mjs').NodeBuild} NodeBuild */
+
+/** @param {string} directory */
+export const release = async (directory) => {
+  // What the releaser supplies is checked before the long build.
+  const key = await signingKey();
+  const node = await releaseNode();
+  const noWindows = process.platform === 'win32' ? undefined : missingForWindows();
+  const nodes = noWindows === '' ? [node, await nodeForWindows()] : [node];
+  // Packagers build from shallow clones. `bump` has refused to work without the history.
+  const noHistory = missingCommit(lastRelease().commit);
+  if (noHistory === '') await assertDescribedSince(lastRelease());
+  else console.error(`The changelogs are not checked: that ${noHistory}`);
+
+  await buildPublished();
+  const { paths, warning } = await makeParts(directory, [
+    { name: 'the npm packages', make: packAll },
+    ...nodes.map(executablePart),
+    { name: 'lic.exe', missing: noWindows ?? '' },
+    debianPart(node),
+    { name: 'the Helm chart', make: packChart },
+    ...clientParts(),
+  ]);
+  const sbom = join(directory, 'lic.cdx.json');
+  writeSbom(sbom, nodes);
+  await writeChecksums(directory, [...paths, sbom], key);
+
+  const { version } = manifestOf(root);
+  console.log(`\nlic ${version} is in ${directory}.`);
+  console.log(key === undefined ? 'SHA256SUMS is not signed: LIC_RELEASE_KEY names no key.' : 'SHA256SUMS is signed.');
+  if (readdirSync(join(root, '.changeset')).some((name) => name.endsWith('.md')))
+    console.log(`The release contains changes since ${version}. Before you publish: npm run bump`);
+  for (const text of [...nodes.map((one) => endOfLifeWarning(one.version, Date.now())), warning])
+    if (text !== undefined) console.error(text);
+};
+
+/** @param {NodeBuild} node @returns {import('./parts.mjs').Part} */
+const executablePart = (node) => ({
+  name: `the executable for ${node.platform}, with Node ${node.version} (${node.origin})`,
+  make: async (directory) => [await makeBinary(directory, node), ...writeLicenseTexts(directory, node)],
+});
+
+/** @param {NodeBuild} node @returns {import('./parts.mjs').Part} */
+const debianPart = (node) => ({
+  name: 'the Debian package',
+  missing: process.platform === 'linux' ? missingTool('dpkg-deb') : 'needs Linux',
+  make: async (directory) => [await makeDeb(directory, node, join(directory, 'lic'))],
+});
+
+/** @returns {import('./parts.mjs').Part[]} */
+const clientParts = () => {
+  const noLibraries = missingForCLibraries();
+  return [
+    { name: 'the Python client', missing: missingTool('python3'), make: packPythonClient },
+    { name: 'the Java client', missing: missingTool('javac', 'a JDK 17 or later'), make: makeJavaClient },
+    { name: 'the C client', make: packCClient },
+    { name: 'the C libraries', missing: noLibraries },
+    { name: 'the sources of the bindings', make: packBindings },
+    {
+      name: 'the NuGet package',
+      missing: noLibraries === '' ? missingForNuget() : 'needs the C libraries',
+      make: packNuget,
+    },
+  ];
+};
+
+/** Makes the wheel and the source archive. @param {string} directory */
+const packPythonClient = async (directory) => {
+  const names = await succeed('python3', [join(root, 'clients/python/build_backend.py'), directory]);
+  return names
+    .trim()
+    .split(/\r?\n/)
+    .map((name) => join(directory, name));
+};
