@@ -121,6 +121,9 @@ importers:
       '@lic/oidc':
         specifier: workspace:*
         version: link:../../packages/oidc
+      '@lic/overload':
+        specifier: workspace:*
+        version: link:../../packages/overload
       '@lic/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
@@ -170,9 +173,6 @@ importers:
       '@axe-core/playwright':
         specifier: 4.14.1
         version: 4.14.1(playwright-core@1.66.0)
-      '@lic/overload':
-        specifier: workspace:*
-        version: link:../../packages/overload
       '@lic/support':
         specifier: workspace:*
         version: link:../../labs/support

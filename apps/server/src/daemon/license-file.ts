@@ -2,6 +2,7 @@ import { access, constants, readFile, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { joinLicenses, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode, isLicError, LicError } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readText } from '../files/read-file.ts';
 import { isInReadOnlyMount } from '../files/read-only-mount.ts';
@@ -26,16 +27,11 @@ export function licenseFiles(paths: readonly string[]): LicenseSource {
   const [first = '', ...others] = paths;
   // Operations run one after the other: a read during a write would also complete the journal, and a disk that hangs
   // must take only one thread of the pool.
-  let last: Promise<unknown> = Promise.resolve();
-  const serialized = <Value>(work: () => Promise<Value>): Promise<Value> => {
-    const result = last.then(work, work);
-    last = result.catch(() => {});
-    return result;
-  };
+  const queue = new SerialQueue();
   if (others.length === 0)
     return {
-      readLicense: () => serialized(() => read(first)),
-      writeLicense: (text) => serialized(() => refuseReadOnly(first).then(() => replaceLicenseFile(first, text))),
+      readLicense: () => queue.run(() => read(first)),
+      writeLicense: (text) => queue.run(() => refuseReadOnly(first).then(() => replaceLicenseFile(first, text))),
     };
   const journal = join(dirname(first), `.${basename(first)}.next`);
   const changesFor = async (text: string): Promise<readonly { path: string; next: string }[]> => {
@@ -50,7 +46,7 @@ export function licenseFiles(paths: readonly string[]): LicenseSource {
   };
   return {
     readLicense: () =>
-      serialized(async () => {
+      queue.run(async () => {
         const pending = await readFile(journal, 'utf8').catch(asMissing);
         if (pending !== undefined) await write(pending);
         const texts = await readEach(paths);
@@ -63,7 +59,7 @@ export function licenseFiles(paths: readonly string[]): LicenseSource {
         return joinLicenses(texts.flatMap((text) => (text === undefined || text.trim() === '' ? [] : [text])));
       }),
     writeLicense: (text) =>
-      serialized(async () => {
+      queue.run(async () => {
         // A journal that can never be completed would make every later read fail.
         for (const { path } of await changesFor(text)) {
           await refuseReadOnly(path);

@@ -1,4 +1,5 @@
 import type { FileSystem, OpenFile, Runtime } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
 import { type Notice, notice } from '@lic/protocol';
 
 /** A call that takes longer is reported. */
@@ -11,7 +12,7 @@ const silentMsMax = 10_000;
 export class UsageDisk {
   readonly fileSystem: FileSystem;
   readonly #clock: Pick<Runtime, 'monotonic'>;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #calls = new SerialQueue();
   /** Infinite while no call runs. */
   #busySinceMs = Infinity;
 
@@ -44,14 +45,13 @@ export class UsageDisk {
   }
 
   #queue<Value>(call: () => Promise<Value>): Promise<Value> {
-    const result = this.#last.then(() => {
+    return this.#calls.run(async () => {
       this.#busySinceMs = this.#clock.monotonic();
-      return call();
+      try {
+        return await call();
+      } finally {
+        this.#busySinceMs = Infinity;
+      }
     });
-    const end = (): void => {
-      this.#busySinceMs = Infinity;
-    };
-    this.#last = result.then(end, end);
-    return result;
   }
 }

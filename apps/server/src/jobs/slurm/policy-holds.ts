@@ -1,10 +1,10 @@
+import { SerialQueue } from '@lic/overload';
 import { runtime } from '@lic/runtime';
 import type { Refusal } from '../seats/held-seats.ts';
 import { type AvailableSeats, availableSeats } from './available-seats.ts';
 import { ownComment, writeComment } from './job-comment.ts';
 import type { JobRequest } from './job-files.ts';
 import { identityOf } from './job-request.ts';
-import { oneAtATime } from './one-at-a-time.ts';
 import { pause } from './pause.ts';
 import { runCommand } from './slurm-commands.ts';
 import type { SlurmConfig } from './slurm-config.ts';
@@ -44,7 +44,7 @@ const textOf = ({ message, code }: Refusal): string => `${message} (${code})`;
 export class PolicyHolds {
   readonly #parts: PolicyHoldsParts;
   /** A whole array may be refused at once. */
-  readonly #inTurn = oneAtATime();
+  readonly #queue = new SerialQueue();
 
   constructor(parts: PolicyHoldsParts) {
     this.#parts = parts;
@@ -63,10 +63,10 @@ export class PolicyHolds {
     let refusal = (await this.#refuseReserved(request)) ?? (await book());
     if (refusal === undefined) return undefined;
     if (![...passingCodes, ...lastingCodes].includes(refusal.code)) return textOf(refusal);
-    const [job, demands] = await Promise.all([this.#inTurn(() => findJob(id)), this.#demands(identity, seats)]);
+    const [job, demands] = await Promise.all([this.#queue.run(() => findJob(id)), this.#demands(identity, seats)]);
     if (job === undefined || demands === undefined) return textOf(refusal);
 
-    await this.#inTurn(() => this.#throttleArray(job, seats));
+    await this.#queue.run(() => this.#throttleArray(job, seats));
     const canFit = demands.every(({ wanted, max }) => wanted <= max);
     const graceEndMs = runtime.now() + graceIntervals * config.interval;
     const untilMs = Math.min(request.untilMs - config.interval, job.canRequeue ? graceEndMs : request.untilMs);
@@ -79,7 +79,7 @@ export class PolicyHolds {
     }
     if (!job.canRequeue) return textOf(refusal);
     // The hold takes effect when the failed prolog requeues the job.
-    await this.#inTurn(() => runCommand(['scontrol', 'uhold', job.address]));
+    await this.#queue.run(() => runCommand(['scontrol', 'uhold', job.address]));
     log(`job ${id}: held until the policy allows its seats`);
     return `Held after a refusal on ${identity.host}: ${textOf(refusal)}`;
   }

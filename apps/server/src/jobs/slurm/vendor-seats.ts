@@ -1,11 +1,11 @@
 import type { ServerConnection } from '@lic/client';
+import { SerialQueue } from '@lic/overload';
 import { queryLimits, type StatusReport } from '@lic/protocol';
 import { type VerbResult, verbResults } from '@lic/protocol/api';
 import { connect, isUnknownCommand, unwrapped } from '../../remote/requests.ts';
 import type { Access, KnownServer } from '../../remote/server-list.ts';
 import { type AvailableSeats, availableSeats, type Source, sourcesOf } from './available-seats.ts';
 import type { JobRequest } from './job-files.ts';
-import { oneAtATime } from './one-at-a-time.ts';
 import type { SlurmLicense } from './slurm-licenses.ts';
 
 /** Rules about what is absent don't match. */
@@ -17,7 +17,7 @@ type Rules = VerbResult<'policySeats'>['clients'];
 export class VendorSeats {
   readonly #servers: readonly KnownServer[];
   readonly #access: Access;
-  readonly #inTurn = oneAtATime();
+  readonly #queue = new SerialQueue();
   /** The tasks of an array all have the same question. */
   readonly #answers = new Map<string, Promise<AvailableSeats | undefined>>();
   #connection: ServerConnection | undefined;
@@ -85,7 +85,7 @@ export class VendorSeats {
 
   /** Tries the open connection, and then each server. */
   #ask<Answer>(question: (connection: ServerConnection) => Promise<Answer>): Promise<Answer> {
-    return this.#inTurn(async () => {
+    return this.#queue.run(async () => {
       const lastAttempt = this.#attempts + this.#servers.length;
       for (;;) {
         try {
