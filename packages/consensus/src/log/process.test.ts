@@ -47,11 +47,14 @@ async function startWriter(
 /** Kills the writer and returns the highest index that it printed. */
 async function kill(writer: Writer, lines: AsyncIterator<string>, after: number): Promise<number> {
   let highest = after;
+  const exit = once(writer, 'exit');
   writer.kill('SIGKILL');
   for (let line = await lines.next(); !line.done; line = await lines.next()) {
     // The last line may be cut.
     if (/^\d+$/.test(line.value)) highest = Math.max(highest, Number(line.value));
   }
+  // Its output closes before the process is gone, and until then it has the lock.
+  await exit;
   return highest;
 }
 
@@ -82,9 +85,7 @@ describe('processes', () => {
       code: 'STORE_IN_USE',
       message: expect.stringContaining(`${writer.pid}`),
     });
-    const exit = once(writer, 'exit');
     await kill(writer, lines, 0);
-    await exit;
     await store.open();
     await store.close();
     expect((await readdir(directory)).filter((name) => name.startsWith('lock'))).toEqual([]);
