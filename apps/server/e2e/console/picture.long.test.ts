@@ -9,7 +9,7 @@ const isGenerating = process.env.LIC_GENERATE === '1';
 it.skipIf(needsChromium !== '')(`the address that the demo prints opens its overview${needsChromium}`, async () => {
   await using site = await Site.demo(isGenerating ? 'full' : 'small');
   await using tab = await site.open(`${site.urlOf(1)}#token=${site.triad.token}`, {
-    viewport: { width: 1280, height: 1064 },
+    viewport: { width: 1280, height: 1104 },
   });
   await tab.card('Tools').getByText('olga').waitFor();
   await tab.row('Features', 'merge').getByRole('img').waitFor();

@@ -38,6 +38,12 @@ const cases: readonly (readonly [string, Partial<FeatureUse>, string, string])[]
   ['reserved', { feature: 'kept', peak: 2, demand: 4, ...short }, 'keep 10 RESERVED', 'the policy reserves'],
   ['beyond its overdraft', { overdraft: 5, ...sized(90, 16, 12), ...short }, 'buy 12 SHORT', 'less the overdraft'],
   ['cut too far', { ...counts(20, 10), ...sized(70, 14, 15) }, 'buy 15 ABOVE_COUNT', '70 %'],
+  [
+    'raised since',
+    { ...counts(5, 10), ...sized(100, 8, 9), ...short },
+    'reduce 9 SPARE',
+    'only with the earlier count',
+  ],
   ['of tokens', { kind: 'tokens', ...sized(80, 14, 15), ...short }, 'buy 15 SHORT', 'With 10 tokens'],
   ['in a summary of 0.3.0', { peak: 10, demand: 13, ...short }, 'buy 13 SHORT', 'up to 13 seats'],
   [

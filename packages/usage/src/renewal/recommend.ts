@@ -7,7 +7,8 @@ export const adviceReasons = {
   SHORT: 'So many requests waited or were denied that the count misses the target.',
   ABOVE_COUNT: 'Nobody was short, but the count has fallen, and the earlier use would miss the target with it.',
   GROWING: 'The count met the target, but will miss it if demand keeps growing.',
-  RARELY_SHORT: 'People waited or were denied, but the count meets the target, or fewer than 5 requests were short.',
+  RARELY_SHORT:
+    'People waited or were denied, but the count meets the target, or misses it by so little that it may be chance.',
   RESERVED: 'People were denied only because free seats were reserved. Check the policy before you buy.',
   SPARE: 'A lower count meets the target, with a margin. Metered units are counted as for `USED_UP`.',
   ENOUGH: 'The count fits the use.',
@@ -143,13 +144,15 @@ function reasonOf({ licensed, overdraft = 0, peopleShort }: Counted, { needed, p
 }
 
 /** How the licensed count does, what the proposed one consists of, and how it would do. */
-function sizingText({ kind, licensed, overdraft }: Counted, sizing: Sizing): string {
+function sizingText({ kind, licensed, overdraft, counts, peopleShort }: Counted, sizing: Sizing): string {
   const { target, requests, needed, growth, margin, present, proposed } = sizing;
   const having = `With ${countText(licensed, unitOf(kind))}${overdraft ? ` and the overdraft of ${overdraft}` : ''}`;
   const served = `${percentText(present.servedPercent)} of ${countText(requests, 'request')}`;
-  const now = requests === 0 ? 'There were no new requests.' : `${having}, ${served} are served at once.`;
+  const isSolved = counts.length > 1 && peopleShort > 0 && present.servedPercent === 100;
+  const earlier = isSolved ? ' People were short only with the earlier count.' : '';
+  const now = requests === 0 ? 'There were no new requests.' : `${having}, ${served} are served at once.${earlier}`;
   if (proposed.seats === licensed)
-    return present.servedPercent < target ? `${now} Only ${present.short} fell short, too few for a purchase.` : now;
+    return present.servedPercent < target ? `${now} Only ${present.short} fell short, which may be chance.` : now;
   const added = [growth > 0 && `${growth} for growth`, margin > 0 && `${margin} as a margin`].filter(Boolean);
   const plus = added.length === 0 ? '' : `, plus ${added.join(' and ')}`;
   const less = overdraft && proposed.seats > licensed ? ', less the overdraft' : '';

@@ -27,6 +27,13 @@ it('keeps the overdraft, and buys nothing for one denial, however often the user
   ]);
 });
 
+it('buys nothing for one busy hour of a month that narrowly misses the target', () => {
+  const story = month(20, { name: 'cad', count: 20 });
+  for (let user = 0; user < 13; user++) story.deny(9, `late${user}`, 'cad');
+  expect(advised(story)).toMatchObject([{ advice: { action: 'keep' }, sizing: { present: { servedPercent: 97.87 } } }]);
+  expect(advised(story, { target: 99.9 })[0]?.advice?.action).toBe('buy');
+});
+
 it('reduces to the need and a margin, and not into the overdraft', () => {
   const [cad] = advised(month(3, { name: 'cad', count: 9, overdraft: 2 }));
   expect(cad?.advice?.text).toContain('The target takes 3, plus 1 as a margin. With 4: nobody short.');

@@ -67,7 +67,7 @@ export function FeatureFigures({ row }: { readonly row: FeatureUse }) {
     <dl class="figures">
       {peakFigure}
       <Figure label="95 % level" value={countText(level95, unitOf(row))}>
-        sufficed 95 % of the busy time, and {numberText(level99)} sufficed 99 %
+        or fewer were in use for 95 % of the busy time; for 99 %, {numberText(level99)}
       </Figure>
       <Figure label="Full for" value={durationText(fullMs)}>
         {hoursText(seatMs)} {unitOf(row)} hours by {peopleText(users)}
