@@ -1,7 +1,8 @@
 import { ed25519Scheme } from '@lic/core';
 import type { LicError, Runtime, TransportFactory } from '@lic/interfaces';
 import { describe, expect, test } from 'vitest';
-import { type Client, createClient } from './client.ts';
+import { createClient } from './client.ts';
+import type { Client } from './client-interface.ts';
 import { isDenialError } from './errors.ts';
 import type { ClientOptions } from './options/options.ts';
 import { type ServedTriad, serveTriad } from './testing/served-triad.ts';

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type Client, createClient } from './client.ts';
+import { createClient } from './client.ts';
+import type { Client } from './client-interface.ts';
 import { DenialError } from './errors.ts';
 import { type ServedTriad, serveTriad } from './testing/served-triad.ts';
 

@@ -11,14 +11,8 @@ export type { NewBorrow } from './borrow/borrowing.ts';
 export type { EarlyReturn } from './borrow/early-return.ts';
 export { type Borrowed, type OpenBorrow, type OpenBorrowOptions, openBorrow } from './borrow/open-borrow.ts';
 export type { BorrowStore } from './borrow/stored-borrow.ts';
-export {
-  type AdminResult,
-  type BookingClient,
-  type Client,
-  type ClientEvents,
-  createClient,
-  type ProductClient,
-} from './client.ts';
+export { createClient } from './client.ts';
+export type { AdminResult, BookingClient, Client, ClientEvents, ProductClient } from './client-interface.ts';
 export { type ConnectOptions, connectTo, type ServerConnection } from './connection/direct.ts';
 export type { Consumed } from './consumed.ts';
 export type { Listenable } from './emitter.ts';

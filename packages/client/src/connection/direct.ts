@@ -8,7 +8,7 @@ import type {
   WelcomeMessage,
 } from '@lic/protocol';
 import { runtime as platformRuntime } from '@lic/runtime';
-import type { AdminResult } from '../client.ts';
+import type { AdminResult } from '../client-interface.ts';
 import { ClientError } from '../errors.ts';
 import { checkedLogger } from '../options/client-logger.ts';
 import { agentDefault, type ClientLogger, connectTimeoutMsDefault, type TrustOptions } from '../options/options.ts';

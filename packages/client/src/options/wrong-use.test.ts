@@ -1,6 +1,7 @@
 import type { TransportFactory } from '@lic/interfaces';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { type Client, createClient } from '../client.ts';
+import { createClient } from '../client.ts';
+import type { Client } from '../client-interface.ts';
 import { stacksPerSecondMax } from '../stack-budget.ts';
 import { servedProduct } from '../testing/product.ts';
 

@@ -1,6 +1,6 @@
 import { type Denial, encodeBase64url } from '@lic/core';
 import { LicError, type Runtime } from '@lic/interfaces';
-import type { Client } from '../client.ts';
+import type { Client } from '../client-interface.ts';
 import { describeConsumed } from '../consumed.ts';
 import { DenialError } from '../errors.ts';
 import type { Grant } from '../grant.ts';

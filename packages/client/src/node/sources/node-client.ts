@@ -1,11 +1,7 @@
 import { errorCode, errorMessage, isLicError, type Logger, type Runtime } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
-import {
-  type ClientEvents,
-  clientEventNames,
-  createClient as createServerClient,
-  type ProductClient,
-} from '../../client.ts';
+import { clientEventNames, createClient as createServerClient } from '../../client.ts';
+import type { ClientEvents, ProductClient } from '../../client-interface.ts';
 import { Emitter } from '../../emitter.ts';
 import { ClientError, closedError } from '../../errors.ts';
 import { type Grant, HeldGrant } from '../../grant.ts';

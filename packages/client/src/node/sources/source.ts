@@ -1,5 +1,5 @@
 import { isLicError, LicError } from '@lic/interfaces';
-import type { ProductClient } from '../../client.ts';
+import type { ProductClient } from '../../client-interface.ts';
 import { DenialError, isDenialError } from '../../errors.ts';
 import type { SeatSource } from '../../grant.ts';
 
