@@ -1,53 +1,55 @@
-// The C client's part of a release: its sources, and its libraries for each system whose tools are installed.
-import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { windowsOpenssl } from '../ci/conda-programs.mjs';
+// The C client's part of a release: its sources, and its libraries for each platform.
+import { cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { zig } from '../ci/conda-programs.mjs';
 import { manifestOf } from '../packages.mjs';
-import { root, succeed } from '../process.mjs';
+import { root } from '../process.mjs';
+import { cDependencies } from './c-dependencies.mjs';
+import { cPlatforms, installedCLibraries, missingForCLibraries, unpackCDependency } from './c-libraries.mjs';
 import { archive, archiveSources } from './client-archive.mjs';
 import { write } from './files.mjs';
 
+export { missingForCLibraries };
+
 const sources = join(root, 'clients/c');
 
-const opensslNotice = `These libraries contain or come with OpenSSL. Copyright (c) The OpenSSL Project Authors.
-OpenSSL is licensed under the Apache License 2.0, whose text is in LICENSE.
-`;
+/** @param {string} title @param {string} text */
+const section = (title, text) => `${title}\n${'='.repeat(title.length)}\n\n${text.trim()}\n`;
 
-/** @param {...string} commands */
-const areInstalled = (...commands) => commands.every((command) => spawnSync(command, ['--version']).status === 0);
-
-/** @param {string} tree @param {readonly string[]} options */
-const install = async (tree, options) => {
-  const build = join(dirname(tree), 'build');
-  const settings = [`-DCMAKE_INSTALL_PREFIX=${tree}`, '-DCMAKE_INSTALL_DOCDIR=.', '-DLIC_BUILD_TESTS=OFF', ...options];
-  // A compiler that is newer than the sources may warn of more.
-  await succeed('cmake', ['-S', sources, '-B', build, ...settings, '-DCMAKE_COMPILE_WARNING_AS_ERROR=OFF']);
-  await succeed('cmake', ['--build', build, '--target', 'install/strip']);
-  write(join(tree, 'THIRD-PARTY-LICENSES'), opensslNotice);
+/** @param {string} platform */
+const licenseTexts = async (platform) => {
+  const sections = [];
+  for (const dependency of cDependencies) {
+    const { name, version, license, notices } = dependency;
+    const directory = await unpackCDependency(dependency);
+    const read = (/** @type {string} */ path) => readFileSync(join(directory, path), 'utf8');
+    const comments = notices.map((path) => /\/\*.*?\*\//s.exec(read(path))?.[0]);
+    sections.push(section(`${name} ${version}, used under ${license}`, [read('LICENSE'), ...comments].join('\n')));
+  }
+  if (platform === 'windows-x64') {
+    const text = readFileSync(join(zig.prefix, 'lib/zig/libc/mingw/COPYING'), 'utf8');
+    sections.push(section("mingw-w64, the compiler's runtime", text));
+  }
+  return sections.join('\n');
 };
 
-/** @param {string} tree */
-const installForWindows = async (tree) => {
-  const bin = dirname(windowsOpenssl.path);
-  await install(tree, ['--preset=windows', `-DOPENSSL_ROOT_DIR=${dirname(bin)}`]);
-  for (const name of ['libssl-3-x64.dll', 'libcrypto-3-x64.dll']) cpSync(join(bin, name), join(tree, 'bin', name));
-};
-
-/** Resolves to the paths of the archives. @param {string} directory */
-export const packCClient = async (directory) => {
+/**
+ * Resolves to the paths of the archives. Without the tools for the libraries, that is only the one with the sources.
+ *
+ * @param {string} directory
+ * @param {readonly string[]} [platforms]
+ */
+export const packCClient = async (directory, platforms = cPlatforms) => {
   const name = join(directory, `lic-c-${manifestOf(root).version}`);
   const paths = [await archiveSources(sources, name)];
-  const canBuild = process.platform === 'linux' && areInstalled('cmake', 'ninja');
-  if (canBuild && areInstalled('cc') && existsSync('/usr/include/openssl/ssl.h'))
-    paths.push(await archive(sources, `${name}-linux-${process.arch}`, (tree) => install(tree, ['--preset=release'])));
-  else console.error('The C libraries for Linux are left out: they need Linux, cmake, ninja, cc and libssl-dev.');
-  if (canBuild && areInstalled('x86_64-w64-mingw32-gcc') && windowsOpenssl.missing() === '')
-    paths.push(await archive(sources, `${name}-windows-x64`, installForWindows));
-  else
-    console.error(
-      `The C libraries for Windows are left out: that build ${windowsOpenssl.missing() || 'needs cmake, ninja and mingw-w64'}`,
-    );
+  if (missingForCLibraries() !== '') return paths;
+  for (const platform of platforms) {
+    const path = await archive(sources, `${name}-${platform}`, async (tree) => {
+      write(join(tree, 'THIRD-PARTY-LICENSES'), await licenseTexts(platform));
+      cpSync(await installedCLibraries(platform), tree, { recursive: true, verbatimSymlinks: true });
+    });
+    paths.push(path);
+  }
   return paths;
 };
 

@@ -5,11 +5,13 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { downloadDebianSources } from '../ci/unpack-debian.mjs';
 
+/** `notices` are files whose first comment has a copyright notice that the dependency's LICENSE lacks. */
 export const cDependencies = [
   {
     name: 'mbedtls',
     version: '3.6.6',
     license: 'Apache-2.0',
+    notices: ['library/ssl_tls.c'],
     file: 'mbedtls_3.6.6.orig.tar.bz2',
     sha256: '8fb65fae8dcae5840f793c0a334860a411f884cc537ea290ce1c52bb64ca007a',
     origin: "the upstream archive in Debian 13's source package mbedtls",
@@ -19,6 +21,7 @@ export const cDependencies = [
     name: 'libsodium',
     version: '1.0.18',
     license: 'ISC',
+    notices: ['src/libsodium/crypto_hash/sha512/cp/hash_sha512_cp.c'],
     file: 'libsodium_1.0.18.orig.tar.gz',
     sha256: 'd59323c6b712a1519a5daf710b68f5e7fde57040845ffec53850911f10a5d4f4',
     origin: "the upstream archive in Debian 13's source package libsodium",

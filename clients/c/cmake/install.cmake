@@ -3,7 +3,7 @@
 include(CMakePackageConfigHelpers)
 
 set(package_directory "${CMAKE_INSTALL_LIBDIR}/cmake/lic")
-install(TARGETS lic lic_static EXPORT lic-targets)
+install(TARGETS ${libraries} EXPORT lic-targets)
 install(DIRECTORY include/ TYPE INCLUDE)
 install(FILES CHANGELOG.md LICENSE README.md TYPE DOC)
 install(EXPORT lic-targets NAMESPACE lic:: DESTINATION "${package_directory}")
@@ -15,7 +15,7 @@ install(FILES "${PROJECT_BINARY_DIR}/lic-config.cmake" "${PROJECT_BINARY_DIR}/li
 
 file(RELATIVE_PATH pc_includedir "${CMAKE_INSTALL_FULL_LIBDIR}/pkgconfig" "${CMAKE_INSTALL_FULL_INCLUDEDIR}")
 list(TRANSFORM system_libraries PREPEND -l OUTPUT_VARIABLE pc_libraries)
-if(NOT LIC_BUNDLE_OPENSSL)
+if(NOT contains_tls)
   list(PREPEND pc_libraries -lssl -lcrypto)
 endif()
 list(APPEND pc_libraries ${static_link_options})

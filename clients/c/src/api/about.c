@@ -93,7 +93,7 @@ static bool find_host_id(char *id, lic_error *error) {
   if (id == NULL) return fail_argument(error, "id", "must not be NULL");
   id[0] = '\0';
   system_pin_library();
-  if (!crypto_start()) return fail(error, "SYSTEM", "The license client can't start OpenSSL.");
+  if (!crypto_start()) return fail(error, "SYSTEM", "The license client can't start its cryptography.");
   struct host_facts facts = machine_facts();
   host_id_of(id, &facts);
   host_facts_free(&facts);

@@ -154,7 +154,7 @@ static bool open_client(const lic_options *given, lic_client **result, lic_error
   system_pin_library();
   if (!crypto_start() || sockets_start() != 0) {
     free(client);
-    return fail(error, "SYSTEM", "The license client can't start OpenSSL or the network.");
+    return fail(error, "SYSTEM", "The license client can't start its cryptography or the network.");
   }
   atomic_set(&client->references, 1);
   client->waker = (struct waker){NO_SOCKET, NO_SOCKET};

@@ -39,7 +39,7 @@ static bool fits(const struct json *value, const struct field *field) {
     case FIELD_ORDINAL:
       return is_whole(value, 1);
     case FIELD_COUNT:
-      return is_whole(value, 1) && value->number <= COUNT_MAX;
+      return is_whole(value, 1) && value->number <= (double)COUNT_MAX;
     case FIELD_OBJECT:
       return json_has_shape(value, field->shape);
     case FIELD_TEXTS:

@@ -1,4 +1,4 @@
-// Hashes, signatures and random values, from OpenSSL. No function leaves an entry in the thread's queue of errors.
+// Hashes, signatures and random values, in the text forms of licenses and messages.
 #ifndef LIC_LICENSE_CRYPTO_H
 #define LIC_LICENSE_CRYPTO_H
 
@@ -21,7 +21,7 @@ enum {
   SECRET_SIZE = 44,
 };
 
-/** Call it before any other use of OpenSSL. It may be repeated. */
+/** Call it before any other function of this file or of tls.h. It may be repeated. */
 bool crypto_start(void);
 
 /** Frees what a private OpenSSL keeps for this thread. At the thread's exit, that could hold a lock during a fork. */

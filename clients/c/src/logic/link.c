@@ -172,7 +172,7 @@ bool link_check_welcome(struct link *link, const struct json *welcome, struct tr
     link_fail(link, is_permanent ? "PROTOCOL_UNSUPPORTED" : "NO_SERVER", json_text(welcome, "message"));
   } else if (!message_is(welcome, "welcome")) {
     fail_for_protocol(link);
-  } else if (json_number(welcome, "protocol") != PROTOCOL_VERSION) {
+  } else if (json_number(welcome, "protocol") != (double)PROTOCOL_VERSION) {
     link_fail(link, "PROTOCOL_UNSUPPORTED", "it has chosen a version of the protocol that this client does not speak");
   } else {
     lic_error error;

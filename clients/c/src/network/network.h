@@ -15,7 +15,7 @@ struct connection {
   size_t tried;
   socket_handle socket;
   /** NULL until the proxy, if there is one, has opened the tunnel. */
-  SSL *tls;
+  struct tls *tls;
   /** Encrypted bytes that the socket has not taken yet. */
   struct buffer unsent;
 };
@@ -26,7 +26,7 @@ struct network {
   const struct proxy *proxy;
   struct log *log;
   /** Made for the first connection. */
-  SSL_CTX *context;
+  struct tls_context *context;
   struct connection connections[LINKS_MAX];
   /** One for each link, and then the waker's. */
   struct watch watches[LINKS_MAX + 1];

@@ -1,28 +1,38 @@
-// A TLS 1.3 client that works on buffers, so that only this library touches its sockets.
+// A TLS 1.3 client that works on buffers, so that only this library touches its sockets. tls_openssl.c and
+// tls_mbedtls.c implement it.
 #ifndef LIC_NETWORK_TLS_H
 #define LIC_NETWORK_TLS_H
 
-#include <openssl/types.h>
 #include <stdbool.h>
+#include <string.h>
 
 #include "base/buffer.h"
+#include "base/text.h"
 #include "license/crypto.h"
 
+struct tls_context;
+struct tls;
+
 /** Accepts any certificate: servers sign theirs in the welcome. NULL after a failure. */
-SSL_CTX *tls_new_context(void);
-void tls_free_context(SSL_CTX *context);
+struct tls_context *tls_new_context(void);
+void tls_free_context(struct tls_context *context);
+
+/** A proxy may choose the server by the name in the handshake. RFC 6066 allows no address there. */
+static inline bool tls_announces(const char *host) {
+  return strchr(host, ':') == NULL && !text_consists_of(host, DIGITS ".");
+}
 
 /** NULL after a failure. */
-SSL *tls_new_client(SSL_CTX *context, const char *host);
-void tls_free_client(SSL *tls);
+struct tls *tls_new_client(struct tls_context *context, const char *host);
+void tls_free_client(struct tls *tls);
 
 /** Takes bytes from the socket, continues the handshake, and adds what they contain to `plain`. False if TLS ended. */
-bool tls_receive(SSL *tls, const char *bytes, size_t length, struct buffer *plain);
+bool tls_receive(struct tls *tls, const char *bytes, size_t length, struct buffer *plain);
 
 /** False until the handshake is complete. */
-bool tls_certificate_hash(const SSL *tls, char hash[HASH_SIZE]);
+bool tls_certificate_hash(const struct tls *tls, char hash[HASH_SIZE]);
 
 /** Empties `plain`, and adds all bytes that are due for the socket to `encrypted`. */
-bool tls_send(SSL *tls, struct buffer *plain, struct buffer *encrypted);
+bool tls_send(struct tls *tls, struct buffer *plain, struct buffer *encrypted);
 
 #endif

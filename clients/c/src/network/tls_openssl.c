@@ -1,10 +1,8 @@
-#include "network/tls.h"
-
+// A `struct tls_context` is an SSL_CTX, and a `struct tls` an SSL.
 #include <openssl/err.h>
 #include <openssl/ssl.h>
-#include <string.h>
 
-#include "base/text.h"
+#include "network/tls.h"
 #include "system/forks.h"
 
 enum { RECORD_BYTES_MAX = 16384 };
@@ -20,23 +18,21 @@ static SSL_CTX *new_context(void) {
   return context;
 }
 
-SSL_CTX *tls_new_context(void) {
+struct tls_context *tls_new_context(void) {
   forks_block();
   SSL_CTX *context = new_context();
   forks_unblock();
-  return context;
+  return (struct tls_context *)context;
 }
 
-void tls_free_context(SSL_CTX *context) {
+void tls_free_context(struct tls_context *context) {
   forks_block();
-  SSL_CTX_free(context);
+  SSL_CTX_free((SSL_CTX *)context);
   forks_unblock();
 }
 
-/** A proxy may choose the server by its name. RFC 6066 allows no address there. */
 static bool announce_name(SSL *tls, const char *host) {
-  bool is_address = strchr(host, ':') != NULL || text_consists_of(host, DIGITS ".");
-  return is_address || SSL_set_tlsext_host_name(tls, host) == 1;
+  return !tls_announces(host) || SSL_set_tlsext_host_name(tls, host) == 1;
 }
 
 static SSL *new_client(SSL_CTX *context, const char *host) {
@@ -49,16 +45,16 @@ static SSL *new_client(SSL_CTX *context, const char *host) {
   return NULL;
 }
 
-SSL *tls_new_client(SSL_CTX *context, const char *host) {
+struct tls *tls_new_client(struct tls_context *context, const char *host) {
   forks_block();
-  SSL *tls = new_client(context, host);
+  SSL *tls = new_client((SSL_CTX *)context, host);
   forks_unblock();
-  return tls;
+  return (struct tls *)tls;
 }
 
-void tls_free_client(SSL *tls) {
+void tls_free_client(struct tls *tls) {
   forks_block();
-  SSL_free(tls);
+  SSL_free((SSL *)tls);
   forks_unblock();
 }
 
@@ -74,16 +70,17 @@ static bool decrypt(SSL *tls, const char *bytes, size_t length, struct buffer *p
   }
 }
 
-bool tls_receive(SSL *tls, const char *bytes, size_t length, struct buffer *plain) {
+bool tls_receive(struct tls *tls, const char *bytes, size_t length, struct buffer *plain) {
   forks_block();
-  bool is_alive = decrypt(tls, bytes, length, plain);
+  bool is_alive = decrypt((SSL *)tls, bytes, length, plain);
   forks_unblock();
   return is_alive;
 }
 
-bool tls_certificate_hash(const SSL *tls, char hash[HASH_SIZE]) {
+bool tls_certificate_hash(const struct tls *tls, char hash[HASH_SIZE]) {
+  const SSL *ssl = (const SSL *)tls;
   forks_block();
-  const X509 *certificate = SSL_is_init_finished(tls) ? SSL_get0_peer_certificate(tls) : NULL;
+  const X509 *certificate = SSL_is_init_finished(ssl) ? SSL_get0_peer_certificate(ssl) : NULL;
   unsigned char *der = NULL;
   int length = certificate == NULL ? 0 : i2d_X509(certificate, &der);
   forks_unblock();
@@ -92,12 +89,13 @@ bool tls_certificate_hash(const SSL *tls, char hash[HASH_SIZE]) {
   return is_hashed;
 }
 
-bool tls_send(SSL *tls, struct buffer *plain, struct buffer *encrypted) {
+bool tls_send(struct tls *tls, struct buffer *plain, struct buffer *encrypted) {
+  SSL *ssl = (SSL *)tls;
   forks_block();
-  bool is_taken = plain->length == 0 || SSL_write(tls, plain->bytes, (int)plain->length) == (int)plain->length;
+  bool is_taken = plain->length == 0 || SSL_write(ssl, plain->bytes, (int)plain->length) == (int)plain->length;
   buffer_free(plain);
   char bytes[RECORD_BYTES_MAX];
-  for (int length = 0; (length = BIO_read(SSL_get_wbio(tls), bytes, sizeof bytes)) > 0;) {
+  for (int length = 0; (length = BIO_read(SSL_get_wbio(ssl), bytes, sizeof bytes)) > 0;) {
     buffer_add(encrypted, bytes, (size_t)length);
   }
   forks_unblock();
