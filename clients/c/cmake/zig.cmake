@@ -13,6 +13,9 @@ if(ZIG_TARGET MATCHES "windows")
   set(CMAKE_SYSTEM_NAME Windows)
   # The static library has to work with both C runtimes of MinGW, whose own printf functions differ.
   string(APPEND CMAKE_C_FLAGS_INIT " -D__USE_MINGW_ANSI_STDIO=1")
+  # zig compiles MinGW's runtime for each set of flags, in minutes. These share that of CMake's first probe.
+  set(CMAKE_SHARED_LINKER_FLAGS_INIT -O2)
+  set(CMAKE_EXE_LINKER_FLAGS_INIT -O2)
   # LLVM can't merge objects for Windows.
   find_program(LIC_PARTIAL_LINKER x86_64-w64-mingw32-ld REQUIRED)
   find_program(CMAKE_OBJCOPY x86_64-w64-mingw32-objcopy REQUIRED)

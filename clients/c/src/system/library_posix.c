@@ -12,5 +12,7 @@ void system_pin_library(void) {
   Dl_info object;
   if (dladdr(&inside, &object) == 0) return;
   // It fails for the main program, which is never unloaded. The program's next dlerror() must not report that.
-  if (dlopen(object.dli_fname, RTLD_LAZY | RTLD_NOLOAD | RTLD_NODELETE) == NULL) dlerror();
+  // Some versions of glibc before 2.24 crash if it fails with RTLD_NODELETE, so the first call is without.
+  int flags = RTLD_LAZY | RTLD_NOLOAD;
+  if (dlopen(object.dli_fname, flags) == NULL || dlopen(object.dli_fname, flags | RTLD_NODELETE) == NULL) dlerror();
 }
