@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 import os
 import sys
 from hashlib import sha256
@@ -28,7 +29,7 @@ def parse_store(content: bytes, key: str, path: str) -> Message:
         return {}
     header, _, body = content.partition(b"\n")
     try:
-        records: Message = json.loads(body.decode())
+        records: Message = json.loads(body.decode(), parse_float=_finite, parse_constant=_finite)
         if header == _header(body) and is_license_store(records, key):
             return records
     except (RecursionError, ValueError):
@@ -40,6 +41,13 @@ def parse_store(content: bytes, key: str, path: str) -> Message:
 def format_store(records: Message) -> bytes:
     body = json.dumps(records, separators=(",", ":")).encode()
     return _header(body) + b"\n" + body
+
+
+def _finite(text: str) -> float:
+    """Python would read NaN and 1e999, and write back what is no JSON for the other clients."""
+    if not math.isfinite(number := float(text)):
+        raise ValueError(text)
+    return number
 
 
 def _header(body: bytes) -> bytes:

@@ -13,6 +13,7 @@ from ._addresses import Address
 from ._arguments import invalid
 
 ANSWER_BYTES_MAX = 16 * 1024
+_HOST = re.compile(r"[\w-]{1,63}(\.[\w-]{1,63})*\.?|\w*:[\w:.%-]+")
 _ADVICE = {
     403: ": its administrator has to allow CONNECT to this host and port",
     407: ": it needs a valid user and password in its URL",
@@ -44,7 +45,7 @@ class Proxy:
             if not (byte := connected.recv(1)):
                 raise OSError("it closed the connection without an answer")
             answer += byte
-        if not (match := re.match(rb"HTTP/1\.\d (\d{3})", answer)) or len(answer) == ANSWER_BYTES_MAX:
+        if not (match := re.match(rb"HTTP/1\.\d (\d{3})(?!\d)", answer)) or len(answer) == ANSWER_BYTES_MAX:
             raise OSError("it does not answer like an HTTP proxy")
         if (status := int(match[1])) // 100 != 2:
             raise OSError(f"it answered with status {status}{_ADVICE.get(status, '')}")
@@ -54,8 +55,9 @@ def parse_proxy(url: object) -> Proxy:
     """No message contains the password."""
     with suppress(ValueError):
         parts = urlsplit(url if "://" in url else f"http://{url}") if isinstance(url, str) else urlsplit("")
-        if parts.scheme == "http" and parts.hostname and parts.port != 0 and "".join(parts[2:]) in ("", "/"):
+        host = parts.hostname or ""
+        if parts.scheme == "http" and _HOST.fullmatch(host) and parts.port != 0 and "".join(parts[2:]) in ("", "/"):
             credentials = base64.b64encode(unquote_to_bytes(f"{parts.username}:{parts.password or ''}")).decode()
             authorization = f"Proxy-Authorization: Basic {credentials}\r\n" if parts.username else ""
-            return Proxy(Address("http", parts.hostname, parts.port or 80), authorization)
+            return Proxy(Address("http", host, parts.port or 80), authorization)
     raise invalid("proxy", "must be http://host:port or http://user:password@host:port")
