@@ -18,12 +18,16 @@ endif()
 add_test_program(api ${api_sources})
 
 # These need no server, so ctest can run them on any system.
-foreach(group json text arguments engine)
+foreach(group json text arguments engine proxy)
   add_test(NAME ${group} COMMAND unit ${group})
 endforeach()
 foreach(group coverage settings host-ids local-decisions local-time local-stores)
   add_test(NAME ${group} COMMAND unit ${group} "${PROJECT_SOURCE_DIR}/../../packages/core/vectors/${group}.json")
 endforeach()
+add_test(NAME system COMMAND api system)
+add_test(NAME trial COMMAND api trial)
+set_property(TEST trial PROPERTY ENVIRONMENT "LIC_TRIAL=${CMAKE_CURRENT_SOURCE_DIR}/trial.lic" LIC_SERVERS=
+                                 LIC_VENDOR_KEY=ed25519:iojj3XQJ8ZX9UtstPLpdcspnCb8dlBIb83SIAbQPb1w)
 
 # The linkers of Apple and Microsoft have no --wrap.
 if(NOT APPLE AND NOT MSVC)
@@ -36,6 +40,10 @@ if(NOT APPLE AND NOT MSVC)
 endif()
 
 if(LIC_BUILD_FUZZERS)
-  add_test_program(fuzz fuzz/fuzz.c scene.c)
+  add_test_program(fuzz fuzz/fuzz.c fuzz/local.c scene.c)
   target_link_options(fuzz PRIVATE -fsanitize=fuzzer)
+  if(LIC_MBEDTLS_SOURCE)
+    add_test_program(fuzz-certificate fuzz/certificate_mbedtls.c)
+    target_link_options(fuzz-certificate PRIVATE -fsanitize=fuzzer)
+  endif()
 endif()

@@ -9,6 +9,8 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { germanLocale, missingLocales, sanitizedBuild, titled } from './builds.ts';
+import { publicFunctions } from './released.ts';
+import { signatureCases } from './signatures.ts';
 
 const vectors = {
   coverage: inRepository('packages/core/vectors/coverage.json'),
@@ -16,6 +18,8 @@ const vectors = {
   tokens: inRepository('packages/protocol/conversations/borrow-tokens.json'),
 };
 const casesOf = (path: string): readonly Record<string, unknown>[] => JSON.parse(readFileSync(path, 'utf8'));
+const localTexts = (name: string): readonly string[] =>
+  casesOf(inRepository(`packages/core/vectors/${name}.json`)).map(({ text }) => String(text));
 
 const grant = (feature: string, checkoutSeq: number) => ({
   ...{ id: `g${checkoutSeq}`, feature, version: '1', count: 1 },
@@ -50,6 +54,10 @@ function seeds(): readonly string[] {
     `w${JSON.stringify(casesOf(vectors.welcomes)[0]?.['welcome'])}`,
     `w${String(casesOf(vectors.tokens)[0]?.['token'])}`,
     ...casesOf(vectors.coverage).map(({ licenses }) => `t${JSON.stringify(licenses)}`),
+    ...localTexts('settings').map((text) => `c${text}`),
+    ...localTexts('local-stores').map((text) => `l${text.slice(text.indexOf('\n') + 1)}`),
+    'h0123abcd\n{9A6C2D3E-1B5F}\n00:1b:21:0a:0b:0c\nt10.ATA  S1234567\n00-1B-21-0A-0B-0D',
+    ...['phttp://ann:p%40ss@[::1]:3128/', 'pHTTP/1.1 407 Who?\r\nVia: a\r\n\r\n'],
     ...sessions.map((steps) => `s${steps.map(lineOf).join('\n')}`),
   ];
 }
@@ -65,9 +73,12 @@ describe.skipIf(missingClang !== '')(
     });
     const unit = (...args: readonly string[]) => outputOf([join(programs, 'unit'), ...args]);
 
-    it.for(['json', 'text', 'arguments', 'engine'])('the C client passes its unit tests of %s', async (group) => {
-      expect(await unit(group)).toBe('');
-    });
+    it.for(['json', 'text', 'arguments', 'engine', 'proxy'])(
+      'the C client passes its unit tests of %s',
+      async (group) => {
+        expect(await unit(group)).toBe('');
+      },
+    );
 
     it.for(Object.entries(vectors))('the C client agrees with the vectors of %s', async ([group, path]) => {
       expect(await unit(group, path)).toBe('');
@@ -84,6 +95,12 @@ describe.skipIf(missingClang !== '')(
       await using directory = await TemporaryDirectory.make();
       const file = inRepository(`packages/protocol/scenarios/${name}.json`);
       expect(await outputOf([join(programs, 'scenarios'), file, '3'], directory.path)).toBe('');
+    });
+
+    it('the C client verifies signatures by the strict rules', async () => {
+      await using directory = await TemporaryDirectory.make();
+      writeFileSync(directory.at('cases'), signatureCases());
+      expect(await unit('signatures', directory.at('cases'))).toBe('');
     });
 
     it('the C client writes the canonical form that servers sign, also with a decimal comma', async () => {
@@ -120,8 +137,8 @@ describe.skipIf(missingLinters !== '')(titled('the sources of the C client', mis
   });
 
   it('pass clang-tidy', { timeout: 600_000 }, async () => {
-    // The files for Windows get the warnings of mingw-w64 instead.
-    const forLinux = await files('*.c', ':!*windows.c', ':!tests/host');
+    // The files for Windows get the warnings of mingw-w64 instead. released.ci.test.ts checks those for Mbed TLS.
+    const forLinux = await files('*.c', ':!*windows.c', ':!*mbedtls.c', ':!tests/host');
     const hosts = (await files('tests/host/*.c')).filter((name) => !name.endsWith('mpi.c'));
     const flags = ['-std=c11', '-D_DEFAULT_SOURCE', '-DLIC_BUNDLE_OPENSSL', '-Iinclude', '-Isrc', '-Itests'];
     expect(await outputOf(['nice', 'clang-tidy', '--quiet', ...forLinux, '--', ...flags], cSources)).toBe('');
@@ -144,9 +161,8 @@ describe.skipIf(missingTools !== '')(titled('the libraries of the C client', mis
   it.for(['--dynamic prefix/lib/liblic.so', '--extern-only prefix/lib/liblic.a'])(
     'show the functions of the header, and nothing else: nm %s',
     async (library) => {
-      const declared = readFileSync(join(cSources, 'include/lic.h'), 'utf8').match(/(?<=^LIC_API .*?)lic_\w+(?=\()/gm);
       const shown = await run(`nm --defined-only ${library}`);
-      expect(shown.match(/(?<=^\w+ \w )\S+/gm)?.toSorted()).toEqual(declared?.toSorted());
+      expect(shown.match(/(?<=^\w+ \w )\S+/gm)?.toSorted()).toEqual(publicFunctions());
     },
   );
 

@@ -1,8 +1,8 @@
 // Programs that use the C client, against one real triad.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { signLicense } from '@lic/core';
-import { cSources, installedC, missingForC } from '@lic/support/c-build';
+import { hostIdOf } from '@lic/core';
+import { cSources, installedC } from '@lic/support/c-build';
 import { vendor } from '@lic/support/fake-server';
 import { freeBasePort } from '@lic/support/free-ports';
 import { runLic } from '@lic/support/run-lic';
@@ -21,6 +21,8 @@ import {
   windowsBuild,
   windowsOpenssl,
 } from './builds.ts';
+import { singleSeat, trial } from './licenses.ts';
+import { missingForReleased, unpackedRelease } from './released.ts';
 
 const features = [
   { name: 'solve', count: 5 },
@@ -49,8 +51,9 @@ lic_checkin(seat);
 }`;
 
 const staticFlags = '$(pkg-config --cflags lic) -Wl,-Bstatic $(pkg-config --static --libs lic) -Wl,-Bdynamic';
+const asTrial = { LIC_SERVERS: '', LIC_TRIAL: trial.path, LIC_VENDOR_KEY: trial.vendorKey };
 const readmeOutput = 'step 1 on 5 cores\nstep 2 on 5 cores\n';
-const missing = missingForC('clang', 'c++', 'pkg-config') || missingLocales();
+const missing = missingForReleased('clang', 'c++', 'pkg-config') || missingLocales();
 
 let directory: TemporaryDirectory;
 let triad: TriadUnderTest;
@@ -84,14 +87,18 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
     await directory[Symbol.asyncDispose]();
   });
 
-  describe('once it is installed', () => {
+  describe.for([
+    ['once it is installed', installedC],
+    ['as it is released, with Mbed TLS', () => unpackedRelease('linux-x64', directory.path)],
+  ] as const)('%s', ([, install]) => {
     let paths: Readonly<Record<string, string>>;
     beforeAll(async () => {
-      const prefix = await installedC();
+      const prefix = await install();
+      await run('rm -rf acme host *.borrow* *.store');
       paths = { PKG_CONFIG_PATH: join(prefix, 'lib/pkgconfig'), LD_LIBRARY_PATH: join(prefix, 'lib') };
       await run('cc -std=c11 -Wall -Wextra -Werror solver.c $(pkg-config --cflags --libs lic) -o solver', paths);
       await run(`cmake -S '${cSources}/tests/host' -B host -G Ninja -DCMAKE_PREFIX_PATH='${prefix}'; ninja -C host`);
-    });
+    }, 900_000);
 
     it('runs the program of its README', async () => {
       expect(await run('./solver', paths)).toBe(readmeOutput);
@@ -146,17 +153,16 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
     it.for([
       ["leaves the parent's seat alone in a forked child", 'fork'],
       ['renews, ends or retakes its seat after a sleep, with floating-point traps', 'local-sleep'],
+      ['renews its seat, and loses it only while the store is damaged', 'local-renewal'],
+      ['holds its seat until the grace period ends, and not again with an earlier clock', 'local-expiry'],
+      ['waits once for the drafts of twenty stalled writers', 'stalled-drafts'],
+      ['gives up on a store that other writers keep locked', 'store-in-use'],
+      ['starts over if another writer has taken it for stalled, and taken the seat', 'overtaken-writer'],
     ])('with a single seat, %s', async ([, test]) => {
-      const terms = {
-        vendor: 'acme',
-        licensee: 'Ann',
-        servers: [],
-        features: [{ name: 'one', version: '1.0', count: 1 }],
-      };
-      const { privateKeyPem, publicKey } = vendor;
-      const text = await signLicense({ terms, id: 'ONE', issuedAt: '2020-01-01T00:00:00Z', privateKeyPem });
-      writeFileSync(directory.at('one.lic'), `\ufeff${text}`, 'utf16le');
-      expect(await run(`host/host-shared ${test}`, { LIC_SERVERS: 'one.lic', LIC_VENDOR_KEY: publicKey })).toBe('');
+      await using own = await TemporaryDirectory.make();
+      writeFileSync(own.at('one.lic'), `\ufeff${await singleSeat({ days: 30, graceDays: 1 })}`, 'utf16le');
+      const command = `cd '${own.path}'; '${directory.at('host/host-shared')}' ${test}`;
+      expect(await run(command, { LIC_SERVERS: 'one.lic', LIC_VENDOR_KEY: vendor.publicKey })).toBe('');
     });
 
     it('works in a plug-in that is linked with pkg-config', async () => {
@@ -189,6 +195,12 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       // The sanitizers of these compilers can crash where the kernel places mappings very randomly.
       const command = `setarch --addr-no-randomize '${program}' ${group}`;
       expect(await run(command, { LIC_SERVERS: `localhost:${triad.basePort}` })).toBe('');
+    });
+
+    it.for(['system', 'trial'])('passes its tests without servers: %s', async (group) => {
+      await using home = await TemporaryDirectory.make();
+      const command = `cd '${home.path}'; setarch --addr-no-randomize '${program}' ${group}`;
+      expect(await run(command, { ...asTrial, XDG_CONFIG_HOME: home.path })).toBe('');
     });
   });
 
@@ -225,6 +237,29 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
 
     it.for(['threads', 'borrows'])('passes its tests of %s', async (group) => {
       expect(await wine.run(join(build, 'tests/api.exe'), group)).toEqual({ code: 0, output: '' });
+    });
+
+    function runWith(group: string, more: Readonly<Record<string, string>>): ReturnType<Wine['run']> {
+      const before = { ...wine.env };
+      Object.assign(wine.env, more);
+      return wine.run(join(build, 'tests/api.exe'), group).finally(() => Object.assign(wine.env, before));
+    }
+
+    it.for(['system', 'trial'])('passes its tests without servers: %s', async (group) => {
+      expect(await runWith(group, { ...asTrial, LIC_TRIAL: windowsPath(trial.path) })).toEqual({ code: 0, output: '' });
+    });
+
+    it("takes the single seat for its host id from a directory, and counts it in the machine's store", async () => {
+      const { output } = await wine.run('reg', 'query', 'HKLM\\SOFTWARE\\Microsoft\\Cryptography', '/v', 'MachineGuid');
+      const [, machineId = ''] = /REG_SZ\s+(\S+)/.exec(output) ?? [];
+      const licenses = directory.at('wine/drive_c/für mich');
+      const store = directory.at('wine/drive_c/ProgramData/acme/license-store');
+      for (const path of [licenses, store]) mkdirSync(path, { recursive: true });
+      writeFileSync(join(licenses, 'a.lic'), await singleSeat({}, { hostId: hostIdOf({ machineId: 'another' }) }));
+      writeFileSync(join(licenses, 'b.LIC'), await singleSeat({}, { hostId: hostIdOf({ machineId }) }));
+      const outcome = await runWith('single-seat', { LIC_SERVERS: '"C:/für mich/"', LIC_VENDOR_KEY: vendor.publicKey });
+      expect(outcome).toEqual({ code: 0, output: 'C:\\für mich\\b.LIC' });
+      expect(readdirSync(store)).toContain('licenses.store');
     });
   });
 });

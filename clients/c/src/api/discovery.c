@@ -4,6 +4,7 @@
 
 #include "base/failure.h"
 #include "system/files.h"
+#include "system/machine.h"
 #include "system/system.h"
 
 enum { FILE_BYTES_MAX = 65536, VENDOR_CHARS_MAX = 64 };
@@ -54,8 +55,7 @@ static bool try_file(struct search *search, const struct buffer *directory, cons
 static void find_directories(struct buffer *users, struct buffer *machines) {
 #ifdef _WIN32
   system_variable("APPDATA", users);
-  system_variable("ProgramData", machines);
-  if (machines->length == 0) buffer_add_text(machines, "C:\\ProgramData");
+  machine_state_directory(machines, true);
 #elif defined(__APPLE__)
   machine_state_directory(users, false);
   machine_state_directory(machines, true);

@@ -33,7 +33,7 @@ void store_lock_free(struct store_lock *lock) {
   buffer_free(&lock->directory);
   buffer_free(&lock->prefix);
   buffer_free(&lock->draft);
-  buffer_free(&lock->rival);
+  buffer_free(&lock->rivals);
 }
 
 bool store_process_has_ended(const struct store_lock *lock, const char *process_id) {
@@ -42,42 +42,53 @@ bool store_process_has_ended(const struct store_lock *lock, const char *process_
   return id > 0 && id < INT32_MAX && machine_process_has_ended(id);
 }
 
-/** Removes another writer's draft if it is abandoned, and otherwise clears `is_held`. */
-static int meet_rival(struct store_lock *lock, const char *name) {
-  struct buffer path = {0};
+struct rival {
+  /** What follows the prefix in the name of its draft. */
+  char writer[NAME_SIZE];
+  int64_t since_ms;
+};
+
+/** Removes another writer's draft if it is abandoned, and otherwise adds it to `found`. */
+static int meet_rival(const struct store_lock *lock, const char *name, struct buffer *found) {
   int64_t now_ms = system_now().monotonic_ms;
-  BUFFER_JOIN(&path, lock->directory.bytes, name);
-  bool is_stalled = text_equal(path.bytes, lock->rival.bytes) && now_ms - lock->rival_since_ms >= STALLED_MS;
-  bool is_abandoned = !path.has_failed && (is_stalled || store_process_has_ended(lock, name + lock->prefix.length));
-  int cause = is_abandoned ? file_remove(path.bytes) : 0;
-  if (!is_abandoned) lock->is_held = false;
-  if (!is_abandoned && !file_exists(buffer_text(&lock->rival))) {
-    buffer_free(&lock->rival);
-    buffer_add_text(&lock->rival, buffer_text(&path));
-    lock->rival_since_ms = now_ms;
+  struct rival rival = {.since_ms = now_ms};
+  text_copy(rival.writer, sizeof rival.writer, name + lock->prefix.length);
+  const struct rival *known = (const void *)lock->rivals.bytes;
+  for (size_t i = 0; i < lock->rivals.length / sizeof *known; i++) {
+    if (text_equal(known[i].writer, rival.writer)) rival.since_ms = known[i].since_ms;
   }
+  struct buffer path = {0};
+  BUFFER_JOIN(&path, lock->directory.bytes, name);
+  bool is_abandoned =
+      !path.has_failed && (now_ms - rival.since_ms >= STALLED_MS || store_process_has_ended(lock, rival.writer));
+  int cause = is_abandoned ? file_remove(path.bytes) : 0;
+  if (!is_abandoned) buffer_add(found, &rival, sizeof rival);
   buffer_free(&path);
   return cause;
 }
 
 static int look_for_rivals(struct store_lock *lock) {
   struct buffer names = {0};
+  struct buffer found = {0};
   const char *own = lock->draft.bytes + lock->directory.length;
   int cause = file_list(lock->directory.bytes, &names);
   if (file_is_missing(cause)) cause = 0;
-  lock->is_held = true;
   for (size_t at = 0; cause == 0 && at < names.length; at += strlen(names.bytes + at) + 1) {
     const char *name = names.bytes + at;
-    if (text_starts_with(name, lock->prefix.bytes) && !text_equal(name, own)) cause = meet_rival(lock, name);
+    if (text_starts_with(name, lock->prefix.bytes) && !text_equal(name, own)) cause = meet_rival(lock, name, &found);
   }
   buffer_free(&names);
+  buffer_free(&lock->rivals);
+  lock->rivals = found;
+  lock->is_held = cause == 0 && found.length == 0 && !found.has_failed;
   return cause;
 }
 
 int store_lock_try(struct store_lock *lock) {
   int cause = look_for_rivals(lock);
-  if (cause != 0 || !lock->is_held) return cause;
+  if (!lock->is_held) return cause;
   cause = file_create_draft(lock->draft.bytes);
   if (cause == 0) cause = look_for_rivals(lock);
-  return cause != 0 || lock->is_held ? cause : file_remove(lock->draft.bytes);
+  int removal = lock->is_held ? 0 : file_remove(lock->draft.bytes);
+  return cause != 0 ? cause : removal;
 }

@@ -11,9 +11,8 @@ struct store_lock {
   struct buffer prefix;
   /** The path of the own draft. */
   struct buffer draft;
-  /** The path of another writer's draft, and since when it has been seen. */
-  struct buffer rival;
-  int64_t rival_since_ms;
+  /** The other writers' drafts in the last listing, as `struct rival`. */
+  struct buffer rivals;
   bool is_held;
 };
 

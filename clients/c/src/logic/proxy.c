@@ -39,7 +39,9 @@ static bool read_authority(struct proxy *proxy, const char *text) {
 bool proxy_parse(struct proxy *proxy, const char *url, lic_error *error) {
   *proxy = (struct proxy){0};
   if (url == NULL || url[0] == '\0') return true;
-  if (text_starts_with(url, "http://") && read_authority(proxy, url + strlen("http://"))) return true;
+  const char *scheme = "http://";
+  for (; *scheme != '\0' && text_lower(*url) == *scheme; scheme++) url++;
+  if (*scheme == '\0' && read_authority(proxy, url)) return true;
   return fail_argument(error, "proxy", "must be http://[user:password@]host:port, with percent-encoded credentials");
 }
 
@@ -53,7 +55,10 @@ void proxy_write_request(struct buffer *out, const struct proxy *proxy, const st
 
 int proxy_status(const struct buffer *answer) {
   const char *text = buffer_text(answer);
-  if (strstr(text, "\r\n\r\n") == NULL) return answer->length > HEADER_BYTES_MAX ? PROXY_MALFORMED : PROXY_INCOMPLETE;
+  // Another service, such as SSH, may send a greeting and then wait.
+  if (!text_starts_with(text, "HTTP/") && !text_starts_with("HTTP/", text)) return PROXY_MALFORMED;
+  bool is_whole = strstr(text, "\n\r\n") != NULL || strstr(text, "\n\n") != NULL;
+  if (!is_whole) return answer->length > HEADER_BYTES_MAX ? PROXY_MALFORMED : PROXY_INCOMPLETE;
   if (!text_starts_with(text, "HTTP/1.0 ") && !text_starts_with(text, "HTTP/1.1 ")) return PROXY_MALFORMED;
   const char *status = text + strlen("HTTP/1.1 ");
   return strspn(status, DIGITS) == 3 && *status != '0' ? (int)strtol(status, NULL, 10) : PROXY_MALFORMED;

@@ -107,7 +107,8 @@ int file_absolute_path(const char *path, struct buffer *absolute) {
     char directory[PATH_MAX];
     if (getcwd(directory, sizeof directory) == NULL) return errno;
     buffer_add_text(absolute, directory);
-    buffer_add_char(absolute, '/');
+    if (!text_equal(directory, "/")) buffer_add_char(absolute, '/');
+    while (text_starts_with(path, "./")) path += 2;
   }
   buffer_add_text(absolute, path);
   return absolute->has_failed ? ENOMEM : 0;

@@ -17,6 +17,16 @@ static bool waits_for_file(int attempt) {
   return true;
 }
 
+/** It locks nothing, so that a reader disturbs no writer, and the draft of a stalled writer can be removed. */
+static HANDLE open_file(const wchar_t *path, DWORD access, DWORD creation) {
+  DWORD sharing = FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE;
+  for (int attempt = 1;; attempt++) {
+    HANDLE file = CreateFileW(path, access, sharing, NULL, creation, FILE_ATTRIBUTE_NORMAL, NULL);
+    if (file != INVALID_HANDLE_VALUE || GetLastError() != ERROR_SHARING_VIOLATION || !waits_for_file(attempt))
+      return file;
+  }
+}
+
 static int read_all(HANDLE file, size_t bytes_max, struct buffer *content) {
   if (GetFileType(file) != FILE_TYPE_DISK) return ERROR_BAD_FILE_TYPE;
   for (;;) {
@@ -32,8 +42,7 @@ static int read_all(HANDLE file, size_t bytes_max, struct buffer *content) {
 int file_read(const char *path, size_t bytes_max, struct buffer *content) {
   wchar_t *wide = wide_from_text(path);
   if (wide == NULL) return ERROR_INVALID_NAME;
-  DWORD sharing = FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE;
-  HANDLE file = CreateFileW(wide, GENERIC_READ, sharing, NULL, OPEN_EXISTING, FILE_ATTRIBUTE_NORMAL, NULL);
+  HANDLE file = open_file(wide, GENERIC_READ, OPEN_EXISTING);
   int error = file == INVALID_HANDLE_VALUE ? last_error() : read_all(file, bytes_max, content);
   if (file != INVALID_HANDLE_VALUE) CloseHandle(file);
   free(wide);
@@ -61,7 +70,7 @@ static void make_directories_of(wchar_t *path) {
 }
 
 static int write_file(DWORD creation, const wchar_t *path, const struct buffer *content) {
-  HANDLE file = CreateFileW(path, GENERIC_WRITE, 0, NULL, creation, FILE_ATTRIBUTE_NORMAL, NULL);
+  HANDLE file = open_file(path, GENERIC_WRITE, creation);
   if (file == INVALID_HANDLE_VALUE) return last_error();
   DWORD length = 0;
   bool is_written =
@@ -150,10 +159,7 @@ int file_list(const char *path, struct buffer *names) {
 void file_append(const char *path, const struct buffer *content) {
   wchar_t *wide = path == NULL ? NULL : wide_from_text(path);
   if (path != NULL && wide == NULL) return;
-  DWORD sharing = FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE;
-  HANDLE file = path == NULL
-                    ? GetStdHandle(STD_ERROR_HANDLE)
-                    : CreateFileW(wide, FILE_APPEND_DATA, sharing, NULL, OPEN_ALWAYS, FILE_ATTRIBUTE_NORMAL, NULL);
+  HANDLE file = path == NULL ? GetStdHandle(STD_ERROR_HANDLE) : open_file(wide, FILE_APPEND_DATA, OPEN_ALWAYS);
   free(wide);
   if (file == INVALID_HANDLE_VALUE) return;
   DWORD length = 0;

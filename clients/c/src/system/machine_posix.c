@@ -139,12 +139,17 @@ long machine_process_id(void) { return getpid(); }
 bool machine_process_has_ended(long id) { return kill((pid_t)id, 0) != 0 && errno == ESRCH; }
 
 void machine_state_directory(struct buffer *path, bool is_for_all_users) {
-  if (is_for_all_users) buffer_add_text(path, MACHINES_STATE);
-  if (is_for_all_users || machine_is_privileged()) return;
+  if (is_for_all_users) {
+    buffer_add_text(path, MACHINES_STATE);
+    return;
+  }
+  if (!machine_is_privileged()) {
 #ifndef __APPLE__
-  system_variable("XDG_STATE_HOME", path);
-  if (path->length > 0) return;
+    system_variable("XDG_STATE_HOME", path);
+    if (path->length > 0) return;
 #endif
-  system_variable("HOME", path);
+    system_variable("HOME", path);
+  }
+  if (path->length == 0) system_home_directory(path);
   if (path->length > 0) buffer_add_text(path, USERS_STATE);
 }

@@ -59,4 +59,11 @@ bool machine_is_privileged(void) { return false; }
 
 void machine_state_directory(struct buffer *path, bool is_for_all_users) {
   system_variable(is_for_all_users ? "ProgramData" : "LOCALAPPDATA", path);
+  if (path->length > 0) return;
+  if (is_for_all_users) {
+    buffer_add_text(path, "C:\\ProgramData");
+  } else {
+    system_variable("USERPROFILE", path);
+    if (path->length > 0) buffer_add_text(path, "\\AppData\\Local");
+  }
 }

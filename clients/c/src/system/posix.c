@@ -39,17 +39,31 @@ void system_variable(const char *name, struct buffer *value) {
   if (text != NULL) buffer_add_text(value, text);
 }
 
-void system_user_name(struct buffer *name) {
+struct user {
   struct passwd entry;
-  struct passwd *found = NULL;
   char strings[PASSWD_BYTES_MAX];
+};
+
+static bool find_user(struct user *user) {
+  struct passwd *found = NULL;
   forks_begin_lookup();
-  if (getpwuid_r(geteuid(), &entry, strings, sizeof strings, &found) == 0 && found != NULL) {
-    buffer_add_text(name, found->pw_name);
+  int error = getpwuid_r(geteuid(), &user->entry, user->strings, sizeof user->strings, &found);
+  forks_end_lookup();
+  return error == 0 && found != NULL;
+}
+
+void system_user_name(struct buffer *name) {
+  struct user user;
+  if (find_user(&user)) {
+    buffer_add_text(name, user.entry.pw_name);
   } else {
     system_variable("USER", name);
   }
-  forks_end_lookup();
+}
+
+void system_home_directory(struct buffer *path) {
+  struct user user;
+  if (find_user(&user)) buffer_add_text(path, user.entry.pw_dir);
 }
 
 void system_host_name(struct buffer *name) {
@@ -143,6 +157,20 @@ bool thread_start(struct thread *thread, void (*run)(void *argument), void *argu
 void thread_join(struct thread *thread) { pthread_join(thread->handle, NULL); }
 
 void thread_detach(struct thread *thread) { pthread_detach(thread->handle); }
+
+void thread_accept_runtime_signals(void) {
+  static const int faults[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP};
+  sigset_t accepted;
+  sigemptyset(&accepted);
+  for (size_t i = 0; i < sizeof faults / sizeof *faults; i++) sigaddset(&accepted, faults[i]);
+#ifdef SIGRTMIN
+  for (int number = SIGRTMIN; number <= SIGRTMAX; number++) {
+    struct sigaction action;
+    if (sigaction(number, NULL, &action) == 0 && action.sa_handler != SIG_DFL) sigaddset(&accepted, number);
+  }
+#endif
+  pthread_sigmask(SIG_UNBLOCK, &accepted, NULL);
+}
 
 bool thread_is_current(const struct thread *thread) { return pthread_equal(thread->handle, pthread_self()) != 0; }
 

@@ -18,6 +18,10 @@ struct instant system_now(void);
 void system_variable(const char *name, struct buffer *value);
 void system_user_name(struct buffer *name);
 void system_host_name(struct buffer *name);
+#ifndef _WIN32
+/** From the user database, whatever HOME says. */
+void system_home_directory(struct buffer *path);
+#endif
 
 /** Text that can be returned by value. */
 struct system_message {
@@ -91,6 +95,11 @@ struct thread {
 bool thread_start(struct thread *thread, void (*run)(void *argument), void *argument);
 void thread_join(struct thread *thread);
 void thread_detach(struct thread *thread);
+/**
+ * Unblocks the signals that a managed runtime needs in each thread that runs its code: faults, which it turns into
+ * exceptions, and the real-time signals with a handler, by which it stops threads to collect garbage.
+ */
+void thread_accept_runtime_signals(void);
 bool thread_is_current(const struct thread *thread);
 
 /** A thread that pthread_cancel() ended inside the library would keep its locks. Returns the state to restore. */

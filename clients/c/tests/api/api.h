@@ -31,4 +31,14 @@ void signal_await(struct signal *signal, int count);
 void test_threads(void);
 void test_borrows(void);
 
+// These need no servers.
+
+void test_system(void);
+
+/** LIC_TRIAL names tests/trial.lic, and the setting is empty. */
+void test_trial(void);
+
+/** The setting names a license for one seat of `one`. Prints its path. The store is in its default place. */
+void test_single_seat(void);
+
 #endif

@@ -1,4 +1,4 @@
-// Runs one group of tests: api threads|borrows. It writes its files into the working directory.
+// Runs one group of tests: api GROUP. It writes its files into the working directory.
 #include "api.h"
 
 lic_client *open_client(const char *servers) {
@@ -39,8 +39,18 @@ void signal_await(struct signal *signal, int count) {
 }
 
 int main(int argc, char **argv) {
-  CHECK(argc == 2 && (text_equal(argv[1], "threads") || text_equal(argv[1], "borrows")));
-  if (text_equal(argv[1], "threads")) test_threads();
-  if (text_equal(argv[1], "borrows")) test_borrows();
-  return EXIT_SUCCESS;
+  static const struct {
+    const char *name;
+    void (*test)(void);
+  } groups[] = {
+      {"threads", test_threads}, {"borrows", test_borrows},         {"system", test_system},
+      {"trial", test_trial},     {"single-seat", test_single_seat},
+  };
+  for (size_t i = 0; argc == 2 && i < sizeof groups / sizeof *groups; i++) {
+    if (!text_equal(groups[i].name, argv[1])) continue;
+    groups[i].test();
+    return EXIT_SUCCESS;
+  }
+  fputs("Usage: api GROUP\n", stderr);
+  return EXIT_FAILURE;
 }

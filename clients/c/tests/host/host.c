@@ -58,32 +58,38 @@ int count_descriptors(int flags) {
   return count;
 }
 
+static const struct {
+  const char *name;
+  void (*run)(void);
+} tests[] = {
+    {"openssl", test_openssl},
+    {"process", test_process},
+    {"suspend", test_suspend},
+    {"cancellation", test_cancellation},
+    {"shortage", test_shortage},
+    {"silence", test_silence},
+    {"workers", test_workers},
+    {"fork", test_fork},
+    {"fork-at-start", test_fork_at_start},
+    {"orphan", test_orphan},
+    {"blocked-callback", test_blocked_callback},
+    {"exit-in-callback", test_exit_in_callback},
+    {"close-in-callback", test_close_in_callback},
+    {"local-sleep", test_local_sleep},
+    {"local-renewal", test_local_renewal},
+    {"local-expiry", test_local_expiry},
+    {"stalled-drafts", test_stalled_drafts},
+    {"store-in-use", test_store_in_use},
+    {"overtaken-writer", test_overtaken_writer},
+    {"stalled-disk", test_stalled_disk},
+    {"numbers", test_numbers},
+    {"wrong-clock", test_wrong_clock},
+    {"full-disk", test_full_disk},
+    {"damaged-file", test_damaged_file},
+    {"expired-fallback", test_expired_fallback},
+};
+
 int main(int argc, char **argv) {
-  static const struct {
-    const char *name;
-    void (*run)(void);
-  } tests[] = {
-      {"openssl", test_openssl},
-      {"process", test_process},
-      {"suspend", test_suspend},
-      {"cancellation", test_cancellation},
-      {"shortage", test_shortage},
-      {"silence", test_silence},
-      {"workers", test_workers},
-      {"fork", test_fork},
-      {"fork-at-start", test_fork_at_start},
-      {"orphan", test_orphan},
-      {"blocked-callback", test_blocked_callback},
-      {"exit-in-callback", test_exit_in_callback},
-      {"close-in-callback", test_close_in_callback},
-      {"local-sleep", test_local_sleep},
-      {"stalled-disk", test_stalled_disk},
-      {"numbers", test_numbers},
-      {"wrong-clock", test_wrong_clock},
-      {"full-disk", test_full_disk},
-      {"damaged-file", test_damaged_file},
-      {"expired-fallback", test_expired_fallback},
-  };
   CHECK(argc == 2 && sem_init(&held_again, 0, 0) == 0);
   alarm(SECONDS_MAX);
   int descriptors = count_descriptors(0);

@@ -25,6 +25,7 @@ extern struct faults {
   /** If set, it is called while a lock of the resolver is held, and now and then for those of OpenSSL. */
   void (*under_lock)(void);
   void (*_Atomic before_sync)(void);
+  void (*_Atomic before_listing)(void);
 } faults;
 
 /** How often any thread has waited for a condition. */
@@ -32,6 +33,7 @@ extern _Atomic int waits;
 
 /** Makes the machine sleep for longer than any lease. */
 void suspend(void);
+void suspend_for(long seconds);
 
 /** For the only seat of its feature, whose lease is a day. */
 extern const lic_request one;
@@ -62,6 +64,11 @@ void test_blocked_callback(void);
 void test_exit_in_callback(void);
 void test_close_in_callback(void);
 void test_local_sleep(void);
+void test_local_renewal(void);
+void test_local_expiry(void);
+void test_stalled_drafts(void);
+void test_store_in_use(void);
+void test_overtaken_writer(void);
 void test_stalled_disk(void);
 void test_numbers(void);
 void test_wrong_clock(void);

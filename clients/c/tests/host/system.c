@@ -1,4 +1,5 @@
 // Replaces functions of the C library, so that tests can move the clocks and make calls fail.
+#include <dirent.h>
 #include <dlfcn.h>
 #include <errno.h>
 #include <netdb.h>
@@ -16,7 +17,9 @@ static _Atomic long slept_s;
 
 void *__libc_realloc(void *ptr, size_t size);
 
-void suspend(void) { slept_s += 90000; }
+void suspend_for(long seconds) { slept_s += seconds; }
+
+void suspend(void) { suspend_for(90000); }
 
 static bool fails(_Atomic int *count, int error_number) {
   if (*count <= 0) return false;
@@ -40,6 +43,13 @@ int fsync(int fd) {
   void (*before_sync)(void) = faults.before_sync;
   if (before_sync != NULL) before_sync();
   return 0;
+}
+
+DIR *opendir(const char *name) {
+  __typeof__(opendir) *real = dlsym(RTLD_NEXT, "opendir");
+  void (*before_listing)(void) = faults.before_listing;
+  if (before_listing != NULL) before_listing();
+  return real(name);
 }
 
 int socket(int domain, int type, int protocol) {

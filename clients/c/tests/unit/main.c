@@ -30,6 +30,7 @@ int main(int argc, char **argv) {
       {"text", test_text, NULL},
       {"arguments", test_arguments, NULL},
       {"engine", test_engine, NULL},
+      {"proxy", test_proxy, NULL},
       {"canonical", NULL, test_canonical_case},
       {"coverage", NULL, test_coverage_case},
       {"welcomes", NULL, test_welcome_case},
@@ -39,6 +40,7 @@ int main(int argc, char **argv) {
       {"local-time", NULL, test_time_case},
       {"local-stores", NULL, test_store_case},
       {"tokens", NULL, test_token_case},
+      {"signatures", NULL, test_signature_case},
   };
   // No result may depend on the program's locale or rounding.
   setlocale(LC_ALL, "");

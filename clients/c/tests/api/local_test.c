@@ -1,0 +1,91 @@
+// Licenses without servers.
+#include "api.h"
+#include "system/files.h"
+
+enum { CLIENTS = 2, THREADS = 4, ROUNDS = 3, TRIAL_SEATS = 2, TRIAL_BYTES_MAX = 65536 };
+
+#define STORE "st\xC3\xB6re" SLASH "licenses.store"
+
+static lic_client *open_local(lic_options options) {
+  options.size = sizeof options;
+  options.vendor = "acme";
+  options.vendor_keys = getenv("LIC_VENDOR_KEY");
+  lic_client *client = NULL;
+  lic_error error;
+  CHECK_FOR(error.message, lic_open(&options, &client, &error) == LIC_OK);
+  return client;
+}
+
+static void expect_no_seats(lic_client *client, const char *feature) {
+  lic_request request = request_for(feature);
+  lic_seat *seat = NULL;
+  lic_error error;
+  CHECK_FOR(error.message,
+            lic_checkout(client, &request, &seat, &error) == LIC_DENIED && failure_is(&error, "NO_SEATS"));
+}
+
+struct worker {
+  struct thread thread;
+  lic_client *client;
+  struct atomic *held;
+  int64_t expires_at_ms;
+};
+
+static void check_expiry(void *worker, const lic_feature *feature) {
+  CHECK(feature->expires_at_ms == ((const struct worker *)worker)->expires_at_ms);
+}
+
+static void work(void *argument) {
+  struct worker *worker = argument;
+  lic_request request = request_for("solve");
+  request.wait_ms = 600000;
+  for (int round = 0; round < ROUNDS; round++) {
+    lic_seat *seat = take(worker->client, &request);
+    lic_error error;
+    CHECK(atomic_add(worker->held, 1) < TRIAL_SEATS && lic_seat_expires_at_ms(seat) == worker->expires_at_ms);
+    CHECK_FOR(error.message, lic_list_features(worker->client, check_expiry, worker, &error) == LIC_OK);
+    CHECK(lic_holds(seat));
+    atomic_add(worker->held, -1);
+    lic_checkin(seat);
+  }
+}
+
+static void threads_and_clients_share_the_count(lic_client *const *clients, int64_t expires_at_ms) {
+  static struct atomic held;
+  struct worker workers[THREADS];
+  for (size_t i = 0; i < THREADS; i++) {
+    workers[i] = (struct worker){.client = clients[i % CLIENTS], .held = &held, .expires_at_ms = expires_at_ms};
+    CHECK(thread_start(&workers[i].thread, work, &workers[i]));
+  }
+  for (size_t i = 0; i < THREADS; i++) thread_join(&workers[i].thread);
+}
+
+void test_trial(void) {
+  struct buffer trial = {0};
+  const char *path = getenv("LIC_TRIAL");
+  CHECK(path != NULL && file_read(path, TRIAL_BYTES_MAX, &trial) == 0 && file_remove(STORE) == 0);
+  lic_options options = {.trial = trial.bytes, .license_store = STORE};
+  lic_client *clients[CLIENTS] = {open_local(options), open_local(options)};
+  buffer_free(&trial);
+  lic_request all = request_for("solve");
+  all.count = TRIAL_SEATS;
+  lic_seat *seat = take(clients[0], &all);
+  int64_t expires_at_ms = lic_seat_expires_at_ms(seat);
+  CHECK(text_equal(lic_seat_source(seat), "trial") && expires_at_ms > system_now().wall_ms);
+  expect_no_seats(clients[1], "solve");
+  lic_checkin(seat);
+  threads_and_clients_share_the_count(clients, expires_at_ms);
+  for (size_t i = 0; i < CLIENTS; i++) lic_close(clients[i]);
+}
+
+void test_single_seat(void) {
+  lic_options options = {.local_licenses = 1};
+  lic_client *clients[CLIENTS] = {open_local(options), open_local(options)};
+  lic_request request = request_for("one");
+  lic_seat *seat = take(clients[0], &request);
+  CHECK(lic_holds(seat) && text_equal(lic_seat_source(seat), "file"));
+  printf("%s", lic_seat_source_path(seat));
+  expect_no_seats(clients[1], "one");
+  lic_checkin(seat);
+  for (size_t i = 0; i < CLIENTS; i++) lic_close(clients[i]);
+}

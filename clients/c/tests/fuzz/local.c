@@ -1,0 +1,112 @@
+#include "local.h"
+
+#include <string.h>
+
+#include "check.h"
+#include "json/write.h"
+#include "license/crypto.h"
+#include "license/host_id.h"
+#include "license/local_count.h"
+#include "license/local_store.h"
+#include "local/setting.h"
+#include "logic/proxy.h"
+
+void fuzz_setting(const struct buffer *input) {
+  struct buffer text = {0};
+  struct setting setting = {0};
+  lic_error error;
+  buffer_add(&text, input->bytes, input->length);
+  text_decode(&text);
+  CHECK(setting_parse(&setting, buffer_text(&text), "the input", &error) || text_equal(error.code, "ADDRESS_INVALID"));
+  for (size_t at = 0; at < setting.paths.length; at += strlen(setting.paths.bytes + at) + 1) {
+    const char *path = setting.paths.bytes + at;
+    CHECK_FOR(path, path[0] != '\0' && strpbrk(path, "#,;\r\n") == NULL && strstr(buffer_text(&text), path) != NULL);
+  }
+  buffer_free(&setting.paths);
+  buffer_free(&text);
+}
+
+/** The license has three seats. No holders make it grant more. */
+static void count_seats(struct local_count *count, const struct json *holders) {
+  int64_t taken = 0;
+  for (size_t i = 0; holders != NULL && i < holders->count; i++) {
+    const struct json *seats = json_list(&holders->items[i], "seats");
+    for (size_t j = 0; j < seats->count; j++) {
+      const struct json *seat = &seats->items[j];
+      local_count_add(count, json_text(seat, "feature"), json_text(seat, "version"), json_whole(seat, "count"));
+      if (json_is(seat, "feature", "compare") && json_is(seat, "version", "12.0")) taken += json_whole(seat, "count");
+    }
+  }
+  struct wanted wanted = {.feature = "compare", .count = 5, .count_min = 1};
+  struct local_grant grant;
+  lic_error error;
+  CHECK(!local_count_take(count, &wanted, &grant, &error) || (grant.count >= 1 && taken + grant.count <= 3));
+  buffer_free(&count->taken);
+}
+
+static void write_back(const struct local_store *store, struct local_time time) {
+  struct buffer holders = {0};
+  struct buffer text = {0};
+  struct local_store again;
+  json_put_members_but(&holders, json_member(store->shared, "holders"), "");
+  local_store_write(&text, store, time, &holders);
+  CHECK_FOR(text.bytes, local_store_parse(&again, &text, "acme", "T-1"));
+  CHECK(json_whole(again.shared, "firstUseMs") <= json_whole_or(store->shared, "firstUseMs", NEVER_MS));
+  for (size_t i = 0; i < store->content.count; i++) {
+    const struct json *record = &store->content.items[i];
+    CHECK(record == store->shared || record == store->ledger ||
+          json_equal(record, json_member(&again.content, record->key)));
+  }
+  json_free(&again.content);
+  buffer_free(&text);
+  buffer_free(&holders);
+}
+
+static void transact(const struct local_store *store) {
+  static const char terms[] = "[{\"name\":\"compare\",\"version\":\"12.0\",\"count\":3,\"days\":36500}]";
+  struct json features;
+  CHECK(json_parse(&features, terms, strlen(terms), JSON_MESSAGE));
+  struct local_time own = {.first_use_ms = NEVER_MS};
+  struct local_count count = {.features = &features, .user = "ann", .host = "ws1"};
+  count.time = local_time_read(&features, own, store->shared, store->ledger, 1798761600000);
+  count_seats(&count, json_member(store->shared, "holders"));
+  write_back(store, count.time);
+  json_free(&features);
+}
+
+void fuzz_store(const struct buffer *input) {
+  struct local_store store;
+  struct buffer text = {0};
+  char hash[HASH_SIZE];
+  CHECK(local_store_parse(&store, input, "acme", "T-1") == (input->length == 0));
+  json_free(&store.content);
+  CHECK(crypto_hash(hash, input->bytes, input->length));
+  BUFFER_JOIN(&text, "lic-license-store 1 ", hash, "\n");
+  buffer_add(&text, input->bytes, input->length);
+  if (local_store_parse(&store, &text, "acme", "T-1")) transact(&store);
+  json_free(&store.content);
+  buffer_free(&text);
+}
+
+void fuzz_host_id(const struct buffer *input) {
+  struct host_facts facts = {0};
+  char line[2 * SENTENCE_SIZE];
+  char id[LIC_HOST_ID_SIZE];
+  const char *lines = input->bytes;
+  for (int i = 0; i < 2 * FACT_KINDS && text_next_entry(&lines, "\n", line, sizeof line); i++)
+    host_facts_add(&facts, (enum fact_kind)(i % FACT_KINDS), line);
+  host_id_of(id, &facts);
+  CHECK_FOR(id, host_id_matches(id, &facts) == (id[0] != '\0'));
+  CHECK(!host_id_matches(input->bytes, &facts));
+  host_facts_free(&facts);
+}
+
+void fuzz_proxy(const struct buffer *input) {
+  int status = proxy_status(input);
+  CHECK(status == PROXY_INCOMPLETE || status == PROXY_MALFORMED || (status >= 100 && status <= 999));
+  struct proxy proxy;
+  lic_error error;
+  if (!proxy_parse(&proxy, input->bytes, &error)) return;
+  CHECK((proxy.address.port == 0) == (input->bytes[0] == '\0'));
+  CHECK(text_consists_of(proxy.credentials, LETTERS DIGITS "+/=") && strlen(proxy.credentials) % 4 == 0);
+}
