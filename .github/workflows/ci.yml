@@ -41,3 +41,34 @@ jobs:
         if: github.event_name == 'push' || github.event_name == 'pull_request'
       - run: node tooling/ci/install.mjs && LIC_CI=1 npm run test:long
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+
+  # The C client with each system's own compiler, and its tests that need no server.
+  c-macos:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, macos-15-intel]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - run: brew install openssl@3
+      - run: cmake -S clients/c -B build -DLIC_BUILD_TESTS=ON -DLIC_BUNDLE_OPENSSL=OFF -DOPENSSL_ROOT_DIR="$(brew --prefix openssl@3)"
+      - run: cmake --build build --parallel 3
+      - run: ctest --test-dir build --output-on-failure --no-tests=error
+      - run: cmake --install build --prefix prefix
+      - run: cmake -S clients/cpp/tests -B build-cpp -DCMAKE_PREFIX_PATH="$PWD/prefix" -DOPENSSL_ROOT_DIR="$(brew --prefix openssl@3)"
+      - run: cmake --build build-cpp
+
+  c-windows:
+    # The image has MSVC and OpenSSL.
+    runs-on: windows-2025
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+      - run: cmake -S clients/c -B build -A x64 -DLIC_BUILD_TESTS=ON
+      - run: cmake --build build --config Release --parallel 3
+      - run: ctest --test-dir build --build-config Release --output-on-failure --no-tests=error
+      - run: cmake --install build --config Release --prefix prefix
+      - run: cmake -S clients/cpp/tests -B build-cpp -A x64 "-DCMAKE_PREFIX_PATH=$PWD/prefix"
+      - run: cmake --build build-cpp --config Release
