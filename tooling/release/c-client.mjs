@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { zig } from '../ci/conda-programs.mjs';
 import { manifestOf } from '../packages.mjs';
 import { root } from '../process.mjs';
-import { cDependencies } from './c-dependencies.mjs';
+import { cDependencies, windowsRuntime } from './c-dependencies.mjs';
 import { cPlatforms, installedCLibraries, missingForCLibraries, unpackCDependency } from './c-libraries.mjs';
 import { archive, archiveSources } from './client-archive.mjs';
 import { write } from './files.mjs';
@@ -13,24 +13,26 @@ export { missingForCLibraries };
 
 const sources = join(root, 'clients/c');
 
-/** @param {string} title @param {string} text */
-const section = (title, text) => `${title}\n${'='.repeat(title.length)}\n\n${text.trim()}\n`;
+/**
+ * A license file, and the first comments of the files `notices`.
+ *
+ * @param {{ name: string; version: string; license: string; notices: readonly string[] }} component
+ * @param {string} directory
+ * @param {string} licenseFile
+ */
+const sectionOf = ({ name, version, license, notices }, directory, licenseFile) => {
+  const read = (/** @type {string} */ path) => readFileSync(join(directory, path), 'utf8').trim();
+  const comments = notices.map((path) => /\/\*.*?\*\//s.exec(read(path))?.[0]);
+  return [`== ${name} ${version} (${license})`, read(licenseFile), ...comments].join('\n\n');
+};
 
 /** @param {string} platform */
 const licenseTexts = async (platform) => {
-  const sections = [];
-  for (const dependency of cDependencies) {
-    const { name, version, license, notices } = dependency;
-    const directory = await unpackCDependency(dependency);
-    const read = (/** @type {string} */ path) => readFileSync(join(directory, path), 'utf8');
-    const comments = notices.map((path) => /\/\*.*?\*\//s.exec(read(path))?.[0]);
-    sections.push(section(`${name} ${version}, used under ${license}`, [read('LICENSE'), ...comments].join('\n')));
-  }
-  if (platform === 'windows-x64') {
-    const text = readFileSync(join(zig.prefix, 'lib/zig/libc/mingw/COPYING'), 'utf8');
-    sections.push(section("mingw-w64, the compiler's runtime", text));
-  }
-  return sections.join('\n');
+  const sections = ['These libraries contain code of the following projects.'];
+  for (const each of cDependencies) sections.push(sectionOf(each, await unpackCDependency(each), 'LICENSE'));
+  if (platform === 'windows-x64')
+    sections.push(sectionOf(windowsRuntime, join(zig.prefix, 'lib/zig/libc/mingw'), 'COPYING'));
+  return `${sections.join('\n\n')}\n`;
 };
 
 /**

@@ -28,6 +28,9 @@ export const cDependencies = [
   },
 ];
 
+/** The start-up code and `printf` that zig links into the DLLs. */
+export const windowsRuntime = { name: 'mingw-w64', version: '13.0.0', license: 'ZPL-2.1', notices: ['gdtoa/gdtoa.c'] };
+
 /** The directory with each dependency's `file`. */
 export const cSourceArchives = resolve(
   process.env.LIC_C_SOURCES || fileURLToPath(new URL('../../node_modules/.debian-c-sources', import.meta.url)),

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { manifestOf, packageDirectories, publishedDirectories, withDependencies } from '../packages.mjs';
 import { root } from '../process.mjs';
-import { cDependencies } from './c-dependencies.mjs';
+import { cDependencies, windowsRuntime } from './c-dependencies.mjs';
 
 /** @typedef {{ name: string; version: string; license?: string; directory: string }} Component */
 
@@ -52,6 +52,7 @@ export const writeSbom = (file = 'lic.cdx.json', nodes = []) => {
       ),
       ...provenanceOf(library, 'the C libraries'),
     })),
+    entryOf('library', `pkg:generic/${windowsRuntime.name}@${windowsRuntime.version}`, windowsRuntime),
     ...nodes.map(({ version, arch, platform, ...node }) => ({
       ...entryOf('platform', `pkg:generic/node@${version}?arch=${arch}&os=${platform}`, {
         name: 'node',

@@ -43,6 +43,8 @@
 #define MBEDTLS_ECP_NIST_OPTIM
 #define MBEDTLS_PKCS1_V21
 #define MBEDTLS_RSA_C
+// That division would need the compiler's runtime library.
+#define MBEDTLS_NO_UDBL_DIVISION
 // In bytes. OpenSSL too accepts RSA certificates of up to 16,384 bits.
 #define MBEDTLS_MPI_MAX_SIZE 2048
 

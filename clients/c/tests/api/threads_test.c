@@ -1,6 +1,7 @@
 #include "api.h"
+#include "network/tls.h"
 
-enum { THREADS = 8, ROUNDS = 4 };
+enum { THREADS = 8, ROUNDS = 4, CLIENTS = 4, HANDSHAKES = 12 };
 
 struct worker {
   struct thread thread;
@@ -92,12 +93,37 @@ static void a_callback_may_check_in_but_not_wait(lic_client *client) {
   signal_await(&ended, 1);
 }
 
+/** The TLS library has state that all clients of a process share, and by default Mbed TLS has room for 32 keys. */
+static void begin_handshakes(void *unused) {
+  (void)unused;
+  struct tls_context *context = tls_new_context();
+  struct tls *connections[HANDSHAKES];
+  struct buffer plain = {0};
+  for (size_t i = 0; i < HANDSHAKES; i++) {
+    connections[i] = tls_new_client(context, "localhost");
+    CHECK(connections[i] != NULL && tls_receive(connections[i], NULL, 0, &plain));
+  }
+  lic_client *client = open_client(NULL);
+  lic_request request = request_for("many");
+  lic_checkin(take(client, &request));
+  lic_close(client);
+  for (size_t i = 0; i < HANDSHAKES; i++) tls_free_client(connections[i]);
+  tls_free_context(context);
+}
+
+static void threads_have_clients_of_their_own(void) {
+  struct thread threads[CLIENTS];
+  for (size_t i = 0; i < CLIENTS; i++) CHECK(thread_start(&threads[i], begin_handshakes, NULL));
+  for (size_t i = 0; i < CLIENTS; i++) thread_join(&threads[i]);
+}
+
 void test_threads(void) {
   lic_client *client = open_client(NULL);
   lic_request one = request_for("one");
   one.wait_ms = 600000;
   lic_seat *seat = take(client, &one);
   threads_share_a_client_and_a_seat(client, seat);
+  threads_have_clients_of_their_own();
   cancelling_and_closing_end_a_wait();
   a_callback_may_check_in_but_not_wait(client);
   lic_close(client);

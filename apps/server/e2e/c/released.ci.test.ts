@@ -1,0 +1,185 @@
+// The released libraries for Linux on x64. products.ci.test.ts runs them inside host programs.
+import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect, createServer, type TlsOptions } from 'node:tls';
+import { cSources } from '@lic/support/c-build';
+import { freeBasePort } from '@lic/support/free-ports';
+import { RunningProcess } from '@lic/support/lic-process';
+import { inRepository } from '@lic/support/repository';
+import { outputOf, sh } from '@lic/support/shell';
+import { TriadUnderTest } from '@lic/support/triad-under-test';
+import { until } from '@lic/support/waiting';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { titled } from './builds.ts';
+import {
+  librariesOf,
+  missingForReleased,
+  oldestGlibc,
+  publicFunctions,
+  releasedBuild,
+  symbolsOf,
+  unpackedRelease,
+} from './released.ts';
+import { signatureCases } from './signatures.ts';
+
+const missing = missingForReleased('openssl', 'pkg-config', 'strace', 'clang-tidy');
+const hold = join(cSources, 'examples/hold.c');
+const p256 = 'ec -pkeyopt ec_paramgen_curve:P-256';
+
+let triad: TriadUnderTest;
+let prefix: string;
+let build: string;
+
+const variables = (port = triad.basePort) => [`LIC_SERVERS=127.0.0.1:${port}`, `LIC_VENDOR_KEY=${triad.vendorKey}`];
+const run = (script: string): Promise<string> =>
+  sh(`export ${variables().join(' ')} PKG_CONFIG_PATH='${prefix}/lib/pkgconfig'\n${script}`, triad.directory);
+
+/** A key and its certificate in PEM. `options` start with the kind of key. */
+const certify = (options: string): Promise<string> =>
+  run(`openssl req -x509 -noenc -subj /CN=lic -keyout - -newkey ${options}`);
+
+async function shownFingerprint(port: number): Promise<string> {
+  const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false });
+  await once(socket, 'secureConnect');
+  const { fingerprint256 } = socket.getPeerCertificate();
+  socket.destroy();
+  return fingerprint256;
+}
+
+/** Whether the client completes a handshake with such a server, and sends its first message. */
+async function greets(options: TlsOptions): Promise<boolean> {
+  const port = await freeBasePort();
+  const server = createServer(options).listen(port, '127.0.0.1');
+  await once(server, 'listening');
+  const client = new RunningProcess('env', ...variables(port), join(build, 'tests/hold'), 'solve');
+  try {
+    return await new Promise((resolve) => {
+      server.on('secureConnection', (socket) => socket.on('data', () => resolve(true)).on('error', () => {}));
+      server.on('tlsClientError', () => resolve(false));
+    });
+  } finally {
+    await client[Symbol.asyncDispose]();
+    server.close();
+  }
+}
+
+describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64', missing), () => {
+  beforeAll(async () => {
+    build = await releasedBuild('linux-x64', ['hold', 'unit']);
+    triad = await TriadUnderTest.start([{ name: 'solve', version: '1.0', count: 100 }], ['profile=wan'], 'tls');
+    prefix = await unpackedRelease('linux-x64', triad.directory);
+    await triad.healthyLeader();
+    writeFileSync(join(triad.directory, 'ca.pem'), await certify('ed25519'));
+  }, 900_000);
+  afterAll(() => triad?.[Symbol.asyncDispose]());
+
+  it('pass the unit tests, and agree with the vectors', async () => {
+    writeFileSync(join(triad.directory, 'signatures'), signatureCases());
+    const conversations = inRepository('packages/protocol/conversations');
+    const script = `ctest --test-dir '${build}' --output-on-failure --exclude-regex '^(system|trial)$'
+      '${build}/tests/unit' welcomes '${conversations}/welcomes.json'
+      '${build}/tests/unit' tokens '${conversations}/borrow-tokens.json'
+      '${build}/tests/unit' signatures signatures`;
+    expect(await run(script)).toContain('100% tests passed');
+  });
+
+  it.for([
+    ['liblic.so', '--dynamic'],
+    ['liblic.a', '--extern-only'],
+  ] as const)('show only the functions of the header, and neither exit nor print: %s', async ([name, scope]) => {
+    const library = join(prefix, 'lib', name);
+    expect(await symbolsOf('--defined-only', scope, library)).toEqual(publicFunctions());
+    const called = await symbolsOf('--undefined-only', scope, library);
+    const forbidden = /mbedtls|psa_|sodium|crypto_|exit|abort|assert|raise|^v?f?printf|puts|^sig(nal|action)$/;
+    expect(called?.filter((each) => forbidden.test(each))).toEqual([]);
+  });
+
+  it('need only glibc, and come with the license texts', async () => {
+    expect(await librariesOf(join(prefix, 'lib/liblic.so'))).toEqual(['libc.so.6', 'libdl.so.2', 'libpthread.so.0']);
+    const texts = readFileSync(join(prefix, 'THIRD-PARTY-LICENSES'), 'utf8');
+    expect(texts).toMatch(/Apache License.*The Mbed TLS Contributors.*ISC License.*Colin Percival/s);
+  });
+
+  it.for([
+    ['shared', '$(pkg-config --libs lic)'],
+    ['static', '$(pkg-config --static --libs lic | sed s/-llic/-l:liblic.a/)'],
+  ])('link and take a seat with glibc 2.17: %s', async ([, libraries]) => {
+    const root = oldestGlibc.x64;
+    // That loader crashes with any position-independent program of this gcc that uses stderr.
+    const script = `cc -no-pie --sysroot='${root}' -B'${root}/usr/lib64' '${hold}' $(pkg-config --cflags lic) ${libraries} -o old
+      '${root}/lib64/ld-linux-x86-64.so.2' --library-path '${root}/lib64:${prefix}/lib' ./old solve`;
+    expect(await run(script)).toMatch(/^granted/);
+  });
+
+  it("call none of a program's own Mbed TLS and libsodium", async () => {
+    const names = ['psa_crypto_init', 'mbedtls_ssl_read', 'crypto_sign_ed25519_verify_detached', 'sodium_memzero'];
+    writeFileSync(join(triad.directory, 'own.c'), names.map((name) => `void ${name}() { __builtin_trap(); }`).join(''));
+    const script = `for library in '${prefix}'/lib/liblic.{a,so}; do
+      cc -rdynamic '${hold}' own.c -I'${prefix}/include' "$library" -Wl,-rpath,'${prefix}/lib' -o own; ./own solve; done`;
+    expect(await run(script)).toMatch(/^granted.*\ngranted/);
+  });
+
+  it('take a seat on a kernel without getrandom', async () => {
+    const script = `strace -f -o trace -e inject=getrandom:error=ENOSYS '${build}/tests/hold' solve; grep -m1 urandom trace`;
+    expect(await run(script)).toMatch(/^granted.*urandom/s);
+  });
+
+  it.for([
+    ['a P-384 key', 'ec -pkeyopt ec_paramgen_curve:P-384'],
+    ['a P-521 key', 'ec -pkeyopt ec_paramgen_curve:P-521'],
+    ['an RSA key', 'rsa:2048'],
+    ['an RSA-PSS key', 'rsa-pss -pkeyopt rsa_pss_keygen_md:sha384 -pkeyopt rsa_pss_keygen_mgf1_md:sha384'],
+    ['an Ed25519 key', 'ed25519'],
+    ['a chain to an Ed25519 CA', `${p256} -CA ca.pem; openssl x509 -in ca.pem`],
+    ['an unknown critical extension of 15 kB', `${p256} -addext 1.2.3.4=critical,DER:${'00'.repeat(15_000)}`],
+  ] as const)('take a seat from servers whose certificate has %s', async ([, options]) => {
+    const pem = await certify(options);
+    const { fingerprint256 } = new X509Certificate(pem);
+    for (const { name, pid, addresses } of triad.servers) {
+      writeFileSync(join(triad.dataOf(name), 'tls.pem'), pem);
+      process.kill(pid, 'SIGHUP');
+      const port = Number(new URL(String(addresses[0])).port);
+      await until(`${name} has the certificate`, async () => (await shownFingerprint(port)) === fingerprint256);
+    }
+    expect(await run(`'${build}/tests/hold' solve`)).toMatch(/^granted/);
+  });
+
+  it.for<[TlsOptions, boolean]>([
+    [{ ciphers: 'TLS_AES_128_GCM_SHA256', ecdhCurve: 'P-256' }, true],
+    [{ ciphers: 'TLS_CHACHA20_POLY1305_SHA256', ecdhCurve: 'P-384' }, true],
+    [{ ecdhCurve: 'P-521', requestCert: true, rejectUnauthorized: false }, true],
+    [{ maxVersion: 'TLSv1.2' }, false],
+  ])('complete a handshake with the options %j: %s', async ([options, isCompleted]) => {
+    const pem = await certify(p256);
+    expect(await greets({ key: pem, cert: pem, ...options })).toBe(isCompleted);
+  });
+
+  it("refuse a server that shows another's certificate", async () => {
+    const cert = await certify(p256);
+    const format = { type: 'sec1', format: 'der' } as const;
+    // Node compares only the public point, with which such a key ends.
+    const own = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export(format);
+    const mixed = Buffer.concat([own.subarray(0, -64), createPrivateKey(cert).export(format).subarray(-64)]);
+    const key = createPrivateKey({ key: mixed, ...format }).export({ ...format, format: 'pem' });
+    expect(await greets({ key, cert })).toBe(false);
+  });
+
+  it('have sources for Mbed TLS that pass clang-tidy', { timeout: 300_000 }, async () => {
+    const commands: readonly { file: string; command: string }[] = JSON.parse(
+      readFileSync(join(build, 'compile_commands.json'), 'utf8'),
+    );
+    const flags = commands.find(({ file }) => file.endsWith('tls_mbedtls.c'))?.command.match(/ -D.*(?= -g0)/)?.[0];
+    expect(await sh(`clang-tidy --quiet {src,tests}/*/*_mbedtls.c -- -std=c11 ${flags}`, cSources)).toBe('');
+  });
+
+  it('are not built from sources with another checksum', async () => {
+    await run(
+      `for file in '${inRepository('node_modules/.debian-c-sources')}'/*; do echo >"$(basename "$file")"; done`,
+    );
+    const script = "import('./tooling/release/c-libraries.mjs').then((each) => each.buildCLibraries('linux-x64'))";
+    const command = ['env', `LIC_C_SOURCES=${triad.directory}`, process.execPath, '-e', script];
+    await expect(outputOf(command, inRepository('.'))).rejects.toThrow(/The SHA-256 of .* but must be/);
+  });
+});

@@ -1,0 +1,59 @@
+// The libraries that `npm run release` builds, which have Mbed TLS and libsodium in place of OpenSSL.
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { cSources, missingForC } from '@lic/support/c-build';
+import { inRepository } from '@lic/support/repository';
+import { outputOf, sh } from '@lic/support/shell';
+
+/** Calls a function of tooling/release, which an app may not import. */
+async function call<Result>(module: string, name: string, ...args: readonly unknown[]): Promise<Result> {
+  const script = `const { ${name} } = await import('./tooling/release/${module}.mjs');
+    console.log(JSON.stringify(await ${name}(...${JSON.stringify(args)})))`;
+  return JSON.parse(await outputOf([process.execPath, '--input-type=module', '-e', script], inRepository('.')));
+}
+
+// tooling/ci/conda-programs.mjs installs these.
+export const zig = inRepository('node_modules/.conda-zig/bin/zig');
+export const oldestGlibc = {
+  x64: inRepository('node_modules/.conda-ld-linux-x86-64.so.2/x86_64-conda-linux-gnu/sysroot'),
+  arm64: inRepository('node_modules/.conda-ld-linux-aarch64.so.1/aarch64-conda-linux-gnu/sysroot'),
+};
+
+/** The reason for skipping a test of these libraries that runs these further commands. Empty if it can run. */
+export function missingForReleased(...commands: readonly string[]): string {
+  const paths = [zig, ...Object.values(oldestGlibc), inRepository('node_modules/.debian-c-sources')];
+  return (
+    missingForC('llvm-objcopy', 'x86_64-w64-mingw32-ld', ...commands) ||
+    (paths.every(existsSync) ? '' : 'needs zig, glibc 2.17 and the sources of Mbed TLS: node tooling/ci/install.mjs')
+  );
+}
+
+/** Resolves to a build directory whose `tests` has these programs, made of the same objects as the libraries. */
+export const releasedBuild = (platform: string, programs: readonly string[]): Promise<string> =>
+  call('c-libraries', 'buildCLibraries', platform, programs);
+
+/** The options that make any other build use the same Mbed TLS and libsodium. */
+export const mbedtlsOptions = (): Promise<readonly string[]> => call('c-libraries', 'cDependencyOptions');
+
+/** Packs a platform's archive and unpacks it below `parent`. Resolves to the directory with `include` and `lib`. */
+export async function unpackedRelease(platform: string, parent: string): Promise<string> {
+  const [, archive] = await call<readonly string[]>('c-client', 'packCClient', parent, [platform]);
+  const prefix = join(parent, platform);
+  mkdirSync(prefix);
+  await sh(`tar -xf '${archive}' --strip-components=1`, prefix);
+  return prefix;
+}
+
+/** The functions of lic.h, sorted. */
+export const publicFunctions = (): readonly string[] | undefined =>
+  readFileSync(join(cSources, 'include/lic.h'), 'utf8')
+    .match(/(?<=^LIC_API .*?)lic_\w+(?=\()/gm)
+    ?.toSorted();
+
+/** The sorted names that `llvm-nm` lists with these arguments, without their versions. */
+export const symbolsOf = async (...args: readonly string[]): Promise<readonly string[] | undefined> =>
+  (await outputOf(['llvm-nm', ...args])).match(/(?<=^[\da-f ]{16} \w )[^\s@]+/gm)?.toSorted();
+
+/** The libraries that a shared library of any platform names. */
+export const librariesOf = async (path: string): Promise<readonly string[]> =>
+  (await outputOf(['llvm-readobj', '--needed-libs', path])).match(/(?<=^ {2})\S+/gm) ?? [];
