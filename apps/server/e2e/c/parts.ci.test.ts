@@ -176,8 +176,10 @@ describe.skipIf(missingTools !== '')(titled('the libraries of the C client', mis
   it('call nothing that exits, prints or handles signals', async () => {
     const called = (await run(`nm --undefined-only ${objects}`)).match(/(?<= U )\S+/g);
     expect(called).toContain('pthread_create');
-    const forbidden = /^_*(at)?exit$|abort|assert|^(__)?v?f?printf|puts|perror|^std(out|err)$|^sig(nal|action)$/;
+    const forbidden = /^_*(at)?exit$|abort|assert|^(__)?v?f?printf|puts|perror|^std(out|err)$|^signal$/;
     expect(called?.filter((name) => forbidden.test(name))).toEqual([]);
+    // Without a new action, the call only reads.
+    expect((await run(`grep -rho 'sigaction([^)]*)' ${cSources}/src`)).trim()).toBe('sigaction(number, NULL, &action)');
   });
 
   it('do no I/O in their logic', async () => {

@@ -49,6 +49,7 @@ static bool has_work(const lic_client *client, const void *unused) {
 
 static void run(void *argument) {
   lic_client *client = argument;
+  thread_accept_runtime_signals();
   client_lock(client);
   while (!client->is_closed) {
     client_await(client, has_work, NULL, NEVER_MS);

@@ -132,6 +132,8 @@ void thread_join(struct thread *thread) {
 
 void thread_detach(struct thread *thread) { CloseHandle(thread->handle); }
 
+void thread_accept_runtime_signals(void) {}
+
 bool thread_is_current(const struct thread *thread) { return thread->id == GetCurrentThreadId(); }
 
 void system_pin_library(void) {
