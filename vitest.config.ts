@@ -22,6 +22,7 @@ const installations = [
   'apps/server/e2e/{installed,operations}/*.long.test.ts',
   'apps/server/e2e/{bindings,python-package}.ci.test.ts',
   'apps/server/e2e/c/*.ci.test.ts',
+  'tooling/release/nuget.ci.test.ts',
 ];
 
 /** These run servers under a measured load, so no other test may run at the same time. */
@@ -103,7 +104,7 @@ export default defineConfig({
       ? [group('short', 0, workers, ['**/*.test.ts'], [])]
       : [
           group('end-to-end', 0, 3, endToEndFiles, [...installations, ...floods]),
-          group('unit', 1, workers, ['**/*.test.ts'], [...endToEnd, ...floods]),
+          group('unit', 1, workers, ['**/*.test.ts'], [...endToEnd, ...installations, ...floods]),
           group('installations', 2, 3, installations, floods, registryCertificates),
           group('floods', 3, 1, floods, []),
         ],

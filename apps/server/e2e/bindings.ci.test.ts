@@ -4,7 +4,14 @@ import { copyFile, cp, readFile, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Writable } from 'node:stream';
-import { compileCpp, compileFortran, dotnet, dotnetProgram, missingFor } from '@lic/support/bindings-build';
+import {
+  bindingFeatures,
+  compileCpp,
+  compileFortran,
+  dotnet,
+  dotnetProgram,
+  missingFor,
+} from '@lic/support/bindings-build';
 import { needs } from '@lic/support/built-once';
 import { installedC } from '@lic/support/c-build';
 import { products } from '@lic/support/products';
@@ -14,26 +21,12 @@ import { outputOf } from '@lic/support/shell';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
-const features = [
-  { name: 'compare', count: 1 },
-  { name: 'solve', count: 6, supportedUntil: '2026-12-31' },
-  { name: 'one', count: 1 },
-  {
-    name: 'many',
-    count: 5,
-    vendorData: 'größe',
-    expiresAt: '2999-12-31',
-    borrow: { longestSeconds: 7200, countMax: 2 },
-  },
-  { name: 'render', count: 100, metered: 'once' },
-].map((feature) => ({ version: '12.0', ...feature }));
-
 const timeout = 600_000;
 let triad: TriadUnderTest;
 
 beforeAll(async () => {
   // With long timeouts, the compilers can't cause a failover.
-  triad = await TriadUnderTest.start(features, ['profile=wan'], 'tls');
+  triad = await TriadUnderTest.start(bindingFeatures, ['profile=wan'], 'tls');
 }, timeout);
 afterAll(() => triad?.[Symbol.asyncDispose]());
 

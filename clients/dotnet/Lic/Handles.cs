@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
 namespace Lic;
@@ -8,11 +6,15 @@ namespace Lic;
 
 internal sealed class ClientHandle : SafeHandleZeroOrMinusOneIsInvalid
 {
-    public ClientHandle() : base(ownsHandle: true) { }
+    public ClientHandle() : base(ownsHandle: true) => Weak = new(this, trackResurrection: true);
+
+    /// <summary>For <see cref="Unloading"/>, which also closes the handles that await their finalizer.</summary>
+    public WeakReference Weak { get; }
 
     protected override bool ReleaseHandle()
     {
         Native.lic_close(handle);
+        Unloading.Remove(this);
         return true;
     }
 }
@@ -31,33 +33,30 @@ internal sealed class CancellerHandle : SafeHandleZeroOrMinusOneIsInvalid
 /// <summary>Owns a seat and the context of its callbacks, which the library uses until the checkin.</summary>
 internal sealed class SeatHandle : SafeHandleZeroOrMinusOneIsInvalid
 {
-    private GCHandle context;
+    private readonly nint context;
 
     public SeatHandle() : base(ownsHandle: true) { }
 
     public SeatHandle(nint seat, nint context) : this()
     {
         SetHandle(seat);
-        this.context = GCHandle.FromIntPtr(context);
+        this.context = context;
     }
 
     /// <summary>Whether the checkin waits. That of a finalizer must not: it would hold up all others.</summary>
     public bool Waits { get; set; }
 
-    protected override unsafe bool ReleaseHandle()
+    protected override bool ReleaseHandle()
     {
         if (Waits)
         {
             Native.lic_checkin(handle);
-            context.Free();
         }
         else
         {
-            Native.lic_checkin_nowait(handle, &Freed);
+            Native.lic_checkin_nowait(handle, onFreed: 0);
         }
+        Callbacks.Unregister(context);
         return true;
     }
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static void Freed(nint context) => GCHandle.FromIntPtr(context).Free();
 }

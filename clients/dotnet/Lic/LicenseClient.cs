@@ -16,11 +16,12 @@ public sealed unsafe class LicenseClient : IDisposable
     /// <summary>Makes a client, which connects at its first call.</summary>
     public LicenseClient(LicenseOptions options)
     {
-        ArgumentNullException.ThrowIfNull(options);
+        _ = options ?? throw new ArgumentNullException(nameof(options));
         using var call = new NativeCall();
         var native = call.OptionsOf(options);
         Native.Error error;
         Native.Check(Native.lic_open(&native, out handle, &error), &error);
+        Unloading.Add(handle);
     }
 
     private delegate int Function(Native.Request* requests, nint* seats, Native.Error* error);
@@ -80,15 +81,17 @@ public sealed unsafe class LicenseClient : IDisposable
     /// <summary>Returns a borrow before it expires, and removes its file.</summary>
     public void ReturnBorrow(string file)
     {
+        using var call = new NativeCall();
         Native.Error error;
-        Native.Check(Native.lic_return_borrow(handle, file, &error), &error);
+        Native.Check(Native.lic_return_borrow(handle, call.Text(file), &error), &error);
     }
 
     /// <summary>Shows a borrow to servers that may have forgotten it in a recovery.</summary>
     public void PresentBorrow(string file)
     {
+        using var call = new NativeCall();
         Native.Error error;
-        Native.Check(Native.lic_present_borrow(handle, file, &error), &error);
+        Native.Check(Native.lic_present_borrow(handle, call.Text(file), &error), &error);
     }
 
     /// <summary>The licensed features, for an About box. It takes no seat and starts no trial.</summary>
@@ -97,17 +100,17 @@ public sealed unsafe class LicenseClient : IDisposable
         List<LicensedFeature> features = [];
         using var call = new NativeCall();
         Native.Error error;
-        Native.Check(Native.lic_list_features(handle, &LicensedFeature.Add, call.ContextOf(features), &error), &error);
+        Native.Check(Native.lic_list_features(handle, Callbacks.OnFeature, call.ContextOf(features), &error), &error);
         return features;
     }
 
     /// <summary>This machine's host id, which the vendor needs for a single seat.</summary>
     public static string HostId()
     {
-        var id = stackalloc sbyte[Native.HostIdSize];
+        var id = stackalloc byte[Native.HostIdSize];
         Native.Error error;
         Native.Check(Native.lic_host_id(id, &error), &error);
-        return new string(id);
+        return Native.TextAt((nint)id) ?? "";
     }
 
     /// <summary>Cancels the pending checkouts, and gives all seats back.</summary>
@@ -124,10 +127,14 @@ public sealed unsafe class LicenseClient : IDisposable
     /// <summary>Calls a function that takes requests, and returns the seats that it has granted.</summary>
     private List<Seat> Call(SeatRequest[] requests, Function function, CancellationToken cancellation)
     {
-        ObjectDisposedException.ThrowIf(isDisposed != 0, this);
+        if (isDisposed != 0)
+        {
+            throw new ObjectDisposedException(GetType().FullName);
+        }
         using var canceller = Native.lic_canceller_new(handle);
         using var onCancel = cancellation.Register(() => Native.lic_cancel(canceller));
         using var onClose = closing.Token.Register(() => Native.lic_cancel(canceller));
+        using var onUnload = Unloading.Token.Register(() => Native.lic_cancel(canceller));
         using var call = new NativeCall();
         var natives = Array.ConvertAll(requests, request => call.RequestOf(request, canceller));
         var seats = new nint[requests.Length];

@@ -1,36 +1,23 @@
-using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using System.Runtime.Loader;
+using System.Text;
 
 [assembly: DefaultDllImportSearchPaths(Lic.Native.SearchPath)]
-[assembly: DisableRuntimeMarshalling]
 
 namespace Lic;
 
 /// <summary>The structs and functions of lic.h, which documents them.</summary>
-internal static unsafe partial class Native
+internal static unsafe class Native
 {
     internal const DllImportSearchPath SearchPath =
         DllImportSearchPath.AssemblyDirectory | DllImportSearchPath.SafeDirectories;
 
-    private const string Library = "lic";
+    internal const string Library = "lic";
 
-    static Native()
-    {
-        if (AssemblyLoadContext.GetLoadContext(typeof(Native).Assembly) is { } context)
-        {
-            context.ResolvingUnmanagedDll += LoadByBuiltName;
-        }
-    }
+#if NET
+    static Native() => LibrarySearch.Extend();
+#endif
 
-    /// <summary>The runtime looks for lic.dll and liblic.so, but a vendor may ship the names of the C build.</summary>
-    private static nint LoadByBuiltName(Assembly assembly, string name)
-    {
-        var file = OperatingSystem.IsWindows() ? "liblic.dll" : "liblic.so.0";
-        return name == Library && NativeLibrary.TryLoad(file, assembly, SearchPath, out var library) ? library : 0;
-    }
-
+    [StructLayout(LayoutKind.Sequential)]
     internal struct Error
     {
         public LicenseErrorKind Status;
@@ -61,10 +48,7 @@ internal static unsafe partial class Native
     {
         public nint Size, Feature, Version, ReleasedAt;
         public int Count, CountMin, WaitMs, FailFast;
-        public nint Display, ShareKey, Canceller;
-        public delegate* unmanaged[Cdecl]<nint, int, void> OnQueued;
-        public delegate* unmanaged[Cdecl]<nint, nint, SeatState, void> OnChange;
-        public nint Context, BorrowFile;
+        public nint Display, ShareKey, Canceller, OnQueued, OnChange, Context, BorrowFile;
         public long BorrowMs, BorrowUntilMs;
     }
 
@@ -74,114 +58,128 @@ internal static unsafe partial class Native
         public long Count, Left, ResetsAtMs;
     }
 
-    [LibraryImport(Library)]
-    internal static partial int lic_open(Options* options, out ClientHandle client, Error* error);
+    [DllImport(Library)]
+    internal static extern int lic_open(Options* options, out ClientHandle client, Error* error);
 
-    [LibraryImport(Library)]
-    internal static partial void lic_close(nint client);
+    [DllImport(Library)]
+    internal static extern void lic_close(nint client);
 
-    [LibraryImport(Library)]
-    internal static partial int lic_checkout(ClientHandle client, Request* request, nint* seat, Error* error);
+    [DllImport(Library)]
+    internal static extern int lic_checkout(ClientHandle client, Request* request, nint* seat, Error* error);
 
-    [LibraryImport(Library)]
-    internal static partial int lic_checkout_all(
+    [DllImport(Library)]
+    internal static extern int lic_checkout_all(
         ClientHandle client, Request* requests, nint count, nint* seats, Error* error);
 
-    [LibraryImport(Library)]
-    internal static partial int lic_consume(ClientHandle client, Request* request, Consumption* used, Error* error);
+    [DllImport(Library)]
+    internal static extern int lic_consume(ClientHandle client, Request* request, Consumption* used, Error* error);
 
-    [LibraryImport(Library)]
-    internal static partial int lic_borrow(ClientHandle client, Request* request, nint* seat, Error* error);
+    [DllImport(Library)]
+    internal static extern int lic_borrow(ClientHandle client, Request* request, nint* seat, Error* error);
 
-    [LibraryImport(Library)]
-    internal static partial int lic_open_borrow(ClientHandle client, Request* request, nint* seat, Error* error);
+    [DllImport(Library)]
+    internal static extern int lic_open_borrow(ClientHandle client, Request* request, nint* seat, Error* error);
 
-    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
-    internal static partial int lic_return_borrow(ClientHandle client, string file, Error* error);
+    [DllImport(Library)]
+    internal static extern int lic_return_borrow(ClientHandle client, nint file, Error* error);
 
-    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
-    internal static partial int lic_present_borrow(ClientHandle client, string file, Error* error);
+    [DllImport(Library)]
+    internal static extern int lic_present_borrow(ClientHandle client, nint file, Error* error);
 
-    [LibraryImport(Library)]
-    internal static partial CancellerHandle lic_canceller_new(ClientHandle client);
+    [DllImport(Library)]
+    internal static extern CancellerHandle lic_canceller_new(ClientHandle client);
 
-    [LibraryImport(Library)]
-    internal static partial void lic_cancel(CancellerHandle canceller);
+    [DllImport(Library)]
+    internal static extern void lic_cancel(CancellerHandle canceller);
 
-    [LibraryImport(Library)]
-    internal static partial void lic_canceller_free(nint canceller);
+    [DllImport(Library)]
+    internal static extern void lic_canceller_free(nint canceller);
 
-    [LibraryImport(Library)]
-    internal static partial void lic_checkin(nint seat);
+    [DllImport(Library)]
+    internal static extern void lic_checkin(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial void lic_checkin_nowait(nint seat, delegate* unmanaged[Cdecl]<nint, void> onFreed);
+    [DllImport(Library)]
+    internal static extern void lic_checkin_nowait(nint seat, nint onFreed);
 
-    [LibraryImport(Library)]
-    internal static partial SeatState lic_seat_state(SeatHandle seat);
+    [DllImport(Library)]
+    internal static extern SeatState lic_seat_state(SeatHandle seat);
 
-    [LibraryImport(Library)]
-    internal static partial void lic_seat_active(SeatHandle seat);
+    [DllImport(Library)]
+    internal static extern void lic_seat_active(SeatHandle seat);
 
     // The following take a pointer: they are called only while the seat can't be checked in.
 
-    [LibraryImport(Library)]
-    internal static partial int lic_seat_count(nint seat);
+    [DllImport(Library)]
+    internal static extern int lic_seat_count(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial nint lic_seat_id(nint seat);
+    [DllImport(Library)]
+    internal static extern nint lic_seat_id(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial nint lic_seat_feature(nint seat);
+    [DllImport(Library)]
+    internal static extern nint lic_seat_feature(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial nint lic_seat_version(nint seat);
+    [DllImport(Library)]
+    internal static extern nint lic_seat_version(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial nint lic_seat_licensee(nint seat);
+    [DllImport(Library)]
+    internal static extern nint lic_seat_licensee(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial nint lic_seat_license_id(nint seat);
+    [DllImport(Library)]
+    internal static extern nint lic_seat_license_id(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial nint lic_seat_vendor_data(nint seat);
+    [DllImport(Library)]
+    internal static extern nint lic_seat_vendor_data(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial nint lic_seat_source(nint seat);
+    [DllImport(Library)]
+    internal static extern nint lic_seat_source(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial nint lic_seat_source_path(nint seat);
+    [DllImport(Library)]
+    internal static extern nint lic_seat_source_path(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial int lic_host_id(sbyte* id, Error* error);
+    [DllImport(Library)]
+    internal static extern int lic_host_id(byte* id, Error* error);
 
-    [LibraryImport(Library)]
-    internal static partial int lic_list_features(
-        ClientHandle client, delegate* unmanaged[Cdecl]<nint, Feature*, void> onFeature, nint context, Error* error);
+    [DllImport(Library)]
+    internal static extern int lic_list_features(ClientHandle client, nint onFeature, nint context, Error* error);
 
-    [LibraryImport(Library)]
-    internal static partial long lic_seat_expires_at_ms(nint seat);
+    [DllImport(Library)]
+    internal static extern long lic_seat_expires_at_ms(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial int lic_seat_in_grace(nint seat);
+    [DllImport(Library)]
+    internal static extern int lic_seat_in_grace(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial int lic_seat_overdraft(nint seat);
+    [DllImport(Library)]
+    internal static extern int lic_seat_overdraft(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial long lic_seat_borrowed_until_ms(nint seat);
+    [DllImport(Library)]
+    internal static extern long lic_seat_borrowed_until_ms(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial long lic_seat_borrow_left_ms(nint seat);
+    [DllImport(Library)]
+    internal static extern long lic_seat_borrow_left_ms(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial long lic_seat_clock_ahead_ms(nint seat);
+    [DllImport(Library)]
+    internal static extern long lic_seat_clock_ahead_ms(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial nint lic_seat_end_reason(nint seat);
+    [DllImport(Library)]
+    internal static extern nint lic_seat_end_reason(nint seat);
 
-    [LibraryImport(Library)]
-    internal static partial nint lic_seat_end_note(nint seat);
+    [DllImport(Library)]
+    internal static extern nint lic_seat_end_note(nint seat);
+
+    /// <summary>Copies a text of the library. .NET Framework has no <c>Marshal.PtrToStringUTF8</c>.</summary>
+    internal static string? TextAt(nint text)
+    {
+        if (text == 0)
+        {
+            return null;
+        }
+        var length = 0;
+        while (((byte*)text)[length] != 0)
+        {
+            length++;
+        }
+        return Encoding.UTF8.GetString((byte*)text, length);
+    }
 
     /// <summary>A point in time of the library, for which 0 means none.</summary>
     internal static DateTimeOffset? TimeOf(long ms) => ms == 0
@@ -189,7 +187,8 @@ internal static unsafe partial class Native
         : DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(ms, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
 
     /// <summary>A duration beyond 32 bits must stay out of range, so that the library refuses it.</summary>
-    internal static int MsOf(TimeSpan duration) => (int)Math.Clamp(duration.TotalMilliseconds, -1, int.MaxValue);
+    internal static int MsOf(TimeSpan duration) =>
+        (int)Math.Max(-1, Math.Min(duration.TotalMilliseconds, int.MaxValue));
 
     /// <summary>Throws the error of a call that has failed.</summary>
     internal static void Check(int status, Error* error, CancellationToken cancellation = default)
@@ -202,7 +201,7 @@ internal static unsafe partial class Native
         {
             cancellation.ThrowIfCancellationRequested();
         }
-        static string Text(byte* text) => Marshal.PtrToStringUTF8((nint)text) ?? "";
+        static string Text(byte* text) => TextAt((nint)text) ?? "";
         throw new LicenseException(Text(error->Message))
         {
             Kind = error->Status,

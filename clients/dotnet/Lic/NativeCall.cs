@@ -1,7 +1,6 @@
-using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace Lic;
 
@@ -35,16 +34,18 @@ internal sealed unsafe class NativeCall : IDisposable
 
     public Native.Request RequestOf(SeatRequest request, CancellerHandle canceller)
     {
-        ArgumentNullException.ThrowIfNull(request);
+        _ = request ?? throw new ArgumentNullException(nameof(request));
         // The library would take 0 for its default of 1.
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(request.Count);
-        contexts.Add(GCHandle.ToIntPtr(GCHandle.Alloc(request)));
+        if (request.Count < 1)
+        {
+            throw new ArgumentOutOfRangeException(nameof(request), request.Count, "The count must be at least 1.");
+        }
         return new()
         {
             Size = sizeof(Native.Request),
             Feature = Text(request.Feature),
             Version = Text(request.Version),
-            ReleasedAt = Text(request.ReleasedAt?.ToString("O", CultureInfo.InvariantCulture)),
+            ReleasedAt = Text(request.ReleasedAt?.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)),
             Count = request.Count,
             CountMin = request.CountMin ?? 0,
             WaitMs = Native.MsOf(request.Wait),
@@ -52,9 +53,9 @@ internal sealed unsafe class NativeCall : IDisposable
             Display = Text(request.Display),
             ShareKey = Text(request.ShareKey),
             Canceller = canceller.DangerousGetHandle(),
-            OnQueued = &Queued,
-            OnChange = request.OnChange is null ? null : &Changed,
-            Context = contexts[^1],
+            OnQueued = Callbacks.OnQueued,
+            OnChange = request.OnChange is null ? 0 : Callbacks.OnChange,
+            Context = ContextOf(request),
             BorrowFile = Text(request.BorrowFile),
         };
     }
@@ -66,53 +67,36 @@ internal sealed unsafe class NativeCall : IDisposable
         return new SeatHandle(seat, request.Context);
     }
 
-    /// <summary>The context for <see cref="LicensedFeature.Add"/>.</summary>
-    public nint ContextOf(List<LicensedFeature> features)
+    /// <summary>The context by which <see cref="Callbacks"/> finds an object during this call.</summary>
+    public nint ContextOf(object target)
     {
-        contexts.Add(GCHandle.ToIntPtr(GCHandle.Alloc(features)));
-        return contexts[^1];
+        var context = Callbacks.Register(target);
+        contexts.Add(context);
+        return context;
+    }
+
+    public nint Text(string? text)
+    {
+        if (text is null)
+        {
+            return 0;
+        }
+        if (text.Contains('\0'))
+        {
+            throw new ArgumentException("A text must not contain a zero character.");
+        }
+        var bytes = Encoding.UTF8.GetBytes(text + '\0');
+        var copy = Marshal.AllocCoTaskMem(bytes.Length);
+        texts.Add(copy);
+        Marshal.Copy(bytes, 0, copy, bytes.Length);
+        return copy;
     }
 
     public void Dispose()
     {
         texts.ForEach(Marshal.FreeCoTaskMem);
-        contexts.ForEach(context => GCHandle.FromIntPtr(context).Free());
+        contexts.ForEach(Callbacks.Unregister);
     }
 
-    private nint Lines(IReadOnlyList<string> lines) => lines.Count == 0 ? 0 : Text(string.Join('\n', lines));
-
-    private nint Text(string? text)
-    {
-        if (text?.Contains('\0', StringComparison.Ordinal) == true)
-        {
-            throw new ArgumentException("A text must not contain a zero character.");
-        }
-        texts.Add(Marshal.StringToCoTaskMemUTF8(text));
-        return texts[^1];
-    }
-
-    private static SeatRequest RequestAt(nint context) => (SeatRequest)GCHandle.FromIntPtr(context).Target!;
-
-    /// <summary>An exception that reached the C library would end the program.</summary>
-    private static void Invoke<T>(Action<T>? callback, T argument)
-    {
-        try
-        {
-            callback?.Invoke(argument);
-        }
-        catch (Exception exception)
-        {
-            Trace.TraceError($"A callback of the license client has failed: {exception}");
-        }
-    }
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static void Queued(nint context, int position) => Invoke(RequestAt(context).OnQueued, position);
-
-    [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
-    private static void Changed(nint context, nint seat, SeatState state) =>
-        Invoke(RequestAt(context).OnChange, new SeatChange(
-            state,
-            Marshal.PtrToStringUTF8(Native.lic_seat_end_reason(seat)),
-            Marshal.PtrToStringUTF8(Native.lic_seat_end_note(seat))));
+    private nint Lines(IReadOnlyList<string> lines) => lines.Count == 0 ? 0 : Text(string.Join("\n", lines));
 }

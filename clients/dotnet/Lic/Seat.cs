@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Lic;
 
 /// <summary>The state of a seat.</summary>
@@ -30,14 +28,14 @@ public sealed class Seat : IDisposable
         this.handle = handle;
         var seat = handle.DangerousGetHandle();
         Count = Native.lic_seat_count(seat);
-        Id = Marshal.PtrToStringUTF8(Native.lic_seat_id(seat)) ?? "";
-        Feature = Marshal.PtrToStringUTF8(Native.lic_seat_feature(seat)) ?? "";
-        Version = Marshal.PtrToStringUTF8(Native.lic_seat_version(seat)) ?? "";
-        Licensee = Marshal.PtrToStringUTF8(Native.lic_seat_licensee(seat)) ?? "";
-        LicenseId = Marshal.PtrToStringUTF8(Native.lic_seat_license_id(seat)) ?? "";
-        Source = Marshal.PtrToStringUTF8(Native.lic_seat_source(seat)) ?? "";
-        SourcePath = Marshal.PtrToStringUTF8(Native.lic_seat_source_path(seat));
-        VendorData = Marshal.PtrToStringUTF8(Native.lic_seat_vendor_data(seat));
+        Id = Native.TextAt(Native.lic_seat_id(seat)) ?? "";
+        Feature = Native.TextAt(Native.lic_seat_feature(seat)) ?? "";
+        Version = Native.TextAt(Native.lic_seat_version(seat)) ?? "";
+        Licensee = Native.TextAt(Native.lic_seat_licensee(seat)) ?? "";
+        LicenseId = Native.TextAt(Native.lic_seat_license_id(seat)) ?? "";
+        Source = Native.TextAt(Native.lic_seat_source(seat)) ?? "";
+        SourcePath = Native.TextAt(Native.lic_seat_source_path(seat));
+        VendorData = Native.TextAt(Native.lic_seat_vendor_data(seat));
         ExpiresAt = Native.TimeOf(Native.lic_seat_expires_at_ms(seat));
         BorrowedUntil = Native.TimeOf(Native.lic_seat_borrowed_until_ms(seat));
         BorrowLeft = TimeSpan.FromMilliseconds(Native.lic_seat_borrow_left_ms(seat));
@@ -52,7 +50,7 @@ public sealed class Seat : IDisposable
     /// <summary>How many seats were granted.</summary>
     public int Count { get; }
 
-    /// <summary>The id of the grant, as <c>lic status</c> shows it. Empty for borrowed seats.</summary>
+    /// <summary>The id of the grant, as <c>lic status</c> shows it. Empty unless it is from the servers.</summary>
     public string Id { get; }
 
     /// <summary>The name of the feature.</summary>

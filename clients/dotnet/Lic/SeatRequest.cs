@@ -12,7 +12,11 @@ public sealed record SeatRequest(string Feature, int Count = 1)
     public string? Version { get; init; }
 
     /// <summary>The release date of the product, for licenses that cover releases until a date.</summary>
+#if NET
     public DateOnly? ReleasedAt { get; init; }
+#else
+    public DateTime? ReleasedAt { get; init; }
+#endif
 
     /// <summary>How long a checkout waits in the queue, at most a day. Default: it is denied at once.</summary>
     public TimeSpan Wait { get; init; }

@@ -31,7 +31,7 @@ void FreesSeatsOnDisposal()
 {
     var seat = client.Checkout(one);
     var denial = Thrown<LicenseException>(() => client.Checkout(one));
-    Expect(denial is { Kind: LicenseErrorKind.Denied, Code: "NO_SEATS", Details: ['{', ..] });
+    Expect(denial is { Kind: LicenseErrorKind.Denied, Code: "NO_SEATS" } && denial.Details[0] == '{');
     seat.Dispose();
     seat.Dispose();
     Expect(seat is { Holds: false, Feature: "one", Source: "server", SourcePath: null });
@@ -58,7 +58,7 @@ void ReadsWhatWasGranted()
 {
     Expect(client.Features()[1] is { Feature: "many", VendorData: "größe", Source: "server", ExpiresAt.Year: 3000 });
     Expect(Thrown<LicenseException>(() => new LicenseClient(options with { Proxy = "x" })).Reason == "proxy");
-    var seats = client.CheckoutAll([one, new("many", 8) { CountMin = 2, ReleasedAt = new DateOnly(2020, 1, 2) }]);
+    var seats = client.CheckoutAll([one, new("many", 8) { CountMin = 2, ReleasedAt = new(2020, 1, 2) }]);
     using Seat first = seats[0], second = seats[1];
     Expect(first is { Count: 1, ExpiresAt: null, VendorData: null });
     Expect(second is { Count: 5, Version: "12.0", VendorData: "größe", Licensee: "Test" });
@@ -84,13 +84,14 @@ void CancelsWaits()
 void SurvivesACallbackThatBlocksAndThrows()
 {
     var gate = new object();
-    var called = new TaskCompletionSource();
+    var called = new TaskCompletionSource<bool>();
     void OnChange(SeatChange change)
     {
-        called.SetResult();
+        called.SetResult(true);
         lock (gate)
         {
-            throw new InvalidOperationException(change.Reason);
+            // The runtime turns a SIGSEGV into this NullReferenceException.
+            Console.WriteLine(one.Version!.Length);
         }
     }
     lock (gate)
@@ -98,6 +99,8 @@ void SurvivesACallbackThatBlocksAndThrows()
         using var seat = client.Checkout(one with { OnChange = OnChange });
         Console.WriteLine($"revoke {seat.Id}");
         called.Task.Wait();
+        // Mono stops the thread of the callbacks with a signal.
+        GC.Collect();
         seat.CheckinNoWait();
         using var next = client.Checkout(one);
     }
@@ -124,11 +127,11 @@ void Borrows(string file)
     Expect(!File.Exists(file));
 }
 
-static void Expect(bool condition, [CallerArgumentExpression(nameof(condition))] string what = "")
+static void Expect(bool condition, [CallerLineNumber] int line = 0)
 {
     if (!condition)
     {
-        throw new InvalidOperationException($"expected: {what}");
+        throw new InvalidOperationException($"the expectation in line {line} has failed");
     }
 }
 

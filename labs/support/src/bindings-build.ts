@@ -15,6 +15,21 @@ export const missingFor = {
   dotnet: (): string => missingForC() || (existsSync(dotnetRoot) ? '' : "needs conda-forge's dotnet-sdk"),
 };
 
+/** The features that the test programs of the bindings expect. */
+export const bindingFeatures = [
+  { name: 'compare', count: 1 },
+  { name: 'solve', count: 6, supportedUntil: '2026-12-31' },
+  { name: 'one', count: 1 },
+  {
+    name: 'many',
+    count: 5,
+    vendorData: 'größe',
+    expiresAt: '2999-12-31',
+    borrow: { longestSeconds: 7200, countMax: 2 },
+  },
+  { name: 'render', count: 100, metered: 'once' },
+].map((feature) => ({ version: '12.0', ...feature }));
+
 /** The options of a compiler that link the installed C client. */
 async function linkedWithC(): Promise<readonly string[]> {
   const prefix = await installedC();
@@ -56,7 +71,7 @@ export const dotnet = [
   'env',
   `DOTNET_CLI_HOME=${inRepository('node_modules/.cache/dotnet-home')}`,
   'DOTNET_CLI_TELEMETRY_OPTOUT=1',
-  'DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=1',
+  'DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=true',
   'DOTNET_GENERATE_ASPNET_CERTIFICATE=0',
   'DOTNET_NOLOGO=1',
   'DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1',
@@ -69,11 +84,8 @@ export const dotnet = [
 /** Builds the .NET projects, with their analyzers. Resolves to the command line of one of the programs. */
 export async function dotnetProgram(name: 'Hold' | 'Tests'): Promise<readonly string[]> {
   const built = await builtOnce('dotnet', ['clients/dotnet'], (directory) => {
-    const options = ['-c', 'Release', '-warnaserror', '-m:1', '-nodeReuse:false', '--artifacts-path', directory];
-    // One compiler process serves all projects, so the analyzers are loaded once.
-    return outputOf([...dotnet, 'build', ...options], inRepository('clients/dotnet')).finally(() =>
-      outputOf([...dotnet, 'build-server', 'shutdown', '--vbcscompiler']),
-    );
+    const options = ['-c', 'Release', '-warnaserror', '-m:1', '--disable-build-servers', '--artifacts-path', directory];
+    return outputOf([...dotnet, 'build', ...options], inRepository('clients/dotnet'));
   });
   const [env, ...rest] = dotnet;
   return [

@@ -1,0 +1,83 @@
+// Plug-ins that dispose of nothing. Each prints `revoke ID` when it needs a grant to be revoked.
+using Lic;
+
+internal abstract class PlugIn
+{
+    protected static readonly SeatRequest One = new("one") { Wait = TimeSpan.FromSeconds(30), OnChange = _ => { } };
+
+    private static readonly List<Seat> Kept = [];
+
+    private static LicenseClient Open() => new(new("acme", Environment.GetEnvironmentVariable("LIC_VENDOR_KEY")!)
+    {
+        LocalLicenses = true,
+        Trial = File.ReadAllText("trial.lic"),
+        LicenseStore = "größe.store",
+    });
+
+    protected static Seat Take(SeatRequest request)
+    {
+        var seat = Open().Checkout(request);
+        Kept.Add(seat);
+        return seat;
+    }
+}
+
+internal sealed class ShowsTheHostId
+{
+    public ShowsTheHostId()
+    {
+        try
+        {
+            Console.WriteLine(LicenseClient.HostId());
+        }
+        catch (LicenseException error) when (error.Code == "HOST_ID_UNKNOWN")
+        {
+            Console.WriteLine("unknown");
+        }
+    }
+}
+
+internal sealed class Holds : PlugIn
+{
+    public Holds() => Console.WriteLine($"holds from {Take(One).Source}");
+}
+
+internal sealed class WaitsInTheQueue : PlugIn
+{
+    public WaitsInTheQueue()
+    {
+        var queued = new SemaphoreSlim(0);
+        Take(One).Client.CheckoutAsync(One with { Wait = TimeSpan.FromHours(1), OnQueued = _ => queued.Release() });
+        queued.Wait();
+    }
+}
+
+internal sealed class StaysInItsCallback : PlugIn
+{
+    public StaysInItsCallback()
+    {
+        var called = new SemaphoreSlim(0);
+        var other = Take(new("compare"));
+        void OnChange(SeatChange change)
+        {
+            called.Release();
+            // The unloading ends the other seat.
+            SpinWait.SpinUntil(() => other.State == SeatState.Ended);
+            GC.Collect();
+            Console.WriteLine("the callback returns");
+        }
+        var seat = other.Client.Checkout(One with { OnChange = OnChange });
+        Console.WriteLine($"revoke {seat.Id}");
+        called.Wait();
+        GC.KeepAlive(seat);
+    }
+}
+
+internal sealed class ExitsInItsCallback : PlugIn
+{
+    public ExitsInItsCallback()
+    {
+        Console.WriteLine($"revoke {Take(new("spare") { OnChange = _ => Environment.Exit(0) }).Id}");
+        Thread.Sleep(Timeout.Infinite);
+    }
+}
