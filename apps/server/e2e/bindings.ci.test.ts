@@ -67,7 +67,11 @@ async function savedProgram(directory: string, language: string, file: string): 
 const passed = { code: 0, lines: expect.arrayContaining(['passed']), stderr: '' };
 
 describe('C++', { timeout }, () => {
-  const sources = ['clients/cpp/examples/hold.cpp', 'clients/cpp/tests/on_a_triad.cpp'];
+  const sources = [
+    'clients/cpp/examples/hold.cpp',
+    'clients/cpp/tests/on_a_triad.cpp',
+    'clients/cpp/tests/without_servers.cpp',
+  ];
 
   it('runs the program of its README, and passes its tests under the sanitizers', async ({ skip }) => {
     skip(missingFor.cpp() !== '', missingFor.cpp());
@@ -131,11 +135,14 @@ describe('Fortran', { timeout }, () => {
     expect(await run([await compileFortran(source, inTemporary('openmp'), options)])).toEqual(passed);
   });
 
-  it.for(['lic.f90', 'hold.f90', 'tests/openmp.f90'])('%s is formatted as findent does it', async (name, { skip }) => {
-    skip(needs('findent') !== '', needs('findent'));
-    const formatted = await outputOf(['sh', '-c', `findent -i2 -k2 -Rr <${name}`], inRepository('clients/fortran'));
-    expect(await readFile(inRepository(`clients/fortran/${name}`), 'utf8')).toBe(formatted);
-  });
+  it.for(['lic.f90', 'hold.f90', 'tests/openmp.f90', 'tests/without_servers.f90'])(
+    '%s is formatted as findent does it',
+    async (name, { skip }) => {
+      skip(needs('findent') !== '', needs('findent'));
+      const formatted = await outputOf(['sh', '-c', `findent -i2 -k2 -Rr <${name}`], inRepository('clients/fortran'));
+      expect(await readFile(inRepository(`clients/fortran/${name}`), 'utf8')).toBe(formatted);
+    },
+  );
 });
 
 const ofBindings = products.filter(({ language }) => ['C++', 'C#', 'Fortran'].includes(language));
