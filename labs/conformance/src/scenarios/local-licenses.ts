@@ -118,6 +118,27 @@ export const localLicenseScenarios: readonly Scenario[] = [
     },
   },
   {
+    name: 'local: a term is either applied or refused by its name, and never ignored',
+    ability: 'localLicenses',
+    isSlow: true,
+    async play(player) {
+      const { open, licenseStore } = await machineWith(player, {
+        'a.lic': await sign('A', { overdraft: 1 }),
+        'b.lic': await sign('B', { name: 'merge' }),
+      });
+      const product = await open();
+      const checkout = product.checkout('compare');
+      if (await checkout.catch(() => undefined)) {
+        expectFields('the seat beyond the count', (await product.checkout('compare')).facts, { licenseId: 'A' });
+      } else {
+        const { message } = await expectError(checkout, 'LICENSE_TERM_UNSUPPORTED');
+        expectThat(/compare.*overdraft|overdraft.*compare/.test(message), `No feature or no term is named: ${message}`);
+        expectThat(!existsSync(licenseStore), 'A refused license was recorded.');
+      }
+      expectFields("the other license's seat", (await product.checkout('merge')).facts, { licenseId: 'B' });
+    },
+  },
+  {
     name: 'local: no outage, missing file, denial or list of features starts the trial',
     ability: 'localLicenses',
     isSlow: true,
