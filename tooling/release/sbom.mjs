@@ -32,6 +32,12 @@ export const noticesOf = (components) => {
   return `This software contains code of the following projects.\n\n${sections.join('\n\n')}\n`;
 };
 
+/** What the compiler links into the C libraries by itself. */
+const compilerRuntimes = [
+  { name: 'zig-compiler-rt', version: '0.15.2', license: 'MIT', container: 'the C libraries' },
+  { name: 'mingw-w64', version: '13.0.0', license: 'ZPL-2.1', container: 'the C libraries for Windows' },
+];
+
 /**
  * `npm run sbom -- FILE`.
  *
@@ -53,6 +59,10 @@ export const writeSbom = (file = 'lic.cdx.json', nodes = []) => {
       ...provenanceOf(library, 'the C libraries'),
     })),
     entryOf('library', `pkg:generic/${windowsRuntime.name}@${windowsRuntime.version}`, windowsRuntime),
+    ...compilerRuntimes.map(({ container, ...runtime }) => ({
+      ...entryOf('library', `pkg:generic/${runtime.name}@${runtime.version}`, runtime),
+      ...provenanceOf({ origin: 'conda-forge package zig' }, container),
+    })),
     ...nodes.map(({ version, arch, platform, ...node }) => ({
       ...entryOf('platform', `pkg:generic/node@${version}?arch=${arch}&os=${platform}`, {
         name: 'node',
@@ -84,9 +94,9 @@ const entryOf = (type, purl, { name, version, license }) => ({
   ...(license === undefined ? {} : { licenses: [{ expression: license }] }),
 });
 
-/** For code that the lockfile does not pin. @param {{ sha256: string; origin: string }} code @param {string} container */
+/** For code that the lockfile does not pin. @param {{ sha256?: string; origin: string }} code @param {string} container */
 const provenanceOf = ({ sha256, origin }, container) => ({
-  hashes: [{ alg: 'SHA-256', content: sha256 }],
+  ...(sha256 === undefined ? {} : { hashes: [{ alg: 'SHA-256', content: sha256 }] }),
   properties: [
     { name: 'lic:origin', value: origin },
     { name: 'lic:contained-in', value: container },

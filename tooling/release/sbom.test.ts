@@ -56,5 +56,7 @@ it('the bill of materials names every package with its license, and the origin o
       hashes: [{ content: sha256 }],
       properties: expect.arrayContaining([{ name: 'lic:origin', value: origin }]),
     });
+  const pins = readFileSync(new URL('../ci/conda-programs.mjs', import.meta.url), 'utf8');
+  expect(components.find(({ name }) => name === 'zig-compiler-rt')?.version).toBe(/'zig=([\d.]+)/.exec(pins)?.[1]);
   expect(new Set(components.map((one) => one['bom-ref'])).size).toBe(components.length);
 });

@@ -9,7 +9,7 @@ import { named } from '../operations/page.ts';
 export const repository = join(import.meta.dirname, '../../../..');
 
 /** Bounds a build or an installation on a busy machine, ms. */
-export const buildMsMax = 1_200_000;
+export const buildMsMax = 2_400_000;
 
 /**
  * A directory that the first test file fills, and that all others then reuse. It is removed with the command of the
@@ -40,9 +40,15 @@ export function snapshot(): Promise<string> {
   });
 }
 
+/** Other tests build the C libraries in the checkout too, so that is where they are compiled, once. */
+const compileCLibraries = `node --input-type=module -e "
+  import { cPlatforms, installedCLibraries, missingForCLibraries } from './tooling/release/c-libraries.mjs';
+  if (missingForCLibraries() === '') for (const platform of cPlatforms) await installedCLibraries(platform);"`;
+
 /** A fresh clone in which `npm run release` has run. It shares the checkout's compilers and built C libraries. */
 export function builtClone(): Promise<string> {
   return madeOnce('clone', async (directory) => {
+    await sh(compileCLibraries, repository);
     const script = `git clone -q '${await snapshot()}' . && mkdir node_modules
       shopt -s nullglob
       for tool in '${repository}'/node_modules/.{c,conda,debian,node}-*; do ln -s "$tool" node_modules; done

@@ -134,8 +134,9 @@ describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ way, source, a
 
   it("the client's Node entry throws the errors of its main entry, by import and by require", async () => {
     const code = `const [{ DenialError }, { createClient }] = [await load('@lic/client'), await load('@lic/client/node')];
+      const { tls } = await load('@lic/transport-tcp');
       const read = (path) => fs.readFileSync(path, 'utf8');
-      const client = createClient({ vendor: 'acme', transports: [], vendorKey: read('keys/vendor.pub'), localLicenses: true,
+      const client = createClient({ vendor: 'acme', transports: [tls()], vendorKey: read('keys/vendor.pub'), localLicenses: true,
         trial: read('trial.lic'), licenseStore: 'trial.store' });
       console.log((await client.checkout('compare')).source.kind, await client.checkout('other').catch((error) => error instanceof DenialError));
       await client.close();`;

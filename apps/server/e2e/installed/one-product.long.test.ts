@@ -137,11 +137,12 @@ it.for(products)(
 
     await startServers();
     expect(await hold(directory.at('site.lic'), killLeader)).toEqual(['granted server']);
-    await until('the seat is free', async () => (await status()).grants.length === 0);
+    // Only a checkin at the new leader frees the seat so soon: reclaiming it takes 73 s.
+    await until('the seat is free', async () => (await status()).grants.length === 0, { boundMs: 30_000 });
   },
 );
 
-/** Resolves when the one grant has resumed at another leader. */
+/** Resolves when another leader has the one grant, and its product's connection. */
 async function killLeader(): Promise<void> {
   const { leader, term, grants } = await until('a leader', async () => {
     const report = await status();
@@ -149,9 +150,11 @@ async function killLeader(): Promise<void> {
     return leader !== undefined && report.grants.length === 1 && { ...report, leader };
   });
   await leader.stop('SIGKILL');
-  await until('the seat has resumed', async () => {
+  await until('the product has reconnected', async () => {
     const report = await status();
     expect(report).toMatchObject({ quorum: true, grants: [{ id: grants[0]?.id, state: 'active' }] });
+    // The request for the status is a client too.
+    expect(report.servers.find(({ rank }) => rank === report.inControl)?.clients).toBe(2);
     return report.term > term;
   });
 }
