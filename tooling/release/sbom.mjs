@@ -35,7 +35,7 @@ export const noticesOf = (components) => {
 /** What the compiler links into the C libraries by itself. */
 const compilerRuntimes = [
   { name: 'zig-compiler-rt', version: '0.15.2', license: 'MIT', container: 'the C libraries' },
-  { name: 'mingw-w64', version: '13.0.0', license: 'ZPL-2.1', container: 'the C libraries for Windows' },
+  { ...windowsRuntime, container: 'the C libraries for Windows' },
 ];
 
 /**
@@ -58,7 +58,6 @@ export const writeSbom = (file = 'lic.cdx.json', nodes = []) => {
       ),
       ...provenanceOf(library, 'the C libraries'),
     })),
-    entryOf('library', `pkg:generic/${windowsRuntime.name}@${windowsRuntime.version}`, windowsRuntime),
     ...compilerRuntimes.map(({ container, ...runtime }) => ({
       ...entryOf('library', `pkg:generic/${runtime.name}@${runtime.version}`, runtime),
       ...provenanceOf({ origin: 'conda-forge package zig' }, container),
