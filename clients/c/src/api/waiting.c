@@ -65,19 +65,19 @@ static void announce_position(lic_client *client, const lic_request *request, in
   client_lock(client);
 }
 
-struct wait {
+struct call_wait {
   const struct call *call;
   const lic_request *request;
   /** The last one that `on_queued` was told. */
   int32_t position;
 };
 
-static bool has_new_position(const struct wait *wait) {
+static bool has_new_position(const struct call_wait *wait) {
   return wait->call->position != wait->position && wait->request->on_queued != NULL;
 }
 
 static bool has_news(const lic_client *client, const void *subject) {
-  const struct wait *wait = subject;
+  const struct call_wait *wait = subject;
   lic_error ignored;
   return wait->call->has_result || has_new_position(wait) ||
          !waiting_may_continue(client, wait->request->canceller, &ignored);
@@ -87,7 +87,7 @@ bool waiting_run(lic_client *client, struct call *call, const lic_request *reque
   call->has_caller = true;
   call->fails_fast = request->fail_fast != 0;
   engine_begin(&client->engine, call);
-  for (struct wait wait = {call, request, 0}; !call->has_result;) {
+  for (struct call_wait wait = {call, request, 0}; !call->has_result;) {
     if (!waiting_may_continue(client, request->canceller, &call->error)) {
       calls_abandon(&client->engine.calls, call);
     } else if (has_new_position(&wait)) {
