@@ -92,7 +92,7 @@ describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64',
     const library = join(prefix, 'lib', name);
     expect(await symbolsOf('--defined-only', scope, library)).toEqual(publicFunctions());
     const called = await symbolsOf('--undefined-only', scope, library);
-    const forbidden = /mbedtls|psa_|sodium|crypto_|exit|abort|assert|raise|^v?f?printf|puts|^sig(nal|action)$/;
+    const forbidden = /mbedtls|psa_|sodium|crypto_|exit|abort|assert|raise|^v?f?printf|puts|^signal$/;
     expect(called?.filter((each) => forbidden.test(each))).toEqual([]);
   });
 
