@@ -1,6 +1,11 @@
 # The shared and the static library. Only the functions of lic.h are visible in either, so neither the TLS library nor
 # an internal name can clash with the program's.
 
+if(APPLE AND CMAKE_CROSSCOMPILING)
+  # CMake asks the host whether macOS has @rpath. Without this, the install name would be a path of the build.
+  set(CMAKE_SHARED_LIBRARY_RUNTIME_C_FLAG -Wl,-rpath,)
+endif()
+
 function(add_shared_library name)
   add_library(${name} SHARED)
   target_link_libraries(${name} PRIVATE lic_objects)
