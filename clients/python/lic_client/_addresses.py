@@ -45,7 +45,7 @@ def parse_setting(servers: str | Sequence[str]) -> list[str]:
 def is_path(entry: str) -> bool:
     if "://" in entry:
         return False
-    return bool(re.search(r"^[./]|\\|/\S", entry)) or (entry.endswith(".lic") and os.path.exists(entry))
+    return bool(re.search(r"^[./]|\\|/\S", entry)) or (entry.lower().endswith(".lic") and os.path.exists(entry))
 
 
 def parse_addresses(servers: str | Sequence[str], tls_only: bool = False) -> list[Address]:

@@ -159,6 +159,12 @@ class Local(unittest.TestCase):
             self.fails("NO_RESOURCES", client)
         self.assertTrue(client.seat("compare").holds)
 
+    def test_a_bare_file_name_is_a_path_in_any_case(self) -> None:
+        self.addCleanup(os.chdir, Path.cwd())
+        os.chdir(self.file.parent)
+        Path("SEAT.LIC").write_text("{}", encoding="utf-8")
+        self.fails("LICENSE_INVALID", self.client("SEAT.LIC"))
+
     def test_what_needs_servers_says_so(self) -> None:
         client = self.client()
         self.assertRaisesRegex(LicenseError, "NOT_CONFIGURED", client.consume, "compare")

@@ -106,6 +106,17 @@ test('mistakes get clear errors', async () => {
   expect(await open({ servers: directory }).features().catch(errorCode)).toBe('LICENSE_UNREADABLE');
 });
 
+test('a bare file name is a path in any case, if the file exists', () => {
+  const before = process.cwd();
+  process.chdir(testDirectory());
+  try {
+    writeFileSync('SEAT.LIC', '');
+    expect(parseSetting('SEAT.LIC, host.lic')).toEqual({ addresses: ['tls://host.lic:7411'], paths: ['SEAT.LIC'] });
+  } finally {
+    process.chdir(before);
+  }
+});
+
 test('a setting keeps its paths and addresses apart, in their order', () => {
   const entry = fc.stringMatching(/^((\/|\.\/|C:\\)[a-z @:]{0,9}x|tls:\/\/[a-z]{1,9}:7411)$/);
   const property = fc.property(fc.uniqueArray(entry), fc.constantFrom(',', ' ; ', ' # /x\r\n'), (entries, between) => {

@@ -9,7 +9,7 @@ export interface Setting {
 }
 
 const isPath = (piece: string): boolean =>
-  !piece.includes('://') && (/^[./]|\\|\/\S/.test(piece) || (piece.endsWith('.lic') && existsSync(piece)));
+  !piece.includes('://') && (/^[./]|\\|\/\S/.test(piece) || (/\.lic$/i.test(piece) && existsSync(piece)));
 
 /**
  * Reads a list of servers, license files and directories (docs/reference/local-licenses.md). Throws `ADDRESS_INVALID`.
