@@ -4,7 +4,8 @@ import { dirname, join, relative, sep } from 'node:path';
 import { root } from '../process.mjs';
 import { write } from './files.mjs';
 
-const linkPattern = /!?\[([^\]]*)\]\((?!https?:|mailto:)([^)#\s]+)(#[^)]*)?\)/g;
+/** A label may contain brackets, as in `host[:port]`. */
+const linkPattern = /!?\[((?:[^[\]]|\[[^[\]]*\])*)\]\((?!https?:|mailto:)([^)#\s]+)(#[^)]*)?\)/g;
 
 /**
  * Writes the README of the directory `from` to the directory `to`, and the pages that it links to below `manual`. A

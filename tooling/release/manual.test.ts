@@ -1,0 +1,12 @@
+import { readFileSync } from 'node:fs';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { expect, it } from 'vitest';
+import { write } from './files.mjs';
+import { writeManual } from './manual.mjs';
+
+it('a link to a file that is not shipped becomes text, also if its label has brackets', async () => {
+  await using directory = await TemporaryDirectory.make();
+  write(directory.at('from/README.md'), 'In [0, 1), see [a test](a.ts) and [`host[:port]`](b.ts#c).');
+  writeManual(directory.at('from'), directory.at('to'));
+  expect(readFileSync(directory.at('to/README.md'), 'utf8')).toBe('In [0, 1), see a test and `host[:port]`.');
+});
