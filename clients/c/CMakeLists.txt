@@ -48,7 +48,7 @@ endif()
 
 if(WIN32)
   list(FILTER sources EXCLUDE REGEX "posix\\.c$")
-  set(definitions _WIN32_WINNT=0x0A00 WIN32_LEAN_AND_MEAN NOGDI NOUSER LIC_BUILDING_DLL)
+  set(definitions _WIN32_WINNT=0x0a00 WIN32_LEAN_AND_MEAN NOGDI NOUSER LIC_BUILDING_DLL)
   set(system_libraries ws2_32 advapi32 iphlpapi)
 elseif(APPLE)
   list(FILTER sources EXCLUDE REGEX "windows\\.c$")

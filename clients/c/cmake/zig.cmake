@@ -2,8 +2,8 @@
 #   cmake --toolchain cmake/zig.cmake -DZIG=/path/to/zig -DZIG_TARGET=aarch64-linux-gnu.2.17
 set(CMAKE_TRY_COMPILE_PLATFORM_VARIABLES ZIG ZIG_TARGET)
 set(CMAKE_C_COMPILER "${ZIG}" cc -target ${ZIG_TARGET})
-# zig adds debug information unless it is told not to.
-set(CMAKE_C_FLAGS_INIT -g0)
+# zig adds debug information and a sanitizer unless it is told not to.
+set(CMAKE_C_FLAGS_INIT "-g0 -fno-sanitize=undefined")
 set(CMAKE_SHARED_LINKER_FLAGS_INIT -s)
 string(REGEX MATCH "^[^-]+" CMAKE_SYSTEM_PROCESSOR "${ZIG_TARGET}")
 find_program(CMAKE_AR llvm-ar REQUIRED)
@@ -21,7 +21,6 @@ if(ZIG_TARGET MATCHES "windows")
   find_program(CMAKE_OBJCOPY x86_64-w64-mingw32-objcopy REQUIRED)
 elseif(ZIG_TARGET MATCHES "macos")
   set(CMAKE_SYSTEM_NAME Darwin)
-  # That of macOS 11. Without a version, CMake assumes that there is no @rpath.
   set(CMAKE_SYSTEM_VERSION 20)
   # CMake insists on this tool, but needs it only if the installed name differs.
   set(CMAKE_INSTALL_NAME_TOOL false)

@@ -60,3 +60,8 @@
 #define MBEDTLS_X509_REMOVE_INFO
 #define MBEDTLS_X509_RSASSA_PSS_SUPPORT
 #define MBEDTLS_X509_USE_C
+
+// Windows requires this module. With these macros, none of its code is needed.
+#define MBEDTLS_PLATFORM_C
+#define MBEDTLS_PLATFORM_SNPRINTF_MACRO snprintf
+#define MBEDTLS_PLATFORM_VSNPRINTF_MACRO vsnprintf
