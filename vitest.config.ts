@@ -21,7 +21,7 @@ const endToEndFiles = endToEnd.map((directory) => `${directory}/*.test.ts`);
 const installations = [
   'apps/server/e2e/{installed,operations}/*.long.test.ts',
   'apps/server/e2e/{bindings,python-package}.ci.test.ts',
-  'apps/server/e2e/c/*.ci.test.ts',
+  'apps/server/e2e/c/*.{ci,long}.test.ts',
   'tooling/release/nuget.ci.test.ts',
 ];
 

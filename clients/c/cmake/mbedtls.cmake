@@ -26,6 +26,9 @@ target_compile_definitions(lic_third_party PUBLIC MBEDTLS_CONFIG_FILE="network/c
 set_target_properties(lic_third_party PROPERTIES C_EXTENSIONS ON COMPILE_WARNING_AS_ERROR OFF)
 if(NOT WIN32)
   target_compile_options(lic_third_party PRIVATE -ffunction-sections -fdata-sections)
+elseif(MINGW AND CMAKE_C_COMPILER_ID STREQUAL "Clang")
+  # Otherwise its variables get global .refptr symbols, which the linker would merge with those of a program's Mbed TLS.
+  target_compile_options(lic_third_party PRIVATE -fno-auto-import)
 endif()
 
 # src/network/handshake_mbedtls.c defines these instead. If a new version moves one, the link fails.

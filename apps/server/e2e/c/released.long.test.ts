@@ -108,6 +108,11 @@ describe.skipIf(missing !== '')(titled('the released C libraries', missing), { t
       expect((await librariesOf(library)).filter((each) => !ofWindows.test(each))).toEqual([]);
     });
 
+    it('show only their functions in the static library', async () => {
+      const symbols = await outputOf(['llvm-nm', '--defined-only', '--extern-only', join(prefix, 'lib/liblic.a')]);
+      expect(symbols.match(/(?<=^\w+ \w )\S+/gm)?.toSorted()).toEqual(publicFunctions());
+    });
+
     it("take a seat for a caller with MSVC's ABI", async () => {
       writeFileSync(at('msvc.c'), `#define KEY "${triad.vendorKey}"\n${msvcCaller}`);
       writeFileSync(at('kernel32.def'), 'LIBRARY kernel32.dll\nEXPORTS\nExitProcess\n');

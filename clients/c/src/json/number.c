@@ -15,6 +15,22 @@ enum {
   EXPONENT_MAX = 100000000,
 };
 
+// Under the program's floating-point environment, 1e999 could trap, and another rounding would break signatures.
+#if defined(__MINGW64__) && defined(__x86_64__)
+// The static library must link with every version of MinGW, and their fenv_t differ.
+#include <xmmintrin.h>
+
+typedef unsigned float_environment;
+
+static void use_default_environment(float_environment *saved) {
+  *saved = _mm_getcsr();
+  _mm_setcsr(_MM_MASK_MASK | _MM_ROUND_NEAREST);
+}
+
+static void restore_environment(const float_environment *saved) { _mm_setcsr(*saved); }
+#else
+typedef fenv_t float_environment;
+
 #ifdef __ELF__
 // A program without libm has no functions to change its environment, and need not link libm for this library.
 #pragma weak fegetenv
@@ -24,16 +40,16 @@ enum {
 #define HAS_FENV true
 #endif
 
-/** Under the program's floating-point environment, 1e999 could trap, and another rounding would break signatures. */
-static void use_default_environment(fenv_t *saved) {
+static void use_default_environment(float_environment *saved) {
   if (!HAS_FENV) return;
   fegetenv(saved);
   fesetenv(FE_DFL_ENV);
 }
 
-static void restore_environment(const fenv_t *saved) {
+static void restore_environment(const float_environment *saved) {
   if (HAS_FENV) fesetenv(saved);
 }
+#endif
 
 static bool skip(const char **at, const char *end, char character) {
   if (*at == end || **at != character) return false;
@@ -78,7 +94,7 @@ static bool rewrite(const char **at, const char *end, struct buffer *out) {
 
 bool json_number_read(const char **text, const char *end, double *number) {
   struct buffer rewritten = {0};
-  fenv_t environment;
+  float_environment environment;
   use_default_environment(&environment);
   *number = rewrite(text, end, &rewritten) ? strtod(buffer_text(&rewritten), NULL) : INFINITY;
   bool is_finite = isfinite(*number);
@@ -140,7 +156,7 @@ static void format_decimal(char *text, size_t size, const struct decimal *decima
 
 void json_number_write(struct buffer *out, double number) {
   char text[48];
-  fenv_t environment;
+  float_environment environment;
   use_default_environment(&environment);
   if (json_number_is_whole(number)) {
     text_format(text, sizeof text, "%.0f", fabs(number));
