@@ -24,6 +24,8 @@ if(APPLE)
 elseif(WIN32)
   # The directives would export the functions from the program. The linker needs mingw's .refptr symbols to be global.
   list(APPEND localize --remove-section=.drectve --keep-global-symbol=.refptr.*)
+  # From this section of clang, the GNU linker would make a program that Windows refuses.
+  list(APPEND localize --remove-section=.llvm_addrsig)
 else()
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS include/lic.h)
   file(READ include/lic.h header)
