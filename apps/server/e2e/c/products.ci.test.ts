@@ -22,7 +22,7 @@ import {
   windowsOpenssl,
 } from './builds.ts';
 import { singleSeat, trial } from './licenses.ts';
-import { missingForReleased, unpackedRelease } from './released.ts';
+import { missingForReleased, releasedBuild, unpackedRelease } from './released.ts';
 
 const features = [
   { name: 'solve', count: 5 },
@@ -202,6 +202,10 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       const command = `cd '${home.path}'; setarch --addr-no-randomize '${program}' ${group}`;
       expect(await run(command, { ...asTrial, XDG_CONFIG_HOME: home.path })).toBe('');
     });
+  });
+
+  it('passes its tests of threads with Mbed TLS, whose keys are global', { timeout: 600_000 }, async () => {
+    expect(await run(`'${await releasedBuild('linux-x64', ['api'])}/tests/api' threads`)).toBe('');
   });
 
   const missingWine = missingForWindows();
