@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { compareCounts } from '../testing/independent-count/compare-counts.ts';
 
-const seeds = Array.from({ length: process.env['LIC_LONG'] === '1' ? 16 : 2 }, (_, index) => index + 1);
+/** With seed 8, a reload moves seats to another version. */
+const seeds = process.env['LIC_LONG'] === '1' ? Array.from({ length: 16 }, (_, index) => index + 1) : [1, 8];
 
 it.each(seeds)("all figures equal the clients' own count, with seed %i", { timeout: 120_000 }, async (seed) => {
   const { differences, compared } = await compareCounts(seed, 2);

@@ -41,6 +41,8 @@ export interface Happening extends Who {
   endMs: number;
   readonly code?: string;
   readonly units?: number;
+  /** The rows that reloads have moved its seats to. */
+  moves?: readonly { readonly atMs: number; readonly row: Row }[];
 }
 
 export interface Wanted extends Who {
@@ -88,6 +90,7 @@ export class ClientLog {
 
   reloaded(features: readonly LicenseFeature[]): void {
     this.#features = features;
+    this.#moveSeats([...licensedRowsAt(features, this.#nowMs).values()]);
     this.advanceTo(this.#nowMs);
     for (const [key, { row }] of this.#licensed) this.rows.set(key, row);
     const { startsAt = this.#pack.startsAt } = features.find(({ metered }) => metered === 'once') ?? {};
@@ -161,6 +164,21 @@ export class ClientLog {
   consumed(who: Who, units: number): void {
     const [row, sinceMs] = [rowOf('pages', '1.0'), this.#nowMs];
     this.happenings.push({ ...who, project: '', kind: 'units', row, units, sinceMs, endMs: sinceMs });
+  }
+
+  /** Seats of a version that is gone count for the lowest that serves them. All but lingering ones also move back. */
+  #moveSeats(licensed: readonly LicensedRow[]): void {
+    for (const [id, holding] of this.#holdings) {
+      const happening = this.#lasting.get(id);
+      const taken = (happening ?? holding).row;
+      const serving = licensed
+        .filter(({ row }) => row.feature === taken.feature && row.pool === taken.pool && row.version >= taken.version)
+        .sort((a, b) => a.row.version.localeCompare(b.row.version));
+      if (holding.row.key === taken.key && serving[0]?.row.key === taken.key) continue;
+      const { row } = serving.find(({ count }) => count > 0) ?? serving[0] ?? holding;
+      this.#holdings.set(id, { ...holding, row });
+      if (happening !== undefined) happening.moves = [...(happening.moves ?? []), { atMs: this.#nowMs, row }];
+    }
   }
 
   #begin(id: string, what: Omit<Happening, 'sinceMs' | 'endMs'>): void {

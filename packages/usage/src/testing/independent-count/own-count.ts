@@ -27,9 +27,11 @@ export function piecesOf({ states }: ClientLog, { fromMs, toMs }: Span, gridMs: 
   return pieces;
 }
 
-/** What began before the end of a time, and had not ended before its start. */
+/** What began before the end of a time, and had not ended before its start. It counts for its last row. */
 export function happeningsIn({ happenings }: ClientLog, { fromMs, toMs }: Span): readonly Happening[] {
-  return happenings.filter(({ sinceMs, endMs }) => sinceMs < toMs && endMs >= fromMs);
+  return happenings
+    .filter(({ sinceMs, endMs }) => sinceMs < toMs && endMs >= fromMs)
+    .map((one) => ({ ...one, row: (one.moves?.findLast(({ atMs }) => atMs < toMs) ?? one).row }));
 }
 
 /** Whether something belongs to a row, or to a feature that the row serves. */
