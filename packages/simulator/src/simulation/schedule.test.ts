@@ -31,6 +31,12 @@ describe('a schedule', () => {
     expect(new Set(unbatched.map(({ raft }) => raft.appendsInFlightMax))).toEqual(new Set([8]));
   });
 
+  it('counts jobs and consumers as load on a slow disk', () => {
+    const { clients, plan } = generateSchedule(3_578_392_636, 1);
+    expect([clients.length, plan.jobs, plan.consumers]).toEqual([5, 2, 3]);
+    expect(plan.raft).toMatchObject({ appendEntriesMax: 1, appendsInFlightMax: 8 });
+  });
+
   it('explains what is wrong with an invalid file', () => {
     const schedule = generateSchedule(5, 30);
     expect(() => parseSchedule(JSON.stringify({ ...schedule, seconds: 0 }))).toThrow('seconds');

@@ -121,14 +121,15 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
  * Adapts the consensus limits to the load. With one entry per batch, slow disks and links can't keep up with tens of
  * clients, so servers report early that they are busy. One append in flight on a slow link allows only a dozen commands
  * a second, too few even for a few clients, so several are allowed. The same applies to a slow disk if clients hardly
- * pause or are many, since commands would wait for longer than the shortest lease.
+ * pause or are many, counting jobs and consumers, since commands would wait for longer than the shortest lease.
  */
 function withBounds(plan: Plan, clients: number): Plan {
   const { latency, sync, raft, think } = plan;
   const hasManyClients = clients > manyClientsMin && clients * (latency.maxMs + sync.maxMs) > manyClientsMsMin;
   const isDiskBound = sync.maxMs > slowMsMin && raft.appendsInFlightMax === 1 && think.maxMs <= eagerMsMax;
+  const isCrowded = sync.maxMs > slowMsMin && clients + plan.jobs + plan.consumers > manyClientsMin;
   const isHampered =
-    (latency.maxMs > slowMsMin || isDiskBound || hasManyClients) &&
+    (latency.maxMs > slowMsMin || isDiskBound || hasManyClients || isCrowded) &&
     raft.appendEntriesMax === 1 &&
     (raft.appendsInFlightMax ?? inFlight) < inFlight;
   return {
