@@ -13,4 +13,5 @@ export const releases: readonly Release[] = [
   { version: '0.1.0', commit: 'af396807331ab5590aceebd0e1da9ab18df274a2', ledgerVersion: 8 },
   { version: '0.2.0', commit: 'd762ab83a8402ec9ac18f9a5fd509a112e5b8bde', ledgerVersion: 10 },
   { version: '0.3.0', commit: 'c198c2b83ba42713a662ad62870d7d703f06ce78', ledgerVersion: 11 },
+  { version: '0.4.0', commit: '06ec0d3d5c892dca4c92d00bedfd953b150f5f4c', ledgerVersion: 12 },
 ];

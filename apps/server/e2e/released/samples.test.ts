@@ -225,5 +225,41 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       const { publicKey } = await adminKeyOf(saved?.secret ?? '');
       expect(ledger.administratorBy(publicKey)).toMatchObject({ name: 'hanna', role: 'helpdesk' });
     });
+
+    if (release.ledgerVersion < 12) return;
+
+    it('has a policy with patterns and domains, a seat of a replaced version, and the fields of actions', async () => {
+      const { ledger } = await readBackup(join(sample, 'triad.backup'));
+      expect(['s123456', 'EXAMPLE\\ben'].map((user) => ledger.groupsOf(user))).toEqual([['students'], ['design']]);
+      expect(ledger.pools().filter(({ feature }) => feature === 'extra')).toMatchObject([{ version: '2.0', inUse: 1 }]);
+      const { stdout } = await lic('report', '--acts', '--json', join(sample, 'triad/primary/data'));
+      expect(stdout).toMatch(/"fields":\{[^}]*"server":"secondary-2"/);
+    });
+
+    it('opens as the store of a trial that a product in Python has started', async () => {
+      await using directory = await TemporaryDirectory.make();
+      await cp(join(sample, 'shared.store'), directory.at('store'));
+      const text = await readFile(join(sample, 'shared.lic'), 'utf8');
+      const firstUseMs = Number(/"firstUseMs": ?(\d+)/.exec(await readFile(directory.at('store'), 'utf8'))?.[1]);
+      const store = fileLicenseStore(directory.at('store'));
+      const later = { ...runtime, now: () => firstUseMs + 29 * dayMs };
+      await using trial = await openLicense({ text, vendorKey, store, runtime: later });
+      expect((await trial.checkout('compare')).expiresAt).toEqual(new Date(firstUseMs + 30 * dayMs));
+    });
+
+    it('opens as an office with maintenance, corrections, a merge and a single seat, and continues each', async () => {
+      await using directory = await TemporaryDirectory.make();
+      await cp(office, directory.path, { recursive: true });
+      vi.setSystemTime(Date.parse(status.licenseTime ?? '') + dayMs);
+      const files = ['--office', directory.path, '-k', directory.at('vendor.key'), '-o', directory.at('new.lic')];
+      const renewed = async (customer: string) => {
+        const { code, stderr } = await lic('issue', customer, '--renew', '1y', '--yes', ...files);
+        expect(code, stderr).toBe(0);
+        return (await verifyLicenses(await readFile(directory.at('new.lic'), 'utf8'), officeKey)).license.features[0];
+      };
+      const officeKey = (await readFile(directory.at('vendor.pub'), 'utf8')).trim();
+      expect(await renewed('maintained')).toMatchObject({ name: 'compare', count: 10, supportedUntil: '2099-12-31' });
+      expect(await renewed('single')).toMatchObject({ name: 'compare', count: 1, expiresAt: '2099-12-31' });
+    });
   },
 );

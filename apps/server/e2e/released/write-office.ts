@@ -1,4 +1,4 @@
-import { cp, readFile, writeFile } from 'node:fs/promises';
+import { appendFile, cp, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { parseLicense } from '@lic/core';
 import { runLic } from '@lic/support/run-lic';
@@ -35,8 +35,30 @@ export async function writeOffice({ lic }: Version, directory: string): Promise<
   await issue('--rehost', at('spare.json'), '--replaces', 'secondary-2');
   await run(['office', 'revoke', 'test', '--license', 'test-0001', '--reason', 'leaked', '--yes']);
 
+  const sell = (name: string, ...args: readonly string[]) =>
+    run(['issue', name, '-k', key, '-o', at(`${name}.lic`), '--yes', ...args]);
+  await run(['request', '--identity', at('own'), '--address', 'tls://own.example:7411', '-o', at('own.json')]);
+  const permanent = ['--product', 'studio=10', '--for', 'permanent', '--maintenance', '2098-12-31'];
+  await sell('maintained', '--request', at('own.json'), '--no-bind-hosts', ...permanent);
+  await sell('maintained', '--add', 'studio=50', '--reference', 'wrong-order');
+  await sell('maintained', '--undo', 'wrong-order');
+  await sell('maintained', '--reduce', 'studio=3');
+  // A second clone issues to the same customer, and git joins both journals.
+  await cp(at('office'), at('clone'), { recursive: true });
+  const common = await readFile(at('office/journal.jsonl'), 'utf8');
+  await sell('maintained', '--add', 'studio=1', '--reference', 'first-clerk');
+  await sell('maintained', '--add', 'studio=2', '--reference', 'second-clerk', '--office', at('clone'));
+  const ofClone = await readFile(at('clone/journal.jsonl'), 'utf8');
+  await appendFile(at('office/journal.jsonl'), ofClone.slice(common.length));
+  await cp(at('clone/licenses'), at('office/licenses'), { recursive: true, force: false });
+  await sell('maintained', '--merge');
+  const { hostId } = JSON.parse(await run(['identity', '-o', at('own'), '--json'])) as { readonly hostId: string };
+  await sell('single', '--product', 'studio=1', '--for', '2098-12-31', '--host-id', hostId);
+  await sell('trial', '--product', 'studio=1', '--trial', '30d');
+
   // The office's .gitignore would keep the key out of git, and .lic has only locks.
   await cp(at('office'), directory, { recursive: true, filter: (path) => !basename(path).startsWith('.') });
   await cp(key, join(directory, 'vendor.key'));
+  await writeFile(join(directory, 'vendor.pub'), triad.vendorKey);
   await writeFile(join(directory, 'customers.json'), await run(['customers', '--json']));
 }

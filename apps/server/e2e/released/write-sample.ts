@@ -1,7 +1,9 @@
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseLicense } from '@lic/core';
+import { execFileAsync } from '@lic/support/children';
 import { RunningProcess } from '@lic/support/lic-process';
+import { inRepository } from '@lic/support/repository';
 import { runLic } from '@lic/support/run-lic';
 import { startSlapd } from '@lic/support/slapd';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
@@ -54,7 +56,10 @@ const settings = [
 
 const policy = `policy: 1
 ignoreCase: true
+patterns: true
+domains: [EXAMPLE]
 groups:
+  students: ['s??????']
   design: [ann, ben]
   analysis: { directory: analysis }
 features:
@@ -72,6 +77,7 @@ features:
   merge:
     exclude:
       - { address: 10.9.0.0/16 }
+      - { group: students }
     priority:
       - { user: ben, level: 5 }
 `;
@@ -82,7 +88,7 @@ const trialFeatures = [
 ];
 
 /** Writes the newest release's stored data into `directory`, as `samples/README.md` lists it. */
-export async function writeSample({ lic, library }: Version, directory: string): Promise<void> {
+export async function writeSample({ name, lic, library }: Version, directory: string): Promise<void> {
   await using slapd = await startSlapd({ groups: { analysis: ['ann', 'cleo'] } });
   await using provider = await TestProvider.start();
   const services = [`directory=${JSON.stringify(slapd.config)}`, `signIn=${JSON.stringify(provider.settings)}`];
@@ -107,8 +113,13 @@ export async function writeSample({ lic, library }: Version, directory: string):
     scratch: join(triad.directory, 'trial.store'),
     store: join(directory, 'trial.store'),
   });
+  await writeSharedTrial(name, triad.vendorKey, {
+    license: await sign('shared', { servers: [], features: trialFeatures.slice(0, 1) }, join(directory, 'shared.lic')),
+    scratch: triad.directory,
+    store: join(directory, 'shared.store'),
+  });
 
-  const extra = (count: number) => [{ name: 'extra', version: '1.0', count }];
+  const extra = (count: number, version = '1.0') => [{ name: 'extra', version, count }];
   await ask('reload', licensePath, await sign('extra-1', { features: extra(1) }));
   await ask('reload', licensePath, await sign('extra-2', { features: extra(2), supersedes: ['extra-1'] }));
   await ask('admin', 'add', 'olga', '--role', 'admin', '-o', join(directory, 'olga.secret'));
@@ -143,6 +154,8 @@ export async function writeSample({ lic, library }: Version, directory: string):
     await ann.checkout(feature);
     await ben.checkout(feature);
   }
+  await ann.checkout('extra');
+  await ask('reload', licensePath, await sign('extra-3', { features: extra(2, '2.0'), supersedes: ['extra-2'] }));
   await ann.consume('render', { count: 5 });
   await ben.checkout('unheard-of').catch(() => {});
   // The seat lingers after its checkin, so that ben waits.
@@ -198,4 +211,23 @@ async function writeTrial(
   await trial.consume('render', { count: 4 });
   await trial.checkout('compare');
   await cp(paths.scratch, paths.store);
+}
+
+const pythonProduct = `import os, sys, lic_client
+key, license, store = sys.argv[1:]
+client = lic_client.Client([], key, trial=open(license).read(), license_store=store)
+seat = client.checkout("compare")
+os._exit(0)`;
+
+/** Writes the `store` of a product with the commit's Python client, which died while it held the trial's seat. */
+async function writeSharedTrial(
+  commit: string,
+  vendorKey: string,
+  paths: { readonly license: string; readonly scratch: string; readonly store: string },
+): Promise<void> {
+  const sources = join(paths.scratch, 'python.zip');
+  await execFileAsync('git', ['archive', '-o', sources, `${commit}:clients/python`], { cwd: inRepository('.') });
+  await execFileAsync('python3', ['-c', pythonProduct, vendorKey, paths.license, paths.store], {
+    env: { ...process.env, PYTHONPATH: sources },
+  });
 }
