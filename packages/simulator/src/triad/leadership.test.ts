@@ -283,7 +283,54 @@ describe('a clock alarm', () => {
   });
 });
 
+describe('a leap of all clocks at once', () => {
+  it('raises no alarm and moves no leadership, whenever the servers have last exchanged their clocks', async () => {
+    const cluster = await Cluster.start({ failback: 'sticky' });
+    const first = await cluster.leader();
+    for (let leap = 0; leap < 5; leap++) {
+      await cluster.run(2_200);
+      for (const { runtime } of cluster.servers) runtime.stepWall(7_200_000);
+    }
+    await cluster.run(2_000);
+    expect(cluster.servers.map((server) => lines(server, 'handed'))).toEqual([0, 0, 0]);
+    expect(cluster.servers.map((server) => lines(server, 'clock alarm'))).toEqual([0, 0, 0]);
+    expect(names(cluster.leaders())).toEqual([first.name]);
+  });
+});
+
 describe('a stand-by with a clock alarm', () => {
+  it('refuses a transfer at once, so that no request is held back', async () => {
+    const cluster = await Cluster.start();
+    const first = await cluster.leader();
+    cluster.server(2).runtime.stepWall(120_000);
+    await cluster.run(2_000);
+    const link = await cluster.link(first);
+    expect(await link.admin(first.adminToken, { verb: 'transfer', to: '2' })).toMatchObject({
+      message: expect.stringContaining('secondary-1 cannot take control now: its clock is wrong'),
+      details: { reason: 'TRANSFER_FAILED' },
+    });
+    expect(link.received.filter(({ t }) => t === 'moving')).toEqual([]);
+  });
+
+  it('takes over if the alarm begins after it has agreed', async () => {
+    let beforeTransfer = (): Promise<void> => Promise.resolve();
+    const cluster = await Cluster.start({
+      wrapConsensus: (factory) => (context) => {
+        const consensus = factory(context);
+        const transferControl = consensus.transferControl.bind(consensus);
+        consensus.transferControl = (to) => beforeTransfer().then(() => transferControl(to));
+        return consensus;
+      },
+    });
+    const first = await cluster.leader();
+    beforeTransfer = () => {
+      cluster.server(2).runtime.stepWall(120_000);
+      return new Promise((resolve) => first.runtime.setTimer(2_000, resolve));
+    };
+    const outcome = await (await cluster.link(first)).admin(first.adminToken, { verb: 'transfer', to: '2' });
+    expect(outcome).toMatchObject({ result: { inControl: 2 } });
+  });
+
   /** The server that takes over from the primary under the same seed, if the clock of one stand-by is off. */
   async function nextAfter(offAt?: number): Promise<number> {
     const cluster = await Cluster.start({ seed: 5 });

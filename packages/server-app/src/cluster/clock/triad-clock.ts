@@ -21,7 +21,10 @@ export interface TriadClock {
   stampMs(): number;
   /** Whether enough clocks agree now. Otherwise time advances from the last agreement. */
   readonly isAgreed: boolean;
-  /** This server's wall clock is more than 60 s off the agreed one. */
+  /**
+   * This server's wall clock is more than 60 s off the agreed one. A step of this clock counts once the other clocks
+   * have been read again, because they may have made the same step.
+   */
   readonly alarm: boolean;
   alarmOf(peer: PeerId): boolean;
   reports(): readonly ClockReport[];
@@ -66,11 +69,13 @@ interface Reading {
   /** The peer's wall clock when this server's monotonic clock was at `atMs`. */
   readonly wallMs: number;
   readonly atMs: number;
+  /** This server's wall clock minus its monotonic clock when it asked. */
+  readonly ownBaseMs: number;
 }
 
 interface PeerClock {
   readonly link: PeerLink;
-  asked: { readonly id: number; readonly atMs: number } | undefined;
+  asked: { readonly id: number; readonly atMs: number; readonly ownBaseMs: number } | undefined;
   reading: Reading | undefined;
 }
 
@@ -97,7 +102,9 @@ class ExchangedClock implements TriadClock {
   }
 
   get alarm(): boolean {
-    return isOff(this.#options.runtime.now(), this.#decide().agreedMs);
+    const nowMs = this.#options.runtime.now();
+    const { agreedMs } = this.#decide();
+    return isOff(nowMs, agreedMs) && this.#others().every((peer) => isOff(nowMs - this.#stepSince(peer), agreedMs));
   }
 
   start(): void {
@@ -123,7 +130,9 @@ class ExchangedClock implements TriadClock {
   alarmOf(peer: PeerId): boolean {
     if (peer === this.#options.network.self) return this.alarm;
     const clockMs = this.#clockOf(peer);
-    return clockMs !== undefined && isOff(clockMs, this.#decide().agreedMs);
+    if (clockMs === undefined) return false;
+    const { agreedMs } = this.#decide();
+    return isOff(clockMs, agreedMs) && isOff(clockMs + this.#stepSince(peer), agreedMs);
   }
 
   reports(): readonly ClockReport[] {
@@ -174,7 +183,7 @@ class ExchangedClock implements TriadClock {
     const atMs = this.#options.runtime.monotonic();
     const roundTripMs = atMs - asked.atMs;
     if (roundTripMs > roundTripMsMax) return;
-    clock.reading = { wallMs: wallMs + roundTripMs / 2, atMs };
+    clock.reading = { wallMs: wallMs + roundTripMs / 2, atMs, ownBaseMs: asked.ownBaseMs };
     this.#refresh();
   }
 
@@ -188,7 +197,7 @@ class ExchangedClock implements TriadClock {
     // One question at a time, so that the round trip of a late answer is measured correctly.
     const nowMs = this.#options.runtime.monotonic();
     if (clock.asked !== undefined && nowMs - clock.asked.atMs < roundTripMsMax) return;
-    clock.asked = { id: this.#questions++, atMs: nowMs };
+    clock.asked = { id: this.#questions++, atMs: nowMs, ownBaseMs: this.#options.runtime.now() - nowMs };
     clock.link.send(encodeQuestion(clock.asked.id));
   }
 
@@ -201,6 +210,14 @@ class ExchangedClock implements TriadClock {
     if (reading === undefined) return undefined;
     const ageMs = this.#options.runtime.monotonic() - reading.atMs;
     return ageMs > staleExchanges * this.#everyMs ? undefined : reading.wallMs + ageMs;
+  }
+
+  /** How far this server's wall clock has stepped since it asked for the peer's reading, ms; 0 without a reading. */
+  #stepSince(peer: PeerId): number {
+    const { runtime } = this.#options;
+    const reading = this.#peers.get(peer)?.reading;
+    if (reading === undefined || this.#clockOf(peer) === undefined) return 0;
+    return runtime.now() - runtime.monotonic() - reading.ownBaseMs;
   }
 
   #decide(): ClockDecision {

@@ -79,8 +79,10 @@ export class FailbackController extends PeriodicTask {
     });
     calls.handle('control.expect', (params) => {
       const { suspend, reason } = expectSchema.parse(params);
+      this.#assertElectable();
       this.#assertReady();
       this.#expected = { untilMs: runtime.monotonic() + expectMs, suspend, reason };
+      this.#updateElectable();
       return null;
     });
     calls.handle('control.unexpect', () => {
@@ -106,7 +108,7 @@ export class FailbackController extends PeriodicTask {
   /** This server has become the leader. Unless that was announced, the triad has just lost a server. */
   leadershipGained(): void {
     const nowMs = this.#parts.runtime.monotonic();
-    const isPlanned = this.#expected !== null && nowMs <= this.#expected.untilMs;
+    const isPlanned = this.#isExpecting;
     this.#isSuspended = isPlanned && this.#expected?.suspend === true;
     this.#noteGain(isPlanned ? this.#expected?.reason : undefined);
     if (!isPlanned) {
@@ -135,11 +137,26 @@ export class FailbackController extends PeriodicTask {
     this.#predecessor = undefined;
   }
 
-  /** Whether this server must not be elected. */
-  get #isUnelectable(): boolean {
-    const { ledger, self, status } = this.#parts;
-    const isReplaced = ledger.license()?.servers.every(({ key }) => key !== self) ?? false;
-    return this.#isLeaving || this.isStopped || isReplaced || status.isAvoided;
+  get #isExpecting(): boolean {
+    return this.#expected !== null && this.#parts.runtime.monotonic() <= this.#expected.untilMs;
+  }
+
+  /** Why this server should not be elected; null if it may be. */
+  get #whyUnelectable(): string | null {
+    const { clock, ledger, self, status } = this.#parts;
+    if (this.#isLeaving || this.isStopped) return 'it is stopping';
+    if (ledger.license()?.servers.every(({ key }) => key !== self)) return 'the license does not name it';
+    if (clock.alarm) return 'its clock is wrong';
+    return status.isAvoided ? 'it is drained, or its triad yields to another one' : null;
+  }
+
+  /**
+   * A server that has agreed to take over stays electable unless it stops, because the leader holds all requests back
+   * until the transfer ends.
+   */
+  #updateElectable(): void {
+    const hasAgreed = this.#isExpecting && !this.#isLeaving;
+    this.#parts.consensus.setElectable(hasAgreed || this.#whyUnelectable === null);
   }
 
   /**
@@ -207,7 +224,7 @@ export class FailbackController extends PeriodicTask {
 
   protected run(): number {
     const { timing, consensus } = this.#parts;
-    consensus.setElectable(!this.#isUnelectable);
+    this.#updateElectable();
     const decision = this.#decide(consensus.status());
     if (decision !== null) void this.#carryOut(decision.to, decision.why);
     // If the server refuses, the next one is asked soon.
@@ -288,6 +305,16 @@ export class FailbackController extends PeriodicTask {
       void calls.call(to, 'control.unexpect', null, callMs).catch(() => {});
       throw error;
     }
+  }
+
+  /** Refuses a transfer for which consensus would not campaign. */
+  #assertElectable(): void {
+    const { roster, self } = this.#parts;
+    const why = this.#whyUnelectable;
+    if (why === null) return;
+    throw new LicError('TRANSFER_FAILED', `${roster.nameOf(self)} cannot take control now: ${why}.`, {
+      retryable: true,
+    });
   }
 
   /**
