@@ -30,6 +30,20 @@ export interface ConsensusStatus {
    * known.
    */
   readonly trouble: string | null;
+  /** Absent if the engine keeps no log on this server's disk. */
+  readonly localLog?: LocalLogStatus;
+}
+
+/** What decides whether a server with its own log could vote and acknowledge now. */
+export interface LocalLogStatus {
+  /** False after a start, until the other servers have confirmed that the log is not an older copy. */
+  readonly isConfirmed: boolean;
+  /** The commit index in the newest heartbeat from a leader; 0 before the first one. */
+  readonly leaderCommitIndex: number;
+  /** When the write that is in flight began, monotonic ms; null if there is none. */
+  readonly writingSinceMs: number | null;
+  /** The last write that has succeeded, with its sync, monotonic ms; null if there was none. */
+  readonly lastWrite: { readonly startedMs: number; readonly endedMs: number } | null;
 }
 
 /** A leader's view of one other member. */

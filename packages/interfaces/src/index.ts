@@ -21,6 +21,7 @@ export {
   commandBytesMax,
   type DiskConsensusContext,
   type Formation,
+  type LocalLogStatus,
   type Member,
   type ProposeOptions,
   type SharedConsensus,

@@ -1,4 +1,4 @@
-import { errorMessage, isLicError, type LogStore, type Runtime } from '@lic/interfaces';
+import { errorMessage, isLicError, type LocalLogStatus, type LogStore, type Runtime } from '@lic/interfaces';
 import type { WriteRequest } from '../core/inputs.ts';
 import { invariant } from '../core/invariant.ts';
 
@@ -17,6 +17,8 @@ export interface DiskWriterEvents {
 
 /** Carries out the core's writes, one at a time, and repeats one that a full disk refused. */
 export class DiskWriter {
+  writingSinceMs: LocalLogStatus['writingSinceMs'] = null;
+  lastWrite: LocalLogStatus['lastWrite'] = null;
   readonly #store: LogStore;
   readonly #runtime: Runtime;
   readonly #events: DiskWriterEvents;
@@ -35,6 +37,8 @@ export class DiskWriter {
     const { id, reset, vote, entries } = request;
     invariant(this.#inFlight === 0 || this.#inFlight === id, `write ${id} overtakes write ${this.#inFlight}`);
     this.#inFlight = id;
+    const startedMs = this.#runtime.monotonic();
+    this.writingSinceMs = startedMs;
     let done: Promise<unknown>;
     // Both calls are made at once, so the store handles them in this order with one sync.
     const resetting = reset === null ? undefined : this.#store.resetTo(reset);
@@ -46,9 +50,12 @@ export class DiskWriter {
     done.then(
       () => {
         this.#inFlight = 0;
+        this.writingSinceMs = null;
+        this.lastWrite = { startedMs, endedMs: this.#runtime.monotonic() };
         if (!this.#stopped) this.#events.onStored(id);
       },
       (error: unknown) => {
+        this.writingSinceMs = null;
         if (!this.#stopped) this.#fail(request, error);
       },
     );

@@ -63,6 +63,23 @@ describe('a disk that fails', () => {
 });
 
 describe('a disk that hangs', () => {
+  it('shows in the status of a follower, during the write and after it', async () => {
+    const triad = await TestTriad.start('hanging stand-by');
+    const a = await triad.decided();
+    const { disk, consensus } = triad.server('c');
+    await triad.run(200);
+    const end = disk.stall();
+    await triad.propose(a, 'x');
+    await triad.run(3_000);
+    const { writingSinceMs, ...during } = consensus.status().localLog!;
+    expect(during).toMatchObject({ isConfirmed: true, leaderCommitIndex: a.consensus.status().commitIndex });
+    end();
+    await triad.until(() => consensus.status().localLog?.writingSinceMs === null);
+    const { startedMs, endedMs } = consensus.status().localLog!.lastWrite!;
+    expect(startedMs).toBe(writingSinceMs);
+    expect(endedMs - startedMs).toBeGreaterThan(2_900);
+  });
+
   it('makes the leader step down after one election timeout', async () => {
     const triad = await TestTriad.start('hangs');
     const a = await triad.decided();

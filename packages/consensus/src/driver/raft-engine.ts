@@ -57,6 +57,7 @@ export class RaftEngine<Result> implements Engine {
   /** Listeners are notified of changes after the write that has just begun. */
   #isReportDue = false;
   #isStopped = false;
+  #leaderCommitIndex = 0;
   readonly #troubles = new Troubles();
   readonly #inputs = new InputLog();
   readonly #restore = (): Promise<number> => this.#restorer.restore();
@@ -220,6 +221,12 @@ export class RaftEngine<Result> implements Engine {
         matchIndex: match,
         active: incarnation !== '' && now - answeredAt <= timing.electionTimeoutMaxMs,
       })),
+      localLog: {
+        isConfirmed: state.isProved,
+        leaderCommitIndex: this.#leaderCommitIndex,
+        writingSinceMs: this.#writer.writingSinceMs,
+        lastWrite: this.#writer.lastWrite,
+      },
     };
   }
 
@@ -469,6 +476,7 @@ export class RaftEngine<Result> implements Engine {
       this.#troubles.set('stored', why);
       this.#context.logger.error('this server lost what it had acknowledged', { why });
     }
+    if (message.type === 'round' && from === state.leader) this.#leaderCommitIndex = message.commit;
     if (message.type === 'snapshot') this.#transfers.onChunk(from, message);
   }
 
