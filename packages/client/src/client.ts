@@ -89,7 +89,7 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     this.#calls = new PendingCalls(runtime, (call) => this.#driver.input({ kind: 'abandon', call }));
     const vendorKey = checkedTrust(options);
     const revoked = checkedRevoked(options.revoked);
-    const { schemes, transportFor } = chooseTransports(options.transports, { runtime, logger });
+    const { schemes, transportFor, prefetch } = chooseTransports(options.transports, { runtime, logger });
     for (const address of servers) transportFor(address);
     const timing = {
       ...defaultTiming,
@@ -127,6 +127,7 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
       runtime,
       logger,
       transportFor,
+      prefetch: (learned) => [...servers, ...learned].forEach(prefetch),
       logic: this.#logic,
       trust: this.#trust,
       agent: options.agent ?? agentDefault,

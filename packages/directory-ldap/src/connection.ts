@@ -1,5 +1,6 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
+import type { Resolver } from '@lic/interfaces';
 import {
   Client,
   type Entry,
@@ -19,6 +20,9 @@ export function isReferral(error: unknown): boolean {
   return error instanceof ResultCodeError && error.code === referralCode;
 }
 
+/** The host of a URL, without the brackets of an IPv6 address. */
+export const hostOf = (url: string): string => new URL(url).hostname.replace(/^\[(.*)\]$/, '$1');
+
 /**
  * One TLS connection to one server, which is never opened again. Left to itself, ldapts would reconnect after a lost
  * connection without repeating StartTLS, and send the password in clear text.
@@ -33,9 +37,10 @@ export class LdapConnection {
   #socket: Socket | undefined;
   #end: (reason: Error) => void = () => {};
 
-  constructor(url: string, options: LdapOptions) {
-    const { protocol, hostname, port } = new URL(url);
-    const host = hostname.replace(/^\[(.*)\]$/, '$1');
+  /** @param lookup Answers at once, since the timeouts here are the server's. */
+  constructor(url: string, options: LdapOptions, lookup: Resolver) {
+    const { protocol, port } = new URL(url);
+    const host = hostOf(url);
     this.#options = options;
     this.#needsStartTls = protocol === 'ldap:';
     // `rejectUnauthorized` is stated, because an environment variable can change its default.
@@ -46,8 +51,11 @@ export class LdapConnection {
     });
     this.lost.catch(() => {});
     const open = this.#needsStartTls
-      ? { createConnection: () => this.#only(() => connect(Number(port || 389), host)) }
-      : { createSecureConnection: () => this.#only(() => connectTls({ ...this.#tls, port: Number(port || 636) })) };
+      ? { createConnection: () => this.#only(() => connect({ host, port: Number(port || 389), lookup })) }
+      : {
+          createSecureConnection: () =>
+            this.#only(() => connectTls({ ...this.#tls, port: Number(port || 636), lookup })),
+        };
     this.#client = new Client({ url, timeout: ldapLimits.requestMsMax, ...open });
   }
 

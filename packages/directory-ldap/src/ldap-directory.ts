@@ -1,7 +1,9 @@
-import { type Directory, errorMessage, type GroupReading, LicError } from '@lic/interfaces';
+import { lookup } from 'node:dns';
+import { isIP } from 'node:net';
+import { type Directory, errorMessage, fixedResolver, type GroupReading, LicError, NameCache } from '@lic/interfaces';
 import { InsufficientAccessError, InvalidCredentialsError, ResultCodeError } from 'ldapts';
 import { ActiveDirectorySchema, activeDirectoryCapability } from './active-directory.ts';
-import { isReferral, LdapConnection } from './connection.ts';
+import { hostOf, isReferral, LdapConnection } from './connection.ts';
 import { valuesOf } from './entries.ts';
 import { GroupWalk } from './group-walk.ts';
 import type { LdapOptions } from './options.ts';
@@ -12,13 +14,20 @@ import { StandardSchema } from './standard-schema.ts';
  * by its distinguished name, or by its `cn` or `sAMAccountName` if no other group has that.
  */
 export function ldapDirectory(options: LdapOptions): Directory {
+  const { runtime } = options;
+  const names = new NameCache(lookup);
   return {
     async read(groups, signal) {
       const failures: string[] = [];
       for (const url of options.urls) {
         try {
           signal.throwIfAborted();
-          return await readFrom(new LdapConnection(url, options), groups, { ...options, signal });
+          const host = hostOf(url);
+          const addresses = isIP(host) === 0 ? await names.addressesOf(host, { runtime, signal }) : [];
+          return await readFrom(new LdapConnection(url, options, fixedResolver(addresses)), groups, {
+            ...options,
+            signal,
+          });
         } catch (error) {
           failures.push(`${url}: ${failureText(error)}`);
           // The other servers have the same accounts, and each wrong password counts towards a lockout.

@@ -66,6 +66,15 @@ export { doubtAboutNumber, readNumber } from './input/numbers.ts';
 export { type DecodedText, decodeText, type Encoding, lineAt, unicodeText, withLineFeeds } from './input/text.ts';
 export type { LogEntry, LogStore, LogWrite, SnapshotMeta, StoreContents, StoreDamage, Vote } from './log-store.ts';
 export { type LogFields, type Logger, silentLogger } from './logger.ts';
+export {
+  type LookupFailure,
+  type LookupListener,
+  lookupFailureOf,
+  lookupLimits,
+  type ServerTimer,
+  setServerTimer,
+} from './lookup.ts';
+export { fixedResolver, type HostAddress, type LookupOptions, NameCache, type Resolver } from './name-cache.ts';
 export type { PeerChannel, PeerId, PeerLink, PeerNetwork } from './peer-network.ts';
 export type { Runtime, Timer, TimerOptions } from './runtime.ts';
 export type { SignatureScheme } from './signature-scheme.ts';

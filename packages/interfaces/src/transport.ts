@@ -1,5 +1,6 @@
 import type { HttpHandler } from './http-exchange.ts';
 import type { Logger } from './logger.ts';
+import type { LookupListener } from './lookup.ts';
 import type { Runtime } from './runtime.ts';
 
 /**
@@ -126,6 +127,13 @@ export interface DialOptions {
    * server. A transport that can't detect this does not call it.
    */
   readonly onAccepted?: () => void;
+  /**
+   * Reports the wait for the resolver, during which the caller stops its timeouts for the server. The transport limits
+   * that wait itself. A transport that can't detect it does not call this.
+   */
+  readonly onLookup?: LookupListener;
+  /** The limit of that wait, in milliseconds. Default: the transport's. */
+  readonly lookupMsMax?: number;
 }
 
 export interface ListenOptions {
@@ -176,6 +184,8 @@ export interface Listener {
  * - `DIAL_TIMEOUT`: neither accepted nor refused in time. Retryable.
  * - `DIAL_FAILED`: any other failure. Retryable.
  * - `LISTEN_FAILED`: the address is in use, or not permitted.
+ *
+ * If the name's lookup is the cause of `DIAL_TIMEOUT` or `DIAL_FAILED`, `lookupFailureOf` says how.
  */
 export interface Transport {
   /** The URL schemes it serves, without colon: `['tcp', 'tls']`. */
@@ -189,6 +199,8 @@ export interface Transport {
    * Opens a connection to `address`: `scheme://host:port`, or for a scheme without ports e.g. `unix:///run/lic.sock`.
    */
   dial(address: string, options?: DialOptions): Promise<Connection>;
+  /** Looks up the name in `address` in the background, so that a later dial works without the resolver. Never throws. */
+  prefetch?(address: string): void;
   /** Binds `address`; port 0 means any free one. */
   listen(address: string, options: ListenOptions): Promise<Listener>;
 }

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { lookup } from 'node:dns';
 import type { SecureContext } from 'node:tls';
 import {
   type DeviceAuthorization,
@@ -6,6 +7,7 @@ import {
   type IdentityProvider,
   isLicError,
   LicError,
+  NameCache,
   type RedirectRequest,
   type RedirectResponse,
   type Runtime,
@@ -49,6 +51,7 @@ class OidcProvider implements IdentityProvider {
   readonly #runtime: Runtime;
   readonly #client: oauth.Client;
   readonly #scope: string;
+  readonly #names = new NameCache(lookup);
   readonly #fetch: ProviderFetch;
   readonly #tickets: DeviceTickets;
   /** The provider's metadata, as of the latest start of a sign-in. */
@@ -60,7 +63,7 @@ class OidcProvider implements IdentityProvider {
     this.#runtime = runtime;
     this.#client = { client_id: options.clientId, [oauth.clockTolerance]: clockToleranceSeconds };
     this.#scope = [...new Set(['openid', ...(options.scopes ?? [])])].join(' ');
-    this.#fetch = providerFetch(runtime, options.secureContext);
+    this.#fetch = providerFetch(runtime, options.secureContext, this.#names);
     this.#tickets = new DeviceTickets(runtime);
   }
 
@@ -143,7 +146,17 @@ class OidcProvider implements IdentityProvider {
       const why = answer.ok ? errorMessage(cause) : `status ${answer.status}`;
       throw unreachable(issuer.href, `it has no metadata for the issuer ${this.#options.issuer} (${why})`, cause);
     });
+    this.#lookUpEndpoints(this.#metadata);
     return this.#metadata;
+  }
+
+  /** The end of a sign-in may need three further hosts, whose slow lookups would add up. They run while the user types. */
+  #lookUpEndpoints({ token_endpoint, jwks_uri, userinfo_endpoint }: oauth.AuthorizationServer): void {
+    for (const url of [token_endpoint, jwks_uri, userinfo_endpoint]) {
+      if (url === undefined || !URL.canParse(url) || !url.startsWith('https:')) continue;
+      // The request reports a failure.
+      this.#names.addressesOf(new URL(url).hostname, { runtime: this.#runtime }).catch(() => {});
+    }
   }
 
   /** The keys are read for each token, so that a new key works at once. `code`: what the token was issued for. */

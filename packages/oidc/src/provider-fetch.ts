@@ -1,12 +1,14 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { SecureContext } from 'node:tls';
-import { errorMessage, LicError, type Runtime } from '@lic/interfaces';
+import { errorMessage, LicError, type NameCache, type Resolver, type Runtime, setServerTimer } from '@lic/interfaces';
 
 /** Limits of one request to the provider. */
 export const providerLimits = {
   /** The end of a sign-in asks for the token, the keys and the userinfo, and `lic` waits 15 s for a server. */
   requestMsMax: 4_000,
+  /** For the lookup of a host's name, besides. It outlasts two silent name servers, and ends before `lic` gives up. */
+  lookupMsMax: 11_000,
   /** A token with 200 groups has 11 kB. */
   answerBytesMax: 1024 * 1024,
 } as const;
@@ -27,14 +29,19 @@ export function isConfidential(url: string): boolean {
 }
 
 /** Node's own `fetch` can't trust a further CA, and has no limit for answers. */
-export function providerFetch(runtime: Runtime, secureContext: SecureContext | undefined): ProviderFetch {
+export function providerFetch(
+  runtime: Runtime,
+  secureContext: SecureContext | undefined,
+  names: NameCache,
+): ProviderFetch {
   return async (url, request) => {
     const late = new AbortController();
     const { signal } = late;
-    const timer = runtime.setTimer(providerLimits.requestMsMax, () => late.abort());
+    const timer = setServerTimer(runtime, providerLimits.requestMsMax, () => late.abort());
+    const lookup = names.resolverFor({ runtime, lookupMsMax: providerLimits.lookupMsMax, onLookup: timer.onLookup });
     try {
       if (!isConfidential(url)) throw new Error('its address has no TLS');
-      return await read(await send(url, request, { signal, ...(secureContext && { secureContext }) }));
+      return await read(await send(url, request, { signal, lookup, ...(secureContext && { secureContext }) }));
     } catch (cause) {
       const why = signal.aborted ? `no answer within ${providerLimits.requestMsMax / 1_000} s` : errorMessage(cause);
       throw unreachable(url, why, cause);
@@ -53,7 +60,7 @@ export function unreachable(url: string, why: string, cause?: unknown): LicError
 function send(
   url: string,
   { method, headers, body }: ProviderRequest,
-  options: { readonly signal: AbortSignal; readonly secureContext?: SecureContext },
+  options: { readonly signal: AbortSignal; readonly lookup: Resolver; readonly secureContext?: SecureContext },
 ): Promise<IncomingMessage> {
   const request = url.startsWith('https:') ? httpsRequest : httpRequest;
   return new Promise((resolve, reject) => {

@@ -15,7 +15,10 @@ export interface SocketLimits {
   readonly sendBufferBytesMax: number;
   /** Open connections of a listener, unless `listen` sets another limit. Connections in their handshake count. */
   readonly connectionsMax: number;
-  /** How long a dial may take, look-up included, until the other machine accepts the connection. */
+  /**
+   * How long a dial may take, after the lookup of the name, until the other machine accepts the connection. If this is
+   * given, the lookup gets as long, in place of 30 s.
+   */
   readonly dialMsMax: number;
   /**
    * How long a dial may take in all, handshakes included: a busy server does handshakes one after the other. The

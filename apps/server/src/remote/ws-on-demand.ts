@@ -17,6 +17,8 @@ export function wsOnDemand(options?: Parameters<WsModule['ws']>[0]): TransportFa
       schemes: ['ws', 'wss'],
       withTls: { ws: 'wss' },
       dial: async (address, dialOptions) => (await load()).dial(address, dialOptions),
+      // Only a client that has used this transport is likely to use it again.
+      prefetch: (address) => void transport?.then((loaded) => loaded.prefetch?.(address)),
       listen: async (address, listenOptions) => (await load()).listen(address, listenOptions),
     };
   };

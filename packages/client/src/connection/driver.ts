@@ -24,6 +24,8 @@ export interface DriverParts {
   readonly connectTimeoutMs: number;
   readonly acceptedTimeoutMs: number;
   transportFor(address: string): Transport;
+  /** Looks up the configured addresses and these learned ones, since the resolver may be down at a failover. */
+  prefetch?(learned: readonly string[]): void;
   /** Receives the outputs for calls, grants and listeners. */
   readonly onOutput: (output: CallOutput) => void;
 }
@@ -108,9 +110,14 @@ export class Driver {
     const { logger } = this.#parts;
     const abort = new AbortController();
     this.#links.set(link, abort);
+    let isUnresolved = false;
     try {
       const opened = await openConnection(address, {
         ...this.#handshake(address, abort.signal, timeoutFactor),
+        onLookup: (state) => {
+          isUnresolved = state !== 'resolved';
+          if (state !== 'failed') this.input({ kind: 'lookup', link, address, state });
+        },
         onAccepted: () => this.input({ kind: 'linkAccepted', link }),
       });
       const { connection, welcome, licenses, receive } = opened;
@@ -127,6 +134,7 @@ export class Driver {
         this.input({ kind: 'linkDown', link, reason });
       });
       this.input({ kind: 'linkUp', link, welcome, licenses });
+      this.#parts.prefetch?.(welcome.servers.flatMap(({ addresses }) => addresses));
       receive((message) => {
         if ('receipt' in message) this.#receipt = message.receipt ?? this.#receipt;
         this.input({ kind: 'message', link, message });
@@ -136,6 +144,10 @@ export class Driver {
       const failure = linkFailure(error);
       logger.debug('a license server was not reached', { address, ...failure });
       this.input({ kind: 'linkFailed', link, failure });
+    } finally {
+      // After the failure, which a call that now gives up has to report.
+      if (isUnresolved)
+        this.input({ kind: 'lookup', link, address, state: abort.signal.aborted ? 'abandoned' : 'failed' });
     }
   }
 

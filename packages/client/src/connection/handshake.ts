@@ -4,6 +4,7 @@ import {
   errorMessage,
   type Frame,
   isLicError,
+  type LookupListener,
   type Runtime,
   type Timer,
   type Transport,
@@ -28,7 +29,7 @@ export interface HandshakeParts {
   readonly trust: Trust;
   /** Name and version of the library or tool, for the server's log. */
   readonly agent: string;
-  /** Timeout for connecting and the handshake together, ms. */
+  /** Timeout for connecting and the handshake together, ms. The lookup of the name does not count. */
   readonly timeoutMs: number;
   /**
    * Replaces `timeoutMs` once the connection is accepted, because a server with many new clients queues their
@@ -38,6 +39,7 @@ export interface HandshakeParts {
   readonly keepAlive: boolean;
   readonly signal: AbortSignal;
   readonly onAccepted?: () => void;
+  readonly onLookup?: LookupListener;
   /** The last receipt from any of the servers. */
   readonly receipt?: string | undefined;
 }
@@ -61,7 +63,7 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
   const { runtime, transport, trust, agent, timeoutMs, acceptedTimeoutMs = timeoutMs, keepAlive, signal } = parts;
   const limit = new AbortController();
   const giveUp = (): void => limit.abort(signal.reason);
-  const startedMs = runtime.monotonic();
+  let startedMs = runtime.monotonic();
   const giveUpAfter = (msMax: number): Timer =>
     runtime.setTimer(
       msMax - (runtime.monotonic() - startedMs),
@@ -80,11 +82,22 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
     timer = giveUpAfter(acceptedTimeoutMs);
     parts.onAccepted?.();
   };
+  const onLookup: LookupListener = (state) => {
+    timer.cancel();
+    startedMs = runtime.monotonic();
+    if (state === 'resolved') timer = giveUpAfter(timeoutMs);
+    parts.onLookup?.(state);
+  };
   signal.addEventListener('abort', giveUp);
   let connection: Connection | undefined;
   try {
     signal.throwIfAborted();
-    connection = await transport.dial(address, { signal: limit.signal, takesAnyCertificate: true, onAccepted });
+    connection = await transport.dial(address, {
+      signal: limit.signal,
+      takesAnyCertificate: true,
+      onAccepted,
+      onLookup,
+    });
     limit.signal.throwIfAborted();
     connection.setKeepAlive(keepAlive);
     const nonce = base64url(runtime.random(32));

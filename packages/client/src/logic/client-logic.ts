@@ -160,6 +160,9 @@ export class ClientLogic {
       case 'fetchFailed':
         this.#drop(input.link, `The server's license could not be verified: ${input.failure.message}`);
         break;
+      case 'lookup':
+        this.#links.lookups.note(input, nowMs);
+        break;
       case 'linkAccepted':
         this.#links.accepted(input.link, nowMs);
         break;

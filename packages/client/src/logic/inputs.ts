@@ -62,6 +62,13 @@ export type Input =
   /** Random bytes, at least `entropyBytesMin`. */
   | { readonly kind: 'entropy'; readonly bytes: Uint8Array }
   | { readonly kind: 'wake' }
+  /** A dial waits for the resolver, or has stopped waiting. After a `hangUp` its lookup is `abandoned`. */
+  | {
+      readonly kind: 'lookup';
+      readonly link: LinkId;
+      readonly address: string;
+      readonly state: 'started' | 'resolved' | 'failed' | 'abandoned';
+    }
   /** The server's machine has accepted a dial, so there is progress, however busy the server is. */
   | { readonly kind: 'linkAccepted'; readonly link: LinkId }
   /** A dialled server is verified. Without `licenses`, its grants are not checked. */

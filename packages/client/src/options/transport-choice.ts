@@ -6,6 +6,8 @@ export interface TransportChoice {
   readonly schemes: readonly string[];
   /** Throws `ADDRESS_INVALID` if no transport serves the address. */
   transportFor(address: string): Transport;
+  /** Looks up the address's name in the background, if its transport can. */
+  prefetch(address: string): void;
 }
 
 /** Creates the transports. If several serve a scheme, the first is used. */
@@ -26,8 +28,9 @@ export function chooseTransports(
   const schemes = [...byScheme.keys()];
   return {
     schemes,
+    prefetch: (address) => byScheme.get(schemeOf(address))?.prefetch?.(address),
     transportFor(address) {
-      const scheme = address.slice(0, Math.max(0, address.indexOf('://')));
+      const scheme = schemeOf(address);
       const transport = byScheme.get(scheme);
       if (transport !== undefined) return transport;
       const secure = withTls.get(scheme);
@@ -39,6 +42,8 @@ export function chooseTransports(
     },
   };
 }
+
+const schemeOf = (address: string): string => address.slice(0, Math.max(0, address.indexOf('://')));
 
 function isListOfFunctions(value: unknown): boolean {
   return Array.isArray(value) && value.length > 0 && value.every((one) => typeof one === 'function');

@@ -1,6 +1,8 @@
+import { lookup } from 'node:dns';
 import { type ClientRequest, Agent as HttpAgent, request as requestHttp } from 'node:http';
 import { Agent as HttpsAgent, request as requestHttps } from 'node:https';
-import type { Runtime } from '@lic/interfaces';
+import { isIP } from 'node:net';
+import { type LookupListener, NameCache, type Runtime } from '@lic/interfaces';
 import type { EtcdSettings } from '../options.ts';
 
 export interface Answer {
@@ -19,6 +21,7 @@ export interface MemberRequest {
 /** Connections to the members of the cluster, kept open between requests. */
 export class Exchange {
   readonly #runtime: Runtime;
+  readonly #names = new NameCache(lookup);
   readonly #agents: { readonly http: HttpAgent; readonly https: HttpsAgent };
 
   constructor(runtime: Runtime, tls: EtcdSettings['tls']) {
@@ -26,12 +29,30 @@ export class Exchange {
     this.#agents = { http: new HttpAgent({ keepAlive: true }), https: new HttpsAgent({ keepAlive: true, ...tls }) };
   }
 
+  /**
+   * Looks up the names of all members, and waits until one has an address or all have failed. An attempt is too short
+   * for a slow resolver. Rejects with the first member's failure.
+   */
+  async resolveAny(endpoints: readonly URL[], signal: AbortSignal | undefined): Promise<void> {
+    const hosts = endpoints.map(({ hostname }) => hostname);
+    if (hosts.some((host) => host.startsWith('[') || isIP(host) !== 0)) return;
+    const lookups = hosts.map((host) => this.#names.addressesOf(host, { runtime: this.#runtime, signal }));
+    await Promise.any(lookups).catch(() => lookups[0]);
+  }
+
   /** Sends a request and waits for the complete answer. Rejects after `withinMs`, or when `signal` aborts. */
   ask(question: MemberRequest, withinMs: number, signal: AbortSignal | undefined): Promise<Answer> {
     return new Promise((resolve, reject) => {
-      const request = this.#send(question);
+      let isLookingUp = false;
+      const request = this.#send(question, (state) => {
+        isLookingUp = state === 'started';
+      });
       const give = (error: Error) => request.destroy(error);
-      const timer = this.#runtime.setTimer(withinMs, () => give(new Error(`no answer within ${withinMs} ms`)));
+      const timer = this.#runtime.setTimer(withinMs, () =>
+        give(
+          new Error(isLookingUp ? 'the DNS resolver has not answered for its name' : `no answer within ${withinMs} ms`),
+        ),
+      );
       const onAbort = () => give(new Error('the request was aborted'));
       signal?.addEventListener('abort', onAbort, { once: true });
       const settle = () => {
@@ -65,17 +86,18 @@ export class Exchange {
     this.#agents.https.destroy();
   }
 
-  #send({ endpoint, path, body, token }: MemberRequest): ClientRequest {
+  #send({ endpoint, path, body, token }: MemberRequest, onLookup?: LookupListener): ClientRequest {
     const url = new URL(`${endpoint.pathname.replace(/\/$/, '')}${path}`, endpoint);
     const headers = {
       'content-type': 'application/json',
       'content-length': Buffer.byteLength(body),
       ...(token !== undefined && { authorization: token }),
     };
+    const options = { method: 'POST', headers, lookup: this.#names.resolverFor({ runtime: this.#runtime, onLookup }) };
     const isSecure = url.protocol === 'https:';
     const request = isSecure
-      ? requestHttps(url, { method: 'POST', headers, agent: this.#agents.https })
-      : requestHttp(url, { method: 'POST', headers, agent: this.#agents.http });
+      ? requestHttps(url, { ...options, agent: this.#agents.https })
+      : requestHttp(url, { ...options, agent: this.#agents.http });
     request.end(body);
     return request;
   }

@@ -41,6 +41,7 @@ export class Gateway {
   #clusterId: string | undefined;
   #answeredAt = Number.NEGATIVE_INFINITY;
   #trouble: string | null = null;
+  #hasLookedUp = false;
 
   constructor(settings: EtcdSettings, runtime: Runtime, logger: Logger) {
     this.#runtime = runtime;
@@ -82,6 +83,7 @@ export class Gateway {
     const { signal, enough, forMs = Number.POSITIVE_INFINITY } = options;
     const { endpoints, user } = this.#settings;
     const { attemptMs = 0 } = options;
+    if (!this.#hasLookedUp) await this.#lookUp(signal);
     const end = this.#runtime.monotonic() + forMs;
     let newTokens = 0;
     for (let attempt = 0; ; attempt += 1) {
@@ -135,6 +137,17 @@ export class Gateway {
   async open(path: string, body: object): Promise<ClientRequest> {
     const token = await this.#tokenOf(path);
     return this.#exchange.open({ endpoint: this.endpoint, path, body: JSON.stringify(body), token });
+  }
+
+  /** The first lookups don't count against a call's time. Later ones fall back on their answers. */
+  async #lookUp(signal: AbortSignal | undefined): Promise<void> {
+    try {
+      await this.#exchange.resolveAny(this.#settings.endpoints, signal);
+    } catch (error) {
+      if (signal?.aborted) return;
+      this.#trouble = `etcd can't be reached: ${errorMessage(error)}`;
+    }
+    this.#hasLookedUp = true;
   }
 
   /** Changes to the next member, unless that has happened already. */

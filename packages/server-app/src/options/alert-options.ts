@@ -1,3 +1,4 @@
+import type { LookupOptions } from '@lic/interfaces';
 import type { Notice, NoticeSeverity } from '@lic/protocol';
 
 /** A message that reports the beginning or the end of a notice. */
@@ -31,9 +32,10 @@ export interface AlertChannel {
   readonly keeps?: 'until-resolved' | 'while-repeated';
   /**
    * Resolves once the receiver has accepted the alert. Rejects soon after `signal` is aborted. A `LicError` with
-   * `details.retryAfterMs` says how long the receiver wants to be left alone.
+   * `details.retryAfterMs` says how long the receiver wants to be left alone. A channel that reports the lookup of
+   * its receiver's name, and keeps its limit, has the receiver's whole time afterwards.
    */
-  send(alert: Alert, signal: AbortSignal): Promise<void>;
+  send(alert: Alert, signal: AbortSignal, lookup?: Pick<LookupOptions, 'lookupMsMax' | 'onLookup'>): Promise<void>;
 }
 
 /** The receivers of alerts, and the timing. Without channels, no alert is sent. */

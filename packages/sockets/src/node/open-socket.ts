@@ -2,9 +2,8 @@ import { Buffer } from 'node:buffer';
 import { type LookupAddress, lookup as systemLookup } from 'node:dns';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
-import { errorCode, type Runtime, type Timer } from '@lic/interfaces';
+import { errorCode, type LookupOptions, NameCache, type Runtime, type Timer } from '@lic/interfaces';
 import type { Address } from '../address.ts';
-import { NameCache } from './name-cache.ts';
 import { peerProtocol } from './overload/handshake-queue.ts';
 import { warnIfChanged } from './private-apis/expect-private-api.ts';
 import { checkResetFlag, rememberTcpSocket } from './private-apis/reset-socket.ts';
@@ -16,7 +15,7 @@ const nextAddressMs = 100;
 const systemNames = new NameCache(systemLookup);
 
 /** Where a TCP connection goes. */
-export interface ConnectOptions {
+export interface ConnectOptions extends Pick<LookupOptions, 'lookupMsMax' | 'onLookup'> {
   readonly address: Address;
   readonly runtime: Runtime;
   readonly signal: AbortSignal;
@@ -80,13 +79,18 @@ export async function openSocket({ proxy, tls, onAccepted, ...to }: OpenSocketOp
  * families, without waiting for silent ones (RFC 8305). Rejects with the error of one address, or the signal's reason.
  */
 export async function connectTcp(
-  { address: { host, port }, runtime, signal, lookup }: ConnectOptions,
+  { address: { host, port }, lookup, ...options }: ConnectOptions,
   dial: typeof connectWithSharedBuffer = connect,
 ): Promise<Socket> {
   // A custom resolver does its own caching.
   const names = lookup === undefined ? systemNames : new NameCache(lookup);
-  const addresses = isIP(host) === 0 ? interleaved(await names.addressesOf(host, runtime, signal)) : [host];
-  return firstOf(addresses, (to) => dial({ host: to, port }), runtime, signal);
+  const addresses = isIP(host) === 0 ? interleaved(await names.addressesOf(host, options)) : [host];
+  return firstOf(addresses, (to) => dial({ host: to, port }), options.runtime, options.signal);
+}
+
+/** Asks the system's resolver for a host in the background. */
+export function prefetchHost(host: string, runtime: Runtime): void {
+  if (isIP(host) === 0) systemNames.prefetch(host, runtime);
 }
 
 let readBuffer: Buffer | undefined;

@@ -15,7 +15,7 @@ import { UnfinishedFrames } from '../unfinished-frames.ts';
 import { dialWithin } from './dial-within.ts';
 import { type ConnectionEnds, endsOf } from './ends.ts';
 import { listenOnSocket, type ProtocolServer } from './listen-on-socket.ts';
-import { openSocket } from './open-socket.ts';
+import { openSocket, prefetchHost } from './open-socket.ts';
 import type { SocketOptions } from './options.ts';
 import { ReadScheduler } from './overload/read-scheduler.ts';
 import { ProxiedClients } from './proxies/proxied-clients.ts';
@@ -98,6 +98,15 @@ export function socketTransport(
         dialOptions.signal?.throwIfAborted();
         return dial(ready, parsed, dialOptions);
       },
+      prefetch(address) {
+        // A proxy resolves the names, and a custom resolver does its own caching.
+        if (options.proxy !== undefined || options.lookup !== undefined) return;
+        try {
+          prefetchHost(parseAddress(address, known, 1).host, context.runtime);
+        } catch {
+          // A dial reports the invalid address.
+        }
+      },
       async listen(address, listenOptions) {
         const parsed = parseAddress(address, known, 0);
         return listen(loaded ?? (await load()), parsed, listenOptions);
@@ -117,16 +126,18 @@ interface Parts {
 function dial(
   { protocol, options, limits, silence, context: { runtime } }: Parts,
   address: Address,
-  { signal, silenceMsMax, takesAnyCertificate = false, isPeer = false, onAccepted }: DialOptions,
+  { signal, silenceMsMax, takesAnyCertificate = false, isPeer = false, onAccepted, onLookup, lookupMsMax }: DialOptions,
 ): Promise<Connection> {
   const { dialMsMax, handshakesMsMax } = limits;
   const isTls = address.scheme === protocol.schemes.secure;
   // A caller that checks the certificate itself relies on the connection being that certificate's alone.
   const isPinned = protocol.isTlsOnly === true || (isTls && takesAnyCertificate);
   const tls = isTls ? { options: options.tls?.dial, takesAnyCertificate, isPeer, hidesKeys: isPinned } : undefined;
-  return dialWithin({ address, runtime, dialMsMax, handshakesMsMax, signal, onAccepted }, async (end, accepted) => {
+  const bounds = { address, runtime, dialMsMax, handshakesMsMax, signal, onAccepted, onLookup };
+  return dialWithin(bounds, async (end, accepted, lookingUp) => {
     const { lookup, proxy } = options;
-    const socket = await openSocket({ address, runtime, signal: end, lookup, proxy, tls, onAccepted: accepted });
+    const naming = { lookup, lookupMsMax: lookupMsMax ?? options.dialMsMax, onLookup: lookingUp };
+    const socket = await openSocket({ address, runtime, signal: end, ...naming, proxy, tls, onAccepted: accepted });
     const isForwarded = proxy !== undefined;
     // A tunnel's socket has the address of the proxy.
     const named = isForwarded ? formatAddress(address.scheme, address.host, address.port) : undefined;

@@ -6,6 +6,7 @@ import { domainToASCII } from 'node:url';
 import type { Alert } from '@lic/server-app';
 import { isLoopback } from '../../config/address.ts';
 import { mailBody, mailSubject } from './alert-texts.ts';
+import { type LookupBounds, resolverFor } from './receiver-names.ts';
 
 /** One e-mail recipient, with the settings of the mail server. */
 export interface Mailbox {
@@ -35,7 +36,12 @@ export function greetingName(machine: string, localAddress: string, from: string
 }
 
 /** Sends an alert as e-mail. Resolves once the mail server has accepted it. */
-export async function mailAlert(mailbox: Mailbox, alert: Alert, signal: AbortSignal): Promise<void> {
+export async function mailAlert(
+  mailbox: Mailbox,
+  alert: Alert,
+  signal: AbortSignal,
+  lookup?: LookupBounds,
+): Promise<void> {
   const { createTransport } = await import('nodemailer');
   const { server, from, to, auth, trust } = mailbox;
   const secure = server.protocol === 'smtps:';
@@ -43,7 +49,7 @@ export async function mailAlert(mailbox: Mailbox, alert: Alert, signal: AbortSig
   const port = Number(server.port || (secure ? 465 : 25));
   const requireTLS = mailbox.starttls ?? !isLoopback(host);
   // The socket is created here, since nodemailer accepts no `AbortSignal`.
-  const connection = connect({ host, port, signal });
+  const connection = connect({ host, port, signal, lookup: resolverFor(signal, lookup) });
   const failed = new Promise<never>((_, reject) => connection.on('error', reject));
   try {
     await Promise.race([once(connection, 'connect'), failed]);

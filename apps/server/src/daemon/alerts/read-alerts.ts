@@ -36,7 +36,7 @@ function webhookChannels({ webhooks }: AlertsConfig, trust: Trust): Promise<read
         name,
         severity,
         ...(keeps && { keeps }),
-        send: (alert, signal) => postAlert({ url, format, token, routingKey, trust }, alert, signal),
+        send: (alert, signal, lookup) => postAlert({ url, format, token, routingKey, trust }, alert, signal, lookup),
       };
     }),
   );
@@ -53,7 +53,7 @@ async function mailChannels({ email }: AlertsConfig, trust: Trust): Promise<read
     id: idOf(to),
     name: to,
     severity,
-    send: (alert, signal) => mailAlert({ ...settings, to }, alert, signal),
+    send: (alert, signal, lookup) => mailAlert({ ...settings, to }, alert, signal, lookup),
   }));
 }
 

@@ -1,10 +1,11 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { SecureContext } from 'node:tls';
-import { LicError } from '@lic/interfaces';
+import { LicError, type Resolver } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { Alert } from '@lic/server-app';
 import type { WebhookFormatName } from '../../config/alerts-config.ts';
+import { type LookupBounds, resolverFor } from './receiver-names.ts';
 import { readAnswer, retryAfterMs, secretsOf, shownAnswer } from './webhook-answer.ts';
 import { webhookFormats } from './webhook-formats.ts';
 
@@ -18,10 +19,15 @@ export interface Webhook {
 }
 
 /** Posts an alert as JSON. Any status but 2xx is a failure: following a redirect would send the token elsewhere. */
-export async function postAlert(webhook: Webhook, alert: Alert, signal: AbortSignal): Promise<void> {
+export async function postAlert(
+  webhook: Webhook,
+  alert: Alert,
+  signal: AbortSignal,
+  lookup?: LookupBounds,
+): Promise<void> {
   const { bodies, failure } = webhookFormats[webhook.format];
   for (const body of bodies(alert, webhook.routingKey)) {
-    const response = await post(webhook, body, signal);
+    const response = await post(webhook, body, { signal, lookup: resolverFor(signal, lookup) });
     const { statusCode = 0 } = response;
     const isSuccess = statusCode >= 200 && statusCode < 300;
     const text = isSuccess && failure === undefined ? '' : await readAnswer(response, runtime);
@@ -30,7 +36,11 @@ export async function postAlert(webhook: Webhook, alert: Alert, signal: AbortSig
   }
 }
 
-function post({ url, format, token, trust }: Webhook, body: object, signal: AbortSignal): Promise<IncomingMessage> {
+function post(
+  { url, format, token, trust }: Webhook,
+  body: object,
+  options: { readonly signal: AbortSignal; readonly lookup: Resolver },
+): Promise<IncomingMessage> {
   const headers = {
     'content-type': 'application/json',
     'user-agent': 'lic',
@@ -40,7 +50,7 @@ function post({ url, format, token, trust }: Webhook, body: object, signal: Abor
   if (target.pathname === '/') target.pathname = webhookFormats[format].path ?? '/';
   const request = url.protocol === 'https:' ? httpsRequest : httpRequest;
   return new Promise((resolve, reject) => {
-    request(target, { method: 'POST', headers, signal, agent: false, ...trust }, resolve)
+    request(target, { method: 'POST', headers, agent: false, ...options, ...trust }, resolve)
       .on('error', reject)
       .on('close', () => reject(new LicError('REFUSED', 'It closed the connection without an answer.')))
       .end(JSON.stringify(body));

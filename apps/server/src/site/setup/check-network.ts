@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { createConnection, createServer } from 'node:net';
+import { createConnection, createServer, isIP } from 'node:net';
 import type { License } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import { hostIn, isLoopback, portIn } from '../../config/address.ts';
@@ -10,11 +10,14 @@ import { connect } from '../../remote/requests.ts';
 import { transportsWith } from '../../remote/server-list.ts';
 import { type Finding, failed, passed, warning } from './finding.ts';
 
+const resolverFailed = "the DNS resolver has failed. Check this machine's name servers.";
+
 const bindFailures: Readonly<Record<string, string>> = {
   EADDRINUSE: 'the port is in use. Stop the program that has it, or choose another port.',
   EADDRNOTAVAIL: 'this machine has no such address. Use 0.0.0.0 for all of its addresses.',
   EACCES: 'this user may not bind the port. Choose port 1024 or higher.',
   ENOTFOUND: 'the name does not resolve.',
+  EAI_AGAIN: resolverFailed,
 };
 
 /**
@@ -59,7 +62,10 @@ export async function isTaken(address: string, key: string): Promise<boolean> {
 }
 
 function acceptsConnections(port: number, host: string): Promise<boolean> {
-  const socket = createConnection({ port, host, timeout: probeTimeoutMs });
+  const socket = createConnection({ port, host });
+  // The time starts after the lookup.
+  if (isIP(host) === 0) socket.once('lookup', () => socket.setTimeout(probeTimeoutMs));
+  else socket.setTimeout(probeTimeoutMs);
   return new Promise<boolean>((resolve) => {
     socket.on('connect', () => resolve(true));
     for (const failure of ['timeout', 'error']) socket.on(failure, () => resolve(false));
@@ -96,7 +102,12 @@ export async function checkServers(
     [...new Set(addresses.map(hostIn))].map((host) =>
       resolve(host).then(
         ({ address }) => passed('servers', `${name} is at ${host}${address === host ? '' : ` (${address})`}`),
-        (error: unknown) => failed('servers', error, `${host}, the host of ${name}, does not resolve.`),
+        (error: unknown) =>
+          failed(
+            'servers',
+            error,
+            `${host}, the host of ${name}, does not resolve${errorCode(error) === 'EAI_AGAIN' ? `: ${resolverFailed}` : '.'}`,
+          ),
       ),
     ),
   );

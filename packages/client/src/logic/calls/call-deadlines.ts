@@ -1,3 +1,4 @@
+import { lookupLimits } from '@lic/interfaces';
 import type { Failure } from '../outputs.ts';
 import { noLeaderFailure, noServerFailure, permanentFailure } from '../servers/failures.ts';
 import type { ServerLinks } from '../servers/server-links.ts';
@@ -25,6 +26,8 @@ export class CallDeadlines {
   readonly #parts: CallDeadlinesParts;
   /** A server makes progress with a connection of this client. */
   #isAnswering = false;
+  /** A dial waits for the resolver, or its server has not had `controlWaitMs` since. */
+  #isResolving = false;
   #unhealthySinceMs: number | null = null;
 
   constructor(parts: CallDeadlinesParts) {
@@ -38,6 +41,7 @@ export class CallDeadlines {
     return Math.min(
       checkouts.nextDeadlineMs,
       this.#isAnswering ? this.#answeringUntilMs : Infinity,
+      this.#isResolving ? this.#resolvingUntilMs : Infinity,
       sessionless.nextDeadlineMs(waitMs),
       checkins.nextDeadlineMs(waitMs),
     );
@@ -47,7 +51,9 @@ export class CallDeadlines {
   expire(nowMs: number, session: Session): void {
     const { links, checkouts, checkins, sessionless } = this.#parts;
     const isAnswering = nowMs < this.#answeringUntilMs;
-    if (this.#isAnswering && !isAnswering) checkouts.invalidateDeadline();
+    const isResolving = nowMs < this.#resolvingUntilMs;
+    if ((this.#isAnswering && !isAnswering) || (this.#isResolving && !isResolving)) checkouts.invalidateDeadline();
+    this.#isResolving = isResolving;
     this.#isAnswering = isAnswering;
     const waitMs = this.#waitMs;
     const permanent = session.bound === null ? permanentFailure(links) : undefined;
@@ -81,7 +87,7 @@ export class CallDeadlines {
   }
 
   noLeader(): Failure {
-    return noLeaderFailure(this.#parts.links, this.#waitMs);
+    return noLeaderFailure(this.#parts.links, this.#serverWaitMs);
   }
 
   #failureOf({ refusal }: Request, session: Session): Failure {
@@ -98,8 +104,16 @@ export class CallDeadlines {
     return checkouts.wantedCount > 0 ? links.answeringUntilMs(controlWaitMs) : -Infinity;
   }
 
+  get #resolvingUntilMs(): number {
+    return this.#parts.links.lookups.delayedUntilMs + this.#parts.controlWaitMs;
+  }
+
   /** How long a call looks for a leader, ms. */
   get #waitMs(): number {
+    return this.#serverWaitMs + (this.#isResolving ? lookupLimits.lookupMsMax : 0);
+  }
+
+  get #serverWaitMs(): number {
     return this.#parts.controlWaitMs * (this.#isAnswering ? busyWaitFactor : 1);
   }
 }

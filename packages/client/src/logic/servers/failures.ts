@@ -22,7 +22,8 @@ export function noLeaderFailure(links: ServerLinks, waitedMs: number): Failure {
       code: 'NO_QUORUM',
       message:
         `No server was in control within ${waitedMs / 1000} s (${reached.join(', ')}). New seats are granted once the ` +
-        'servers have a quorum, such as two of three; held seats are kept. See lic status, then try again.',
+        'servers have a quorum, such as two of three; held seats are kept. See lic status, then try again.' +
+        links.lookups.advice(),
       details: { servers: links.all().map(({ server, state }) => ({ name: server.name, state })) },
     };
   }
@@ -31,7 +32,7 @@ export function noLeaderFailure(links: ServerLinks, waitedMs: number): Failure {
 
 /** Why no server was reached, for each address. */
 export function noServerFailure(links: ServerLinks, within = ''): Failure {
-  const servers = links.failures();
+  const servers = links.lookups.withPending(links.failures());
   const tried = servers.map(({ address, message }) => `${address}: ${message}`);
   return {
     code: 'NO_SERVER',

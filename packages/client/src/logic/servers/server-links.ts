@@ -11,6 +11,7 @@ import {
   type Endpoint,
   isNetworkFailure,
 } from './address-book.ts';
+import { Lookups } from './lookups.ts';
 
 /** A connection to a verified server. */
 export interface ServerLink {
@@ -65,6 +66,7 @@ export interface SearchTiming {
  * a search, one connection is kept.
  */
 export class ServerLinks {
+  readonly lookups = new Lookups();
   readonly #addresses: AddressBook;
   readonly #dialling = new SmallMap<LinkId, Endpoint>();
   readonly #open = new SmallMap<LinkId, ServerLink>();

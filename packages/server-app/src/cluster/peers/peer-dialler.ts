@@ -1,4 +1,13 @@
-import { type Connection, errorCode, errorMessage, type Runtime, type Timer, type Transport } from '@lic/interfaces';
+import {
+  type Connection,
+  type DialOptions,
+  errorCode,
+  errorMessage,
+  type Runtime,
+  setServerTimer,
+  type Timer,
+  type Transport,
+} from '@lic/interfaces';
 import { type ProvenConnection, runHandshake } from './handshake.ts';
 import type { LinkContext } from './link-context.ts';
 import type { PeerEndpoint } from './peer-endpoint.ts';
@@ -79,10 +88,12 @@ export class PeerDialler {
   async #try(route: Route, routes: readonly Route[], attempt: AbortController): Promise<void> {
     const { address } = route;
     const { runtime, times, logger } = this.#context;
-    const limit = runtime.setTimer(times.dialMsMax, () => attempt.abort());
+    const limit = setServerTimer(runtime, times.dialMsMax, () => attempt.abort());
     const { id, name } = this.#owner.endpoint();
     try {
-      const connection = await dialPreferringTls(route, routes, attempt.signal);
+      // A slow lookup must not delay the other addresses. It continues, and a later dial has its answer.
+      const bounds = { signal: attempt.signal, onLookup: limit.onLookup, lookupMsMax: times.dialMsMax };
+      const connection = await dialPreferringTls(route, routes, bounds);
       limit.cancel();
       await this.#owner.take(await this.#authenticate({ connection, dialled: id, signal: attempt.signal }, address));
     } catch (error) {
@@ -125,9 +136,9 @@ export class PeerDialler {
 async function dialPreferringTls(
   { address, transport }: Route,
   routes: readonly Route[],
-  signal: AbortSignal,
+  bounds: DialOptions,
 ): Promise<Connection> {
-  const options = { signal, takesAnyCertificate: true, isPeer: true, silenceMsMax: peerLimits.silenceMsMax };
+  const options = { ...bounds, takesAnyCertificate: true, isPeer: true, silenceMsMax: peerLimits.silenceMsMax };
   const connection = await transport.dial(address, options);
   const scheme = address.slice(0, address.indexOf(':'));
   const withTls = `${transport.withTls?.[scheme]}${address.slice(scheme.length)}`;

@@ -1,5 +1,5 @@
 import { sha256Hex } from '@lic/core';
-import { errorMessage, isLicError, LicError } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError, setServerTimer } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { Alert, AlertChannel } from '../../options/alert-options.ts';
@@ -8,7 +8,7 @@ import type { AlertEntry } from './alert-registry.ts';
 type Parts = Pick<ServerContext, 'runtime' | 'logger' | 'roster' | 'self' | 'ledger' | 'license' | 'clock'>;
 
 export const sendLimits = {
-  /** How long a receiver may take, ms. */
+  /** How long a receiver may take, ms. The lookup of its name may take as long. */
   sendMs: 30_000,
   /** The same limit for a test alert, whose administrator waits for the answer, ms. */
   testMs: 7_000,
@@ -123,12 +123,12 @@ export class AlertSender {
   async #attempt(channel: AlertChannel, alert: Alert, limitMs: number): Promise<Failure | undefined> {
     const { runtime } = this.#parts;
     const attempt = new AbortController();
-    const timer = runtime.setTimer(limitMs, () =>
+    const timer = setServerTimer(runtime, limitMs, () =>
       attempt.abort(new LicError('TIMEOUT', `No answer within ${Math.round(limitMs / 1_000)} s.`)),
     );
     this.#inFlight.add(attempt);
     try {
-      await channel.send(alert, attempt.signal);
+      await channel.send(alert, attempt.signal, { lookupMsMax: limitMs, onLookup: timer.onLookup });
       return undefined;
     } catch (error) {
       const retryAfterMs = retryAfterOf(error);

@@ -1,4 +1,4 @@
-import { errorCode, type PeerId, type Transport } from '@lic/interfaces';
+import { errorCode, lookupFailureOf, type PeerId, type Transport } from '@lic/interfaces';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { schemeOf } from '../../cluster/roster/listening.ts';
@@ -82,7 +82,8 @@ export class AddressCheck {
       connection?.close();
       return undefined;
     } catch (error) {
-      return isAccepted ? undefined : errorCode(error);
+      // A failure of this machine's resolver says nothing about the address.
+      return isAccepted || lookupFailureOf(error) === 'resolver-failed' ? undefined : errorCode(error);
     }
   }
 }
