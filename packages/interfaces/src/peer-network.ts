@@ -45,7 +45,7 @@ export interface PeerNetwork {
   channel(name: string): PeerChannel;
   /**
    * Adds a listener for the loss of a peer: the last link to it has closed, not as `replaced` or `renewing`, and a new
-   * dial was refused or unanswered within 10 to 30 ms (guarantee F3 Detecting a loss).
+   * dial was refused, or unanswered for 10 to 30 ms (guarantee F3 Detecting a loss).
    */
   onLost(listener: (peer: PeerId) => void): void;
 }

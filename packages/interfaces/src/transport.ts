@@ -59,6 +59,11 @@ export interface Connection {
    */
   readonly certificateSha256?: string;
   /**
+   * The port of the side that has dialled, as this side sees it. If both sides see the same port, no proxy is between
+   * them. Absent if the transport has no ports, or knows of a proxy.
+   */
+  readonly sourcePort?: number | undefined;
+  /**
    * Sends one frame. Returns `false` once more than the high-water mark is buffered: then await
    * {@link Connection.drained} before sending more. Also returns `false` after the end, when the frame is dropped. The
    * only method that throws: `FRAME_TOO_LARGE` for a frame above the transport's `frameBytesMax`. The caller must not

@@ -51,6 +51,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
 
   readonly remote: RemoteEnd;
   readonly certificateSha256: string | undefined;
+  readonly sourcePort: number | undefined;
   readonly #socket: Socket;
   readonly #runtime: Runtime;
   readonly #limits: SocketLimits;
@@ -86,6 +87,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
   }: ConnectedSocket) {
     this.remote = ends.remote;
     this.certificateSha256 = ends.certificateSha256;
+    this.sourcePort = ends.sourcePort;
     this.#socket = socket;
     if (isForwarded || !isTls) this.#isFinOrderly = !isForwarded;
     this.#runtime = runtime;

@@ -81,6 +81,15 @@ describe.each(['tcp', 'tls', 'ws', 'wss'])('a listener on %s', (scheme) => {
     await expect(dial(() => open(headerOf('nobody')))).rejects.toBeDefined();
   });
 
+  it('reports the source port of a direct connection, and none where a header names it', async () => {
+    const { dial, open } = await listen(scheme);
+    const direct = await dial();
+    expect(direct.accepted.sourcePort).toBeGreaterThan(0);
+    expect(direct.dialled.sourcePort).toBe(direct.accepted.sourcePort);
+    const { dialled, accepted } = await dial(() => open(headerOf('192.0.2.7')));
+    expect([dialled.sourcePort, accepted.sourcePort]).toEqual([undefined, undefined]);
+  });
+
   it('limits the connections of each client, not those of the proxy', async () => {
     const { dial, open } = await listen(scheme, { connectionsMax: 5 });
     const from = (client: string) => dial(() => open(headerOf(client)));

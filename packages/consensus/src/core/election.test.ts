@@ -294,10 +294,17 @@ describe('a follower whose link to the leader closed', () => {
     expect(c.take('b', 'preVote').length).toBe(1);
   });
 
+  it('grants the rejected pre-vote of a worse rank with a longer log, since it could not win itself', () => {
+    const b = at1({ id: 'b', leader: 'a' });
+    b.deliver('c', preVote({ target: 'b-1', position: 2, lastIndex: 2 }));
+    b.step({ kind: 'peerLost', peer: 'a' });
+    expect(b.take('c')).toMatchObject([{ granted: false, leader: 'a' }, { granted: true }]);
+  });
+
   it.each([
     ['asked too long ago', { lastIndex: 5, lastTerm: 1 }, 41],
     ['has less of the log', { lastIndex: 0, lastTerm: 0 }, 1],
-    ['is of a worse rank', { lastIndex: 5, lastTerm: 1, position: 2 }, 1],
+    ['is of a worse rank', { position: 2 }, 1],
   ])('campaigns itself at once if the other %s', (_, fields, afterMs) => {
     const b = at1({ id: 'b', leader: 'a' });
     b.deliver('c', preVote({ target: 'b-1', position: 0, ...fields }));
@@ -305,7 +312,9 @@ describe('a follower whose link to the leader closed', () => {
     b.takeAll();
     b.step({ kind: 'peerLost', peer: 'a' });
     expect(b.take('c')).toMatchObject(
-      fields.lastIndex === 0 ? [{ granted: false }, { type: 'preVote' }] : [{ type: 'preVote' }],
+      'lastIndex' in fields && fields.lastIndex === 0
+        ? [{ granted: false }, { type: 'preVote' }]
+        : [{ type: 'preVote' }],
     );
   });
 

@@ -196,16 +196,20 @@ function isFresh(state: RaftState): boolean {
 }
 
 /**
- * Grants a better-ranked server's pre-vote, which was rejected because this server had not lost the leader yet.
- * Otherwise this server would campaign first. Returns whether it was granted; this server then waits a moment.
+ * Grants a pre-vote that was rejected because this server had not lost the leader yet, if its sender has the better
+ * rank or the longer log. Otherwise this server would campaign first: against the rank, or in vain. Returns whether it
+ * was granted; this server then waits a moment.
  */
 function grantRefused(raft: Raft): boolean {
   const { state } = raft;
   const { refused } = state;
-  const isWaiting =
-    refused !== null && isFresh(state) && (refused.message.position < state.position || !state.electable);
+  const isWaiting = refused !== null && isFresh(state);
   state.refused = null;
-  return isWaiting && answerPreVote(raft, refused.from, refused.message);
+  if (!isWaiting) return false;
+  const { from, message } = refused;
+  const hasOtherLog = message.lastIndex !== lastIndex(state.log) || message.lastTerm !== lastTerm(state.log);
+  const isAhead = hasOtherLog && isUpToDate(state.log, message);
+  return (message.position < state.position || isAhead || !state.electable) && answerPreVote(raft, from, message);
 }
 
 /**

@@ -141,7 +141,7 @@ function dial(
     const isForwarded = proxy !== undefined;
     // A tunnel's socket has the address of the proxy.
     const named = isForwarded ? formatAddress(address.scheme, address.host, address.port) : undefined;
-    const ends = endsOf(address.scheme, socket, named);
+    const ends = { ...endsOf(address.scheme, socket, named), sourcePort: isForwarded ? undefined : socket.localPort };
     // Below TLS 1.3 a user can enable anonymous ciphers in NODE_OPTIONS. The caller would then have no certificate to
     // check.
     if (isPinned && ends.remote.certificateSha256 === undefined) {
@@ -165,8 +165,9 @@ function listen(
   const reads = new ReadScheduler(context.runtime, { expectsFloods, proxied });
   const describe = (socket: Socket): ConnectedSocket => {
     const isTls = socket instanceof TLSSocket;
-    const ends = endsOf(isTls ? schemes.secure : schemes.plain, socket);
     const isForwarded = proxied?.isForwarded(socket) === true;
+    const sourcePort = isForwarded ? undefined : socket.remotePort;
+    const ends = { ...endsOf(isTls ? schemes.secure : schemes.plain, socket), sourcePort };
     return { socket, ends, isTls, isForwarded, runtime: context.runtime, limits, silence, unfinished, reads };
   };
   return listenOnSocket({

@@ -26,6 +26,7 @@ export interface TransportCosts {
 /** Options of one end of a memory connection. */
 export interface MemoryConnectionOptions {
   readonly remote: RemoteEnd;
+  readonly sourcePort?: number | undefined;
   readonly runtime: Runtime;
   readonly limits: TransportLimits;
   readonly costs: TransportCosts;
@@ -59,6 +60,7 @@ export function workLeftMs(runtime: ProcessRuntime): number {
 /** One end of a connection in a memory network. */
 export class MemoryConnection implements Connection, Sender {
   readonly remote: RemoteEnd;
+  readonly sourcePort: number | undefined;
   readonly #runtime: Runtime;
   readonly #limits: TransportLimits;
   readonly #costs: TransportCosts;
@@ -81,8 +83,9 @@ export class MemoryConnection implements Connection, Sender {
   #drainWaiters: (() => void)[] = [];
   #linger: Timer | undefined;
 
-  constructor({ remote, runtime, limits, costs, out, into, isTaken, onGone }: MemoryConnectionOptions) {
+  constructor({ remote, sourcePort, runtime, limits, costs, out, into, isTaken, onGone }: MemoryConnectionOptions) {
     this.remote = remote;
+    this.sourcePort = sourcePort;
     this.#runtime = runtime;
     this.#limits = limits;
     this.#costs = costs;

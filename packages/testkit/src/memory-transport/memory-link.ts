@@ -6,6 +6,8 @@ export interface MemoryLink {
   readonly hosts: readonly [dialer: string, acceptor: string];
   readonly up: Pipe;
   readonly down: Pipe;
+  /** The dialer's port, once the dial is accepted. */
+  sourcePort?: number;
   /** The dial has neither been accepted nor refused yet. */
   isDialing: boolean;
   /** The dialer aborted before it learned whether the dial was accepted. */

@@ -117,7 +117,8 @@ async function listen(
       return;
     }
     open.add(link);
-    const remote = `${scheme}://${core.seenAs(link.hosts[0])}:${core.freePort()}`;
+    link.sourcePort = core.freePort();
+    const remote = `${scheme}://${core.seenAs(link.hosts[0])}:${link.sourcePort}`;
     const connection = openEnd(options, link, 'accepted', remote, () => open.delete(link));
     if (costs.acceptMs > 0) listenOptions.onConnection(connection);
     else deliver(context.runtime, () => listenOptions.onConnection(connection));
@@ -169,6 +170,7 @@ function openEnd(
   const [out, into] = end === 'dialed' ? [link.up, link.down] : [link.down, link.up];
   const connection = new MemoryConnection({
     remote: { address: remote },
+    sourcePort: link.sourcePort,
     runtime: context.runtime,
     limits,
     costs,

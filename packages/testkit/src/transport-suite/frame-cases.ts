@@ -186,6 +186,19 @@ export function frameCases({ cases: { describe, it }, capabilities, withWorld }:
     );
 
     it(
+      'reports one source port at both ends, which another connection does not have, or reports none',
+      'If both sides see the same port, no proxy is between',
+      withWorld(async (world) => {
+        const { dialer, dialed, accepted, listener } = await connect(world);
+        const { sourcePort } = dialed.connection;
+        if (sourcePort === undefined || accepted.connection.sourcePort === undefined) return;
+        expect(accepted.connection.sourcePort).toBe(sourcePort);
+        const other = await world.run(dialer.dial(listener.address));
+        expect(other.sourcePort === sourcePort).toBe(false);
+      }),
+    );
+
+    it(
       'reports the certificate that the other side presented, and no other',
       'SHA-256 of its certificate in DER form',
       withWorld(async (world) => {

@@ -42,6 +42,7 @@ const asText = { binary: false };
 export class WsConnection implements Connection, Watched, UnfinishedFrame {
   readonly remote: RemoteEnd;
   readonly certificateSha256: string | undefined;
+  readonly sourcePort: number | undefined;
   readonly #webSocket: WebSocket;
   readonly #socket: Socket;
   readonly #isAccepted: boolean;
@@ -71,6 +72,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     const { socket, ends, isForwarded, limits, silence, unfinished, reads } = connected;
     this.remote = ends.remote;
     this.certificateSha256 = ends.certificateSha256;
+    this.sourcePort = ends.sourcePort;
     this.#webSocket = webSocket;
     this.#socket = socket;
     // Frames of the side that dials are masked.

@@ -23,7 +23,7 @@ export interface DiallerOwner {
   /** The handshake has failed. */
   onRefused(error: unknown, address: string): void;
   /** A dial has failed. */
-  onUnreached(): void;
+  onUnreached(error: unknown): void;
 }
 
 interface Route {
@@ -99,7 +99,7 @@ export class PeerDialler {
     } catch (error) {
       limit.cancel();
       this.#addressAt++;
-      this.#owner.onUnreached();
+      this.#owner.onUnreached(error);
       logger.debug(`could not reach ${name}`, { address, code: errorCode(error), message: errorMessage(error) });
     }
     if (this.#attempt !== attempt) return;

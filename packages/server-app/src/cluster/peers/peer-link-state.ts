@@ -27,7 +27,7 @@ export class PeerLinkState implements LinkOwner {
   /** The peer has closed this link as replaced, and its replacement has not arrived yet. */
   #leaving: { readonly link: PhysicalLink; readonly timer: Timer } | undefined;
   /** A link has closed, and it is not known yet whether the peer's process is gone. */
-  #suspicion: { readonly bootId: string; readonly timer: Timer; isOver: boolean } | undefined;
+  #suspicion: { readonly link: PhysicalLink; readonly timer: Timer; isOver: boolean } | undefined;
   readonly #dialler: PeerDialler;
   #notifiedInUseMs = 0;
   #isRunning = false;
@@ -43,7 +43,8 @@ export class PeerLinkState implements LinkOwner {
       isNeeded: () => this.#isRunning && this.#current === undefined,
       take: (proven) => this.take(proven),
       onRefused: (error, address) => this.#refuse(error, address),
-      onUnreached: () => {
+      onUnreached: (error) => {
+        if (isLicError(error, 'DIAL_REFUSED')) this.#onDialRefused();
         // The notice of an unreachable peer expires: the others may need this server's vote.
         if (context.runtime.monotonic() - this.#notifiedInUseMs > context.times.identityHeldMs)
           this.#setIdentityInUse(false);
@@ -222,7 +223,7 @@ export class PeerLinkState implements LinkOwner {
     this.#leaving = undefined;
     this.#dialler.stop();
     // Another process has answered, so the process that was linked is gone.
-    if (this.#suspicion !== undefined && this.#suspicion.bootId !== link.bootId) this.#notifyLost();
+    if (this.#suspicion !== undefined && this.#suspicion.link.bootId !== link.bootId) this.#notifyLost();
     this.#suspicion?.timer.cancel();
     this.#suspicion = undefined;
     if (before !== undefined && before.bootId !== link.bootId) {
@@ -238,6 +239,7 @@ export class PeerLinkState implements LinkOwner {
     refusals.clear(this.endpoint.id);
     this.#setIdentityInUse(false);
     logger.info(`linked to ${this.endpoint.name}`, { peer: link.peer, bootId: link.bootId, remote: link.remote });
+    link.comparePorts();
     channels.show(link);
     if (before !== undefined) {
       before.endChannels({ kind: 'replaced', message: 'Another link to the same process has taken its place.' });
@@ -264,19 +266,28 @@ export class PeerLinkState implements LinkOwner {
       if (this.#suspicion?.timer === timer) this.#suspicion.isOver = true;
       this.#considerLoss();
     });
-    this.#suspicion = { bootId: link.bootId, timer, isOver: false };
+    this.#suspicion = { link, timer, isOver: false };
     this.#dialler.dial();
     this.#context.onChange();
   }
 
   /**
-   * The peer counts as lost if it refuses the dial, or does not answer within the jitter. A handshake of the same
-   * process is an answer.
+   * A refusal ends the wait, since the peer's process is almost certainly gone. That does not hold behind a proxy: its
+   * restart closes the links of both followers and refuses their dials, so PreVote would not protect the leader, which
+   * needs the wait to dial them itself.
    */
+  #onDialRefused(): void {
+    if (this.#suspicion?.link.isDirect !== true) return;
+    this.#suspicion.timer.cancel();
+    this.#suspicion.isOver = true;
+    this.#considerLoss();
+  }
+
+  /** The peer counts as lost once the wait is over, unless the same process has completed a handshake meanwhile. */
   #considerLoss(): void {
     const suspicion = this.#suspicion;
     if (suspicion === undefined || !suspicion.isOver || this.#current !== undefined) return;
-    for (const link of this.#candidates) if (link.bootId === suspicion.bootId && !link.isEnded) return;
+    for (const link of this.#candidates) if (link.bootId === suspicion.link.bootId && !link.isEnded) return;
     this.#suspicion = undefined;
     this.#notifyLost();
   }

@@ -48,6 +48,8 @@ export class PhysicalLink implements LinkCarrier {
   isEnded = false;
   /** The peer is about to replace this link. */
   isLeaving = false;
+  /** The link is known to pass no proxy. */
+  isDirect = false;
   readonly #proven: ProvenConnection;
   readonly #runtime: Runtime;
   readonly #owner: LinkOwner;
@@ -131,6 +133,20 @@ export class PhysicalLink implements LinkCarrier {
   sendInstance(instance: string | null, always = false): void {
     if (instance !== null && (always || instance !== this.#proven.instanceSent))
       this.#control(frameType.instance, { instance });
+  }
+
+  /**
+   * Finds out whether the link {@link isDirect}, once it is up. A channel carries the ports, because older servers
+   * close a link after an unknown control frame.
+   */
+  comparePorts(): void {
+    const { sourcePort } = this.#proven.connection;
+    if (sourcePort === undefined) return;
+    const view = this.view('source-port');
+    view.onFrame((frame) => {
+      this.isDirect = new TextDecoder().decode(frame) === String(sourcePort);
+    });
+    view.send(new TextEncoder().encode(String(sourcePort)));
   }
 
   /** Whether the peer's process answers on this link within `limitMs`. */

@@ -222,12 +222,23 @@ describe('triad instances', () => {
 });
 
 describe('the loss of a peer', () => {
+  it('is reported once, as soon as its host refuses the dial', async () => {
+    const triad = new Triad();
+    const [a, , c] = await triad.startAll();
+    triad.network.killHost('b');
+    // The reset, the dial and its refusal take 0.5 ms each at most.
+    await triad.until(() => a.events.includes('lost b') && c.events.includes('lost b'), 1.5);
+    await triad.world.run({ forMs: 10_000 });
+    expect(a.events.filter((event) => event === 'lost b')).toHaveLength(1);
+  });
+
   it.each([...Array(10).keys()])(
-    'is reported 10 to 30 ms after its process was killed, lower ranks first (seed %i)',
+    'is reported 10 to 30 ms after its link closed if the dial is unanswered, lower ranks first (seed %i)',
     async (seed) => {
       const triad = new Triad(seed);
       const [a, b, c] = await triad.startAll();
       const killedMs = triad.world.nowMs;
+      triad.network.block('*', 'b');
       triad.network.killHost('b');
       await triad.until(() => a.events.includes('lost b'), 100);
       const firstMs = triad.world.nowMs - killedMs;
