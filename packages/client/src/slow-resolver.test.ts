@@ -20,7 +20,6 @@ async function behindResolver(lookupMs: number) {
       prefetch: (address) => names.prefetch(address, runtime),
       async dial(address, options) {
         await names.addressesOf(address, { runtime, ...options });
-        });
         return memory.dial(address, options);
       },
     };
