@@ -24,6 +24,7 @@ import type { Plan } from './plans.ts';
 import type { Report } from './report/report.ts';
 import { measureIdleCore, measureIdleMemory } from './scale/idle-clients.ts';
 import { measureManyGrants } from './scale/million-grants.ts';
+import { measureNewVersions } from './scale/new-version.ts';
 import { measureUnitCosts } from './scale/unit-costs.ts';
 import { measureLogStore, measureOnEtcd } from './throughput/log-backends.ts';
 import { measureThroughput } from './throughput/throughput.ts';
@@ -88,6 +89,7 @@ export const parts: Readonly<Record<string, Part>> = {
   'cold-start': ({ coldStarts }, report, client) => measureColdStarts(coldStarts, client, report),
   flood: ({ flood }, report) => measureFloods(floodKinds.slice(0, flood.kinds), flood.rounds, report),
   grants: ({ grants }, report) => measureManyGrants(grants.count, grants.snapshots, report),
+  'new-version': ({ newVersion }, report) => measureNewVersions(newVersion, report),
   jobs: async ({ jobs }, report) => {
     await using triad = await startTriad();
     await measureShortJobs(triad, jobs.rounds, report);

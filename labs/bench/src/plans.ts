@@ -1,6 +1,7 @@
 import type { ClientsPlan } from './clients/client-costs.ts';
 import type { WorkersPlan } from './clients/many-workers.ts';
 import { coldStartLoads, failoverLoads, type PeakLoad, parseLoads } from './peak-load/loads.ts';
+import type { NewVersionPlan } from './scale/new-version.ts';
 import type { SizingPlan } from './scale/unit-costs.ts';
 import type { ThroughputPlan } from './throughput/throughput.ts';
 import type { UsagePlan } from './usage/usage-reports.ts';
@@ -19,6 +20,7 @@ export interface Plan {
   readonly coldStarts: readonly PeakLoad[];
   readonly flood: { readonly kinds: number; readonly rounds: number };
   readonly grants: { readonly count: number; readonly snapshots: number };
+  readonly newVersion: NewVersionPlan;
   readonly jobs: { readonly rounds: number; readonly firstCheckouts: number };
   readonly clients: ClientsPlan;
   readonly workers: WorkersPlan;
@@ -37,6 +39,7 @@ const full: Plan = {
   coldStarts: coldStartLoads,
   flood: { kinds: Number.POSITIVE_INFINITY, rounds: 5 },
   grants: { count: 1_000_000, snapshots: 3 },
+  newVersion: { grants: 20_000, reloads: 10 },
   jobs: { rounds: 7, firstCheckouts: 20 },
   clients: { rounds: 15, cpuMsMin: 300, heartbeats: 12 },
   workers: { rounds: 5, workers: 400, turns: 20 },
@@ -54,6 +57,7 @@ const quick: Plan = {
   peakLoads: parseLoads('tcp:1000,tls:400'),
   coldStarts: parseLoads('tcp:1000,tls:400'),
   flood: { kinds: 5, rounds: 1 },
+  newVersion: { ...full.newVersion, reloads: 3 },
   jobs: { rounds: 2, firstCheckouts: 5 },
   clients: { rounds: 7, cpuMsMin: 200, heartbeats: 8 },
   ledgerGrants: [1_000, 100_000],
@@ -82,6 +86,7 @@ const tiny: Plan = {
   coldStarts: parseLoads('tls:20'),
   flood: { kinds: 1, rounds: 1 },
   grants: { count: 1_000, snapshots: 0 },
+  newVersion: { grants: 100, reloads: 1 },
   jobs: { rounds: 1, firstCheckouts: 1 },
   clients: { rounds: 1, cpuMsMin: 10, heartbeats: 0.1 },
   workers: { rounds: 1, workers: 10, turns: 1 },
