@@ -1,7 +1,9 @@
+import type { DiskConsensusContext } from '@lic/interfaces';
 import { virtualEpochMs } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
+import { watching } from '../cluster/watching.ts';
 
 const names = (servers: readonly ClusterServer[]): string[] => servers.map(({ name }) => name);
 
@@ -315,12 +317,14 @@ describe('a stand-by with a clock alarm', () => {
   it('takes over if the alarm begins after it has agreed', async () => {
     let beforeTransfer = (): Promise<void> => Promise.resolve();
     const cluster = await Cluster.start({
-      wrapConsensus: (factory) => (context) => {
-        const consensus = factory(context);
-        const transferControl = consensus.transferControl.bind(consensus);
-        consensus.transferControl = (to) => beforeTransfer().then(() => transferControl(to));
-        return consensus;
-      },
+      wrapConsensus:
+        (factory) =>
+        <Result>(context: DiskConsensusContext) => {
+          const consensus = factory<Result>(context);
+          return watching(consensus, {
+            transferControl: (to) => beforeTransfer().then(() => consensus.transferControl(to)),
+          });
+        },
     });
     const first = await cluster.leader();
     beforeTransfer = () => {
