@@ -65,6 +65,7 @@ export {
   noticeLine,
   noticesOf,
   noticeText,
+  publicNotice,
   withServerNotices,
 } from './notices.ts';
 export {

@@ -5,6 +5,11 @@ export interface NoticeCodeEntry {
   readonly severity: NoticeSeverity;
   readonly meaning: string;
   readonly advice: string;
+  /**
+   * Its id, text and advice never have the name of a user, host, group or project, or a client's address. Without this,
+   * callers without a role see only the meaning and the advice of the code.
+   */
+  readonly isPublic?: true;
 }
 
 const renew = 'Load a new license with `lic license add`.';
@@ -13,168 +18,200 @@ const renew = 'Load a new license with `lic license add`.';
 export const noticeCodes = {
   NO_QUORUM: {
     severity: 'critical',
+    isPublic: true,
     meaning: 'The asked server knows of no server in control. It grants nothing new.',
     advice: 'Start the missing servers, or repair the network between them.',
   },
   SERVER_LOST: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'A server does not answer the others.',
     advice: 'Start it, or repair the network to it. It catches up by itself.',
   },
   SERVER_TROUBLE: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'A server is running but is out of service. The text says why.',
     advice: 'Read the log of that server, and see "When something fails" in the manual.',
   },
   SERVER_JOINING: {
     severity: 'info',
+    isPublic: true,
     meaning: 'A new or emptied server has no vote yet.',
     advice: 'Wait until it has caught up, and stop no other server meanwhile.',
   },
   ADDRESS_UNREACHABLE: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'A server runs, but nothing listens at an address that clients are given for it.',
     advice: 'Correct `listen` in its configuration, or its addresses in `servers` on all servers, and restart them.',
   },
   LINK_REFUSED: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'Two servers reach each other, and one refuses the other.',
     advice: 'Check that both have the same license, and data directories of the same triad.',
   },
   CLIENTS_RELAYED: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'For 3 minutes or more, clients have reached the server in control only through a stand-by.',
     advice: 'Open the ports of all servers to all clients.',
   },
   ROLLED_BACK: {
     severity: 'critical',
+    isPublic: true,
     meaning: 'All servers run on an older copy of their data. Later grants, borrows and changes are not known.',
     advice:
       'Stop all servers and put the newer data directories back. If those are lost, run `lic recover --rolled-back`.',
   },
   STATE_DIFFERS: {
     severity: 'critical',
+    isPublic: true,
     meaning: 'Servers have different states at the same log index.',
     advice: 'Make sure that all servers run. The server that differs then resyncs automatically.',
   },
   STATE_REFILLED: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'Within the last hour a server disagreed with the others, discarded its state and resynced.',
     advice:
       'Check the memory and the disk of its machine. If it happens again, report it with the logs of all servers.',
   },
   IDENTITY_IN_USE: {
     severity: 'critical',
+    isPublic: true,
     meaning: 'Two processes use the identity key of one server.',
     advice: 'Name the process to keep with `lic recover --keep`, and stop the other process.',
   },
   OTHER_INSTANCE: {
     severity: 'critical',
+    isPublic: true,
     meaning: 'Servers of one license run as separate instances, as after a restore or `lic recover` on more than one.',
     advice: 'Keep one instance: stop the servers of the others, empty their data directories, and start them.',
   },
   DISK_LOW: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'The disk of a data directory has less free space than `alerts.diskFreeMiB`.',
     advice: 'Make space, or limit the usage record with `usage.keepDays`.',
   },
   DISK_FULL: {
     severity: 'critical',
+    isPublic: true,
     meaning: 'A server has no space for its log, so it neither votes nor acknowledges.',
     advice: 'Make space, but delete nothing in the directory `log`. The server continues automatically.',
   },
   LOG_LINES_DROPPED: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'A server has recently dropped log lines, because its standard error did not take them. It keeps serving.',
     advice: 'Repair the program that reads its standard error, or make space for its log file.',
   },
   USAGE_NOT_WRITTEN: {
     severity: 'warning',
+    isPublic: true,
     meaning: "A server can't write its usage record. Seats are still granted.",
     advice: 'Check the free space and the permissions of the directory `usage` in its data directory.',
   },
   USAGE_INCOMPLETE: {
     severity: 'info',
+    isPublic: true,
     meaning: 'A server fetches a part of the usage record from the others.',
     advice: 'Keep the other servers running until it is complete.',
   },
   USAGE_SET_ASIDE: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'A server has kept usage records that were damaged, or did not match the log, in files named `aside-…`.',
     advice: 'Run `lic report verify`, check the disk, and then move those files out of the directory `usage`.',
   },
   USAGE_LOST: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'Usage records are missing or damaged on all servers.',
     advice:
       'Look for them in backups and in files named `aside-…`. Then remove the files `lost-…` from the directory `usage`.',
   },
   CLOCK_OFF: {
     severity: 'warning',
+    isPublic: true,
     meaning: "A server's clock is more than 60 s off the agreed time. It takes control only if no other server can.",
     advice: 'Set its clock, and check its time service (NTP). `lic time` shows all clocks.',
   },
   TIME_LEAP: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'The clocks have jumped more than an hour ahead, and license time has not followed.',
     advice: 'Check them with `lic time`. If they are right, run `lic time accept`.',
   },
   FEATURE_ENDING: {
     severity: 'warning',
+    isPublic: true,
     meaning:
       'Features expire, or lose some of their seats, within 30 days, 7 days or one day. It is critical on the last day. A loaded renewal with as many seats ends the notice.',
     advice: renew,
   },
   FEATURE_IN_GRACE: {
     severity: 'critical',
+    isPublic: true,
     meaning:
       'Features have expired, and are granted only during their grace period. The severity is `info` if a renewal begins in time.',
     advice: renew,
   },
   FEATURE_ENDED: {
     severity: 'critical',
+    isPublic: true,
     meaning:
       'Features have expired. The severity is `info` if a newer version or a suite serves their checkouts, or after 30 days in which other features stay valid.',
     advice: renew,
   },
   FEATURE_GAP: {
     severity: 'warning',
+    isPublic: true,
     meaning:
       'Features will have no seats before their next period. It is critical for features that have not begun, unless they are new and begin with the renewal of others.',
     advice: 'Ask the vendor for a license for the days without seats, and load it with `lic license add`.',
   },
   LICENSE_SUPERSEDED: {
     severity: 'critical',
+    isPublic: true,
     meaning: 'A license is in force that another one has superseded. The usage record has it as an incident.',
     advice: 'Load its successor with `lic license add`, or ask the vendor for a license with a new id.',
   },
   LICENSE_NOT_LOADED: {
     severity: 'warning',
+    isPublic: true,
     meaning: "A server's license file has another license than the one in force.",
     advice: 'If it is newer, load it with `lic license add`. Otherwise remove it, or replace it with the one in force.',
   },
   LICENSE_FILE_INVALID: {
     severity: 'warning',
+    isPublic: true,
     meaning: "A server's license file can't be read or verified. The license in the log stays in force.",
     advice: 'Replace the file with that of another server, and check its permissions and `vendorKey`.',
   },
   POOL_FULL: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'All seats of a feature have been in use for `alerts.poolFullFor`. Only on servers that send alerts.',
     advice: '`lic status` shows who holds it, and `lic report` whether more is needed.',
   },
   MANY_DENIALS: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'More requests were denied than `alerts.denials` allows. Only on servers that send alerts.',
     advice: '`lic explain CODE` says what helps, and `lic report` what was denied.',
   },
   NO_TLS: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'A server listens without TLS on an address that other machines reach.',
     advice: 'Write `tls` and `wss` into `listen`, add `plain: accept`, and restart it.',
   },
   CERTIFICATE_ENDING: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'The certificate in `tls.cert` expires within 30 days. It is critical once it has expired.',
     advice: 'Replace the file, and run `lic serve --reread` on that server.',
   },
@@ -190,6 +227,7 @@ export const noticeCodes = {
   },
   ALERTS_FAILING: {
     severity: 'warning',
+    isPublic: true,
     meaning: 'A webhook or the mail server does not accept alerts. Sending is retried.',
     advice: '`lic alerts test` says why. Correct `alerts` in its configuration, and run `lic serve --reread`.',
   },

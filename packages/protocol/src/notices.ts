@@ -1,4 +1,4 @@
-import { type NoticeCode, noticeCodes } from './notice-codes.ts';
+import { type NoticeCode, type NoticeCodeEntry, noticeCodes } from './notice-codes.ts';
 import { type Notice, noticeSeverities, type StatusReport } from './values.ts';
 
 /** The fields of a notice besides its code and text. */
@@ -24,6 +24,25 @@ export function noticeAt(server: string, one: Notice): Notice {
  */
 export function noticeFromSentence(sentence: string): Notice {
   return notice('OTHER', sentence, { about: sentence.replaceAll(/(?<=^| )\d+(?=[.:]?(?: |$))/g, '#') });
+}
+
+const entries: ReadonlyMap<string, NoticeCodeEntry> = new Map(Object.entries(noticeCodes));
+
+/**
+ * What a caller without a role sees of a notice. Unless its code is declared with `isPublic`, the id, the text and the
+ * advice are those of the code. Who has acknowledged it, and why, is never shown.
+ */
+export function publicNotice({ acknowledged, ...one }: Notice): Notice {
+  const { code, severity, server } = one;
+  const state = acknowledged && { acknowledged: { at: acknowledged.at } };
+  const {
+    isPublic,
+    meaning = 'A newer server has a notice.',
+    advice = 'Ask an administrator.',
+  } = entries.get(code) ?? {};
+  if (isPublic) return { ...one, ...state };
+  const general = { id: code, code, severity, text: `${meaning} Administrators see the details.`, advice, ...state };
+  return server === undefined ? general : noticeAt(server, general);
 }
 
 /** Whether a notice is about licenses and the demand for their seats. All others are about the service. */

@@ -98,7 +98,7 @@ export const summaryTables = [
 export type SummaryTable = (typeof summaryTables)[number];
 
 // Each description is the verb's row in docs/reference/administration-requests.md, and `role` is what its sender
-// needs. With `isPublic`, callers without a role are answered too, with names masked.
+// needs. With `isPublic`, callers without a role are answered too, with the fields that the server declares as public.
 
 /**
  * Verbs that only read. The asked server answers from what it has applied, with or without a quorum.
@@ -157,7 +157,9 @@ export const querySchema = z.discriminatedUnion('verb', [
       clients: z
         .array(z.strictObject({ user: nameSchema, host: nameSchema, project: nameSchema }).partial())
         .max(queryLimits.clientsMax)
-        .describe(`up to ${queryLimits.clientsMax}, each with any of \`user\`, \`host\` and \`project\``),
+        .describe(
+          `up to ${queryLimits.clientsMax}, each with any of \`user\`, \`host\` and \`project\`; only \`host\` counts if names are masked`,
+        ),
     })
     .describe("For schedulers: the seats that the policy allows and reserves for clients at the caller's address")
     .meta({ role: 'viewer', isPublic: true }),

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type DenialCodeEntry, denialCodes } from '@lic/core';
-import { noticeCodes } from '@lic/protocol';
+import { type NoticeCodeEntry, noticeCodes } from '@lic/protocol';
 import { describe, expect, it } from 'vitest';
 import { configSchema } from '../config/config-keys.ts';
 import { parseServerConfig } from '../config/server-config.ts';
@@ -53,8 +53,9 @@ it('docs/reference/denials.md has all codes as they are declared', () => {
 });
 
 it('docs/reference/notices.md has all notices as they are declared', () => {
-  const rows = Object.entries(noticeCodes).map(
-    ([code, { severity, meaning, advice }]) => `| \`${code}\` | ${severity} | ${meaning} | ${advice} |`,
+  const rows = Object.entries<NoticeCodeEntry>(noticeCodes).map(
+    ([code, { severity, meaning, advice, isPublic }]) =>
+      `| \`${code}\` | ${severity}${isPublic ? '' : ', masked'} | ${meaning} | ${advice} |`,
   );
   const head = ['| Code | Severity | What it means | What to do |', '|---|---|---|---|'];
   expectGenerated('reference/notices.md', 'notices', [...head, ...rows].join('\n'));

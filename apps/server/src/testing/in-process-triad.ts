@@ -19,6 +19,8 @@ import { lic, type Printed } from './printed.ts';
 /** A server's rank or name. */
 type ServerId = number | string;
 
+type SiteView = Parameters<typeof composeServer>[1]['site'];
+
 /** The addresses of a triad. Default: `tcp` and `ws` on 127.0.0.1. */
 interface AddressOptions {
   /** `tls` and `wss` instead. */
@@ -125,12 +127,12 @@ export class InProcessTriad implements AsyncDisposable {
     return readServerConfig(this.at(id, 'config.yaml'));
   }
 
-  async start(id: ServerId, changes: Partial<ServerConfig> = {}): Promise<Server> {
+  async start(id: ServerId, changes: Partial<ServerConfig> = {}, site?: SiteView): Promise<Server> {
     const config = { ...(await this.config(id)), ...changes };
     const warn = (message: string): void => void this.warnings.push(`${nameOf(id)}: ${message}`);
     const logger: Logger = { ...silentLogger, warn, child: () => logger };
     const live = await LiveSettings.read(config);
-    const server = await composeServer(config, { isNew: true, logger, live, usageReader: directoryReader });
+    const server = await composeServer(config, { isNew: true, logger, live, usageReader: directoryReader, site });
     this.#running.set(nameOf(id), { server, live });
     await server.start();
     return server;
@@ -139,6 +141,11 @@ export class InProcessTriad implements AsyncDisposable {
   /** Has the effect of SIGHUP after a change of the configuration. */
   async reread(id: ServerId, changes: Partial<ServerConfig> = {}): Promise<void> {
     await this.#running.get(nameOf(id))?.live.reload({ ...(await this.config(id)), ...changes });
+  }
+
+  /** The settings of a running server, which a test may change. */
+  live(id: ServerId): LiveSettings {
+    return this.#running.get(nameOf(id))!.live;
   }
 
   /** Stops a server without a handover. */

@@ -1,6 +1,6 @@
 import { paidCount, stepCount } from '@lic/core';
 import * as z from 'zod';
-import { noticesOf, noticeText } from '../notices.ts';
+import { noticesOf, noticeText, publicNotice } from '../notices.ts';
 import type { StatusReport } from '../values.ts';
 import { stepsOfPool } from './pool-timeline.ts';
 
@@ -74,7 +74,7 @@ function healthOf({ quorum, open, degraded }: StatusReport, isUnlicensed: boolea
 function problemOf(report: StatusReport): TriadSummary['problem'] {
   const notice = noticesOf(report).find(({ acknowledged }) => acknowledged === undefined);
   if (notice === undefined || notice.severity === 'info') return undefined;
-  return { severity: notice.severity, text: noticeText(notice) };
+  return { severity: notice.severity, text: noticeText(publicNotice(notice)) };
 }
 
 function nextEndOf(pools: readonly Pool[], timeMs: number): TriadSummary['nextEnd'] {

@@ -10,7 +10,9 @@ const query = (count: number) => ({
 
 it('does not ask the policy about a feature that is not licensed', () => {
   const ledger = { license: () => null, explainPolicy: () => expect.unreachable() };
-  expect(policySeats(ledger, query(1), '')).toEqual({ clients: [{ allowed: 0, reserved: 0 }] });
+  expect(policySeats(ledger, query(1), { address: '', seesNames: true })).toEqual({
+    clients: [{ allowed: 0, reserved: 0 }],
+  });
 });
 
 it('limits the clients of one query', () => {

@@ -16,6 +16,7 @@ import type { AdminOutcome } from '../verbs/verbs.ts';
 import { groupPage } from './group-page.ts';
 import { type LeaderActivityParts, leaderActivity } from './leader-activity.ts';
 import { policySeats } from './policy-seats.ts';
+import { publicAnswer } from './public-answers.ts';
 import { RecentDenials } from './recent-denials.ts';
 import { RecordQueries, type RecordQueriesParts } from './record-queries.ts';
 import { search } from './search.ts';
@@ -108,7 +109,8 @@ export class QueryService {
     const [key, caller] = [by ?? address, this.callerOf(by)];
     const lane = this.#lanes[slowLanes[query.verb] ?? (needsRecordedUsers(query, caller) ? 'history' : 'ledger')];
     const result = await lane(key, () => this.#answer(query, caller, address));
-    return { message: `Answered by ${caller.server}.`, result };
+    const shown = caller.role === null ? publicAnswer(query.verb, result, caller.seesNames) : result;
+    return { message: `Answered by ${caller.server}.`, result: shown };
   }
 
   async #answer(query: QueryRequest, caller: Caller, address: string): Promise<AdminOutcome['result']> {
@@ -134,7 +136,7 @@ export class QueryService {
         return sliced(userPage({ ledger, denied: this.#denials.newestFirst(), recorded }, query, caller));
       }
       case 'policySeats':
-        return policySeats(ledger, query, address);
+        return policySeats(ledger, query, { address, seesNames: caller.seesNames });
       case 'history':
         return this.#record.history(query);
       case 'usageSummary':

@@ -1,7 +1,6 @@
 import { type Denial, type DeniedRequest, denialCodes, type Ledger, type LedgerResult, wordedDenial } from '@lic/core';
 import type { Query } from '@lic/protocol';
 import type { DenialPage } from '@lic/protocol/api';
-import { masked } from '../../sessions/masked.ts';
 import { type Reader, requestsFor, search } from './search.ts';
 
 /** Different denials that are remembered. The usage record has all, but without their rules. */
@@ -40,21 +39,17 @@ export class RecentDenials {
   }
 
   *page(query: Query<'denials'>, reader: Reader): Generator<void, DenialPage> {
-    const { seesNames } = reader;
     const { namesOf, groupsIn, isWanted, orders } = requestsFor(this.#ledger, query, reader);
     const { rows, total } = yield* search(this.newestFirst(), query, {
       textOf: (denial) => `${denial.feature} ${denial.code} ${namesOf(denial)}`,
       isWanted,
       orders: { ...orders, at: ({ atMs }) => atMs, times: ({ times }) => times, code: ({ code }) => code },
     });
-    const shown = rows.map(({ atMs, message, rule, ...denial }) => ({
+    const shown = rows.map(({ atMs, ...denial }) => ({
       at: new Date(atMs).toISOString(),
       ...denial,
       ...groupsIn(denial),
       advice: denialCodes[denial.code].explanation,
-      // Messages and rules of the policy name people.
-      ...(seesNames ? { message } : masked),
-      rule: rule?.source === 'policy' && !seesNames ? { ...rule, text: masked.user } : rule,
     }));
     return { rows: shown, total };
   }

@@ -1,6 +1,7 @@
 import type { GrantView } from '@lic/core';
 import type { Query } from '@lic/protocol';
 import { expect, it } from 'vitest';
+import { publicAnswer } from './public-answers.ts';
 import type { Reader } from './search.ts';
 import { type GrantSources, grantPage } from './seat-pages.ts';
 
@@ -43,7 +44,7 @@ it('searches 20 000 grants in short steps; public names come without sessions', 
   const grants = Array.from({ length: 20_000 }, (_, n) => grant(`g${n}`));
   const { rows, total, steps } = pageOf(grants, { q: 'DESK  user-g1999', offset: 9, limit: 5 });
   expect([total, ...rows.map(({ user }) => user)]).toEqual([11, 'user-g19998', 'user-g19999']);
-  expect(rows[0]).not.toHaveProperty('session');
+  expect(publicAnswer('grants', { rows }, true).rows).toEqual(rows.map(({ session: _session, ...row }) => row));
   expect(steps).toBeGreaterThan(100);
 });
 

@@ -3,7 +3,6 @@ import { LicError } from '@lic/interfaces';
 import type { Query } from '@lic/protocol';
 import type { GrantPage, QueuePage } from '@lic/protocol/api';
 import { grantInReport } from '../../observe/status/report-rows.ts';
-import { masked } from '../../sessions/masked.ts';
 import type { KnownActivity } from './leader-activity.ts';
 import { type Reader, requestsFor, search } from './search.ts';
 
@@ -45,11 +44,10 @@ export function* grantPage(
       state: (grant) => urgencyOf(conditionOf(grant, activity)),
     },
   });
-  const hidden = { ...(reader.role === null && { session: '' }), ...(!reader.seesNames && masked) };
   const last = hasMore && sort === undefined ? rows.at(-1) : undefined;
   const shown = rows.map((grant) => {
     const { state: _state, ...durations } = conditionOf(grant, activity);
-    return { ...grantInReport({ ...grant, ...hidden }), ...groupsIn(grant), ...durations };
+    return { ...grantInReport(grant), ...groupsIn(grant), ...durations };
   });
   return {
     rows: shown,
@@ -106,7 +104,6 @@ export function* queuePage(ledger: Ledger, query: Query<'queue'>, reader: Reader
   const shown = rows.map(({ untilMs, ...entry }) => ({
     ...entry,
     ...groupsIn(entry),
-    ...(!reader.seesNames && masked),
     until: new Date(untilMs).toISOString(),
   }));
   return { rows: shown, total };

@@ -1,0 +1,76 @@
+import { type Notice, noticeFromSentence, noticeLine, publicNotice, type StatusReport } from '@lic/protocol';
+import { type PublicFields, personalName, publicPart } from './public-fields.ts';
+
+/** A grant has no session, since that is what `lic remove` takes. */
+export const publicGrantFields = {
+  id: true,
+  feature: true,
+  version: true,
+  user: personalName,
+  host: personalName,
+  since: true,
+  state: true,
+  until: true,
+  share: true,
+  takes: { feature: true, version: true },
+  relayedBy: true,
+} as const satisfies PublicFields<StatusReport['grants'][number]>;
+
+const publicReportFields: PublicFields<StatusReport> = {
+  asOf: true,
+  control: { since: true, reason: true, from: true },
+  controlChanges: { server: true, since: true, reason: true, from: true },
+  licenseHash: true,
+  licenseTime: true,
+  stateHash: true,
+  servers: {
+    name: true,
+    state: true,
+    member: true,
+    addresses: true,
+    version: true,
+    stateHash: true,
+    plain: { servers: true },
+    trouble: true,
+  },
+  pools: {
+    feature: true,
+    version: true,
+    count: true,
+    reservations: { by: true, name: personalName },
+    metered: true,
+    resetsAt: true,
+    startsAt: true,
+    expiresAt: true,
+    graceUntil: true,
+    timeline: { count: true, until: true },
+    named: { until: true },
+    earlyReturns: { until: true },
+    packages: { name: true, count: true },
+    suite: { name: true, version: true },
+    tokens: { name: true, version: true },
+  },
+  grants: publicGrantFields,
+};
+
+/** The report for callers without a role. */
+export function publicReport(report: StatusReport, areNamesPublic: boolean): StatusReport {
+  return { ...publicPart(report, publicReportFields, areNamesPublic), ...publicNotices(report) };
+}
+
+function publicNotices({ notices, noticeDetails }: StatusReport): Pick<StatusReport, 'notices' | 'noticeDetails'> {
+  const byLine = new Map(noticeDetails?.map((one) => [noticeLine(one), one]));
+  const lines = notices.map((line) => noticeLine(publicNotice(byLine.get(line) ?? noticeFromSentence(line))));
+  return {
+    notices: [...new Set(lines)],
+    ...(noticeDetails && { noticeDetails: distinct(noticeDetails.map(publicNotice)) }),
+  };
+}
+
+/** Masked notices of one code and server have the same id. One that is not acknowledged stands for all of them. */
+function distinct(notices: readonly Notice[]): Notice[] {
+  const byId = new Map<string, Notice>();
+  for (const one of notices)
+    if (byId.get(one.id)?.acknowledged !== undefined || !byId.has(one.id)) byId.set(one.id, one);
+  return [...byId.values()];
+}
