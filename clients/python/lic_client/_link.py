@@ -48,7 +48,7 @@ class Link:
     issuer: Issuer
 
     def __init__(self, dialler: Dialler, address: Address, on_message: Callable[[Link, Message], None]) -> None:
-        self._dialler, self._on_message = dialler, on_message
+        self._dialler, self.address, self._on_message = dialler, address, on_message
         # Monotonic times.
         self.dialled_at = dialler.clock().monotonic
         self.accepted_at: float | None = None

@@ -12,6 +12,7 @@ from ._encoding import Message, random_fraction
 from ._fetch import Fetch
 from ._link import Dialler, Link
 from ._log import DEBUG, TRACE
+from ._second_dial import SecondDial
 from .errors import InvalidArgument, LicenseError, Unavailable
 
 # The delay before the next server is dialled, while a dial is not accepted.
@@ -58,6 +59,7 @@ class Servers:
         self._schemes = {"tls"} | {address.scheme for address in addresses}
         self._dialler, self._on_message = dialler, on_message
         self._leader_addresses: list[Address] = []
+        self._second = SecondDial()
 
     @property
     def links(self) -> list[Link]:
@@ -87,17 +89,25 @@ class Servers:
             return math.inf
         return max((link.welcomed_at for link in self.links if link.is_in_control), default=-math.inf)
 
+    @property
+    def _silent(self) -> list[Link]:
+        """The links that owe a welcome. None counts while a server is connected, which will name the leader."""
+        links = (server.link for server in self._servers.values())
+        return [] if self.links else [link for link in links if link is not None and link.accepted_at is not None]
+
     def poll(self, now: float) -> None:
         """Handles the links that have failed, and the fetches that have an answer."""
         for server in self._servers.values():
             if server.link is None:
                 continue
+            server.link = self._second.replace(server.link)
             server.link.check_timeout(now)
             if server.link.failure is not None:
                 self._dialler.log(DEBUG, f"{server.address}: {server.link.failure!r}")
                 server.fail(server.link.failure, now)
             elif server.fetch is not None and server.fetch.poll(now):
                 server.fetch = None
+        self._second.review(self._silent)
 
     def best(self, current: Link | None, may_relay: bool) -> Link | None:
         """The leader with the highest term, else a stand-by that relays to it."""
@@ -116,6 +126,10 @@ class Servers:
 
     def search(self, now: float, is_urgent: bool, handshake_wait_s: float) -> None:
         """Dials the next address, if that is due. A server that has accepted a dial gets `handshake_wait_s`."""
+        self._dial_next(now, is_urgent, handshake_wait_s)
+        self._second.dial_if_due(self._silent, now, handshake_wait_s, lambda link: self._dial(link.address))
+
+    def _dial_next(self, now: float, is_urgent: bool, handshake_wait_s: float) -> None:
         servers = self._servers.values()
         for dial in (server.link for server in servers if server.link and not server.trusted):
             if now < (dial.dialled_at + STAGGER_S if dial.accepted_at is None else dial.accepted_at + handshake_wait_s):
@@ -124,7 +138,10 @@ class Servers:
         due = [one for one in servers if one.link is None and now >= one.failed_at + min(one.pause_s, pause_s_max)]
         if due:
             server = min(due, key=lambda one: (one.failed_at, one.address not in self._leader_addresses))
-            server.link = Link(self._dialler, server.address, lambda link, message: self._read(server, link, message))
+            server.link = self._dial(server.address)
+
+    def _dial(self, address: Address) -> Link:
+        return Link(self._dialler, address, lambda link, message: self._read(self._servers[address], link, message))
 
     def fetch_licenses(self, now: float) -> None:
         """Begins the fetches that checks are waiting for."""
@@ -139,6 +156,7 @@ class Servers:
         for server in self._servers.values():
             if server.link is not None and is_dropped(server.link):
                 server.close()
+        self._second.review(self._silent)
 
     def has_failed_permanently(self, now: float) -> bool:
         """Whether every address has just failed in a way that waiting does not change."""

@@ -199,6 +199,7 @@ static void search(struct engine *engine) {
 
 void engine_step(struct engine *engine) {
   engine->clock.wake_at_ms = NEVER_MS;
+  second_dial_review(&engine->servers.second, engine->servers.links, engine->servers.count);
   choose_link(engine);
   review(engine);
   session_send(&engine->session);

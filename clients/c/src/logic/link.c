@@ -43,6 +43,10 @@ void link_free(struct link *link) {
 
 bool link_is_open(const struct link *link) { return link->stage != LINK_CLOSED && link->stage != LINK_CLOSING; }
 
+bool link_awaits_welcome(const struct link *link) {
+  return link->stage == LINK_ACCEPTED || link->stage == LINK_GREETING;
+}
+
 bool link_is_in_control(const struct link *link) {
   return link->stage == LINK_TRUSTED && text_equal(link->view.state, "in-control");
 }

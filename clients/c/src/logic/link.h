@@ -81,6 +81,9 @@ void link_free(struct link *link);
 /** Whether a connection exists or is being made. */
 bool link_is_open(const struct link *link);
 
+/** Whether the server's machine has accepted the connection, and the server has sent no welcome yet. */
+bool link_awaits_welcome(const struct link *link);
+
 bool link_is_in_control(const struct link *link);
 
 void link_dial(struct link *link);

@@ -8,14 +8,22 @@ enum {
   URGENT_PAUSE_MS_MAX = 1000,
 };
 
-/** NULL if the address is new and there is no room for it. */
-static struct link *link_to(struct servers *servers, const struct address *address) {
-  for (size_t i = 0; i < servers->count; i++) {
-    if (address_equal(&servers->links[i].address, address)) return &servers->links[i];
-  }
-  if (servers->count == SERVERS_MAX) return NULL;
+static struct link *add_link(struct servers *servers) {
   struct link *link = &servers->links[servers->count++];
   link_init(link, servers->clock);
+  return link;
+}
+
+/** Whether the link stands for an address, unlike that of the second dial. */
+static bool is_listed(const struct servers *servers, const struct link *link) { return link != servers->second.link; }
+
+/** NULL if the address is new and there is no room for it. */
+static struct link *link_to(struct servers *servers, const struct address *address) {
+  for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (is_listed(servers, link) && address_equal(&link->address, address)) return link;
+  }
+  if (servers->count == SERVERS_MAX) return NULL;
+  struct link *link = add_link(servers);
   link->address = *address;
   return link;
 }
@@ -23,7 +31,9 @@ static struct link *link_to(struct servers *servers, const struct address *addre
 void servers_init(struct servers *servers, const struct address_list *list, struct clock *clock) {
   servers->clock = clock;
   servers->count = 0;
+  servers->second = (struct second_dial){.dialled_ms = LONG_AGO_MS, .jitter_per_mille = -1};
   for (size_t i = 0; i < list->count; i++) link_to(servers, &list->addresses[i]);
+  servers->second.link = add_link(servers);
 }
 
 void servers_free(struct servers *servers) {
@@ -88,7 +98,7 @@ struct link *servers_best(struct servers *servers, const struct link *current, i
 /** Until when this link keeps the client from dialling other addresses. */
 static int64_t delays_others_until_ms(const struct link *link, const struct search *search) {
   if (link->stage == LINK_DIALING) return link->stage_since_ms + STAGGER_MS;
-  bool is_greeting = link->stage == LINK_ACCEPTED || link->stage == LINK_GREETING;
+  bool is_greeting = link_awaits_welcome(link);
   bool will_name_leader = link->stage == LINK_TRUSTED && search->is_patient &&
                           (text_equal(link->view.state, "standby") || text_equal(link->view.state, "candidate"));
   return is_greeting || will_name_leader ? link->stage_since_ms + search->handshake_wait_ms : LONG_AGO_MS;
@@ -97,6 +107,7 @@ static int64_t delays_others_until_ms(const struct link *link, const struct sear
 static int64_t due_ms(const struct servers *servers, const struct link *link, const struct search *search) {
   int64_t at_ms = link->failure.at_ms + lesser(link->pause_ms, search->is_urgent ? URGENT_PAUSE_MS_MAX : NEVER_MS);
   for (const struct link *other = servers->links; other < servers->links + servers->count; other++) {
+    if (!is_listed(servers, other)) continue;
     // The leader is worth a connection as soon as it is known.
     if (!link->is_leaders || other->is_leaders) at_ms = greater(at_ms, delays_others_until_ms(other, search));
   }
@@ -111,10 +122,14 @@ static bool comes_before(const struct link *one, const struct link *other) {
 void servers_search(struct servers *servers, const struct search *search) {
   struct link *next = NULL;
   for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
-    if (link->stage != LINK_CLOSED || !clock_reached(servers->clock, due_ms(servers, link, search))) continue;
+    if (link->stage != LINK_CLOSED || !is_listed(servers, link)) continue;
+    if (!clock_reached(servers->clock, due_ms(servers, link, search))) continue;
     if (next == NULL || comes_before(link, next)) next = link;
   }
-  if (next == NULL) return;
+  if (next == NULL) {
+    second_dial_if_due(&servers->second, servers->links, servers->count, search->handshake_wait_ms);
+    return;
+  }
   link_dial(next);
   clock_step_again(servers->clock);
 }
@@ -136,6 +151,7 @@ static bool has_failed_for_good(const struct link *link) {
 bool servers_have_failed(const struct servers *servers, int64_t since_ms, bool is_for_good) {
   for (size_t i = 0; i < servers->count; i++) {
     const struct link *link = &servers->links[i];
+    if (!is_listed(servers, link)) continue;
     if (link->failure.at_ms < since_ms || (is_for_good && !has_failed_for_good(link))) return false;
   }
   return true;
@@ -143,7 +159,7 @@ bool servers_have_failed(const struct servers *servers, int64_t since_ms, bool i
 
 bool servers_are_welcoming(const struct servers *servers, int64_t within_ms) {
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
-    if (link->stage == LINK_ACCEPTED || link->stage == LINK_GREETING) return true;
+    if (link_awaits_welcome(link)) return true;
     if (link_is_in_control(link) && !clock_reached(servers->clock, link->stage_since_ms + within_ms)) return true;
   }
   return false;
@@ -152,8 +168,9 @@ bool servers_are_welcoming(const struct servers *servers, int64_t within_ms) {
 static void describe_all(const struct servers *servers, struct buffer *out) {
   for (size_t i = 0; i < servers->count; i++) {
     const struct link *link = &servers->links[i];
+    if (!is_listed(servers, link)) continue;
     const char *failure = link->failure.code[0] == '\0' ? "no answer" : link->failure.message;
-    buffer_add_text(out, i == 0 ? " " : "; ");
+    buffer_add_text(out, out->length == 0 ? " " : "; ");
     buffer_add_text(out, address_format(&link->address).text);
     buffer_add_text(out, ": ");
     buffer_add_text(out, link->stage == LINK_TRUSTED ? link->view.state : failure);
@@ -173,6 +190,7 @@ void servers_explain(const struct servers *servers, lic_error *error) {
   };
   size_t first = sizeof causes / sizeof *causes - 1;
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (!is_listed(servers, link)) continue;
     const char *code = link->stage == LINK_TRUSTED ? "NO_QUORUM" : link->failure.code;
     for (size_t i = 0; i < first; i++) {
       if (text_equal(causes[i].code, link_is_in_control(link) ? "TIMEOUT" : code)) first = i;

@@ -5,16 +5,18 @@
 #include <stdbool.h>
 
 #include "logic/link.h"
+#include "logic/second_dial.h"
 
 enum {
-  /** The configured addresses, and as many more as the servers of the largest license have. */
-  SERVERS_MAX = ADDRESSES_MAX + 18,
+  /** The configured addresses, as many more as the servers of the largest license have, and the second dial. */
+  SERVERS_MAX = ADDRESSES_MAX + 18 + 1,
 };
 
 struct servers {
   struct clock *clock;
   struct link links[SERVERS_MAX];
   size_t count;
+  struct second_dial second;
 };
 
 void servers_init(struct servers *servers, const struct address_list *list, struct clock *clock);

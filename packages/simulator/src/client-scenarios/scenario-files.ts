@@ -3,6 +3,7 @@ import { callScenarios } from './calls.ts';
 import { failoverScenarios } from './failover.ts';
 import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
+import { oneAddressScenarios } from './one-address.ts';
 import { requestScenarios, schedulerScenarios } from './requests.ts';
 import { type Scenario, type Steps, wait } from './steps.ts';
 import { setup, values } from './values.ts';
@@ -11,9 +12,13 @@ const withLastCheck = (scenario: Scenario): Scenario => ({ ...scenario, steps: [
 
 /** The scenarios of each file in packages/protocol/scenarios. */
 export const scenarioFiles: Readonly<Record<string, readonly Scenario[]>> = {
-  'sessions.json': [...requestScenarios, ...leaseScenarios, ...failoverScenarios, ...licenseScenarios].map(
-    withLastCheck,
-  ),
+  'sessions.json': [
+    ...requestScenarios,
+    ...leaseScenarios,
+    ...failoverScenarios,
+    ...oneAddressScenarios,
+    ...licenseScenarios,
+  ].map(withLastCheck),
   'calls.json': callScenarios.map(withLastCheck),
   'borrows.json': borrowScenarios,
   'scheduler.json': schedulerScenarios.map(withLastCheck),

@@ -12,20 +12,22 @@ export interface PeakLoadOptions {
    */
   readonly each: number;
   readonly seconds: number;
+  /** Default: 3. With one server, a client has only one address to dial. */
+  readonly servers?: 1 | 3;
   readonly faults?: readonly (Pick<Schedule['faults'][number], 'kind' | 'atMs' | 'lastsMs'> & {
     readonly server?: Schedule['faults'][number]['server'];
   })[];
 }
 
 /** Servers of profile `lan`, one client for each seat, and two more active clients. Only latencies are random. */
-export function peakLoad({ clients, each, seconds, faults = [] }: PeakLoadOptions): Schedule {
+export function peakLoad({ clients, each, seconds, servers = 3, faults = [] }: PeakLoadOptions): Schedule {
   const { plan } = generateSchedule(1, seconds);
   return {
     seed: 1,
     seconds,
     plan: {
       ...plan,
-      servers: 3,
+      servers,
       features: [{ name: 'compare', version: '1.0', count: 4, leaseSeconds: 20 }],
       held: [{ name: 'desk', version: '1.0', count: clients, leaseSeconds: 20 }],
       settings: { leaseMs: 20_000, drift: 0.01, marginMs: 1_000, allowShortLeases: false, borrowMarginMs: 1_000 },

@@ -52,6 +52,11 @@ if (isLong)
       expect(await outcomeOf({ ...load, faults })).toMatchObject({ broken: undefined, elections });
     });
 
+    it('when their only server restarts, and is slow to welcome them', async () => {
+      const faults = [{ ...restart, atMs: 20_000 }];
+      expect(await outcomeOf({ ...load, servers: 1, faults })).toMatchObject({ broken: undefined, elections: 2 });
+    });
+
     it.each(otherFloods)('during a flood at the leader: %s', async (kind) => {
       // Each second of a flooded queue costs ten times as much CPU time as that of another flood.
       const faults = [{ kind, atMs: 5_000, lastsMs: kind === 'floodQueue' ? 2_000 : 5_000 }];

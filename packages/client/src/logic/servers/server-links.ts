@@ -12,6 +12,7 @@ import {
   isNetworkFailure,
 } from './address-book.ts';
 import { Lookups } from './lookups.ts';
+import { SecondDial } from './second-dial.ts';
 
 /** A connection to a verified server. */
 export interface ServerLink {
@@ -70,12 +71,14 @@ export class ServerLinks {
   readonly #addresses: AddressBook;
   readonly #dialling = new SmallMap<LinkId, Endpoint>();
   readonly #open = new SmallMap<LinkId, ServerLink>();
+  readonly #second: SecondDial;
   readonly #emit: Emit;
   #nextLink = 1;
   #searchSinceMs: number | null = null;
 
   constructor(parts: AddressBookParts & { readonly emit: Emit }) {
     this.#addresses = new AddressBook(parts);
+    this.#second = new SecondDial(parts.entropy);
     this.#emit = parts.emit;
   }
 
@@ -172,6 +175,7 @@ export class ServerLinks {
   endSearch(keep: LinkId | null): void {
     this.#searchSinceMs = null;
     for (const link of [...this.#dialling.keys(), ...this.#open.keys()]) if (link !== keep) this.#hangUp(link);
+    this.#reviewSecond();
     const kept = this.#addresses.of(keep);
     if (kept !== undefined) kept.failures = 0;
   }
@@ -180,20 +184,59 @@ export class ServerLinks {
   dialDue(nowMs: number, timing: SearchTiming): void {
     for (;;) {
       const endpoint = this.#addresses.due(nowMs, this.#dialSchedule(timing));
-      if (endpoint === undefined) return;
-      const link = this.#nextLink++;
+      if (endpoint === undefined) break;
+      const link = this.#dial(endpoint);
       endpoint.link = link;
       endpoint.dialledMs = nowMs;
       endpoint.acceptedMs = null;
       endpoint.isUrgent = false;
       this.#dialling.set(link, endpoint);
-      this.#emit({ kind: 'dial', link, address: endpoint.address, timeoutFactor: 2 ** endpoint.timeouts });
     }
+    const endpoint = this.#second.takeDue(this.#silent(), timing.handshakeWaitMs, nowMs);
+    if (endpoint === undefined) return;
+    this.#endSecond();
+    this.#second.pending = { link: this.#dial(endpoint), endpoint, dialledMs: nowMs };
+  }
+
+  #dial({ address, timeouts }: Endpoint): LinkId {
+    const link = this.#nextLink++;
+    this.#emit({ kind: 'dial', link, address, timeoutFactor: 2 ** timeouts });
+    return link;
+  }
+
+  /** The addresses that owe a welcome. None counts while a server answers, which will name the leader or relay to it. */
+  #silent(): readonly Endpoint[] {
+    for (const { isStale } of this.#open.values()) if (!isStale) return [];
+    return [...this.#dialling.values()].filter(({ acceptedMs }) => acceptedMs !== null);
+  }
+
+  /** Ends the second dial unless the first one is still silent. */
+  #reviewSecond(): void {
+    const silent = this.#silent();
+    if (silent.length === 0) this.#second.resetBackoff();
+    if (!silent.some((endpoint) => endpoint === this.#second.pending?.endpoint)) this.#endSecond();
+  }
+
+  #endSecond(): void {
+    if (this.#second.pending !== undefined) this.#hangUp(this.#second.pending.link);
+    this.#second.pending = undefined;
+  }
+
+  /** If `id` is the second dial, it replaces the first dial of its address. */
+  #promoteSecond(id: LinkId): void {
+    if (this.#second.pending?.link !== id) return;
+    const { endpoint, dialledMs } = this.#second.pending;
+    this.#second.pending = undefined;
+    if (endpoint.link !== null) this.#hangUp(endpoint.link);
+    endpoint.link = id;
+    endpoint.dialledMs = dialledMs;
+    this.#dialling.set(id, endpoint);
   }
 
   /** During a search: when the next address is due, monotonic ms. */
   nextDialMs(timing: SearchTiming): number {
-    return this.#addresses.nextDialMs(this.#dialSchedule(timing));
+    const secondMs = this.#second.dueMs(this.#silent(), timing.handshakeWaitMs);
+    return Math.min(this.#addresses.nextDialMs(this.#dialSchedule(timing)), secondMs);
   }
 
   accepted(id: LinkId, nowMs: number): void {
@@ -220,6 +263,7 @@ export class ServerLinks {
   /** A dialled server is verified. Returns undefined if the connection is no longer needed. */
   up(id: LinkId, welcome: WelcomeMessage, licenses: KnownLicenses, clocks: Clocks): ServerLink | undefined {
     const nowMs = clocks.monotonicMs;
+    this.#promoteSecond(id);
     const endpoint = this.#dialling.get(id);
     if (endpoint === undefined) return undefined;
     this.#dialling.delete(id);
@@ -252,6 +296,7 @@ export class ServerLinks {
     };
     const twin = [...this.#open.values()].find((other) => other.server.key === server.key && !other.isStale);
     this.#open.set(id, link);
+    this.#reviewSecond();
     if (twin !== undefined) {
       this.#hangUp(id);
       return undefined;
@@ -263,9 +308,11 @@ export class ServerLinks {
   }
 
   failed(id: LinkId, failure: LinkFailure, nowMs: number): void {
+    if (this.#second.pending?.link === id) this.#second.pending = undefined;
     const endpoint = this.#dialling.get(id);
     if (endpoint === undefined) return;
     this.#dialling.delete(id);
+    this.#reviewSecond();
     this.#addresses.backOff(endpoint, failure, nowMs);
     endpoint.unreachableMs = isNetworkFailure(failure) ? nowMs : -Infinity;
     if (!isNetworkFailure(failure))

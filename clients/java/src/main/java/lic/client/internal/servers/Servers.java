@@ -28,6 +28,7 @@ public final class Servers {
   private final int addressesMax;
   private final Dialer dialer;
   private final Random random;
+  private final SecondDial second;
 
   /** The addresses of the leader, by the newest word of a stand-by. */
   private List<Server> leader = List.of();
@@ -42,15 +43,17 @@ public final class Servers {
     addressesMax = addresses.size() + LEARNED_MAX;
     this.dialer = dialer;
     this.random = random;
+    second = new SecondDial(dialer, random);
   }
 
   /** Takes note of what has happened on the links. Only {@code current} keeps its messages. */
   public void poll(Step step, Link current) {
     for (Server server : List.copyOf(servers.values())) {
-      Link link = server.link;
-      if (link == null) {
+      if (server.link == null) {
         continue;
       }
+      Link link = second.replace(server.link);
+      server.link = link;
       link.poll(step);
       if (link.failure() != null) {
         server.failed(step.nowMs(), random);
@@ -61,6 +64,7 @@ public final class Servers {
         link.inbox().clear();
       }
     }
+    second.review(silent());
   }
 
   /**
@@ -129,6 +133,7 @@ public final class Servers {
       next.link = dialer.dial(next.address);
       step.again();
     }
+    second.dialIfDue(silent(), pace.handshakeWaitMs, step);
   }
 
   /** Ends all links and dials but one, which may be null. */
@@ -138,6 +143,7 @@ public final class Servers {
         server.drop();
       }
     }
+    second.review(silent());
   }
 
   /** Whether every address has failed since that time, in a way that waiting does not change. */
@@ -210,6 +216,22 @@ public final class Servers {
     var links = new ArrayList<Link>();
     for (Server server : servers.values()) {
       if (server.isReady()) {
+        links.add(server.link);
+      }
+    }
+    return links;
+  }
+
+  /**
+   * The links that owe a welcome. None counts while a server is connected, because that server will
+   * name the leader or relay to it.
+   */
+  private List<Link> silent() {
+    var links = new ArrayList<Link>();
+    for (Server server : servers.values()) {
+      if (server.isReady()) {
+        return List.of();
+      } else if (server.link != null && server.link.isAccepted()) {
         links.add(server.link);
       }
     }

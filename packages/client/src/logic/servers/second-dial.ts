@@ -1,0 +1,47 @@
+import type { Entropy } from '../entropy.ts';
+import type { LinkId } from '../inputs.ts';
+import type { Endpoint } from './address-book.ts';
+
+/** The jitter makes a pause longer by up to this fraction. */
+const jitterFraction = 1 / 4;
+
+/**
+ * Decides when to dial an address again that has accepted a connection and sends no welcome (guarantee F4 Finding
+ * control). The address may be a proxy that has passed the connection to a frozen server. It may also be a busy server,
+ * so the first connection keeps its place in that server's queue, a client has only one second dial at a time, and the
+ * pauses double (guarantee B4 Gradual reconnects).
+ */
+export class SecondDial {
+  pending: { readonly link: LinkId; readonly endpoint: Endpoint; readonly dialledMs: number } | undefined;
+  readonly #entropy: Entropy;
+  #count = 0;
+  #dialledMs = -Infinity;
+  /** Generated once the pause without jitter is over, which most searches never reach. */
+  #jitter: number | undefined;
+
+  constructor(entropy: Entropy) {
+    this.#entropy = entropy;
+  }
+
+  /** When the next one is due, monotonic ms. `silent` are the addresses that owe a welcome. */
+  dueMs(silent: readonly Endpoint[], handshakeWaitMs: number): number {
+    if (silent.length === 0) return Infinity;
+    const sinceMs = Math.max(this.#dialledMs, ...silent.map(({ acceptedMs }) => acceptedMs ?? -Infinity));
+    return sinceMs + handshakeWaitMs * 2 ** (silent.length - 1 + this.#count) * (1 + (this.#jitter ?? 0));
+  }
+
+  /** The address to dial now, if one is due. The addresses take turns. */
+  takeDue(silent: readonly Endpoint[], handshakeWaitMs: number, nowMs: number): Endpoint | undefined {
+    if (nowMs < this.dueMs(silent, handshakeWaitMs)) return undefined;
+    this.#jitter ??= jitterFraction * this.#entropy.fraction();
+    if (nowMs < this.dueMs(silent, handshakeWaitMs)) return undefined;
+    this.#jitter = undefined;
+    this.#dialledMs = nowMs;
+    return silent[this.#count++ % silent.length];
+  }
+
+  /** The next pause is the shortest again. */
+  resetBackoff(): void {
+    this.#count = 0;
+  }
+}
