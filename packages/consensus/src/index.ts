@@ -31,9 +31,11 @@ export type {
 export type {
   AppendLimits,
   Configuration,
+  ElectionFloor,
   InFlightAppend,
   InFlightWrite,
   LinkState,
+  LogEnd,
   MuteReason,
   Progress,
   RaftConfig,

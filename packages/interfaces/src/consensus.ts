@@ -32,6 +32,8 @@ export interface ConsensusStatus {
   readonly trouble: string | null;
   /** Absent if the engine keeps no log on this server's disk. */
   readonly localLog?: LocalLogStatus;
+  /** The connected servers that have committed entries which this server's log can't get by replication. */
+  readonly histories?: readonly PeerHistory[];
 }
 
 /** What decides whether a server with its own log could vote and acknowledge now. */
@@ -45,6 +47,13 @@ export interface LocalLogStatus {
   /** The last write that has succeeded, with its sync, monotonic ms; null if there was none. */
   readonly lastWrite: { readonly startedMs: number; readonly endedMs: number } | null;
 }
+
+/** How another server's committed entries differ from this server's log (guarantee M3 Lost disks). */
+export type PeerHistory =
+  /** Both have committed other entries after `sharedIndex`, so neither accepts the other's messages. */
+  | { readonly id: PeerId; readonly relation: 'other'; readonly sharedIndex: number }
+  /** It has committed entries that this server lacks, and yet no leader has been elected for some seconds. */
+  | { readonly id: PeerId; readonly relation: 'newer' };
 
 /** A leader's view of one other member. */
 export interface ConsensusPeerStatus {

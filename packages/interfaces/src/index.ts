@@ -23,6 +23,7 @@ export {
   type Formation,
   type LocalLogStatus,
   type Member,
+  type PeerHistory,
   type ProposeOptions,
   type SharedConsensus,
   type SharedJoin,

@@ -2,9 +2,9 @@
 export interface LogEntry {
   readonly index: number;
   readonly term: number;
-  /** A command of the state machine, the empty first entry of a term, or a configuration. */
+  /** A command of the state machine, the first entry of a term, or a configuration. */
   readonly kind: 'command' | 'noop' | 'config';
-  /** The bytes of the command or configuration; empty for `noop`. Never changed afterwards. */
+  /** The command or configuration. A `noop` is empty, or has the random id of its leader's run. Never changed. */
   readonly data: Uint8Array;
 }
 
@@ -45,6 +45,10 @@ export interface StoreContents {
   readonly entries: readonly LogEntry[];
   /** Set if synced data was lost. A torn tail does not count as damage; it is cut off silently. */
   readonly damage: StoreDamage | undefined;
+  /** The highest index of {@link LogStore.noteCommit} that has reached the disk. Absent if none has. */
+  readonly commitIndex?: number;
+  /** The latest `history` of {@link LogStore.saveSnapshot}. Absent if there is none, or if it is damaged. */
+  readonly history?: Uint8Array;
 }
 
 /**
@@ -82,10 +86,17 @@ export interface LogStore {
   /** Writes; resolves once it is durable. */
   write(write: LogWrite): Promise<void>;
   /**
-   * Saves a snapshot durably and atomically. The previous one is kept as a reserve. Does not drop entries: see
-   * {@link LogStore.compact}. Refuses a snapshot that is not newer than the newest (`SNAPSHOT_OLD`).
+   * Records that the entries up to `index`, which are durable, are committed. It costs no sync and never fails. An idle
+   * store writes the index at once, so that it survives a killed process; a busy one writes it with its next batch.
+   * Without this method a restarted server protects only the entries of its snapshot against another history.
    */
-  saveSnapshot(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>): Promise<void>;
+  noteCommit?(index: number): void;
+  /**
+   * Saves a snapshot durably and atomically. The previous one is kept as a reserve. Does not drop entries: see
+   * {@link LogStore.compact}. Refuses a snapshot that is not newer than the newest (`SNAPSHOT_OLD`). `history` (at most
+   * 64 KiB) describes the entries that the snapshot replaces, and is made durable first.
+   */
+  saveSnapshot(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>, history?: Uint8Array): Promise<void>;
   /** The newest valid snapshot, in chunks of at most 256 KiB. Its hash is checked before the first one. */
   readSnapshot(): Promise<{ readonly meta: SnapshotMeta; readonly chunks: AsyncIterable<Uint8Array> } | undefined>;
   /** Allows the store to drop entries up to and including `throughIndex`, which the newest snapshot must include. */
@@ -99,6 +110,11 @@ export interface LogStore {
   readOwner(): Promise<Uint8Array | undefined>;
   /** Replaces the owner's record durably and atomically. */
   saveOwner(record: Uint8Array): Promise<void>;
+  /**
+   * Makes a durable copy of everything in the store, which a wipe does not remove. `name` tells copies apart, and is
+   * valid in a file name. Returns where the copy is.
+   */
+  keepCopy?(name: string): Promise<string>;
   /** Removes everything. The store is empty and usable then, for example to resync after damage. */
   wipe(): Promise<void>;
   /**

@@ -51,6 +51,7 @@ export {
   senderOfLong,
 } from './codec.ts';
 export { type ErrorCode, errorCodes } from './codes.ts';
+export { commandWord } from './command-word.ts';
 export { type ControlReason, controlReasonText } from './control-reasons.ts';
 export { protocolLimits, protocolVersions } from './limits.ts';
 export { negotiate, type VersionRange } from './negotiate.ts';

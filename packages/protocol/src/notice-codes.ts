@@ -65,6 +65,13 @@ export const noticeCodes = {
     advice:
       'Stop all servers and put the newer data directories back. If those are lost, run `lic recover --rolled-back`.',
   },
+  TWO_HISTORIES: {
+    severity: 'critical',
+    isPublic: true,
+    meaning:
+      'Servers have committed different entries, because two of them were restored from older copies and ran without the third. Each keeps its data.',
+    advice: 'Choose one history with the commands that the notice names. The other one is kept as a copy.',
+  },
   STATE_DIFFERS: {
     severity: 'critical',
     isPublic: true,

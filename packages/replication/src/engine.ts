@@ -25,7 +25,7 @@ export interface Engine {
   readonly trouble: string | null;
   /** While `isolated`: what can't be reached, unless it is the other servers. */
   readonly isolatedBecause?: string | undefined;
-  progress(): Pick<ConsensusStatus, 'commitIndex' | 'appliedIndex' | 'lastIndex' | 'peers' | 'localLog'>;
+  progress(): Pick<ConsensusStatus, 'commitIndex' | 'appliedIndex' | 'lastIndex' | 'peers' | 'localLog' | 'histories'>;
   /**
    * The entries after the last applied one; null if some are missing. See `Consensus.unappliedCommands`, which also
    * says what happens without this method.

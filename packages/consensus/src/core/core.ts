@@ -10,6 +10,7 @@ import {
   onVoteReply,
   tickElection,
 } from './election.ts';
+import { isAboveFloors } from './floors.ts';
 import type { RaftInput, Ready, WriteRequest } from './inputs.ts';
 import { assertCounter, invariant, violated } from './invariant.ts';
 import { activateLeader, beginTransfer, changeLink, flushLeader, tickLeader } from './leadership.ts';
@@ -18,7 +19,7 @@ import { configuration, isVoter, quorumSize } from './membership.ts';
 import { changeMembers, type MembersAnswer } from './membership-change.ts';
 import type { Message } from './messages.ts';
 import { isDirty, linkTo, releaseHeld } from './outbox.ts';
-import { acknowledge, advanceCommit, onAppend, onAppendRefused, onAppendReply } from './replication.ts';
+import { acknowledge, advanceCommit, discardFrom, onAppend, onAppendRefused, onAppendReply } from './replication.ts';
 import { becomeFollower, isMuted, mute, onLeaderMessage, stepDownAndTransfer, unmute } from './roles.ts';
 import { onWitnessAnswer, onWitnessQuestion } from './rollback-check.ts';
 import { confirmReads, nextRoundAt, onRound, onRoundReply, requestReadIndex } from './rounds.ts';
@@ -131,6 +132,14 @@ function take(raft: Raft, input: RaftInput): void {
       return;
     case 'unmute':
       unmute(raft);
+      return;
+    case 'floors':
+      state.floors = input.floors;
+      if (state.role === 'leader' && !isAboveFloors(state, Number.POSITIVE_INFINITY))
+        becomeFollower(raft, state.term, null);
+      return;
+    case 'truncate':
+      discardFrom(raft, input.index);
       return;
     case 'snapshotSaved':
       onSnapshotSaved(raft, input.meta);

@@ -1,5 +1,6 @@
 import type { PeerId } from '@lic/interfaces';
 import { restartTimer, restartTimerShort } from './election-timer.ts';
+import { isAboveFloors, meetsFloors } from './floors.ts';
 import { invariant } from './invariant.ts';
 import { isUpToDate, lastIndex, lastTerm } from './log.ts';
 import { configuration, isVoter, quorumSize } from './membership.ts';
@@ -147,6 +148,7 @@ function tallyVotes(raft: Raft): void {
   const { state } = raft;
   const quorum = quorumSize(state);
   if (count(state, true) >= quorum) {
+    if (!isAboveFloors(state)) return;
     if (state.role === 'preCandidate') campaign(raft, false);
     else becomeLeader(raft);
     return;
@@ -176,7 +178,8 @@ function answerPreVote(raft: Raft, from: PeerId, message: PreVote): boolean {
     !inLease &&
     message.target === config.self.incarnation &&
     message.term > state.term &&
-    isUpToDate(state.log, message);
+    isUpToDate(state.log, message) &&
+    meetsFloors(state, message);
   const leader = !granted && inLease ? state.leader : null;
   const { incarnation } = config.self;
   send(raft, from, { type: 'preVoteReply', term: state.term, asked: message.term, granted, leader, incarnation });
@@ -234,7 +237,8 @@ export function onVote(raft: Raft, from: PeerId, message: VoteRequest): void {
     message.target === config.self.incarnation &&
     message.term === state.term &&
     (state.votedFor === from || (state.votedFor === null && state.leader === null)) &&
-    isUpToDate(state.log, message);
+    isUpToDate(state.log, message) &&
+    meetsFloors(state, message);
   const reply: VoteReply = {
     type: 'voteReply',
     term: state.term,

@@ -1,6 +1,6 @@
 import type { LogEntry, PeerId, SnapshotMeta, Vote } from '@lic/interfaces';
 import type { Message, Outgoing } from './messages.ts';
-import type { MuteReason } from './state.ts';
+import type { ElectionFloor, MuteReason } from './state.ts';
 
 /** Every input of a core. The time of an input is a separate argument. */
 export type RaftInput =
@@ -27,6 +27,10 @@ export type RaftInput =
   | { readonly kind: 'mute'; readonly reason: MuteReason }
   /** The suspension ends. */
   | { readonly kind: 'unmute' }
+  /** Replaces the floors of elections. A leader that lacks a committed entry steps down. */
+  | { readonly kind: 'floors'; readonly floors: readonly ElectionFloor[] }
+  /** The uncommitted entries from `index` on are not the leader's, although they have the same terms. */
+  | { readonly kind: 'truncate'; readonly index: number }
   /** A snapshot of this server's state machine is on disk. */
   | { readonly kind: 'snapshotSaved'; readonly meta: SnapshotMeta }
   /** Entries through this index are in a snapshot and need not be kept in memory. */

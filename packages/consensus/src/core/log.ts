@@ -1,6 +1,6 @@
 import type { LogEntry, SnapshotMeta } from '@lic/interfaces';
 import { invariant, violated } from './invariant.ts';
-import type { RaftLog } from './state.ts';
+import type { LogEnd, RaftLog } from './state.ts';
 
 export function lastIndex(log: RaftLog): number {
   return log.baseIndex + log.entries.length;
@@ -52,9 +52,17 @@ export function lastWithTermAtMost(log: RaftLog, index: number, term: number): n
 }
 
 /** Whether a log with this last index and term is at least as up to date as `log` (Raft paper, 5.4.1). */
-export function isUpToDate(log: RaftLog, end: { readonly lastIndex: number; readonly lastTerm: number }): boolean {
-  const ownTerm = lastTerm(log);
-  return end.lastTerm > ownTerm || (end.lastTerm === ownTerm && end.lastIndex >= lastIndex(log));
+export function isUpToDate(log: RaftLog, end: LogEnd): boolean {
+  return !isBelow(end, endOf(log));
+}
+
+/** Whether the log that ends at `one` is less up to date than the log that ends at `other`. */
+export function isBelow(one: LogEnd, other: LogEnd): boolean {
+  return one.lastTerm < other.lastTerm || (one.lastTerm === other.lastTerm && one.lastIndex < other.lastIndex);
+}
+
+export function endOf(log: RaftLog): LogEnd {
+  return { lastIndex: lastIndex(log), lastTerm: lastTerm(log) };
 }
 
 export function appendEntry(log: RaftLog, entry: LogEntry): void {

@@ -38,7 +38,7 @@ export function onAppend(raft: Raft, from: PeerId, message: Append): void {
   // Entries that can't be stored are ignored; the leader continues without this server.
   if (isMuted(state) || state.disk !== 'well') return;
   const end = message.prevIndex + message.entries.length;
-  // Committed entries equal the leader's, so they need no check.
+  // Committed entries equal the leader's. Where older copies of disks break that, the history guard drops the append.
   if (message.prevIndex >= state.commit && termAt(state.log, message.prevIndex) !== message.prevTerm) {
     refuse(raft, from, message);
     return;
@@ -61,6 +61,17 @@ export function onAppend(raft: Raft, from: PeerId, message: Append): void {
   if (end > state.match) state.match = end;
   if (message.entries.length > 0 || message.probe) state.ackOwed = true;
   commitTo(state, Math.min(message.commit, state.match));
+}
+
+/** Removes uncommitted entries that the leader does not have, although it has entries of the same index and term. */
+export function discardFrom(raft: Raft, index: number): void {
+  const { state } = raft;
+  invariant(index > state.commit, `entry ${index} is committed and is to be discarded`);
+  if (state.role !== 'follower') becomeFollower(raft, state.term, null);
+  truncateFrom(state.log, index);
+  revertConfigurations(state, index);
+  state.match = Math.min(state.match, index - 1);
+  state.acked = Math.min(state.acked, index - 1);
 }
 
 function refuse(raft: Raft, from: PeerId, message: Append): void {

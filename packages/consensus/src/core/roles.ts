@@ -78,7 +78,8 @@ export function becomeLeader(raft: Raft): void {
   state.termStart = lastIndex(state.log) + 1;
   state.peers.clear();
   alignProgress(raft);
-  appendEntry(state.log, { index: state.termStart, term: state.term, kind: 'noop', data: new Uint8Array(0) });
+  const data = raft.config.noopData ?? new Uint8Array(0);
+  appendEntry(state.log, { index: state.termStart, term: state.term, kind: 'noop', data });
 }
 
 /** Records a message from the leader of `term`. Returns false if that term is over. */

@@ -8,6 +8,8 @@ export interface RaftConfig {
   /** How long the rollback check of a starting server waits for the last peers' answers. Milliseconds. */
   readonly witnessWaitMs: number;
   readonly appends?: AppendLimits;
+  /** The data of the no-op entries that this server appends as the leader. Default: none. */
+  readonly noopData?: Uint8Array;
 }
 
 /** Limits of appends to one peer. */
@@ -120,6 +122,17 @@ export interface Progress {
   snapshotAfter: number;
 }
 
+/** The last entry of a log. */
+export interface LogEnd {
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+}
+
+/** No log that is less up to date than this one is elected until `until`, which is Infinity for a committed entry. */
+export interface ElectionFloor extends LogEnd {
+  readonly until: number;
+}
+
 /** A summary of the stored log, for the rollback check. */
 export interface StoredLog {
   readonly term: number;
@@ -202,6 +215,8 @@ export interface RaftState {
   refused: { readonly from: PeerId; readonly message: PreVote; readonly at: number } | null;
   /** The current campaign is a leadership transfer. */
   transferCampaign: boolean;
+  /** The logs of peers, as far as this server takes them into account before it votes, also for itself. */
+  floors?: readonly ElectionFloor[];
 
   /**
    * Follower state: the index up to which the log equals the leader's, the index that was last acknowledged, and

@@ -29,6 +29,7 @@ export class InputLog {
         slot.index = input.id;
         return;
       case 'applied':
+      case 'truncate':
         slot.index = input.index;
         return;
       case 'link':

@@ -1,11 +1,13 @@
 import { errorMessage, type Logger, type PeerId, type PeerLink, type PeerNetwork } from '@lic/interfaces';
 import type { Append, Message } from '../core/messages.ts';
+import { decodeReport, encodeReport, type HistoryReport, isReportFrame } from '../history/history-report.ts';
 import { decodeMessage, encodeMessage, isBadMessage } from '../wire/codec.ts';
 
 export const consensusChannel = 'consensus';
 
 export interface PeerLinkEvents {
   onMessage(from: PeerId, message: Message): void;
+  onReport(from: PeerId, report: HistoryReport): void;
   onLink(peer: PeerId, up: boolean): void;
   /** The link to `peer` is above its high-water mark, or below again. */
   onCongestion(peer: PeerId, on: boolean): void;
@@ -22,12 +24,16 @@ export class PeerLinks {
   #append: Append | undefined;
   #frame: Uint8Array | undefined;
 
-  constructor(network: PeerNetwork, logger: Logger, events: PeerLinkEvents) {
+  constructor(logger: Logger, events: PeerLinkEvents) {
     this.#events = events;
     this.#logger = logger;
+  }
+
+  /** Takes the network's links. Those that are up are reported at once. */
+  start(network: PeerNetwork): void {
     network.channel(consensusChannel).onLink((link) => this.#take(link));
     network.onLost((peer) => {
-      if (!this.#isStopped) events.onLost(peer);
+      if (!this.#isStopped) this.#events.onLost(peer);
     });
   }
 
@@ -37,6 +43,11 @@ export class PeerLinks {
     if (link === undefined) return;
     const flows = link.send(message.type === 'append' ? this.#appendFrame(message) : encodeMessage(message));
     if (!flows && message.type === 'append') this.#holdBack(link);
+  }
+
+  /** Sends a report if there is a link. It arrives before all messages that are sent later. */
+  report(to: PeerId, report: HistoryReport): void {
+    this.#current.get(to)?.send(encodeReport(report));
   }
 
   /** The link for bulk data. */
@@ -81,20 +92,23 @@ export class PeerLinks {
       this.#current.delete(peer);
       this.#events.onLink(peer, false);
     });
-    link.onFrame((frame) => this.#receive(peer, frame));
+    link.onFrame((frame) => this.#receive(link, frame));
   }
 
-  #receive(peer: PeerId, frame: Uint8Array): void {
-    if (this.#isStopped) return;
-    let message: Message;
+  #receive(link: PeerLink, frame: Uint8Array): void {
+    const { peer } = link;
+    // The peer's report holds only for its current link. Raft tolerates the loss of an older link's last messages.
+    if (this.#current.get(peer) !== link) return;
+    let message: Message | HistoryReport;
     try {
-      message = decodeMessage(owned(frame));
+      message = isReportFrame(frame) ? decodeReport(frame) : decodeMessage(owned(frame));
     } catch (error) {
       if (!isBadMessage(error)) throw error;
       this.#logger.warn('a frame from a peer was ignored', { peer, err: error, why: errorMessage(error) });
       return;
     }
-    this.#events.onMessage(peer, message);
+    if ('type' in message) this.#events.onMessage(peer, message);
+    else this.#events.onReport(peer, message);
   }
 }
 

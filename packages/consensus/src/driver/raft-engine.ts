@@ -4,6 +4,7 @@ import {
   type DiskConsensusContext,
   errorMessage,
   type PeerId,
+  type SnapshotMeta,
   type StateMachine,
 } from '@lic/interfaces';
 import { Applier, type Engine, type EngineEvents } from '@lic/replication';
@@ -16,6 +17,9 @@ import { configuration, configurationAt, isChanging } from '../core/membership.t
 import type { Message } from '../core/messages.ts';
 import { linkTo } from '../core/outbox.ts';
 import type { Configuration } from '../core/state.ts';
+import { leaderRunBytes } from '../history/history.ts';
+import { HistoryGuard } from '../history/history-guard.ts';
+import { decodeHistory, encodeHistory } from '../history/history-report.ts';
 import { encodeConfiguration } from '../wire/configuration.ts';
 import { ApplyTimer } from './apply-timer.ts';
 import { CommitNotifier } from './commit-notifier.ts';
@@ -40,6 +44,7 @@ export class RaftEngine<Result> implements Engine {
   readonly #context: DiskConsensusContext;
   readonly #events: EngineEvents<Result>;
   readonly #links: PeerLinks;
+  readonly #guard: HistoryGuard;
   readonly #notifier: CommitNotifier;
   readonly #writer: DiskWriter;
   readonly #applier: Applier<Result>;
@@ -90,6 +95,7 @@ export class RaftEngine<Result> implements Engine {
       self,
       timing,
       witnessWaitMs: options.witnessWaitMs,
+      noopData: runtime.random(leaderRunBytes),
       appends: {
         bytesMax: options.appendBytesMax,
         entriesMax: options.appendEntriesMax,
@@ -97,6 +103,20 @@ export class RaftEngine<Result> implements Engine {
       },
     };
     this.#core = createRaftCore(config, initialState(config, start));
+    const stored = { history: decodeHistory(contents.history), commitIndex: contents.commitIndex ?? 0 };
+    this.#guard = new HistoryGuard({ config, state: this.#core.state }, stored, {
+      send: (to, report) => this.#links.report(to, report),
+      step: (input) => this.#step(input),
+      onConflict: (peer, sharedIndex) => {
+        logger.error('a peer has committed other entries than this server, and both keep theirs', {
+          peer,
+          sharedIndex,
+        });
+        this.#syncHistoryTrouble();
+      },
+    });
+    const historyFor = (meta: SnapshotMeta, from?: PeerId): Uint8Array =>
+      encodeHistory(this.#guard.historyFor(meta, from));
     this.#writer = new DiskWriter(store, runtime, {
       onStored: (id) => {
         this.#troubles.clear('disk');
@@ -142,6 +162,7 @@ export class RaftEngine<Result> implements Engine {
         term: termAt(this.#core.state.log, at),
         config: encodeConfiguration(configurationAt(this.#core.state, at).members),
       }),
+      historyFor,
       lowestSent: () => this.#transfers.lowestSent,
       onSaved: (meta) => this.#step({ kind: 'snapshotSaved', meta }),
       onCompact: (through) => this.#step({ kind: 'compact', through }),
@@ -153,9 +174,11 @@ export class RaftEngine<Result> implements Engine {
       state: this.#core.state,
       send: (to, message) => this.#links.send(to, message),
       linkTo: (peer) => this.#links.linkTo(peer),
+      historyFor,
       step: (input) => this.#step(input),
     });
-    this.#links = new PeerLinks(network, logger, {
+    this.#links = new PeerLinks(logger, {
+      onReport: (from, report) => this.#guard.onReport(from, report, runtime.monotonic()),
       onMessage: (from, message) => this.#receive(from, message),
       onLink: (peer, up) => this.#onLink(peer, up),
       onCongestion: (peer, on) => this.#step({ kind: 'congestion', peer, on }),
@@ -163,7 +186,6 @@ export class RaftEngine<Result> implements Engine {
     });
     this.#timer = new WakeTimer(runtime, () => this.#wake());
     this.#notifier = new CommitNotifier(runtime, (to, message) => this.#links.send(to, message));
-    this.#syncMembers();
     if (contents.damage !== undefined) {
       const { file, offset, what } = contents.damage;
       this.#troubles.set(
@@ -172,6 +194,8 @@ export class RaftEngine<Result> implements Engine {
       );
       this.#step({ kind: 'mute', reason: 'damaged' });
     }
+    this.#links.start(network);
+    this.#syncMembers();
     if (contents.snapshot !== undefined) {
       this.#applier.add(this.#restore);
       this.#applier.run();
@@ -211,10 +235,12 @@ export class RaftEngine<Result> implements Engine {
     const { runtime, timing } = this.#context;
     const { state } = this.#core;
     const now = runtime.monotonic();
+    const histories = this.#guard.peerHistories(now);
     return {
       commitIndex: state.commit,
       appliedIndex: state.applied,
       lastIndex: lastIndex(state.log),
+      ...(histories.length > 0 && { histories }),
       peers: [...state.peers].map(([id, { incarnation, match, answeredAt }]) => ({
         id,
         incarnation,
@@ -389,10 +415,13 @@ export class RaftEngine<Result> implements Engine {
   }
 
   #perform(ready: Ready): void {
+    this.#guard.update();
     for (const { to, message } of ready.messages) if (!this.#notifier.holds(to, message)) this.#links.send(to, message);
     // A follower may block its event loop for a write: the others only wait for its acknowledgement, which needs the
     // write anyway.
     if (ready.write !== null) this.#writer.write(ready.write, this.#core.state.role !== 'leader');
+    // Before any client is answered, so that the commit survives a `kill -9`.
+    this.#context.store.noteCommit?.(Math.min(this.#core.state.commit, this.#core.state.log.durableTo));
     if (ready.restore !== null) this.#applier.add(this.#restore);
     if (ready.committed.length > 0) this.#applier.add(ready.committed);
     for (const peer of ready.snapshotsFor) this.#transfers.send(peer);
@@ -463,7 +492,9 @@ export class RaftEngine<Result> implements Engine {
     this.#events.onChange();
   }
 
-  #receive(from: PeerId, message: Message): void {
+  #receive(from: PeerId, received: Message): void {
+    const message = this.#guard.admit(from, received);
+    if (message === null) return;
     if (message.type === 'snapshotReply') {
       this.#transfers.onReply(from, message);
       return;
@@ -482,7 +513,14 @@ export class RaftEngine<Result> implements Engine {
 
   #onLink(peer: PeerId, up: boolean): void {
     if (!up) this.#transfers.onLinkDown(peer);
+    this.#guard.onLink(peer, up);
+    this.#syncHistoryTrouble();
     this.#step({ kind: 'link', peer, up });
+  }
+
+  #syncHistoryTrouble(): void {
+    if (this.#guard.isOutvoted) this.#troubles.set('history', 'Its data has another history than that of the others.');
+    else this.#troubles.clear('history');
   }
 
   #wake(): void {

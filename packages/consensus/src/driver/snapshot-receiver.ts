@@ -17,6 +17,8 @@ export interface SnapshotReceiverParts {
   readonly runtime: Runtime;
   readonly logger: Logger;
   reply(to: PeerId, reply: SnapshotReply): void;
+  /** The encoded history of the entries that a snapshot from this leader replaces. */
+  historyFor?(meta: SnapshotMeta, from: PeerId): Uint8Array;
   /** The snapshot is complete and on disk. */
   onReceived(meta: SnapshotMeta): void;
 }
@@ -123,7 +125,7 @@ export class SnapshotReceiver {
   }
 
   #begin(from: PeerId, { term, meta }: SnapshotChunk): void {
-    const { store, logger, onReceived } = this.#parts;
+    const { store, logger, historyFor, onReceived } = this.#parts;
     const chunkQueue = new ChunkQueue((sequence) => {
       incoming.taken = sequence;
       this.#acknowledge(incoming, term, sequence);
@@ -138,7 +140,7 @@ export class SnapshotReceiver {
       this.#idleTimer?.cancel();
       this.#incoming = undefined;
     };
-    store.saveSnapshot(meta, chunkQueue.all()).then(
+    store.saveSnapshot(meta, chunkQueue.all(), historyFor?.(meta, from)).then(
       () => {
         end();
         onReceived(meta);

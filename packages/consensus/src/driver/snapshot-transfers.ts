@@ -4,10 +4,10 @@ import { isResetting } from '../core/log.ts';
 import type { Message, SnapshotChunk, SnapshotReply } from '../core/messages.ts';
 import { isMuted } from '../core/roles.ts';
 import type { RaftState } from '../core/state.ts';
-import { SnapshotReceiver } from './snapshot-receiver.ts';
+import { SnapshotReceiver, type SnapshotReceiverParts } from './snapshot-receiver.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 
-export interface SnapshotTransfersParts {
+export interface SnapshotTransfersParts extends Pick<SnapshotReceiverParts, 'historyFor'> {
   readonly store: LogStore;
   readonly runtime: Runtime;
   readonly logger: Logger;

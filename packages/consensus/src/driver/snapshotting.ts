@@ -34,6 +34,8 @@ export interface SnapshottingParts<Result> {
   readonly phase: number;
   /** Describes a snapshot at `index`, where the state machine is now. */
   metaAt(index: number): SnapshotMeta;
+  /** The encoded history of the entries that the snapshot replaces. */
+  historyFor?(meta: SnapshotMeta): Uint8Array;
   /** The lowest index of a snapshot that is being sent to a peer, or Infinity. */
   lowestSent(): number;
   onSaved(meta: SnapshotMeta): void;
@@ -107,7 +109,7 @@ export class Snapshotting<Result> {
       bytes += chunk.byteLength;
       return this.#isStopping ? 0 : pauseFactor;
     });
-    await store.saveSnapshot(meta, chunks);
+    await store.saveSnapshot(meta, chunks, this.#parts.historyFor?.(meta));
     this.#snapshotBytes = bytes;
     this.#isBusy = false;
     this.#parts.onSaved(meta);

@@ -1,9 +1,10 @@
 /** Problems that keep a server from taking part, the worst first. The worst one is reported. */
-const kinds = ['fenced', 'suspended', 'stored', 'disk', 'restoring'] as const;
+const kinds = ['fenced', 'suspended', 'history', 'stored', 'disk', 'restoring'] as const;
 
 /**
  * - `fenced`: it can't apply the log further, or an invariant is violated. Final.
  * - `suspended`: the application has paused it.
+ * - `history`: a quorum of servers has committed other entries than it has.
  * - `stored`: its disk is damaged, or an older copy.
  * - `disk`: the disk takes no writes now.
  * - `restoring`: its snapshot can't be read now.
@@ -25,7 +26,7 @@ export class Troubles {
 
   /** Whether the server's state is `fenced`. */
   get isFenced(): boolean {
-    return this.#texts.has('fenced') || this.#texts.has('suspended');
+    return this.#texts.has('fenced') || this.#texts.has('suspended') || this.#texts.has('history');
   }
 
   has(kind: TroubleKind): boolean {

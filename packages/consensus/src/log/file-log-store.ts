@@ -3,8 +3,8 @@ import type { LogStore, LogWrite, Runtime, SnapshotMeta, StoreContents, StoreDam
 import { lockDirectory } from './directory-lock.ts';
 import { type FileSystem, nodeFileSystem, type OpenFile } from './file-system.ts';
 import { bytesOfWrite, type LogWriter } from './log-writer.ts';
-import { ownerBytesMax } from './owner-file.ts';
 import { currentProcess, type ProcessIdentity } from './process-identity.ts';
+import { recordFileBytesMax } from './record-file.ts';
 import { readParts } from './snapshot-files.ts';
 import { StoreDirectory } from './store-directory.ts';
 import { FinalFailure, storeClosed, storeDamaged, storeError, storeMisuse } from './store-errors.ts';
@@ -123,7 +123,13 @@ class FileLogStore implements LogStore {
     return this.#enqueue({ write });
   }
 
-  saveSnapshot(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  noteCommit(index: number): void {
+    if (this.#state !== 'open') return;
+    this.#writer?.noteCommit(index);
+    if (!this.#isPumping) this.#sealWhenIdle();
+  }
+
+  saveSnapshot(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>, history?: Uint8Array): Promise<void> {
     if (this.#state !== 'open') return Promise.reject(storeClosed(this.#directory));
     let isOfCaller = false;
     const guarded = async function* (): AsyncGenerator<Uint8Array> {
@@ -138,7 +144,7 @@ class FileLogStore implements LogStore {
     const turn = this.#enqueue({ after: undefined, run: () => Promise.resolve() });
     const saved = Promise.all([turn, this.#snapshots]).then(() =>
       this.#attempt(
-        () => this.#openDirectory.saveSnapshot(meta, guarded()),
+        () => this.#openDirectory.saveSnapshot(meta, guarded(), history),
         () => isOfCaller,
       ),
     );
@@ -202,8 +208,8 @@ class FileLogStore implements LogStore {
       after: undefined,
       despiteDamage: true,
       run: async () => {
-        if (kept.byteLength > ownerBytesMax)
-          throw storeMisuse(`The owner's record has ${kept.byteLength} bytes; at most ${ownerBytesMax} are kept.`);
+        if (kept.byteLength > recordFileBytesMax)
+          throw storeMisuse(`The owner's record has ${kept.byteLength} bytes; at most ${recordFileBytesMax} are kept.`);
         await this.#openDirectory.saveOwner(kept);
       },
     });
@@ -222,6 +228,17 @@ class FileLogStore implements LogStore {
       },
     });
     return salvaged as StoreContents;
+  }
+
+  async keepCopy(name: string): Promise<string> {
+    let path = '';
+    await this.#enqueue({
+      despiteDamage: true,
+      run: async () => {
+        path = await this.#openDirectory.keepCopy(name);
+      },
+    });
+    return path;
   }
 
   wipe(): Promise<void> {
@@ -370,16 +387,23 @@ class FileLogStore implements LogStore {
     }
   }
 
+  /** A new commit index is sealed at once, because the process may be killed right after it has answered a client. */
   #sealWhenIdle(): void {
-    if (this.#runtime === undefined || this.#sealTimer !== undefined || this.#writer?.isUnsealed !== true) return;
-    const seal = (): void => {
-      this.#sealTimer = undefined;
-      // Under load the timer is set again when the queue is empty.
-      if (this.#isPumping || this.#state !== 'open') return;
-      // Without space the batch stays unsealed, which does no harm.
-      this.#enqueue({ after: undefined, run: async () => this.#writer?.seal(false) }).catch(() => {});
-    };
-    this.#sealTimer = this.#runtime.setTimer(sealAfterMs, seal, { keepAlive: false });
+    if (this.#writer?.isUnsealed !== true) return;
+    if (this.#writer.hasNewCommit && this.#failure === undefined) this.#seal();
+    else this.#sealTimer ??= this.#runtime?.setTimer(sealAfterMs, this.#onSealTimer, { keepAlive: false });
+  }
+
+  readonly #onSealTimer = (): void => {
+    this.#sealTimer = undefined;
+    // Under load the timer is set again when the queue is empty.
+    if (!this.#isPumping) this.#seal();
+  };
+
+  #seal(): void {
+    if (this.#state !== 'open') return;
+    // Without space the batch stays unsealed, which does no harm.
+    this.#enqueue({ after: undefined, run: async () => this.#writer?.seal(false) }).catch(() => {});
   }
 
   async #endReading(file: OpenFile): Promise<void> {

@@ -36,6 +36,8 @@ export interface RecoveredLog {
   /** The entry before the first. Its term is unknown if it was replaced and then compacted. */
   readonly base: { readonly index: number; readonly term: number | undefined };
   readonly entries: LogEntry[];
+  /** The highest index that a footer or the last seal calls committed, or 0. */
+  readonly commitIndex: number;
   readonly damage: StoreDamage | undefined;
   /** Ascending. The log continues in the last. */
   readonly segments: readonly UsedSegment[];
@@ -72,7 +74,7 @@ export async function recoverLog(
 ): Promise<RecoveredLog> {
   const lastRun = numbers.findLastIndex((number, position) => position === 0 || numbers[position - 1] !== number - 1);
   const recovery = await readSegments(fileSystem, directory, numbers.slice(Math.max(0, lastRun)));
-  const { vote, base, entries, damage, segments } = recovery;
+  const { vote, base, entries, commitIndex, damage, segments } = recovery;
   let { tail, preparedSegment } = recovery;
   if (damage === undefined && tail !== undefined && !tail.isSealed) {
     const { segment: number, sizeBytes, offset } = tail;
@@ -86,6 +88,7 @@ export async function recoverLog(
     vote,
     base,
     entries,
+    commitIndex,
     damage,
     segments,
     tail,
@@ -139,6 +142,7 @@ class Recovery {
   vote: Vote = { term: 0, votedFor: null };
   base: RecoveredLog['base'] = { index: 0, term: 0 };
   entries: LogEntry[] = [];
+  commitIndex = 0;
   damage: StoreDamage | undefined;
   segments: UsedSegment[] = [];
   tail: LogTail | undefined;
@@ -187,7 +191,7 @@ class Recovery {
     let position = segmentHeaderBytes;
     const used: UsedSegment = { number: candidate.number, lastIndex: 0 };
     const from = { offset: segmentHeaderBytes, batch: header.batch, chain: candidate.crc };
-    const end = await scanBatches(candidate.file, from, (records) => {
+    const end = await scanBatches(candidate.file, from, (records, commitIndex) => {
       if (!isBegun) {
         isBegun = true;
         this.segments.push(used);
@@ -208,6 +212,7 @@ class Recovery {
           };
         position += record.recordBytes;
       }
+      this.commitIndex = Math.max(this.commitIndex, commitIndex);
     });
     return end;
   }
@@ -227,6 +232,8 @@ class Recovery {
     const position = index - this.base.index - 1;
     if (position > this.entries.length) return false;
     this.entries.length = position;
+    // Only a version that ignores the commit index replaces a committed entry.
+    this.commitIndex = Math.min(this.commitIndex, index - 1);
     for (const segment of this.segments) segment.lastIndex = Math.min(segment.lastIndex, index - 1);
     this.entries.push(record.entry);
     used.lastIndex = index;
@@ -264,6 +271,7 @@ class Recovery {
     } else if (last !== undefined && end !== undefined) {
       const { offset, chain } = end;
       const isSealed = this.rest?.isSealed === true;
+      this.commitIndex = Math.max(this.commitIndex, this.rest?.commitIndex ?? 0);
       this.tail = { segment: last.number, sizeBytes: last.sizeBytes, offset, batch, chain, isSealed };
     }
   }

@@ -23,6 +23,7 @@ export interface LogWriterStart {
   readonly directory: string;
   readonly segmentBytes: number;
   readonly state: LogState;
+  readonly commitIndex: number;
   readonly segments: readonly UsedSegment[];
   readonly tail: LogTail | undefined;
   readonly preparedSegment: number | undefined;
@@ -58,6 +59,9 @@ export class LogWriter {
   #segments: UsedSegment[];
   #current: CurrentSegment | undefined;
   #batch: number;
+  /** The commit index, which every footer and seal carries. */
+  #commitIndex: number;
+  #hasNewCommit = false;
 
   private constructor(start: LogWriterStart, current: CurrentSegment | undefined) {
     this.#state = start.state;
@@ -67,6 +71,7 @@ export class LogWriter {
     this.#segments = start.segments.map((segment) => ({ ...segment }));
     this.#current = current;
     this.#batch = start.tail?.batch ?? 0;
+    this.#commitIndex = start.commitIndex;
     this.#files.prepare((start.tail?.segment ?? 0) + 1, start.preparedSegment !== undefined);
   }
 
@@ -76,6 +81,12 @@ export class LogWriter {
     const file = await fileSystem.open(join(directory, segmentName(tail.segment)), 'update');
     const { segment: number, sizeBytes, offset, chain, isSealed } = tail;
     const current = { number, file, sizeBytes, offset, chain, isFresh: false, isSealed, isInDoubt: false };
+    // The seal of a process that was killed may be in memory only, and with it the newest commit index.
+    if (isSealed && start.commitIndex > 0)
+      current.isInDoubt = await file.sync().then(
+        () => false,
+        () => true,
+      );
     return new LogWriter(start, current);
   }
 
@@ -86,6 +97,19 @@ export class LogWriter {
   get isUnsealed(): boolean {
     const current = this.#current;
     return current !== undefined && !current.isFresh && !current.isSealed && !current.isInDoubt;
+  }
+
+  /** Whether no footer or seal has been begun since the commit index rose. */
+  get hasNewCommit(): boolean {
+    return this.#hasNewCommit;
+  }
+
+  /** Raises the commit index of the next footer or seal. */
+  noteCommit(index: number): void {
+    if (index <= this.#commitIndex) return;
+    this.#commitIndex = index;
+    this.#hasNewCommit = true;
+    if (this.#current !== undefined) this.#current.isSealed = false;
   }
 
   /**
@@ -156,13 +180,16 @@ export class LogWriter {
    */
   async seal(sync: boolean): Promise<void> {
     const current = this.#current;
-    if (current === undefined || !this.isUnsealed) return;
+    if (current === undefined) return;
+    // An earlier seal may still be in memory only.
+    if (sync && this.#commitIndex > 0) current.isSealed = false;
+    if (!this.isUnsealed) return;
     const at = sealOffset(current.offset, current.sizeBytes);
     this.#encoder.begin(recordHeaderBytes, 0);
-    this.#encoder.seal(this.#batch, current.number);
+    this.#encoder.seal(this.#batch, current.number, this.#takeCommit());
     await writeFully(current.file, this.#encoder.bytes, this.#encoder.lengthBytes, at);
     if (sync) await current.file.sync();
-    current.isSealed = true;
+    current.isSealed = !this.#hasNewCommit;
   }
 
   /** Closes its files. No other call may be in progress. */
@@ -227,7 +254,7 @@ export class LogWriter {
     encoder.begin(current.offset - start + bytes, current.offset - start);
     encoder.chainTo(current.isFresh ? this.#encodeHeader(current, isReset) : current.chain);
     encode(encoder);
-    encoder.footer(this.#batch + 1, current.number);
+    encoder.footer(this.#batch + 1, current.number, this.#takeCommit());
     const chain = encoder.crc;
     const end = start + encoder.lengthBytes;
     try {
@@ -243,6 +270,11 @@ export class LogWriter {
     this.#batch++;
     if (current.isFresh) this.#segments.push({ number: current.number, lastIndex: 0 });
     Object.assign(current, { offset: end, chain, isFresh: false, isSealed: false });
+  }
+
+  #takeCommit(): number {
+    this.#hasNewCommit = false;
+    return this.#commitIndex;
   }
 
   #encodeHeader(current: CurrentSegment, isReset: boolean): number {

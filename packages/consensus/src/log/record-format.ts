@@ -18,7 +18,7 @@ export type LogRecord = { readonly recordBytes: number; readonly crc: number } &
   | { readonly type: 'entry'; readonly entry: LogEntry }
   | { readonly type: 'vote'; readonly vote: Vote }
   /** Ends batch number `batch`. It was written only after the batch before had been synced. */
-  | { readonly type: 'footer'; readonly batch: number }
+  | { readonly type: 'footer'; readonly batch: number; readonly commitIndex: number }
 );
 
 /** Size of a record with such a payload. */
@@ -79,19 +79,19 @@ export class RecordEncoder {
     this.#record(types.vote, votedFor === null ? 0 : 1, 0, term, text.encoder.encode(votedFor ?? ''));
   }
 
-  footer(batch: number, segmentNumber: number): void {
-    this.#mark(types.footer, batch, segmentNumber);
+  footer(batch: number, segmentNumber: number, commitIndex = 0): void {
+    this.#mark(types.footer, batch, segmentNumber, commitIndex);
   }
 
   /** Records that the last batch was synced. The next batch overwrites the seal. */
-  seal(batch: number, segmentNumber: number): void {
-    this.#mark(types.seal, batch, segmentNumber);
+  seal(batch: number, segmentNumber: number, commitIndex = 0): void {
+    this.#mark(types.seal, batch, segmentNumber, commitIndex);
   }
 
   /** Footers and seals also have a CRC of their own, so that they can be recognized after damage. */
-  #mark(type: number, batch: number, segmentNumber: number): void {
+  #mark(type: number, batch: number, segmentNumber: number, commitIndex: number): void {
     const start = this.#length;
-    this.#fixedPart(type, 0, batch, 0, 0);
+    this.#fixedPart(type, 0, batch, commitIndex, 0);
     const own = crc32(this.#bytes.subarray(start, start + recordHeaderBytes), segmentNumber >>> 0);
     this.#view.setUint32(start + at.ownCrc, own, true);
     this.#finish(start, recordHeaderBytes);
@@ -167,7 +167,7 @@ export function decodeRecord(
       return { type: 'vote', recordBytes: size, crc, vote: { term, votedFor } };
     }
     case types.footer:
-      return { type: 'footer', recordBytes: size, crc, batch: index };
+      return { type: 'footer', recordBytes: size, crc, batch: index, commitIndex: term };
     default:
       return undefined;
   }
@@ -192,4 +192,9 @@ export function provenBatch(
   if (crc32(copy, segmentNumber >>> 0) !== own) return undefined;
   const batch = getInteger(view, offset + at.index);
   return type === types.seal ? batch : batch - 1;
+}
+
+/** The commit index in the valid footer or seal at `offset`. It takes the place of an entry's term. */
+export function commitIndexOfMark(view: DataView, offset: number): number {
+  return getInteger(view, offset + at.term);
 }

@@ -1,5 +1,12 @@
 import { type OpenFile, readFully } from './file-system.ts';
-import { decodeRecord, type LogRecord, provenBatch, recordHeaderBytes, sizeOfRecord } from './record-format.ts';
+import {
+  commitIndexOfMark,
+  decodeRecord,
+  type LogRecord,
+  provenBatch,
+  recordHeaderBytes,
+  sizeOfRecord,
+} from './record-format.ts';
 
 /** Segments are read in windows of this size; a single record may be larger. */
 const windowBytes = 1_024 * 1_024;
@@ -28,7 +35,7 @@ export interface SegmentEnd {
 export async function scanBatches(
   file: OpenFile,
   from: { readonly offset: number; readonly batch: number; readonly chain: number },
-  onBatch: (records: readonly BatchRecord[]) => void,
+  onBatch: (records: readonly BatchRecord[], commitIndex: number) => void,
 ): Promise<SegmentEnd> {
   const sizeBytes = await file.sizeBytes();
   let bytes = new Uint8Array(0);
@@ -69,7 +76,7 @@ export async function scanBatches(
       offset -= size;
       break;
     }
-    onBatch(records);
+    onBatch(records, record.commitIndex);
     records = [];
     lastBatchOffset = end.offset;
     batch = record.batch;
@@ -86,6 +93,8 @@ export interface SegmentRest {
   readonly provenBatch: number;
   /** Whether the last valid batch has its seal. */
   readonly isSealed: boolean;
+  /** The commit index in that seal, or 0. */
+  readonly commitIndex: number;
 }
 
 /**
@@ -110,6 +119,7 @@ export async function scanRest(
   const zeros = Buffer.alloc(bytes.byteLength);
   const seal = sealOffset(offset, sizeBytes);
   let isSealed = false;
+  let commitIndex = 0;
   let isUsed = false;
   let proven = -1;
   // Windows overlap by one mark, so that none is cut in two.
@@ -120,10 +130,12 @@ export async function scanRest(
       for (let at = 0; at + recordHeaderBytes <= count; at += 8) {
         const proof = provenBatch(bytes, view, at, number) ?? -1;
         proven = Math.max(proven, proof);
-        if (start + at === seal && proof === batch) isSealed = true;
+        if (start + at !== seal || proof !== batch) continue;
+        isSealed = true;
+        commitIndex = commitIndexOfMark(view, at);
       }
     }
     if (count < bytes.byteLength) break;
   }
-  return { isUsed, provenBatch: proven, isSealed };
+  return { isUsed, provenBatch: proven, isSealed, commitIndex };
 }

@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import type { SnapshotMeta, StoreContents, StoreDamage } from '@lic/interfaces';
+import { copyFiles } from './directory-copy.ts';
 import { type FileSystem, removeIfThere } from './file-system.ts';
 import { type RecoveredLog, recoverLog } from './log-recovery.ts';
 import { LogWriter } from './log-writer.ts';
-import { readOwnerFile, writeOwnerFile } from './owner-file.ts';
+import { readRecordFile, writeRecordFile } from './record-file.ts';
 import { type IntactLog, intactLog, writeSalvagedSegment } from './salvage.ts';
 import { segmentName, segmentNumber } from './segment-files.ts';
 import {
@@ -42,6 +43,7 @@ export class StoreDirectory {
   /** Older ones that still have to be removed. */
   #surplus: SnapshotName[] = [];
   #owner: Uint8Array | undefined;
+  #history: Uint8Array | undefined;
   #damagedDirectory: DamagedDirectory | undefined;
 
   private constructor(fileSystem: FileSystem, directory: string, segmentBytes: number) {
@@ -73,15 +75,32 @@ export class StoreDirectory {
   }
 
   async saveOwner(record: Uint8Array): Promise<void> {
-    await writeOwnerFile(this.#fileSystem, this.#directory, record);
+    await writeRecordFile(this.#fileSystem, this.#directory, { kind: 'owner', record });
     this.#owner = record;
   }
 
-  async saveSnapshot(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  async saveSnapshot(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>, history?: Uint8Array): Promise<void> {
     if (meta.index <= this.newestIndex) throw snapshotOld(meta.index, this.newestIndex);
+    if (history !== undefined) await this.#saveHistory(history);
     const saved = await writeSnapshotFile(this.#fileSystem, this.#directory, meta, chunks);
     this.#snapshots.unshift(saved);
     await this.#keepSnapshots(2);
+  }
+
+  /** The history changes only with a new term, so most snapshots need not write it. */
+  async #saveHistory(record: Uint8Array): Promise<void> {
+    if (this.#history !== undefined && Buffer.compare(this.#history, record) === 0) return;
+    this.#history = undefined;
+    await writeRecordFile(this.#fileSystem, this.#directory, { kind: 'history', record });
+    this.#history = record;
+  }
+
+  /** Copies the store's files into a directory beside this one, which a store can open. Returns its path. */
+  async keepCopy(name: string): Promise<string> {
+    const to = `${this.#directory}-${name}`;
+    const names = (await this.#fileSystem.list(this.#directory)).filter((one) => isOurs(one) && !one.endsWith('.tmp'));
+    await copyFiles(this.#fileSystem, names, { from: this.#directory, to });
+    return to;
   }
 
   /** Removes the older snapshot: after a reset no entries lead from it to the log. */
@@ -136,8 +155,11 @@ export class StoreDirectory {
   }
 
   async #load(names: readonly string[]): Promise<OpenedDirectory> {
-    const owner = await readOwnerFile(this.#fileSystem, this.#directory);
+    const owner = await readRecordFile(this.#fileSystem, this.#directory, 'owner');
     this.#owner = owner.record;
+    // A damaged history is no damage of the store: no entry is lost with it.
+    const { record: history } = await readRecordFile(this.#fileSystem, this.#directory, 'history');
+    this.#history = history;
     const found = snapshotNames(names);
     const newest = await this.#newestValid(found);
     const numbers = names.flatMap((name) => segmentNumber(name) ?? []).sort((a, b) => a - b);
@@ -146,7 +168,15 @@ export class StoreDirectory {
     const reaches = log.base.index <= (newest?.index ?? 0);
     const damage = log.damage ?? owner.damage ?? snapshotDamage(log, newest, damaged);
     const entries = reaches ? log.entries : [];
-    const contents: StoreContents = { vote: log.vote, snapshot: newest, entries, damage };
+    const { vote, commitIndex } = log;
+    const contents: StoreContents = {
+      vote,
+      snapshot: newest,
+      entries,
+      damage,
+      ...(commitIndex > 0 && { commitIndex }),
+      ...(history !== undefined && { history }),
+    };
     this.#snapshots = found;
     // Nothing is removed from a damaged store, so that it can be examined.
     if (damage !== undefined) {
@@ -192,6 +222,7 @@ export class StoreDirectory {
         lastIndex: last?.index ?? log.base.index,
         lastTerm: last?.term ?? log.base.term ?? 0,
       },
+      commitIndex: log.commitIndex,
       segments: log.segments,
       tail: log.tail,
       preparedSegment: log.preparedSegment,
@@ -219,7 +250,7 @@ export class StoreDirectory {
 }
 
 function isOurs(name: string): boolean {
-  return segmentNumber(name) !== undefined || /^(snapshot-.*\.snap|owner\.rec|wiping|.*\.tmp)$/.test(name);
+  return segmentNumber(name) !== undefined || /^(snapshot-.*\.snap|(owner|history)\.rec|wiping|.*\.tmp)$/.test(name);
 }
 
 /**

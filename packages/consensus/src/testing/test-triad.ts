@@ -116,6 +116,7 @@ export class TestTriad {
   async prepare(server: TestServer, more: Partial<DiskConsensusContext> = {}): Promise<void> {
     this.#boots += 1;
     const runtime = this.world.runtime(`${server.id}#${this.#boots}`);
+    server.runtime = runtime;
     const store = createMemoryLogStore(server.disk, this.#options.syncsInPlace ? {} : { runtime, syncMs: 2 });
     const opening = store.open();
     await this.world.settle();
@@ -139,7 +140,7 @@ export class TestTriad {
       onTransferring: (to) => note(`transferring ${to}`),
     };
     consensus.on(events);
-    Object.assign(server, { runtime, consensus, isUp: true });
+    Object.assign(server, { consensus, isUp: true });
   }
 
   #network(id: PeerId, runtime: VirtualRuntime): PeerNetwork {

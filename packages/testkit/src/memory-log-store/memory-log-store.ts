@@ -106,10 +106,17 @@ class MemoryLogStore implements LogStore {
     return this.#enqueue({ isWrite: true, begin: () => this.#beginWrite(write) });
   }
 
-  saveSnapshot(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  noteCommit(index: number): void {
+    const { image } = this.#disk;
+    if (this.#state === 'open') image.commitIndex = Math.max(image.commitIndex ?? 0, index);
+  }
+
+  saveSnapshot(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>, history?: Uint8Array): Promise<void> {
     if (this.#state === 'dead') return never();
     if (this.#state === 'closing') return Promise.reject(storeClosed());
-    const saved = Promise.all([this.#operations, this.#snapshots]).then(() => this.#saveSnapshot(meta, chunks));
+    const saved = Promise.all([this.#operations, this.#snapshots]).then(() =>
+      this.#saveSnapshot(meta, chunks, history),
+    );
     const done = saved
       .catch(() => {})
       .then(() => {
@@ -286,7 +293,7 @@ class MemoryLogStore implements LogStore {
     return stepsOfWrite(write);
   }
 
-  async #saveSnapshot(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  async #saveSnapshot(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>, history?: Uint8Array): Promise<void> {
     const refusal = this.#refusal();
     if (refusal !== undefined) throw refusal;
     if (meta.index <= this.#newestIndex) throw snapshotOld(meta.index, this.#newestIndex);
@@ -300,6 +307,7 @@ class MemoryLogStore implements LogStore {
     this.#renaming = [
       (image) => {
         image.snapshots = [stored, ...image.snapshots].slice(0, 2);
+        image.history = history?.slice() ?? image.history;
       },
     ];
     try {

@@ -16,6 +16,9 @@ export interface StoreImage {
   /** Newest first; the second is the reserve. */
   snapshots: StoredSnapshot[];
   owner: Uint8Array | undefined;
+  /** See `StoreContents`. */
+  commitIndex?: number;
+  history?: Uint8Array | undefined;
   /** Set after damage: all entries from `lostFromIndex` on are lost. */
   damage: (StoreDamage & { readonly lostFromIndex: number }) | undefined;
 }
@@ -30,6 +33,8 @@ export function emptyImage(): StoreImage {
     entries: [],
     snapshots: [],
     owner: undefined,
+    commitIndex: 0,
+    history: undefined,
     damage: undefined,
   };
 }
@@ -105,17 +110,21 @@ export function openImage(image: StoreImage): StoreContents {
     if (snapshot !== undefined && !containsEntry(image, snapshot.meta)) resetImage(image, snapshot.meta);
   }
   const { lostFromIndex = Infinity, ...damage } = image.damage ?? {};
+  const commitIndex = Math.min(image.commitIndex ?? 0, lostFromIndex - 1);
   return {
     vote: image.vote,
     snapshot: snapshot?.meta,
     entries: reaches ? image.entries.filter(({ index }) => index < lostFromIndex) : [],
     damage: 'what' in damage ? damage : undefined,
+    ...(commitIndex > 0 && { commitIndex }),
+    ...(image.history !== undefined && { history: image.history }),
   };
 }
 
 /** Reduces a damaged image to the contents that {@link openImage} returns. */
 export function salvageImage(image: StoreImage): void {
   const { entries, snapshot } = openImage(image);
+  image.commitIndex = 0;
   image.damage = undefined;
   image.snapshots = image.snapshots.filter(({ isDamaged }) => !isDamaged);
   image.entries = [...entries];

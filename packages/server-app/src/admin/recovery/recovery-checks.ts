@@ -1,4 +1,4 @@
-import { LicError } from '@lic/interfaces';
+import { LicError, type PeerId } from '@lic/interfaces';
 import type { ServerState } from '@lic/protocol';
 import type { ServerCondition } from './server-condition.ts';
 
@@ -6,6 +6,8 @@ import type { ServerCondition } from './server-condition.ts';
 export interface OtherServer {
   readonly name: string;
   readonly state: ServerState | 'unreachable';
+  /** The asked server has committed entries that this one lacks and can't get, so the two make no quorum. */
+  readonly isSuperseded?: boolean;
 }
 
 /** States of a server that has a vote and an intact log. */
@@ -65,6 +67,20 @@ export function checkResync(server: string, others: readonly OtherServer[]): voi
   );
 }
 
+/** Whether this server has committed entries that a peer lacks, because that peer has committed others. */
+export function hasOtherHistory({ status }: Pick<ServerCondition, 'status'>): boolean {
+  return status?.histories?.some(({ relation }) => relation === 'other') === true;
+}
+
+/**
+ * Whether this server's log is of no use after the recovery of `peer`: it is an older copy, or has another history. An
+ * empty directory joins the new instance by itself, and a damaged one is left for an administrator to examine.
+ */
+export function isSupersededBy({ status, damage }: ServerCondition, peer: PeerId): boolean {
+  if (status === null || status.lastIndex === 0 || damage !== undefined) return false;
+  return status.state === 'learner' || status.histories?.some(({ id }) => id === peer) === true;
+}
+
 /**
  * Throws `RECOVER_NOT_NEEDED` if there is a quorum or can be one, and `RECOVER_NOT_POSSIBLE` if this server has no
  * data.
@@ -84,7 +100,7 @@ export function checkRecovery(own: ServerCondition, server: string, others: read
     throw new LicError('RECOVER_NOT_POSSIBLE', `${server} has no data to recover from. ${what}`, { details });
   }
   if (isRecovering) throw new LicError('RECOVER_NOT_NEEDED', `${server} is being recovered already.`, { details });
-  const intact = others.filter(({ state }) => holdsVote.has(state));
+  const intact = others.filter(({ state, isSuperseded }) => holdsVote.has(state) && isSuperseded !== true);
   const isIn = view.state === 'in-control' || view.state === 'standby';
   if (!isIn && intact.length === 0) return;
   const who = intact.map(({ name, state }) => `${name} is ${state}`).join(', ');

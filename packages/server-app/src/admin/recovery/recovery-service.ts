@@ -33,6 +33,10 @@ export class RecoveryService {
       parts.logger.warn('an admin request came from a peer', { from, verb: request.data.verb });
       return this.#runHere(request.data);
     });
+    parts.calls.handle(
+      'life.superseded',
+      (_, id) => parts.verbs.giveWayTo?.({ id, name: parts.roster.nameOf(id) }) ?? false,
+    );
   }
 
   /**
@@ -53,7 +57,12 @@ export class RecoveryService {
   #runHere({ verb }: RecoveryRequest): Promise<AdminOutcome> {
     const { roster, self, verbs } = this.#parts;
     const nameOf = (id: PeerId): string => roster.nameOf(id);
-    return verbs[verb]({ name: nameOf(self), nameOf, others: () => this.#others() });
+    return verbs[verb]({
+      name: nameOf(self),
+      nameOf,
+      others: () => this.#others(),
+      supersedeOthers: () => this.#supersedeOthers(),
+    });
   }
 
   async #keep(peer: PeerId, keep: true | string): Promise<OutcomeOf<'recover'>> {
@@ -73,14 +82,27 @@ export class RecoveryService {
     };
   }
 
+  /** A server that does not answer, or does not know the call, keeps its log, and is reported as another instance. */
+  async #supersedeOthers(): Promise<readonly string[]> {
+    const { calls, roster, self } = this.#parts;
+    const answers = roster.servers
+      .filter(({ id }) => id !== self)
+      .map(async ({ id, name }) => {
+        const givesWay = await calls.call(id, 'life.superseded', null, factsMs).catch(() => false);
+        return givesWay === true ? [name] : [];
+      });
+    return (await Promise.all(answers)).flat();
+  }
+
   async #others(): Promise<readonly OtherServer[]> {
     const { calls, roster, self } = this.#parts;
     const others = roster.servers.filter(({ id }) => id !== self);
     return Promise.all(
       others.map(async ({ id, name }): Promise<OtherServer> => {
         try {
-          const { state } = serverFactsSchema.parse(await calls.call(id, 'status.facts', null, factsMs));
-          return { name, state };
+          const { state, history } = serverFactsSchema.parse(await calls.call(id, 'status.facts', null, factsMs));
+          const isSuperseded = history?.newer.includes(self) || history?.others.some((other) => other.id === self);
+          return { name, state, isSuperseded: isSuperseded === true };
         } catch {
           return { name, state: 'unreachable' };
         }

@@ -10,6 +10,8 @@ export interface AskedServer {
   nameOf(id: PeerId): string;
   /** The current states of the other servers. */
   others(): Promise<readonly OtherServer[]>;
+  /** Tells the other servers that this one is recovered. Returns the names of those that discard their logs. */
+  supersedeOthers(): Promise<readonly string[]>;
 }
 
 /**
@@ -20,6 +22,8 @@ export interface RecoveryVerbs {
   repair(asked: AskedServer): Promise<AdminOutcome>;
   recover(asked: AskedServer): Promise<AdminOutcome>;
   form(asked: AskedServer): Promise<AdminOutcome>;
+  /** A peer is being recovered. Returns whether this server discards its log, to be resynced from that peer. */
+  giveWayTo?(peer: { readonly id: PeerId; readonly name: string }): boolean;
 }
 
 /** The context of the recovery verbs. */
@@ -28,6 +32,8 @@ export interface RecoveryContext extends Pick<ServerContext, 'runtime' | 'self' 
   readonly joined: Promise<void>;
   /** Restarts this server after one peer round, so that the caller is answered first. */
   restart(request: RestartRequest): void;
+  /** Takes this server out of consensus until its restart. */
+  suspend(why: string): void;
   /** Records in the log that entries may be lost. Throws if this server is not the leader. */
   recover(): Promise<void>;
 }

@@ -1,7 +1,7 @@
 import type { Consensus } from '@lic/interfaces';
 
 /** A reason that may keep a server from taking part. */
-export type SuspensionCause = 'identity' | 'clone' | 'state';
+export type SuspensionCause = 'identity' | 'clone' | 'state' | 'superseded';
 
 /** Suspends consensus while there is any cause for it, with the reason of one of them. */
 export class Suspensions {

@@ -30,6 +30,18 @@ export const serverFactsSchema = z.object({
   ledgerVersionMax: z.int().optional(),
   /** The connections without TLS at addresses that have it. Servers are listed by key. */
   plain: z.object({ clients: z.int(), servers: z.array(z.string()).readonly() }).optional(),
+  /** Present if peers have committed entries that this server can't get (guarantee M3 Lost disks). */
+  history: z
+    .object({
+      lastIndex: z.int(),
+      /** The license time of the last entry, ms. */
+      lastChangeMs: z.number(),
+      /** The peers with other entries after `sharedIndex`, by key. */
+      others: z.array(z.object({ id: z.string(), sharedIndex: z.int() })),
+      /** The keys of the peers that have further entries, and are not elected. */
+      newer: z.array(z.string()),
+    })
+    .optional(),
   /** The web pages that clients run in. */
   origins: z.array(z.object({ origin: z.string(), connections: z.int() })).optional(),
 });

@@ -29,7 +29,12 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Room
   });
   const recoveries = new RecoveryService({
     ...context,
-    verbs: backend.verbs({ ...context, ...recovery, recover: async () => server().member?.term.recover() }),
+    verbs: backend.verbs({
+      ...context,
+      ...recovery,
+      suspend: (why) => server().member?.suspensions.set('superseded', why),
+      recover: async () => server().member?.term.recover(),
+    }),
     keepProcess: async (peer, process) => {
       const { member } = server();
       if (member === undefined)

@@ -141,5 +141,5 @@ export function composeMemberCluster(
     nextStep: backend.nextMemberStep,
     isPaused: () => backend.recovery.isDue(),
   });
-  return { failback, states, versions, rivals, duplicates, members };
+  return { failback, states, versions, rivals, duplicates, members, suspensions };
 }

@@ -8,6 +8,7 @@ import type { RecoveryContext } from '../../admin/recovery/recovery-verbs.ts';
 import type { SignInService } from '../../admin/sign-in/sign-in-service.ts';
 import type { AdminService } from '../../admin/verbs/admin-service.ts';
 import type { FailbackController } from '../../cluster/leadership/failback-controller.ts';
+import type { Suspensions } from '../../cluster/leadership/suspensions.ts';
 import type { DuplicateIdentityDetector } from '../../cluster/members/duplicate-identity-detector.ts';
 import type { LedgerVersionUpgrader } from '../../cluster/members/ledger-version-upgrader.ts';
 import type { MembershipReconciler } from '../../cluster/members/membership-reconciler.ts';
@@ -96,6 +97,7 @@ export interface MemberClusterRoom {
   readonly rivals: RivalWatch;
   readonly duplicates: DuplicateIdentityDetector;
   readonly members: MembershipReconciler;
+  readonly suspensions: Suspensions;
 }
 
 /** The components of a server that has joined its triad. */

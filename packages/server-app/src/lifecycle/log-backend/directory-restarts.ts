@@ -22,6 +22,28 @@ export function restartResynced(store: LogStore, runtime: Runtime, why: string):
   };
 }
 
+/**
+ * Like {@link restartResynced}, for a log with committed entries that the other servers may lack: the directory is
+ * copied first. The copy's name ends with `copyName`.
+ */
+export function restartSetAside(
+  store: LogStore,
+  runtime: Runtime,
+  { why, copyName }: { readonly why: string; readonly copyName: string },
+): RestartRequest {
+  const resynced = restartResynced(store, runtime, why);
+  let isCopied = false;
+  return {
+    why,
+    prepare: async () => {
+      // A second attempt must not copy the emptied directory over the first copy.
+      if (!isCopied) await withStore(store, async () => void (await store.keepCopy?.(copyName)));
+      isCopied = true;
+      await resynced.prepare();
+    },
+  };
+}
+
 /** Options of a recovery. */
 export interface RecoveryOptions {
   readonly store: LogStore;

@@ -1,5 +1,11 @@
-import { absentIncarnation, LicError, type LogStore } from '@lic/interfaces';
-import { checkRecovery, checkResync, repairOf } from '../../admin/recovery/recovery-checks.ts';
+import { absentIncarnation, LicError, type LogStore, type PeerId } from '@lic/interfaces';
+import {
+  checkRecovery,
+  checkResync,
+  hasOtherHistory,
+  isSupersededBy,
+  repairOf,
+} from '../../admin/recovery/recovery-checks.ts';
 import type { AskedServer, RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
 import { conditionOf, type ServerCondition } from '../../admin/recovery/server-condition.ts';
 import type { OutcomeOf } from '../../admin/verbs/verbs.ts';
@@ -7,7 +13,7 @@ import type { FormedRecord } from '../../cluster/forming/directory-record.ts';
 import { type FormationOverride, formationOverrideMs } from '../../cluster/forming/formation-override.ts';
 import { restartAsIs } from '../../cluster/replica/restart-request.ts';
 import type { DataDirectory } from './data-directory.ts';
-import { restartRecovered, restartResynced } from './directory-restarts.ts';
+import { restartRecovered, restartResynced, restartSetAside } from './directory-restarts.ts';
 
 export interface LocalRecoveryVerbsParts extends RecoveryContext {
   readonly store: LogStore;
@@ -26,32 +32,59 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
 
   async repair({ name: server, others }: AskedServer): Promise<OutcomeOf<'repair'>> {
     const { restart, store, runtime } = this.#parts;
-    const repair = repairOf(this.#condition(), server);
+    const condition = this.#condition();
+    const repair = repairOf(condition, server);
+    let kept = '';
     if (repair.kind === 'refill') {
       checkResync(server, await others());
-      restart(restartResynced(store, runtime, `${server} is resynced from the other servers. ${repair.why}`));
+      const why = `${server} is resynced from the other servers. ${repair.why}`;
+      if (hasOtherHistory(condition)) kept = ` It keeps a copy of its log as log-${this.#setAside(why)}.`;
+      else restart(restartResynced(store, runtime, why));
     } else restart(restartAsIs(`${server} reopens its data directory. ${repair.why}`));
     return {
       message:
         repair.kind === 'refill'
-          ? `${server} is discarding its data and is being resynced from the other servers. It has no vote until it has caught up and both others have accepted it. \`lic status\` shows when. Reason for the repair: ${repair.why}`
+          ? `${server} is discarding its data and is being resynced from the other servers.${kept} It has no vote until it has caught up and both others have accepted it. \`lic status\` shows when. Reason for the repair: ${repair.why}`
           : `${server} is reopening its data directory, without a process restart. Reason for the repair: ${repair.why}`,
       result: { server, repair: repair.kind, why: repair.why },
     };
   }
 
-  async recover({ name: server, others }: AskedServer): Promise<OutcomeOf<'recover'>> {
+  async recover({ name: server, others, supersedeOthers }: AskedServer): Promise<OutcomeOf<'recover'>> {
     const { restart, store, runtime, self, license } = this.#parts;
     const condition = this.#condition();
     const { damage } = condition;
     checkRecovery(condition, server, await others());
+    // The others go first, because the new instance has no links to them. After a crash the command can be repeated.
+    const superseded = await supersedeOthers();
     const why = `${server} was recovered by an operator. It continues alone as a new triad instance.`;
     restart(restartRecovered({ store, runtime, self, licenseHash: license.initial.hash, why }));
     const lost = damage === undefined ? '' : ` The log entries after the damage in ${damage.file} are lost.`;
+    const rest =
+      superseded.length === 0
+        ? 'The other servers join with empty data directories.'
+        : `The data of ${superseded.join(' and ')} is copied to log-aside-…, and then resynced from ${server}.`;
     return {
-      message: `${server} continues alone as a new triad instance.${lost} Checkouts open after the longest hold time. Sessions that are not in the log have ended. The other servers join with empty data directories.`,
+      message: `${server} continues alone as a new triad instance.${lost} Checkouts open after the longest hold time. Sessions that are not in the log have ended. ${rest}`,
       result: { server, damage: damage === undefined ? null : { ...damage } },
     };
+  }
+
+  giveWayTo({ id, name }: { readonly id: PeerId; readonly name: string }): boolean {
+    if (!isSupersededBy(this.#condition(), id)) return false;
+    const why = `An operator has recovered ${name}, so this server sets its log aside and is resynced.`;
+    // Otherwise it could send its log to the third server, which has just been emptied.
+    this.#parts.suspend(why);
+    this.#setAside(why);
+    return true;
+  }
+
+  /** Restarts this server with an empty log, and keeps a copy. Returns the ending of the copy's name. */
+  #setAside(why: string): string {
+    const { restart, store, runtime } = this.#parts;
+    const copyName = `aside-${new Date(runtime.now()).toISOString().slice(0, 19).replaceAll(/[-:]/g, '')}Z`;
+    restart(restartSetAside(store, runtime, { why, copyName }));
+    return copyName;
   }
 
   async form({ name: server, nameOf }: AskedServer): Promise<OutcomeOf<'form'>> {

@@ -5,6 +5,7 @@ import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import type { ConnectionCounts } from '../../edge/clients/connection-counts.ts';
+import { historyFacts } from './histories.ts';
 import { refusalNotices } from './refusal-notices.ts';
 
 /** The facts that the components of a server contribute. */
@@ -37,6 +38,7 @@ export async function ownFacts(
     notices: all.map(noticeLine),
     noticeDetails: all,
     licenseHash: ledger.summary().licenseHash,
+    history: historyFacts(context),
     hostId: options.identity.hostId,
     clients: counts.all,
     diskFreeBytes: options.diskFreeBytes?.(),

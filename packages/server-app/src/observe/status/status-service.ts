@@ -20,6 +20,7 @@ import type { ServerStatus } from '../../cluster/replica/server-status.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 import type { AddressCheck } from '../watchers/address-check.ts';
 import { withAcknowledgements } from './acknowledgements.ts';
+import { historyNotice } from './histories.ts';
 import { RenderedReport } from './rendered-report.ts';
 import { type KnownServer, noticesOfServer } from './report-notices.ts';
 import { grantInReport, poolInReport } from './report-rows.ts';
@@ -161,7 +162,9 @@ export class StatusService {
     const { servers } = roster;
     const { term, leader } = status.view();
     const summary = ledger.summary();
-    const common = compareHashes([...gathered.values()]);
+    const history = historyNotice(servers.map(({ id, name }) => ({ id, name, facts: gathered.get(id) })));
+    // States of two histories differ, of course.
+    const common = history === undefined ? compareHashes([...gathered.values()]) : undefined;
     if (common?.isSame === false) this.#noteDifference(common.index);
     const inControl = isFresh ? servers.find((endpoint) => endpoint.id === leader) : undefined;
     const nameOf = (id: PeerId | undefined): string | undefined => servers.find((one) => one.id === id)?.name;
@@ -177,6 +180,7 @@ export class StatusService {
     const controlChanges = this.#parts.controlChanges?.() ?? [];
     const notices = [
       ...(common?.isSame === false ? [notice('STATE_DIFFERS', differenceText(common.index))] : []),
+      ...(history === undefined ? [] : [history]),
       ...featureExpiryNotices(license, timeMs),
       ...supersededNotices(ledger),
       ...this.#parts.notices(),
@@ -185,7 +189,8 @@ export class StatusService {
         const own = known === undefined ? [] : noticesOfServer(known, isFresh ? summary.licenseHash : null);
         return own.map((one) => noticeAt(name, one));
       }),
-    ];
+      // The newer data is still there, and the notice about histories says how to choose it.
+    ].filter(({ code }) => history === undefined || code !== 'ROLLED_BACK');
     return {
       quorum: isFresh,
       stale: !isFresh,

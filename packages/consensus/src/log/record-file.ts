@@ -4,27 +4,30 @@ import { errorCode, type StoreDamage } from '@lic/interfaces';
 import { type FileSystem, isUnreadable, readFully, removeIfThere, writeFully } from './file-system.ts';
 import { storeVersion } from './store-errors.ts';
 
-/** The maximum size of the owner's record, which is the metadata that the server keeps beside its log. */
-export const ownerBytesMax = 64 * 1_024;
+/** The small records beside the log: the server's own metadata, and the history of the compacted entries. */
+export type RecordKind = 'owner' | 'history';
 
-const name = 'owner.rec';
-const temporaryName = 'owner.tmp';
+/** The maximum size of such a record. */
+export const recordFileBytesMax = 64 * 1_024;
+
 /** `lic-own` and a line feed; then version, CRC of what follows, length, the record. */
 const magic = Uint8Array.of(0x6c, 0x69, 0x63, 0x2d, 0x6f, 0x77, 0x6e, 0x0a);
 const headerBytes = 20;
 const version = 1;
 
-/** Reads the owner's record. It is undefined if there is none, or if it is damaged. Throws `STORE_VERSION`. */
-export async function readOwnerFile(
+/** Reads a record. It is undefined if there is none, or if it is damaged. Throws `STORE_VERSION`. */
+export async function readRecordFile(
   fileSystem: FileSystem,
   directory: string,
+  kind: RecordKind,
 ): Promise<{ readonly record: Uint8Array | undefined; readonly damage: StoreDamage | undefined }> {
+  const name = `${kind}.rec`;
   let bytes: Uint8Array<ArrayBuffer>;
   let count: number;
   try {
     const file = await fileSystem.open(join(directory, name), 'read');
     try {
-      bytes = new Uint8Array(headerBytes + ownerBytesMax);
+      bytes = new Uint8Array(headerBytes + recordFileBytesMax);
       count = await readFully(file, bytes, bytes.byteLength, 0);
     } finally {
       await file.close();
@@ -44,14 +47,20 @@ export async function readOwnerFile(
     magic.every((byte, offset) => bytes[offset] === byte) &&
     count === headerBytes + length &&
     crc32(bytes.subarray(16, count)) === view.getUint32(12, true);
-  if (!isWhole) return { record: undefined, damage: { file: name, offset: 0, what: "The owner's record is invalid." } };
+  if (!isWhole)
+    return { record: undefined, damage: { file: name, offset: 0, what: `The ${kind}'s record is invalid.` } };
   const found = view.getUint32(8, true);
   if (found !== version) throw storeVersion(join(directory, name), found, version);
   return { record: bytes.slice(headerBytes, count), damage: undefined };
 }
 
-/** Replaces the owner's record atomically and durably. */
-export async function writeOwnerFile(fileSystem: FileSystem, directory: string, record: Uint8Array): Promise<void> {
+/** Replaces a record atomically and durably. */
+export async function writeRecordFile(
+  fileSystem: FileSystem,
+  directory: string,
+  { kind, record }: { readonly kind: RecordKind; readonly record: Uint8Array },
+): Promise<void> {
+  const [name, temporaryName] = [`${kind}.rec`, `${kind}.tmp`];
   const bytes = new Uint8Array(headerBytes + record.byteLength);
   const view = new DataView(bytes.buffer);
   bytes.set(magic);

@@ -1,0 +1,287 @@
+import { crc32 } from 'node:zlib';
+import type { LogEntry, PeerHistory, PeerId, SnapshotMeta } from '@lic/interfaces';
+import type { RaftInput } from '../core/inputs.ts';
+import { endOf, isBelow, lastIndex } from '../core/log.ts';
+import { configuration, isVoter, quorumSize } from '../core/membership.ts';
+import type { Append, Message, Round, SnapshotChunk } from '../core/messages.ts';
+import { isMuted } from '../core/roles.ts';
+import type { ElectionFloor, Raft } from '../core/state.ts';
+import { compactedHistory, forkIndex, type History, historyOf, historyThrough, termIn } from './history.ts';
+import type { HistoryReport } from './history-report.ts';
+
+/** What the guard does to the outside. */
+export interface HistoryGuardEffects {
+  send(to: PeerId, report: HistoryReport): void;
+  step(input: RaftInput): void;
+  /** This server and `peer` have committed different entries after `sharedIndex`. Called once for each link. */
+  onConflict(peer: PeerId, sharedIndex: number): void;
+}
+
+/** What is known of a peer since its link came up. */
+interface LinkedPeer {
+  /** Undefined for a server before 0.5.0, which sends none. */
+  report?: HistoryReport;
+  reportedAt: number;
+  /** The {@link forkIndex} of the two histories. */
+  fork: number;
+  /** As the leader of `term`, the peer has sent an entry that contradicts the committed entry at `index`. */
+  contradiction?: { readonly term: number; readonly index: number };
+  /** Both servers have committed different entries at this index; 0 if that is not known. */
+  conflictIndex: number;
+}
+
+/** How long a starting server leaves the election to a longer log, in maximum election timeouts. */
+const longerLogTimeouts = 1.5;
+/** A peer counts as `newer` if it has not been elected within this many maximum election timeouts. */
+const newerTimeouts = 3;
+
+/**
+ * Keeps the committed entries of this server when Raft's assumptions fail, because a quorum of disks was restored from
+ * older copies (guarantee M3 Lost disks). It stands between the links and the core, uses no I/O, and changes nothing
+ * that plain Raft could do. `README.md` has the rules.
+ */
+export class HistoryGuard {
+  readonly #raft: Raft;
+  readonly #effects: HistoryGuardEffects;
+  readonly #peers = new Map<PeerId, LinkedPeer>();
+  /** The commit index from before the start. The core relearns it from a leader. */
+  readonly #storedCommit: number;
+  #history: History;
+  /** The history that comes with the snapshot that is being received. */
+  #incoming: History = [];
+  #resets: number;
+  #hasKnownLeader = false;
+
+  /** `raft` is only read. */
+  constructor(
+    raft: Raft,
+    stored: { readonly history: History; readonly commitIndex: number },
+    effects: HistoryGuardEffects,
+  ) {
+    const { log } = raft.state;
+    this.#raft = raft;
+    this.#effects = effects;
+    this.#storedCommit = Math.min(stored.commitIndex, lastIndex(log));
+    this.#history = historyOf(log, compactedHistory(stored.history, log));
+    this.#resets = log.resets;
+  }
+
+  /** The last entry that this server knows to be committed. */
+  get commitIndex(): number {
+    return Math.max(this.#storedCommit, this.#raft.state.commit);
+  }
+
+  /** Whether so many voters have another history that the rest is no quorum. */
+  get isOutvoted(): boolean {
+    const { state } = this.#raft;
+    const voters = configuration(state).members.filter(({ voter }) => voter);
+    const others = voters.filter(({ id }) => (this.#peers.get(id)?.conflictIndex ?? 0) > 0);
+    return others.length > 0 && voters.length - others.length < quorumSize(state);
+  }
+
+  /** The peers with another history, and those that have kept this server from being elected for a while. */
+  peerHistories(now: number): PeerHistory[] {
+    const { state, config } = this.#raft;
+    const found: PeerHistory[] = [];
+    for (const [id, { report, reportedAt, conflictIndex }] of this.#peers) {
+      if (conflictIndex > 0) found.push({ id, relation: 'other', sharedIndex: conflictIndex - 1 });
+      if (conflictIndex > 0 || report === undefined || state.leader !== null) continue;
+      const isOverdue = now - reportedAt > newerTimeouts * config.timing.electionTimeoutMaxMs;
+      if (isOverdue && isBelow(endOf(state.log), committedFloor(report))) found.push({ id, relation: 'newer' });
+    }
+    return found;
+  }
+
+  /** The history to store with a snapshot: this server's own, or one that is received from the leader `from`. */
+  historyFor(meta: SnapshotMeta, from?: PeerId): History {
+    if (from === undefined) return historyThrough(this.#history, meta.index);
+    const reported = this.#peers.get(from)?.report?.history ?? [];
+    // Without a report, this server's own history still holds if the term has not changed.
+    const known = termIn(reported, meta.index) === meta.term ? reported : this.#history;
+    this.#incoming = historyThrough(known, meta.index);
+    return this.#incoming;
+  }
+
+  /** A link has come up or closed. Call it before the core hears of that, so that the report is sent first. */
+  onLink(id: PeerId, up: boolean): void {
+    this.#peers.delete(id);
+    if (!up) {
+      this.#setFloors();
+      return;
+    }
+    this.update();
+    const peer = { reportedAt: 0, fork: Number.POSITIVE_INFINITY, conflictIndex: 0 };
+    this.#peers.set(id, peer);
+    this.#report(id, peer);
+  }
+
+  onReport(from: PeerId, report: HistoryReport, now: number): void {
+    const peer = this.#peers.get(from);
+    if (peer === undefined) return;
+    this.update();
+    Object.assign(peer, { report, reportedAt: now, fork: forkIndex(this.#history, report.history) });
+    if (report.conflictIndex > 0) this.#conflict(from, peer, report.conflictIndex);
+    this.#compareCommitted(from, peer);
+    // A leader that was resumed from a copy of its memory writes other entries under the same id.
+    const { commitIndex, commitChecksum } = report;
+    const own = commitIndex <= this.commitIndex ? this.#checksumAt(commitIndex) : null;
+    if (own !== null && commitChecksum !== null && own !== commitChecksum) this.#conflict(from, peer, commitIndex);
+    this.#setFloors();
+  }
+
+  /** Follows the core's log and commit index. Call it before the core's messages are sent. */
+  update(): void {
+    const { log, leader } = this.#raft.state;
+    const known = log.resets === this.#resets ? this.#history : compactedHistory(this.#incoming, log);
+    const history = historyOf(log, known);
+    const hasChanged = history !== this.#history;
+    this.#resets = log.resets;
+    this.#history = history;
+    for (const [id, peer] of this.#peers) {
+      if (hasChanged) {
+        peer.fork = forkIndex(history, peer.report?.history ?? []);
+        this.#report(id, peer);
+      }
+      this.#compareCommitted(id, peer);
+    }
+    if (this.#hasKnownLeader || leader === null) return;
+    this.#hasKnownLeader = true;
+    this.#setFloors();
+  }
+
+  /** The message as the core may see it; null if the core must not. */
+  admit(from: PeerId, message: Message): Message | null {
+    const peer = this.#peers.get(from);
+    if (peer === undefined) return message;
+    this.update();
+    if (peer.conflictIndex > 0) return null;
+    switch (message.type) {
+      case 'preVote':
+      case 'vote': {
+        const lacksCommitted = isReportOf(peer, message.lastTerm) && peer.fork <= this.commitIndex;
+        // The core refuses an empty log, however high the terms of the real one are.
+        return lacksCommitted ? { ...message, lastIndex: 0, lastTerm: 0 } : message;
+      }
+      case 'append':
+      case 'round':
+      case 'snapshot':
+        return this.#mayFollow(from, peer, message) ? message : null;
+      default:
+        return message;
+    }
+  }
+
+  /** Whether the leader's log has all entries that this server knows to be committed. */
+  #mayFollow(from: PeerId, peer: LinkedPeer, message: Append | Round | SnapshotChunk): boolean {
+    const { state } = this.#raft;
+    const { term } = message;
+    if (term < state.term) return true;
+    // Without a fork, a second leader of this term is a violated invariant, which the core reports.
+    if (term === state.term && state.role === 'leader') return !Number.isFinite(peer.fork);
+    const fork = isReportOf(peer, term) ? peer.fork : Number.POSITIVE_INFINITY;
+    if (fork <= this.commitIndex) return false;
+    const differsAt = peer.contradiction?.term === term ? peer.contradiction.index : this.#firstDifference(message);
+    if (differsAt <= this.commitIndex) {
+      peer.contradiction = { term, index: differsAt };
+      const committed = message.type === 'snapshot' ? message.meta.index : message.commit;
+      if (differsAt <= committed) this.#conflict(from, peer, differsAt);
+      return false;
+    }
+    // Raft takes entries of the same index and term for equal, so it would keep these.
+    const index = Math.min(differsAt, this.#reusesTerm(peer, fork) ? fork : Number.POSITIVE_INFINITY);
+    if (index <= lastIndex(state.log)) {
+      this.#effects.step({ kind: 'truncate', index });
+      this.update();
+    }
+    return true;
+  }
+
+  /** Whether one term has begun in both logs after their fork. */
+  #reusesTerm({ report }: LinkedPeer, fork: number): boolean {
+    if (!Number.isFinite(fork)) return false;
+    return this.#history.some(({ index, term }) => index >= fork && report?.history.some((one) => one.term === term));
+  }
+
+  /**
+   * The first index at which a leader's message shows a difference that Raft would overlook: from a committed entry, or
+   * from the data of an entry with the same term. Infinity if it shows none.
+   */
+  #firstDifference(message: Append | Round | SnapshotChunk): number {
+    if (message.type === 'round') return Number.POSITIVE_INFINITY;
+    const { index, term } =
+      message.type === 'snapshot' ? message.meta : { index: message.prevIndex, term: message.prevTerm };
+    const { commitIndex } = this;
+    const ownTerm = termIn(this.#history, Math.min(index, commitIndex)) ?? term;
+    if (index <= commitIndex ? term !== ownTerm : term < ownTerm) return Math.min(index, commitIndex);
+    for (const entry of message.type === 'append' ? message.entries : []) {
+      if (entry.index > lastIndex(this.#raft.state.log)) break;
+      const own = this.#entryAt(entry.index);
+      if (own === undefined) continue;
+      if (own.term !== entry.term) return entry.index <= commitIndex ? entry.index : Number.POSITIVE_INFINITY;
+      if (Buffer.compare(own.data, entry.data) !== 0) return entry.index;
+    }
+    return Number.POSITIVE_INFINITY;
+  }
+
+  #compareCommitted(id: PeerId, peer: LinkedPeer): void {
+    if (peer.fork <= Math.min(this.commitIndex, peer.report?.commitIndex ?? 0)) this.#conflict(id, peer, peer.fork);
+  }
+
+  /** From now on the link carries no message of Raft, and the core treats it as closed. */
+  #conflict(id: PeerId, peer: LinkedPeer, index: number): void {
+    if (peer.conflictIndex > 0) return;
+    peer.conflictIndex = index;
+    this.#report(id, peer);
+    this.#effects.step({ kind: 'link', peer: id, up: false });
+    this.#setFloors();
+    this.#effects.onConflict(id, index - 1);
+  }
+
+  #report(to: PeerId, { conflictIndex }: LinkedPeer): void {
+    const { state, config } = this.#raft;
+    const { commitIndex } = this;
+    const isElectable = !isMuted(state) && isVoter(state, config.self.id, config.self.incarnation);
+    this.#effects.send(to, {
+      history: this.#history,
+      commitIndex,
+      commitChecksum: this.#checksumAt(commitIndex),
+      electable: isElectable ? endOf(state.log) : null,
+      conflictIndex,
+    });
+  }
+
+  /**
+   * A leader needs every entry that a peer knows to be committed. After a start, the longest log is also preferred for a
+   * moment, because its last entries may have been committed without any server knowing it.
+   */
+  #setFloors(): void {
+    const peers = [...this.#peers.values()].filter(({ conflictIndex }) => conflictIndex === 0);
+    const latest = Math.max(...peers.map(({ reportedAt }) => reportedAt));
+    const until = latest + longerLogTimeouts * this.#raft.config.timing.electionTimeoutMaxMs;
+    const floors = peers.flatMap(({ report }): ElectionFloor[] => {
+      if (report === undefined) return [];
+      const longer = report.electable === null || this.#hasKnownLeader ? [] : [{ ...report.electable, until }];
+      return [committedFloor(report), ...longer];
+    });
+    this.#effects.step({ kind: 'floors', floors });
+  }
+
+  #entryAt(index: number): LogEntry | undefined {
+    const { log } = this.#raft.state;
+    return log.entries[index - log.baseIndex - 1];
+  }
+
+  #checksumAt(index: number): number | null {
+    const entry = this.#entryAt(index);
+    return entry === undefined ? null : crc32(entry.data);
+  }
+}
+
+/** Whether the peer's report describes a log that ends in `term`. An outdated report proves nothing. */
+function isReportOf({ report }: LinkedPeer, term: number): boolean {
+  return report?.history.at(-1)?.term === term;
+}
+
+function committedFloor({ history, commitIndex }: HistoryReport): ElectionFloor {
+  return { lastIndex: commitIndex, lastTerm: termIn(history, commitIndex) ?? 0, until: Number.POSITIVE_INFINITY };
+}
