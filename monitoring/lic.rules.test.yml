@@ -7,6 +7,7 @@ tests:
       - { series: 'up{job="lic", instance="a"}', values: "1x40" }
       - { series: 'lic_quorum{job="lic", instance="a"}', values: "1x40" }
       - { series: 'up{job="lic", instance="b"}', values: "1x39 0" }
+      - { series: 'lic_degraded{job="lic", instance="a"}', values: "0+0x39 1" }
       - { series: 'lic_seats_in_use{job="lic", instance="b", feature="compare", version="1"}', values: "5x40" }
       - { series: 'up{job="other"}', values: "0+0x40" }
       - { series: 'lic_notices{job="lic", instance="a", code="SECRET_SENT", severity="info"}', values: "1x40" }
@@ -54,12 +55,14 @@ tests:
       - { series: 'up{job="lic", instance="a"}', values: "1x40" }
       - { series: 'lic_quorum{job="lic", instance="a"}', values: "1x40" }
       - { series: 'lic_quorum{job="lic", instance="b"}', values: "0+0x40" }
+      - { series: 'lic_degraded{job="lic", instance="a"}', values: "1x40" }
       - { series: 'lic_failovers_total{job="lic", instance="a"}', values: "0+0x36 1 2 3 4" }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 40m
         exp_samples:
           - { labels: '{alertname="LicServerTakesNoPart"}', value: 1 }
+          - { labels: '{alertname="LicDegraded"}', value: 1 }
           - { labels: '{alertname="LicFailover"}', value: 1 }
           - { labels: '{alertname="LicFrequentFailovers"}', value: 1 }
 

@@ -8,7 +8,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The license server {{ $labels.instance }} does not answer.
-          description: Start it, or repair the network to it. It catches up by itself.
+          description: lic status says why.
 
       - alert: LicNoQuorum
         expr: count by (job) (up{job=~"lic(-.*)?"}) unless on (job) lic_quorum == 1
@@ -25,6 +25,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is running, but is not part of the quorum."
           description: lic status says why.
+
+      # It fires whatever notices are acknowledged, and also for a server that never gets its vote.
+      - alert: LicDegraded
+        expr: max by (job) (lic_degraded) == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} may not survive the loss of one more server."
+          description: lic status says why. Stop no server meanwhile.
 
       - alert: LicFailover
         expr: sum by (job) (increase(lic_failovers_total[10m])) > 0

@@ -91,7 +91,7 @@ it('every server answers HTTPS, and seats and `lic console` keep working while s
 
   triad.killServer(second);
   await events.until('"quorum":false');
-  await expect.poll(() => probes(last), patiently).toEqual([200, 503, 503]);
+  await expect.poll(() => probes(last), patiently).toEqual([200, 200, 503]);
   expect((await ask(last, '/api/v1/admin/transfer', { token: 'secret', body: {} })).status).toBe(503);
   expect(await ask(last, '/api/v1/renew', { body: { key: next.key } })).toMatchObject({ status: 503 });
   expect(await local.stop('SIGINT')).toBe(0);

@@ -23,11 +23,11 @@ export function probeRoutes({ backend }: ApiContext): Route[] {
     {
       ...probe,
       path: '/ready',
-      description: 'Whether clients of this server get seats: 503 without a quorum',
+      description: 'Whether this server serves, or could vote and acknowledge now, whatever state the others are in',
       input: z.object({ control: z.string().optional().describe('with any value or none: 503 at a stand-by, too') }),
       async answer(_call, parameters) {
-        const { isReady, server, state } = await backend.health();
-        const ok = isReady && (state === 'in-control' || !parameters.has('control'));
+        const { isReady, server, state, isServing = state === 'in-control' } = await backend.health();
+        const ok = isReady && (isServing || !parameters.has('control'));
         return json({ ok, server, state }, ok ? 200 : 503);
       },
     },

@@ -25,7 +25,8 @@ export const noticeCodes = {
   SERVER_LOST: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'A server does not answer the others.',
+    meaning:
+      'A server does not answer the others. Text and advice follow the reason: a refused connection, a timeout, a refused certificate, a name that does not resolve, or a slow answer.',
     advice: 'Start it, or repair the network to it. It catches up by itself.',
   },
   SERVER_TROUBLE: {
@@ -37,8 +38,28 @@ export const noticeCodes = {
   SERVER_JOINING: {
     severity: 'info',
     isPublic: true,
-    meaning: 'A new or emptied server has no vote yet.',
+    meaning: 'A new, emptied or just started server has no vote yet.',
     advice: 'Wait until it has caught up, and stop no other server meanwhile.',
+  },
+  SERVER_BEHIND: {
+    severity: 'warning',
+    isPublic: true,
+    meaning: 'A stand-by is more than 1 000 log entries behind the server in control.',
+    advice: 'Stop no other server until it has caught up. If it does not, check its CPU, its disk and its network.',
+  },
+  LINK_DOWN: {
+    severity: 'warning',
+    isPublic: true,
+    meaning: 'Two servers run, but have no link. They could not elect one of them if the third one failed.',
+    advice: 'Repair the network between the two, and let the firewall pass their connections in both directions.',
+  },
+  CERTIFICATE_REFUSED: {
+    severity: 'warning',
+    isPublic: true,
+    meaning:
+      "A server's links are older than a fault of its certificate. The other servers refuse new connections to it.",
+    advice:
+      'Correct its `tls.cert`, or `tls.ca` of the other servers. Run `lic serve --reread` on each server whose file you have changed.',
   },
   ADDRESS_UNREACHABLE: {
     severity: 'warning',
@@ -102,6 +123,19 @@ export const noticeCodes = {
     isPublic: true,
     meaning: 'The disk of a data directory has less free space than `alerts.diskFreeMiB`.',
     advice: 'Make space, or limit the usage record with `usage.keepDays`.',
+  },
+  DISK_SLOW: {
+    severity: 'warning',
+    isPublic: true,
+    meaning:
+      "A write to a server's disk takes longer than an election timeout: 1 s, or 4 s with `profile: wan`. The notice ends with the next fast write.",
+    advice: 'Relieve or replace the disk of its data directory, and stop no other server meanwhile.',
+  },
+  CONTROL_GIVEN_UP: {
+    severity: 'warning',
+    isPublic: true,
+    meaning: 'Within the last hour a server gave up control, because a write to its disk was too slow.',
+    advice: 'Find out what kept the disk busy, such as a backup or a snapshot of the machine, or use a faster disk.',
   },
   DISK_FULL: {
     severity: 'critical',
@@ -219,7 +253,8 @@ export const noticeCodes = {
   CERTIFICATE_ENDING: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'The certificate in `tls.cert` expires within 30 days. It is critical once it has expired.',
+    meaning:
+      'A certificate expires within 30 days: one in `tls.cert` with its chain, in `consensus.tls.cert`, or in a `ca` file of the configuration. It is critical once one that is certainly needed has expired, or is not valid yet.',
     advice: 'Replace the file, and run `lic serve --reread` on that server.',
   },
   WRONG_SECRETS: {

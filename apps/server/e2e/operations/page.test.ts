@@ -16,7 +16,6 @@ const scripts = blocks.filter(({ language }) => !['yaml', 'json', ...proxies].in
 /** Output of programs that the page quotes. All other code of several words is a setting or a command. */
 const quotes = [
   'In sync',
-  'Catching up',
   'standby, catching up',
   'STATE HASH DIFFERS',
   'the ledger version in force was raised',

@@ -222,11 +222,11 @@ for proxy in "${url}", "${anonymous}", "socks5://proxy":
     );
   });
 
-  it("HAProxy's default check finds no server ready without a quorum", async () => {
+  it("HAProxy's default check finds a healthy server ready without a quorum", async () => {
     await Promise.all([triad.stop(1), triad.stop(3)]);
     const url = `http://127.0.0.1:${triad.port(2) + 1}/ready`;
-    await until('no quorum', async () => (await askHttp(url)).status === 503);
+    await until('no quorum', async () => (await askHttp(url)).body.state === 'isolated');
     await using proxy = await startHaproxy({ ' GET /ready?control': '' });
-    expect(await proxy.checks(1)).toEqual([503]);
+    expect(await proxy.checks(1)).toEqual([200]);
   });
 });

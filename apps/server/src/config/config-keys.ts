@@ -92,7 +92,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       ),
       data: file.describe(
         'The data directory. It is private (0700) and holds the log (unless that is in etcd), the [usage record](../guides/administrator/usage.md#files-and-retention), `admin.token` (0600, written at the first start), ' +
-          'and `tls.pem` (0600, written at the first start with `tls` or `wss`).',
+          '`disk.probe` (an idle server times a write to it every 5 s), and `tls.pem` (0600, written at the first start with `tls` or `wss`).',
       ),
       listen: z
         .array(z.string().refine(isBindable, addressExpected))

@@ -3,19 +3,20 @@ import { noticeLine } from '@lic/protocol';
 import { createVirtualWorld } from '@lic/testkit';
 import forge from 'node-forge';
 import { expect, it } from 'vitest';
+import { type CertificateFiles, certificatesIn } from './certificate-files.ts';
 import { ListeningNotices } from './listening-notices.ts';
 
 const dayMs = 86_400_000;
 const newRuntime = () => createVirtualWorld({ seed: 1 }).runtime('server');
 
-function certificateUntil(endMs: number): Buffer {
+function certificateUntil(endMs: number): CertificateFiles[] {
   const { privateKey, publicKey } = forge.pki.rsa.generateKeyPair(1024);
   const certificate = forge.pki.createCertificate();
   certificate.publicKey = publicKey;
   certificate.validity.notBefore = new Date(0);
   certificate.validity.notAfter = new Date(endMs);
   certificate.sign(privateKey, forge.md.sha256.create());
-  return Buffer.from(forge.pki.certificateToPem(certificate));
+  return [{ key: 'tls', cert: certificatesIn(forge.pki.certificateToPem(certificate)), ca: [] }];
 }
 
 it.each([
@@ -30,15 +31,15 @@ it.each([
     '`listen: ["wss://[2001:db8::1]:1", tcp://127.0.0.1:7411]`',
   ],
 ] as const)('suggests configuration lines for %o', (listen, plain, lines) => {
-  const notices = new ListeningNotices(newRuntime(), { listen: [...listen], plain }, { certificate: undefined });
+  const notices = new ListeningNotices(newRuntime(), { listen: [...listen], plain }, { certificates: [] });
   expect(notices.list().map(noticeLine)).toEqual([expect.stringContaining(`Write ${lines} into its configuration`)]);
 });
 
 it('gives no notice for loopback, TLS, or a certificate far from expiry', () => {
   const runtime = newRuntime();
   const listen = ['tcp://127.0.0.1:7411', 'ws://[::1]:7412', 'tcp://localhost:1', 'tls://0.0.0.0:7413'];
-  const certificate = certificateUntil(runtime.now() + 31 * dayMs);
-  expect(new ListeningNotices(runtime, { listen, plain: 'refuse' }, { certificate }).list()).toEqual([]);
+  const certificates = certificateUntil(runtime.now() + 31 * dayMs);
+  expect(new ListeningNotices(runtime, { listen, plain: 'refuse' }, { certificates }).list()).toEqual([]);
 });
 
 it("logs a certificate's expiry once when it is near, and again when it is reached", async () => {
@@ -48,8 +49,8 @@ it("logs a certificate's expiry once when it is near, and again when it is reach
   const day = new Date(endMs).toISOString().slice(0, 10);
   const logged: string[] = [];
   const logger: Logger = { ...silentLogger, warn: (message) => void logged.push(message) };
-  const certificate = certificateUntil(endMs);
-  const notices = new ListeningNotices(runtime, { listen: ['tls://0.0.0.0:1'], plain: 'refuse' }, { certificate });
+  const certificates = certificateUntil(endMs);
+  const notices = new ListeningNotices(runtime, { listen: ['tls://0.0.0.0:1'], plain: 'refuse' }, { certificates });
   notices.logTo(logger);
   await world.run({ forMs: 9 * dayMs });
   expect(logged).toEqual([]);

@@ -1,27 +1,24 @@
-import { X509Certificate } from 'node:crypto';
 import type { Logger, Runtime } from '@lic/interfaces';
 import { type Notice, notice, noticeLine } from '@lic/protocol';
 import { hostIn, isLoopback } from '../config/address.ts';
 import type { ServerConfig } from '../config/server-config.ts';
+import { certificateProblems } from './certificate-notices.ts';
 import type { LiveSettings } from './live-settings.ts';
 
-const dayMs = 86_400_000;
-/** How long before a certificate expires the administrator is warned. */
-const expiryNoticeMs = 30 * dayMs;
 /** How often to check for new notices to log. */
-const pollMs = dayMs / 24;
+const pollMs = 3_600_000;
 
-/** Notices on how the server listens: without TLS, or with a certificate that expires soon. */
+/** Notices on the server's connections: it listens without TLS, or one of its certificates expires soon. */
 export class ListeningNotices {
   readonly #runtime: Runtime;
   readonly #config: Pick<ServerConfig, 'listen' | 'plain'>;
-  readonly #live: Pick<LiveSettings, 'certificate'>;
+  readonly #live: Pick<LiveSettings, 'certificates'>;
   readonly #logged = new Set<string>();
 
   constructor(
     runtime: Runtime,
     config: Pick<ServerConfig, 'listen' | 'plain'>,
-    live: Pick<LiveSettings, 'certificate'>,
+    live: Pick<LiveSettings, 'certificates'>,
   ) {
     this.#runtime = runtime;
     this.#config = config;
@@ -29,7 +26,8 @@ export class ListeningNotices {
   }
 
   list(): readonly Notice[] {
-    return [...this.#plainText(), ...this.#certificate()];
+    const problems = certificateProblems(this.#live.certificates, this.#runtime.now());
+    return [...this.#plainText(), ...problems.map((problem) => problem.notice)];
   }
 
   /** Logs each notice once, when it first applies. */
@@ -58,22 +56,6 @@ export class ListeningNotices {
         'NO_TLS',
         `It listens without TLS on ${open.join(' and ')}: anybody on the network path can read and change the traffic.`,
         { advice: `Write ${lines.map((line) => `\`${line}\``).join(' and ')} into its configuration, and restart it.` },
-      ),
-    ];
-  }
-
-  #certificate(): readonly Notice[] {
-    const { certificate } = this.#live;
-    if (certificate === undefined) return [];
-    const expiryMs = Date.parse(new X509Certificate(certificate).validTo);
-    const leftMs = expiryMs - this.#runtime.now();
-    if (leftMs > expiryNoticeMs) return [];
-    const when = `${leftMs > 0 ? 'expires' : 'has expired'} on ${new Date(expiryMs).toISOString().slice(0, 10)} UTC`;
-    return [
-      notice(
-        'CERTIFICATE_ENDING',
-        `The certificate in \`tls.cert\` of its configuration ${when}.`,
-        leftMs > 0 ? {} : { severity: 'critical' },
       ),
     ];
   }

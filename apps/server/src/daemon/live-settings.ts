@@ -13,13 +13,9 @@ import type { ServerConfig } from '../config/server-config.ts';
 import { readPem } from '../files/read-file.ts';
 import { loadOrMakeCertificate } from '../keys/certificate.ts';
 import { readAlerts } from './alerts/read-alerts.ts';
+import { type CertificateFiles, readCertificateFiles } from './certificate-files.ts';
 import { readDirectory } from './read-directory.ts';
 import { readSignIn } from './read-sign-in.ts';
-
-interface TlsFiles extends TlsSettings {
-  /** The administrator's own certificate, PEM. */
-  readonly certificate?: Buffer;
-}
 
 /**
  * Settings that a running server rereads on request: the admin token, its certificate, the web pages that may connect,
@@ -29,8 +25,8 @@ export class LiveSettings {
   readonly transports: readonly TransportFactory[];
   readonly #tls: RenewableTls;
   #adminToken: string;
-  /** The administrator's own certificate, PEM; undefined where the server uses its self-signed certificate. */
-  certificate: Buffer | undefined;
+  /** The certificates in use that the configuration names. */
+  certificates: readonly CertificateFiles[];
   origins: readonly string[] | undefined;
   alerts: AlertOptions;
   directory: DirectoryOptions | undefined;
@@ -39,10 +35,10 @@ export class LiveSettings {
 
   private constructor(
     config: ServerConfig,
-    { adminToken, tls, alerts, directory, signIn }: Awaited<ReturnType<typeof readFiles>>,
+    { adminToken, tls, certificates, alerts, directory, signIn }: Awaited<ReturnType<typeof readFiles>>,
   ) {
     this.#adminToken = adminToken;
-    this.certificate = tls.certificate;
+    this.certificates = certificates;
     this.origins = config.origins;
     this.alerts = alerts;
     this.directory = directory;
@@ -64,11 +60,13 @@ export class LiveSettings {
 
   /** Throws like {@link LiveSettings.read}, in which case nothing changes. */
   async reload(config: ServerConfig): Promise<void> {
-    const { adminToken, tls, alerts, directory, signIn } = await readFiles(config);
+    const { adminToken, tls, certificates, alerts, directory, signIn } = await readFiles(config);
     this.#tls.renew(tls);
     this.signIn = signIn;
     this.#adminToken = adminToken;
-    this.certificate = tls.certificate;
+    // The files for etcd are read only at the start.
+    const isForEtcd = ({ key }: CertificateFiles): boolean => key === 'consensus.tls';
+    this.certificates = [...certificates.filter((files) => !isForEtcd(files)), ...this.certificates.filter(isForEtcd)];
     this.origins = config.origins;
     this.alerts = alerts;
     this.directory = directory;
@@ -80,6 +78,7 @@ async function readFiles(config: ServerConfig) {
   return {
     adminToken: await readAdminToken(config),
     tls: await readTls(config),
+    certificates: await readCertificateFiles(config),
     signIn: config.signIn && (await readSignIn(config.signIn)),
     alerts: await readAlerts(config.alerts),
     directory: await readDirectory(config.directory),
@@ -96,7 +95,7 @@ export function usesOwnCertificate({ tls, listen }: ServerConfig): boolean {
 }
 
 /** Empty if no address uses TLS. */
-async function readTls(config: ServerConfig): Promise<TlsFiles> {
+async function readTls(config: ServerConfig): Promise<TlsSettings> {
   const { tls, listen: addresses, data } = config;
   if (tls === undefined) {
     if (!usesOwnCertificate(config)) return {};
@@ -109,7 +108,7 @@ async function readTls(config: ServerConfig): Promise<TlsFiles> {
 }
 
 /** Reads the files of the key `tls`. Throws `CONFIG_INVALID`. */
-export async function readConfiguredTls(tls: NonNullable<ServerConfig['tls']>): Promise<TlsFiles> {
+export async function readConfiguredTls(tls: NonNullable<ServerConfig['tls']>): Promise<TlsSettings> {
   const pem = (key: 'cert' | 'key' | 'ca', path: string): Promise<Buffer> =>
     asConfigError(`tls.${key}`, path, 'a file in PEM', readPem(path));
   const listen = { cert: await pem('cert', tls.cert), key: await pem('key', tls.key) };
@@ -120,7 +119,7 @@ export async function readConfiguredTls(tls: NonNullable<ServerConfig['tls']>): 
     'a certificate and its private key',
     Promise.resolve(listen).then(createSecureContext),
   );
-  return { listen, dial: ca === undefined ? {} : { ca }, certificate: listen.cert };
+  return { listen, dial: ca === undefined ? {} : { ca } };
 }
 
 /** The names and IP addresses that clients may use for a server bound to these addresses. */

@@ -12,6 +12,8 @@ import { ledgerSettingsOf } from '../config/ledger-settings.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { readIdentity, readVendorKey } from '../keys/key-files.ts';
 import { productVersion } from '../system/product-version.ts';
+import { certificateProblems } from './certificate-notices.ts';
+import { probeDisk } from './disk-probe.ts';
 import { DiskSpace } from './disk-space.ts';
 import { SystemHostLocks } from './host-lock.ts';
 import { licenseFiles } from './license-file.ts';
@@ -81,6 +83,8 @@ export async function composeServer(
     },
     notices: () => [...notices.list(), ...disk.notices(live.diskFreeMiB), ...usageDisk.notices(), ...logNotices()],
     diskFreeBytes: () => disk.freeBytes,
+    probeDisk: () => probeDisk(data),
+    isLockedOut: () => certificateProblems(live.certificates, runtime.now()).some(({ locksOut }) => locksOut),
     alerts: () => live.alerts,
     site: site && (() => site(() => server.status())),
     directory: () => live.directory,

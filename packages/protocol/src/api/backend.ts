@@ -9,8 +9,10 @@ export interface ServerHealth {
   readonly state: ServerState;
   /** False while the server is stopping, and while it is out of service until an operator intervenes. */
   readonly isHealthy: boolean;
-  /** The server serves clients, or knows which server does. */
+  /** The server serves clients, or could vote and acknowledge now. */
   readonly isReady: boolean;
+  /** The server serves clients. Default: it is ready and in control. */
+  readonly isServing?: boolean;
 }
 
 /** The queries and verbs of one caller. Its methods reject with `LicError`s whose codes are those of the protocol. */

@@ -10,7 +10,7 @@ import type { ComposedServer } from './composition/components.ts';
  */
 export type ApiParts = Pick<
   ComposedServer,
-  'administrators' | 'hub' | 'pages' | 'queries' | 'reports' | 'roster' | 'router' | 'self' | 'status'
+  'administrators' | 'hub' | 'member' | 'pages' | 'queries' | 'reports' | 'roster' | 'router' | 'self' | 'status'
 >;
 
 /**
@@ -20,13 +20,14 @@ export type ApiParts = Pick<
 export function createApiBackend(current: () => ApiParts): ApiBackend {
   return {
     async health() {
-      const { status, roster, self } = current();
-      const { state, leader } = status.view();
+      const { status, roster, self, member } = current();
+      const { state } = status.view();
       return {
         server: roster.nameOf(self),
         state,
         isHealthy: state !== 'fenced' && status.failure === null && status.ending?.isRestarting !== false,
-        isReady: state === 'in-control' ? status.isServing : state === 'standby' && leader !== null,
+        isReady: member?.readiness.isReady ?? false,
+        isServing: state === 'in-control' && status.isServing,
       };
     },
     addresses: () => current().roster.servers.flatMap(({ addresses }) => addresses),

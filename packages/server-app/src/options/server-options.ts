@@ -107,6 +107,13 @@ export interface CommonServerOptions extends LimitedOptions {
   /** Further notices of this server, and the free space of its disk. Called for each report. */
   notices?(): readonly Notice[];
   diskFreeBytes?(): number | undefined;
+  /**
+   * Makes a small write durable on the disk of the log. It is timed while the log is idle. Default: a slow disk is
+   * noticed with the log's next write.
+   */
+  readonly probeDisk?: () => Promise<void>;
+  /** Whether a certificate is invalid that this server needs for new connections to its triad or its shared log. */
+  isLockedOut?(): boolean;
   /** Answers the query `site`. Default: it lists no triad. */
   site?(): Promise<Site>;
   /** Whether status reports connect to the servers' addresses, to show where nothing listens. Default: false. */

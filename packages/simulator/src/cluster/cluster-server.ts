@@ -68,6 +68,10 @@ export class ClusterServer {
   alerts: ServerOptions['alerts'];
   /** The directory of the next process; undefined: none. */
   directory: ServerOptions['directory'];
+  /** How long each sync of its log takes from now on, ms; undefined: as long as on the other servers. */
+  syncMs: number | undefined;
+  /** How the next process tests its idle disk; undefined: not at all. */
+  probeDisk: ServerOptions['probeDisk'];
   readonly #parts: ClusterServerParts;
   #named: NamedServer;
   readonly #segmentBytes: number;
@@ -177,6 +181,7 @@ export class ClusterServer {
       ...(this.ledgerVersions && { ledgerVersions: this.ledgerVersions }),
       ...(this.alerts && { alerts: this.alerts }),
       ...(this.directory && { directory: this.directory }),
+      ...(this.probeDisk && { probeDisk: this.probeDisk }),
       ...more,
     });
     return this.#server.start();
@@ -188,7 +193,8 @@ export class ClusterServer {
   }
 
   #ownLog(runtime: VirtualRuntime): Pick<DiskServerOptions, 'consensus' | 'store'> {
-    const { wrapConsensus = (factory) => factory, wrapStore = (store) => store, syncMs, costs } = this.#parts;
+    const { wrapConsensus = (factory) => factory, wrapStore = (store) => store, syncMs: usual, costs } = this.#parts;
+    const syncMs = (): number => this.syncMs ?? (typeof usual === 'number' ? usual : usual());
     const store = simulatedLogStore(this.disk, { runtime, syncMs, segmentBytes: this.#segmentBytes });
     const own = raft(this.#parts.raft);
     const consensus = costs === undefined ? own : workingConsensus(own, runtime, costs);

@@ -90,6 +90,12 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
     '1 if this server is in control, or follows one that is.',
     ({ state }) => state === 'in-control' || state === 'standby',
   ),
+  single(
+    'lic_degraded',
+    'On the server in control: 0 if the triad would survive the loss of any one server, else 1.',
+    ({ isDegraded }) => isDegraded,
+  ),
+  single('lic_ready', '1 if /ready answers 200.', ({ isReady }) => isReady),
   single('lic_checkouts_open', '0 while checkouts wait after forming or a recovery.', ({ summary }) => summary.isOpen),
   single('lic_drained', '1 if this server is drained.', ({ isDrained }) => isDrained),
   single('lic_term', 'The current Raft term.', ({ consensus }) => consensus?.term),

@@ -7,6 +7,8 @@ import { runtime } from '@lic/runtime';
 import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
 import { readAlerts } from '../../daemon/alerts/read-alerts.ts';
+import { readCertificateFiles } from '../../daemon/certificate-files.ts';
+import { certificateProblems } from '../../daemon/certificate-notices.ts';
 import { ListeningNotices } from '../../daemon/listening-notices.ts';
 import { readConfiguredTls, usesOwnCertificate } from '../../daemon/live-settings.ts';
 import { logOptions } from '../../daemon/log-options.ts';
@@ -51,6 +53,7 @@ export async function checkServer(config: ServerConfig, licenseText?: string): P
   await attempt('alerts', readAlerts(config.alerts));
   await check('directory', checkDirectory(config));
   await check('tls', checkTls(config));
+  findings.push(...(await checkCertificates(config)));
   findings.push(...(await checkListening(config.listen, identity?.publicKey)));
   if (license !== undefined) findings.push(...(await checkServers(config, license, { key: identity?.publicKey })));
   return findings;
@@ -98,8 +101,16 @@ async function checkDirectory({ directory }: ServerConfig): Promise<readonly Fin
 async function checkTls(config: ServerConfig): Promise<readonly Finding[]> {
   const made = certificatePath(config.data);
   const files = config.tls ?? (usesOwnCertificate(config) && existsSync(made) ? { cert: made, key: made } : undefined);
-  const certificate = files && (await readConfiguredTls(files)).certificate;
-  return new ListeningNotices(runtime, config, { certificate })
+  if (files !== undefined) await readConfiguredTls(files);
+  return new ListeningNotices(runtime, config, { certificates: [] })
     .list()
     .map((notice) => warning('tls', noticeLine(notice)));
+}
+
+async function checkCertificates(config: ServerConfig): Promise<readonly Finding[]> {
+  return certificateProblems(await readCertificateFiles(config), runtime.now()).map(({ key, notice, locksOut }) => {
+    const [topKey = key] = key.split('.');
+    const line = noticeLine(notice);
+    return locksOut ? failed(topKey, new LicError('CONFIG_INVALID', line)) : warning(topKey, line);
+  });
 }

@@ -64,7 +64,9 @@ export class LedgerVersionUpgrader extends PeriodicTask {
     const answers = await Promise.all(
       others.map(async (id) => {
         try {
-          const facts = serverFactsSchema.parse(await calls.call(id, 'status.facts', null, factsTimeoutMs));
+          const facts = serverFactsSchema.parse(
+            await calls.call(id, 'status.facts', null, factsTimeoutMs(this.#parts.timing)),
+          );
           this.#unresponsiveSinceMs.delete(id);
           return facts.ledgerVersionMax ?? null;
         } catch {

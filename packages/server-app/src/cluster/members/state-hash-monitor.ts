@@ -136,7 +136,9 @@ export class StateHashMonitor extends PeriodicTask {
     const answers = roster.voters.map(async (id): Promise<StateHashes | undefined> => {
       if (id === self) return { id, notes: notesOf(await facts()) };
       try {
-        const answer = serverFactsSchema.parse(await calls.call(id, 'status.facts', null, factsTimeoutMs));
+        const answer = serverFactsSchema.parse(
+          await calls.call(id, 'status.facts', null, factsTimeoutMs(this.#parts.timing)),
+        );
         // Servers in other states have stopped applying, and may be about to be resynced.
         return answer.state === 'standby' || answer.state === 'in-control' ? { id, notes: notesOf(answer) } : undefined;
       } catch {

@@ -10,6 +10,7 @@ import {
 } from '@lic/interfaces';
 import { type ProvenConnection, runHandshake } from './handshake.ts';
 import type { LinkContext } from './link-context.ts';
+import { type DialProgress, type LinkFailure, linkFailureOf, mostTelling } from './link-failure.ts';
 import type { PeerEndpoint } from './peer-endpoint.ts';
 import { peerLimits } from './peer-frames.ts';
 
@@ -39,6 +40,8 @@ export class PeerDialler {
   #redial: Timer | undefined;
   #pauseMs: number;
   #addressAt = 0;
+  /** The last failure at each address. */
+  readonly #failures = new Map<string, LinkFailure>();
 
   constructor(context: LinkContext, owner: DiallerOwner) {
     this.#context = context;
@@ -46,11 +49,17 @@ export class PeerDialler {
     this.#pauseMs = context.times.redialMinMs;
   }
 
+  /** Why the dials since the last {@link PeerDialler.stop} have failed. */
+  get failure(): LinkFailure | undefined {
+    return mostTelling(this.#owner.endpoint().addresses.flatMap((address) => this.#failures.get(address) ?? []));
+  }
+
   /** Aborts the pending dial. The next dial begins without a backoff. */
   stop(): void {
     this.#redial?.cancel();
     this.#attempt?.abort();
     this.#attempt = undefined;
+    this.#failures.clear();
     this.#pauseMs = this.#context.times.redialMinMs;
   }
 
@@ -88,17 +97,24 @@ export class PeerDialler {
   async #try(route: Route, routes: readonly Route[], attempt: AbortController): Promise<void> {
     const { address } = route;
     const { runtime, times, logger } = this.#context;
+    const progress: DialProgress = { isAccepted: false, isConnected: false };
+    const onAccepted = (): void => {
+      progress.isAccepted = true;
+    };
     const limit = setServerTimer(runtime, times.dialMsMax, () => attempt.abort());
     const { id, name } = this.#owner.endpoint();
     try {
       // A slow lookup must not delay the other addresses. It continues, and a later dial has its answer.
       const bounds = { signal: attempt.signal, onLookup: limit.onLookup, lookupMsMax: times.dialMsMax };
-      const connection = await dialPreferringTls(route, routes, bounds);
+      const connection = await dialPreferringTls(route, routes, { ...bounds, onAccepted });
       limit.cancel();
+      progress.isConnected = true;
       await this.#owner.take(await this.#authenticate({ connection, dialled: id, signal: attempt.signal }, address));
     } catch (error) {
       limit.cancel();
       this.#addressAt++;
+      if (this.#attempt === attempt)
+        this.#failures.set(address, linkFailureOf(error, address, { ...progress, isLate: attempt.signal.aborted }));
       this.#owner.onUnreached(error);
       logger.debug(`could not reach ${name}`, { address, code: errorCode(error), message: errorMessage(error) });
     }

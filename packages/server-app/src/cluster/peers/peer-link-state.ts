@@ -2,6 +2,7 @@ import { type CloseReason, isLicError, type LicError, type Timer } from '@lic/in
 import type { LinkEnd } from './channel-view.ts';
 import type { ProvenConnection } from './handshake.ts';
 import type { LinkContext } from './link-context.ts';
+import type { LinkFailure } from './link-failure.ts';
 import { PeerDialler } from './peer-dialler.ts';
 import type { PeerEndpoint } from './peer-endpoint.ts';
 import { type NoticeKind, peerLimits } from './peer-frames.ts';
@@ -55,6 +56,11 @@ export class PeerLinkState implements LinkOwner {
   /** The link that is up, if any. */
   get current(): PhysicalLink | undefined {
     return this.#current;
+  }
+
+  /** Why the dials since the last link have failed. */
+  get failure(): LinkFailure | undefined {
+    return this.#dialler.failure;
   }
 
   start(): void {

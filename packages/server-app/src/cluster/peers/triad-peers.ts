@@ -13,6 +13,7 @@ import {
 import { ChannelRegistry } from './channel-registry.ts';
 import { type HandshakeSelf, runHandshake } from './handshake.ts';
 import type { LinkContext, LinkTimes } from './link-context.ts';
+import type { LinkFailure } from './link-failure.ts';
 import { randomFraction } from './peer-dialler.ts';
 import type { PeerEndpoint } from './peer-endpoint.ts';
 import { peerLimits } from './peer-frames.ts';
@@ -39,6 +40,8 @@ export interface TriadPeers extends PeerNetwork {
   /** Only these peers may have links from now on. A peer without addresses is not dialled. */
   setEndpoints(endpoints: readonly PeerEndpoint[]): void;
   isUp(peer: PeerId): boolean;
+  /** Why the peer can't be connected to; undefined while its link is up, and before a dial has failed. */
+  failureOf(peer: PeerId): LinkFailure | undefined;
   /** Whether the peer's process answers within 200 ms (two rounds). A link without an answer is closed. */
   probe(peer: PeerId): Promise<boolean>;
   /** The boot id of the linked process of the peer; null without a link. */
@@ -177,6 +180,10 @@ class AuthenticatedPeers implements TriadPeers {
 
   isUp(peer: PeerId): boolean {
     return this.#linkStates.get(peer)?.current !== undefined;
+  }
+
+  failureOf(peer: PeerId): LinkFailure | undefined {
+    return this.#linkStates.get(peer)?.failure;
   }
 
   async probe(peer: PeerId): Promise<boolean> {

@@ -1,8 +1,14 @@
+import type { ConsensusTiming } from '@lic/interfaces';
 import { noticeSchema, serverStateSchema } from '@lic/protocol';
 import * as z from 'zod';
 
-/** How long a peer may take to answer a call for its facts, ms. */
-export const factsTimeoutMs = 400;
+/** How long a background task waits for a peer's answer, ms. It asks again later. */
+export const factsTimeoutMs = ({ roundMs }: ConsensusTiming): number => Math.max(400, 4 * roundMs);
+
+/** A failed connection, as in `LinkFailure`. A newer server may have other reasons. */
+export const reportedFailureSchema = z.object({ reason: z.string(), address: z.string(), detail: z.string() });
+
+export type ReportedFailure = z.infer<typeof reportedFailureSchema>;
 
 /** The facts that a server reports to the others. A newer server may add fields. */
 export const serverFactsSchema = z.object({
@@ -42,6 +48,12 @@ export const serverFactsSchema = z.object({
       newer: z.array(z.string()),
     })
     .optional(),
+  /** The peers to which it has no link, by key, each with the last failure. */
+  unlinked: z.array(z.object({ peer: z.string(), failure: reportedFailureSchema.optional() })).optional(),
+  /** False while it waits for its rollback check. */
+  isConfirmed: z.boolean().optional(),
+  /** True if an invalid certificate would keep it out of the triad after a restart. */
+  isLockedOut: z.boolean().optional(),
   /** The web pages that clients run in. */
   origins: z.array(z.object({ origin: z.string(), connections: z.int() })).optional(),
 });

@@ -31,7 +31,9 @@ export class ServiceAge {
   async servedMs(): Promise<number> {
     const { peers, calls, runtime } = this.#parts;
     const ask = async (peer: string): Promise<void> => {
-      const theirMs = ageSchema.parse(await calls.call(peer, 'rivals.servedMs', null, factsTimeoutMs));
+      const theirMs = ageSchema.parse(
+        await calls.call(peer, 'rivals.servedMs', null, factsTimeoutMs(this.#parts.timing)),
+      );
       if (this.#sinceMs !== null) this.#sinceMs = Math.min(this.#sinceMs, runtime.monotonic() - theirMs);
     };
     await Promise.allSettled(peers.peers().map(ask));

@@ -24,6 +24,8 @@ import type { WebPages } from '../../edge/clients/web-pages.ts';
 import type { AlertService } from '../../observe/alerts/alert-service.ts';
 import type { DemandWatch } from '../../observe/alerts/demand-watch.ts';
 import type { StatusService } from '../../observe/status/status-service.ts';
+import type { DiskWatch } from '../../observe/watchers/disk-watch.ts';
+import type { Readiness } from '../../observe/watchers/readiness.ts';
 import type { RelayWatch } from '../../observe/watchers/relay-watch.ts';
 import type { RollbackDetector } from '../../observe/watchers/rollback-detector.ts';
 import type { ServerOptions } from '../../options/server-options.ts';
@@ -106,6 +108,8 @@ export interface Member extends MemberContext, MemberClusterRoom {
   readonly admin: AdminService;
   readonly signer: UsageSigner;
   readonly directory: DirectorySync;
+  readonly disk: DiskWatch;
+  readonly readiness: Readiness;
   /** Components that run in the background. They are started before consensus, and stopped before it. */
   readonly tasks: readonly { start?(): void; stop(): void }[];
   /** If peers have shown that the data directory is an older copy, takes the peers' addresses from the license file. */

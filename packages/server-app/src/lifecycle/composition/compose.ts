@@ -1,7 +1,9 @@
 import { DirectorySync } from '../../admin/directory/directory-sync.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import { AcknowledgementSweeper } from '../../observe/status/acknowledgement-sweeper.ts';
+import { DiskWatch } from '../../observe/watchers/disk-watch.ts';
 import { LicenseNoticeLog } from '../../observe/watchers/license-notice-log.ts';
+import { Readiness } from '../../observe/watchers/readiness.ts';
 import { ActiveClock } from '../../sessions/active-clock.ts';
 import { BorrowService } from '../../sessions/borrow-service.ts';
 import { LeadershipTerm } from '../../sessions/leadership-term.ts';
@@ -65,6 +67,8 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
 
   const { checkForOlderCopy, detectors } = watchDataDirectory(context, joined, parts);
   const noticeLog = new LicenseNoticeLog(context);
+  const disk = new DiskWatch(context);
+  const readiness = new Readiness(context, disk);
   const tasks = [
     failback,
     states,
@@ -76,11 +80,13 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     directory,
     localActions,
     noticeLog,
+    disk,
+    readiness,
     new AcknowledgementSweeper({ ...server, propose }),
     rollbacks,
     ...detectors,
   ];
-  const member = { ...context, ...cluster, term, admin, signer, directory, checkForOlderCopy, tasks };
+  const member = { ...context, ...cluster, term, admin, signer, directory, disk, readiness, checkForOlderCopy, tasks };
   followConsensus(server, member);
   return member;
 }

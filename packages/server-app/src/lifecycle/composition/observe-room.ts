@@ -36,6 +36,7 @@ export function factsOf(server: ComposedServer, supervisor: SupervisorHandle): P
     member?.rivals,
     member?.states,
     member?.directory,
+    member?.disk,
     usage,
     administrators,
     alerts,

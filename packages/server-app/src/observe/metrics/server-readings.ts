@@ -10,6 +10,10 @@ export interface ServerReadings {
   readonly name: string;
   readonly state: StatusReport['servers'][number]['state'];
   readonly isDrained: boolean;
+  /** The answer of `/ready`. */
+  readonly isReady?: boolean;
+  /** On the leader, whether the triad would not survive the loss of some server; undefined on the other servers. */
+  readonly isDegraded?: boolean | undefined;
   readonly consensus: ConsensusStatus | undefined;
   readonly summary: LedgerSummary;
   /** The agreed time, UTC ms. The time in the summary does not advance between commands. */
@@ -30,6 +34,7 @@ export interface ServerReadings {
 }
 
 interface ReadServer extends ServerContext {
+  readonly member: { readonly readiness: { readonly isReady: boolean } } | undefined;
   readonly hub: { readonly size: number };
   readonly reports: { brief(): Promise<StatusReport> };
 }
@@ -45,8 +50,10 @@ export async function readServer({
   peers,
   clock,
   hub,
+  member,
 }: ReadServer): Promise<ServerReadings> {
-  const notices = status.isServing ? noticesOf(await reports.brief()).filter((one) => !one.acknowledged) : [];
+  const report = status.isServing ? await reports.brief() : undefined;
+  const notices = report === undefined ? [] : noticesOf(report).filter((one) => !one.acknowledged);
   const pools = await inSlices(runtime, collect(ledger.walkPools()));
   const summary = ledger.summary();
   const timelines = LicenseTimelines.of(ledger.license());
@@ -55,6 +62,8 @@ export async function readServer({
     name: roster.nameOf(self),
     state: status.view().state,
     isDrained: summary.drained.includes(self),
+    isReady: member?.readiness.isReady ?? false,
+    isDegraded: report?.degraded,
     consensus: status.consensus?.status(),
     summary,
     nowMs,

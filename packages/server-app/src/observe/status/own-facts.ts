@@ -22,15 +22,17 @@ export async function ownFacts(
   stateMachine: LedgerStateMachine,
   { notices, counts, plainPeers }: ComponentFacts,
 ): Promise<ServerFacts> {
-  const { options, status, clock, ledger } = context;
+  const { options, status, clock, ledger, peers } = context;
   const { origins } = counts;
   const all = [...notices, ...(await ownNotices(context)), ...(options.notices?.() ?? [])];
   const { state, trouble } = status.view();
+  const consensus = status.consensus?.status();
+  const unlinked = peers.peers().filter((peer) => !peers.isUp(peer));
   return {
     state,
     pid: options.pid ?? null,
     version: options.version ?? null,
-    lastApplied: status.consensus?.status().appliedIndex ?? 0,
+    lastApplied: consensus?.appliedIndex ?? 0,
     stateHash: stateMachine.hash(),
     hashNotes: stateMachine.hashNotes(),
     clockAlarm: clock.alarm,
@@ -43,6 +45,9 @@ export async function ownFacts(
     clients: counts.all,
     diskFreeBytes: options.diskFreeBytes?.(),
     ledgerVersionMax: (options.ledgerVersions ?? ledgerVersions).max,
+    unlinked: unlinked.map((peer) => ({ peer, failure: peers.failureOf(peer) })),
+    isConfirmed: consensus?.localLog?.isConfirmed,
+    isLockedOut: options.isLockedOut?.(),
     ...(options.acceptsPlain === true ? { plain: { clients: counts.plain, servers: plainPeers } } : {}),
     ...(origins.length > 0 ? { origins } : {}),
   };

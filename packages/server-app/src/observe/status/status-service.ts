@@ -1,4 +1,4 @@
-import type { PeerId } from '@lic/interfaces';
+import type { ConsensusTiming, PeerId } from '@lic/interfaces';
 import { SharedWork } from '@lic/overload';
 import {
   type ControlChange,
@@ -15,12 +15,14 @@ import { supersededNotices } from '../../cluster/license/superseded-notices.ts';
 import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { type HashNote, newestCommonIndex } from '../../cluster/replica/ledger-state-machine.ts';
-import { factsTimeoutMs, type ServerFacts, serverFactsSchema } from '../../cluster/replica/server-facts.ts';
+import { type ServerFacts, serverFactsSchema } from '../../cluster/replica/server-facts.ts';
 import type { ServerStatus } from '../../cluster/replica/server-status.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 import type { AddressCheck } from '../watchers/address-check.ts';
 import { withAcknowledgements } from './acknowledgements.ts';
 import { historyNotice } from './histories.ts';
+import { lostNotice } from './link-notices.ts';
+import { redundancyOf } from './redundancy.ts';
 import { RenderedReport } from './rendered-report.ts';
 import { type KnownServer, noticesOfServer } from './report-notices.ts';
 import { grantInReport, poolInReport } from './report-rows.ts';
@@ -28,11 +30,11 @@ import { grantInReport, poolInReport } from './report-rows.ts';
 export interface StatusServiceParts
   extends Pick<ServerContext, 'runtime' | 'logger' | 'ledger' | 'peers' | 'calls' | 'clock' | 'timing' | 'facts'> {
   readonly status: Pick<ServerStatus, 'view' | 'onChange' | 'consensus'>;
-  readonly roster: Pick<PeerRoster, 'servers' | 'memberOf'>;
+  readonly roster: Pick<PeerRoster, 'servers' | 'memberOf' | 'voters'>;
   /** Whether everybody sees who holds seats. */
   readonly areNamesPublic?: boolean | undefined;
   /** If absent, the servers' addresses are not checked. */
-  readonly addresses?: Pick<AddressCheck, 'closed'> | undefined;
+  readonly addresses?: Pick<AddressCheck, 'check'> | undefined;
   /** Since when and why this server is the leader. */
   readonly control: () => StatusReport['control'];
   readonly controlChanges?: () => ControlChange[];
@@ -49,9 +51,12 @@ export const statusLimits = {
   grantsMax: 1_000,
   /** The shortest time between two reports, ms. */
   everyMs: 100,
-  /** How long the leader may take for its report, ms. */
-  reportMs: 2_000,
 } as const;
+
+/** How long a report waits for a server, ms: longer than consensus does, so a server that keeps its role is not lost. */
+const serverWaitMs = (timing: ConsensusTiming): number => timing.electionTimeoutMaxMs + 500;
+/** How long the leader may take for its report, ms. It may have to finish another report first. */
+const leaderWaitMs = (timing: ConsensusTiming): number => 2 * serverWaitMs(timing) + 500;
 
 /**
  * Makes the reports of `lic status`. The leader makes them behind a read barrier, whichever server is asked. Without a
@@ -114,12 +119,12 @@ export class StatusService {
   }
 
   async #report(): Promise<StatusReport> {
-    const { status, peers, calls } = this.#parts;
+    const { status, peers, calls, timing } = this.#parts;
     const { state, leader } = status.view();
     if (state === 'in-control') return this.#ownReports.next();
     if (leader !== null && leader !== peers.self) {
       try {
-        return statusReportSchema.parse(await calls.call(leader, 'status.report', null, statusLimits.reportMs));
+        return statusReportSchema.parse(await calls.call(leader, 'status.report', null, leaderWaitMs(timing)));
       } catch {
         // The leader does not answer, or can't be understood: a stale report is made here.
       }
@@ -139,26 +144,39 @@ export class StatusService {
     return this.#build(isFresh, hasSeats);
   }
 
-  /** Asks all servers. Servers that do not answer, or can't be understood, are left out. */
-  async #gather(): Promise<ReadonlyMap<PeerId, KnownServer>> {
-    const { peers, calls, facts, addresses } = this.#parts;
+  /** Asks all servers. Servers that do not answer, or can't be understood, get a notice in `lost`. */
+  async #gather(): Promise<{ readonly gathered: ReadonlyMap<PeerId, KnownServer>; readonly lost: readonly Notice[] }> {
+    const { peers, calls, facts, addresses, roster, timing } = this.#parts;
+    const waitedMs = serverWaitMs(timing);
     const gathered = new Map<PeerId, KnownServer>();
+    const errors = new Map<PeerId, unknown>();
     const add = async (id: PeerId, asked: Promise<ServerFacts>): Promise<void> => {
-      const [known, closed = []] = await Promise.all([asked, addresses?.closed(id)]);
-      gathered.set(id, { ...known, closed });
+      const [known, found = { closed: [] }] = await Promise.all([asked, addresses?.check(id)]);
+      gathered.set(id, { ...known, ...found });
     };
-    const ask = async (peer: PeerId) =>
-      serverFactsSchema.parse(await calls.call(peer, 'status.facts', null, factsTimeoutMs));
+    const ask = async (peer: PeerId) => serverFactsSchema.parse(await calls.call(peer, 'status.facts', null, waitedMs));
     await Promise.all([
       add(peers.self, facts()),
-      Promise.allSettled(peers.peers().map((peer) => add(peer, ask(peer)))),
+      ...peers.peers().map((peer) => add(peer, ask(peer)).catch((error: unknown) => errors.set(peer, error))),
     ]);
-    return gathered;
+    const lost = roster.servers
+      .filter(({ id }) => errors.has(id))
+      .map(({ id, name }) =>
+        noticeAt(name, lostNotice(name, { error: errors.get(id), waitedMs, failure: peers.failureOf(id) })),
+      );
+    return { gathered, lost };
   }
 
   async #build(isFresh: boolean, hasSeats = true): Promise<StatusReport> {
     const { ledger, clock, status, roster, relayedBy } = this.#parts;
-    const gathered = await this.#gather();
+    const before = status.consensus?.status();
+    const { gathered, lost } = await this.#gather();
+    const redundancy = redundancyOf({
+      roster,
+      gathered,
+      leaderIndex: isFresh ? (before?.appliedIndex ?? 0) : 0,
+      isLogShared: before?.localLog === undefined,
+    });
     const { servers } = roster;
     const { term, leader } = status.view();
     const summary = ledger.summary();
@@ -184,6 +202,7 @@ export class StatusService {
       ...featureExpiryNotices(license, timeMs),
       ...supersededNotices(ledger),
       ...this.#parts.notices(),
+      ...redundancy.notices,
       ...servers.flatMap(({ id, name }) => {
         const known = gathered.get(id);
         const own = known === undefined ? [] : noticesOfServer(known, isFresh ? summary.licenseHash : null);
@@ -195,7 +214,7 @@ export class StatusService {
       quorum: isFresh,
       stale: !isFresh,
       ...(isFresh ? {} : { asOf: new Date(this.#freshMs).toISOString() }),
-      degraded: servers.some(({ id }) => !takesPart(gathered.get(id)) || !this.#isVoter(id)),
+      degraded: redundancy.isDegraded || common?.isSame === false || history !== undefined,
       inControl: inControl?.rank ?? null,
       ...(control && { control }),
       ...(controlChanges.length > 0 && { controlChanges }),
@@ -212,7 +231,7 @@ export class StatusService {
       sessions: summary.sessions,
       notices: notices.map(noticeLine),
       noticeDetails: withAcknowledgements(
-        withServerNotices({ quorum: isFresh, servers: rows }, notices),
+        withServerNotices({ quorum: isFresh, servers: rows }, [...lost, ...notices]),
         ledger.acknowledgements(),
       ),
     };
@@ -223,11 +242,6 @@ export class StatusService {
     if (index === this.#loggedDifferenceIndex) return;
     this.#loggedDifferenceIndex = index;
     this.#parts.logger.error(differenceText(index), { index });
-  }
-
-  /** Before the configuration is known every server counts as a voter. */
-  #isVoter(id: PeerId): boolean {
-    return (this.#parts.roster.memberOf(id) ?? 'voter') === 'voter';
   }
 
   /** The plain connections, with the servers' keys replaced by their names. */
@@ -265,14 +279,6 @@ export class StatusService {
       ...(facts.trouble === null ? {} : { trouble: facts.trouble }),
     };
   }
-}
-
-/**
- * Whether a server is the leader or can take over: not while it is forming, isolated, learning or fenced, or clients
- * can't connect.
- */
-function takesPart(facts: KnownServer | undefined): boolean {
-  return facts?.closed.length === 0 && (facts.state === 'in-control' || facts.state === 'standby');
 }
 
 function hashAt(facts: ServerFacts, index: number): string | undefined {

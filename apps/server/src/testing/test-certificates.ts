@@ -1,0 +1,54 @@
+import { generateKeyPairSync } from 'node:crypto';
+import forge from 'node-forge';
+
+const dayMs = 86_400_000;
+
+/** A certificate and its private key, in PEM. */
+export interface TestCertificate {
+  readonly name: string;
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** The terms of a {@link TestCertificate}. Days count from now, and may be negative. */
+export interface TestCertificateTerms {
+  /** Default: it is self-signed. */
+  readonly by?: TestCertificate;
+  /** Default: 100 days ago. */
+  readonly fromDays?: number;
+  /** Default: in a year. */
+  readonly untilDays?: number;
+}
+
+const keys = new Map<string, string>();
+
+/** Certificates of the same name share a key, as renewals do. */
+function keyOf(name: string): string {
+  const key =
+    keys.get(name) ??
+    String(generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' }));
+  keys.set(name, key);
+  return key;
+}
+
+/** Issues a certificate: a server's if the name is an IP address, and otherwise a CA's. */
+export function issue(name: string, terms: TestCertificateTerms = {}): TestCertificate {
+  const { by, fromDays = -100, untilDays = 365 } = terms;
+  const { pki, md } = forge;
+  const key = keyOf(name);
+  const { n, e } = pki.privateKeyFromPem(key);
+  const certificate = pki.createCertificate();
+  const dateIn = (days: number): Date => new Date(Date.now() + days * dayMs);
+  certificate.serialNumber = `01${forge.util.bytesToHex(forge.random.getBytesSync(8))}`;
+  certificate.publicKey = pki.setRsaPublicKey(n, e);
+  certificate.validity = { notBefore: dateIn(fromDays), notAfter: dateIn(untilDays) };
+  certificate.setSubject([{ name: 'commonName', value: name }]);
+  certificate.setIssuer([{ name: 'commonName', value: by?.name ?? name }]);
+  certificate.setExtensions([
+    /^[\d.]+$/.test(name)
+      ? { name: 'subjectAltName', altNames: [{ type: 7, ip: name }] }
+      : { name: 'basicConstraints', cA: true },
+  ]);
+  certificate.sign(pki.privateKeyFromPem(by?.key ?? key), md.sha256.create());
+  return { name, cert: pki.certificateToPem(certificate), key };
+}

@@ -1,0 +1,43 @@
+import { LicError } from '@lic/interfaces';
+import { noticeLine } from '@lic/protocol';
+import { expect, it } from 'vitest';
+import { type DialProgress, linkFailureOf, mostTelling } from '../../cluster/peers/link-failure.ts';
+import { linkDownNotice, lostNotice } from './link-notices.ts';
+
+const address = 'tls://lic3:7411';
+const unaccepted: DialProgress = { isAccepted: false, isConnected: false };
+const accepted: DialProgress = { isAccepted: true, isConnected: false };
+const connected: DialProgress = { isAccepted: true, isConnected: true };
+const failed = (cause: Error) => new LicError('DIAL_FAILED', "can't connect", { cause });
+const system = (code: string, message: string) => failed(Object.assign(new Error(message), { code }));
+const unknownName = failed(new LicError('DIAL_FAILED', 'no such host', { details: { lookup: 'name-unknown' } }));
+
+it.each<[string, Error, DialProgress, RegExp]>([
+  ['refused', new LicError('DIAL_REFUSED', ''), unaccepted, /Nothing listens at tls:\/\/lic3:7411\. Start it/],
+  ['timeout', new LicError('DIAL_TIMEOUT', ''), unaccepted, /time out\. .* firewall/],
+  ['timeout', new Error('aborted'), { ...unaccepted, isLate: true }, /time out/],
+  ['silent', new Error('aborted'), { ...accepted, isLate: true }, /accepted, but get no answer\. .* paused/],
+  ['silent', new LicError('HANDSHAKE_TIMEOUT', ''), connected, /get no answer/],
+  ['name', unknownName, unaccepted, /no such host\. Correct the name in DNS/],
+  ['certificate', system('CERT_HAS_EXPIRED', 'expired'), accepted, /refused \(expired\)\. Correct `tls.cert` of lic3/],
+  ['certificate', system('UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'unknown CA'), accepted, /unknown CA/],
+  ['certificate', system('ERR_TLS_CERT_ALTNAME_INVALID', 'another name'), accepted, /another name/],
+  ['handshake', new LicError('PEER_SAYS_OTHER_INSTANCE', 'Another triad.'), connected, /link is refused: Another/],
+  ['other', system('EHOSTUNREACH', 'no route'), unaccepted, /fail \(no route\)/],
+])('explains the failure %s', (reason, error, progress, expected) => {
+  const failure = linkFailureOf(error, address, progress);
+  expect(failure.reason).toBe(reason);
+  const line = noticeLine(lostNotice('lic3', { error: undefined, waitedMs: 0, failure }));
+  expect(line).toMatch(expected);
+  expect(line.includes('Start it')).toBe(reason === 'refused');
+  expect(linkDownNotice('lic3', failure).advice).not.toContain('Start it');
+});
+
+it('prefers the failure that shows that the server runs, and among equal ones the first address', () => {
+  const at = (address: string, reason: 'timeout' | 'certificate') => ({ address, reason, detail: '' });
+  expect(mostTelling([at('a', 'timeout'), at('b', 'certificate'), at('c', 'certificate')])?.address).toBe('b');
+});
+
+it('shows a reason of a newer server by its detail', () => {
+  expect(linkDownNotice('lic3', { reason: 'toString', address, detail: 'eclipse' }).text).toContain('fail (eclipse)');
+});

@@ -1,0 +1,68 @@
+import type { PeerId } from '@lic/interfaces';
+import { type Notice, notice, noticeAt } from '@lic/protocol';
+import { caughtUpEntriesMax } from '../../cluster/leadership/failback.ts';
+import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
+import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
+import { linkDownNotice } from './link-notices.ts';
+import type { KnownServer } from './report-notices.ts';
+
+/** The inputs of {@link redundancyOf}. */
+export interface TriadFacts {
+  readonly roster: Pick<PeerRoster, 'servers' | 'memberOf' | 'voters'>;
+  /** The servers that have answered. */
+  readonly gathered: ReadonlyMap<PeerId, KnownServer>;
+  /** What the leader had applied before it asked the others; 0 without a leader. */
+  readonly leaderIndex: number;
+  /** With a shared log, servers need no links to elect a leader. */
+  readonly isLogShared: boolean;
+}
+
+/**
+ * Decides whether the triad would survive the loss of any one server (guarantee F8 In sync). The
+ * notices give the reasons that neither a server's state nor its own notices show.
+ */
+export function redundancyOf(facts: TriadFacts): { readonly isDegraded: boolean; readonly notices: readonly Notice[] } {
+  const { roster, gathered, leaderIndex, isLogShared } = facts;
+  const { servers } = roster;
+  const lagging = servers.flatMap(({ id, name }) =>
+    lagNotices(gathered.get(id), leaderIndex).map((one) => noticeAt(name, one)),
+  );
+  const unlinked = servers.flatMap((server, at) =>
+    servers.slice(at + 1).flatMap((other) => linkNotices(server, other, gathered)),
+  );
+  // Before the configuration is known every server counts as a voter.
+  const isFit = ({ id }: PeerEndpoint): boolean =>
+    takesPart(gathered.get(id)) && (roster.memberOf(id) ?? 'voter') === 'voter';
+  // A server that is being replaced counts in the quorum until it has left, and may be down.
+  const hasOtherVoters = roster.voters.some((voter) => servers.every(({ id }) => id !== voter));
+  const isDegraded =
+    !servers.every(isFit) || hasOtherVoters || lagging.length > 0 || (unlinked.length > 0 && !isLogShared);
+  return { isDegraded, notices: [...lagging, ...unlinked] };
+}
+
+/** Whether a server is the leader or could take over, and could be connected to again after a restart. */
+function takesPart(server: KnownServer | undefined): boolean {
+  if (server === undefined || (server.state !== 'in-control' && server.state !== 'standby')) return false;
+  const isDiskSlow = server.noticeDetails?.some(({ code }) => code === 'DISK_SLOW') === true;
+  const isConnectable = server.closed.length === 0 && server.refusal === undefined && server.isLockedOut !== true;
+  return server.trouble === null && !isDiskSlow && isConnectable;
+}
+
+/** Why a stand-by could not acknowledge the leader's next entry at once. */
+function lagNotices(server: KnownServer | undefined, leaderIndex: number): readonly Notice[] {
+  if (server?.state !== 'standby') return [];
+  if (server.isConfirmed === false)
+    return [notice('SERVER_JOINING', 'The server has started, and has no vote until the others confirm its log.')];
+  const entries = leaderIndex - server.lastApplied;
+  return entries > caughtUpEntriesMax ? [notice('SERVER_BEHIND', `It is ${entries} log entries behind.`)] : [];
+}
+
+/** At most one notice for a pair of servers. Servers up to 0.4.0 don't report their links. */
+function linkNotices(a: PeerEndpoint, b: PeerEndpoint, gathered: TriadFacts['gathered']): readonly Notice[] {
+  if (!gathered.has(a.id) || !gathered.has(b.id)) return [];
+  const seenBy = (server: PeerEndpoint, other: PeerEndpoint): readonly Notice[] =>
+    (gathered.get(server.id)?.unlinked ?? [])
+      .filter(({ peer }) => peer === other.id)
+      .map(({ failure }) => noticeAt(server.name, linkDownNotice(other.name, failure)));
+  return [...seenBy(a, b), ...seenBy(b, a)].slice(0, 1);
+}
