@@ -10,6 +10,7 @@ import { runtime } from '@lic/runtime';
 import { argumentsForName, withLongOptions } from './cli/definitions/other-names.ts';
 import { buildProgram } from './cli/definitions/program.ts';
 import { printError, style } from './output/print.ts';
+import { startLookupThreads } from './system/lookup-threads.ts';
 import { closeLostStreams } from './system/lost-terminal.ts';
 import { closeUnaskedDebugger } from './system/no-debugger.ts';
 import { usageErrorCodes } from './system/usage-error.ts';
@@ -50,6 +51,8 @@ export async function start(): Promise<void> {
     process.exitCode = 2;
     return;
   }
+  // A server needs more threads, and sets their number itself.
+  if (args[0] !== 'serve') startLookupThreads();
   // A job validates only a few messages, so compiling their schemas costs more than it saves. This global configures
   // zod without loading it.
   if (args[0] === 'run') Object.assign(globalThis, { __zod_globalConfig: { jitless: true } });

@@ -49,6 +49,7 @@ static void read_outbox(struct scene *scene, struct buffer *outbox) {
 static void act(struct scene *scene, struct link *link) {
   read_outbox(scene, &link->outbox);
   if (link->stage == LINK_CLOSING) link_closed(link);
+  if (scene->ignores_dials) return;
   if (link->stage != LINK_DIALING || !address_equal(&link->address, &scene_link(scene)->address)) return;
   link->stage = LINK_TRUSTED;
   link->stage_until_ms = NEVER_MS;

@@ -10,6 +10,8 @@ struct scene {
   struct engine engine;
   /** What the client has sent since the last scene_step(), one message on each line. */
   struct buffer sent;
+  /** Dials are left to the test. */
+  bool ignores_dials;
 };
 
 /** The caller frees it with scene_free(). */

@@ -15,6 +15,7 @@ from ._held import Held
 from ._holdings import Holdings
 from ._issuer import Issuer, Origin
 from ._lease import Clock
+from ._link import LOOKUP_S_MAX
 from ._seat import Holding
 from ._trust import distrust
 from .errors import Denied, LicenseError
@@ -156,10 +157,17 @@ class Calls:
         for call in [call for call in self.awaited if call.timeout_s < math.inf]:
             self._fail(call, error())
 
-    def poll(self, unavailable: Callable[[], LicenseError], is_bound: bool, welcomed_at: float = -math.inf) -> None:
+    def poll(
+        self,
+        unavailable: Callable[[], LicenseError],
+        is_bound: bool,
+        welcomed_at: float = -math.inf,
+        resolved_at: float = -math.inf,
+    ) -> None:
         """Hands out the grants that are covered and have a confirmed lease, and fails overdue calls.
 
         `welcomed_at` is when the leader has sent its welcome, and infinite while a server owes one.
+        `resolved_at` is the same for the resolver's answer to a slow lookup.
         """
         self._check_all()
         now = self._clock().monotonic
@@ -176,7 +184,7 @@ class Calls:
                 self.add(call)
             elif call in self.queued.values():
                 self._fail(call, wait_over(call) if is_bound else unavailable())
-            elif self._is_overdue(call, now, welcomed_at):
+            elif self._is_overdue(call, now, welcomed_at, resolved_at):
                 self._fail(call, unavailable())
 
     def answered(self, call: Call, answer: Message) -> None:
@@ -247,10 +255,11 @@ class Calls:
         if self._answered_order < call.order:
             call.deadline = max(call.deadline, self._answered_at + call.timeout_s)
 
-    def _is_overdue(self, call: Call, now: float, welcomed_at: float) -> bool:
+    def _is_overdue(self, call: Call, now: float, welcomed_at: float, resolved_at: float) -> bool:
         self._discount_own_queue(call)
         busy_deadline = call.deadline + (BUSY_WAIT_FACTOR - 1) * call.timeout_s
-        return now >= max(call.deadline, min(busy_deadline, welcomed_at + call.timeout_s))
+        lookup_deadline = min(call.deadline + LOOKUP_S_MAX, resolved_at + call.timeout_s)
+        return now >= max(call.deadline, min(busy_deadline, welcomed_at + call.timeout_s), lookup_deadline)
 
     def _queue_again(self, lost_entries: set[int]) -> None:
         for seq in sorted(lost_entries):

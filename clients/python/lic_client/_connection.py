@@ -11,9 +11,11 @@ from functools import lru_cache
 from hashlib import sha256
 from typing import TYPE_CHECKING, Callable, Iterable
 
+from ._address_race import connect_to_first
 from ._addresses import Address
 from ._link import Link
 from ._loop import Loop
+from ._names import Names
 from ._threads import start_thread
 
 if TYPE_CHECKING:
@@ -24,7 +26,6 @@ TEXT, END, PING, PONG = 1, 8, 9, 10
 ANSWER_BYTES_MAX = 16 * 1024 * 1024
 # More than a TLS record, so that no decrypted bytes stay where the selector can't see them.
 READ_BYTES = 65_536
-CONNECT_S_MAX = 5
 RESET_ON_CLOSE = struct.pack("HH" if sys.platform == "win32" else "ii", 1, 0)
 WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
 
@@ -32,8 +33,8 @@ WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
 class SocketConnection:
     """It connects at once, and reports to its link in the loop's thread. No method raises."""
 
-    def __init__(self, loop: Loop, proxy: Proxy | None, address: Address, link: Link) -> None:
-        self._loop, self._proxy, self._address, self._link = loop, proxy, address, link
+    def __init__(self, loop: Loop, names: Names, proxy: Proxy | None, address: Address, link: Link) -> None:
+        self._loop, self._names, self._proxy, self._address, self._link = loop, names, proxy, address, link
         self._socket: socket.socket | None = None
         self._is_closed = self._is_open = False
         self._received, self._unsent = bytearray(), bytearray()
@@ -68,24 +69,11 @@ class SocketConnection:
                 connected.close()
 
     def _dial(self, address: Address) -> socket.socket:
-        """Like `socket.create_connection`, whose socket a fork would inherit before the guard knows it."""
-        guard, failure = self._loop.guard, OSError(0, "the name has no address")
-        with guard.lock:
-            # The first use imports the codec.
-            host = address.host.encode("idna")
-        for family, kind, protocol, _, target in socket.getaddrinfo(host, address.port, type=socket.SOCK_STREAM):
-            connection = None
-            try:
-                with guard.lock:
-                    guard.sockets.add(connection := socket.socket(family, kind, protocol))
-                connection.settimeout(CONNECT_S_MAX)
-                connection.connect(target)
-                return connection
-            except OSError as error:
-                failure = error
-                if connection is not None:
-                    connection.close()
-        raise failure
+        targets = self._names.targets_of(address, lambda: self._loop.post(self._link.looking_up))
+        self._loop.post(self._link.resolved)
+        if self._is_closed:
+            raise EOFError
+        return connect_to_first(targets, self._loop.guard)
 
     def _post_failure(self, error: Exception) -> None:
         self._loop.post(lambda: self._link.fail(error))

@@ -47,7 +47,8 @@ class Driver:
         if self._servers.has_failed_permanently(now):
             self.calls.fail_all(self._servers.failure)
         self._choose_link(now)
-        self.calls.poll(self._servers.failure, self._session.is_bound, self._servers.welcomed_at)
+        servers = self._servers
+        self.calls.poll(servers.failure, self._session.is_bound, servers.welcomed_at, servers.resolved_at)
         self.router.poll(now)
         if self._link is not None and (messages := self._session.outgoing()):
             self._link.send(*messages)

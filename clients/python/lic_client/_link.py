@@ -16,6 +16,10 @@ from ._version import __version__
 from .errors import LicenseError
 
 HANDSHAKE_S_MAX = 60
+# How long a dial waits for the resolver: glibc asks three name servers twice, for 5 s each.
+LOOKUP_S_MAX = 30
+# A quicker lookup gives a call no further time.
+SLOW_LOOKUP_S = 0.5
 
 
 class Connection(Protocol):
@@ -36,6 +40,8 @@ class Dialler(NamedTuple):
     clock: Clock
     random_id: Callable[[int], str]
     log: Callable[[int, str], None]
+    # Looks names up in the background.
+    prefetch: Callable[[Iterable[Address]], None] = lambda _addresses: None
 
 
 class Link:
@@ -53,6 +59,9 @@ class Link:
         self.dialled_at = dialler.clock().monotonic
         self.accepted_at: float | None = None
         self.welcomed_at = -math.inf
+        # The end of a slow lookup.
+        self.resolved_at = -math.inf
+        self.is_looking_up = False
         # Empty until the server is trusted.
         self.welcome: Message = {}
         # The newest `control` message, or the welcome: state, term and the leader.
@@ -81,6 +90,17 @@ class Link:
     def fail(self, error: Exception) -> None:
         self.failure = self.failure or error
         self.close()
+
+    def looking_up(self) -> None:
+        """The connection waits for the resolver, and limits that wait itself."""
+        self.is_looking_up = True
+
+    def resolved(self) -> None:
+        """The server's time begins after a slow lookup."""
+        now = self._dialler.clock().monotonic
+        if self.is_looking_up and now >= self.dialled_at + SLOW_LOOKUP_S:
+            self.dialled_at = self.resolved_at = now
+        self.is_looking_up = False
 
     def accepted(self) -> None:
         self.accepted_at = self._dialler.clock().monotonic

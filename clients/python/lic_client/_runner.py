@@ -22,6 +22,7 @@ from ._lease import system_clock
 from ._link import Dialler
 from ._log import INFO, TRACE, log_exception
 from ._loop import Action, Loop
+from ._names import Names
 from ._router import Routing
 from ._seat import Seat, Seats
 from ._session import Session
@@ -46,8 +47,12 @@ class Runner:
     ) -> None:
         self._diagnostics = DiagnosticLog()
         self._loop, self._callbacks = Loop(), Callbacks()
-        connect = partial(SocketConnection, self._loop, proxy)
+        names = Names(self._loop.guard)
+        connect = partial(SocketConnection, self._loop, names, proxy)
         dialler = Dialler(connect, trust, system_clock, random_id, self._log)
+        # A proxy resolves the servers' names.
+        if proxy is None:
+            dialler = dialler._replace(prefetch=names.prefetch)
         self._driver = Driver(session, addresses, dialler, routing._replace(wake=self.wake))
         self._router = self._driver.router
         self._workers = (self._router.files.worker, self._diagnostics.worker)

@@ -60,6 +60,7 @@ class Servers:
         self._dialler, self._on_message = dialler, on_message
         self._leader_addresses: list[Address] = []
         self._second = SecondDial()
+        self._resolved_at = -math.inf
 
     @property
     def links(self) -> list[Link]:
@@ -95,12 +96,20 @@ class Servers:
         links = (server.link for server in self._servers.values())
         return [] if self.links else [link for link in links if link is not None and link.accepted_at is not None]
 
+    @property
+    def resolved_at(self) -> float:
+        """When the last slow lookup has ended. Infinite while an address that has not failed waits for the resolver."""
+        if any(one.link and one.link.is_looking_up and one.failure is None for one in self._servers.values()):
+            return math.inf
+        return self._resolved_at
+
     def poll(self, now: float) -> None:
         """Handles the links that have failed, and the fetches that have an answer."""
         for server in self._servers.values():
             if server.link is None:
                 continue
             server.link = self._second.replace(server.link)
+            self._resolved_at = max(self._resolved_at, server.link.resolved_at)
             server.link.check_timeout(now)
             if server.link.failure is not None:
                 self._dialler.log(DEBUG, f"{server.address}: {server.link.failure!r}")
@@ -187,6 +196,8 @@ class Servers:
             server.failure, server.pause_s, server.failed_at = None, 0, -math.inf
             for hint in message["servers"]:
                 self._learn(hint)
+            # The resolver may be down at a failover.
+            self._dialler.prefetch(self._servers)
         if message["t"] in ("welcome", "control") and message["control"] is not None:
             self._leader_addresses = self._learn(message["control"])
         self._on_message(link, message)
@@ -205,6 +216,8 @@ class Servers:
 def _state_of(server: _Server) -> str:
     if server.trusted is not None:
         return str(server.trusted.view["state"])
+    if server.failure is None and server.link is not None and server.link.is_looking_up:
+        return "the DNS resolver has not answered; check this machine's name servers"
     return "no answer" if server.failure is None else server.failure.message
 
 

@@ -129,9 +129,11 @@ static void give_up(struct engine *engine, struct call *call) {
 static bool has_reached_deadline(struct engine *engine, const struct call *call) {
   if (!clock_reached(&engine->clock, call->deadline_ms)) return false;
   bool seeks_leader = call->stage == STAGE_UNSENT || call->stage == STAGE_IN_FLIGHT;
-  if (!seeks_leader || !servers_are_welcoming(&engine->servers, call->timeout_ms)) return true;
-  int64_t longest_ms =
-      lesser(BUSY_WAIT_FACTOR * call->timeout_ms, call->kind == CALL_CONSUME ? CONSUME_MS_MAX : NEVER_MS);
+  if (!seeks_leader) return true;
+  int64_t longest_ms = call->timeout_ms;
+  if (servers_are_welcoming(&engine->servers, call->timeout_ms)) longest_ms *= BUSY_WAIT_FACTOR;
+  if (servers_are_resolving(&engine->servers, call->timeout_ms)) longest_ms += LOOKUP_MS_MAX;
+  if (call->kind == CALL_CONSUME) longest_ms = lesser(longest_ms, CONSUME_MS_MAX);
   return clock_reached(&engine->clock, call->deadline_ms - call->timeout_ms + longest_ms);
 }
 

@@ -10,7 +10,8 @@ enum {
   HEADER_BYTES = 5,
   /** Every release of the servers speaks this version. */
   PROTOCOL_VERSION = 3,
-  LOOKUP_MS_MAX = 30000,
+  /** A quicker lookup gives a call no further time. */
+  SLOW_LOOKUP_MS = 500,
   CONNECT_MS_MAX = 5000,
   /** A busy server queues its handshakes. */
   HANDSHAKE_MS_MAX = 60000,
@@ -20,6 +21,7 @@ enum {
 
 static void enter(struct link *link, enum link_stage stage, int64_t timeout_ms) {
   link->stage = stage;
+  link->is_looking_up = false;
   link->stage_since_ms = link->clock->now.monotonic_ms;
   link->stage_until_ms = link->stage_since_ms + timeout_ms;
 }
@@ -32,7 +34,7 @@ static void send_frame(struct link *link, enum frame_kind kind, const char *payl
 }
 
 void link_init(struct link *link, struct clock *clock) {
-  *link = (struct link){.clock = clock};
+  *link = (struct link){.clock = clock, .resolved_ms = LONG_AGO_MS};
   link_forgive(link);
 }
 
@@ -56,12 +58,25 @@ void link_dial(struct link *link) {
   enter(link, LINK_DIALING, LOOKUP_MS_MAX);
 }
 
-void link_connecting(struct link *link) { link->stage_until_ms = link->clock->now.monotonic_ms + CONNECT_MS_MAX; }
+void link_looking_up(struct link *link) { link->is_looking_up = true; }
+
+void link_connecting(struct link *link) {
+  int64_t now_ms = link->clock->now.monotonic_ms;
+  if (link->is_looking_up && now_ms >= link->stage_since_ms + SLOW_LOOKUP_MS) link->resolved_ms = now_ms;
+  link->is_looking_up = false;
+  link->stage_until_ms = now_ms + CONNECT_MS_MAX;
+}
+
+const char *link_silence(const struct link *link) {
+  return link->is_looking_up ? "the DNS resolver has not answered; check this machine's name servers" : "no answer";
+}
 
 void link_accepted(struct link *link) { enter(link, LINK_ACCEPTED, HANDSHAKE_MS_MAX); }
 
 void link_check_timeout(struct link *link) {
-  if (link_is_open(link) && clock_reached(link->clock, link->stage_until_ms)) link_fail(link, "NO_SERVER", "no answer");
+  if (link_is_open(link) && clock_reached(link->clock, link->stage_until_ms)) {
+    link_fail(link, "NO_SERVER", link_silence(link));
+  }
 }
 
 void link_send(struct link *link, struct buffer *message) {

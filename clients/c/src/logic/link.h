@@ -16,6 +16,8 @@ enum {
   ANSWER_BYTES_MAX = 16 * 1024 * 1024,
   /** Holds the longest receipt. */
   RECEIPT_SIZE = 513,
+  /** How long a dial waits for the resolver: glibc asks three name servers twice, for 5 s each. */
+  LOOKUP_MS_MAX = 30000,
 };
 
 enum link_stage {
@@ -60,6 +62,10 @@ struct link {
   int64_t stage_since_ms;
   /** When the stage fails for want of an answer. */
   int64_t stage_until_ms;
+  /** The dial waits for the resolver. */
+  bool is_looking_up;
+  /** The end of the last slow lookup. */
+  int64_t resolved_ms;
   /** Counts the connections. */
   unsigned dials;
   struct buffer inbox;
@@ -88,6 +94,9 @@ bool link_is_in_control(const struct link *link);
 
 void link_dial(struct link *link);
 
+/** What to report about a link that has neither a welcome nor a failure. */
+const char *link_silence(const struct link *link);
+
 /** Fails the link if its stage has taken too long. */
 void link_check_timeout(struct link *link);
 
@@ -115,6 +124,7 @@ bool link_check_welcome(struct link *link, const struct json *welcome, struct tr
 void link_update_view(struct link *link, const struct json *message);
 
 // Reports of the network layer.
+void link_looking_up(struct link *link);
 void link_connecting(struct link *link);
 void link_accepted(struct link *link);
 void link_closed(struct link *link);

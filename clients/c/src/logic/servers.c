@@ -165,11 +165,19 @@ bool servers_are_welcoming(const struct servers *servers, int64_t within_ms) {
   return false;
 }
 
+bool servers_are_resolving(const struct servers *servers, int64_t within_ms) {
+  for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (link->is_looking_up && link->failure.code[0] == '\0') return true;
+    if (link->resolved_ms != LONG_AGO_MS && !clock_reached(servers->clock, link->resolved_ms + within_ms)) return true;
+  }
+  return false;
+}
+
 static void describe_all(const struct servers *servers, struct buffer *out) {
   for (size_t i = 0; i < servers->count; i++) {
     const struct link *link = &servers->links[i];
     if (!is_listed(servers, link)) continue;
-    const char *failure = link->failure.code[0] == '\0' ? "no answer" : link->failure.message;
+    const char *failure = link->failure.code[0] == '\0' ? link_silence(link) : link->failure.message;
     buffer_add_text(out, out->length == 0 ? " " : "; ");
     buffer_add_text(out, address_format(&link->address).text);
     buffer_add_text(out, ": ");

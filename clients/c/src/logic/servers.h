@@ -52,6 +52,9 @@ bool servers_have_failed(const struct servers *servers, int64_t since_ms, bool i
 /** Whether a server has accepted a connection and owes its welcome, or the leader has sent one within this time. */
 bool servers_are_welcoming(const struct servers *servers, int64_t within_ms);
 
+/** Whether an address that has not failed waits for the resolver, or a slow lookup has ended within this time. */
+bool servers_are_resolving(const struct servers *servers, int64_t within_ms);
+
 /** Explains why a call has no answer, with the state of each address. */
 void servers_explain(const struct servers *servers, lic_error *error);
 

@@ -22,16 +22,18 @@ struct lookup {
   struct monitor monitor;
   // Guarded by the monitor.
   struct addrinfo *found;
+  int error;
   bool is_done;
   bool is_abandoned;
 };
 
-static struct addrinfo *resolve(const struct address *address, int flags) {
+static struct addrinfo *resolve(const struct address *address, int flags, int *error) {
   char port[8];
   text_format(port, sizeof port, "%d", address->port);
   struct addrinfo hints = {.ai_flags = flags, .ai_socktype = SOCK_STREAM};
   struct addrinfo *found = NULL;
-  return getaddrinfo(address->host, port, &hints, &found) == 0 ? found : NULL;
+  *error = getaddrinfo(address->host, port, &hints, &found);
+  return *error == 0 ? found : NULL;
 }
 
 static void destroy(struct lookup *lookup) {
@@ -42,9 +44,11 @@ static void destroy(struct lookup *lookup) {
 
 static void run(void *argument) {
   struct lookup *lookup = argument;
-  struct addrinfo *found = resolve(&lookup->address, 0);
+  int error = 0;
+  struct addrinfo *found = resolve(&lookup->address, 0, &error);
   monitor_lock(&lookup->monitor);
   lookup->found = found;
+  lookup->error = error;
   lookup->is_done = true;
   bool is_abandoned = lookup->is_abandoned;
   if (!is_abandoned) waker_wake(lookup->waker);
@@ -66,7 +70,8 @@ struct lookup *lookup_start(const struct address *address, struct waker waker) {
   struct lookup *lookup = malloc(sizeof *lookup);
   if (lookup == NULL) return NULL;
   forks_begin_lookup();
-  *lookup = (struct lookup){.address = *address, .waker = waker, .found = resolve(address, AI_NUMERICHOST)};
+  *lookup = (struct lookup){.address = *address, .waker = waker};
+  lookup->found = resolve(address, AI_NUMERICHOST, &lookup->error);
   monitor_init(&lookup->monitor);
   lookup->has_thread = lookup->found == NULL;
   lookup->is_done = !lookup->has_thread;
@@ -91,10 +96,22 @@ size_t lookup_count(const struct lookup *lookup) {
   return count;
 }
 
-const struct addrinfo *lookup_address(const struct lookup *lookup, size_t index) {
-  const struct addrinfo *address = lookup->found;
-  for (; index > 0; index--) address = address->ai_next;
+bool lookup_is_unknown(const struct lookup *lookup) { return lookup->error == EAI_NONAME; }
+
+/** The first address from `address` on that has, or has not, this family. */
+static const struct addrinfo *next_of(const struct addrinfo *address, int family, bool has_family) {
+  while (address != NULL && (address->ai_family == family) != has_family) address = address->ai_next;
   return address;
+}
+
+const struct addrinfo *lookup_address(const struct lookup *lookup, size_t index) {
+  int family = lookup->found->ai_family;
+  const struct addrinfo *next[2] = {lookup->found, next_of(lookup->found, family, false)};
+  for (size_t i = 0;; i++) {
+    size_t side = next[i % 2] == NULL ? 1 - i % 2 : i % 2;
+    if (i == index || next[side] == NULL) return next[side];
+    next[side] = next_of(next[side]->ai_next, family, side == 0);
+  }
 }
 
 void lookup_free(struct lookup *lookup) {

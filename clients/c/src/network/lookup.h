@@ -18,7 +18,10 @@ bool lookup_is_done(struct lookup *lookup);
 /** How many addresses a lookup that is done has found. */
 size_t lookup_count(const struct lookup *lookup);
 
-/** It belongs to the lookup. */
+/** Whether the resolver has answered that the name does not exist. */
+bool lookup_is_unknown(const struct lookup *lookup);
+
+/** The families alternate, beginning with the resolver's first (RFC 8305, 4). It belongs to the lookup. */
 const struct addrinfo *lookup_address(const struct lookup *lookup, size_t index);
 
 /** It does not wait for the resolver. NULL is ignored. */

@@ -8,16 +8,18 @@ enum {
   UNSENT_BYTES_MAX = 4 * 1024 * 1024,
 };
 
-_Static_assert(LINKS_MAX + 1 <= WATCHES_MAX, "one wait has to watch all links and the waker");
+_Static_assert(LINKS_MAX + 1 + ATTEMPTS_MAX <= WATCHES_MAX, "one wait has to watch all links, the waker and a dial");
 
 void network_init(struct network *network, struct engine *engine, struct waker waker, const struct proxy *proxy,
                   struct log *log) {
   *network = (struct network){.engine = engine, .waker = waker, .proxy = proxy, .log = log};
+  network->names.waker = waker;
   for (size_t i = 0; i < LINKS_MAX; i++) network->connections[i].socket = NO_SOCKET;
 }
 
 void network_free(struct network *network) {
   network_act(network);
+  names_free(&network->names);
   tls_free_context(network->context);
 }
 
@@ -28,33 +30,28 @@ static void close_socket(struct connection *connection, bool resets) {
   connection->socket = NO_SOCKET;
 }
 
-/** Each dial begins with another IP address, in case one drops packets. `error` is that of the previous one, or 0. */
-static void connect_next(struct connection *connection, struct link *link, int error) {
-  if (!lookup_is_done(connection->lookup)) return;
-  size_t count = lookup_count(connection->lookup);
-  while (connection->tried < count) {
-    size_t index = (link->dials - 1 + connection->tried++) % count;
-    close_socket(connection, false);
-    error = socket_connect(&connection->socket, lookup_address(connection->lookup, index));
-    if (error != 0) continue;
-    link_connecting(link);
-    clock_step_again(link->clock);
-    return;
-  }
-  fail_link(link, count == 0 ? "the host name was not found" : system_describe(error).text);
-}
-
-static void dial(const struct network *network, struct connection *connection, struct link *link) {
-  if (connection->lookup == NULL) {
+static void dial(struct network *network, struct connection *connection, struct link *link) {
+  if (connection->dial.name == NULL) {
     bool has_proxy = network->proxy->address.port != 0;
     log_add(network->log, "connecting to %s%s", address_format(&link->address).text,
             has_proxy ? " through the proxy" : "");
-    connection->lookup = lookup_start(has_proxy ? &network->proxy->address : &link->address, network->waker);
+    const struct address *address = has_proxy ? &network->proxy->address : &link->address;
+    connection->dial.name = names_ask(&network->names, address, link->clock->now.monotonic_ms);
   }
-  if (connection->lookup == NULL) {
-    fail_link(link, "the system has no resources for a connection");
-  } else if (connection->socket == NO_SOCKET) {
-    connect_next(connection, link, 0);
+  dial_advance(&connection->dial, link);
+}
+
+/** After a welcome, looks up the names that a failover may need. A proxy resolves them itself. */
+static void prefetch(struct network *network) {
+  if (network->proxy->address.port != 0) return;
+  const struct servers *servers = &network->engine->servers;
+  int64_t welcomed_ms = LONG_AGO_MS;
+  for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (link->stage == LINK_TRUSTED) welcomed_ms = greater(welcomed_ms, link->stage_since_ms);
+  }
+  for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (link->address.port == 0) continue;
+    names_prefetch(&network->names, &link->address, welcomed_ms, link->clock->now.monotonic_ms);
   }
 }
 
@@ -75,7 +72,7 @@ static void close_connection(struct connection *connection, struct link *link) {
   if (connection->tls != NULL && !link->has_carried_session) flush(connection, link);
   close_socket(connection, link->has_carried_session);
   tls_free_client(connection->tls);
-  lookup_free(connection->lookup);
+  dial_end(&connection->dial);
   buffer_free(&connection->unsent);
   *connection = (struct connection){.socket = NO_SOCKET};
   link_closed(link);
@@ -83,7 +80,10 @@ static void close_connection(struct connection *connection, struct link *link) {
 }
 
 void network_act(struct network *network) {
+  names_collect(&network->names);
+  prefetch(network);
   network->watched_links = engine_link_count(network->engine);
+  network->watch_count = network->watched_links + 1;
   for (size_t i = 0; i < network->watched_links; i++) {
     struct link *link = engine_link(network->engine, i);
     struct connection *connection = &network->connections[i];
@@ -94,14 +94,15 @@ void network_act(struct network *network) {
               link->failure.code[0] == '\0' ? "" : link->failure.message);
       close_connection(connection, link);
     }
-    bool wants_to_write = link->stage == LINK_DIALING || connection->unsent.length > 0;
-    network->watches[i] = (struct watch){.handle = connection->socket, .wants_to_write = wants_to_write};
+    network->watches[i] = (struct watch){.handle = connection->socket, .wants_to_write = connection->unsent.length > 0};
+    network->watch_count +=
+        dial_watch(&connection->dial, network->watches + network->watch_count, WATCHES_MAX - network->watch_count);
   }
   network->watches[network->watched_links] = (struct watch){.handle = network->waker.watched};
 }
 
 void network_wait(struct network *network, int64_t timeout_ms) {
-  sockets_wait(network->watches, network->watched_links + 1, timeout_ms);
+  sockets_wait(network->watches, network->watch_count, timeout_ms);
   if (network->watches[network->watched_links].is_ready) waker_reset(network->waker);
 }
 
@@ -114,14 +115,10 @@ static void start_tls(struct network *network, struct connection *connection, st
 }
 
 static void finish_dial(struct network *network, struct connection *connection, struct link *link) {
-  int error = socket_outcome(connection->socket);
-  if (error != 0) {
-    connect_next(connection, link, error);
-    return;
-  }
+  connection->socket = dial_take_winner(&connection->dial);
+  if (connection->socket == NO_SOCKET) return;
+  dial_end(&connection->dial);
   link_accepted(link);
-  lookup_free(connection->lookup);
-  connection->lookup = NULL;
   if (network->proxy->address.port == 0) {
     start_tls(network, connection, link);
   } else {
@@ -167,10 +164,9 @@ static void receive(struct network *network, struct connection *connection, stru
 void network_report(struct network *network) {
   for (size_t i = 0; i < network->watched_links; i++) {
     struct link *link = engine_link(network->engine, i);
-    if (!network->watches[i].is_ready || !link_is_open(link)) continue;
     if (link->stage == LINK_DIALING) {
       finish_dial(network, &network->connections[i], link);
-    } else {
+    } else if (network->watches[i].is_ready && link_is_open(link)) {
       (network->connections[i].tls == NULL ? receive_from_proxy : receive)(network, &network->connections[i], link);
     }
   }

@@ -4,15 +4,13 @@
 
 #include "logic/engine.h"
 #include "logic/proxy.h"
-#include "network/lookup.h"
+#include "network/dial.h"
 #include "network/tls.h"
 #include "system/log.h"
 
 /** The I/O of one link. */
 struct connection {
-  struct lookup *lookup;
-  /** How many of the host's IP addresses have been tried. */
-  size_t tried;
+  struct dial dial;
   socket_handle socket;
   /** NULL until the proxy, if there is one, has opened the tunnel. */
   struct tls *tls;
@@ -27,10 +25,12 @@ struct network {
   struct log *log;
   /** Made for the first connection. */
   struct tls_context *context;
+  struct names names;
   struct connection connections[LINKS_MAX];
-  /** One for each link, and then the waker's. */
-  struct watch watches[LINKS_MAX + 1];
+  /** One for each link, then the waker's, and then those of the dials' attempts. */
+  struct watch watches[WATCHES_MAX];
   size_t watched_links;
+  size_t watch_count;
 };
 
 /** The arguments belong to the caller. */

@@ -173,6 +173,29 @@ static void a_refused_status_request_has_no_time(struct scene *scene) {
   CHECK(call->has_result && call->error.status == LIC_OK && call->servers_time_ms == NO_DATE);
 }
 
+static const struct call *call_with_lookup(struct scene *scene) {
+  scene->ignores_dials = true;
+  const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 0);
+  link_looking_up(scene_link(scene));
+  return call;
+}
+
+static void the_servers_have_the_whole_timeout_after_a_slow_lookup(struct scene *scene) {
+  const struct call *call = call_with_lookup(scene);
+  scene_pass(scene, 15000);
+  link_connecting(scene_link(scene));
+  scene_pass(scene, 9999);
+  CHECK(!call->has_result);
+  scene_pass(scene, 1);
+  CHECK(call->has_result && strstr(call->error.message, "no answer") != NULL);
+}
+
+static void a_lookup_that_hangs_is_limited_and_named(struct scene *scene) {
+  const struct call *call = call_with_lookup(scene);
+  scene_pass(scene, LOOKUP_MS_MAX);
+  CHECK(call->has_result && strstr(call->error.message, "DNS resolver") != NULL);
+}
+
 void test_engine(void) {
   static void (*const tests[])(struct scene *) = {
       an_idle_client_wakes_only_for_its_heartbeat,
@@ -189,6 +212,8 @@ void test_engine(void) {
       the_number_of_an_unreadable_request_goes_to_the_next,
       a_notice_outlasts_the_answers_to_other_requests,
       a_refused_status_request_has_no_time,
+      the_servers_have_the_whole_timeout_after_a_slow_lookup,
+      a_lookup_that_hangs_is_limited_and_named,
   };
   for (size_t i = 0; i < sizeof tests / sizeof *tests; i++) {
     struct scene *scene = scene_new();

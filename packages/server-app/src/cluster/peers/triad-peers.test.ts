@@ -1,5 +1,5 @@
 import { ed25519Scheme } from '@lic/core';
-import type { TransportFactory } from '@lic/interfaces';
+import { NameCache, type TransportFactory } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
 import { beforeAll, describe, expect, it } from 'vitest';
 import {
@@ -56,6 +56,29 @@ class Triad {
 }
 
 describe('links', () => {
+  it('give a peer its whole time after the lookup of its name', async () => {
+    // Connecting takes 1.2 s and the lookup 1.5 s, of a limit of 2 s. Nothing remembers the answer.
+    const triad = new Triad(1, { minMs: 1, maxMs: 1 });
+    const transport: TransportFactory = (context) => {
+      const { runtime } = context;
+      const inner = triad.network.transport('a')(context);
+      return {
+        ...inner,
+        async dial(address, options) {
+          const names = new NameCache((_host, _all, found) => void runtime.setTimer(1_500, () => found(null, '::1')));
+          await names.addressesOf(address, { runtime, ...options });
+          await new Promise<void>((resolve) => void runtime.setTimer(1_200, resolve));
+          return inner.dial(address, options);
+        },
+      };
+    };
+    const endpoints = members.endpoints.map((one) => (one.name === 'b' ? one : { ...one, addresses: [] }));
+    await triad.start(1, { endpoints });
+    const a = await triad.start(0, { endpoints, transport });
+    await triad.until(() => a.links.has('b'));
+    expect(a.links.has('b')).toBe(true);
+  });
+
   it.each([1, 2, 3, 4])(
     'use TLS where the peer takes both, also if it starts after %i failed dials',
     async (failures) => {

@@ -16,7 +16,6 @@ import lic.client.LicenseException;
 import lic.client.Seat;
 import lic.client.internal.license.Trust;
 import lic.client.internal.servers.Address;
-import lic.client.internal.servers.Connection;
 import lic.client.internal.servers.Dialer;
 import lic.client.internal.session.Call;
 import lic.client.internal.session.ClientLogic;
@@ -57,9 +56,7 @@ public final class Engine implements GrantedSeat.Owner {
     return new Engine(
         threads,
         events -> {
-          Connection.Network network =
-              (address, listener) ->
-                  TlsConnection.dial(address, options.proxy(), listener, events, threads);
+          var network = new TlsNetwork(options.proxy(), new Names(), events, threads);
           var dialer =
               new Dialer(
                   network, new Trust(options.vendor()), Clocks.SYSTEM, random, options.log());

@@ -6,17 +6,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -35,8 +33,6 @@ import lic.client.internal.wire.Frame;
  * the logic.
  */
 final class TlsConnection implements Connection {
-  private static final int CONNECT_MS_MAX = 5000;
-
   /** The reader waits while so many messages are on their way to the logic. */
   private static final int UNHANDLED_MAX = 512;
 
@@ -55,19 +51,23 @@ final class TlsConnection implements Connection {
   private final Listener listener;
   private final Executor logic;
   private final Threads threads;
+  private final Names names;
+  private final AddressRace race;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final BlockingQueue<Frame> outbox = new LinkedBlockingQueue<>();
   private final Semaphore unhandled = new Semaphore(UNHANDLED_MAX);
   private volatile Socket socket;
   private volatile boolean isSecured;
   private volatile boolean isEnded;
 
-  private TlsConnection(
-      Address address, HttpProxy proxy, Listener listener, Executor logic, Threads threads) {
+  private TlsConnection(Address address, Listener listener, TlsNetwork network) {
     this.address = address;
-    this.proxy = proxy;
     this.listener = listener;
-    this.logic = logic;
-    this.threads = threads;
+    proxy = network.proxy();
+    names = network.names();
+    logic = network.logic();
+    threads = network.threads();
+    race = new AddressRace(threads);
   }
 
   /**
@@ -83,12 +83,11 @@ final class TlsConnection implements Connection {
     }
   }
 
-  /** Calls the listener through {@code logic}. */
-  static Connection dial(
-      Address address, HttpProxy proxy, Listener listener, Executor logic, Threads threads) {
-    var connection = new TlsConnection(address, proxy, listener, logic, threads);
+  /** Calls the listener through the network's {@code logic}. */
+  static Connection dial(Address address, Listener listener, TlsNetwork network) {
+    var connection = new TlsConnection(address, listener, network);
     try {
-      threads.start("lic-reader", connection::read);
+      network.threads().start("lic-reader", connection::read);
     } catch (LicenseException noThread) {
       connection.fail(noThread);
     }
@@ -114,6 +113,8 @@ final class TlsConnection implements Connection {
     // First the flag, for a socket that the reader is about to make. Last the writer, which would
     // send an end frame.
     isEnded = true;
+    ended.complete(null);
+    race.end();
     closeSocket(true);
     end();
   }
@@ -191,24 +192,14 @@ final class TlsConnection implements Connection {
     }
   }
 
-  /** Tries each IP address of the host. */
-  private void connect(Address peer) throws IOException {
-    IOException failure = new UnknownHostException();
-    for (InetAddress host : InetAddress.getAllByName(peer.host())) {
-      socket = new Socket(Proxy.NO_PROXY);
-      if (isEnded) {
-        socket.close();
-      }
-      try {
-        socket.setTcpNoDelay(true);
-        socket.connect(new InetSocketAddress(host, peer.port()), CONNECT_MS_MAX);
-        return;
-      } catch (IOException cause) {
-        socket.close();
-        failure = cause;
-      }
+  private void connect(Address peer) throws IOException, InterruptedException {
+    List<InetAddress> addresses =
+        names.addressesOf(peer.host(), () -> tell(listener::lookingUp), ended);
+    tell(listener::resolved);
+    socket = race.connect(addresses, peer.port());
+    if (isEnded) {
+      socket.close();
     }
-    throw failure;
   }
 
   private SSLSocket handshake() throws IOException, GeneralSecurityException {
@@ -262,9 +253,7 @@ final class TlsConnection implements Connection {
   }
 
   private String describe(Throwable cause) {
-    if (cause instanceof UnknownHostException) {
-      return "the name is unknown";
-    } else if (cause instanceof SocketTimeoutException) {
+    if (cause instanceof SocketTimeoutException) {
       return "no answer";
     } else if (cause instanceof EOFException) {
       return "the connection was closed";

@@ -1,18 +1,32 @@
 package lic.client.internal.servers;
 
+import java.util.List;
+
 /**
  * A TLS connection to one server. No method blocks. After {@link #close} and {@link #abort} the
  * listener is not called.
  */
 public interface Connection {
+  /** How long a dial waits for the resolver: glibc asks three name servers twice, for 5 s each. */
+  long LOOKUP_MS_MAX = 30_000;
+
   /** Makes connections. Tests have a virtual network. */
   interface Network {
     /** Begins to connect. The listener is called later, in the thread of the logic. */
     Connection dial(Address address, Listener listener);
+
+    /** Looks up names in the background, since the resolver may be down at a failover. */
+    default void prefetch(List<Address> addresses) {}
   }
 
   /** The events of a connection, in their order. */
   interface Listener {
+    /** The connection waits for the resolver, and limits that wait itself. */
+    void lookingUp();
+
+    /** The IP addresses are known. */
+    void resolved();
+
     /** The server's machine has accepted the connection. */
     void accepted();
 

@@ -1,5 +1,6 @@
 package lic.client.internal.servers;
 
+import java.util.List;
 import java.util.Random;
 import lic.client.internal.Log;
 import lic.client.internal.Release;
@@ -50,6 +51,10 @@ public final class Dialer {
    */
   public void keepReceipt(ServerMessage message) {
     receipt = message.receipt() == null ? receipt : message.receipt();
+  }
+
+  void prefetch(List<Address> addresses) {
+    network.prefetch(addresses);
   }
 
   JsonObject hello() {

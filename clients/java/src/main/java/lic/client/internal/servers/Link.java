@@ -20,15 +20,20 @@ public final class Link implements Connection.Listener {
   /** A busy server queues handshakes, so an accepted connection gets a long time. */
   private static final double HANDSHAKE_MS_MAX = 60_000;
 
+  /** A quicker lookup gives a call no further time. */
+  private static final double SLOW_LOOKUP_MS = 500;
+
   /** Messages pile up only while a license is fetched. */
   private static final int INBOX_MAX = 1024;
 
   private final Address address;
   private final Dialer dialer;
   private final Clocks clocks;
-  private final Moment dialled;
   private final Deque<ServerMessage> inbox = new ArrayDeque<>();
+  private Moment dialled;
   private Connection connection;
+  private boolean isLookingUp;
+  private double resolvedMs = Double.NEGATIVE_INFINITY;
   private boolean isAccepted;
   private String nonce;
   private String certificateSha256;
@@ -49,6 +54,22 @@ public final class Link implements Connection.Listener {
 
   void attach(Connection dialling) {
     connection = dialling;
+  }
+
+  @Override
+  public void lookingUp() {
+    isLookingUp = true;
+  }
+
+  /** The server's time begins after a slow lookup. */
+  @Override
+  public void resolved() {
+    Moment now = clocks.now();
+    if (isLookingUp && now.monotonicMs() >= dialled.monotonicMs() + SLOW_LOOKUP_MS) {
+      dialled = now;
+      resolvedMs = now.monotonicMs();
+    }
+    isLookingUp = false;
   }
 
   @Override
@@ -150,7 +171,7 @@ public final class Link implements Connection.Listener {
     return address;
   }
 
-  /** When the link was begun. */
+  /** When the link was begun, or its slow lookup has ended. */
   public Moment dialled() {
     return dialled;
   }
@@ -182,6 +203,15 @@ public final class Link implements Connection.Listener {
 
   double controlSinceMs() {
     return controlSinceMs;
+  }
+
+  boolean isLookingUp() {
+    return isLookingUp;
+  }
+
+  /** The end of a slow lookup, monotonic. */
+  double resolvedMs() {
+    return resolvedMs;
   }
 
   boolean isAccepted() {

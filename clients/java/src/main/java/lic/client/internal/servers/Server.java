@@ -37,6 +37,11 @@ final class Server {
     return link != null && link.isReady();
   }
 
+  /** Whether an address that has not failed waits for the resolver. */
+  boolean awaitsResolver() {
+    return link != null && link.isLookingUp() && failure == null;
+  }
+
   /** Whether the last link has failed in a way that waiting does not change. */
   boolean hasFailedPermanently() {
     return failure != null
@@ -64,6 +69,8 @@ final class Server {
   String state() {
     if (isReady()) {
       return link.control().state();
+    } else if (awaitsResolver()) {
+      return "the DNS resolver has not answered; check this machine's name servers";
     }
     return failure == null ? "no answer" : failure.getMessage();
   }

@@ -34,6 +34,7 @@ public final class Servers {
   private List<Server> leader = List.of();
 
   private double leaderSinceMs;
+  private double resolvedMs = Double.NEGATIVE_INFINITY;
 
   /** The preferred address comes first. */
   public Servers(List<Address> addresses, Dialer dialer, Random random) {
@@ -54,6 +55,7 @@ public final class Servers {
       }
       Link link = second.replace(server.link);
       server.link = link;
+      resolvedMs = Math.max(resolvedMs, link.resolvedMs());
       link.poll(step);
       if (link.failure() != null) {
         server.failed(step.nowMs(), random);
@@ -117,6 +119,16 @@ public final class Servers {
       }
     }
     return latestMs;
+  }
+
+  /** When the last slow lookup has ended, monotonic. Infinite while one is awaited. */
+  public double resolvedMs() {
+    for (Server server : servers.values()) {
+      if (server.awaitsResolver()) {
+        return Double.POSITIVE_INFINITY;
+      }
+    }
+    return resolvedMs;
   }
 
   /** Dials the next address, if that is due. */
@@ -203,6 +215,7 @@ public final class Servers {
     server.seen = server.link.control();
     server.failure = null;
     learn(server.link.welcome().addresses());
+    dialer.prefetch(servers.values().stream().map(one -> one.address).toList());
     List<Server> named = learn(server.seen.leader());
     leader = server.seen.isLeader() ? List.of() : named;
     leaderSinceMs = nowMs;

@@ -10,6 +10,7 @@ import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.License;
 import lic.client.internal.license.Use;
+import lic.client.internal.servers.Connection;
 import lic.client.internal.wire.Body;
 
 /** A request, from the moment that it is wanted until its result. Times are monotonic. */
@@ -177,7 +178,15 @@ public final class Call {
 
   /** The deadline while a server is slow to welcome. */
   double busyDeadlineMs() {
-    double longerMs = BUSY_WAIT_FACTOR * timeoutMs;
+    return deadlineAfter(BUSY_WAIT_FACTOR * timeoutMs);
+  }
+
+  /** The deadline while the resolver delays a dial. */
+  double lookupDeadlineMs() {
+    return deadlineAfter(timeoutMs + Connection.LOOKUP_MS_MAX);
+  }
+
+  private double deadlineAfter(double longerMs) {
     return deadlineMs
         - timeoutMs
         + (type == Type.CONSUME ? Math.min(longerMs, CONSUME_MS_MAX) : longerMs);

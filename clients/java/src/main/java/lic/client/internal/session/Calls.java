@@ -157,16 +157,21 @@ final class Calls {
   }
 
   /**
-   * Hands out the grants that have a confirmed lease, and ends the calls that are overdue.
+   * Signs that servers may yet answer, which give calls more time. Each is infinite while it is
+   * awaited.
    *
-   * @param welcomedMs when a leader has last sent its welcome; infinite while one is awaited
+   * @param welcomedMs when a leader has last sent its welcome
+   * @param resolvedMs when the resolver has last answered a slow lookup
    */
-  void poll(Step step, boolean isBound, double welcomedMs, Supplier<LicenseException> unavailable) {
+  record Progress(double welcomedMs, double resolvedMs) {}
+
+  /** Hands out the grants that have a confirmed lease, and ends the calls that are overdue. */
+  void poll(Step step, boolean isBound, Progress progress, Supplier<LicenseException> unavailable) {
     for (Call call : List.copyOf(awaited)) {
       call.othersAnswered(answeredMs);
       if (isConfirmed(call.holdings, step.now())) {
         finish(call, new Body.Empty());
-      } else if (isOverdue(call, welcomedMs, step)) {
+      } else if (isOverdue(call, progress, step)) {
         overdue(call, isBound, unavailable, step.now());
         step.again();
       }
@@ -334,14 +339,16 @@ final class Calls {
     }
   }
 
-  private boolean isOverdue(Call call, double welcomedMs, Step step) {
+  private boolean isOverdue(Call call, Progress progress, Step step) {
     if (call.type.givesBack()) {
       return isStalled || step.reached(call.deadlineMs);
     }
     return step.reached(call.deadlineMs)
         && (postponed.contains(call)
             || queued.containsValue(call)
-            || step.reached(Math.min(call.busyDeadlineMs(), welcomedMs + call.timeoutMs)));
+            || step.reached(Math.min(call.busyDeadlineMs(), progress.welcomedMs + call.timeoutMs))
+                && step.reached(
+                    Math.min(call.lookupDeadlineMs(), progress.resolvedMs + call.timeoutMs)));
   }
 
   private void overdue(

@@ -137,7 +137,8 @@ public final class ClientLogic {
     } else if (link == null) {
       calls.failFast(servers.allFailedSinceMs(), servers::failure);
     }
-    calls.poll(step, session.isBound(), servers.welcomedMs(), this::unavailable);
+    var progress = new Calls.Progress(servers.welcomedMs(), servers.resolvedMs());
+    calls.poll(step, session.isBound(), progress, this::unavailable);
     use(servers.best(step, isRelayed ? link : null, searchFromMs), step);
     if (link != null) {
       gate.watchExpiry(step);

@@ -18,6 +18,7 @@ import lic.client.Seat;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
 import lic.client.internal.runtime.Engine;
+import lic.client.internal.servers.Connection;
 import lic.client.testing.Samples;
 import lic.client.testing.Signer;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,25 @@ class ClientLogicTest {
 
   private List<Long> sent(String type, String field) {
     return server.heard(type).stream().map(message -> message.whole(field)).toList();
+  }
+
+  @Test
+  void serversHaveTheWholeTimeoutAfterSlowLookup() {
+    server.isResolverSilent = true;
+    Call call = checkout(TIMEOUT_MS + 5000);
+    server.resolve();
+    server.run(TIMEOUT_MS - 1);
+    assertEquals(0, call.updates().size());
+    server.run(2);
+    assertEquals("NO_SERVER", errorOf(call));
+  }
+
+  @Test
+  void lookupThatHangsIsLimitedAndNamed() {
+    server.isResolverSilent = true;
+    Call call = checkout(TIMEOUT_MS + Connection.LOOKUP_MS_MAX);
+    var error = assertInstanceOf(Call.Failed.class, call.updates().poll()).error();
+    assertTrue(error.getMessage().contains("DNS resolver"), error.getMessage());
   }
 
   @Test

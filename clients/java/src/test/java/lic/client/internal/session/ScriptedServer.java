@@ -49,6 +49,9 @@ public final class ScriptedServer implements Connection.Network {
 
   boolean isDown;
 
+  /** Dials wait for the resolver until {@link #resolve}. */
+  boolean isResolverSilent;
+
   /** How long each event takes to reach the client, after the one before. */
   double eventMs;
 
@@ -78,9 +81,7 @@ public final class ScriptedServer implements Connection.Network {
   public Connection dial(Address address, Connection.Listener listener) {
     dialsMs.add(clocks.now().monotonicMs());
     connected.add(listener);
-    tell(
-        listener,
-        isDown ? () -> listener.failed("refused") : () -> listener.secured("certificate"));
+    tell(listener, isResolverSilent ? listener::lookingUp : () -> reach(listener));
     return new Connection() {
       @Override
       public void send(String text) {
@@ -105,6 +106,19 @@ public final class ScriptedServer implements Connection.Network {
         close();
       }
     };
+  }
+
+  /** Ends the pending lookups. Their connections stay silent. */
+  void resolve() {
+    connected.forEach(listener -> tell(listener, listener::resolved));
+  }
+
+  private void reach(Connection.Listener listener) {
+    if (isDown) {
+      listener.failed("refused");
+    } else {
+      listener.secured("certificate");
+    }
   }
 
   /** Lets the client and the server work for so long. */
