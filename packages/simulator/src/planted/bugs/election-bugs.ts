@@ -43,14 +43,16 @@ export const electionBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${core}/election.ts`,
-        find: '(state.votedFor === from || (state.votedFor === null && state.leader === null)) &&\n    isUpToDate(state.log, message);',
-        replace: '(state.votedFor === from || (state.votedFor === null && state.leader === null));',
+        find: '(state.votedFor === from || (state.votedFor === null && state.leader === null)) &&\n    isUpToDate(state.log, message)',
+        replace: '(state.votedFor === from || (state.votedFor === null && state.leader === null))',
       },
       {
         file: `${core}/election.ts`,
-        find: 'message.term > state.term &&\n    isUpToDate(state.log, message);',
-        replace: 'message.term > state.term;',
+        find: 'message.term > state.term &&\n    isUpToDate(state.log, message)',
+        replace: 'message.term > state.term',
       },
+      // The history guard would refuse most of these votes as well.
+      { file: 'packages/consensus/src/history/history-guard.ts', find: 'this.#peers.set(id, peer);', replace: '' },
     ],
   },
   {
