@@ -14,6 +14,10 @@ export interface ApplierEvents<Result> {
   onApplied(index: number): void;
   /** The state machine is at the end of these entries, which were added together. */
   onBatchEnd?(entries: readonly LogEntry[]): void;
+  /** A command is being prepared. It is not applied before the promise resolves. */
+  onPreparing?(): Promise<void>;
+  /** That command was applied, which took `forMs` with its listeners. */
+  onPreparedApplied?(forMs: number): void;
   /** The state machine can't continue: it can't prepare or apply a command, or refuses a snapshot. */
   onRefused(why: string): void;
   /** The queued entries have a gap. */
@@ -139,7 +143,7 @@ export class Applier<Result> {
         this.#finish(entry);
         return true;
       }
-      preparing.then(
+      Promise.all([preparing, this.#events.onPreparing?.()]).then(
         () => this.#onPrepared(entry),
         (error: unknown) => this.#refuse(`entry ${entry.index} can't be prepared`, error),
       );
@@ -154,6 +158,7 @@ export class Applier<Result> {
     // If the applier was suspended meanwhile, the command is prepared again after the resume.
     if (this.#isSuspended) this.#at -= 1;
     else {
+      const beganMs = this.#runtime.monotonic();
       try {
         this.#finish(entry);
       } catch (error) {
@@ -161,6 +166,7 @@ export class Applier<Result> {
         return;
       }
       this.#events.onApplied(entry.index);
+      this.#events.onPreparedApplied?.(this.#runtime.monotonic() - beganMs);
     }
     this.#continue();
   }

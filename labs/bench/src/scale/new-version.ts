@@ -66,8 +66,8 @@ export async function measureNewVersions({ grants, reloads }: NewVersionPlan, re
       waitsMs.push(probe.longestWaitMs(beganMs));
     }
     // The followers may apply the reload later than the leader.
-    const { features } = await triad.agreed();
-    const moved = features.find(({ name, version }) => name === 'held' && version === `${firstVersion + round}.0`);
+    const { pools } = await triad.agreed();
+    const moved = pools.find(({ feature, version }) => feature === 'held' && version === `${firstVersion + round}.0`);
     if (moved?.inUse !== grants) throw new Error(`the reload has moved ${moved?.inUse} of ${grants} grants`);
     await triad.healthyLeader();
     elections += (await countElections(triad)) - before;

@@ -10,6 +10,7 @@ import {
   onVoteReply,
   tickElection,
 } from './election.ts';
+import { graceAfterStall, leaderExpiresAt } from './election-timer.ts';
 import { isAboveFloors } from './floors.ts';
 import type { RaftInput, Ready, WriteRequest } from './inputs.ts';
 import { assertCounter, invariant, violated } from './invariant.ts';
@@ -22,7 +23,7 @@ import { isDirty, linkTo, releaseHeld } from './outbox.ts';
 import { acknowledge, advanceCommit, discardFrom, onAppend, onAppendRefused, onAppendReply } from './replication.ts';
 import { becomeFollower, isMuted, mute, onLeaderMessage, stepDownAndTransfer, unmute } from './roles.ts';
 import { onWitnessAnswer, onWitnessQuestion } from './rollback-check.ts';
-import { confirmReads, nextRoundAt, onRound, onRoundReply, requestReadIndex } from './rounds.ts';
+import { broadcastRound, confirmReads, nextRoundAt, onRound, onRoundReply, requestReadIndex } from './rounds.ts';
 import { compactThrough, onSnapshotFailed, onSnapshotReceived, onSnapshotSaved, onSnapshotSent } from './snapshots.ts';
 import type { Raft, RaftConfig, RaftState } from './state.ts';
 
@@ -107,6 +108,13 @@ function take(raft: Raft, input: RaftInput): void {
       invariant(input.index <= state.commit, `entry ${input.index} was applied before it was committed`);
       state.applied = Math.max(state.applied, input.index);
       activateLeader(raft);
+      return;
+    case 'stalling':
+      // A round carries the commit index also to followers with appends in flight.
+      if (state.role === 'leader') broadcastRound(raft);
+      return;
+    case 'stalled':
+      graceAfterStall(raft, input.forMs);
       return;
     case 'link':
       changeLink(raft, input.peer, input.up);
@@ -291,12 +299,9 @@ function ready(raft: Raft): Ready {
 }
 
 function wakeAt(raft: Raft): number {
-  const { state, config } = raft;
-  if (state.role === 'leader') return nextRoundAt(raft);
-  const expiry =
-    state.leader === null ? Number.POSITIVE_INFINITY : state.leaderKnownAt + config.timing.electionTimeoutMaxMs;
+  if (raft.state.role === 'leader') return nextRoundAt(raft);
   // The leader is forgotten after that instant, not at it.
-  return Math.min(electionAt(raft), expiry + 1, rollbackCheckAt(raft));
+  return Math.min(electionAt(raft), leaderExpiresAt(raft) + 1, rollbackCheckAt(raft));
 }
 
 /** When the rollback check repeats its questions, or stops waiting for the last peer. */

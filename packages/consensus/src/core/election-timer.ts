@@ -25,6 +25,25 @@ export function restartTimer(raft: Raft): void {
 }
 
 /**
+ * Suspends the election timeout and CheckQuorum after a command that has blocked this server for longer than a round.
+ * The others get as long again, and one election timeout. Only liveness depends on these timeouts.
+ */
+export function graceAfterStall({ state, config }: Raft, forMs: number): void {
+  if (forMs <= config.timing.roundMs) return;
+  // Neither the disk nor the followers are to blame for answers that this server could not read.
+  for (const peer of state.peers.values()) peer.answeredAt = Math.min(state.now, peer.answeredAt + forMs);
+  if (state.write !== null) state.write = { ...state.write, at: Math.min(state.now, state.write.at + forMs) };
+  const isInTouch = state.role === 'leader' || state.heardAt > Number.NEGATIVE_INFINITY;
+  if (isInTouch) state.graceUntil = Math.max(state.graceUntil, state.now + forMs + config.timing.electionTimeoutMaxMs);
+}
+
+/** After this instant, a follower forgets a silent leader. */
+export function leaderExpiresAt({ state, config }: Raft): number {
+  if (state.leader === null) return Number.POSITIVE_INFINITY;
+  return Math.max(state.leaderKnownAt + config.timing.electionTimeoutMaxMs, state.graceUntil);
+}
+
+/**
  * Starts a short timeout of one to four rounds: before the first election after a start, and after a split vote. A
  * single server does not wait.
  */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { CoreHarness, type CoreHarnessOptions, lanTiming } from '../harness/core-harness.ts';
 import { createRaftCore } from './core.ts';
+import type { RaftInput } from './inputs.ts';
 import type { PreVote, VoteReply, VoteRequest } from './messages.ts';
 
 const vote = (fields: Partial<VoteRequest> = {}): VoteRequest => ({
@@ -384,6 +385,18 @@ describe('rank and eligibility', () => {
     a.deliver('c', reply('preVoteReply', 'c', { granted: false, incarnation: 'c-2' }));
     expect(a.core.role()).toBe('isolated');
   });
+});
+
+it('a write does not count as stalled for the time in which a command has blocked the leader', () => {
+  const a = new CoreHarness({ term: 2, log: [1], role: 'leader', disk: 'manual' });
+  a.core.propose(Uint8Array.of(1));
+  a.step({ kind: 'tick' });
+  const roleAfter = (input: RaftInput, ms: number): string => {
+    a.core.step(input, a.now + ms);
+    return a.state.role;
+  };
+  roleAfter({ kind: 'stalled', forMs: 2_000 }, 2_000);
+  expect([roleAfter({ kind: 'tick' }, 2_900), roleAfter({ kind: 'tick' }, 3_100)]).toEqual(['leader', 'follower']);
 });
 
 it('the state is plain data: a copy behaves identically', () => {

@@ -130,6 +130,7 @@ export function initialState(config: RaftConfig, start: RaftStart): RaftState {
     leaderlessSince: start.now,
     timerFrom: start.now,
     timeoutMs: config.timing.electionTimeoutMinMs,
+    graceUntil: Number.NEGATIVE_INFINITY,
     urgentUntil: Number.NEGATIVE_INFINITY,
     askAt: Number.POSITIVE_INFINITY,
     votes: new Map(),

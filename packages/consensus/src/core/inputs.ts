@@ -13,6 +13,10 @@ export type RaftInput =
   | { readonly kind: 'disk'; readonly state: 'well' | 'full' | 'failed' }
   /** The state machine has applied everything up to `index`. */
   | { readonly kind: 'applied'; readonly index: number }
+  /** This server is about to apply a command that may block it for long. */
+  | { readonly kind: 'stalling' }
+  /** One command has just blocked this server for `forMs`, and blocks the others at about the same time. */
+  | { readonly kind: 'stalled'; readonly forMs: number }
   | { readonly kind: 'link'; readonly peer: PeerId; readonly up: boolean }
   /** The link to `peer` is above its high-water mark, or below again. */
   | { readonly kind: 'congestion'; readonly peer: PeerId; readonly on: boolean }

@@ -21,7 +21,7 @@ export function tickLeader(raft: Raft): void {
     becomeFollower(raft, state.term, null, 'removed');
     return;
   }
-  if (!isQuorumActive(raft)) {
+  if (state.now >= state.graceUntil && !isQuorumActive(raft)) {
     becomeFollower(raft, state.term, null, 'no-quorum');
     return;
   }

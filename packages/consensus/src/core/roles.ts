@@ -9,7 +9,10 @@ import type { MuteReason, Raft, RaftState, StepDownReason } from './state.ts';
 
 /** Sets the known leader, which this server may have learned of from another server. */
 export function setLeader(state: RaftState, leader: PeerId | null): void {
-  if (leader !== state.leader) state.heardAt = Number.NEGATIVE_INFINITY;
+  if (leader !== state.leader) {
+    state.heardAt = Number.NEGATIVE_INFINITY;
+    state.graceUntil = Number.NEGATIVE_INFINITY;
+  }
   if (leader !== null) state.leaderKnownAt = state.now;
   else if (state.leader !== null) state.leaderlessSince = state.now;
   state.leader = leader;

@@ -207,6 +207,8 @@ export interface RaftState {
   /** The election timer expires `timeoutMs` after `timerFrom`. */
   timerFrom: number;
   timeoutMs: number;
+  /** Until then the others' silence is expected, because they may still apply a long command. */
+  graceUntil: number;
   /** After the leader's link closed: until when refused pre-votes are repeated, and when the next is due. */
   urgentUntil: number;
   askAt: number;

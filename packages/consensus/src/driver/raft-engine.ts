@@ -138,6 +138,13 @@ export class RaftEngine<Result> implements Engine {
       // Reported at once, so that a leader becomes active before the commands that follow are applied.
       onOwnEntry: ({ index }) => this.#onApplied(index),
       onApplied: (index) => this.#onApplied(index),
+      // A command that needs preparing may take long. The followers must apply it at the same time, or they would take
+      // the leader's silence for a failure. The pause lets the links write.
+      onPreparing: () => {
+        this.#step({ kind: 'stalling' });
+        return new Promise((resolve) => runtime.setTimer(0, resolve));
+      },
+      onPreparedApplied: (forMs) => this.#step({ kind: 'stalled', forMs }),
       onRefused: (why) => this.fence(why),
       onGap: (what) => this.#halt(violation(what)),
     });

@@ -76,8 +76,8 @@ export const electionBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${core}/leadership.ts`,
-        find: '  if (!isQuorumActive(raft)) {',
-        replace: '  if (isQuorumActive === null) {',
+        find: '!isQuorumActive(raft)) {',
+        replace: 'isQuorumActive === null) {',
       },
     ],
   },
