@@ -8,7 +8,10 @@ export interface KeptChecksParts {
   readonly calmSinceMs: (hosts: readonly string[]) => number | undefined;
   /** The latest election win. */
   readonly leadership: () => Leadership | undefined;
-  /** Whether only faults change the leader: no operator drains a server, and there is no failback. */
+  /**
+   * Whether only disturbances change the leader: no operator drains a server, there is no failback, and no server's
+   * clock is set wrong (guarantee T3 Clock alarm).
+   */
   readonly isSteady: boolean;
   /** How long a failover takes at most, until all clients have resumed, ms. */
   readonly backMsMax: number;

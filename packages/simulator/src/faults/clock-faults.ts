@@ -4,7 +4,6 @@ import { type FaultInjector, type FaultTools, type Injected, someProduct } from 
 type ClockFault = 'drift' | 'clockStep' | 'clockLeap' | 'clientClockStep';
 
 const minuteMs = 60_000;
-const aloneMsMax = 2_000;
 
 /** Faults of clocks. Drift stays within the bound that the lease rule assumes. */
 export function clockFaults(tools: FaultTools): Record<ClockFault, FaultInjector> {
@@ -16,10 +15,7 @@ export function clockFaults(tools: FaultTools): Record<ClockFault, FaultInjector
       runtime?.setDrift(drift);
       return runtime && { what: `${runtime.name}, ${(drift * 100).toFixed(2)} %` };
     },
-    // A single server has no peers to compare its clock with. License time would stand still for as long as the clock
-    // was ahead.
-    clockStep: ({ server, random }) =>
-      server.isUp ? stepClock(server.runtime, random, servers.length === 1 ? aloneMsMax : undefined) : undefined,
+    clockStep: ({ server, random }) => (server.isUp ? stepClock(server.runtime, random) : undefined),
     clockLeap: ({ random }) => {
       const byMs = random.between(61, 1_440) * minuteMs;
       for (const server of servers) {
@@ -39,14 +35,10 @@ function driftMax(apart: number): number {
 }
 
 /** Sets a clock wrong, and corrects it later. */
-function stepClock(
-  runtime: VirtualRuntime | undefined,
-  random: SeededRandom,
-  msMax = Number.POSITIVE_INFINITY,
-): Injected | undefined {
+function stepClock(runtime: VirtualRuntime | undefined, random: SeededRandom): Injected | undefined {
   if (runtime === undefined) return undefined;
   const sign = random.chance(0.5) ? 1 : -1;
-  const byMs = sign * Math.min(msMax, random.float() * random.pick([2_000, 2 * minuteMs, 100 * minuteMs]));
+  const byMs = sign * random.float() * random.pick([2_000, 2 * minuteMs, 100 * minuteMs]);
   runtime.stepWall(byMs);
   return { what: `${runtime.name} by ${Math.round(byMs)} ms`, undo: () => runtime.stepWall(-byMs) };
 }

@@ -82,7 +82,7 @@ async function returnAll(parts: RecoveryParts): Promise<void> {
   await need(parts, 'all travellers back', () => back === parts.travellers.length);
   const hosts = parts.travellers.filter(({ mayHaveDropped }) => mayHaveDropped).map(({ name }) => name);
   const isOver = () => !parts.borrowed().some(({ host }) => hosts.includes(host));
-  if (!isOver()) await need(parts, 'the end of dropped borrows', isOver);
+  if (!isOver()) await need(parts, 'the end of dropped borrows', isOver, deadlinePatienceMs(parts));
   const [left] = parts.borrowed();
   if (left !== undefined)
     throw new Violation('I5', `${left.id} of ${left.feature} is borrowed by ${left.host}, which knows nothing of it`);
@@ -121,14 +121,20 @@ async function audit(parts: RecoveryParts): Promise<void> {
   }
 }
 
-/** Returns false if the policy or the license has changed meanwhile. */
-async function takeEverything(parts: RecoveryParts, client: Client, host: string): Promise<boolean> {
-  // Wrong clocks may have moved license time ahead. It then stands still until the clocks have caught up, and seats
-  // linger for longer.
-  const aheadMs = parts.servers
+/**
+ * How long a step may take that waits for a deadline in license time. Wrong clocks may have moved license time ahead.
+ * It then stands still until the clocks have caught up.
+ */
+function deadlinePatienceMs({ servers }: RecoveryParts): number {
+  const aheadMs = servers
     .filter(({ isUp }) => isUp)
     .map(({ server, runtime }) => server.inspect().ledger.summary().licenseTimeMs - runtime.now());
-  const patienceMs = recoveryMsMax + Math.max(0, ...aheadMs);
+  return recoveryMsMax + Math.max(0, ...aheadMs);
+}
+
+/** Returns false if the policy or the license has changed meanwhile. */
+async function takeEverything(parts: RecoveryParts, client: Client, host: string): Promise<boolean> {
+  const patienceMs = deadlinePatienceMs(parts);
   // Suites, tokens and higher versions come first, because they would also serve the other checkouts.
   const covers = ({ suite, tokens }: Feature): boolean => (suite ?? tokens) !== undefined;
   const features = parts.features().toReversed();

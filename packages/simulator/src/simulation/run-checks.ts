@@ -52,7 +52,7 @@ export class RunChecks {
 
   constructor(parts: RunChecksParts) {
     const { schedule, nowMs, trace, coverage, copiesOf, onProposed } = parts;
-    const { plan, actions } = schedule;
+    const { plan, actions, faults } = schedule;
     const { fail } = this;
     this.#coverage = coverage;
     this.#trace = trace;
@@ -99,7 +99,7 @@ export class RunChecks {
       fail,
       calmSinceMs: parts.calmSinceMs,
       leadership: () => this.consensus.leadership,
-      isSteady: plan.failback === 'sticky' && actions.length === 0,
+      isSteady: plan.failback === 'sticky' && actions.length === 0 && faults.every(({ kind }) => kind !== 'clockStep'),
       backMsMax: electionTimeouts * plan.timing.electionTimeoutMaxMs + clientWayMsMax,
     });
   }

@@ -31,6 +31,13 @@ describe('a schedule', () => {
     expect(new Set(unbatched.map(({ raft }) => raft.appendsInFlightMax))).toEqual(new Set([8]));
   });
 
+  it('has tens of clients on slow disks with the limits of a real server', () => {
+    const crowded = Array.from({ length: 300 }, (_, seed) => generateSchedule(seed, 1)).filter(
+      ({ clients, plan }) => clients.length >= 12 && plan.sync.maxMs >= 60 && plan.raft.appendEntriesMax === 1_000,
+    );
+    expect(new Set(crowded.map(({ plan }) => plan.raft.inFlightMax))).toEqual(new Set([undefined]));
+  });
+
   it('counts jobs and consumers as load on a slow disk', () => {
     const { clients, plan } = generateSchedule(3_578_392_636, 1);
     expect([clients.length, plan.jobs, plan.consumers]).toEqual([5, 2, 3]);

@@ -63,6 +63,8 @@ const longReturnShare = 0.3;
 const manyClientsMin = 6;
 const manyClientsMsMin = 400;
 const busyFrom = 20;
+/** The most entries of a batch that counts as tiny. */
+const tinyBatchMax = 5;
 /** The latency from which a link or a disk counts as slow. */
 const slowMsMin = 20;
 /** The longest pause of clients that count as eager. */
@@ -118,13 +120,17 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
 }
 
 /**
- * Adapts the consensus limits to the load. With one entry per batch, slow disks and links can't keep up with tens of
- * clients, so servers report early that they are busy. One append in flight on a slow link allows only a dozen commands
- * a second, too few even for a few clients, so several are allowed. The same applies to a slow disk if clients hardly
- * pause or are many, counting jobs and consumers, since commands would wait for longer than the shortest lease.
+ * Keeps the tiny batches and windows that provoke rare interleavings from starving the workload. No server has them:
+ * `lic` has no key for these limits of `raft()`. A log that batches as a server's does is never adapted, whatever its
+ * disks, links and load.
+ *
+ * With tiny batches, slow disks and links can't keep up with tens of clients, so servers report early that they are
+ * busy. One entry in flight allows only a dozen commands a second there, and commands would wait for longer than the
+ * shortest lease, so the window is widened.
  */
 function withBounds(plan: Plan, clients: number): Plan {
   const { latency, sync, raft, think } = plan;
+  if ((raft.appendEntriesMax ?? Number.POSITIVE_INFINITY) > tinyBatchMax) return plan;
   const hasManyClients = clients > manyClientsMin && clients * (latency.maxMs + sync.maxMs) > manyClientsMsMin;
   const isDiskBound = sync.maxMs > slowMsMin && raft.appendsInFlightMax === 1 && think.maxMs <= eagerMsMax;
   const isCrowded = sync.maxMs > slowMsMin && clients + plan.jobs + plan.consumers > manyClientsMin;
