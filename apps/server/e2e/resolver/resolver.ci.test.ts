@@ -49,12 +49,14 @@ async function forEachClient(check: (product: Product) => Promise<void>): Promis
 
 it.concurrent('lic works while the first name server is silent, and so does sign-in', { timeout }, async () => {
   await using login = lab.run('slow', [...licCommand, 'login', '--device']);
-  const [run, status, lmstat] = await Promise.all(
-    ['run --feature cad -- printenv', 'status', 'lmstat'].map((args) => lic('slow', args)),
-  );
+  const [run, status, lmstat] = await Promise.all([
+    lic('slower', 'run --feature cad -- printenv'),
+    lic('slow', 'status'),
+    lic('slow', 'lmstat'),
+  ]);
   expect(run).toEqual({ code: 0, output: expect.not.stringContaining('UV_THREADPOOL_SIZE') });
-  expect(status?.output).toMatch(/primary.*secondary.*tertiary/s);
-  expect(status?.output).not.toMatch(/firewall|not answer/);
+  expect(status.output).toMatch(/primary.*secondary.*tertiary/s);
+  expect(status.output).not.toMatch(/firewall|not answer/);
   expect(lmstat).toMatchObject({ code: 0 });
   await login.line('ABCD-1234');
 });
