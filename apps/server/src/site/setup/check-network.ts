@@ -1,8 +1,8 @@
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { createConnection, createServer, isIP } from 'node:net';
+import { createConnection, createServer } from 'node:net';
 import type { License } from '@lic/core';
-import { errorCode } from '@lic/interfaces';
+import { errorCode, fixedResolver } from '@lic/interfaces';
 import { hostIn, isLoopback, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
@@ -61,11 +61,11 @@ export async function isTaken(address: string, key: string): Promise<boolean> {
   return isInUse && !(await answersAt(address, key));
 }
 
-function acceptsConnections(port: number, host: string): Promise<boolean> {
-  const socket = createConnection({ port, host });
-  // The time starts after the lookup.
-  if (isIP(host) === 0) socket.once('lookup', () => socket.setTimeout(probeTimeoutMs));
-  else socket.setTimeout(probeTimeoutMs);
+async function acceptsConnections(port: number, host: string): Promise<boolean> {
+  // The probe's time starts after the lookup.
+  const addresses = await lookup(host, { all: true }).catch(() => undefined);
+  if (addresses === undefined) return false;
+  const socket = createConnection({ port, host, lookup: fixedResolver(addresses), timeout: probeTimeoutMs });
   return new Promise<boolean>((resolve) => {
     socket.on('connect', () => resolve(true));
     for (const failure of ['timeout', 'error']) socket.on(failure, () => resolve(false));
