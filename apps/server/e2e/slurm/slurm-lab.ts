@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import { InProcessTriad } from '../../src/testing/in-process-triad.ts';
@@ -26,6 +26,7 @@ export class SlurmLab {
     beforeAll(async () => {
       // With long timeouts, a burst of jobs on two cores causes no election.
       this.#triad = await InProcessTriad.start(features, { profile: 'wan' });
+      await this.#triad.lic('admin', 'add', 'slurm', '-o', this.#triad.folder.at('slurm.secret'));
     }, timeout);
     afterAll(() => this.#triad?.[Symbol.asyncDispose](), timeout);
   }
@@ -42,7 +43,8 @@ export class SlurmLab {
   useCluster(site: SlurmSite): void {
     beforeAll(async () => {
       const { addresses: servers, vendorKey } = this.triad;
-      this.#cluster = await SlurmCluster.start({ acme: { servers, vendorKey, totals } }, site);
+      const secret = await readFile(this.triad.folder.at('slurm.secret'), 'utf8');
+      this.#cluster = await SlurmCluster.start({ acme: { servers, vendorKey, secret, totals } }, site);
     }, timeout);
     beforeEach(async () => {
       await this.cluster.reset();

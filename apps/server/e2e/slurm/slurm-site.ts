@@ -11,6 +11,8 @@ import { quoted } from '../../src/system/shell-words.ts';
 export interface SlurmVendor {
   readonly servers: readonly string[];
   readonly vendorKey: string;
+  /** The secret of a viewer, for the loop. */
+  readonly secret?: string;
   readonly totals: Readonly<Record<string, number>>;
 }
 
@@ -49,7 +51,12 @@ export async function writeSite(files: TemporaryDirectory, vendors: SlurmVendors
   await writeFile(files.at('cgroup.conf'), `CgroupPlugin=${site.isNewest ? 'disabled' : 'cgroup/v1'}\n`);
   await writeFile(files.at('slurm.conf'), slurmConf(files.path, vendors, site));
   await writeFile(files.at('slurmdbd.conf'), slurmdbdConf(files.path), { mode: 0o600 });
-  const access = Object.entries(vendors).map(([name, { servers, vendorKey }]) => [name, { servers, vendorKey }]);
+  for (const [name, { secret }] of Object.entries(vendors))
+    if (secret) await writeFile(files.at(`${name}.secret`), secret);
+  const access = Object.entries(vendors).map(([name, { servers, vendorKey, secret }]) => [
+    name,
+    { servers, vendorKey, tokenFile: secret && `${name}.secret` },
+  ]);
   const config = { directory: 'state/lic', interval: '1s', wait: '5m', vendors: Object.fromEntries(access) };
   await writeFile(files.at('slurm.yaml'), JSON.stringify(config));
   // Other users than root can't read the tests' own copy.

@@ -77,9 +77,7 @@ async function reportOf(connection: ServerConnection, token: string | undefined)
   try {
     return { report: await connection.status({ token }), isFull: true };
   } catch (error) {
-    // After many failed attempts from this address, a wrong token is answered with `BUSY`.
-    const isRefused = refusalCode(error) === 'UNAUTHORIZED' || refusalCode(error) === 'BUSY';
-    if (!isRefused && !isLicError(error, 'SERVER_NOT_TRUSTED')) throw error;
+    if (!isTokenRefused(error) && !isLicError(error, 'SERVER_NOT_TRUSTED')) throw error;
     return { report: await connection.status(), isFull: false };
   }
 }
@@ -200,6 +198,11 @@ const refusedBeforeStart: ReadonlySet<string> = new Set([
 function refusalCode(error: unknown): string | undefined {
   const code = isLicError(error, 'REFUSED') ? error.details['code'] : undefined;
   return typeof code === 'string' ? code : undefined;
+}
+
+/** Whether a server has refused a token. After many failed attempts from this address, its answer is `BUSY`. */
+export function isTokenRefused(error: unknown): boolean {
+  return refusalCode(error) === 'UNAUTHORIZED' || refusalCode(error) === 'BUSY';
 }
 
 function isUnknownVerb(refusal: unknown): boolean {

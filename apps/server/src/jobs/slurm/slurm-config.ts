@@ -21,6 +21,8 @@ function configSchema(base: string) {
     /** The vendor's public key, or its file. */
     vendorKey: z.union([z.string().regex(/^(ed25519|rsa):/), path], "expected the vendor's public key, or its file"),
     ca: path.optional(),
+    /** The secret of an administrator, which lets the loop ask what the policy allows a user or project. */
+    tokenFile: path.optional(),
     /** What is booked for a license of Slurm, by its name before the `@`. Default: any version of that feature. */
     licenses: z.record(name, z.strictObject({ feature: name, version: name, releasedAt }).partial()).default({}),
   });

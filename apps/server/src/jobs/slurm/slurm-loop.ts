@@ -16,6 +16,9 @@ import { VendorSeats } from './vendor-seats.ts';
 /** Pending jobs with these reasons would not start if they had their seats. */
 const notEligible = /^(JobHeld|Dependency|BeginTime|JobArrayTaskLimit)/;
 
+/** How often the loop checks that its secrets are valid. */
+const roleCheckMs = 30_000;
+
 /**
  * Holds the bookings that prologs request, releases those of jobs that have ended, and keeps Slurm's counts true. It
  * has no orderly end: its bookings last for a lease, within which the next loop takes them over.
@@ -44,8 +47,8 @@ export class SlurmLoop {
   /** Rejects if the directory or a vendor's files can't be used. After that it logs errors, and never settles. */
   static async run(config: SlurmConfig, log: (text: string) => void): Promise<never> {
     const loop = new SlurmLoop(config, await JobFiles.open(config.directory), log);
-    for (const [vendor, { servers, vendorKey, ca }] of Object.entries(config.vendors)) {
-      const options = { servers: servers.join(), vendorKey, ca };
+    for (const [vendor, { servers, vendorKey, ca, tokenFile }] of Object.entries(config.vendors)) {
+      const options = { servers: servers.join(), vendorKey, ca, tokenFile };
       loop.#access.set(vendor, { ...(await clientOptions(options)), booking: false });
       loop.#seats.set(vendor, new VendorSeats(await listServers(options), await resolveAccess(options)));
     }
@@ -55,9 +58,10 @@ export class SlurmLoop {
     return Promise.race([
       loop.#repeat('reading requests', pollMs, () => loop.#followRequests()),
       loop.#repeat('listing jobs', config.interval, () => loop.#followJobs()),
-      ...vendors.map((vendor) =>
+      ...[...loop.#seats].flatMap(([vendor, seats]) => [
+        loop.#repeat(`reading the policy of ${vendor}`, roleCheckMs, () => seats.checkRole()),
         loop.#repeat(`counting the seats of ${vendor}`, config.interval, () => loop.#updateCounts(vendor)),
-      ),
+      ]),
     ]);
   }
 

@@ -2,7 +2,7 @@ import type { ServerConnection } from '@lic/client';
 import { SerialQueue } from '@lic/overload';
 import { queryLimits, type StatusReport } from '@lic/protocol';
 import { type VerbResult, verbResults } from '@lic/protocol/api';
-import { connect, isUnknownCommand, unwrapped } from '../../remote/requests.ts';
+import { connect, describeFailure, isTokenRefused, isUnknownCommand, unwrapped } from '../../remote/requests.ts';
 import type { Access, KnownServer } from '../../remote/server-list.ts';
 import { type AvailableSeats, availableSeats, type Source, sourcesOf } from './available-seats.ts';
 import type { JobRequest } from './job-files.ts';
@@ -12,6 +12,8 @@ import type { SlurmLicense } from './slurm-licenses.ts';
 export type PolicyClient = Partial<JobRequest['identity']>;
 
 type Rules = VerbResult<'policySeats'>['clients'];
+
+const unappliedText = 'so its rules for users, groups and projects are not applied in advance';
 
 /** What the servers of one vendor would give to jobs. It takes no seat, and causes no denial. */
 export class VendorSeats {
@@ -23,10 +25,31 @@ export class VendorSeats {
   #connection: ServerConnection | undefined;
   #attempts = 0;
   #pools: StatusReport['pools'] = [];
+  /** The secret of the servers, unless they have refused it. */
+  #token: string | undefined;
+  /** Assumed until the servers have answered, so that a restart releases no held job. */
+  #seesNames = true;
 
   constructor(servers: readonly KnownServer[], access: Access) {
     this.#servers = servers;
     this.#access = access;
+    this.#token = servers[0]?.token;
+  }
+
+  /** Rejects with the reason if the servers ignore users and projects. Questions are then asked without a secret. */
+  async checkRole(): Promise<void> {
+    const token = this.#servers[0]?.token;
+    try {
+      const { result } = await this.#ask((connection) => connection.admin({ verb: 'me' }, token));
+      [this.#token, this.#seesNames] = [token, verbResults.me.parse(result).seesNames];
+    } catch (error) {
+      if (token === undefined || !isTokenRefused(error)) throw error;
+      [this.#token, this.#seesNames] = [undefined, false];
+      throw new Error(`the secret is refused, ${unappliedText}: ${describeFailure(unwrapped(error))}`, {
+        cause: error,
+      });
+    }
+    if (!this.#seesNames) throw new Error(`the vendor has no tokenFile, ${unappliedText}`);
   }
 
   /** Reads the pools again. If that fails, no seat is available. */
@@ -77,10 +100,13 @@ export class VendorSeats {
     const pages: Rules[] = [];
     for (let from = 0; from < all.length; from += queryLimits.clientsMax) {
       const clients = all.slice(from, from + queryLimits.clientsMax);
-      const { result } = await this.#ask((connection) => connection.admin({ verb: 'policySeats', feature, clients }));
+      const { result } = await this.#ask((connection) =>
+        connection.admin({ verb: 'policySeats', feature, clients }, this.#token),
+      );
       pages.push(verbResults.policySeats.parse(result).clients);
     }
-    return pages.flat();
+    // Limits for a client without its user would keep a job held for ever, as under an `include` rule.
+    return this.#seesNames ? pages.flat() : pages.flat().map(({ reserved }) => ({ reserved }));
   }
 
   /** Tries the open connection, and then each server. */
