@@ -51,7 +51,8 @@ spec:
           ports:
             - { name: tls, containerPort: 7411 }
             - { name: https, containerPort: 7412 }
-          # A server that is being resynced has no vote and is not ready, so rollouts and drains wait for it.
+          # A server that is being resynced has no vote and is not ready, so drains wait for it.
+          # A rollout waits only for the pods that it has replaced.
           readinessProbe:
             httpGet: { path: /ready, port: https, scheme: HTTPS }
             periodSeconds: 2
