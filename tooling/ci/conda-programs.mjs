@@ -31,8 +31,12 @@ const condaProgram = ({ title, spec, command, name, platform, directory = platfo
   };
 };
 
-/** For the tests that run again on the newest supported Node. */
-export const newestNode = condaProgram({ title: 'Node 26', spec: 'nodejs=26.10.0', command: 'node' });
+/** The long run has the short tests on the versions between the oldest supported Node and the one in releases. */
+export const node22 = condaProgram({ title: 'Node 22', spec: 'nodejs=22.22.3', name: 'node22', command: 'node' });
+export const node24 = condaProgram({ title: 'Node 24', spec: 'nodejs=24.16.0', name: 'node24', command: 'node' });
+
+/** Its HTTP parser stops in another way than that of the Node in releases. */
+export const earlierNode26 = condaProgram({ title: 'Node 26.10', spec: 'nodejs=26.10.0', command: 'node' });
 
 /** Node for Windows, with npm: for `lic.exe` and the tests under Wine. Node 26 crashes under Debian 12's Wine. */
 export const windowsNode = condaProgram({

@@ -6,6 +6,7 @@ import * as condaPrograms from './conda-programs.mjs';
 import { installContainerRuntime } from './container-runtime.mjs';
 import { installDebianPackages } from './debian-packages.mjs';
 import { installNewerEtcd } from './newer-etcd.mjs';
+import { pinnedNode } from './newest-node.mjs';
 import { installNewestSlurm } from './newest-slurm.mjs';
 
 /** @param {string} command @param {readonly string[]} args */
@@ -34,6 +35,7 @@ installDebianPackages();
 // pnpm must make node_modules, into which the other programs go.
 bootstrap();
 for (const program of Object.values(condaPrograms)) program.install();
+pinnedNode.install();
 downloadCSources();
 installNewerEtcd();
 installNewestSlurm();

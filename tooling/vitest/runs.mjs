@@ -1,9 +1,9 @@
 // Which tests `npm run test:ci` and `npm run test:long` run: see docs/internals/testing.md.
 import { readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { newestNode } from '../ci/conda-programs.mjs';
+import { earlierNode26, node22, node24 } from '../ci/conda-programs.mjs';
 import { missingNewerEtcd, newerEtcdDirectory } from '../ci/newer-etcd.mjs';
-import { newestNodeMajor } from '../ci/newest-node.mjs';
+import { newestNodeMajor, pinnedNode, whyNotAsPinned } from '../ci/newest-node.mjs';
 import { root } from '../process.mjs';
 import { sourceFiles } from '../source-files.mjs';
 import { failInvalidSkips, isCi, runVitest } from './tests.mjs';
@@ -15,18 +15,8 @@ import { failInvalidSkips, isCi, runVitest } from './tests.mjs';
  * @property {Record<string, (env: Record<string, string>) => Promise<Outcome>>} parts By name, in their order.
  */
 
-/** Tests that depend on Node's crypto, sockets, HTTP, TLS, timers and child processes, and one whole triad. */
-const testsOnNewestNode = [
-  'packages/runtime',
-  'packages/core/src/crypto',
-  'packages/sockets/src/node',
-  'packages/transport-tcp',
-  'packages/transport-ws',
-  'packages/client/src/client.test.ts',
-  'apps/server/src/daemon/usage-process.test.ts',
-  'apps/server/e2e/http.ci.test.ts',
-  'apps/server/e2e/triad.test.ts',
-];
+/** Tests of the code that uses Node's private APIs. */
+const socketTests = ['packages/sockets/src/node', 'packages/transport-tcp', 'packages/transport-ws'];
 
 /** The floods that depend most on Node, and all floods at once. */
 const longTestsOnNewestNode = [
@@ -65,12 +55,19 @@ const runAgain = async (what, reason, run) => {
 /** The PATH with this directory first. @param {string} directory */
 const pathWith = (directory) => [directory, process.env.PATH].join(delimiter);
 
-/** @param {readonly string[]} args @param {Record<string, string>} [env] */
-const runOnNewestNode = (args, env) =>
-  runAgain(`Node ${newestNodeMajor}`, newestNode.missing(), [
-    args,
-    { node: newestNode.path, env: { ...env, PATH: pathWith(dirname(newestNode.path)) } },
-  ]);
+/**
+ * @param {string} what
+ * @param {{ path: string; missing(): string }} node
+ * @param {readonly string[]} args
+ * @param {Record<string, string>} [env] Without it, only short tests run.
+ */
+const runOnNode = (what, { path, missing }, args, env) =>
+  runAgain(what, missing(), [args, { node: path, env: { ...env, PATH: pathWith(dirname(path)) } }]);
+
+const shippedNode = {
+  path: pinnedNode.path,
+  missing: () => whyNotAsPinned(pinnedNode) && 'needs the Node of releases: node tooling/ci/newest-node.mjs',
+};
 
 /** The long tests of one project of `vitest.config.ts`. @param {string} name @returns {Run['parts'][string]} */
 const longProject = (name) => (env) => runVitest([`--project=${name}`, ...longTests()], { env });
@@ -80,7 +77,6 @@ export const ciRun = {
   env: { LIC_ALL_FILES: '1' },
   parts: {
     integrations: (env) => runVitest(['.ci.test.ts'], { env }),
-    'newest-node': (env) => runOnNewestNode(testsOnNewestNode, env),
     'newer-etcd': (env) =>
       runAgain('etcd 3.5', missingNewerEtcd(), [
         testsOnNewerEtcd,
@@ -97,7 +93,10 @@ export const longRun = {
     'end-to-end': longProject('end-to-end'),
     searches: longProject('unit'),
     floods: longProject('floods'),
-    'newest-node': (env) => runOnNewestNode(longTestsOnNewestNode, env),
+    'newest-node': (env) => runOnNode(`Node ${newestNodeMajor}`, shippedNode, longTestsOnNewestNode, env),
+    'node-22': () => runOnNode('Node 22', node22, []),
+    'node-24': () => runOnNode('Node 24', node24, []),
+    'node-26.10': () => runOnNode('Node 26.10', earlierNode26, socketTests),
   },
 };
 

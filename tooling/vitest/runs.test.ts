@@ -27,7 +27,7 @@ test('a run continues after a part that fails, and a named part runs alone', asy
 test('docs/internals/testing.md lists the parts of both runs', () => {
   const page = readFileSync(join(root, 'docs/internals/testing.md'), 'utf8');
   const listed = (script: string) =>
-    [...page.matchAll(new RegExp(`^\\| \`npm run ${script} -- ([a-z-]+)`, 'gm'))].map(([, name]) => name);
+    [...page.matchAll(new RegExp(`^\\| \`npm run ${script} -- ([a-z\\d.-]+)`, 'gm'))].map(([, name]) => name);
   expect(listed('test:ci')).toEqual(Object.keys(ciRun.parts));
   expect(listed('test:long')).toEqual(Object.keys(longRun.parts));
 });
