@@ -31,7 +31,7 @@ function seatsWith(token: string | undefined): VendorSeats {
 
 async function seatsOfAnn(seats: VendorSeats) {
   await seats.refresh();
-  return seats.forClient(license, { user: 'ann', host: 'n1' });
+  return seats.forClient(license, { user: 'ann', host: 'n1', project: undefined });
 }
 
 it("follows the rules for a user with a viewer's secret, and those for the host once it is refused", async () => {

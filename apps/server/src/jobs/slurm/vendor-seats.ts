@@ -15,6 +15,10 @@ type Rules = VerbResult<'policySeats'>['clients'];
 
 const unappliedText = 'so its rules for users, groups and projects are not applied in advance';
 
+/** A request with an undefined field can't be signed. */
+const withoutUndefined = (client: PolicyClient): PolicyClient =>
+  Object.fromEntries(Object.entries(client).filter(([, name]) => name !== undefined));
+
 /** What the servers of one vendor would give to jobs. It takes no seat, and causes no denial. */
 export class VendorSeats {
   readonly #servers: readonly KnownServer[];
@@ -99,7 +103,7 @@ export class VendorSeats {
   async #rules(feature: string, all: readonly PolicyClient[]): Promise<Rules> {
     const pages: Rules[] = [];
     for (let from = 0; from < all.length; from += queryLimits.clientsMax) {
-      const clients = all.slice(from, from + queryLimits.clientsMax);
+      const clients = all.slice(from, from + queryLimits.clientsMax).map(withoutUndefined);
       const { result } = await this.#ask((connection) =>
         connection.admin({ verb: 'policySeats', feature, clients }, this.#token),
       );
