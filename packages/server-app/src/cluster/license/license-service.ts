@@ -63,6 +63,8 @@ export class LicenseService {
   /** The license that has yet to be written into the file. */
   #wanted: Pick<VerifiedLicense, 'text' | 'hash'> | undefined;
   #latestHash = '';
+  /** The text of the license in force that the file was last compared with. */
+  #comparedText: string | undefined;
   /** Why the file could not be written last time. */
   #writeErrorCode = '';
   #isFollowing = false;
@@ -144,11 +146,13 @@ export class LicenseService {
 
   async #followTo({ text, hash }: Pick<VerifiedLicense, 'text' | 'hash'>): Promise<void> {
     try {
-      await this.read();
+      const file = await this.read();
+      if (this.#comparedText !== undefined && wasAdded(file, this.#comparedText, text)) this.logged(file.hash);
     } catch (error) {
       // The status reports what is wrong with the file.
       if (isPassing(error)) return this.#followLater({ text, hash }, error);
     }
+    this.#comparedText = text;
     const { hash: fileHash, isMissing } = this.#file;
     // Not needed, or a newer license is in force by now.
     if (fileHash === hash || this.#wanted !== undefined) return;
@@ -297,4 +301,10 @@ export class LicenseService {
     const configured = this.#options.servers?.find((server) => server.name === name);
     return { id: key, name, rank, addresses: configured?.addresses ?? [address] };
   }
+}
+
+/** Whether a change of the licenses in force has added those of this file to others, as `lic license add` does. */
+function wasAdded({ licenses }: VerifiedLicense, textBefore: string, textAfter: string): boolean {
+  const fresh = licenses.filter(({ signature }) => !textBefore.includes(signature.value));
+  return fresh.length > 0 && fresh.every(({ signature }) => textAfter.includes(signature.value));
 }
