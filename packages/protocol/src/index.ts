@@ -80,6 +80,7 @@ export {
   type SummaryTable,
   summaryTables,
 } from './query-verbs.ts';
+export { soleSurvivor } from './recovery-advice.ts';
 export { type RecoveryRequest, recoveryRequestSchema } from './recovery-verbs.ts';
 export {
   adminAnswerSchema,

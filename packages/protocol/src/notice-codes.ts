@@ -12,9 +12,12 @@ export interface NoticeCodeEntry {
   readonly isPublic?: true;
 }
 
-const renew = 'Load a new license with `lic license add`.';
+const renew = 'Load a new license with `lic license add FILE`.';
 
-/** Every notice of a report. The table in docs/reference/notices.md is generated from it. */
+/**
+ * Every notice of a report. The table in docs/reference/notices.md is generated from it. Each command in an advice needs
+ * a test in apps/server/e2e/advice.
+ */
 export const noticeCodes = {
   NO_QUORUM: {
     severity: 'critical',
@@ -110,7 +113,8 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning: 'Two processes use the identity key of one server.',
-    advice: 'Name the process to keep with `lic recover --keep`, and stop the other process.',
+    advice:
+      'Run `lic recover SERVER --keep`, which keeps the process whose address is in `--servers`. Then stop the other process.',
   },
   OTHER_INSTANCE: {
     severity: 'critical',
@@ -212,19 +216,20 @@ export const noticeCodes = {
     isPublic: true,
     meaning:
       'Features will have no seats before their next period. It is critical for features that have not begun, unless they are new and begin with the renewal of others.',
-    advice: 'Ask the vendor for a license for the days without seats, and load it with `lic license add`.',
+    advice: 'Ask the vendor for a license for the days without seats, and load it with `lic license add FILE`.',
   },
   LICENSE_SUPERSEDED: {
     severity: 'critical',
     isPublic: true,
     meaning: 'A license is in force that another one has superseded. The usage record has it as an incident.',
-    advice: 'Load its successor with `lic license add`, or ask the vendor for a license with a new id.',
+    advice: 'Load its successor with `lic license add FILE`, or ask the vendor for a license with a new id.',
   },
   LICENSE_NOT_LOADED: {
     severity: 'warning',
     isPublic: true,
     meaning: "A server's license file has another license than the one in force.",
-    advice: 'If it is newer, load it with `lic license add`. Otherwise remove it, or replace it with the one in force.',
+    advice:
+      'If it is newer, load it with `lic license add FILE`. Otherwise remove it, or replace it with the one in force.',
   },
   LICENSE_FILE_INVALID: {
     severity: 'warning',
@@ -236,7 +241,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning: 'All seats of a feature have been in use for `alerts.poolFullFor`. Only on servers that send alerts.',
-    advice: '`lic status` shows who holds it, and `lic report` whether more is needed.',
+    advice: '`lic status` shows who holds it, and `lic report --feature FEATURE` whether more is needed.',
   },
   MANY_DENIALS: {
     severity: 'warning',

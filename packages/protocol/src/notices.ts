@@ -1,15 +1,20 @@
+import { commandWord } from './command-word.ts';
 import { type NoticeCode, type NoticeCodeEntry, noticeCodes } from './notice-codes.ts';
+import { lostQuorumAdvice, repairAdvice } from './recovery-advice.ts';
 import { type Notice, noticeSeverities, type StatusReport } from './values.ts';
 
 /** The fields of a notice besides its code and text. */
 export interface NoticeOptions extends Partial<Pick<Notice, 'severity' | 'advice' | 'feature'>> {
   /** Distinguishes notices with the same code and server. It must not change while the cause lasts. */
   readonly about?: string;
+  /** The real names for the placeholders in the commands of the code's advice, such as `GROUP`. */
+  readonly values?: Readonly<Record<string, string>>;
 }
 
 /** Makes a notice, by default with the severity and advice of its code. */
-export function notice(code: NoticeCode, text: string, { about, ...given }: NoticeOptions = {}): Notice {
-  const { severity, advice } = noticeCodes[code];
+export function notice(code: NoticeCode, text: string, { about, values = {}, ...given }: NoticeOptions = {}): Notice {
+  const { severity, advice: general } = noticeCodes[code];
+  const advice = general.replaceAll(/\b[A-Z]+\b/g, (word) => commandWord(values[word] ?? word));
   return { id: about === undefined ? code : `${code}/${about}`, code, severity, text, advice, ...given };
 }
 
@@ -78,7 +83,7 @@ export function withServerNotices(
   others: readonly Notice[],
 ): Notice[] {
   const ofServers = servers.flatMap((server) =>
-    [...stateNotices(server, quorum), ...clockNotices(server)].map((one) => noticeAt(server.name, one)),
+    [...stateNotices(server, quorum, servers), ...clockNotices(server)].map((one) => noticeAt(server.name, one)),
   );
   const all = [...(quorum ? [] : [quorumNotice(servers)]), ...ofServers, ...others];
   return [...new Map(all.map((one) => [one.id, one])).values()].sort(
@@ -90,13 +95,17 @@ type Server = StatusReport['servers'][number];
 
 function quorumNotice(servers: readonly Server[]): Notice {
   const states = servers.map(({ name, state }) => `${name} is ${state}`).join(', ');
-  return notice('NO_QUORUM', `No server is known to be in control: ${states}.`);
+  return notice('NO_QUORUM', `No server is known to be in control: ${states}.`, lostQuorumAdvice(servers));
 }
 
-function stateNotices({ state, trouble, member = 'voter' }: Server, hasQuorum: boolean): readonly Notice[] {
+function stateNotices(server: Server, hasQuorum: boolean, servers: readonly Server[]): readonly Notice[] {
+  const { state, trouble, member = 'voter' } = server;
   if (state === 'unreachable') return [notice('SERVER_LOST', 'The server does not answer.')];
   // Servers of all releases report trouble as a sentence, which has the system's error.
-  if (trouble !== undefined) return [notice(/no space left/i.test(trouble) ? 'DISK_FULL' : 'SERVER_TROUBLE', trouble)];
+  if (trouble !== undefined) {
+    const code = /no space left/i.test(trouble) ? 'DISK_FULL' : 'SERVER_TROUBLE';
+    return [{ ...notice(code, trouble), ...repairAdvice(server, servers) }];
+  }
   if (!hasQuorum) return [];
   if (state === 'forming' || state === 'learner' || member !== 'voter')
     return [notice('SERVER_JOINING', 'The server has no vote yet.')];

@@ -46,7 +46,7 @@ it('closes a gap as its notice advises', { timeout }, async () => {
   });
   const sh = adminShell(triad.triadPath);
   const { noticeDetails } = await triad.status();
-  const advice = expect.stringContaining('`lic license add`');
+  const advice = expect.stringContaining('`lic license add FILE`');
   expect(noticeDetails).toMatchObject([{ code: 'FEATURE_GAP', severity: 'critical', advice }]);
   await sh(`${named('lic acknowledge')} FEATURE_GAP`);
   await triad.until('it is acknowledged', (report) => report.noticeDetails?.[0]?.acknowledged !== undefined);

@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { noticeCodes } from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { blocks, spans } from './page.ts';
 
@@ -41,7 +42,12 @@ it('every command in the sentences and tables of docs/operations is in a block, 
   const inBlocks = ` ${scripts.map(({ text }) => text).join(' ')} `.replaceAll(/\s+/g, ' ');
   const run = [...tests.matchAll(/\bnamed\(\s*(['"])(.+?)\1/g)].map(([, , text]) => text);
   expect(commands).toContain('lic status');
-  expect(commands.filter((text) => !inBlocks.includes(` ${text} `) && !run.includes(text))).toEqual([]);
+  // The tests in ../advice run these.
+  const isAdvised = (text: string) =>
+    text.startsWith('lic ') && Object.values(noticeCodes).some(({ advice }) => advice.includes(`\`${text}\``));
+  expect(commands.filter((text) => !inBlocks.includes(` ${text} `) && !run.includes(text) && !isAdvised(text))).toEqual(
+    [],
+  );
 });
 
 it('the pages have customers send requests, since lic issue does not read what lic identity prints', () => {

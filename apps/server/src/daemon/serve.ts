@@ -12,6 +12,7 @@ import { ledgerSettingsOf } from '../config/ledger-settings.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { readIdentity, readVendorKey } from '../keys/key-files.ts';
 import { productVersion } from '../system/product-version.ts';
+import { adviceWithPaths } from './advice-with-paths.ts';
 import { certificateProblems } from './certificate-notices.ts';
 import { probeDisk } from './disk-probe.ts';
 import { DiskSpace } from './disk-space.ts';
@@ -33,6 +34,8 @@ export async function composeServer(
     /** The number of lines that the logger could not write. */
     readonly droppedLogLines?: () => number;
     readonly live?: LiveSettings;
+    /** The absolute path of the configuration, for advice. */
+    readonly configPath?: string;
     /**
      * Creates the reader of the usage record. It is injected because only the `lic` executable can start the reader's
      * child process.
@@ -82,6 +85,7 @@ export async function composeServer(
       return live.origins;
     },
     notices: () => [...notices.list(), ...disk.notices(live.diskFreeMiB), ...usageDisk.notices(), ...logNotices()],
+    adviceFor: (notice) => adviceWithPaths(notice, { config: options.configPath, license }),
     diskFreeBytes: () => disk.freeBytes,
     probeDisk: () => probeDisk(data),
     isLockedOut: () => certificateProblems(live.certificates, runtime.now()).some(({ locksOut }) => locksOut),

@@ -117,8 +117,7 @@ export async function askAdmin(
     if ('result' in attempt) return attempt.result;
     const { isSent, error } = attempt;
     // A request that a server may have started is never sent to another: it could transfer leadership twice.
-    if (isSent && !refusedBeforeStart.has(refusalCode(error) ?? '') && !isUnknownVerb(error))
-      throw afterSending(request, error);
+    if (isSent && !isRefusedBeforeStart(error)) throw afterSending(request, error);
     (isSent ? refusals : unreached).unshift(error);
     if (signal?.aborted === true) throw new LicError('INTERRUPTED', 'Interrupted. Nothing has changed.');
   }
@@ -193,6 +192,12 @@ const refusedBeforeStart: ReadonlySet<string> = new Set([
   'NO_QUORUM',
   'BUSY',
 ]);
+
+function isRefusedBeforeStart(error: unknown): boolean {
+  // Without a boot id, `lic recover SERVER --keep` is for that server alone.
+  const isForAnother = isLicError(error, 'REFUSED') && error.details['reason'] === 'BOOT_ID_NEEDED';
+  return refusedBeforeStart.has(refusalCode(error) ?? '') || isUnknownVerb(error) || isForAnother;
+}
 
 /** The server's code if it refused; undefined if it was not reached. */
 function refusalCode(error: unknown): string | undefined {

@@ -114,6 +114,8 @@ export interface CommonServerOptions extends LimitedOptions {
   readonly probeDisk?: () => Promise<void>;
   /** Whether a certificate is invalid that this server needs for new connections to its triad or its shared log. */
   isLockedOut?(): boolean;
+  /** Returns the advice to show for one of this server's notices, for example with the paths of its files. */
+  adviceFor?(notice: Notice): string;
   /** Answers the query `site`. Default: it lists no triad. */
   site?(): Promise<Site>;
   /** Whether status reports connect to the servers' addresses, to show where nothing listens. Default: false. */

@@ -82,7 +82,9 @@ describe('two processes of one server, each linked to another peer', () => {
       expect(server.server.inspect().consensus?.trouble).toContain('IDENTITY_IN_USE');
     }
     for (const server of [first, second]) expect(says(server, 'IDENTITY_IN_USE: two processes')).toBe(true);
-    expect((await cluster.status(first)).notices).toContainEqual(expect.stringContaining('lic recover --keep'));
+    expect((await cluster.status(first)).notices).toContainEqual(
+      expect.stringContaining('lic recover secondary-2 --keep'),
+    );
     // The other two continue.
     expect(await session.checkout()).toMatchObject({ t: 'granted' });
     await cluster.run(5_000);

@@ -1,6 +1,7 @@
 import type { AdminRequest } from '@lic/protocol';
 import { type VerbResult, verbResults } from '@lic/protocol/api';
 import { plain, print, printTable, style } from '../../output/print.ts';
+import { quoted } from '../../system/shell-words.ts';
 import { type AdminOptions, administering } from './admin.ts';
 
 type Report = VerbResult<'directoryShow'>;
@@ -53,10 +54,15 @@ function showGroups({ groups }: Report): void {
   const troubled = groups.filter(({ problem }) => problem !== undefined);
   if (troubled.length > 0) print('');
   for (const { name, problem } of troubled) print(plain(`${name}: ${problem}`));
-  if (troubled.some(({ state }) => state === 'unconfirmed'))
-    print('If that is intended, run `lic directory sync --confirm GROUP`.');
-  if (troubled.some(({ isIncomplete }) => isIncomplete === true))
+  const unconfirmed = troubled.filter(({ state }) => state === 'unconfirmed');
+  if (unconfirmed.length > 0) print(`If that is intended, run ${confirmation(unconfirmed)}.`);
+  const incomplete = troubled.filter(({ isIncomplete }) => isIncomplete === true);
+  if (incomplete.length > 0)
     print(
-      "Let the account read those entries, or take them out of the group. `lic directory sync --confirm GROUP` ends the exclusion of users who can't be found.",
+      `Let the account read those entries, or take them out of the group. ${confirmation(incomplete)} ends the exclusion of users who can't be found.`,
     );
+}
+
+function confirmation(groups: Report['groups']): string {
+  return plain(`\`lic directory sync --confirm ${groups.map(({ name }) => quoted(name)).join(' ')}\``);
 }

@@ -1,4 +1,4 @@
-import type { AdminRequest, StatusReport } from '@lic/protocol';
+import { type AdminRequest, type StatusReport, soleSurvivor } from '@lic/protocol';
 import { print, printError, style } from '../../output/print.ts';
 import { askStatus, bestReport } from '../../remote/requests.ts';
 import { type KnownServer, resolveAccess, resolveServers } from '../../remote/server-list.ts';
@@ -37,8 +37,9 @@ export async function recover(server: string | undefined, options: RecoverOption
       options,
     );
   }
-  if (keep !== undefined) return send({ verb: 'recover', keep }, server, options);
-  const target = server ?? (await onlyReachableServer(options));
+  if (keep !== undefined)
+    return send({ verb: 'recover', keep }, server ?? (await duplicatedServer(keep, options)), options);
+  const target = server ?? (await serverToRecover(options));
   if (yes === true) return send({ verb: 'recover' }, target, options);
   return notConfirmed(`${target} would continue alone:`, { server: target, consequences }, options);
 }
@@ -89,13 +90,23 @@ async function troubledServer(options: AdminOptions): Promise<string | undefined
   return troubled[0]?.name;
 }
 
-/** The only reachable server. If several are reachable, the user must name one. */
-async function onlyReachableServer(options: AdminOptions): Promise<string> {
+/** The server with two processes. Without a name, the request would be about whichever server receives it. */
+async function duplicatedServer(keep: true | string, options: AdminOptions): Promise<string | undefined> {
+  const [first, ...more] = (await serverStates(options)).filter(({ trouble }) => trouble?.includes('IDENTITY_IN_USE'));
+  // A boot id of another server would make the peers refuse the process that receives the request.
+  if (more.length > 0 || (first === undefined && keep !== true))
+    throw usageError('Name the server whose process is to be kept.');
+  return first?.name;
+}
+
+/** The only reachable server, not counting empty ones. If several may have data, the user must name one. */
+async function serverToRecover(options: AdminOptions): Promise<string> {
   const reachable = (await serverStates(options)).filter(({ state }) => state !== 'unreachable');
   const [first, ...more] = reachable;
   if (first === undefined) throw usageError('No server could be reached. Start the server that you want to recover.');
-  if (more.length > 0) throw usageError(`Name the server to recover: ${listed(reachable)}.`);
-  return first.name;
+  const only = more.length === 0 ? first : soleSurvivor(reachable);
+  if (only === undefined) throw usageError(`Name the server to recover: ${listed(reachable)}.`);
+  return only.name;
 }
 
 /** Each server as it describes itself. Without a quorum, one server's report lacks the servers that it can't reach. */

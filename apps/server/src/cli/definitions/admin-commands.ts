@@ -173,7 +173,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--yes', 'confirm the action; without this option, only the consequences are printed')
     .option(
       '--keep [boot]',
-      'instead of recovering, keep one of two processes with the same identity: the process that receives the request, or the process with this boot id',
+      'instead of recovering, keep one of two processes with the same identity: the one at an address in --servers, or the one with this boot id',
     )
     .option(
       '--rolled-back',

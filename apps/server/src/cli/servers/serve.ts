@@ -60,6 +60,7 @@ export async function serve(options: ServeOptions): Promise<number> {
       logger,
       droppedLogLines: () => log.dropped,
       live,
+      configPath: resolvePath(options.config),
       usageReader: processReader,
       assets: consoleFiles,
       site: siteView({ first: firstConfigPath(options.config, config), own: resolvePath(options.config) }, runtime),

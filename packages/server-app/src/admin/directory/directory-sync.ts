@@ -83,7 +83,7 @@ export class DirectorySync extends PeriodicTask {
     if (!isLeader) return whole;
     const ofGroups = links.flatMap(([name, directory]) => {
       const { state = 'current', problem } = this.#last?.groups.get(directory) ?? {};
-      const about = { about: name };
+      const about = { about: name, values: { GROUP: name } };
       const found = state === 'current' ? [] : [notice(noticeCodeOf[state], `Group "${name}": ${problem}`, about)];
       if (ledger.directoryGroup(directory)?.isRead === true) return found;
       const text = `Group "${name}" was never read, so it has no members, and its exclusions apply to everybody.`;

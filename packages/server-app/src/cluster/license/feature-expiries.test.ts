@@ -22,7 +22,7 @@ it.each([
   [-400, 'These features have expired, and every checkout of them is denied'],
 ])('warns %i days before the expiry', (days, notice) => {
   expect(noticesAt(days)).toEqual([
-    `${notice}: compare 12.0 (${days > 0 ? '40 seats until 31 December 2026' : '2026-12-31 UTC'}). Load a new license with \`lic license add\`.`,
+    `${notice}: compare 12.0 (${days > 0 ? '40 seats until 31 December 2026' : '2026-12-31 UTC'}). Load a new license with \`lic license add FILE\`.`,
   ]);
 });
 

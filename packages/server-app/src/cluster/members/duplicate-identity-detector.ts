@@ -98,7 +98,7 @@ export class DuplicateIdentityDetector extends PeriodicTask {
       throw new LicError(
         'KEEP_FAILED',
         'No other server accepts a link from this process, so it cannot ask them to keep it. Stop the other process, or ' +
-          `name this one (boot id ${kept}) at another server.`,
+          `repeat the command at another server with this server's name and --keep=${kept}.`,
         { retryable: true },
       );
     }
@@ -195,7 +195,7 @@ export class DuplicateIdentityDetector extends PeriodicTask {
       'IDENTITY_IN_USE',
       `IDENTITY_IN_USE: two processes answer under the identity of ${this.#parts.roster.nameOf(peer)} (${shortKey(peer)}), with the boot ids ` +
         `${bootIds.join(' and ')}. Neither votes.`,
-      { about: shortKey(peer) },
+      { about: shortKey(peer), values: { SERVER: this.#parts.roster.nameOf(peer) } },
     );
   }
 }

@@ -2,7 +2,7 @@ import type { LogRules } from '../../cluster/replica/log-rules.ts';
 
 const unnamedText =
   "The license in force names no server with this server's key. If it has been replaced, stop it; if its license is newer, load that with " +
-  '`lic reload`; if the log is that of other servers, give its own triad another namespace.';
+  '`lic reload FILE` at another server; if the log is that of other servers, give its own triad another namespace.';
 const foreignText = 'The log may be that of other servers: give each triad a namespace of its own.';
 
 /** The rules of a log in a shared service. No server has a vote on that log, so one server alone can serve. */

@@ -88,6 +88,7 @@ export class DemandWatch {
         notice('POOL_FULL', `${name} has been fully in use for more than ${span(poolFullMs)}.`, {
           about: name,
           feature,
+          values: { FEATURE: feature },
         }),
       );
   }
@@ -99,8 +100,10 @@ export class DemandWatch {
       if (atMs >= oldestMs) for (const [code, times] of counts) byCode.set(code, (byCode.get(code) ?? 0) + times);
     const total = [...byCode.values()].reduce((sum, times) => sum + times, 0);
     if (total <= count) return [];
-    const codes = [...byCode].sort(([, a], [, b]) => b - a).map(([code, times]) => `${times} ${code}`);
-    return [notice('MANY_DENIALS', `${total} requests were denied within ${span(withinMs)}: ${codes.join(', ')}.`)];
+    const sorted = [...byCode].sort(([, a], [, b]) => b - a);
+    const codes = sorted.map(([code, times]) => `${times} ${code}`);
+    const text = `${total} requests were denied within ${span(withinMs)}: ${codes.join(', ')}.`;
+    return [notice('MANY_DENIALS', text, { values: { CODE: sorted[0]![0] } })];
   }
 }
 

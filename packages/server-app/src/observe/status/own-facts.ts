@@ -24,7 +24,10 @@ export async function ownFacts(
 ): Promise<ServerFacts> {
   const { options, status, clock, ledger, peers } = context;
   const { origins } = counts;
-  const all = [...notices, ...(await ownNotices(context)), ...(options.notices?.() ?? [])];
+  const all = [...notices, ...(await ownNotices(context)), ...(options.notices?.() ?? [])].map((one) => ({
+    ...one,
+    advice: options.adviceFor?.(one) ?? one.advice,
+  }));
   const { state, trouble } = status.view();
   const consensus = status.consensus?.status();
   const unlinked = peers.peers().filter((peer) => !peers.isUp(peer));

@@ -1,0 +1,57 @@
+// Which of `lic repair` and `lic recover` can help depends on the states of all servers.
+import { commandWord } from './command-word.ts';
+import type { Notice, StatusReport } from './values.ts';
+
+type Server = StatusReport['servers'][number];
+
+/** Servers of all releases report trouble as a sentence. That of a damaged or older log has this ending. */
+const resyncEnding = /(?:; it|\. It) is resynced from the other servers by lic repair\.$/;
+const failedDisk = /Unacknowledged writes may be lost/;
+
+const isInSync = ({ state }: Server): boolean => state === 'in-control' || state === 'standby';
+const isWithoutQuorum = ({ state }: Server): boolean => state === 'isolated' || state === 'candidate';
+const isEmpty = ({ state, trouble, lastApplied }: Server): boolean =>
+  state === 'learner' && trouble === undefined && lastApplied === 0;
+
+/** The only one of these servers that has data, if it has no quorum and all others run with empty data directories. */
+export function soleSurvivor(servers: readonly Server[]): Server | undefined {
+  const [survivor, ...more] = servers.filter((server) => !isEmpty(server));
+  return survivor !== undefined && more.length === 0 && isWithoutQuorum(survivor) ? survivor : undefined;
+}
+
+/** The advice of `NO_QUORUM` if all servers run, and only a recovery brings the quorum back. */
+export function lostQuorumAdvice(servers: readonly Server[]): Partial<Pick<Notice, 'advice'>> {
+  const name = servers.length > 1 ? soleSurvivor(servers)?.name : undefined;
+  if (name === undefined) return {};
+  return {
+    advice: `Only ${name} has data. Put the data directories of the others back. If those are lost, run ${command('recover', name)}.`,
+  };
+}
+
+/** The text and advice for a server's trouble, if a command can end it. */
+export function repairAdvice(server: Server, servers: readonly Server[]): Partial<Pick<Notice, 'text' | 'advice'>> {
+  const { name, trouble = '' } = server;
+  if (failedDisk.test(trouble))
+    return { advice: `Once the disk works, ${command('repair', name)} reopens the log without a restart.` };
+  if (!resyncEnding.test(trouble)) return {};
+  const others = servers.filter((other) => other !== server);
+  return { text: trouble.replace(resyncEnding, '.'), ...resyncAdvice(name, others) };
+}
+
+/** `lic repair` is refused unless both other servers are in sync. */
+function resyncAdvice(name: string, others: readonly Server[]): Partial<Pick<Notice, 'advice'>> {
+  if (others.length === 0) return { advice: `Run ${command('recover', name)}, which keeps the intact part.` };
+  const repair = `${command('repair', name)}, which resyncs it from the other servers.`;
+  if (others.every(isInSync)) return { advice: `Run ${repair}` };
+  if (others.every(({ state }) => state !== 'learner'))
+    return { advice: `When ${others.map((other) => other.name).join(' and ')} are up and in sync, run ${repair}` };
+  const intact = others.find(isWithoutQuorum)?.name;
+  if (intact === undefined) return {};
+  return {
+    advice: `Only ${intact} has an intact log, so no quorum can form. Run ${command('recover', intact)}, and then empty this server's data directory.`,
+  };
+}
+
+function command(verb: 'repair' | 'recover', server: string): string {
+  return `\`lic ${verb} ${commandWord(server)}\``;
+}
