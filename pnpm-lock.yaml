@@ -173,6 +173,9 @@ importers:
       '@axe-core/playwright':
         specifier: 4.14.1
         version: 4.14.1(playwright-core@1.66.0)
+      '@lic/simulator':
+        specifier: workspace:*
+        version: link:../../packages/simulator
       '@lic/support':
         specifier: workspace:*
         version: link:../../labs/support

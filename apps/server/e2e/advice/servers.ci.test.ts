@@ -1,0 +1,213 @@
+// The advice for lost data, duplicate identities and wrong clocks, and the commands of docs/operations/failures.md.
+import { Cluster, type ClusterServer, usageDirectory, usageFilesOf } from '@lic/simulator';
+import { describe, expect, it } from 'vitest';
+import { ClusterTerminal } from './cluster-terminal.ts';
+import { follow, printedNotices } from './follow.ts';
+
+const features = [{ name: 'compare', version: '12.0', count: 3, leaseSeconds: 3_600 }];
+
+/** Adds entries to every log. */
+async function work(cluster: Cluster): Promise<void> {
+  const session = await cluster.session(await cluster.leader());
+  for (let times = 0; times < 10; times++) await session.checkin((await session.hold()).id);
+  await cluster.run(500);
+}
+
+async function restart(cluster: Cluster, server: ClusterServer, meanwhile: () => unknown): Promise<void> {
+  server.kill();
+  await meanwhile();
+  await cluster.during(server.start({ isNew: false }));
+}
+
+describe('a damaged log', () => {
+  async function damaged(cluster: Cluster, rank: number): Promise<void> {
+    await work(cluster);
+    await restart(cluster, cluster.server(rank), () => expect(cluster.server(rank).disk.damage()).toBeDefined());
+  }
+
+  it('is resynced', async () => {
+    const cluster = await Cluster.start();
+    await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+    await damaged(cluster, 3);
+    await follow(terminal, 'SERVER_TROUBLE', { 'lic repair secondary-2': { shows: 'is being resynced' } });
+    await terminal.untilStatus(/^In sync/);
+  });
+
+  it('is resynced only after a missing server has been started', async () => {
+    const cluster = await Cluster.start();
+    await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+    await damaged(cluster, 3);
+    cluster.server(2).kill();
+    await terminal.untilStatus(/When primary and secondary-1 are up and in sync, run `lic repair/);
+    const before = () => cluster.startAll().then(() => cluster.run(2_000));
+    await follow(terminal, 'SERVER_TROUBLE', { 'lic repair secondary-2': { before } });
+  });
+
+  it('of the only server is recovered', async () => {
+    const cluster = await Cluster.start({ servers: 1 });
+    await using terminal = await ClusterTerminal.withToken(cluster, cluster.server(1));
+    await damaged(cluster, 1);
+    await follow(terminal, 'SERVER_TROUBLE', { 'lic recover primary': { asksFirst: true } });
+    await terminal.untilStatus(/^In sync/);
+  });
+});
+
+it('a failed disk is reopened', async () => {
+  const cluster = await Cluster.start();
+  await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+  cluster.server(2).disk.failNext('STORE_FAILED');
+  await work(cluster);
+  await follow(terminal, 'SERVER_TROUBLE', { 'lic repair secondary-1': { shows: 'is reopening' } });
+  await terminal.untilStatus(/^In sync/);
+});
+
+it('an older copy of one data directory is resynced', async () => {
+  const cluster = await Cluster.start();
+  await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+  const { disk } = cluster.server(2);
+  const older = disk.clone();
+  await work(cluster);
+  await restart(cluster, cluster.server(2), () => disk.rollback(older));
+  await follow(terminal, 'SERVER_TROUBLE', { 'lic repair secondary-1': {} });
+  await terminal.untilStatus(/^In sync/);
+});
+
+it.each([0, 7])('older copies of all data directories are accepted after %i days', async (days) => {
+  const cluster = await Cluster.start({ features: [{ name: 'compare', version: '12.0', count: 3, leaseSeconds: 10 }] });
+  await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+  const copies = cluster.servers.map((server) => ({ server, copy: server.disk.clone() }));
+  await cluster.during(cluster.client().checkout('compare'));
+  for (const { server, copy } of copies) {
+    server.kill();
+    server.disk.rollback(copy);
+    server.clock = { wallOffsetMs: days * 86_400_000 };
+  }
+  await cluster.startAll();
+  if (days > 0) await follow(terminal, 'TIME_LEAP', { 'lic time': { shows: 'ahead of it' }, 'lic time accept': {} });
+  await follow(terminal, 'ROLLED_BACK', { 'lic recover --rolled-back': { asksFirst: true } });
+});
+
+it('two servers form without the third', async () => {
+  const cluster = await Cluster.make();
+  for (const rank of [2, 3]) await cluster.during(cluster.server(rank).start());
+  await using terminal = await ClusterTerminal.withToken(cluster, cluster.server(3));
+  await follow(terminal, 'SERVER_TROUBLE', { 'lic form': { shows: 'The triad has formed' } });
+  await terminal.untilStatus(/^Degraded/);
+});
+
+describe('two lost disks', () => {
+  /** Only `secondary-2` keeps its data. The servers of these ranks run again, with empty disks. */
+  async function loseTwoDisks(cluster: Cluster, restarted: readonly number[]): Promise<void> {
+    await work(cluster);
+    for (const server of cluster.servers) server.kill();
+    for (const rank of [1, 2]) cluster.server(rank).disk.wipe();
+    for (const rank of [3, ...restarted]) await cluster.during(cluster.server(rank).start({ isNew: false }));
+    await cluster.run(15_000);
+  }
+
+  it.each([[[]], [[1]], [[1, 2]]])('need no name in lic recover --yes (empty servers: %j)', async (restarted) => {
+    const cluster = await Cluster.start();
+    await using terminal = await ClusterTerminal.withToken(cluster, cluster.server(3));
+    await loseTwoDisks(cluster, restarted);
+    const recovered = await terminal.lic('recover', '--yes');
+    expect(recovered).toMatchObject({ code: 0, stdout: expect.stringContaining('secondary-2 continues alone') });
+    await cluster.startAll();
+    await terminal.untilStatus(/^In sync/);
+  });
+
+  it('are told apart from servers that are down', async () => {
+    const cluster = await Cluster.start();
+    await using terminal = await ClusterTerminal.withToken(cluster, cluster.server(3), cluster.servers);
+    await loseTwoDisks(cluster, [1]);
+    expect(await printedNotices(terminal, 'NO_QUORUM')).toEqual([expect.not.stringContaining('lic recover')]);
+    await cluster.during(cluster.server(2).start({ isNew: false }));
+    await follow(terminal, 'NO_QUORUM', { 'lic recover secondary-2': { asksFirst: true } });
+    await terminal.untilStatus(/^In sync/);
+  });
+
+  it('need a name if another server has a damaged log, which may have later entries', async () => {
+    const cluster = await Cluster.start();
+    await using terminal = await ClusterTerminal.withToken(cluster, cluster.server(3));
+    await work(cluster);
+    await restart(cluster, cluster.server(1), () => cluster.server(1).disk.damage());
+    await restart(cluster, cluster.server(2), () => cluster.server(2).disk.wipe());
+    await cluster.run(15_000);
+    const refused = { code: 2, stderr: expect.stringContaining('Name the server to recover') };
+    expect(await terminal.lic('recover', '--yes')).toMatchObject(refused);
+    // After the recovery the damaged server belongs to the former instance, and has to be emptied.
+    const after = () => restart(cluster, cluster.server(1), () => cluster.server(1).disk.wipe());
+    await follow(terminal, 'SERVER_TROUBLE', { 'lic recover secondary-2': { asksFirst: true, after } });
+    await terminal.untilStatus(/^In sync/);
+  });
+});
+
+describe('two processes with one identity', () => {
+  /** `secondary-2` and a copy of it, each of which reaches one other server. */
+  async function duplicate(cluster: Cluster): Promise<ClusterServer> {
+    const [first, second, third] = [cluster.server(1), cluster.server(2), cluster.server(3)];
+    const copy = cluster.add({ ...third.named, name: 'copy', address: 'mem://copy:7411' }, third.licenseFile ?? '');
+    copy.disk.rollback(third.disk.clone());
+    cluster.network.partition([third.name], [second.name]);
+    cluster.network.partition([copy.name], [first.name]);
+    await cluster.run(2_000);
+    await cluster.during(copy.start());
+    await cluster.until('both to stop voting', () => third.state === 'fenced' && copy.state === 'fenced');
+    return copy;
+  }
+
+  function removeCopy(cluster: Cluster, copy: ClusterServer): void {
+    copy.kill();
+    cluster.network.heal();
+  }
+
+  it('become one', async () => {
+    const cluster = await Cluster.start({ features, failback: 'sticky' });
+    await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+    const copy = await duplicate(cluster);
+    await follow(terminal, 'IDENTITY_IN_USE', {
+      'lic recover secondary-2 --keep': { after: () => removeCopy(cluster, copy) },
+    });
+    await terminal.untilStatus(/^In sync/);
+  });
+
+  it.each(['without', 'with'])('need no name in lic recover --keep, %s a boot id', async (how) => {
+    const cluster = await Cluster.start({ features, failback: 'sticky' });
+    await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+    const copy = await duplicate(cluster);
+    const logged = cluster.server(1).logger.lines.find(({ message }) => message.includes('Neither votes'));
+    const bootId = how === 'with' ? `=${logged?.fields?.['here']}` : '';
+    const kept = await terminal.lic('recover', `--keep${bootId}`);
+    expect(kept).toMatchObject({ code: 0, stdout: expect.stringContaining('process of secondary-2 continues') });
+    removeCopy(cluster, copy);
+    await terminal.untilStatus(/^In sync/);
+  });
+});
+
+it('a wrong clock is shown, and set', async () => {
+  const cluster = await Cluster.start();
+  await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+  const { runtime } = cluster.server(2);
+  runtime.stepWall(120_000);
+  await follow(terminal, 'CLOCK_OFF', {
+    'lic time': { shows: /secondary-1 +\+1\d{5} ms +yes/, after: () => runtime.stepWall(-120_000) },
+  });
+});
+
+it('usage records that were set aside are verified, and moved away', async () => {
+  const cluster = await Cluster.start();
+  await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+  const server = cluster.server(3);
+  await work(cluster);
+  await cluster.during(server.stop());
+  const [name] = (await usageFilesOf(server)).keys();
+  const file = await server.disk.fileSystem().open(`${usageDirectory}/${name}`, 'update');
+  await file.write(Buffer.from('#'), 0, 1, 20);
+  await file.sync();
+  await file.close();
+  await cluster.during(server.start());
+  const after = async (): Promise<void> => {
+    for (const aside of (await usageFilesOf(server, (one) => one.startsWith('aside-'))).keys())
+      await server.disk.fileSystem().remove(`${usageDirectory}/${aside}`);
+  };
+  await follow(terminal, 'USAGE_SET_ASIDE', { 'lic report verify': { shows: 'The usage record is valid', after } });
+});
