@@ -62,7 +62,7 @@ export const noticeCodes = {
     meaning:
       "A server's links are older than a fault of its certificate. The other servers refuse new connections to it.",
     advice:
-      'Correct its `tls.cert`, or `tls.ca` of the other servers. Run `lic serve --reread` on each server whose file you have changed.',
+      'Correct its `tls.cert`, or `tls.ca` of the other servers. Run `lic serve --reread -c CONFIG` on each server whose file you have changed.',
   },
   ADDRESS_UNREACHABLE: {
     severity: 'warning',

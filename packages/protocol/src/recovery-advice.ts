@@ -35,11 +35,11 @@ export function repairAdvice(server: Server, servers: readonly Server[]): Partia
     return { advice: `Once the disk works, ${command('repair', name)} reopens the log without a restart.` };
   if (!resyncEnding.test(trouble)) return {};
   const others = servers.filter((other) => other !== server);
-  return { text: trouble.replace(resyncEnding, '.'), ...resyncAdvice(name, others) };
+  return { text: trouble.replace(resyncEnding, '.'), ...resyncAdvice(server, others) };
 }
 
 /** `lic repair` is refused unless both other servers are in sync. */
-function resyncAdvice(name: string, others: readonly Server[]): Partial<Pick<Notice, 'advice'>> {
+function resyncAdvice({ name, trouble = '' }: Server, others: readonly Server[]): Partial<Pick<Notice, 'advice'>> {
   if (others.length === 0) return { advice: `Run ${command('recover', name)}, which keeps the intact part.` };
   const repair = `${command('repair', name)}, which resyncs it from the other servers.`;
   if (others.every(isInSync)) return { advice: `Run ${repair}` };
@@ -47,8 +47,10 @@ function resyncAdvice(name: string, others: readonly Server[]): Partial<Pick<Not
     return { advice: `When ${others.map((other) => other.name).join(' and ')} are up and in sync, run ${repair}` };
   const intact = others.find(isWithoutQuorum)?.name;
   if (intact === undefined) return {};
+  // The recovery resyncs an older copy, but not a damaged log.
+  const next = trouble.includes('is damaged') ? ", and then empty this server's data directory" : '';
   return {
-    advice: `Only ${intact} has an intact log, so no quorum can form. Run ${command('recover', intact)}, and then empty this server's data directory.`,
+    advice: `Only ${intact} has the whole log, so no quorum can form. Run ${command('recover', intact)}${next}.`,
   };
 }
 

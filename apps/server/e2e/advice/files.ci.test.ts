@@ -3,13 +3,14 @@ import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sh } from '@lic/support/shell';
 import { startSlapd, whyNoSlapd } from '@lic/support/slapd';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { startWebhook } from '../../src/testing/alert-receivers.ts';
 import { lic } from '../../src/testing/printed.ts';
-import { follow, type Terminal } from './follow.ts';
+import { follow, type Step, type Terminal } from './follow.ts';
 
 const compare = { name: 'compare', version: '1.0', count: 1 };
 let triad: TriadUnderTest;
@@ -20,10 +21,28 @@ const terminal: Terminal = {
   until,
 };
 
+const directory = await TemporaryDirectory.make();
+
+/** Writes a self-signed certificate for loopback, and returns the paths of its files. */
+async function issue(name: string, days: number): Promise<{ cert: string; key: string }> {
+  await sh(
+    `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days ${days} -subj /CN=${name} \\
+       -addext subjectAltName=IP:127.0.0.1 -keyout ${name}.key -out ${name}.pem`,
+    directory.path,
+  );
+  return { cert: directory.at(`${name}.pem`), key: directory.at(`${name}.key`) };
+}
+
+const trusted = { ...(await issue('trusted', 365)), ca: directory.at('trusted.pem') };
+
 beforeAll(async () => {
-  triad = await TriadUnderTest.startServers({ features: [compare], settings: { failback: 'sticky', profile: 'wan' } });
+  const settings = { failback: 'sticky', profile: 'wan', tls: trusted };
+  triad = await TriadUnderTest.startServers({ features: [compare], scheme: 'tls', settings });
 });
-afterAll(() => triad[Symbol.asyncDispose]());
+afterAll(async () => {
+  await triad[Symbol.asyncDispose]();
+  await directory[Symbol.asyncDispose]();
+});
 
 /** Changes the configuration of a server, which does not read it yet. Returns its path. */
 async function configure(rank: number, changes: object): Promise<string> {
@@ -37,14 +56,30 @@ async function reconfigure(rank: number, changes: object): Promise<void> {
 }
 
 it('a certificate that expires is replaced', async () => {
-  const issue = (days: number) =>
-    sh(
-      `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days ${days} -keyout key.pem -out cert.pem -subj /CN=lic`,
-      triad.directory,
+  await reconfigure(2, { tls: await issue('own', 10) });
+  await follow(terminal, 'CERTIFICATE_ENDING', { 'lic serve --reread': { before: () => issue('own', 365) } });
+  await reconfigure(2, { tls: trusted });
+});
+
+it('a certificate that the other servers refuse is replaced', async () => {
+  const foreign = await issue('foreign', 365);
+  const restartWith = async (tls: object): Promise<Step> => {
+    await triad.stopServer(3);
+    const CONFIG = await configure(3, { tls });
+    triad.startServer(3);
+    await until(
+      'the server to answer',
+      async () => (await lic('serve', '--reread', '-c', CONFIG)).code === 0 || undefined,
     );
-  await issue(10);
-  await reconfigure(2, { tls: { cert: join(triad.directory, 'cert.pem'), key: join(triad.directory, 'key.pem') } });
-  await follow(terminal, 'CERTIFICATE_ENDING', { 'lic serve --reread': { before: () => issue(365) } });
+    return { before: () => configure(3, { tls: trusted }), values: { CONFIG } };
+  };
+  // While it trusts the others, it has links that it has opened itself.
+  await follow(terminal, 'CERTIFICATE_REFUSED', {
+    'lic serve --reread -c CONFIG': await restartWith({ ...foreign, ca: trusted.ca }),
+  });
+  await follow(terminal, 'SERVER_LOST', {
+    'lic serve --reread -c CONFIG': await restartWith({ ...foreign, ca: foreign.cert }),
+  });
 });
 
 it('a wrong address for alerts is shown, and corrected', async () => {

@@ -37,7 +37,10 @@ const followed = readdirSync(import.meta.dirname)
   )
   .flatMap((call) => {
     const code = /'([A-Z_]+)',/.exec(call)?.[1];
-    return [...call.matchAll(/'(lic [^']+)':/g)].map(([, command = '']) => ({ code, words: command.split(' ') }));
+    return [...call.matchAll(/'(lic [^']+)':(?! notChosen)/g)].map(([, command = '']) => ({
+      code,
+      words: command.split(' '),
+    }));
   });
 
 function isFollowed(command: string, codes: readonly string[]): boolean {

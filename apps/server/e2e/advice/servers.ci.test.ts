@@ -2,7 +2,7 @@
 import { Cluster, type ClusterServer, usageDirectory, usageFilesOf } from '@lic/simulator';
 import { describe, expect, it } from 'vitest';
 import { ClusterTerminal } from './cluster-terminal.ts';
-import { follow, printedNotices } from './follow.ts';
+import { follow, notChosen, printedNotices } from './follow.ts';
 
 const features = [{ name: 'compare', version: '12.0', count: 3, leaseSeconds: 3_600 }];
 
@@ -85,6 +85,61 @@ it.each([0, 7])('older copies of all data directories are accepted after %i days
   await cluster.startAll();
   if (days > 0) await follow(terminal, 'TIME_LEAP', { 'lic time': { shows: 'ahead of it' }, 'lic time accept': {} });
   await follow(terminal, 'ROLLED_BACK', { 'lic recover --rolled-back': { asksFirst: true } });
+});
+
+describe('older copies of two data directories', () => {
+  /** Stops `primary` and `secondary-1`, and restores copies of their disks that lack the latest entries. */
+  async function rollBackTwo(cluster: Cluster): Promise<() => Promise<unknown>> {
+    const copies = [1, 2].map((rank) => ({ server: cluster.server(rank), copy: cluster.server(rank).disk.clone() }));
+    await work(cluster);
+    for (const { server, copy } of copies) {
+      server.kill();
+      server.disk.rollback(copy);
+    }
+    return () => cluster.during(Promise.all(copies.map(({ server }) => server.start())));
+  }
+
+  /** The two run on their own, before `secondary-2` returns with the latest entries. */
+  async function makeTwoHistories(cluster: Cluster): Promise<void> {
+    const startBoth = await rollBackTwo(cluster);
+    cluster.server(3).kill({ lose: 'nothing' });
+    await startBoth();
+    await work(cluster);
+    await cluster.during(cluster.server(3).start());
+  }
+
+  it('give way to a third server that never stopped', async () => {
+    const cluster = await Cluster.start({ failback: 'sticky' });
+    await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+    await (await rollBackTwo(cluster))();
+    await terminal.untilStatus(/Run `lic recover secondary-2`\. \(SERVER_TROUBLE\)/);
+    await follow(terminal, 'NO_QUORUM', { 'lic recover secondary-2': { asksFirst: true } });
+    await terminal.untilStatus(/^In sync/);
+  });
+
+  it('give way to the history of a third server that comes late', async () => {
+    const cluster = await Cluster.start({ failback: 'sticky' });
+    await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+    await makeTwoHistories(cluster);
+    await follow(terminal, 'TWO_HISTORIES', {
+      'lic recover secondary-2': { asksFirst: true },
+      'lic repair secondary-2': notChosen,
+      'lic recover --rolled-back': notChosen,
+    });
+    await terminal.untilStatus(/^In sync/);
+  });
+
+  it('keep their history against a third server that comes late', async () => {
+    const cluster = await Cluster.start({ failback: 'sticky' });
+    await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+    await makeTwoHistories(cluster);
+    await follow(terminal, 'TWO_HISTORIES', {
+      'lic recover secondary-2': notChosen,
+      'lic repair secondary-2': {},
+      'lic recover --rolled-back': { asksFirst: true },
+    });
+    await terminal.untilStatus(/^In sync/);
+  });
 });
 
 it('two servers form without the third', async () => {

@@ -23,7 +23,7 @@ const explanations: Record<LinkFailureReason, (failure: ReportedFailure, server:
   }),
   certificate: ({ address, detail }, server) => ({
     text: `The certificate at ${address} is refused (${detail}).`,
-    advice: `Correct \`tls.cert\` of ${server}, or \`tls.ca\` of the other servers. Run \`lic serve --reread\` on each server whose file you have changed.`,
+    advice: `Correct \`tls.cert\` of ${server}, or \`tls.ca\` of the other servers. Run \`lic serve --reread -c CONFIG\` on each server whose file you have changed.`,
   }),
   silent: ({ address }, server) => ({
     text: `Connections to ${address} are accepted, but get no answer.`,
