@@ -87,7 +87,7 @@ export const noticeCodes = {
     isPublic: true,
     meaning: 'All servers run on an older copy of their data. Later grants, borrows and changes are not known.',
     advice:
-      'Stop all servers and put the newer data directories back. If those are lost, run `lic recover --rolled-back`.',
+      'Start any server that is down. If none is, stop all and put the newer data directories back. If those are lost, run `lic recover --rolled-back`.',
   },
   TWO_HISTORIES: {
     severity: 'critical',

@@ -82,7 +82,10 @@ export function withServerNotices(
   { quorum, servers }: Pick<StatusReport, 'quorum' | 'servers'>,
   others: readonly Notice[],
 ): Notice[] {
-  const ofServers = servers.flatMap((server) =>
+  // That notice says why a server is fenced, and what to do.
+  const hasTwoHistories = others.some(({ code }) => code === 'TWO_HISTORIES');
+  const described = servers.filter(({ state }) => !hasTwoHistories || state !== 'fenced');
+  const ofServers = described.flatMap((server) =>
     [...stateNotices(server, quorum, servers), ...clockNotices(server)].map((one) => noticeAt(server.name, one)),
   );
   const all = [...(quorum ? [] : [quorumNotice(servers)]), ...ofServers, ...others];

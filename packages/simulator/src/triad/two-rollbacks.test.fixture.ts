@@ -197,6 +197,7 @@ export async function play(story: Story): Promise<'continued' | 'chosen'> {
   expect(await triad.admin({ verb, server: good.name })).toMatchObject({ t: 'adminAnswer' });
   await cluster.run(1_000);
   await triad.expectInSync(story.keep === 'good' ? 2 : 0);
+  if (story.keep === 'good') expect(await triad.critical()).toEqual([]);
   for (const loser of story.keep === 'good' ? restored : [good]) expect(triad.hasCopy(loser)).toBe(true);
   return 'chosen';
 }

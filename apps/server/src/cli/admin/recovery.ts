@@ -60,7 +60,7 @@ const consequences = [
   'Data that only the other servers have is lost: seats granted by them may be in use, and their sessions end (reason recovered).',
   'Nothing is granted until the longest hold time has passed, so that no seat is granted twice.',
   'If the data directory is damaged, the log after the damage is lost.',
-  'The other servers must return with empty data directories. A server with its old data is refused, and reports that.',
+  'Running servers with an older copy or another history keep a copy of their log, and are resynced. Any other server must return with an empty data directory.',
   'With the log in etcd: entries lost there are lost as above, and the other servers return after `lic repair`.',
 ] as const;
 

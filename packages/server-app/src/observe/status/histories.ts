@@ -54,10 +54,10 @@ function twoHistories(servers: readonly ServerWithFacts[]): Notice | undefined {
       side.length === 1
         ? `\`lic recover ${commandWord(namesOf(side))}\``
         : `\`lic repair ${commandWord(namesOf(sides[1 - at]!))}\`, and then \`lic recover --rolled-back\``;
-    return `To keep that of ${namesOf(side)}, run ${way}.`;
+    return `To keep the history of ${namesOf(side)}, run ${way}.`;
   });
   return notice('TWO_HISTORIES', [text, ...sides.map((side) => describe(side, sharedIndex))].join(' '), {
-    advice: `Choose one history; the other one is kept as a copy. ${ways.join(' ')}`,
+    advice: `Choose one; the other is kept as a copy. ${ways.join(' ')}`,
   });
 }
 
@@ -67,7 +67,8 @@ function describe(side: readonly ServerWithFacts[], sharedIndex: number): string
   const count = newest('lastIndex') - sharedIndex;
   const when = new Date(newest('lastChangeMs')).toISOString().slice(0, 19).replace('T', ' ');
   const isServing = side.some(({ facts }) => facts?.state === 'in-control');
-  return `That of ${namesOf(side)}${isServing ? ', which is in use,' : ''} has ${count} more ${count === 1 ? 'entry' : 'entries'}, up to license time ${when} UTC.`;
+  const entries = `${count} more ${count === 1 ? 'entry' : 'entries'}, up to ${when} UTC in license time`;
+  return `The history of ${namesOf(side)} has ${entries}${isServing ? ', and is in use' : ''}.`;
 }
 
 function namesOf(side: readonly ServerWithFacts[]): string {
