@@ -24,6 +24,8 @@ export class AcceptQueue {
   }
 
   add(link: MemoryLink): void {
+    link.isQueued = true;
+    link.down.push({ kind: 'queued' });
     this.#waiting.push(link);
     this.#schedule();
   }
@@ -45,6 +47,7 @@ export class AcceptQueue {
     const { runtime, acceptMs, isPeer, accept } = this.#parts;
     const [link] = this.#waiting.splice(Math.max(0, this.#waiting.findIndex(isPeer)), 1);
     if (link === undefined) return;
+    link.isQueued = false;
     // An abandoned dial needs no handshake.
     if (link.isGivenUp) link.down.push({ kind: 'refused' });
     else {

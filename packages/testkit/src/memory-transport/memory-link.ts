@@ -10,6 +10,8 @@ export interface MemoryLink {
   sourcePort?: number;
   /** The dial has neither been accepted nor refused yet. */
   isDialing: boolean;
+  /** The kernel has accepted the dial, which waits for its handshake. */
+  isQueued?: boolean;
   /** The dialer aborted before it learned whether the dial was accepted. */
   isGivenUp: boolean;
   dialed: MemoryConnection | undefined;

@@ -403,12 +403,18 @@ describe('a process whose transport costs CPU time', () => {
     const peer = network.transport('peer')(context(world.runtime('peer')));
     void peer.listen('mem://peer:1', { onConnection });
     const dialer = network.transport('a', limits)(context(runtimes.a));
-    const impatient = network.transport('impatient', { ...limits, dialMsMax: 50 })(context(world.runtime('impatient')));
-    for (const party of [dialer, dialer, impatient, peer]) party.dial('mem://b:1').catch(() => {});
+    const impatient = network.transport('impatient', { ...limits, dialMsMax: 50, silenceMsMax: 50 })(
+      context(world.runtime('impatient')),
+    );
+    // The kernel accepts each dial at once, however long its handshake waits.
+    const kernelMs: number[] = [];
+    const onAccepted = () => void kernelMs.push(world.nowMs);
+    for (const party of [dialer, dialer, impatient, peer]) party.dial('mem://b:1', { onAccepted }).catch(() => {});
     const timersMs: number[] = [];
     for (const delayMs of [50, 150]) runtimes.b.setTimer(delayMs, () => void timersMs.push(world.nowMs));
     await world.run({ forMs: 1_000 });
     expect(accepted).toEqual(['a at 110', 'peer at 210', 'a at 310']);
     expect(timersMs).toEqual([110, 210]);
+    expect(kernelMs).toEqual([20, 20, 20, 20]);
   });
 });

@@ -245,6 +245,7 @@ export function createMemoryNetwork(options: MemoryNetworkOptions): MemoryNetwor
       for (const link of linksOf(host)) {
         if (link.hosts[0] === host) die(link.dialed, link.up, link.down, seenAs);
         if (link.hosts[1] === host) die(link.accepted, link.down, link.up, seenAs);
+        if (link.hosts[1] === host && link.isQueued === true) link.down.push({ kind: 'reset' });
       }
     },
     connectionCount: (host) => (host === undefined ? links.size : linksOf(host).length),

@@ -4,6 +4,7 @@ import {
   LicError,
   type Listener,
   type ListenOptions,
+  type Timer,
   type Transport,
   type TransportContext,
 } from '@lic/interfaces';
@@ -69,11 +70,19 @@ async function dial(
       });
     const fail = (code: string, message: string): void => giveUp(refused(code, address, message));
     const onAbort = (): void => giveUp(signal?.reason as Error);
-    const timer = context.runtime.setTimer(limits.dialMsMax, () =>
-      fail('DIAL_TIMEOUT', `no answer within ${limits.dialMsMax} ms`),
-    );
+    const timeOutAfter = (ms: number): Timer =>
+      context.runtime.setTimer(ms, () => fail('DIAL_TIMEOUT', `no answer within ${ms} ms`));
+    let timer = timeOutAfter(limits.dialMsMax);
+    let wasQueued = false;
     signal?.addEventListener('abort', onAbort);
     link.down.onItem = ({ kind }) => {
+      if (kind === 'queued') {
+        if (!isPending || !process.isAlive) return;
+        wasQueued = true;
+        timer.cancel();
+        timer = timeOutAfter(Math.max(limits.dialMsMax, limits.silenceMsMax));
+        return onAccepted?.();
+      }
       link.isDialing = false;
       if (kind !== 'accepted') {
         core.release(link);
@@ -85,7 +94,7 @@ async function dial(
       }
       // The dial was aborted meanwhile, or its process was killed.
       if (!isPending || !process.isAlive) return link.up.push({ kind: 'reset' });
-      onAccepted?.();
+      if (!wasQueued) onAccepted?.();
       const connection = openEnd({ ...options, limits: silentFor(limits, silenceMsMax) }, link, 'dialed', address);
       deliver(context.runtime, () => {
         if (!isPending) connection.abort();

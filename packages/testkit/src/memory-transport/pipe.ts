@@ -9,7 +9,7 @@ export interface Sender {
 /** A frame, or a control signal like TCP's flags. */
 export type Item =
   | { readonly kind: 'frame'; readonly frame: Frame; readonly byteCount: number; readonly sender: Sender }
-  | { readonly kind: 'open' | 'accepted' | 'refused' | 'ping' | 'pong' | 'end' | 'reset' };
+  | { readonly kind: 'open' | 'queued' | 'accepted' | 'refused' | 'ping' | 'pong' | 'end' | 'reset' };
 
 /** A pipe's dependencies on the network. */
 export interface PipeWorld {
