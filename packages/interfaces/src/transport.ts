@@ -48,6 +48,8 @@ export interface RemoteEnd {
    * set it.
    */
   readonly hasRole?: boolean | undefined;
+  /** The other end has connected through a proxy that the listener trusts. */
+  readonly isProxied?: boolean | undefined;
 }
 
 /** An open, ordered, bidirectional connection for frames. No method throws, even after the connection has ended. */
@@ -167,6 +169,11 @@ export interface ListenOptions {
    * their connections.
    */
   readonly isSecondary?: () => boolean;
+  /**
+   * Called with the IP address of a trusted proxy that has refused the listener's certificate in a handshake of its
+   * own, such as a health check. A transport that can't detect this does not call it.
+   */
+  readonly onCertificateRefused?: (proxy: string) => void;
 }
 
 /** A bound address. */

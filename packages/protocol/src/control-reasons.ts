@@ -8,6 +8,7 @@ const controlReasons = {
   transfer: (from) => `an administrator moved control from ${from}`,
   drain: (from) => `${from} was drained`,
   alarm: (from) => `${from} had trouble with its clock or disk`,
+  certificate: (from) => `a proxy refused the certificate of ${from}`,
   stop: (from) => `${from} was stopped`,
   handover: (from) => `${from} handed control over`,
 } satisfies Record<string, (from: string) => string>;

@@ -79,8 +79,10 @@ export const noticeCodes = {
   CLIENTS_RELAYED: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'For 3 minutes or more, clients have reached the server in control only through a stand-by.',
-    advice: 'Open the ports of all servers to all clients.',
+    meaning:
+      'For 3 minutes or more, clients have reached the server in control only through a stand-by. Clients behind a trusted proxy do not count.',
+    advice:
+      'If they use a proxy, list it in `trustedProxies`. Otherwise let them reach the port of the server in control.',
   },
   ROLLED_BACK: {
     severity: 'critical',
@@ -261,6 +263,13 @@ export const noticeCodes = {
     meaning:
       'A certificate expires within 30 days: one in `tls.cert` with its chain, in `consensus.tls.cert`, or in a `ca` file of the configuration. It is critical once one that is certainly needed has expired, or is not valid yet.',
     advice: 'Replace the file, and run `lic serve --reread` on that server.',
+  },
+  PROXY_REFUSES_CERTIFICATE: {
+    severity: 'warning',
+    meaning:
+      "A proxy in `trustedProxies` keeps refusing a server's certificate, as after a replaced disk or a restore.",
+    advice:
+      'On that server, `openssl x509 -in DATA/tls.pem` prints the certificate. Add it to those that the proxy trusts, and reload the proxy.',
   },
   WRONG_SECRETS: {
     severity: 'warning',

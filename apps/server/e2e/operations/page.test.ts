@@ -5,6 +5,7 @@ import { blocks, spans } from './page.ts';
 
 const tests = [
   ...readdirSync(import.meta.dirname).filter((file) => /\.(ci|long)\.test\.ts$/.test(file)),
+  'haproxy.ts',
   'image.ts',
   'site.ts',
   '../installed/artifacts.ts',

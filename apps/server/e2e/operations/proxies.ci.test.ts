@@ -1,7 +1,4 @@
-import { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
-import { connect } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { createClient } from '@lic/client';
 import { silentLogger } from '@lic/interfaces';
@@ -15,9 +12,9 @@ import { until } from '@lic/support/waiting';
 import { httpProxy, tls } from '@lic/transport-tcp';
 import { wss } from '@lic/transport-ws';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { makeCertificate } from '../../src/keys/certificate.ts';
 import { InProcessTriad } from '../../src/testing/in-process-triad.ts';
 import { lic } from '../../src/testing/printed.ts';
+import { freePorts, only, startManualHaproxy, writeCertificates } from './haproxy.ts';
 import { block } from './page.ts';
 import { hasProxies, startProxy, withValues } from './proxy-programs.ts';
 
@@ -27,23 +24,11 @@ let triad: InProcessTriad;
 let ca: Buffer;
 let token: string;
 
-/** Connects from an address of this machine, and like a firewall lets only one port be reached. */
-const only =
-  (open: number, localAddress: string): Tunnel =>
-  async ({ address: { port } }) => {
-    if (port !== open) throw new Error('blocked');
-    const socket = connect({ host: '127.0.0.1', port, localAddress });
-    await once(socket, 'connect');
-    return socket;
-  };
-
 async function checkOut(address: string, proxy: Tunnel | undefined, user = 'ann'): Promise<string> {
   const options = { servers: [address], transports: [tls({ proxy }), wss({ proxy })], vendorKey: triad.vendorKey };
   await using client = createClient({ ...options, identity: { user, host: 'desk' } });
   return (await client.checkout('compare')).feature;
 }
-
-const freePorts = async () => freeBasePort().then((products) => ({ products, browsers: products + 1 }));
 
 /** nginx stands before a stand-by, so its clients are relayed. */
 async function startNginx() {
@@ -59,38 +44,12 @@ async function startNginx() {
   return { ...ports, ...(await startProxy('nginx', { directory: triad.folder, config, port: ports.browsers })) };
 }
 
-async function startHaproxy(changes: Readonly<Record<string, string>> = {}) {
-  const ports = await freePorts();
-  const servers = triad.ranks.flatMap((rank) => [
-    [`lic${rank}.example.com:7411 port 7412`, `127.0.0.1:${triad.port(rank)} port ${triad.port(rank) + 1}`],
-    [`lic${rank}.example.com:7412`, `127.0.0.1:${triad.port(rank) + 1}`],
-  ]);
-  const config = withValues(block('haproxy'), {
-    ...Object.fromEntries(servers),
-    'bind :7411': `bind 127.0.0.1:${ports.products}`,
-    'bind :443': `bind 127.0.0.1:${ports.browsers}`,
-    '/etc/lic-proxy': triad.folder.path,
-    ...changes,
-  });
-  const stats = `listen stats\n  mode http\n  bind 127.0.0.1:${ports.products + 10}\n  stats uri /\n`;
-  const proxy = await startProxy('haproxy', { directory: triad.folder, config: config + stats, port: ports.browsers });
-  let seen: unknown;
-  /** The status of the last check of each running server for products. */
-  const checks = (running = 3) =>
-    until(
-      'the checks of HAProxy',
-      async () => {
-        const { body } = await askHttp(`http://127.0.0.1:${ports.products + 10}/;csv`);
-        seen = String(body).match(/^products,lic.*/gm);
-        const found = [...String(body).matchAll(/^products,lic\d,.*?L7\w+,(\d+)/gm)].map(([, status]) =>
-          Number(status),
-        );
-        return found.length === running && found;
-      },
-      { seen: () => seen },
-    );
-  return { ...ports, ...proxy, checks };
-}
+const startHaproxy = (changes: Readonly<Record<string, string>> = {}) =>
+  startManualHaproxy(
+    triad.folder,
+    triad.ranks.map((rank) => triad.port(rank)),
+    changes,
+  );
 
 describe.skipIf(!hasProxies)('proxies (needs nginx, libnginx-mod-stream, haproxy and tinyproxy-bin)', () => {
   beforeAll(async () => {
@@ -99,11 +58,10 @@ describe.skipIf(!hasProxies)('proxies (needs nginx, libnginx-mod-stream, haproxy
     triad = await InProcessTriad.start([{ name: 'compare', version: '1.0', count: 50 }], overrides, { tls: true });
     await writeFile(triad.folder.at('policy.yaml'), policy);
     expect(await triad.lic('policy', 'apply', triad.folder.at('policy.yaml'))).toMatchObject({ code: 0 });
-    const site = await makeCertificate(['127.0.0.1'], runtime.now());
-    ca = Buffer.from(site.cert);
-    await writeFile(triad.folder.at('site.pem'), site.cert + site.key);
-    const own = await Promise.all(triad.ranks.map((rank) => readFile(triad.at(rank, 'data', 'tls.pem'))));
-    await writeFile(triad.folder.at('servers.pem'), own.map((pem) => new X509Certificate(pem).toString()).join(''));
+    ca = await writeCertificates(
+      triad.folder,
+      triad.ranks.map((rank) => triad.at(rank, 'data')),
+    );
     await triad.lic('admin', 'add', 'vera', '-o', triad.folder.at('vera.secret'));
     token = (await readFile(triad.folder.at('vera.secret'), 'utf8')).trim();
     await triad.inSync();

@@ -5,10 +5,13 @@ import { quoted } from '../system/shell-words.ts';
 export interface ServerPaths {
   readonly config: string | undefined;
   readonly license: readonly string[];
+  /** The certificate that the server shows. */
+  readonly certificate: string;
 }
 
 /** The advice of a notice with this server's files in its commands, so that they work in any directory. */
-export function adviceWithPaths({ code, advice }: Notice, { config, license }: ServerPaths): string {
+export function adviceWithPaths({ code, advice }: Notice, { config, license, certificate }: ServerPaths): string {
+  if (code === 'PROXY_REFUSES_CERTIFICATE') return advice.replace('DATA/tls.pem', () => quoted(certificate));
   const [file, ...others] = license;
   // Of several files, only the administrator knows which one is new.
   if (code === 'LICENSE_NOT_LOADED' && file !== undefined && others.length === 0)

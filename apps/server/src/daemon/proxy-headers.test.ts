@@ -1,6 +1,8 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { connect as connectTls } from 'node:tls';
 import { type CloseReason, type Connection, type HttpHandler, silentLogger } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import { runtime } from '@lic/runtime';
@@ -35,10 +37,12 @@ async function listen(scheme: string, options: SocketOptions = {}) {
   const transport = scheme.startsWith('ws') ? ws : tcp;
   const accepted: Connection[] = [];
   const sockets: Socket[] = [];
+  const refusals: string[] = [];
   const settings = { tls: { listen: certificate }, trustedProxies: new Set(['127.0.0.1']), ...options };
   const listener = await transport(settings)(context).listen(`${scheme}://127.0.0.1:0`, {
     expectsFloods: true,
     onRequest: describeSender,
+    onCertificateRefused: (proxy) => void refusals.push(proxy),
     onConnection(connection) {
       accepted.push(connection);
       connection.onFrame((frame) => connection.send(frame));
@@ -66,7 +70,7 @@ async function listen(scheme: string, options: SocketOptions = {}) {
     });
     return { dialled, accepted: accepted.at(-1)! };
   };
-  return { url: listener.address.replace('ws', 'http'), accepted, sockets, open, dial };
+  return { url: listener.address.replace('ws', 'http'), accepted, sockets, refusals, open, dial };
 }
 
 const endOf = (connection: Connection) => new Promise<CloseReason>((resolve) => connection.onClose(resolve));
@@ -75,8 +79,9 @@ describe.each(['tcp', 'tls', 'ws', 'wss'])('a listener on %s', (scheme) => {
   it('takes the client from the PROXY header of a trusted address, which may also connect without one', async () => {
     const { dial, open } = await listen(scheme);
     const { accepted } = await dial(() => open(headerOf('192.0.2.7')));
-    expect(accepted.remote.address).toBe(`${scheme}://192.0.2.7:51000`);
-    expect((await dial()).accepted.remote.address).toContain('//127.0.0.1:');
+    expect(accepted.remote).toMatchObject({ address: `${scheme}://192.0.2.7:51000`, isProxied: true });
+    const { remote } = (await dial()).accepted;
+    expect(remote).toEqual({ address: expect.stringContaining('//127.0.0.1:') });
     await expect(dial(() => open(headerOf('192.0.2.7'), '127.0.0.2'))).rejects.toBeDefined();
     await expect(dial(() => open(headerOf('nobody')))).rejects.toBeDefined();
   });
@@ -177,3 +182,28 @@ it("a WebSocket has the address in X-Forwarded-For, counts in that address's lim
   expect(await endOf(accepted[0]!)).toMatchObject({ kind: 'reset' });
   await until('room for that address', () => from('2001:db8::7'));
 });
+
+it.each(['tls', 'wss'])(
+  'a listener on %s reports who refuses its certificate only if that is a proxy',
+  async (scheme) => {
+    const { open, refusals } = await listen(scheme, { trustedProxies: new Set(['127.0.0.1', '127.0.0.3']) });
+    const refuse = async (header: string, from: string): Promise<void> => {
+      const socket = await open(header, from);
+      // Node checks a certificate after the handshake. This is the alert `unknown_ca`, which OpenSSL sends during it.
+      const alert = Buffer.from([21, 3, 3, 0, 2, 2, 48]);
+      const wire = new Duplex({ read() {}, write: (chunk, _, done) => void socket.write(chunk, done) });
+      const secured = connectTls({ socket: wire }).on('error', () => {});
+      await once(socket, 'data');
+      // Like HAProxy, it resets the connection before the listener has read the alert.
+      await new Promise((resolve) => socket.write(alert, resolve));
+      socket.resetAndDestroy();
+      secured.destroy();
+    };
+    await refuse(headerOf('192.0.2.7'), '127.0.0.1');
+    await refuse('', '127.0.0.2');
+    await refuse('', '127.0.0.1');
+    await refuse('PROXY UNKNOWN\r\n', '127.0.0.3');
+    await until('the last refusal', () => refusals.includes('127.0.0.3'));
+    expect(refusals).toEqual(['127.0.0.1', '127.0.0.3']);
+  },
+);

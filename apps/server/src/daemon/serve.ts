@@ -10,6 +10,7 @@ import { asConfigError } from '../config/as-config-error.ts';
 import { usageDirectory } from '../config/data-paths.ts';
 import { ledgerSettingsOf } from '../config/ledger-settings.ts';
 import type { ServerConfig } from '../config/server-config.ts';
+import { certificatePath } from '../keys/certificate.ts';
 import { readIdentity, readVendorKey } from '../keys/key-files.ts';
 import { productVersion } from '../system/product-version.ts';
 import { adviceWithPaths } from './advice-with-paths.ts';
@@ -54,6 +55,7 @@ export async function composeServer(
     vendorKey.map((one) => asConfigError('vendorKey', one, "the vendor's public key, or its file", readVendorKey(one))),
   );
   const notices = new ListeningNotices(runtime, config, live);
+  const certificate = config.tls?.cert ?? certificatePath(data);
   const disk = new DiskSpace();
   await disk.watch(runtime, data);
   // Without a clock, it never writes synchronously.
@@ -85,7 +87,7 @@ export async function composeServer(
       return live.origins;
     },
     notices: () => [...notices.list(), ...disk.notices(live.diskFreeMiB), ...usageDisk.notices(), ...logNotices()],
-    adviceFor: (notice) => adviceWithPaths(notice, { config: options.configPath, license }),
+    adviceFor: (notice) => adviceWithPaths(notice, { config: options.configPath, license, certificate }),
     diskFreeBytes: () => disk.freeBytes,
     probeDisk: () => probeDisk(data),
     isLockedOut: () => certificateProblems(live.certificates, runtime.now()).some(({ locksOut }) => locksOut),

@@ -10,6 +10,7 @@ import {
 import type { StatusReport } from '@lic/protocol';
 import type { RestartRequest, SupervisorHandle } from '../cluster/replica/restart-request.ts';
 import type { ServerReadings } from '../observe/metrics/server-readings.ts';
+import { RefusingProxies } from '../observe/watchers/refusing-proxies.ts';
 import type { ServerOptions } from '../options/server-options.ts';
 import { createApiBackend } from './api-backend.ts';
 import type { Server, ServerInspection } from './public-interface.ts';
@@ -30,6 +31,7 @@ export class ServerSupervisor implements Server {
   readonly #options: ServerOptions;
   readonly #logger: Logger;
   readonly #transports: readonly Transport[];
+  readonly #proxies: RefusingProxies;
   #settleJoined!: { readonly resolve: () => void; readonly reject: (error: unknown) => void };
   #listeners: readonly Listener[] = [];
   #hasOpened = false;
@@ -44,6 +46,7 @@ export class ServerSupervisor implements Server {
     const { runtime, logger } = options;
     this.#options = options;
     this.#logger = logger;
+    this.#proxies = new RefusingProxies(runtime, logger);
     this.#transports = options.transports.map((factory) => factory({ runtime, logger }));
     this.joined = new Promise((resolve, reject) => {
       this.#settleJoined = { resolve, reject };
@@ -113,7 +116,11 @@ export class ServerSupervisor implements Server {
     const { runtime } = this.#options;
     const madeMs = runtime.monotonic();
     const supervisor: SupervisorHandle = {
-      notices: () => (request?.notice !== undefined && runtime.monotonic() - madeMs < noticeMs ? [request.notice] : []),
+      notices: () => [
+        ...(request?.notice !== undefined && runtime.monotonic() - madeMs < noticeMs ? [request.notice] : []),
+        ...this.#proxies.notices(),
+      ],
+      isCertificateRefused: () => this.#proxies.notices().length > 0,
       open: async () => {
         this.#server = server;
         if (this.#hasOpened) return;
@@ -141,6 +148,8 @@ export class ServerSupervisor implements Server {
     const isSecondary = (): boolean => this.#server.inspect().state === 'standby';
     const { listen, acceptsPlain = false, runtime, logger, http } = this.#options;
     const onRequest = http?.({ runtime, logger, backend: createApiBackend(() => this.#server.apiParts) });
+    const onCertificateRefused = (proxy: string): void => this.#proxies.refused(proxy);
+    const hooks = { onConnection, onRequest, onCertificateRefused, isSecondary };
     for (const address of listen) {
       const scheme = address.split(':', 1)[0] ?? '';
       const transport = this.#transports.find((candidate) => candidate.schemes.includes(scheme));
@@ -153,7 +162,7 @@ export class ServerSupervisor implements Server {
       }
       this.#listeners = [
         ...this.#listeners,
-        await transport.listen(address, { onConnection, onRequest, acceptsPlain, isSecondary, expectsFloods: true }),
+        await transport.listen(address, { ...hooks, acceptsPlain, expectsFloods: true }),
       ];
     }
     this.#logger.info('listening', { addresses: this.addresses });

@@ -16,6 +16,7 @@ import { simulatedLogStore } from '../disk/simulated-log-store.ts';
 import { type KeyPair, type NamedServer, vendor } from './cluster-license.ts';
 import { type LogLine, type MemoryLogger, memoryLogger } from './memory-logger.ts';
 import { type ServerCosts, workingConsensus } from './server-costs.ts';
+import { TrustedProxy } from './trusted-proxy.ts';
 
 /** The settings that all servers of a cluster share. */
 export interface ClusterServerParts {
@@ -52,6 +53,7 @@ export class ClusterServer {
   readonly adminToken: string;
   readonly logger: MemoryLogger;
   readonly disk: LogDisk;
+  readonly proxy = new TrustedProxy();
   /** The license file's text; null: there is none. */
   licenseFile: string | null;
   /** The error with which reads and writes of the license file fail now, such as `EMFILE`; undefined: none. */
@@ -154,7 +156,7 @@ export class ClusterServer {
     this.#server = createServer({
       runtime,
       logger: this.logger,
-      transports: [network.transport(this.name, {}, costs)],
+      transports: [this.proxy.before(network.transport(this.name, {}, costs))],
       ...(service === undefined ? this.#ownLog(runtime) : { consensus: service.engine(this.name) }),
       scheme: ed25519Scheme,
       identity: this.#named.identity,

@@ -9,6 +9,7 @@ import type { ReadScheduler } from './overload/read-scheduler.ts';
 import { checkResetFlag } from './private-apis/reset-socket.ts';
 import { skipHandshake } from './private-apis/tls.ts';
 import { acceptProxyHeaders } from './proxies/accept-proxy-headers.ts';
+import { watchCertificateRefusals } from './proxies/certificate-refusals.ts';
 import type { ProxiedClients } from './proxies/proxied-clients.ts';
 import { withDefaults } from './renewable-tls.ts';
 
@@ -43,6 +44,8 @@ export interface SocketListenOptions {
   readonly acceptsPlain: boolean;
   /** See `ListenOptions.isSecondary`. */
   readonly isSecondary: (() => boolean) | undefined;
+  /** See `ListenOptions.onCertificateRefused`. */
+  readonly onCertificateRefused?: ((proxy: string) => void) | undefined;
   /** The factory that takes the options, for error messages. */
   readonly factoryName: string;
   createServer(tls: TlsOptions | undefined): ProtocolServer;
@@ -89,6 +92,8 @@ export async function listenOnSocket(options: SocketListenOptions): Promise<List
       logger.debug('TLS handshake failed', { err: error, remote: socket.remoteAddress });
       socket.destroy();
     });
+    if (proxied !== undefined && options.onCertificateRefused !== undefined)
+      watchCertificateRefusals(server as TlsServer, proxied, options.onCertificateRefused);
     tls.follow?.(server as TlsServer);
   }
   if (proxied !== undefined)

@@ -158,7 +158,7 @@ function listen(
   address: Address,
   { connectionsMax = limits.connectionsMax, acceptsPlain = false, expectsFloods, ...hooks }: ListenOptions,
 ): ReturnType<typeof listenOnSocket> {
-  const { isSecondary, onConnection, onRequest } = hooks;
+  const { isSecondary, onCertificateRefused, onConnection, onRequest } = hooks;
   const { name, schemes } = protocol;
   const unfinished = new UnfinishedFrames();
   const proxied = options.trustedProxies && new ProxiedClients(options.trustedProxies);
@@ -167,7 +167,8 @@ function listen(
     const isTls = socket instanceof TLSSocket;
     const isForwarded = proxied?.isForwarded(socket) === true;
     const sourcePort = isForwarded ? undefined : socket.remotePort;
-    const ends = { ...endsOf(isTls ? schemes.secure : schemes.plain, socket), sourcePort };
+    const seen = endsOf(isTls ? schemes.secure : schemes.plain, socket);
+    const ends = { ...seen, sourcePort, remote: isForwarded ? { ...seen.remote, isProxied: true } : seen.remote };
     return { socket, ends, isTls, isForwarded, runtime: context.runtime, limits, silence, unfinished, reads };
   };
   return listenOnSocket({
@@ -177,6 +178,7 @@ function listen(
     proxied,
     connectionsMax,
     isSecondary,
+    onCertificateRefused,
     handshakeMsMax: limits.handshakeMsMax,
     tls: address.scheme === schemes.secure ? (options.tls ?? {}) : undefined,
     acceptsPlain,

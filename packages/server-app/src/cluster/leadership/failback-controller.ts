@@ -26,6 +26,12 @@ const expectMs = 10_000;
 /** How long a server that could not take over as leader is not asked again, ms. */
 const unfitMs = 1_000;
 
+/**
+ * A server declines these transfers while a proxy refuses its certificate. It accepts the others, because their leader
+ * has to go and may find no better server.
+ */
+const optionalTransfers: ReadonlySet<string> = new Set<ControlReason>(['failback', 'transfer', 'certificate']);
+
 const expectSchema = z.object({ suspend: z.boolean(), reason: z.string().default('handover') });
 const gaveBackSchema = z.object({ waitMs: z.number().min(0) });
 
@@ -38,6 +44,7 @@ export class FailbackController extends PeriodicTask {
   gained: StatusReport['control'];
   readonly history: ControlHistory;
   readonly #parts: MemberContext;
+  readonly #isCertificateRefused: () => boolean;
   /** The last other server that was the leader since this server's last term. */
   #predecessor: PeerId | undefined;
   /** How long a better-ranked server must have been healthy, ms. */
@@ -65,9 +72,10 @@ export class FailbackController extends PeriodicTask {
   /** Stand-bys whose loss was logged. */
   readonly #lost = new Set<PeerId>();
 
-  constructor(parts: MemberContext) {
+  constructor(parts: MemberContext, isCertificateRefused: () => boolean) {
     super(parts.runtime);
     this.#parts = parts;
+    this.#isCertificateRefused = isCertificateRefused;
     this.history = new ControlHistory(parts);
     const { calls, runtime, options, timing } = parts;
     const rounds = timing.roundMs > lanRoundMs ? failbackRounds.slower : failbackRounds.lan;
@@ -81,6 +89,7 @@ export class FailbackController extends PeriodicTask {
       const { suspend, reason } = expectSchema.parse(params);
       this.#assertElectable();
       this.#assertReady();
+      if (optionalTransfers.has(reason)) this.#assertTrusted(reason);
       this.#expected = { untilMs: runtime.monotonic() + expectMs, suspend, reason };
       this.#updateElectable();
       return null;
@@ -156,7 +165,7 @@ export class FailbackController extends PeriodicTask {
    */
   #updateElectable(): void {
     const hasAgreed = this.#isExpecting && !this.#isLeaving;
-    this.#parts.consensus.setElectable(hasAgreed || this.#whyUnelectable === null);
+    this.#parts.consensus.setElectable(hasAgreed || (this.#whyUnelectable === null && !this.#isCertificateRefused()));
   }
 
   /**
@@ -268,8 +277,7 @@ export class FailbackController extends PeriodicTask {
   }
 
   async #carryOut(to: PeerId, why: 'failback' | 'away'): Promise<void> {
-    const { calls, logger, peers, roster, ledger, self } = this.#parts;
-    const away = ledger.summary().drained.includes(self) ? 'drain' : 'alarm';
+    const { calls, logger, peers, roster } = this.#parts;
     try {
       if (why === 'failback') {
         // If this server is lost soon, the next leader waits longer before it fails back.
@@ -277,7 +285,7 @@ export class FailbackController extends PeriodicTask {
         for (const peer of peers.peers()) void calls.call(peer, 'control.gaveBack', params, callMs).catch(() => {});
       }
       // A drain is a planned change, so failback stays suspended.
-      await this.#move(to, this.#isSuspended, why === 'away' ? away : why);
+      await this.#move(to, this.#isSuspended, why === 'away' ? this.#whyAway() : why);
       if (why === 'failback') this.#gaveBackMs = this.#parts.runtime.monotonic();
       logger.info('control was handed over as planned', { to: roster.nameOf(to), why });
     } catch (error) {
@@ -285,6 +293,16 @@ export class FailbackController extends PeriodicTask {
       const level = isLicError(error, 'NOT_READY') ? 'debug' : 'warn';
       logger[level]('control could not be moved', { reason: errorMessage(error) });
     }
+  }
+
+  #whyAway(): ControlReason {
+    const { ledger, self, consensus } = this.#parts;
+    if (ledger.summary().drained.includes(self)) return 'drain';
+    return this.#isAlarmed(consensus.status()) ? 'alarm' : 'certificate';
+  }
+
+  #isAlarmed({ trouble }: ConsensusStatus): boolean {
+    return this.#parts.clock.alarm || trouble !== null;
   }
 
   #move(to: PeerId, suspend: boolean, reason: ControlReason): Promise<void> {
@@ -333,6 +351,17 @@ export class FailbackController extends PeriodicTask {
     );
   }
 
+  /** Refuses leadership while a proxy would send no client here. */
+  #assertTrusted(reason: string): void {
+    const { roster, self } = this.#parts;
+    if (!this.#isCertificateRefused()) return;
+    // A leader logs no warning for `NOT_READY`, but `lic` would repeat the request and lose this message.
+    const code = reason === 'transfer' ? 'TRANSFER_FAILED' : 'NOT_READY';
+    throw new LicError(code, `${roster.nameOf(self)} cannot take control now: a proxy refuses its certificate.`, {
+      retryable: true,
+    });
+  }
+
   #whyNot(to: PeerId | undefined): string {
     if (to === undefined)
       return 'No other server can take control now: none is reachable, caught up, not drained and not stopping.';
@@ -369,14 +398,14 @@ export class FailbackController extends PeriodicTask {
     });
   }
 
-  #member(id: PeerId, { trouble }: ConsensusStatus): FailbackMember {
+  #member(id: PeerId, status: ConsensusStatus): FailbackMember {
     const { ledger, clock, self } = this.#parts;
     const isSelf = id === self;
     return {
       id,
       rank: this.#endpoint(id)?.rank ?? Number.MAX_SAFE_INTEGER,
       isDrained: ledger.summary().drained.includes(id),
-      hasAlarm: isSelf ? clock.alarm || trouble !== null : clock.alarmOf(id),
+      hasAlarm: isSelf ? this.#isAlarmed(status) || this.#isCertificateRefused() : clock.alarmOf(id),
     };
   }
 

@@ -25,7 +25,7 @@ export interface FailbackMember {
   /** 1 is the primary. */
   readonly rank: number;
   readonly isDrained: boolean;
-  /** Its clock or its disk raises an alarm, or it is stopping. */
+  /** Its clock or its disk raises an alarm, a proxy refuses its certificate, or it is stopping. */
   readonly hasAlarm: boolean;
 }
 

@@ -32,7 +32,9 @@ export interface SupervisorHandle {
   close(): Promise<void>;
   /** How long a connection waits at most to be accepted, ms. */
   longestWaitMs(): number;
-  /** The notice of the restart that began this server, while it is recent. */
+  /** Whether a trusted proxy keeps refusing this server's certificate. */
+  isCertificateRefused(): boolean;
+  /** The notices about such proxies, and that of the restart that began this server, while it is recent. */
   notices(): readonly Notice[];
   /**
    * Stops the server that calls it and starts another one. Returns at once; does nothing while a restart is in

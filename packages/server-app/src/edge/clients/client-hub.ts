@@ -105,11 +105,13 @@ export class ClientHub {
     connection.onFrame((frame) => link.receive(frame));
   }
 
-  /** How many clients each other server relays. */
-  relayed(): ReadonlyMap<PeerId, number> {
+  /** How many clients each other server relays, of those that `isCounted` selects. */
+  relayed(isCounted: (link: HubLink) => boolean = () => true): ReadonlyMap<PeerId, number> {
     const counts = new Map<PeerId, number>();
-    for (const { relayedBy } of this.#links)
-      if (relayedBy !== undefined) counts.set(relayedBy, (counts.get(relayedBy) ?? 0) + 1);
+    for (const link of this.#links) {
+      const { relayedBy } = link;
+      if (relayedBy !== undefined && isCounted(link)) counts.set(relayedBy, (counts.get(relayedBy) ?? 0) + 1);
+    }
     return counts;
   }
 

@@ -32,6 +32,8 @@ export interface ClientLink {
   readonly mayBeRelayed: boolean;
   /** The client is an HTTP caller with the token of an administrator. */
   readonly hasRole?: boolean | undefined;
+  /** The client has connected through a trusted proxy. */
+  readonly isProxied?: boolean | undefined;
   /** The connection has TLS. */
   readonly isEncrypted: boolean;
   readonly isOpen: boolean;

@@ -98,6 +98,10 @@ export class HubLink implements ClientLink, InboxOwner {
     return this.protocol > 0;
   }
 
+  get isProxied(): boolean | undefined {
+    return this.#connection.remote.isProxied;
+  }
+
   get hasRole(): boolean | undefined {
     return this.#connection.remote.hasRole;
   }

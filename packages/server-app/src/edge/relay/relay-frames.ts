@@ -26,12 +26,13 @@ export const servesSchema = z.object({ protocol: z.int().min(1).nullable(), book
 
 /**
  * `remote`: the client's address as the relaying server saw it. `protocol`: the version that was negotiated with the
- * client. `hasRole`: see `RemoteEnd`.
+ * client. `hasRole`, `isProxied`: see `RemoteEnd`.
  */
 export const openSchema = z.object({
   remote: z.string().max(256),
   protocol: z.int().min(1),
   hasRole: z.boolean().optional(),
+  isProxied: z.boolean().optional(),
   /** The license of the client's welcome. */
   shownLicense: z.object({ hash: z.string(), signers: z.array(z.string()) }).optional(),
 });

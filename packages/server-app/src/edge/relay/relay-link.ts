@@ -118,7 +118,7 @@ export class RelayLink {
     const outgoing = { relay: ++this.#lastRelay, client, answer: new MessageParts() };
     this.#outgoing.set(client, outgoing);
     this.#byRelay.set(outgoing.relay, outgoing);
-    const { remote, protocol, hasRole } = client;
+    const { remote, protocol, hasRole, isProxied } = client;
     const shownLicense = client.shownLicense && {
       hash: client.shownLicense.hash,
       signers: client.shownLicense.signers,
@@ -126,7 +126,7 @@ export class RelayLink {
     const level = isOverHttp(client) ? 'debug' : 'info';
     this.#owner.logger[level]('a client is relayed through this server', { remote, to: this.#link.peer });
     this.#outbox.add(asked(outgoing.relay), [
-      encodeRelayJson(relayFrame.open, outgoing.relay, { remote, protocol, hasRole, shownLicense }),
+      encodeRelayJson(relayFrame.open, outgoing.relay, { remote, protocol, hasRole, isProxied, shownLicense }),
     ]);
     return outgoing;
   }
@@ -197,7 +197,7 @@ export class RelayLink {
       return;
     }
     const connection = new RelayedConnection(
-      { address: opened.remote, hasRole: opened.hasRole },
+      { address: opened.remote, hasRole: opened.hasRole, isProxied: opened.isProxied },
       {
         send: (text) => this.#outbox.add(answered(relay), encodeRelayText('answered', relay, text)),
         waitingBytes: () => this.#outbox.waitingBytes(answered(relay)),

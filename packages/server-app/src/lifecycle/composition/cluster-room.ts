@@ -108,7 +108,7 @@ export function composeMemberCluster(
   peers.onChange(checkIdentity);
   checkIdentity();
 
-  const failback = new FailbackController(context);
+  const failback = new FailbackController(context, () => supervisor.isCertificateRefused());
   const states = new StateHashMonitor({
     ...context,
     failback,

@@ -7,6 +7,7 @@ import { ConnectionCounts } from '../../edge/clients/connection-counts.ts';
 import { isOverHttp } from '../../edge/clients/over-http.ts';
 import { WebPages } from '../../edge/clients/web-pages.ts';
 import { Relays } from '../../edge/relay/relays.ts';
+import { choosesServer } from '../../observe/watchers/relay-watch.ts';
 import { ClientRouter } from '../routing/client-router.ts';
 import { makeWelcome } from '../routing/welcome.ts';
 import type { AdminRoom, ClusterRoom, ComposedServer, EdgeRoom, ObserveRoom, RoomParts } from './components.ts';
@@ -57,7 +58,8 @@ export function composeEdge(
       },
       mayBeLong: (sender) => administrators.mayBeLong(sender),
       message: (link, message): Promise<void> | undefined => {
-        if (link.relayedBy !== undefined && !isOverHttp(link)) relayWatch.received(link.relayedBy);
+        if (link.relayedBy !== undefined && !isOverHttp(link) && choosesServer(link))
+          relayWatch.received(link.relayedBy);
         return router.receive(link, message);
       },
       closed: (link, reason) => {

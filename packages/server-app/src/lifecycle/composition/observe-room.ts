@@ -5,7 +5,7 @@ import { DemandWatch } from '../../observe/alerts/demand-watch.ts';
 import { ownFacts } from '../../observe/status/own-facts.ts';
 import { StatusService } from '../../observe/status/status-service.ts';
 import { AddressCheck } from '../../observe/watchers/address-check.ts';
-import { RelayWatch } from '../../observe/watchers/relay-watch.ts';
+import { choosesServer, RelayWatch } from '../../observe/watchers/relay-watch.ts';
 import { RollbackDetector } from '../../observe/watchers/rollback-detector.ts';
 import type { ComposedServer, ObserveRoom, RoomParts } from './components.ts';
 
@@ -19,7 +19,7 @@ export function composeObserve({ options, transports, context, usage, server }: 
     addresses: options.checksAddresses === true ? new AddressCheck({ ...context, transports }) : undefined,
     control: () => server().member?.failback.gained,
     controlChanges: () => server().member?.failback.history.changes ?? [],
-    notices: () => [...relayWatch.notices(server().hub.relayed()), ...demand.notices()],
+    notices: () => [...relayWatch.notices(server().hub.relayed(choosesServer)), ...demand.notices()],
     areNamesPublic: options.areNamesPublic,
     relayed: () => server().hub.relayed(),
     relayedBy: (session) => server().member?.term.sessions?.relayedBy(session),

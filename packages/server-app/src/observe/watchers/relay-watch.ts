@@ -14,6 +14,10 @@ const lastingMs = 3 * 60_000;
  */
 const gapMs = 2 * 60_000;
 
+/** Behind a proxy a client stays where the proxy has sent it, also after a failback, and no firewall is to blame. */
+export const choosesServer = ({ isProxied }: { readonly isProxied?: boolean | undefined }): boolean =>
+  isProxied !== true;
+
 /** Detects that a stand-by has relayed messages of clients to this server for minutes. */
 export class RelayWatch {
   readonly #parts: Parts;

@@ -11,7 +11,7 @@ import { parseFromStream, StoppableRequest } from './http-parser.ts';
 import { passOn, ReadInterceptor } from './intercept-reads.ts';
 import { checkResetFlag, rememberTcpSocket, resetSocket } from './reset-socket.ts';
 import { checkReadControl, checkResetDetection, startReading, stopReading, wasReset } from './socket-handle.ts';
-import { ignoreKeyLog, takeOverHandshakes } from './tls.ts';
+import { ignoreKeyLog, takeOverHandshakes, tcpSocketUnder } from './tls.ts';
 import { piecesHeldBy } from './ws-receiver.ts';
 
 async function listen(server: Server): Promise<number> {
@@ -61,14 +61,15 @@ it('a dialled TLS socket can be reset', async () => {
   expect(await once(accepted, 'error')).toMatchObject([{ code: 'ECONNRESET' }]);
 });
 
-it('a TLS server begins no handshake until it is told to', async () => {
+it('a TLS server begins no handshake until it is told to, and a failed one leads to its TCP socket', async () => {
   const server = createTlsServer();
   const begin = takeOverHandshakes(server);
   const { client, accepted } = await connectTo(server);
   client.write('not TLS at all');
   await once(accepted, 'readable');
   begin(accepted);
-  await once(server, 'tlsClientError');
+  const [, secured] = await once(server, 'tlsClientError');
+  expect(tcpSocketUnder(secured)).toBe(accepted);
 });
 
 it('--tls-keylog works through a listener', async () => {

@@ -1,4 +1,5 @@
-import type { Server, Socket } from 'node:net';
+import { type Server, Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
 import { expectPrivateApi } from './expect-private-api.ts';
 
 /**
@@ -17,6 +18,13 @@ export function takeOverHandshakes(server: Server): (socket: Socket) => void {
 /** Gives a socket without TLS to the protocol of a TLS server, as if its handshake were over. */
 export function skipHandshake(server: Server, socket: Socket): void {
   server.emit('secureConnection', socket);
+}
+
+/** The TCP socket under an accepted TLS socket. It keeps an address that was read before the connection was reset. */
+export function tcpSocketUnder(secured: TLSSocket): Socket {
+  const tcp: unknown = Reflect.get(secured, '_parent');
+  expectPrivateApi(tcp instanceof Socket, 'tlsSocket._parent');
+  return tcp;
 }
 
 /** Keeps `--tls-keylog` from writing the session keys of a socket that `tls.connect` has just returned. */
