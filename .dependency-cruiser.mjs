@@ -6,6 +6,7 @@ import {
   mayImport,
   testFile,
   testsMayImport,
+  testsOfCommandMayImport,
   testsOfExamplesMayImport,
 } from './tooling/boundaries/table.mjs';
 
@@ -32,7 +33,7 @@ const importTable = Object.entries(mayImport).flatMap(([directory, allowed]) => 
       rule(
         'tests-import',
         { path: `^${directory}/.*(${testFile})` },
-        { path: inDirectories(never), pathNot: inDirectories(testsMayImport) },
+        { path: inDirectories(never), pathNot: inDirectories(testsOfCommandMayImport) },
       ),
     ];
   const isExample = directory.startsWith('examples/');

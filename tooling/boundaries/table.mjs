@@ -171,6 +171,9 @@ export const deprecatedAliases = 'packages/interfaces/src/deprecated.ts';
 /** Tests may also import the compliance suites, the real runtime and the labs' test support. */
 export const testsMayImport = ['packages/testkit', 'packages/runtime', 'labs/support'];
 
+/** Tests of the `lic` command may also run it against servers on virtual time. */
+export const testsOfCommandMayImport = [...testsMayImport, 'packages/simulator'];
+
 /**
  * The labs import other packages by name. These files decode what servers write, so they import private modules by
  * path: an entry in `exports` would publish those formats.

@@ -33,7 +33,7 @@ export interface ConsensusStatus {
   /** Absent if the engine keeps no log on this server's disk. */
   readonly localLog?: LocalLogStatus;
   /** The connected servers that have committed entries which this server's log can't get by replication. */
-  readonly histories?: readonly PeerHistory[];
+  readonly histories?: readonly PeerHistory[] | undefined;
 }
 
 /** What decides whether a server with its own log could vote and acknowledge now. */

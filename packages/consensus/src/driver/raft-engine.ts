@@ -247,7 +247,7 @@ export class RaftEngine<Result> implements Engine {
       commitIndex: state.commit,
       appliedIndex: state.applied,
       lastIndex: lastIndex(state.log),
-      ...(histories.length > 0 && { histories }),
+      histories: histories.length > 0 ? histories : undefined,
       peers: [...state.peers].map(([id, { incarnation, match, answeredAt }]) => ({
         id,
         incarnation,
