@@ -691,6 +691,9 @@ importers:
       '@lic/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../labs/support
       pnpm:
         specifier: 10.34.9
         version: 10.34.9

@@ -1,8 +1,9 @@
 import { lookupLimits, type Runtime } from '@lic/interfaces';
-import { expect, it, vi } from 'vitest';
+import { stubLookup } from '@lic/support/stub-lookup';
+import { beforeEach, expect, it } from 'vitest';
 import { ldapDirectory } from './ldap-directory.ts';
 
-vi.mock('node:dns', () => ({ lookup: () => {} }));
+beforeEach(() => stubLookup(() => {}));
 
 it('starts no timeout of the server while the resolver is silent, and names the resolver', async () => {
   const timers = new Map<number, () => void>();

@@ -1,12 +1,13 @@
-import type { Resolver, Runtime } from '@lic/interfaces';
+import type { Runtime } from '@lic/interfaces';
 import { runtime as real } from '@lic/runtime';
-import { expect, it, vi } from 'vitest';
+import { type LookupAnswer, stubLookup } from '@lic/support/stub-lookup';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { oidc } from './oidc.ts';
 import { providerLimits } from './provider-fetch.ts';
 import { startScriptedProvider } from './testing/scripted-provider.ts';
 
-const lookups = vi.hoisted((): Parameters<Resolver>[2][] => []);
-vi.mock('node:dns', () => ({ lookup: ((_host, _options, found) => void lookups.push(found)) satisfies Resolver }));
+const lookups: LookupAnswer[] = [];
+beforeEach(() => stubLookup((_, answer) => lookups.push(answer)));
 
 /** Starts a sign-in, and lets `lookupMs` pass while the resolver is silent. */
 async function afterSilence(issuer: string, lookupMs: number) {

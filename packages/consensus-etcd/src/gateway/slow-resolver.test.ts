@@ -1,14 +1,15 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { type Resolver, silentLogger } from '@lic/interfaces';
+import { silentLogger } from '@lic/interfaces';
+import { type LookupAnswer, stubLookup } from '@lic/support/stub-lookup';
 import { createVirtualWorld } from '@lic/testkit';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { settingsOf } from '../options.ts';
 import { Gateway } from './gateway.ts';
 
-const lookups = vi.hoisted(() => new Map<string, Parameters<Resolver>[2]>());
-vi.mock('node:dns', () => ({ lookup: ((host, _options, found) => void lookups.set(host, found)) satisfies Resolver }));
+const lookups = new Map<string, LookupAnswer>();
+beforeEach(() => stubLookup((host, answer) => lookups.set(host, answer)));
 
 async function callByName() {
   const member = createServer((_request, response) => response.end('{"ok":true}')).listen(0, '127.0.0.1');

@@ -69,6 +69,8 @@ describe('forming with two of three', () => {
     await hosts.world.run({ forMs: 1_000 });
     hosts.server(1).override.activate();
     await hosts.until(() => hosts.record(2)?.offer !== undefined, 3_000);
+    // The answer to the offer is lost.
+    hosts.network.resetAll('c');
     hosts.crash(2, 'nothing');
     // The override has expired, but the offer stands.
     await hosts.world.run({ forMs: 6_000 });

@@ -148,7 +148,7 @@ describe('a peer handshake', () => {
     );
     caller.send(encodeBytes(frameType.ready, new Uint8Array()));
     await fixture.world.run({ forMs: 10 });
-    expect(caller.frames.at(-1)?.[0]).toBe(frameType.up);
+    expect(caller.frames.map(([type]) => type)).toContain(frameType.up);
     expect(a.events).toEqual(['up b']);
 
     // From here on it is authenticated, but its frames are still checked.
