@@ -1,8 +1,9 @@
-import { chmod, readFile, stat } from 'node:fs/promises';
+import { chmod, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorCode } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { makeDirectory } from '../files/make-directory.ts';
+import { readOwnFile } from '../files/read-own-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { canChangeMode, restrictToOwner } from '../files/restrict-to-owner.ts';
 
@@ -18,7 +19,7 @@ export const adminTokenPath = (dataDirectory: string): string => join(dataDirect
 export async function loadOrMakeAdminToken(dataDirectory: string): Promise<string> {
   const path = adminTokenPath(dataDirectory);
   try {
-    const token = (await readFile(path, 'utf8')).trim();
+    const token = (await readOwnFile(path)).trim();
     if (token !== '') {
       await restrictToOwner(path);
       return token;

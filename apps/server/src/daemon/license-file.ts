@@ -1,4 +1,4 @@
-import { access, constants, readFile, rm } from 'node:fs/promises';
+import { access, constants, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { joinLicenses, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode, isLicError, LicError } from '@lic/interfaces';
@@ -6,6 +6,7 @@ import { SerialQueue } from '@lic/overload';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readText } from '../files/read-file.ts';
 import { isInReadOnlyMount } from '../files/read-only-mount.ts';
+import { readOwnFile } from '../files/read-own-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { replaceLicenseFile } from './replaced-licenses.ts';
 
@@ -47,7 +48,7 @@ export function licenseFiles(paths: readonly string[]): LicenseSource {
   return {
     readLicense: () =>
       queue.run(async () => {
-        const pending = await readFile(journal, 'utf8').catch(asMissing);
+        const pending = await readOwnFile(journal).catch(asMissing);
         if (pending !== undefined) await write(pending);
         const texts = await readEach(paths);
         const missing = paths.filter((_, at) => texts[at] === undefined);

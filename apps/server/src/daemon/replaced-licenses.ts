@@ -1,6 +1,7 @@
-import { readdir, readFile, rm, stat } from 'node:fs/promises';
+import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { errorCode } from '@lic/interfaces';
+import { readOwnFile } from '../files/read-own-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
 
 /** How many earlier versions of each license file are kept. Older ones are deleted. */
@@ -32,7 +33,7 @@ async function keep(path: string, text: string): Promise<void> {
 
 async function readIfPresent(path: string): Promise<string> {
   try {
-    return await readFile(path, 'utf8');
+    return await readOwnFile(path);
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return '';
     throw error;

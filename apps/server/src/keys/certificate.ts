@@ -1,10 +1,10 @@
 import { generateKeyPair } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { errorCode } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { readOwnFile } from '../files/read-own-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { restrictToOwner } from '../files/restrict-to-owner.ts';
 import { signCertificate } from './sign-certificate.ts';
@@ -30,7 +30,7 @@ export const certificatePath = (dataDirectory: string): string => join(dataDirec
 export async function loadOrMakeCertificate(dataDirectory: string, hosts: readonly string[]): Promise<Certificate> {
   const path = certificatePath(dataDirectory);
   try {
-    const pem = await readFile(path, 'utf8');
+    const pem = await readOwnFile(path);
     await restrictToOwner(path);
     return { cert: pem, key: pem };
   } catch (error) {

@@ -1,10 +1,10 @@
 // The last view of a site that this user has seen. With it, `lic status --all` still finds the other vendors when the
 // triad that it is told to ask is down.
-import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { sha256Hex } from '@lic/core';
 import { type SiteTriad, siteSchema } from '@lic/protocol/api';
 import { makeDirectory } from '../../files/make-directory.ts';
+import { readOwnFile } from '../../files/read-own-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';
 import type { KnownServer } from '../../remote/server-list.ts';
 import { homeDirectory } from '../../system/own-user.ts';
@@ -29,7 +29,7 @@ export async function rememberSite(servers: readonly KnownServer[], triads: read
 export async function rememberedSite(servers: readonly KnownServer[]): Promise<readonly SiteTriad[]> {
   const path = pathFor(servers);
   try {
-    return path === undefined ? [] : siteSchema.parse(JSON.parse(await readFile(path, 'utf8'))).triads;
+    return path === undefined ? [] : siteSchema.parse(JSON.parse(await readOwnFile(path))).triads;
   } catch {
     return [];
   }
