@@ -95,6 +95,7 @@ export {
   /** @deprecated Import it from `@lic/consensus/harness`. */
   transitText,
 } from './harness/index.ts';
+export { isReportFrame } from './history/history-report.ts';
 export { type FileLogStoreOptions, fileLogStore } from './log/file-log-store.ts';
 export { type FileSystem, nodeFileSystem, type OpenFile, type OpenMode } from './log/file-system.ts';
 export type { ProcessIdentity } from './log/process-identity.ts';

@@ -1,4 +1,4 @@
-import { decodeMessage } from '@lic/consensus';
+import { decodeMessage, isReportFrame } from '@lic/consensus';
 import {
   channelSchema,
   dataHeaderBytes,
@@ -69,7 +69,9 @@ class SocketReader implements FrameSink {
       if (name === consensusChannel) this.#consensus.add(id);
     }
     if (frame[0] !== frameType.data || !this.#consensus.has(frame[1] as number)) return;
-    const message = decodeMessage(frame.subarray(dataHeaderBytes));
+    const payload = frame.subarray(dataHeaderBytes);
+    if (isReportFrame(payload)) return;
+    const message = decodeMessage(payload);
     if (message.type === 'appendReply')
       this.#found.push({ atSeconds: this.#atSeconds, kind: 'entries', upTo: message.match });
   }

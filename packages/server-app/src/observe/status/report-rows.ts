@@ -54,6 +54,8 @@ function returnsInReport({ left, untilMs }: NonNullable<PoolView['earlyReturns']
 /** A grant as a report shows it. `relayedBy`: the name of the stand-by that relays its client. */
 export function grantInReport(grant: GrantView, relayedBy?: string): StatusReport['grants'][number] {
   const { id, feature, version, count, user, host, state, sinceMs, untilMs, inGrace, overdraft, share, takes } = grant;
+  // Lingering and borrowed seats have no session.
+  const session = grant.session === '' ? undefined : grant.session;
   const since = instant(sinceMs);
   const until = untilMs === undefined ? undefined : instant(untilMs);
   return {
@@ -65,7 +67,7 @@ export function grantInReport(grant: GrantView, relayedBy?: string): StatusRepor
     host,
     since,
     state,
-    ...given({ until, share, takes, session: grant.session, inGrace, overdraft, relayedBy }),
+    ...given({ until, share, takes, session, inGrace, overdraft, relayedBy }),
     ...given({ booked: grant.booked?.count, fromBooking: grant.fromBooking }),
   };
 }

@@ -132,6 +132,11 @@ export const transportMutants: readonly Mutant<Wrap>[] = [
     noticedBy: ['connection names the other end'],
   },
   {
+    deed: 'reports one source port for all connections',
+    broken: broken({ connection: () => ({ sourcePort: 7_411 }) }),
+    noticedBy: ['reports one source port'],
+  },
+  {
     deed: 'makes certificates up',
     broken: broken({ connection: () => ({ certificateSha256: 'ab'.repeat(32) }) }),
     noticedBy: ['reports the certificate that the other'],
