@@ -34,13 +34,18 @@ export function graceAfterStall({ state, config }: Raft, forMs: number): void {
   for (const peer of state.peers.values()) peer.answeredAt = Math.min(state.now, peer.answeredAt + forMs);
   if (state.write !== null) state.write = { ...state.write, at: Math.min(state.now, state.write.at + forMs) };
   const isInTouch = state.role === 'leader' || state.heardAt > Number.NEGATIVE_INFINITY;
-  if (isInTouch) state.graceUntil = Math.max(state.graceUntil, state.now + forMs + config.timing.electionTimeoutMaxMs);
+  if (isInTouch) state.graceUntil = Math.max(graceEnd(state), state.now + forMs + config.timing.electionTimeoutMaxMs);
+}
+
+/** The end of the grace that {@link graceAfterStall} has given. */
+export function graceEnd(state: RaftState): number {
+  return state.graceUntil ?? Number.NEGATIVE_INFINITY;
 }
 
 /** After this instant, a follower forgets a silent leader. */
 export function leaderExpiresAt({ state, config }: Raft): number {
   if (state.leader === null) return Number.POSITIVE_INFINITY;
-  return Math.max(state.leaderKnownAt + config.timing.electionTimeoutMaxMs, state.graceUntil);
+  return Math.max(state.leaderKnownAt + config.timing.electionTimeoutMaxMs, graceEnd(state));
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { PeerId } from '@lic/interfaces';
-import { leaderExpiresAt, restartTimer, restartTimerShort } from './election-timer.ts';
+import { graceEnd, leaderExpiresAt, restartTimer, restartTimerShort } from './election-timer.ts';
 import { isAboveFloors, meetsFloors } from './floors.ts';
 import { invariant } from './invariant.ts';
 import { isUpToDate, lastIndex, lastTerm } from './log.ts';
@@ -39,7 +39,7 @@ function canCampaign(raft: Raft): boolean {
 export function electionAt(raft: Raft): number {
   const { state } = raft;
   if (!canCampaign(raft)) return Number.POSITIVE_INFINITY;
-  const timer = Math.max(state.timerFrom, state.graceUntil - raft.config.timing.electionTimeoutMinMs) + state.timeoutMs;
+  const timer = Math.max(state.timerFrom, graceEnd(state) - raft.config.timing.electionTimeoutMinMs) + state.timeoutMs;
   if (state.electable) return Math.min(timer, state.now < state.urgentUntil ? state.askAt : Number.POSITIVE_INFINITY);
   if (state.leader !== null) return Number.POSITIVE_INFINITY;
   return Math.max(timer, state.leaderlessSince + raft.config.timing.electionTimeoutMaxMs);
@@ -51,7 +51,7 @@ export function electionAt(raft: Raft): number {
  */
 function hasRecentLeader(raft: Raft): boolean {
   const { state } = raft;
-  if (state.role === 'leader' || state.now < state.graceUntil) return true;
+  if (state.role === 'leader' || state.now < graceEnd(state)) return true;
   return state.leader !== null && state.now - state.heardAt < raft.config.timing.electionTimeoutMinMs;
 }
 

@@ -1,5 +1,6 @@
 import type { PeerId } from '@lic/interfaces';
 import { isDiskStalled } from './election.ts';
+import { graceEnd } from './election-timer.ts';
 import { lastIndex } from './log.ts';
 import { isChanging, isVoter } from './membership.ts';
 import { linkTo, send } from './outbox.ts';
@@ -21,7 +22,7 @@ export function tickLeader(raft: Raft): void {
     becomeFollower(raft, state.term, null, 'removed');
     return;
   }
-  if (state.now >= state.graceUntil && !isQuorumActive(raft)) {
+  if (state.now >= graceEnd(state) && !isQuorumActive(raft)) {
     becomeFollower(raft, state.term, null, 'no-quorum');
     return;
   }

@@ -208,7 +208,7 @@ export interface RaftState {
   timerFrom: number;
   timeoutMs: number;
   /** Until then the others' silence is expected, because they may still apply a long command. */
-  graceUntil: number;
+  graceUntil?: number;
   /** After the leader's link closed: until when refused pre-votes are repeated, and when the next is due. */
   urgentUntil: number;
   askAt: number;
