@@ -307,6 +307,9 @@ export class ClientLogic {
     if (nowMs >= this.#sessionDeadlineMs()) {
       // The checkins were not confirmed: the seats become free when their hold has passed.
       this.#checkins.failAll(this.#deadlines.noLeader());
+      // The session may still be opened there, and the result of a queued checkout names no session.
+      for (const { id, hasBindingOut } of this.#links.all())
+        if (hasBindingOut || id === this.#session.binding?.link) this.#drop(id, 'no answer within a lease');
       this.#sessionOver('reclaimed');
     }
     if (this.#closing !== null && nowMs >= this.#closing.untilMs) this.#finishClose();

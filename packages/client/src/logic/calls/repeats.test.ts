@@ -149,6 +149,18 @@ describe('exactly once', () => {
     expect(world.triad.ledger.summary()).toMatchObject({ sessions: 1, grants: 1 });
   });
 
+  test("an abandoned session's connection is dropped, since its late grant would pass for the next session's", () => {
+    const world = serving({ timing: { controlWaitMs: 600_000 } });
+    const client = world.client();
+    world.commitMs = 600_000;
+    client.checkout({ waitMs: 100_000 });
+    world.runUntil(() => client.sent.length === 1);
+    for (const rank of [1, 2, 3]) client.refuses.set(rank, 'DIAL_TIMEOUT');
+    world.run(25_000);
+    expect(new Set(client.sent.map(({ message }) => message.session)).size).toBe(1);
+    expect(client.hungUp).toEqual([{ link: expect.anything(), isOrderly: false }]);
+  });
+
   test('a late repeat of a resume does not supersede the session for good', () => {
     const world = serving();
     const client = world.client();
