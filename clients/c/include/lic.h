@@ -23,6 +23,9 @@
 /** The size of an array that holds any host id. */
 #define LIC_HOST_ID_SIZE 256
 
+/** The size of the array for the path of an installed license. */
+#define LIC_PATH_SIZE 4096
+
 #if defined(_WIN32) && defined(LIC_BUILDING_DLL)
 #define LIC_API __declspec(dllexport)
 #elif defined(__GNUC__) && !defined(_WIN32)
@@ -93,10 +96,11 @@ typedef struct lic_options {
   /**
    * Addresses such as `lic1.example.com`, `host:7411` or `7411@host`, separated by commas. Default: the variable
    * `ACME_LICENSE_SERVERS` for the vendor `acme`, then `LIC_SERVERS`, then the files `license-servers.conf`.
-   * Each of them may also name license files, and directories of them, which lic_open() reads.
+   * lic_open() reads these settings, and a call tries each by itself. They may also name license files and
+   * directories of them, which each call reads anew. Put a path with a comma or `#` into double quotes.
    */
   const char *servers;
-  /** Who holds the seats. Default: the login name. */
+  /** Who holds the seats. Default: the name of the effective user. */
   const char *user;
   /** Default: the name of this machine. */
   const char *host;
@@ -114,11 +118,14 @@ typedef struct lic_options {
   int32_t timeout_ms;
   /** Nonzero: the client needs no servers and never connects, so it serves only borrowed seats. */
   int32_t offline;
-  /** Nonzero: accept licenses without servers from the customer's setting. They are easier to abuse. */
+  /** Nonzero: accept licenses without servers, which are easier to abuse, and search the license directories. */
   int32_t local_licenses;
   /** Nonzero: a seat that was reclaimed, as after a laptop's sleep, is LIC_LOST until its source grants it again. */
   int32_t retake;
-  /** The text of a license without servers. It is used only if no server and no license file is configured. */
+  /**
+   * The text of a license without servers, as the last source. It is not used if `servers` or the vendor's own variable
+   * or file is set, or if a server of the vendor answers. No outage or damaged file starts it.
+   */
   const char *trial;
   /** The path of the file that counts the seats and days of licenses without servers, in place of the default. */
   const char *license_store;
@@ -345,6 +352,15 @@ LIC_API lic_status lic_present_borrow(lic_client *client, const char *borrow_fil
  */
 LIC_API lic_status lic_list_features(lic_client *client, void (*on_feature)(void *context, const lic_feature *feature),
                                      void *context, lic_error *error);
+
+/**
+ * Verifies the licenses in a text, with or without servers, and saves them in the user's license directory, or else in
+ * the machine's. Running clients use them from their next call on. It needs the options `vendor` and `local_licenses`.
+ *
+ * `text` has `length` bytes in UTF-8, UTF-16 or Windows-1252, and may be a whole mail. If one of its licenses can't be
+ * used or has expired, none is saved. `path` is NULL, or an array of LIC_PATH_SIZE that gets the first license's path.
+ */
+LIC_API lic_status lic_install(lic_client *client, const void *text, size_t length, char *path, lic_error *error);
 
 /** Writes this machine's host id, which the vendor needs for a single seat, or fails with `HOST_ID_UNKNOWN`. */
 LIC_API lic_status lic_host_id(char id[LIC_HOST_ID_SIZE], lic_error *error);

@@ -370,6 +370,13 @@ class Client {
     return std::move(listing.features);
   }
 
+  /** Verifies the licenses in a text or in the bytes of a file, and saves them. Returns the first one's path. */
+  std::string install(const std::string &text) {
+    std::vector<char> path(LIC_PATH_SIZE);
+    detail::call(lic_install, client_.get(), text.data(), text.size(), path.data());
+    return path.data();
+  }
+
   /** Makes a canceller for calls of this client. */
   [[nodiscard]] Canceller canceller() {
     lic_canceller *canceller = lic_canceller_new(client_.get());

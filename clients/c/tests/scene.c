@@ -22,8 +22,8 @@ struct scene *scene_new(void) {
   CHECK(json_parse(&license->files, files, strlen(files), JSON_LICENSE));
   CHECK(entitlements_read(&license->entitlements, &license->files));
   scene->trust.licenses = license;
-  engine_init(&scene->engine, &scene->trust, &identity, &addresses);
-  scene->engine.clock.now = (struct instant){.monotonic_ms = 1000000, .wall_ms = 1800000000000};
+  engine_init(&scene->engine, &scene->clock, &scene->trust, &identity, &addresses);
+  scene->clock.now = (struct instant){.monotonic_ms = 1000000, .wall_ms = 1800000000000};
   return scene;
 }
 
@@ -68,14 +68,15 @@ void scene_step(struct scene *scene) {
   int steps = 0;
   do {
     CHECK_FOR("the engine does not come to rest", steps++ < STEPS_MAX);
+    scene->clock.wake_at_ms = NEVER_MS;
     engine_step(engine);
     for (size_t i = 0; i < engine_link_count(engine); i++) act(scene, engine_link(engine, i));
-  } while (engine->clock.wake_at_ms <= engine->clock.now.monotonic_ms);
+  } while (scene->clock.wake_at_ms <= scene->clock.now.monotonic_ms);
 }
 
 void scene_pass(struct scene *scene, int64_t ms) {
-  scene->engine.clock.now.monotonic_ms += ms;
-  scene->engine.clock.now.wall_ms += ms;
+  scene->clock.now.monotonic_ms += ms;
+  scene->clock.now.wall_ms += ms;
   scene_step(scene);
 }
 

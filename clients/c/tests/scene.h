@@ -6,6 +6,7 @@
 
 /** It has 4 seats of `solve`, which two uses may share by their display, 2 of `mesh`, and 10 units of `render`. */
 struct scene {
+  struct clock clock;
   struct trust trust;
   struct engine engine;
   /** What the client has sent since the last scene_step(), one message on each line. */

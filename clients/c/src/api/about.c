@@ -1,9 +1,9 @@
 #include "api/about.h"
 #include <string.h>
+#include "api/order.h"
 #include "api/transaction.h"
 #include "api/waiting.h"
 #include "base/failure.h"
-#include "local/attempts.h"
 #include "system/machine.h"
 
 static int compare_features(const void *first, const void *second) {
@@ -53,35 +53,58 @@ bool about_list(const struct listing *listing, const struct license *license, co
   return count > 0 || fail_without_memory(error);
 }
 
-static bool show_servers(lic_client *client, const struct listing *listing, lic_error *error) {
+static bool show_servers(lic_client *client, struct triad *triad, const struct listing *listing, lic_error *error) {
   struct call *call = waiting_new_call(client, CALL_STATUS, 0, error);
   if (call == NULL) return false;
   client_lock(client);
-  bool is_answered = waiting_run(client, call, &(lic_request){0}, error);
-  const struct license *license = client->engine.issuer.license;
+  bool is_answered = waiting_run(client, triad, call, &(lic_request){0}, error);
+  const struct license *license = triad->engine.issuer.license;
   client_unlock(client);
   if (!is_answered) return false;
   if (license == NULL) return fail(error, "SERVER_NOT_TRUSTED", "The server's current license is not trusted.");
   return about_list(listing, license, NULL, 0, error);
 }
 
+struct survey {
+  lic_client *client;
+  const struct listing *listing;
+  /** The features that sources other than the trial have listed, each with its zero byte. */
+  struct buffer names;
+};
+
+static void show_feature(void *context, const lic_feature *feature) {
+  struct survey *survey = context;
+  struct buffer *names = &survey->names;
+  if (text_equal(feature->source, "trial")) {
+    for (size_t at = 0; at < names->length; at += strlen(names->bytes + at) + 1) {
+      if (text_equal(names->bytes + at, feature->feature)) return;
+    }
+  } else {
+    buffer_add(names, feature->feature, strlen(feature->feature) + 1);
+  }
+  survey->listing->on_feature(survey->listing->context, feature);
+}
+
+/** No result is final, since the list has the features of all sources. */
+static bool show_source(void *context, struct attempt *attempt) {
+  lic_client *client = ((const struct survey *)context)->client;
+  struct listing listing = {show_feature, context};
+  struct local_time time;
+  if (attempt->triad != NULL) {
+    show_servers(client, attempt->triad, &listing, &attempt->error);
+  } else if (transaction_peek(client, attempt->local, &time, &attempt->error)) {
+    failure_clear(&attempt->error);
+    about_list(&listing, attempt->local->license, attempt->local, time.first_use_ms, &attempt->error);
+  }
+  return false;
+}
+
 static bool list_features(lic_client *client, void *argument, lic_error *error) {
-  const struct listing *listing = argument;
-  if (listing->on_feature == NULL) return fail_argument(error, "on_feature", "must not be NULL");
-  struct attempts attempts = {0};
-  bool is_done = false;
-  for (struct local_source *source = client->sources; source != NULL; source = source->next) {
-    struct local_time time;
-    if (transaction_peek(client, source, &time, error) &&
-        about_list(listing, source->license, source, time.first_use_ms, error))
-      is_done = true;
-    if (!is_done) attempts_add(&attempts, source, error);
-  }
-  if (!client->is_local_only) {
-    if (show_servers(client, listing, error)) is_done = true;
-    if (!is_done) attempts_add(&attempts, NULL, error);
-  }
-  return attempts_end(&attempts, is_done, error);
+  struct survey survey = {.client = client, .listing = argument};
+  if (survey.listing->on_feature == NULL) return fail_argument(error, "on_feature", "must not be NULL");
+  bool is_done = order_run_once((struct order){.client = client, .ask = show_source, .context = &survey}, error);
+  buffer_free(&survey.names);
+  return is_done;
 }
 
 lic_status lic_list_features(lic_client *client, void (*on_feature)(void *context, const lic_feature *feature),
@@ -94,12 +117,7 @@ static bool find_host_id(char *id, lic_error *error) {
   id[0] = '\0';
   system_pin_library();
   if (!crypto_start()) return fail(error, "SYSTEM", "The license client can't start its cryptography.");
-  struct host_facts facts = machine_facts();
-  host_id_of(id, &facts);
-  host_facts_free(&facts);
-  return id[0] != '\0' ||
-         fail(error, "HOST_ID_UNKNOWN",
-              "This machine has no host id. Give it a machine id, or ask for a license without host id.");
+  return machine_host_id(id, error);
 }
 
 lic_status lic_host_id(char id[LIC_HOST_ID_SIZE], lic_error *error) {

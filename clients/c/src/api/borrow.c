@@ -4,6 +4,7 @@
 #include "api/arguments.h"
 #include "api/borrow_file.h"
 #include "api/borrowing.h"
+#include "api/order.h"
 #include "api/seat.h"
 #include "api/waiting.h"
 #include "base/failure.h"
@@ -17,14 +18,34 @@ struct arguments {
   int64_t clock_ahead_ms;
 };
 
+struct operation {
+  const struct borrowing *borrowing;
+  bool (*run)(const struct borrowing *);
+};
+
+/** The first servers that are reachable and trusted decide. */
+static bool run_at(void *context, struct attempt *attempt) {
+  const struct operation *operation = context;
+  struct borrowing borrowing = *operation->borrowing;
+  borrowing.triad = attempt->triad;
+  borrowing.error = &attempt->error;
+  if (operation->run(&borrowing)) failure_clear(&attempt->error);
+  monitor_lock(&borrowing.client->monitor);
+  // Other servers know nothing of a borrow that these may have lent.
+  bool was_reached = attempt->triad->engine.issuer.link != NULL;
+  monitor_unlock(&borrowing.client->monitor);
+  return was_reached || attempt_is_answered(attempt);
+}
+
 /** Two operations at once could both find a file empty, and borrow twice. */
-static bool run_alone(struct borrowing *borrowing, const char *file, bool (*operation)(const struct borrowing *)) {
-  if (!waiting_check_servers(borrowing->client, borrowing->error)) return false;
+static bool run_alone(struct borrowing *borrowing, const char *file, bool (*run)(const struct borrowing *)) {
   char *path = borrow_file_path(file, borrowing->error);
   if (path == NULL) return false;
   borrowing->path = path;
+  struct operation operation = {borrowing, run};
+  struct order order = {.client = borrowing->client, .ask = run_at, .context = &operation, .needs_servers = true};
   monitor_lock(&borrowing->client->borrowing);
-  bool is_done = operation(borrowing);
+  bool is_done = order_run_once(order, borrowing->error);
   monitor_unlock(&borrowing->client->borrowing);
   free(path);
   return is_done;

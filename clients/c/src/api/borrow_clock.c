@@ -21,7 +21,7 @@ static bool compare(const struct borrowing *borrowing, struct comparison *compar
   struct call *call = waiting_new_call(borrowing->client, CALL_STATUS, 0, borrowing->error);
   if (call == NULL) return false;
   client_lock(borrowing->client);
-  bool is_answered = waiting_run(borrowing->client, call, &borrowing->request, borrowing->error);
+  bool is_answered = waiting_run(borrowing->client, borrowing->triad, call, &borrowing->request, borrowing->error);
   *comparison = (struct comparison){call->servers_time_ms, call->own_time_ms};
   client_unlock(borrowing->client);
   return is_answered;

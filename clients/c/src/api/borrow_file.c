@@ -108,3 +108,8 @@ bool borrow_file_save(const char *path, const struct borrow_record *record, lic_
   int cause = file_remove(path);
   return cause == 0 || fail_on_file(error, path, "removed", cause);
 }
+
+bool borrow_file_move(const char *from, const char *to, lic_error *error) {
+  int cause = file_rename(from, to);
+  return cause == 0 || fail_on_file(error, from, "renamed", cause);
+}

@@ -50,4 +50,7 @@ void borrow_file_free(struct borrow_file *file);
 /** BORROW_NONE removes the file. */
 bool borrow_file_save(const char *path, const struct borrow_record *record, lic_error *error);
 
+/** Replaces `to`. It also works on a full disk. */
+bool borrow_file_move(const char *from, const char *to, lic_error *error);
+
 #endif

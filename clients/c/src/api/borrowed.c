@@ -19,7 +19,7 @@ bool borrowed_check(struct borrowed *borrowed, const lic_client *client, const s
   struct wanted wanted = *given;
   if (wanted.feature[0] == '\0') text_copy(wanted.feature, sizeof wanted.feature, offer->feature);
   wanted.count = wanted.count_min = offer->count;
-  struct token_check check = {&client->trust, client->engine.session.identity.host, &wanted, offer->since_ms};
+  struct token_check check = {&client->trust, client->identity.host, &wanted, offer->since_ms};
   return token_check(&borrowed->token, &check, &borrowed->terms, error);
 }
 

@@ -27,7 +27,7 @@ static void save_if_possible(const struct borrowing *borrowing, const struct bor
 /** If `token` is not NULL, it receives the token of the answer, which the caller frees. */
 static bool run_call(const struct borrowing *borrowing, struct call *call, char **token) {
   client_lock(borrowing->client);
-  bool is_done = waiting_run(borrowing->client, call, &borrowing->request, borrowing->error);
+  bool is_done = waiting_run(borrowing->client, borrowing->triad, call, &borrowing->request, borrowing->error);
   if (is_done && token != NULL) {
     *token = call->token;
     call->token = NULL;
@@ -36,37 +36,80 @@ static bool run_call(const struct borrowing *borrowing, struct call *call, char 
   return is_done;
 }
 
+/** A return in progress. If it is refused, renaming a spare file restores the borrow even on a full disk. */
+struct pending_return {
+  const struct borrowing *borrowing;
+  struct borrow_record returning;
+  struct borrow_record restored;
+  struct buffer spare;
+  bool has_spare;
+  /** The borrow's own file has the record `returning`. */
+  bool is_recorded;
+};
+
+static bool record_return(struct pending_return *pending) {
+  const struct borrowing *borrowing = pending->borrowing;
+  pending->has_spare = borrow_file_save(pending->spare.bytes, &pending->restored, borrowing->error);
+  if (pending->has_spare && !pending->is_recorded)
+    pending->is_recorded = borrow_file_save(borrowing->path, &pending->returning, borrowing->error);
+  return pending->is_recorded;
+}
+
+static bool move_aside(struct pending_return *pending) {
+  pending->has_spare = borrow_file_move(pending->borrowing->path, pending->spare.bytes, pending->borrowing->error);
+  return pending->has_spare;
+}
+
 /** The product stops using the seats before their return is sent (guarantee L5 Ending grants). */
-static bool replace_and_end(const struct borrowing *borrowing, const struct borrow_record *record, const char *id) {
-  monitor_lock(&borrowing->client->marking);
-  bool is_saved = borrow_file_save(borrowing->path, record, borrowing->error);
-  client_lock(borrowing->client);
-  if (is_saved) seats_end_borrow(borrowing->client, id);
-  client_unlock(borrowing->client);
-  monitor_unlock(&borrowing->client->marking);
-  return is_saved;
+static bool disable(struct pending_return *pending, bool (*change_file)(struct pending_return *)) {
+  lic_client *client = pending->borrowing->client;
+  monitor_lock(&client->marking);
+  bool is_disabled = change_file(pending);
+  client_lock(client);
+  if (is_disabled) seats_end_borrow(client, pending->returning.id);
+  client_unlock(client);
+  monitor_unlock(&client->marking);
+  return is_disabled;
 }
 
-/** A full disk still allows removing the file. That may lose the id, so a server has to be within reach. */
-static bool disable(const struct borrowing *borrowing, const struct borrow_record *returning) {
-  if (replace_and_end(borrowing, returning, returning->id)) return true;
-  if (!borrow_clock_reach_server(borrowing) || !replace_and_end(borrowing, &no_borrow, returning->id)) return false;
-  save_if_possible(borrowing, returning);
-  return true;
-}
-
-static bool send_return(const struct borrowing *borrowing, const struct borrow_record *record, const char *id) {
-  struct borrow_record returning = {BORROW_RETURNING, id, record->token, record->mark_ms};
-  if (!disable(borrowing, &returning)) return false;
+static bool ask_to_return(const struct borrowing *borrowing, const char *id) {
   struct call *call = waiting_new_call(borrowing->client, CALL_RETURN, 0, borrowing->error);
   if (call == NULL) return false;
   text_copy(call->id, sizeof call->id, id);
-  if (run_call(borrowing, call, NULL)) return borrow_file_save(borrowing->path, &no_borrow, borrowing->error);
-  if (failure_is(borrowing->error, "BORROW_NOT_RETURNABLE")) {
-    returning.stage = record->token == NULL ? BORROW_PENDING : BORROW_USABLE;
-    save_if_possible(borrowing, &returning);
+  return run_call(borrowing, call, NULL);
+}
+
+static bool run_return(struct pending_return *pending) {
+  const struct borrowing *borrowing = pending->borrowing;
+  lic_error ignored;
+  // A full disk still allows moving the file aside. That may lose the id, so a server has to be within reach.
+  bool is_disabled =
+      disable(pending, record_return) || (borrow_clock_reach_server(borrowing) && disable(pending, move_aside));
+  bool is_returned = is_disabled && ask_to_return(borrowing, pending->returning.id);
+  bool is_refused = !is_returned && failure_is(borrowing->error, "BORROW_NOT_RETURNABLE");
+  if (is_refused && pending->has_spare && borrow_file_move(pending->spare.bytes, borrowing->path, &ignored))
+    return false;
+  borrow_file_save(pending->spare.bytes, &no_borrow, &ignored);
+  if (is_returned) return borrow_file_save(borrowing->path, &no_borrow, borrowing->error);
+  if (is_refused) {
+    save_if_possible(borrowing, &pending->restored);
+  } else if (is_disabled && !pending->is_recorded) {
+    save_if_possible(borrowing, &pending->returning);
   }
   return false;
+}
+
+static bool send_return(const struct borrowing *borrowing, const struct borrow_record *record, const char *id) {
+  struct pending_return pending = {
+      .borrowing = borrowing,
+      .returning = {BORROW_RETURNING, id, record->token, record->mark_ms},
+      .restored = {record->token == NULL ? BORROW_PENDING : BORROW_USABLE, id, record->token, record->mark_ms},
+      .is_recorded = record->stage == BORROW_RETURNING,
+  };
+  BUFFER_JOIN(&pending.spare, borrowing->path, ".returning");
+  bool is_returned = pending.spare.has_failed ? fail_without_memory(borrowing->error) : run_return(&pending);
+  buffer_free(&pending.spare);
+  return is_returned;
 }
 
 static bool has_expired(const struct borrow_record *record, const struct token *token) {
@@ -111,7 +154,7 @@ static bool clear_token(const struct borrowing *borrowing, const struct borrow_r
   }
   if (!borrow_clock_check(borrowing)) return false;
   // Only its own host can know whether the borrow is in use.
-  if (!token_is_for_host(token, borrowing->client->engine.session.identity.host)) return true;
+  if (!token_is_for_host(token, borrowing->client->identity.host)) return true;
   // The servers keep the seats for some time after the expiry.
   return send_return(borrowing, record, token->id) || failure_is(borrowing->error, "BORROW_NOT_RETURNABLE");
 }
@@ -141,8 +184,7 @@ static bool clear_record(const struct borrowing *borrowing, const struct borrow_
 
 static bool check_new_token(const struct borrowing *borrowing, const struct token *token, const char *id) {
   const lic_client *client = borrowing->client;
-  struct token_check check = {&client->trust, client->engine.session.identity.host, &borrowing->wanted,
-                              system_now().wall_ms};
+  struct token_check check = {&client->trust, client->identity.host, &borrowing->wanted, system_now().wall_ms};
   struct covered terms;
   if (!token_check(token, &check, &terms, borrowing->error)) return false;
   if (text_equal(token->id, id)) return true;
@@ -158,7 +200,8 @@ static bool keep_token(const struct borrowing *borrowing, const struct borrow_re
   token_free(&token);
   if (is_valid) return borrow_file_save(borrowing->path, &usable, borrowing->error);
   lic_error ignored;
-  struct borrowing undoing = {.client = borrowing->client, .path = borrowing->path, .error = &ignored};
+  struct borrowing undoing = {
+      .client = borrowing->client, .triad = borrowing->triad, .path = borrowing->path, .error = &ignored};
   send_return(&undoing, pending, pending->id);
   return false;
 }

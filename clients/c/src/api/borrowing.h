@@ -10,6 +10,7 @@
 /** One operation on one file. The caller holds the client's lock for borrowing. */
 struct borrowing {
   lic_client *client;
+  struct triad *triad;
   const char *path;
   /** All zeros for a return. */
   lic_request request;

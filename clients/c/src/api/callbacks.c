@@ -28,7 +28,7 @@ static void announce(lic_client *client, lic_seat *seat) {
   client->callbacks.changing = NULL;
   if (state == LIC_ENDED && seat->holding != NULL) {
     seat->holding->awaits_product = false;
-    clock_step_again(&client->engine.clock);
+    clock_step_again(&client->clock);
   }
   bool is_abandoned = seat->is_abandoned;
   client_wake_waiters(client);

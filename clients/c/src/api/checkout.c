@@ -1,12 +1,12 @@
-// Takes seats and units.
+// Takes seats.
 #include <stdlib.h>
 
 #include "api/arguments.h"
+#include "api/order.h"
 #include "api/seat.h"
 #include "api/transaction.h"
 #include "api/waiting.h"
 #include "base/failure.h"
-#include "local/attempts.h"
 
 enum { LOCAL_RETRY_MS = 500 };
 
@@ -18,6 +18,10 @@ struct checkout {
   lic_seat **seats;
   /** A copy of the first request. */
   lic_request first;
+  /** Has the items. Each triad gets a copy. */
+  const struct call *call;
+  /** The end of the wait, monotonic. */
+  int64_t until_ms;
 };
 
 static bool read_item(const struct checkout *checkout, struct call *call, size_t index, lic_error *error) {
@@ -42,23 +46,12 @@ static bool read_item(const struct checkout *checkout, struct call *call, size_t
 static struct call *make_call(const lic_client *client, const struct checkout *checkout, lic_error *error) {
   struct call *call = waiting_new_call(client, CALL_CHECKOUT, checkout->count, error);
   if (call == NULL) return NULL;
-  call->wait_ms = checkout->first.wait_ms;
   for (size_t i = 0; i < checkout->count; i++) {
     if (read_item(checkout, call, i, error)) continue;
     free(call);
     return NULL;
   }
   return call;
-}
-
-static bool ask_servers(lic_client *client, const struct checkout *checkout, struct call *call, lic_error *error) {
-  client_lock(client);
-  bool is_granted = waiting_run(client, call, &checkout->first, error);
-  for (size_t i = 0; is_granted && i < checkout->count; i++) {
-    seat_open_granted(checkout->seats[i], client, call->items[i].holding);
-  }
-  client_unlock(client);
-  return is_granted;
 }
 
 /** With the lock: how many seats the borrow has left for the request; 0 if too few. */
@@ -76,7 +69,7 @@ static int32_t seats_left(const lic_client *client, const struct borrowed *borro
 /** The borrow if it can serve the request, otherwise NULL. */
 static struct borrowed *usable_borrow(lic_client *client, const char *file, const struct wanted *wanted) {
   lic_error ignored;
-  struct borrowed *borrowed = borrowed_load(client, file, &ignored);
+  struct borrowed *borrowed = file == NULL ? NULL : borrowed_load(client, file, &ignored);
   if (borrowed == NULL) return NULL;
   monitor_lock(&client->marking);
   bool has_expired = borrowed_record_expiry(borrowed, system_now());
@@ -104,30 +97,46 @@ static bool take_borrowed(lic_client *client, lic_seat *seat, struct borrowed *b
   return is_taken;
 }
 
-/** A denial of the servers is final. If the borrow can't be used either, the error is that of the servers. */
-static bool ask_servers_or_borrow(lic_client *client, struct checkout *checkout, struct call *call, lic_error *error) {
-  struct wanted wanted = call->items[0].wanted;
-  struct borrowed *borrowed = usable_borrow(client, checkout->first.borrow_file, &wanted);
-  if (borrowed != NULL) checkout->first.fail_fast = 1;
-  bool is_granted = ask_servers(client, checkout, call, error);
-  bool has_no_server = failure_is(error, "NO_SERVER") || failure_is(error, "NO_QUORUM");
-  if (has_no_server && borrowed != NULL && take_borrowed(client, checkout->seats[0], borrowed, &wanted)) return true;
+/** With a borrow to fall back on, the checkout does not wait for servers to come back. */
+static bool has_borrow(const struct checkout *checkout) {
+  struct borrowed *borrowed =
+      usable_borrow(checkout->client, checkout->first.borrow_file, &checkout->call->items[0].wanted);
+  bool is_usable = borrowed != NULL;
   borrowed_free(borrowed);
+  return is_usable;
+}
+
+static bool ask_servers(const struct checkout *checkout, struct triad *triad, lic_error *error) {
+  lic_client *client = checkout->client;
+  lic_request request = checkout->first;
+  if (has_borrow(checkout)) request.fail_fast = 1;
+  struct call *call = waiting_new_call(client, CALL_CHECKOUT, checkout->count, error);
+  if (call == NULL) return false;
+  for (size_t i = 0; i < checkout->count; i++) call->items[i] = checkout->call->items[i];
+  client_lock(client);
+  if (request.wait_ms > 0) call->wait_ms = greater(checkout->until_ms - client->clock.now.monotonic_ms, 1);
+  bool is_granted = waiting_run(client, triad, call, &request, error);
+  for (size_t i = 0; is_granted && i < checkout->count; i++) {
+    checkout->seats[i]->triad = triad;
+    seat_open_granted(checkout->seats[i], client, call->items[i].holding);
+  }
+  client_unlock(client);
   return is_granted;
 }
 
-static bool ask_files(const struct checkout *checkout, const struct call *call, struct attempts *attempts,
-                      lic_error *error) {
-  struct local_request request = {call, checkout->seats, checkout->first.canceller};
-  for (struct local_source *source = checkout->client->sources; source != NULL; source = source->next) {
-    if (transaction_run(checkout->client, source, &request, error)) return true;
-    attempts_add(attempts, source, error);
-  }
-  return false;
+static bool ask_source(void *context, struct attempt *attempt) {
+  const struct checkout *checkout = context;
+  if (attempt->triad != NULL) return ask_servers(checkout, attempt->triad, &attempt->error);
+  struct local_request request = {checkout->call, checkout->seats, checkout->first.canceller};
+  if (!transaction_run(checkout->client, attempt->local, &request, &attempt->error)) return false;
+  failure_clear(&attempt->error);
+  return true;
 }
 
-static bool ask_borrow(const struct checkout *checkout, const struct wanted *wanted) {
-  if (checkout->first.borrow_file == NULL) return false;
+/** If the borrow can't be used either, the error stays that of the other sources. */
+static bool ask_borrow(const struct checkout *checkout, const struct attempts *attempts) {
+  if (!attempts_allow_borrow(attempts)) return false;
+  const struct wanted *wanted = &checkout->call->items[0].wanted;
   struct borrowed *borrowed = usable_borrow(checkout->client, checkout->first.borrow_file, wanted);
   if (borrowed != NULL && take_borrowed(checkout->client, checkout->seats[0], borrowed, wanted)) return true;
   borrowed_free(borrowed);
@@ -139,39 +148,33 @@ static bool is_cancelled(const lic_client *client, const void *canceller) {
   return !waiting_may_continue(client, canceller, &ignored);
 }
 
-static bool ask_without_servers(const struct checkout *checkout, const struct call *call, lic_error *error) {
+/** A local license has no queue, so a checkout that waits for one asks again and again. */
+static bool ask_until_served(const struct checkout *checkout, struct order *order, lic_error *error) {
   const lic_request *request = &checkout->first;
-  int64_t until_ms = system_now().monotonic_ms + request->wait_ms;
   for (bool is_first = true;; is_first = false) {
-    struct attempts attempts = {0};
-    bool is_done = ask_files(checkout, call, &attempts, error) ||
-                   (attempts.telling.status != LIC_CANCELLED && ask_borrow(checkout, &call->items[0].wanted));
-    if (attempts_end(&attempts, is_done, error) || request->wait_ms == 0 || !failure_is(error, "NO_SEATS"))
-      return is_done;
+    if (order_run(order, error)) return true;
+    if (error->status == LIC_CANCELLED) return false;
+    if (ask_borrow(checkout, &order->attempts)) return true;
+    if (request->wait_ms == 0 || !attempts_have(&order->attempts, attempt_is_full)) return false;
     int64_t now_ms = system_now().monotonic_ms;
-    if (now_ms >= until_ms) break;
+    if (now_ms >= checkout->until_ms || failure_is(error, "WAIT_OVER")) break;
     if (is_first && request->on_queued != NULL) request->on_queued(request->context, 1);
     client_lock(checkout->client);
-    client_await(checkout->client, is_cancelled, request->canceller, lesser(now_ms + LOCAL_RETRY_MS, until_ms));
+    client_await(checkout->client, is_cancelled, request->canceller,
+                 lesser(now_ms + LOCAL_RETRY_MS, checkout->until_ms));
     monitor_unlock(&checkout->client->monitor);
   }
   text_copy(error->code, sizeof error->code, "WAIT_OVER");
   return false;
 }
 
-/** Takes the call. */
-static bool ask_sources(lic_client *client, struct checkout *checkout, struct call *call, lic_error *error) {
-  struct attempts attempts = {0};
-  bool is_done =
-      client->is_local_only ? ask_without_servers(checkout, call, error) : ask_files(checkout, call, &attempts, error);
-  if (is_done || client->is_local_only) {
-    free(call);
-    return is_done && attempts_end(&attempts, true, error);
-  }
-  is_done = checkout->first.borrow_file == NULL ? ask_servers(client, checkout, call, error)
-                                                : ask_servers_or_borrow(client, checkout, call, error);
-  if (!is_done) attempts_add(&attempts, NULL, error);
-  return attempts_end(&attempts, is_done, error);
+static bool ask_sources(lic_client *client, struct checkout *checkout, const struct call *call, lic_error *error) {
+  struct order order = {.client = client, .ask = ask_source, .context = checkout};
+  checkout->call = call;
+  checkout->until_ms = system_now().monotonic_ms + checkout->first.wait_ms;
+  bool is_done = ask_until_served(checkout, &order, error);
+  attempts_free(&order.attempts);
+  return is_done;
 }
 
 static bool check_out(lic_client *client, void *argument, lic_error *error) {
@@ -190,6 +193,7 @@ static bool check_out(lic_client *client, void *argument, lic_error *error) {
     log_add(&client->log, "checkout of %s failed: %s: %s", checkout->first.feature, error->code, error->message);
     client_unlock(client);
   }
+  free(call);
   for (size_t i = 0; !is_done && i < checkout->count; i++) {
     free(checkout->seats[i]);
     checkout->seats[i] = NULL;
@@ -206,34 +210,4 @@ lic_status lic_checkout_all(lic_client *client, const lic_request *requests, siz
 
 lic_status lic_checkout(lic_client *client, const lic_request *request, lic_seat **seat, lic_error *error) {
   return lic_checkout_all(client, request, 1, seat, error);
-}
-
-struct consume {
-  const lic_request *given;
-  lic_consumption *result;
-};
-
-static bool consume_units(lic_client *client, void *argument, lic_error *error) {
-  const struct consume *consume = argument;
-  lic_request request;
-  struct wanted wanted;
-  if (!arguments_read_request(&request, consume->given, error) || !arguments_read_feature(&wanted, &request, error) ||
-      !arguments_check_consumption(consume->result, error)) {
-    return false;
-  }
-  struct call *call = waiting_new_call(client, CALL_CONSUME, 1, error);
-  if (call == NULL) return false;
-  call->items[0].wanted = wanted;
-  call->timeout_ms = lesser(call->timeout_ms, CONSUME_MS_MAX);
-  client_lock(client);
-  bool is_used = waiting_run(client, call, &request, error);
-  lic_consumption used = {sizeof used, call->units.count, (int64_t)call->units_left, call->units.resets_at_ms};
-  client_unlock(client);
-  if (is_used && consume->result != NULL) arguments_write_consumption(consume->result, &used);
-  return is_used;
-}
-
-lic_status lic_consume(lic_client *client, const lic_request *request, lic_consumption *consumption, lic_error *error) {
-  struct consume consume = {request, consumption};
-  return client_perform(client, consume_units, &consume, error);
 }

@@ -4,6 +4,7 @@
 
 #include "api/arguments.h"
 #include "api/discovery.h"
+#include "api/log_writer.h"
 #include "api/seat.h"
 #include "base/failure.h"
 
@@ -15,8 +16,10 @@ void client_retain(lic_client *client) { atomic_add(&client->references, 1); }
 
 void client_release(lic_client *client) {
   if (atomic_add(&client->references, -1) > 1) return;
-  engine_free(&client->engine);
-  sources_free(client->sources);
+  triads_free(client->triads);
+  disk_free(&client->disk);
+  sources_free(&client->sources);
+  site_free(&client->site);
   log_free(&client->log);
   trust_free(&client->trust);
   waker_close(client->waker);
@@ -24,7 +27,6 @@ void client_release(lic_client *client) {
   monitor_free(&client->monitor);
   monitor_free(&client->borrowing);
   monitor_free(&client->marking);
-  borrow_marks_free(client->disk.marks);
   process_mark_free(&client->process);
   free(client);
 }
@@ -33,7 +35,7 @@ bool client_is_forked(const lic_client *client) { return process_mark_is_forked(
 
 void client_lock(lic_client *client) {
   monitor_lock(&client->monitor);
-  client->engine.clock.now = system_now();
+  client->clock.now = system_now();
 }
 
 void client_unlock(lic_client *client) {
@@ -50,7 +52,7 @@ struct waiter {
 };
 
 void client_await(lic_client *client, client_condition *condition, const void *subject, int64_t until_ms) {
-  struct clock *clock = &client->engine.clock;
+  struct clock *clock = &client->clock;
   struct waiter waiter = {.next = client->waiters, .condition = condition, .subject = subject};
   condition_init(&waiter.woken);
   client->waiters = &waiter;
@@ -72,8 +74,11 @@ void client_wake_waiters(const lic_client *client) {
 }
 
 int64_t client_release_deadline_ms(const lic_client *client) {
-  const struct engine *engine = &client->engine;
-  return lesser(calls_releasing_since_ms(&engine->calls), engine->clock.now.monotonic_ms) + RELEASE_WAIT_MS;
+  int64_t since_ms = client->clock.now.monotonic_ms;
+  for (const struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
+    since_ms = lesser(since_ms, calls_releasing_since_ms(&triad->engine.calls));
+  }
+  return since_ms + RELEASE_WAIT_MS;
 }
 
 int library_enter(void) { return thread_defer_cancellation(); }
@@ -107,39 +112,38 @@ lic_status client_perform(lic_client *client, client_action *action, void *argum
   return error->status;
 }
 
-static bool find_sources(lic_client *client, const lic_options *options, struct setting *setting, lic_error *error) {
-  bool is_found = discovery_find_servers(setting, options, error) &&
-                  sources_open(&client->sources, setting, options, &client->trust, error);
-  buffer_free(&setting->paths);
-  client->is_local_only = client->sources != NULL && setting->servers.count == 0;
-  for (const struct local_source *source = client->sources; source != NULL; source = source->next) {
-    log_add(&client->log, "source %s %s", source_name(source), source->failure.message);
+/** Logs the license files. A broken setting is fatal if it is meant for this product, and no source comes before it. */
+static bool check_sources(lic_client *client, lic_error *error) {
+  struct attempts attempts = {0};
+  bool is_usable = discovery_list_sources(client, &attempts, error);
+  const struct attempt *first = attempts.first;
+  if (is_usable && first != NULL && first->kind == ATTEMPT_SERVERS && first->triad == NULL &&
+      !client->site.settings[0].is_general) {
+    *error = client->site.settings[0].failure;
+    is_usable = error->status == LIC_OK;
   }
-  for (size_t i = 0; i < setting->servers.count; i++) {
-    log_add(&client->log, "source %s", address_format(&setting->servers.addresses[i]).text);
+  for (const struct attempt *one = first; one != NULL; one = one->next) {
+    if (one->triad == NULL) log_add(&client->log, "source %s %s", one->place, one->error.message);
   }
-  return is_found;
+  attempts_free(&attempts);
+  return is_usable;
 }
 
 static bool configure(lic_client *client, const lic_options *options, lic_error *error) {
-  struct identity identity;
-  struct setting setting = {0};
   log_init(&client->log);
+  sources_init(&client->sources, &client->trust, options->local_licenses != 0);
   client->retakes = options->retake != 0;
-  if (!trust_init(&client->trust, options, error) || !arguments_read_identity(&identity, options, error) ||
-      !arguments_check_duration(options->timeout_ms, "timeout_ms", error) ||
-      !proxy_parse(&client->proxy, options->proxy, error) || !find_sources(client, options, &setting, error)) {
-    return false;
-  }
   client->timeout_ms = options->timeout_ms == 0 ? TIMEOUT_MS_DEFAULT : options->timeout_ms;
-  engine_init(&client->engine, &client->trust, &identity, &setting.servers);
-  return true;
+  return disk_init(&client->disk, options->license_store, error) && trust_init(&client->trust, options, error) &&
+         arguments_read_identity(&client->identity, options, error) &&
+         arguments_check_duration(options->timeout_ms, "timeout_ms", error) &&
+         proxy_parse(&client->proxy, options->proxy, error) && site_find(&client->site, options, error);
 }
 
 static bool start(lic_client *client, lic_error *error) {
   int cause = waker_open(&client->waker);
   if (cause != 0) return fail(error, "SYSTEM", "The license client can't start: %s.", system_describe(cause).text);
-  network_init(&client->network, &client->engine, client->waker, &client->proxy, &client->log);
+  if (!check_sources(client, error)) return false;
   return thread_start(&client->thread, client_run_loop, client) ||
          fail(error, "SYSTEM", "The license client can't start its thread.");
 }
@@ -166,7 +170,7 @@ static bool open_client(const lic_options *given, lic_client **result, lic_error
     client_release(client);
     return false;
   }
-  if ((client->sources != NULL || client->log.target.length > 0) && !disk_start(client, error)) {
+  if (!log_writer_start(client, error)) {
     lic_close(client);
     return false;
   }
@@ -186,12 +190,15 @@ lic_status lic_open(const lic_options *options, lic_client **client, lic_error *
 void client_begin_closing(lic_client *client) {
   client->is_closed = true;
   seats_end_all(client);
-  engine_say_goodbye(&client->engine);
+  for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) engine_say_goodbye(&triad->engine);
   client_wake_waiters(client);
 }
 
 static bool is_all_answered(const lic_client *client, const void *unused) {
-  return !calls_are_pending(&client->engine.calls) && disk_is_idle(client, unused);
+  for (const struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
+    if (calls_are_pending(&triad->engine.calls)) return false;
+  }
+  return disk_is_idle(client, unused) && log_writer_is_idle(client);
 }
 
 /** False if the client is closed already: a running `on_change` can't know that another thread is closing it. */

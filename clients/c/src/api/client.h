@@ -1,4 +1,4 @@
-// A client: the engine, the thread that drives it, and the lock that the product's threads share with that thread.
+// A client: its sources, the thread that drives them, and the lock that the product's threads share with that thread.
 #ifndef LIC_API_CLIENT_H
 #define LIC_API_CLIENT_H
 
@@ -6,8 +6,9 @@
 
 #include "api/callbacks.h"
 #include "api/disk.h"
+#include "api/triad.h"
+#include "local/site.h"
 #include "local/sources.h"
-#include "network/network.h"
 #include "system/system.h"
 
 enum {
@@ -20,16 +21,18 @@ struct waiter;
 struct lic_client {
   /** One for the product until lic_close(), and one for each seat, canceller, pending function and further thread. */
   struct atomic references;
-  // These never change, and neither does the identity in the engine's session.
+  // These never change.
   struct process_mark process;
   struct waker waker;
   struct thread thread;
   int64_t timeout_ms;
   struct proxy proxy;
-  struct local_source *sources;
-  /** It has local sources, and no servers. */
-  bool is_local_only;
+  struct identity identity;
+  struct site site;
   bool retakes;
+
+  /** They have a lock of their own. */
+  struct sources sources;
 
   /** Held while a function borrows or returns, and taken before `monitor`. */
   struct monitor borrowing;
@@ -39,8 +42,8 @@ struct lic_client {
   /** Guards everything below. */
   struct monitor monitor;
   struct trust trust;
-  struct engine engine;
-  struct network network;
+  struct clock clock;
+  struct triad *triads;
   lic_seat *seats;
   struct waiter *waiters;
   struct callbacks callbacks;
@@ -57,7 +60,7 @@ void client_release(lic_client *client);
 
 bool client_is_forked(const lic_client *client);
 
-/** Takes the lock, and sets the engine's time. */
+/** Takes the lock, and sets the clock. */
 void client_lock(lic_client *client);
 
 /** Releases the lock, and has the client's thread run a step. */

@@ -2,118 +2,99 @@
 
 #include <string.h>
 
+#include "api/client.h"
+#include "api/transaction.h"
 #include "base/failure.h"
-#include "system/files.h"
-#include "system/machine.h"
-#include "system/system.h"
+#include "local/license_files.h"
 
-enum { FILE_BYTES_MAX = 65536, VENDOR_CHARS_MAX = 64 };
-
-/** A search, which is over once the setting has an entry. */
-struct search {
-  struct setting *setting;
-  /** The files that were tried, for the message. */
-  struct buffer tried;
-  lic_error *error;
-};
-
-static bool try_variable(const struct search *search, const char *name) {
-  if (setting_has_entry(search->setting)) return true;
-  struct buffer value = {0};
-  system_variable(name, &value);
-  bool is_valid = setting_parse(search->setting, buffer_text(&value), name, search->error);
-  buffer_free(&value);
-  return is_valid;
+/** Settings with the same addresses share one attempt. */
+static void add_triad(lic_client *client, struct attempts *attempts, const struct address_list *addresses,
+                      const char *origin) {
+  monitor_lock(&client->monitor);
+  struct triad *triad = triad_of(client, addresses);
+  monitor_unlock(&client->monitor);
+  if (triad == NULL) attempts->lacks_memory = true;
+  struct attempt *attempt = attempts->first;
+  while (attempt != NULL && attempt->triad != triad) attempt = attempt->next;
+  if (attempt == NULL) attempt = attempts_add(attempts, ATTEMPT_SERVERS, origin, NULL);
+  if (attempt != NULL) attempt->triad = triad;
 }
 
-static bool read_file(const struct search *search, const char *path) {
-  struct buffer content = {0};
-  int error = file_read(path, FILE_BYTES_MAX, &content);
-  text_decode(&content);
-  bool is_valid = error == 0
-                      ? setting_parse(search->setting, buffer_text(&content), path, search->error)
-                      : fail(search->error, "SERVERS_NOT_CONFIGURED",
-                             "The list of license servers in %s can't be read: %s.", path, system_describe(error).text);
-  buffer_free(&content);
-  return is_valid;
-}
-
-static bool try_file(struct search *search, const struct buffer *directory, const char *owner) {
-  if (setting_has_entry(search->setting) || directory->length == 0) return true;
-  struct buffer path = {0};
-  buffer_add_text(&path, buffer_text(directory));
-  buffer_add_text(&path, SLASH);
-  buffer_add_text(&path, owner);
-  buffer_add_text(&path, SLASH "license-servers.conf");
-  buffer_add_text(&search->tried, search->tried.length == 0 ? "" : ", ");
-  buffer_add_text(&search->tried, buffer_text(&path));
-  bool is_valid = !file_exists(buffer_text(&path)) || read_file(search, buffer_text(&path));
-  buffer_free(&path);
-  return is_valid;
-}
-
-static void find_directories(struct buffer *users, struct buffer *machines) {
-#ifdef _WIN32
-  system_variable("APPDATA", users);
-  machine_state_directory(machines, true);
-#elif defined(__APPLE__)
-  machine_state_directory(users, false);
-  machine_state_directory(machines, true);
-#else
-  system_variable("XDG_CONFIG_HOME", users);
-  if (users->length == 0) {
-    system_variable("HOME", users);
-    if (users->length > 0) buffer_add_text(users, "/.config");
+/** Replaces the licenses with servers by one attempt for all addresses. `setting` is NULL for the directories. */
+static void add_servers(lic_client *client, struct attempts *attempts, const struct site_setting *setting) {
+  struct address_list addresses = {0};
+  struct buffer origin = {0};
+  if (setting != NULL) {
+    addresses = setting->entries.servers;
+    buffer_add_text(&origin, setting->name);
   }
-  buffer_add_text(machines, "/etc");
-#endif
+  for (struct attempt **at = &attempts->first; *at != NULL;) {
+    size_t count = addresses.count;
+    if ((*at)->local != NULL && source_add_servers((*at)->local, &addresses)) {
+      if (addresses.count > count) BUFFER_JOIN(&origin, origin.length == 0 ? "" : " and ", (*at)->place);
+      attempts_remove(at);
+    } else {
+      at = &(*at)->next;
+    }
+  }
+  if (addresses.count > 0) add_triad(client, attempts, &addresses, buffer_text(&origin));
+  buffer_free(&origin);
 }
 
-static bool try_files(struct search *search, const char *vendor) {
-  struct buffer users = {0};
-  struct buffer machines = {0};
-  find_directories(&users, &machines);
-  bool is_valid = try_file(search, &users, vendor) && try_file(search, &machines, vendor) &&
-                  try_file(search, &users, "lic") && try_file(search, &machines, "lic");
-  buffer_free(&users);
-  buffer_free(&machines);
-  return is_valid;
+static void add_directories(lic_client *client, struct attempts *attempts) {
+  for (size_t i = 0; i < DIRECTORY_COUNT; i++) {
+    const struct buffer *directory = &client->site.directories[i];
+    if (directory->length > 0) license_files_add_optional(attempts, &client->sources, directory->bytes);
+  }
+  add_servers(client, attempts, NULL);
 }
 
-static void name_variable(char name[NAME_SIZE], const char *vendor) {
-  text_format(name, NAME_SIZE, "%s_LICENSE_SERVERS", vendor);
-  for (char *at = name; *at != '\0'; at++) {
-    if (*at == '.' || *at == '-') *at = '_';
-    if (*at >= 'a' && *at <= 'z') *at = (char)(*at - 'a' + 'A');
+static void add_setting(lic_client *client, struct attempts *attempts, const struct site_setting *setting) {
+  if (setting->failure.status != LIC_OK) {
+    attempts_add(attempts, ATTEMPT_SERVERS, setting->name, &setting->failure);
+    return;
+  }
+  const struct buffer *paths = &setting->entries.paths;
+  for (size_t at = 0; at < paths->length; at += strlen(paths->bytes + at) + 1) {
+    license_files_add_path(attempts, &client->sources, paths->bytes + at);
+  }
+  add_servers(client, attempts, setting);
+}
+
+/** The first attempt with the latest edition of this local license. */
+static const struct attempt *latest_edition(const struct attempts *attempts, const struct json *file) {
+  const struct attempt *latest = NULL;
+  for (const struct attempt *one = attempts->first; one != NULL; one = one->next) {
+    const struct json *other = one->local == NULL ? NULL : one->local->file;
+    if (!json_is(other, "id", json_text(file, "id")) || !json_is(other, "vendor", json_text(file, "vendor"))) continue;
+    if (latest == NULL || source_issued_ms(one->local) > source_issued_ms(latest->local)) latest = one;
+  }
+  return latest;
+}
+
+static void keep_latest_editions(lic_client *client, struct attempts *attempts) {
+  for (struct attempt **at = &attempts->first; *at != NULL;) {
+    const struct local_source *local = (*at)->local;
+    if (local != NULL && latest_edition(attempts, local->file) != *at) {
+      attempts_remove(at);
+      continue;
+    }
+    if (local != NULL) transaction_continue(client, local);
+    at = &(*at)->next;
   }
 }
 
-static bool search_site(struct search *search, const char *vendor, bool has_trial) {
-  char variable[NAME_SIZE];
-  name_variable(variable, vendor);
-  if (!try_variable(search, variable) || !try_variable(search, "LIC_SERVERS") || !try_files(search, vendor))
-    return false;
-  if (setting_has_entry(search->setting) || has_trial) return true;
-  return fail(search->error, "SERVERS_NOT_CONFIGURED",
-              "No license servers are configured. Set %s to their names, separated by commas, or write them into one "
-              "of these files: %s.",
-              variable, buffer_text(&search->tried));
-}
-
-static bool is_vendor_name(const char *name) {
-  return name != NULL && strspn(name, LETTERS DIGITS) > 0 && text_consists_of(name, LETTERS DIGITS "_.-") &&
-         strlen(name) <= VENDOR_CHARS_MAX;
-}
-
-bool discovery_find_servers(struct setting *setting, const lic_options *options, lic_error *error) {
-  if (options->offline) return true;
-  if (options->servers != NULL && !setting_parse(setting, options->servers, "the list of servers", error)) return false;
-  if (setting_has_entry(setting)) return true;
-  if (!is_vendor_name(options->vendor)) {
-    return fail_argument(error, "vendor", "must be the vendor's name as in its licenses, such as acme");
+bool discovery_list_sources(lic_client *client, struct attempts *attempts, lic_error *error) {
+  const struct site *site = &client->site;
+  if (site->is_offline) {
+    // Without addresses, every call fails at once with NO_SERVER.
+    add_triad(client, attempts, &(struct address_list){0}, "");
+  } else {
+    add_directories(client, attempts);
   }
-  struct search search = {.setting = setting, .error = error};
-  bool is_found = search_site(&search, options->vendor, options->trial != NULL && options->trial[0] != '\0');
-  buffer_free(&search.tried);
-  return is_found;
+  for (size_t i = 0; i < site->setting_count; i++) add_setting(client, attempts, &site->settings[i]);
+  if (site->trial.length > 0) license_files_add_text(attempts, &client->sources, NULL, site->trial.bytes);
+  if (attempts->lacks_memory) return fail_without_memory(error);
+  keep_latest_editions(client, attempts);
+  return true;
 }

@@ -1,13 +1,10 @@
-// Finds the license servers of a site, in the same places as the other clients.
+// Lists the sources that a client has at this moment, in the order in which a call tries them.
 #ifndef LIC_API_DISCOVERY_H
 #define LIC_API_DISCOVERY_H
 
-#include <stdbool.h>
+#include "local/attempts.h"
 
-#include "lic.h"
-#include "local/setting.h"
-
-/** Takes the first of these that has an entry: the option, two variables, four files. An offline client has none. */
-bool discovery_find_servers(struct setting *setting, const lic_options *options, lic_error *error);
+/** Reads the license files, so call it without the client's lock. Free the attempts in either case. */
+bool discovery_list_sources(lic_client *client, struct attempts *attempts, lic_error *error);
 
 #endif

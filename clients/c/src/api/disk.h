@@ -1,18 +1,23 @@
-// A thread that writes the store, the marks of borrows and the log, so that a slow disk delays no heartbeat.
+// A thread that writes the store and the marks of borrows, so that a slow disk delays no heartbeat.
 #ifndef LIC_API_DISK_H
 #define LIC_API_DISK_H
 
 #include "api/borrow_mark.h"
-#include "lic.h"
-#include "system/system.h"
+#include "api/local_holder.h"
+#include "api/worker.h"
 
-/** Guarded by the client's lock. */
+/** Guarded by the client's lock, except for `roots`, which never change. */
 struct disk {
-  struct thread thread;
-  bool has_thread;
-  bool is_working;
+  struct store_roots roots;
+  struct worker_thread writer;
+  struct worker_thread log_writer;
+  struct local_holder *holders;
   struct borrow_mark *marks;
 };
+
+/** `license_store` may be NULL. Call disk_free() in either case. */
+bool disk_init(struct disk *disk, const char *license_store, lic_error *error);
+void disk_free(struct disk *disk);
 
 /** Starts the thread unless it runs, or the client is closed. */
 bool disk_start(lic_client *client, lic_error *error);

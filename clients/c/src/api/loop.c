@@ -5,31 +5,50 @@
 /** The product sees that a seat has ended before the servers do (guarantee L5 Ending grants). */
 void client_step(lic_client *client) {
   seats_report_activity(client);
-  engine_step(&client->engine);
+  client->clock.wake_at_ms = NEVER_MS;
+  for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) engine_step(&triad->engine);
   seats_publish(client);
-  for (const struct local_source *source = client->sources; source != NULL; source = source->next) {
+  for (const struct local_holder *holder = client->disk.holders; holder != NULL; holder = holder->next) {
     // Sets the alarm, so that a step wakes the thread of the disk.
-    clock_reached(&client->engine.clock, source->due_ms);
+    clock_reached(&client->clock, holder->due_ms);
   }
   client_wake_waiters(client);
 }
 
+/** Sleeps without the lock until the alarm, or until a socket or the waker is ready. */
+static void await_events(lic_client *client, struct watch watches[WATCHES_MAX]) {
+  size_t count = 0;
+  watches[count++] = (struct watch){.handle = client->waker.watched};
+  // Connections come first, so that the dials to one triad can't crowd out the session with another.
+  for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
+    count += network_watch_connections(&triad->network, watches + count, WATCHES_MAX - count);
+  }
+  for (const struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
+    count += network_watch_dials(&triad->network, watches + count, WATCHES_MAX - count);
+  }
+  int64_t wake_at_ms = client->clock.wake_at_ms;
+  monitor_unlock(&client->monitor);
+  sockets_wait(watches, count, wake_at_ms - system_now().monotonic_ms);
+  if (watches[0].is_ready) waker_reset(client->waker);
+  client_lock(client);
+}
+
 void client_run_loop(void *argument) {
   lic_client *client = argument;
+  struct watch watches[WATCHES_MAX];
   client_lock(client);
   for (;;) {
     client_step(client);
-    network_act(&client->network);
+    for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) network_act(&triad->network);
     // Only now, so that a goodbye is sent even if lic_close() does not wait for its answer.
     if (client->is_stopping) break;
-    int64_t wake_at_ms = client->engine.clock.wake_at_ms;
-    monitor_unlock(&client->monitor);
-    network_wait(&client->network, wake_at_ms - system_now().monotonic_ms);
-    client_lock(client);
-    network_report(&client->network);
+    await_events(client, watches);
+    for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) network_report(&triad->network);
   }
-  engine_stop(&client->engine);
-  network_free(&client->network);
+  for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
+    engine_stop(&triad->engine);
+    network_free(&triad->network);
+  }
   monitor_unlock(&client->monitor);
   crypto_leave_thread();
 }

@@ -16,7 +16,7 @@ struct wanted retake_wanted(const lic_seat *seat) {
 
 void retake_note_failure(lic_seat *seat, const lic_error *error) {
   log_add(&seat->client->log, "retake of %s failed: %s", seat->offer->feature, error->code);
-  seat->retake_at_ms = seat->client->engine.clock.now.monotonic_ms + RETRY_AFTER_MS;
+  seat->retake_at_ms = seat->client->clock.now.monotonic_ms + RETRY_AFTER_MS;
   if (!text_is_among(error->code, "EXPIRED UNKNOWN_FEATURE VERSION_NOT_LICENSED EXCLUDED NOT_INCLUDED")) return;
   seat->retakes = false;
   text_copy(seat->holding->end_note, sizeof seat->holding->end_note, error->message);
@@ -43,11 +43,11 @@ static void begin(lic_seat *seat) {
   }
   seat->retake->items[0].wanted = retake_wanted(seat);
   seat->retake->has_caller = true;
-  engine_begin(&seat->client->engine, seat->retake);
+  engine_begin(&seat->triad->engine, seat->retake);
 }
 
 void retake_step(lic_seat *seat) {
-  struct clock *clock = &seat->client->engine.clock;
+  struct clock *clock = &seat->client->clock;
   if (seat->local != NULL || !retake_is_wanted(seat)) return;
   if (seat->retake == NULL ? !clock_reached(clock, seat->retake_at_ms) : !seat->retake->has_result) return;
   if (seat->retake == NULL) {
@@ -61,7 +61,7 @@ void retake_step(lic_seat *seat) {
 void retake_stop(lic_seat *seat) {
   if (seat->retake != NULL && !seat->retake->has_result) {
     fail(&seat->retake->error, "CANCELLED", "The seat was checked in.");
-    calls_abandon(&seat->client->engine.calls, seat->retake);
+    calls_abandon(&seat->triad->engine.calls, seat->retake);
   }
   if (seat->retake != NULL) take_result(seat);
   if (retake_is_wanted(seat)) text_copy(seat->holding->end_reason, REASON_SIZE, "checkedIn");

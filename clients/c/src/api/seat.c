@@ -25,11 +25,11 @@ static void set_state(lic_seat *seat, lic_state state) {
   log_add(&seat->client->log, "seat of %s %s%s", seat->offer->feature, names[state],
           state == LIC_ENDED ? lic_seat_end_reason(seat) : "");
   // After a jump of the clock, a renewal is not due yet.
-  if (seat->local != NULL && state == LIC_LOST) seat->local->due_ms = LONG_AGO_MS;
+  if (seat->local != NULL && state == LIC_LOST) seat->holder->due_ms = LONG_AGO_MS;
 }
 
 static void publish(lic_seat *seat) {
-  struct clock *clock = &seat->client->engine.clock;
+  struct clock *clock = &seat->client->clock;
   if (retake_is_wanted(seat)) {
     set_state(seat, LIC_LOST);
     if (seat->announced != LIC_LOST) seat->owes_loss = true;
@@ -99,22 +99,22 @@ void seats_report_activity(const lic_client *client) {
 static bool is_recording_expiry(const lic_seat *seat) {
   return seat->borrowed != NULL && text_equal(seat->borrowed->end_reason, "expired") &&
          !disk_is_idle(seat->client, NULL) &&
-         !clock_reached(&seat->client->engine.clock, seat->borrowed->marked_at_ms + RELEASE_WAIT_MS);
+         !clock_reached(&seat->client->clock, seat->borrowed->marked_at_ms + RELEASE_WAIT_MS);
 }
 
 void seats_publish(lic_client *client) {
   for (lic_seat *seat = client->seats; seat != NULL; seat = seat->next) {
     retake_step(seat);
-    if (seat->borrowed != NULL) borrowed_step(seat->borrowed, &client->engine.clock, &client->disk.marks);
+    if (seat->borrowed != NULL) borrowed_step(seat->borrowed, &client->clock, &client->disk.marks);
     if (!is_recording_expiry(seat)) publish(seat);
   }
 }
 
 static void end_seat(lic_seat *seat) {
   retake_stop(seat);
-  if (seat->local != NULL) seat->local->due_ms = LONG_AGO_MS;
+  if (seat->local != NULL) seat->holder->due_ms = LONG_AGO_MS;
   if (seat->holding != NULL) holding_end(seat->holding, "checkedIn", NULL);
-  if (seat->borrowed != NULL) borrowed_close(seat->borrowed, seat->client->engine.clock.now, &seat->client->disk.marks);
+  if (seat->borrowed != NULL) borrowed_close(seat->borrowed, seat->client->clock.now, &seat->client->disk.marks);
   publish(seat);
 }
 
@@ -150,10 +150,10 @@ static bool is_answered(const lic_client *client, const void *call) {
   return client->is_stopping || ((const struct call *)call)->has_result;
 }
 
-static void give_back(lic_client *client, struct holding *holding, bool waits) {
+static void give_back(lic_client *client, struct calls *calls, struct holding *holding, bool waits) {
   holding->awaits_product = false;
-  calls_release(&client->engine.calls, holding);
-  struct call *call = waits ? calls_releasing(&client->engine.calls, holding->id) : NULL;
+  calls_release(calls, holding);
+  struct call *call = waits ? calls_releasing(calls, holding->id) : NULL;
   if (call == NULL || call->has_caller) return;
   call->has_caller = true;
   client_await(client, is_answered, call, client_release_deadline_ms(client));
@@ -176,9 +176,9 @@ static bool withdraw(lic_seat *seat, bool waits, void (*on_freed)(void *context)
   if (waits) client_await(client, is_outside_callback, seat, NEVER_MS);
   if ((seat->local != NULL || seat->borrowed != NULL) && waits) {
     client_wake_waiters(client);
-    client_await(client, disk_is_idle, NULL, client->engine.clock.now.monotonic_ms + RELEASE_WAIT_MS);
+    client_await(client, disk_is_idle, NULL, client->clock.now.monotonic_ms + RELEASE_WAIT_MS);
   }
-  if (seat->holding != NULL && seat->local == NULL) give_back(client, seat->holding, waits);
+  if (seat->triad != NULL) give_back(client, &seat->triad->engine.calls, seat->holding, waits);
   seat->is_abandoned = !is_outside_callback(client, seat);
   return !seat->is_abandoned;
 }

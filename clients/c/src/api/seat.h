@@ -9,8 +9,11 @@ struct lic_seat {
   // These never change. The seat owns one of `first` and `borrowed`, which keep its texts alive.
   lic_client *client;
   struct holding *first;
+  /** Set for a seat of servers. */
+  struct triad *triad;
   /** Set for a seat of a local license. The engine does not know its holdings. */
-  struct local_source *local;
+  const struct local_source *local;
+  struct local_holder *holder;
   struct borrowed *borrowed;
   const struct offer *offer;
   struct covered terms;
@@ -22,6 +25,8 @@ struct lic_seat {
   lic_seat *next;
   /** `first`, or the grant that was taken in its place. It stays the same once the seat has ended. */
   struct holding *holding;
+  /** Why a local seat ends if the running transaction is written; NULL if it stays. */
+  const char *planned_end;
   bool retakes;
   /** The pending checkout for that, or when the next is due. */
   struct call *retake;

@@ -1,9 +1,11 @@
-// Takes, renews and releases local seats in the store (docs/reference/local-licenses.md, A transaction). Call these
-// functions without the client's lock. They never hold it while they use the disk.
+// Takes, renews and releases local seats in the first store that works (docs/reference/license-store.md). Call these
+// functions without the client's lock. They never hold it while they use the disk. A source that they are given
+// must live as long as the client.
 #ifndef LIC_API_TRANSACTION_H
 #define LIC_API_TRANSACTION_H
 
 #include "api/client.h"
+#include "local/sources.h"
 
 /** The seats are opened if all items of the call are granted. */
 struct local_request {
@@ -12,11 +14,19 @@ struct local_request {
   const lic_canceller *canceller;
 };
 
-/** Without a request, it records the seats that the client has. */
-bool transaction_run(lic_client *client, struct local_source *source, const struct local_request *request,
+bool transaction_run(lic_client *client, const struct local_source *source, const struct local_request *request,
                      lic_error *error);
 
+/** Records the seats that the client has. */
+bool transaction_renew(lic_client *client, struct local_holder *holder, lic_error *error);
+
+/** Has the seats of the source's license continue under this edition. transaction_run() does that too. */
+void transaction_continue(lic_client *client, const struct local_source *source);
+
 /** Reads the license's time, and writes nothing. */
-bool transaction_peek(lic_client *client, struct local_source *source, struct local_time *time, lic_error *error);
+bool transaction_peek(lic_client *client, const struct local_source *source, struct local_time *time, lic_error *error);
+
+/** Whether a store or this client has a record of the license. */
+bool transaction_has_begun(lic_client *client, const struct local_source *source);
 
 #endif

@@ -33,16 +33,7 @@ void lic_canceller_free(lic_canceller *canceller) {
   library_leave(entry);
 }
 
-bool waiting_check_servers(const lic_client *client, lic_error *error) {
-  return !client->is_local_only ||
-         fail(error, "SERVERS_NOT_CONFIGURED", "This call needs license servers, and none are configured.");
-}
-
 struct call *waiting_new_call(const lic_client *client, enum call_kind kind, size_t item_count, lic_error *error) {
-  if (client->is_local_only && kind != CALL_CHECKOUT) {
-    waiting_check_servers(client, error);
-    return NULL;
-  }
   struct call *call = call_new(kind, item_count);
   if (call == NULL) {
     fail_without_memory(error);
@@ -83,13 +74,14 @@ static bool has_news(const lic_client *client, const void *subject) {
          !waiting_may_continue(client, wait->request->canceller, &ignored);
 }
 
-bool waiting_run(lic_client *client, struct call *call, const lic_request *request, lic_error *error) {
+bool waiting_run(lic_client *client, struct triad *triad, struct call *call, const lic_request *request,
+                 lic_error *error) {
   call->has_caller = true;
   call->fails_fast = request->fail_fast != 0;
-  engine_begin(&client->engine, call);
+  engine_begin(&triad->engine, call);
   for (struct call_wait wait = {call, request, 0}; !call->has_result;) {
     if (!waiting_may_continue(client, request->canceller, &call->error)) {
-      calls_abandon(&client->engine.calls, call);
+      calls_abandon(&triad->engine.calls, call);
     } else if (has_new_position(&wait)) {
       wait.position = call->position;
       announce_position(client, request, wait.position);
@@ -99,5 +91,6 @@ bool waiting_run(lic_client *client, struct call *call, const lic_request *reque
   }
   call->has_caller = false;
   *error = call->error;
+  triad_note_result(triad, error);
   return error->status == LIC_OK;
 }

@@ -10,15 +10,13 @@
 struct call *waiting_new_call(const lic_client *client, enum call_kind kind, size_t item_count, lic_error *error);
 
 /**
- * With the lock: hands the call to the engine, and waits for its result. It obeys `canceller`, `fail_fast` and
+ * With the lock: hands the call to the triad, and waits for its result. It obeys `canceller`, `fail_fast` and
  * `on_queued` of the request. The call may be read until the lock is released, and belongs to the engine.
  */
-bool waiting_run(lic_client *client, struct call *call, const lic_request *request, lic_error *error);
+bool waiting_run(lic_client *client, struct triad *triad, struct call *call, const lic_request *request,
+                 lic_error *error);
 
 /** With the lock: returns false, with the reason, if the call must not go on. */
 bool waiting_may_continue(const lic_client *client, const lic_canceller *canceller, lic_error *error);
-
-/** Fails if the client has only local licenses. */
-bool waiting_check_servers(const lic_client *client, lic_error *error);
 
 #endif

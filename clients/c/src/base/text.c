@@ -123,18 +123,59 @@ bool text_is_among(const char *text, const char *words) {
   return false;
 }
 
-void text_decode(struct buffer *content) {
-  if (text_starts_with(buffer_text(content), "\xEF\xBB\xBF")) buffer_drop(content, 3);
-  size_t high = text_starts_with(buffer_text(content), "\xFF\xFE");
-  if (!high && !text_starts_with(buffer_text(content), "\xFE\xFF")) return;
-  struct buffer text = {0};
+enum encoding { UTF_8, UTF_16_BIG, UTF_16_LITTLE, WINDOWS_1252 };
+
+static enum encoding encoding_of(const char *bytes, size_t length) {
+  enum { SAMPLE_BYTES = 1024 };
+  if (text_starts_with(bytes, "\xFF\xFE")) return UTF_16_LITTLE;
+  if (text_starts_with(bytes, "\xFE\xFF")) return UTF_16_BIG;
+  size_t sample = length < SAMPLE_BYTES ? length : SAMPLE_BYTES;
+  size_t zeros[2] = {0, 0};
+  // Zeros at the end are padding.
+  while (sample > 0 && bytes[sample - 1] == '\0') sample--;
+  for (size_t i = 0; i < sample; i++) zeros[i % 2] += bytes[i] == '\0';
+  if (sample > 0 && 4 * (zeros[0] + zeros[1]) >= sample) return zeros[1] > zeros[0] ? UTF_16_LITTLE : UTF_16_BIG;
+  for (size_t at = 0, step = 0; at < length; at += step) {
+    uint32_t character = 0;
+    step = utf8_decode(bytes + at, length - at, &character);
+    if (step == 0) return WINDOWS_1252;
+  }
+  return UTF_8;
+}
+
+/** `high` is the index of a code unit's high byte. */
+static void add_utf16(struct buffer *text, const struct buffer *content, size_t high) {
   const unsigned char *bytes = (const unsigned char *)content->bytes;
   uint32_t plane = 0;
-  for (size_t i = 2; i + 1 < content->length; i += 2) {
+  for (size_t i = 0; i + 1 < content->length; i += 2) {
     uint32_t unit = bytes[i + 1 - high] + 256U * bytes[i + high];
+    if (i == 0 && unit == 0xFEFF) continue;
     bool is_first_half = unit >= 0xD800 && unit < 0xDC00;
-    if (!is_first_half) utf8_add(&text, plane == 0 ? unit : plane + unit % 0x400);
+    if (!is_first_half) utf8_add(text, plane == 0 ? unit : plane + unit % 0x400);
     plane = is_first_half ? 0x10000 + (unit - 0xD800) * 0x400 : 0;
+  }
+}
+
+static void add_windows_1252(struct buffer *text, const char *bytes) {
+  static const uint16_t from_0x80[] = {0x20AC, 0x0081, 0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021,
+                                       0x02C6, 0x2030, 0x0160, 0x2039, 0x0152, 0x008D, 0x017D, 0x008F,
+                                       0x0090, 0x2018, 0x2019, 0x201C, 0x201D, 0x2022, 0x2013, 0x2014,
+                                       0x02DC, 0x2122, 0x0161, 0x203A, 0x0153, 0x009D, 0x017E, 0x0178};
+  for (; *bytes != '\0'; bytes++) {
+    unsigned char byte = (unsigned char)*bytes;
+    utf8_add(text, byte >= 0x80 && byte < 0xA0 ? from_0x80[byte - 0x80] : byte);
+  }
+}
+
+void text_decode(struct buffer *content) {
+  if (text_starts_with(buffer_text(content), "\xEF\xBB\xBF")) buffer_drop(content, 3);
+  enum encoding encoding = encoding_of(buffer_text(content), content->length);
+  if (encoding == UTF_8) return;
+  struct buffer text = {.has_failed = content->has_failed};
+  if (encoding == WINDOWS_1252) {
+    add_windows_1252(&text, buffer_text(content));
+  } else {
+    add_utf16(&text, content, encoding == UTF_16_LITTLE);
   }
   buffer_free(content);
   *content = text;

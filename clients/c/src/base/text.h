@@ -69,7 +69,10 @@ bool text_next_entry(const char **list, const char *separators, char *entry, siz
 /** Whether the text is one of the words, which spaces separate. */
 bool text_is_among(const char *text, const char *words);
 
-/** Windows tools write UTF-16, or UTF-8 with a byte order mark. Turns both into plain UTF-8. */
+/**
+ * Turns a file's bytes into UTF-8 without a byte order mark. They are UTF-16 if they have its mark or many zeros, else
+ * UTF-8 if that is valid, else Windows-1252.
+ */
 void text_decode(struct buffer *content);
 
 #endif

@@ -41,8 +41,11 @@ enum json_dialect {
 /** Parses a whole text. Free the value with json_free(); after a failure it is null. */
 bool json_parse(struct json *value, const char *text, size_t length, enum json_dialect dialect);
 
-/** Parses the first of several documents, and advances `text` to the next one, or to `end`. */
+/** Parses the first of several documents, and advances `text` to the next one, to `end`, or to the mistake. */
 bool json_parse_next(struct json *value, const char **text, const char *end, enum json_dialect dialect);
+
+/** The first character that is no white space, or `end`. */
+const char *json_skip_space(const char *text, const char *end, enum json_dialect dialect);
 
 /** Frees what the value owns, and leaves it null. */
 void json_free(struct json *value);

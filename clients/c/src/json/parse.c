@@ -36,6 +36,12 @@ static void skip_space(struct parser *parser) {
   }
 }
 
+const char *json_skip_space(const char *text, const char *end, enum json_dialect dialect) {
+  struct parser parser = {.at = text, .end = end, .dialect = dialect};
+  skip_space(&parser);
+  return parser.at;
+}
+
 /** Consumes the text if it comes next. */
 static bool take(struct parser *parser, const char *text) {
   size_t length = strlen(text);
@@ -188,6 +194,7 @@ bool json_parse_next(struct json *value, const char **text, const char *end, enu
   *value = (struct json){0};
   if (!parse_value(&parser, value)) {
     json_free(value);
+    *text = parser.at;
     return false;
   }
   skip_space(&parser);

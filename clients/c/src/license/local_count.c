@@ -30,16 +30,21 @@ static void add(struct local_count *count, const struct json *pool, int64_t seat
   buffer_add(&count->taken, &(struct taken){pool, count->user, count->host, seats}, sizeof *taken);
 }
 
-void local_count_add(struct local_count *count, const char *feature, const char *version, int64_t seats) {
+const struct json *local_pool_of(const struct json *features, const char *feature, const char *version) {
   const struct json *lowest = NULL;
-  for (size_t i = 0; i < count->features->count; i++) {
-    const struct json *pool = &count->features->items[i];
+  for (size_t i = 0; i < features->count; i++) {
+    const struct json *pool = &features->items[i];
     const char *own = json_text(pool, "version");
     if (!json_is(pool, "name", feature) || json_member(pool, "partOf") != NULL || version_is_below(own, version))
       continue;
     if (lowest == NULL || version_is_below(own, json_text(lowest, "version"))) lowest = pool;
   }
-  if (lowest != NULL) add(count, lowest, seats);
+  return lowest;
+}
+
+void local_count_add(struct local_count *count, const char *feature, const char *version, int64_t seats) {
+  const struct json *pool = local_pool_of(count->features, feature, version);
+  if (pool != NULL) add(count, pool, seats);
 }
 
 static enum fit fit_seats(const struct local_count *count, const struct wanted *wanted, struct local_grant *grant) {
@@ -59,13 +64,18 @@ static enum fit fit_seats(const struct local_count *count, const struct wanted *
   return grant->count == wanted->count ? FITS : FITS_PARTLY;
 }
 
+bool local_count_has_room(const struct local_count *count, const struct json *pool, int32_t seats) {
+  struct wanted wanted = {.count = seats, .count_min = seats};
+  return fit_seats(count, &wanted, &(struct local_grant){.pool = pool}) >= FITS;
+}
+
 static enum fit fit_of(const struct local_count *count, const struct wanted *wanted, struct local_grant *grant) {
   const char *supported = json_text_or(grant->pool, "supportedUntil", NULL);
   const char *start = json_text_or(grant->pool, "startsAt", NULL);
   if (version_is_below(grant->version, wanted->version)) return NO_VERSION;
   if (supported != NULL && date_start_ms(wanted->released_at) >= date_end_ms(supported)) return NO_RELEASE;
-  if (start != NULL && count->time.mark_ms < date_start_ms(start)) return TOO_EARLY;
-  if (count->time.mark_ms >= local_end_ms(grant->pool, count->time.first_use_ms)) return TOO_LATE;
+  if (start != NULL && count->time.at_ms < date_start_ms(start)) return TOO_EARLY;
+  if (count->time.at_ms >= local_end_ms(grant->pool, count->time.first_use_ms)) return TOO_LATE;
   return fit_seats(count, wanted, grant);
 }
 
@@ -90,7 +100,10 @@ static bool deny(const struct local_count *count, const struct candidate *best, 
   if (best->fit == NO_RELEASE) date = date_format_end(date_end_ms(json_text(pool, "supportedUntil")));
   if (best->fit == TOO_LATE) date = date_format_end(local_expiry_ms(pool, count->time.first_use_ms));
   if (best->fit == TOO_EARLY) date = date_format_day(date_start_ms(json_text(pool, "startsAt")));
-  fail(error, denials[best->fit][0], "\"%s\" %s%s.", feature, denials[best->fit][1], date.text);
+  char today[SENTENCE_SIZE] = "";
+  if (best->fit == TOO_LATE || best->fit == TOO_EARLY)
+    text_format(today, sizeof today, " This machine's date is %s.", date_format_day(count->time.wall_ms).text);
+  fail(error, denials[best->fit][0], "\"%s\" %s%s.%s", feature, denials[best->fit][1], date.text, today);
   error->status = LIC_DENIED;
   return false;
 }

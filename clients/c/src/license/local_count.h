@@ -24,8 +24,13 @@ struct local_grant {
   int32_t count;
 };
 
-/** Counts seats against this pool, or else against the lowest higher version. */
+/** The pool with this version, or else with the lowest higher one; NULL without one. */
+const struct json *local_pool_of(const struct json *features, const char *feature, const char *version);
+
+/** Counts seats against that pool. */
 void local_count_add(struct local_count *count, const char *feature, const char *version, int64_t seats);
+
+bool local_count_has_room(const struct local_count *count, const struct json *pool, int32_t seats);
 
 /** Decides a request, and counts what it grants. */
 bool local_count_take(struct local_count *count, const struct wanted *wanted, struct local_grant *grant,

@@ -55,13 +55,20 @@ bool local_store_parse(struct local_store *store, const struct buffer *text, con
          (store->ledger == NULL || json_has_shape(store->ledger, times_shape));
 }
 
-static void open_record(struct buffer *out, const char *key, struct local_time time) {
-  json_open(out, key, '{');
-  json_put_whole(out, "firstUseMs", time.first_use_ms);
-  json_put_whole(out, "markMs", time.mark_ms);
+bool local_store_has_record(const struct local_store *store) { return store->shared != NULL || store->ledger != NULL; }
+
+/** Sums of stored times may leave the range that a reader accepts. */
+static void put_time(struct buffer *out, const char *key, int64_t ms) {
+  json_put_whole(out, key, greater(lesser(ms, JSON_WHOLE_MAX), -JSON_WHOLE_MAX));
 }
 
-void local_store_write(struct buffer *out, const struct local_store *store, struct local_time time,
+static void open_record(struct buffer *out, const char *key, const struct time_record *times) {
+  json_open(out, key, '{');
+  put_time(out, "firstUseMs", times->first_use_ms);
+  put_time(out, "markMs", times->mark_ms);
+}
+
+void local_store_write(struct buffer *out, const struct local_store *store, const struct time_record *times,
                        const struct buffer *holders) {
   struct buffer body = {0};
   json_open(&body, NULL, '{');
@@ -70,13 +77,16 @@ void local_store_write(struct buffer *out, const struct local_store *store, stru
     if (record != store->shared && record != store->ledger) json_put_member(&body, record);
   }
   if (store->ledger != NULL) {
-    open_record(&body, store->ledger->key, time);
+    open_record(&body, store->ledger->key, times);
     json_put_members_but(&body, store->ledger, "firstUseMs markMs");
     json_close(&body, '}');
   }
-  open_record(&body, store->shared_key, time);
-  json_put_whole(&body, "floorMs", time.floor_ms);
-  json_put_members_but(&body, store->shared, "firstUseMs markMs floorMs holders");
+  open_record(&body, store->shared_key, times);
+  put_time(&body, "floorMs", times->floor_ms);
+  if (times->used_ms != LONG_AGO_MS) put_time(&body, "usedMs", times->used_ms);
+  if (times->ended_ms != LONG_AGO_MS) put_time(&body, "endedMs", times->ended_ms);
+  if (times->jump_ms != 0) put_time(&body, "jumpMs", times->jump_ms);
+  json_put_members_but(&body, store->shared, "firstUseMs markMs floorMs usedMs endedMs jumpMs holders");
   json_open(&body, "holders", '{');
   BUFFER_JOIN(&body, buffer_text(holders), "}}}");
   char hash[HASH_SIZE] = "";

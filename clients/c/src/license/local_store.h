@@ -16,8 +16,10 @@ struct local_store {
 /** Free `content` in either case. */
 bool local_store_parse(struct local_store *store, const struct buffer *text, const char *vendor, const char *id);
 
+bool local_store_has_record(const struct local_store *store);
+
 /** `holders` are the members of that object, as JSON. */
-void local_store_write(struct buffer *out, const struct local_store *store, struct local_time time,
+void local_store_write(struct buffer *out, const struct local_store *store, const struct time_record *times,
                        const struct buffer *holders);
 
 #endif

@@ -1,6 +1,7 @@
 #include "license/trust.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/failure.h"
 #include "json/write.h"
@@ -13,15 +14,17 @@ static bool are_all(const char *list, const char *separators, bool (*is_valid)(c
   return true;
 }
 
-static char *copy_list(const char *list) { return text_duplicate(list == NULL ? "" : list); }
+static char *copy_option(const char *text) { return text_duplicate(text == NULL ? "" : text); }
 
 bool trust_init(struct trust *trust, const lic_options *options, lic_error *error) {
   *trust = (struct trust){
-      .vendor_keys = copy_list(options->vendor_keys),
-      .revoked_licenses = copy_list(options->revoked_licenses),
-      .revoked_server_keys = copy_list(options->revoked_server_keys),
+      .vendor = copy_option(options->vendor),
+      .vendor_keys = copy_option(options->vendor_keys),
+      .revoked_licenses = copy_option(options->revoked_licenses),
+      .revoked_server_keys = copy_option(options->revoked_server_keys),
   };
-  if (trust->vendor_keys == NULL || trust->revoked_licenses == NULL || trust->revoked_server_keys == NULL) {
+  if (trust->vendor == NULL || trust->vendor_keys == NULL || trust->revoked_licenses == NULL ||
+      trust->revoked_server_keys == NULL) {
     return fail_without_memory(error);
   }
   if (text_consists_of(trust->vendor_keys, KEY_SEPARATORS) ||
@@ -38,6 +41,7 @@ void trust_free(struct trust *trust) {
     trust->licenses = license->next;
     license_free(license);
   }
+  free(trust->vendor);
   free(trust->vendor_keys);
   free(trust->revoked_licenses);
   free(trust->revoked_server_keys);
@@ -57,6 +61,16 @@ bool trust_check_revoked(const struct trust *trust, const struct license *licens
     }
   }
   return true;
+}
+
+bool trust_is_foreign(const struct trust *trust, const char *license_text) {
+  size_t length = strlen(license_text);
+  struct json file = {0};
+  bool is_foreign = trust->vendor[0] != '\0' && length <= LICENSE_BYTES_MAX &&
+                    json_parse_next(&file, &license_text, license_text + length, JSON_LICENSE) &&
+                    !text_equal(json_text_or(&file, "vendor", trust->vendor), trust->vendor);
+  json_free(&file);
+  return is_foreign;
 }
 
 const struct license *trust_license(const struct trust *trust, const char *hash) {

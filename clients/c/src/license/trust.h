@@ -10,6 +10,7 @@
 
 struct trust {
   /** Copies of the options. They never change, so any thread may read them. */
+  char *vendor;
   char *vendor_keys;
   char *revoked_licenses;
   char *revoked_server_keys;
@@ -25,6 +26,9 @@ void trust_free(struct trust *trust);
 /** Fails with LICENSE_REVOKED, whose message is a clause, if the product lists the license or the server's key. */
 bool trust_check_revoked(const struct trust *trust, const struct license *license, const char *server_key,
                          lic_error *error);
+
+/** Whether a license, which need not be genuine, names another vendor than the product does. */
+bool trust_is_foreign(const struct trust *trust, const char *license_text);
 
 /** A verified license, or NULL. */
 const struct license *trust_license(const struct trust *trust, const char *hash);

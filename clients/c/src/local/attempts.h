@@ -1,20 +1,68 @@
-// Makes one error of those of all sources (docs/reference/local-licenses.md, The order).
+// The sources of one call with their results, and what follows from those: whether the trial may be used, and the
+// call's error (docs/reference/local-licenses.md, The order).
 #ifndef LIC_LOCAL_ATTEMPTS_H
 #define LIC_LOCAL_ATTEMPTS_H
 
 #include "local/sources.h"
 
-/** It begins as zeros. */
-struct attempts {
-  lic_error telling;
-  struct buffer names;
-  struct buffer details;
+/** Among equally telling errors, that of the later kind is reported. */
+enum attempt_kind { ATTEMPT_FILE, ATTEMPT_SERVERS, ATTEMPT_TRIAL };
+
+struct triad;
+
+struct attempt {
+  struct attempt *next;
+  enum attempt_kind kind;
+  /** Both are NULL for a source that can't be used. It has its `error` from the start. */
+  const struct local_source *local;
+  struct triad *triad;
+  /** The call has come to this source, and `error` is its result, which may be LIC_OK. */
+  bool has_result;
+  /** The result is that of an earlier call. */
+  bool is_remembered;
+  /** The license, or the welcome of every server that has answered, names another vendor. */
+  bool is_foreign;
+  lic_error error;
+  /** The path of a file, or where the addresses of servers are from. */
+  char place[];
 };
 
-/** `source` is NULL for the servers. */
-void attempts_add(struct attempts *attempts, const struct local_source *source, const lic_error *error);
+/** It begins as zeros. */
+struct attempts {
+  struct attempt *first;
+  bool lacks_memory;
+};
 
-/** Frees the attempts, and fills in the error unless `is_done`, which it returns. */
-bool attempts_end(struct attempts *attempts, bool is_done, lic_error *error);
+/** Adds a last attempt. `failure` may be NULL. Returns NULL if there is no memory. */
+struct attempt *attempts_add(struct attempts *attempts, enum attempt_kind kind, const char *place,
+                             const lic_error *failure);
+
+/** Unlinks and frees the attempt that `at` points to. */
+void attempts_remove(struct attempt **at);
+
+void attempts_free(struct attempts *attempts);
+
+typedef bool attempt_test(const struct attempt *attempt);
+
+/** Whether the test is true for an attempt that has its result. */
+bool attempts_have(const struct attempts *attempts, attempt_test *test);
+
+bool attempt_has_succeeded(const struct attempt *attempt);
+
+/** Whether it has reached servers that are trusted. */
+bool attempt_is_answered(const struct attempt *attempt);
+
+/** Whether it is a local license without free seats. */
+bool attempt_is_full(const struct attempt *attempt);
+
+enum trial_use { TRIAL_MAY_START, TRIAL_GOES_ON, TRIAL_NOT_USED };
+
+enum trial_use attempts_trial_use(const struct attempts *attempts);
+
+/** Whether no server can decide a checkout. */
+bool attempts_allow_borrow(const struct attempts *attempts);
+
+/** Makes one error of the failures. It leaves `error` as it is if there are none. */
+void attempts_explain(const struct attempts *attempts, lic_error *error);
 
 #endif

@@ -1,4 +1,4 @@
-// The customer's setting: addresses and paths. Defined by packages/core/vectors/settings.json.
+// One setting of the customer: addresses and paths. Defined by packages/core/vectors/settings.json.
 #ifndef LIC_LOCAL_SETTING_H
 #define LIC_LOCAL_SETTING_H
 
@@ -11,12 +11,26 @@ struct setting {
   struct buffer paths;
 };
 
+/** Where the text of a setting is from. */
+struct setting_origin {
+  /** For messages: a variable or a file. */
+  const char *name;
+  /** The directory of a settings file; otherwise NULL. */
+  const char *directory;
+};
+
 bool setting_has_entry(const struct setting *setting);
 
-/** `source` says where the text is from. */
-bool setting_parse(struct setting *setting, const char *text, const char *source, lic_error *error);
+/** The paths stay as they are written. */
+bool setting_parse(struct setting *setting, const char *text, struct setting_origin origin, lic_error *error);
+
+/** Makes the paths absolute. */
+bool setting_resolve(struct setting *setting, struct setting_origin origin, lic_error *error);
 
 /** Whether the name ends in ".lic", in any case. */
 bool is_license_name(const char *name);
+
+/** Adds a name to the path of a directory, which may be empty. */
+void path_join(struct buffer *path, const char *name);
 
 #endif

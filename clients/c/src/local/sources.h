@@ -1,40 +1,50 @@
-// Reads the license files of the setting, or the shipped trial (docs/reference/local-licenses.md, The setting).
+// Checks the licenses that a client finds, and remembers the verdicts (docs/reference/local-licenses.md, License
+// files).
 #ifndef LIC_LOCAL_SOURCES_H
 #define LIC_LOCAL_SOURCES_H
 
 #include "license/local_time.h"
 #include "license/trust.h"
-#include "local/setting.h"
+#include "logic/address.h"
+#include "system/system.h"
 
-/** A license without servers, or a path or license that can't be used. */
+/** One edition of a license in one place. It never changes. */
 struct local_source {
-  // These never change.
   struct local_source *next;
   /** NULL for the shipped trial. */
   char *path;
-  /** NULL if the source answers every call with `failure`. */
-  const struct json *file;
+  char *text;
   struct license *license;
+  /** NULL if the license can't be used, and then `failure` says why. */
+  const struct json *file;
   lic_error failure;
-  struct buffer store_path;
-  /** This client's key in the store. */
-  char holder[ID_SIZE];
-
-  // Guarded by the client's lock. Times are monotonic.
-  /** A transaction is running. */
-  bool is_busy;
-  /** When the next one is due; LONG_AGO_MS after a checkin. */
-  int64_t due_ms;
-  /** Of the last written transaction. */
-  struct local_time time;
-  int64_t written_at_ms;
+  /** It can't be used, and names another vendor. */
+  bool is_foreign;
 };
 
-/** Licenses with servers add those to the setting. Call sources_free() in either case. */
-bool sources_open(struct local_source **first, struct setting *setting, const lic_options *options,
-                  const struct trust *trust, lic_error *error);
+struct sources {
+  const struct trust *trust;
+  bool accepts_local;
+  /** Guards the list. */
+  struct monitor monitor;
+  /** Replaced editions stay too, since seats point into them. */
+  struct local_source *first;
+};
 
-void sources_free(struct local_source *first);
+/** The trust must outlive the sources. */
+void sources_init(struct sources *sources, const struct trust *trust, bool accepts_local);
+void sources_free(struct sources *sources);
+
+/** The verdict on the text of one license, which is checked only once. NULL if there is no memory. */
+const struct local_source *sources_check(struct sources *sources, const char *path, const char *text);
+
+/** Makes a sentence of an error whose message is a clause. */
+bool source_fail(const char *path, const lic_error *cause, lic_error *error);
+
+/** Adds the TLS addresses of a license's servers by rank. Returns false if it has none. */
+bool source_add_servers(const struct local_source *source, struct address_list *list);
+
+int64_t source_issued_ms(const struct local_source *source);
 
 /** NULL stands for the servers. */
 const char *source_kind(const struct local_source *source);

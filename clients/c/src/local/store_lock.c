@@ -6,38 +6,46 @@
 #include "system/system.h"
 
 enum {
-  STALLED_MS = 5000,
+  /** The writer of an empty draft waits for no sync. */
+  EMPTY_DRAFT_MS_MAX = 5000,
+  PATIENCE_MS_MIN = 20000,
+  PATIENCE_MS_MAX = 120000,
   /** With the hyphen. */
   SCOPE_CHARS = 17,
 };
 
-bool store_lock_init(struct store_lock *lock, const char *path) {
-  *lock = (struct store_lock){0};
+bool store_process_id(char id[PROCESS_ID_SIZE]) {
   struct buffer scope = {0};
   char hash[HASH_SIZE] = "";
-  char random[ID_SIZE];
   machine_process_scope(&scope);
   bool is_hashed = !scope.has_failed && crypto_hash(hash, scope.bytes, scope.length);
   buffer_free(&scope);
+  text_format(id, PROCESS_ID_SIZE, "%.16s-%ld", hash, machine_process_id());
+  return is_hashed;
+}
+
+bool store_lock_init(struct store_lock *lock, const char *path, const char *process_id, int64_t sync_ms) {
+  int64_t patience_ms = lesser(greater(3 * sync_ms, PATIENCE_MS_MIN), PATIENCE_MS_MAX);
+  *lock = (struct store_lock){.process_id = process_id, .patience_ms = patience_ms};
+  char random[ID_SIZE];
   crypto_random_id(random, sizeof random);
-  text_format(lock->process_id, sizeof lock->process_id, "%.16s-%ld", hash, machine_process_id());
   const char *name = strrchr(path, SLASH[0]) + 1;
   buffer_add(&lock->directory, path, (size_t)(name - path));
   BUFFER_JOIN(&lock->prefix, ".", name, ".draft.");
   BUFFER_JOIN(&lock->draft, buffer_text(&lock->directory), buffer_text(&lock->prefix), lock->process_id, ".", random);
-  return is_hashed && !lock->directory.has_failed && !lock->prefix.has_failed && !lock->draft.has_failed;
+  return !lock->directory.has_failed && !lock->prefix.has_failed && !lock->draft.has_failed;
 }
 
 void store_lock_free(struct store_lock *lock) {
-  if (lock->is_held) file_remove(lock->draft.bytes);
+  if (lock->is_held) file_remove_draft(lock->draft.bytes);
   buffer_free(&lock->directory);
   buffer_free(&lock->prefix);
   buffer_free(&lock->draft);
   buffer_free(&lock->rivals);
 }
 
-bool store_process_has_ended(const struct store_lock *lock, const char *process_id) {
-  if (strncmp(process_id, lock->process_id, SCOPE_CHARS) != 0) return false;
+bool store_process_has_ended(const char *own_id, const char *process_id) {
+  if (strncmp(process_id, own_id, SCOPE_CHARS) != 0) return false;
   long id = strtol(process_id + SCOPE_CHARS, NULL, 10);
   return id > 0 && id < INT32_MAX && machine_process_has_ended(id);
 }
@@ -59,9 +67,10 @@ static int meet_rival(const struct store_lock *lock, const char *name, struct bu
   }
   struct buffer path = {0};
   BUFFER_JOIN(&path, lock->directory.bytes, name);
-  bool is_abandoned =
-      !path.has_failed && (now_ms - rival.since_ms >= STALLED_MS || store_process_has_ended(lock, rival.writer));
-  int cause = is_abandoned ? file_remove(path.bytes) : 0;
+  int64_t limit_ms = file_is_empty(buffer_text(&path)) ? EMPTY_DRAFT_MS_MAX : lock->patience_ms;
+  bool is_abandoned = !path.has_failed &&
+                      (now_ms - rival.since_ms >= limit_ms || store_process_has_ended(lock->process_id, rival.writer));
+  int cause = is_abandoned ? file_remove_draft(path.bytes) : 0;
   if (!is_abandoned) buffer_add(found, &rival, sizeof rival);
   buffer_free(&path);
   return cause;
@@ -89,6 +98,6 @@ int store_lock_try(struct store_lock *lock) {
   if (!lock->is_held) return cause;
   cause = file_create_draft(lock->draft.bytes);
   if (cause == 0) cause = look_for_rivals(lock);
-  int removal = lock->is_held ? 0 : file_remove(lock->draft.bytes);
+  int removal = lock->is_held ? 0 : file_remove_draft(lock->draft.bytes);
   return cause != 0 ? cause : removal;
 }

@@ -1,11 +1,15 @@
-// One writer of the store at a time, among the clients of all languages (docs/reference/local-licenses.md, Locking).
+// One writer of the store at a time, among the clients of all languages (docs/reference/license-store.md, Locking).
 #ifndef LIC_LOCAL_STORE_LOCK_H
 #define LIC_LOCAL_STORE_LOCK_H
 
 #include "base/text.h"
 
+enum { PROCESS_ID_SIZE = 48 };
+
 struct store_lock {
-  char process_id[48];
+  const char *process_id;
+  /** How long another writer may take to sync its draft. */
+  int64_t patience_ms;
   struct buffer directory;
   /** What the names of all drafts begin with. */
   struct buffer prefix;
@@ -16,14 +20,17 @@ struct store_lock {
   bool is_held;
 };
 
-/** `path` is absolute. Call store_lock_free() in either case. */
-bool store_lock_init(struct store_lock *lock, const char *path);
+/** `path` is absolute, and `sync_ms` is how long the last sync took. Call store_lock_free() in either case. */
+bool store_lock_init(struct store_lock *lock, const char *path, const char *process_id, int64_t sync_ms);
 void store_lock_free(struct store_lock *lock);
 
 /** One attempt, which sets `is_held`. Returns 0 or an error number. */
 int store_lock_try(struct store_lock *lock);
 
+/** The id of this process. False if there is no memory. */
+bool store_process_id(char id[PROCESS_ID_SIZE]);
+
 /** Whether the process whose id the text begins with has certainly ended. */
-bool store_process_has_ended(const struct store_lock *lock, const char *process_id);
+bool store_process_has_ended(const char *own_id, const char *process_id);
 
 #endif

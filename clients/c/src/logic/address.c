@@ -60,6 +60,12 @@ bool address_equal(const struct address *one, const struct address *other) {
   return one->port == other->port && text_equal(one->host, other->host);
 }
 
+bool address_list_has(const struct address_list *list, const struct address *address) {
+  size_t at = 0;
+  while (at < list->count && !address_equal(&list->addresses[at], address)) at++;
+  return at < list->count;
+}
+
 struct address_text address_format(const struct address *address) {
   struct address_text out;
   bool has_brackets = strchr(address->host, ':') != NULL;

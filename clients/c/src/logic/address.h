@@ -26,6 +26,8 @@ enum address_kind address_parse(struct address *address, const char *text);
 
 bool address_equal(const struct address *one, const struct address *other);
 
+bool address_list_has(const struct address_list *list, const struct address *address);
+
 /** Text that can be returned by value. */
 struct address_text {
   char text[HOST_SIZE + 16];

@@ -17,14 +17,14 @@ enum {
   BUSY_WAIT_FACTOR = 3,
 };
 
-void engine_init(struct engine *engine, struct trust *trust, const struct identity *identity,
+void engine_init(struct engine *engine, struct clock *clock, struct trust *trust, const struct identity *identity,
                  const struct address_list *addresses) {
-  engine->clock = (struct clock){0};
+  engine->clock = clock;
   engine->trust = trust;
-  servers_init(&engine->servers, addresses, &engine->clock);
-  issuer_init(&engine->issuer, trust, &engine->clock);
-  holdings_init(&engine->holdings, &engine->issuer, &engine->clock);
-  engine->calls = (struct calls){.clock = &engine->clock, .holdings = &engine->holdings};
+  servers_init(&engine->servers, addresses, engine->clock);
+  issuer_init(&engine->issuer, trust, engine->clock);
+  holdings_init(&engine->holdings, &engine->issuer, engine->clock);
+  engine->calls = (struct calls){.clock = engine->clock, .holdings = &engine->holdings};
   session_init(&engine->session, identity, &engine->calls);
   engine->search_from_ms = NEVER_MS;
   engine->silence_ms = SILENCE_MS_MIN;
@@ -92,7 +92,7 @@ static int64_t overdue_at_ms(const struct session *session) {
 static void drop_silent_link(struct engine *engine) {
   struct session *session = &engine->session;
   int64_t silence_ms = greater(engine->silence_ms, storm_ms(engine));
-  if (session->link == NULL || !clock_reached(&engine->clock, overdue_at_ms(session) + silence_ms)) return;
+  if (session->link == NULL || !clock_reached(engine->clock, overdue_at_ms(session) + silence_ms)) return;
   engine->silence_ms = lesser(2 * engine->silence_ms, SILENCE_MS_MAX);
   link_fail(session->link, "NO_SERVER", "no answer");
 }
@@ -127,14 +127,14 @@ static void give_up(struct engine *engine, struct call *call) {
 }
 
 static bool has_reached_deadline(struct engine *engine, const struct call *call) {
-  if (!clock_reached(&engine->clock, call->deadline_ms)) return false;
+  if (!clock_reached(engine->clock, call->deadline_ms)) return false;
   bool seeks_leader = call->stage == STAGE_UNSENT || call->stage == STAGE_IN_FLIGHT;
   if (!seeks_leader) return true;
   int64_t longest_ms = call->timeout_ms;
   if (servers_are_welcoming(&engine->servers, call->timeout_ms)) longest_ms *= BUSY_WAIT_FACTOR;
   if (servers_are_resolving(&engine->servers, call->timeout_ms)) longest_ms += LOOKUP_MS_MAX;
   if (call->kind == CALL_CONSUME) longest_ms = lesser(longest_ms, CONSUME_MS_MAX);
-  return clock_reached(&engine->clock, call->deadline_ms - call->timeout_ms + longest_ms);
+  return clock_reached(engine->clock, call->deadline_ms - call->timeout_ms + longest_ms);
 }
 
 static void review_call(struct engine *engine, struct call *call) {
@@ -181,26 +181,25 @@ static struct search search_for(const struct engine *engine, bool is_urgent) {
 static void search(struct engine *engine) {
   struct session *session = &engine->session;
   struct link *link = session->link;
-  bool is_served = link != NULL && link_is_in_control(link) && !clock_reached(&engine->clock, overdue_at_ms(session));
+  bool is_served = link != NULL && link_is_in_control(link) && !clock_reached(engine->clock, overdue_at_ms(session));
   if (is_served || !session_needs_server(session)) {
     if (is_served || link == NULL) engine->search_from_ms = NEVER_MS;
     servers_close_all_but(&engine->servers, link);
     return;
   }
-  int64_t now_ms = engine->clock.now.monotonic_ms;
+  int64_t now_ms = engine->clock->now.monotonic_ms;
   bool is_urgent = calls_are_urgent(&engine->calls);
   if (engine->search_from_ms == NEVER_MS) {
     engine->search_from_ms = now_ms + search_delay_ms(engine);
-    clock_step_again(&engine->clock);
+    clock_step_again(engine->clock);
   }
   if (is_urgent) engine->search_from_ms = lesser(engine->search_from_ms, now_ms);
-  if (!clock_reached(&engine->clock, engine->search_from_ms)) return;
+  if (!clock_reached(engine->clock, engine->search_from_ms)) return;
   struct search how = search_for(engine, is_urgent);
   servers_search(&engine->servers, &how);
 }
 
 void engine_step(struct engine *engine) {
-  engine->clock.wake_at_ms = NEVER_MS;
   second_dial_review(&engine->servers.second, engine->servers.links, engine->servers.count);
   choose_link(engine);
   review(engine);

@@ -11,7 +11,8 @@
 enum { LINKS_MAX = SERVERS_MAX + 1 };
 
 struct engine {
-  struct clock clock;
+  /** Several engines may share it. */
+  struct clock *clock;
   struct trust *trust;
   struct servers servers;
   struct issuer issuer;
@@ -27,8 +28,8 @@ struct engine {
   int64_t silence_ms;
 };
 
-/** The trust must outlive the engine. */
-void engine_init(struct engine *engine, struct trust *trust, const struct identity *identity,
+/** The clock and the trust must outlive the engine. */
+void engine_init(struct engine *engine, struct clock *clock, struct trust *trust, const struct identity *identity,
                  const struct address_list *addresses);
 void engine_free(struct engine *engine);
 
@@ -45,7 +46,7 @@ void engine_link_opened(struct engine *engine, struct link *link, const char *ce
 /** There are new bytes in the link's inbox. */
 void engine_link_received(struct engine *engine, struct link *link);
 
-/** Decides what is due, and sets `clock.wake_at_ms`. */
+/** Decides what is due, and sets the clock's alarm, which the owner has cleared before. */
 void engine_step(struct engine *engine);
 
 /** Ends all calls and grants, and then the session. Calls stay pending until the servers have answered. */

@@ -96,6 +96,7 @@ void link_close(struct link *link) {
 void link_closed(struct link *link) {
   link_free(link);
   link->has_carried_session = false;
+  link->opened_session[0] = '\0';
   enter(link, LINK_CLOSED, NEVER_MS);
 }
 
@@ -104,6 +105,7 @@ void link_fail(struct link *link, const char *code, const char *message) {
   link_close(link);
   text_copy(link->failure.code, sizeof link->failure.code, code);
   text_copy(link->failure.message, sizeof link->failure.message, message);
+  link->failure.is_foreign = false;
   link->failure.at_ms = link->clock->now.monotonic_ms;
   link->pause_ms = lesser(greater(2 * link->pause_ms, PAUSE_MS_MIN), PAUSE_MS_MAX);
   link->pause_ms -= crypto_random_up_to(link->pause_ms / 4);
@@ -198,6 +200,7 @@ bool link_check_welcome(struct link *link, const struct json *welcome, struct tr
     const struct license *license = trust_check_welcome(trust, welcome, &link->greeting, &error);
     if (license != NULL) trust_server(link, welcome, license);
     if (license == NULL) link_fail(link, "SERVER_NOT_TRUSTED", error.message);
+    link->failure.is_foreign = license == NULL && trust_is_foreign(trust, json_text(welcome, "license"));
   }
   return link->stage == LINK_TRUSTED;
 }

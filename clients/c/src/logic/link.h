@@ -52,6 +52,8 @@ struct link_failure {
   char code[32];
   char message[256];
   int64_t at_ms;
+  /** The welcome named another vendor. */
+  bool is_foreign;
 };
 
 /** Times are monotonic. */
@@ -72,6 +74,8 @@ struct link {
   struct buffer outbox;
   /** Then the connection is reset, since an orderly end would release seats (guarantee L6 Release on disconnect). */
   bool has_carried_session;
+  /** The last session whose first request this connection has carried; empty if none. */
+  char opened_session[ID_SIZE];
   struct greeting greeting;
   struct server_view view;
   struct link_failure failure;

@@ -157,6 +157,16 @@ bool servers_have_failed(const struct servers *servers, int64_t since_ms, bool i
   return true;
 }
 
+bool servers_are_foreign(const struct servers *servers) {
+  bool has_answer = false;
+  for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (!is_listed(servers, link) || (link->stage != LINK_TRUSTED && !has_failed_for_good(link))) continue;
+    if (!link->failure.is_foreign) return false;
+    has_answer = true;
+  }
+  return has_answer;
+}
+
 bool servers_are_welcoming(const struct servers *servers, int64_t within_ms) {
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
     if (link_awaits_welcome(link)) return true;

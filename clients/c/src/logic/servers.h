@@ -49,6 +49,9 @@ void servers_end_pauses(struct servers *servers);
 /** Whether every address has failed since then; if `is_for_good`, in a way that waiting does not change. */
 bool servers_have_failed(const struct servers *servers, int64_t since_ms, bool is_for_good);
 
+/** Whether servers have answered, and each with a welcome that names another vendor. */
+bool servers_are_foreign(const struct servers *servers);
+
 /** Whether a server has accepted a connection and owes its welcome, or the leader has sent one within this time. */
 bool servers_are_welcoming(const struct servers *servers, int64_t within_ms);
 

@@ -92,6 +92,7 @@ static bool awaits_its_subject(const struct session *session, const struct call 
 }
 
 static void send_copy(struct session *session, struct call *call, double awaited) {
+  if (call->request.seq == 1) text_copy(session->link->opened_session, ID_SIZE, session->state.id);
   call->request.attempt++;
   call->request.sent = (struct sent){++session->last_id, session->clock->now};
   struct buffer message = requests_call(session, call, awaited);
@@ -157,7 +158,15 @@ void session_send(struct session *session) {
     return;
   }
   if (session->link == NULL || !clock_reached(session->clock, session->paused_until_ms)) return;
-  if (is_too_old_to_open(session)) session_restart(session, "reclaimed");
+  if (is_too_old_to_open(session)) {
+    text_copy(session->abandoned_id, ID_SIZE, session->state.id);
+    session_restart(session, "reclaimed");
+  }
+  // That session may still be opened there, and a late grant from its queue would pass for one of this session.
+  if (session->abandoned_id[0] != '\0' && text_equal(session->link->opened_session, session->abandoned_id)) {
+    link_fail(session->link, "NO_SERVER", "no answer within a lease");
+    return;
+  }
   // The heartbeat goes first, so that it does not wait at the server behind a burst of requests.
   if (session->is_bound && session->heartbeat.number == 0 && is_heartbeat_due(session)) send_heartbeat(session);
   if (session->is_bound || session->state.epoch == 0) {

@@ -39,6 +39,8 @@ struct session {
   struct calls *calls;
   struct identity identity;
   struct session_state state;
+  /** The last session that was given up before its first answer; empty if none. */
+  char abandoned_id[ID_SIZE];
   /** The connection that messages go to; NULL if there is none. */
   struct link *link;
   bool is_bound;

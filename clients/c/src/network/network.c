@@ -12,7 +12,7 @@ _Static_assert(LINKS_MAX + 1 + ATTEMPTS_MAX <= WATCHES_MAX, "one wait has to wat
 
 void network_init(struct network *network, struct engine *engine, struct waker waker, const struct proxy *proxy,
                   struct log *log) {
-  *network = (struct network){.engine = engine, .waker = waker, .proxy = proxy, .log = log};
+  *network = (struct network){.engine = engine, .proxy = proxy, .log = log};
   network->names.waker = waker;
   for (size_t i = 0; i < LINKS_MAX; i++) network->connections[i].socket = NO_SOCKET;
 }
@@ -82,9 +82,7 @@ static void close_connection(struct connection *connection, struct link *link) {
 void network_act(struct network *network) {
   names_collect(&network->names);
   prefetch(network);
-  network->watched_links = engine_link_count(network->engine);
-  network->watch_count = network->watched_links + 1;
-  for (size_t i = 0; i < network->watched_links; i++) {
+  for (size_t i = 0; i < engine_link_count(network->engine); i++) {
     struct link *link = engine_link(network->engine, i);
     struct connection *connection = &network->connections[i];
     if (link->stage == LINK_DIALING) dial(network, connection, link);
@@ -94,16 +92,27 @@ void network_act(struct network *network) {
               link->failure.code[0] == '\0' ? "" : link->failure.message);
       close_connection(connection, link);
     }
-    network->watches[i] = (struct watch){.handle = connection->socket, .wants_to_write = connection->unsent.length > 0};
-    network->watch_count +=
-        dial_watch(&connection->dial, network->watches + network->watch_count, WATCHES_MAX - network->watch_count);
   }
-  network->watches[network->watched_links] = (struct watch){.handle = network->waker.watched};
 }
 
-void network_wait(struct network *network, int64_t timeout_ms) {
-  sockets_wait(network->watches, network->watch_count, timeout_ms);
-  if (network->watches[network->watched_links].is_ready) waker_reset(network->waker);
+size_t network_watch_connections(struct network *network, struct watch *watches, size_t room) {
+  size_t count = 0;
+  for (size_t i = 0; i < engine_link_count(network->engine); i++) {
+    struct connection *connection = &network->connections[i];
+    connection->watch = NULL;
+    if (connection->socket == NO_SOCKET || count == room) continue;
+    watches[count] = (struct watch){.handle = connection->socket, .wants_to_write = connection->unsent.length > 0};
+    connection->watch = &watches[count++];
+  }
+  return count;
+}
+
+size_t network_watch_dials(const struct network *network, struct watch *watches, size_t room) {
+  size_t count = 0;
+  for (size_t i = 0; i < engine_link_count(network->engine); i++) {
+    count += dial_watch(&network->connections[i].dial, watches + count, room - count);
+  }
+  return count;
 }
 
 static void start_tls(struct network *network, struct connection *connection, struct link *link) {
@@ -162,12 +171,13 @@ static void receive(struct network *network, struct connection *connection, stru
 }
 
 void network_report(struct network *network) {
-  for (size_t i = 0; i < network->watched_links; i++) {
+  for (size_t i = 0; i < engine_link_count(network->engine); i++) {
     struct link *link = engine_link(network->engine, i);
+    struct connection *connection = &network->connections[i];
     if (link->stage == LINK_DIALING) {
-      finish_dial(network, &network->connections[i], link);
-    } else if (network->watches[i].is_ready && link_is_open(link)) {
-      (network->connections[i].tls == NULL ? receive_from_proxy : receive)(network, &network->connections[i], link);
+      finish_dial(network, connection, link);
+    } else if (connection->watch != NULL && connection->watch->is_ready && link_is_open(link)) {
+      (connection->tls == NULL ? receive_from_proxy : receive)(network, connection, link);
     }
   }
 }

@@ -16,21 +16,18 @@ struct connection {
   struct tls *tls;
   /** Encrypted bytes that the socket has not taken yet. */
   struct buffer unsent;
+  /** Its entry in the last wait, or NULL. */
+  const struct watch *watch;
 };
 
 struct network {
   struct engine *engine;
-  struct waker waker;
   const struct proxy *proxy;
   struct log *log;
   /** Made for the first connection. */
   struct tls_context *context;
   struct names names;
   struct connection connections[LINKS_MAX];
-  /** One for each link, then the waker's, and then those of the dials' attempts. */
-  struct watch watches[WATCHES_MAX];
-  size_t watched_links;
-  size_t watch_count;
 };
 
 /** The arguments belong to the caller. */
@@ -43,8 +40,9 @@ void network_free(struct network *network);
 /** Connects, sends and closes. */
 void network_act(struct network *network);
 
-/** Sleeps until a socket or the waker is ready. It does not touch the engine, so it needs no lock. */
-void network_wait(struct network *network, int64_t timeout_ms);
+/** Both add watches for one wait, as far as there is room, and return how many. network_report() reads them. */
+size_t network_watch_connections(struct network *network, struct watch *watches, size_t room);
+size_t network_watch_dials(const struct network *network, struct watch *watches, size_t room);
 
 /** Reports what the wait has found. */
 void network_report(struct network *network);

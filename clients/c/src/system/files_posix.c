@@ -9,6 +9,7 @@
 
 #include "base/text.h"
 #include "system/files.h"
+#include "system/system.h"
 
 static int read_all(int file, size_t bytes_max, struct buffer *content) {
   struct stat status;
@@ -35,20 +36,65 @@ int file_read(const char *path, size_t bytes_max, struct buffer *content) {
 
 bool file_is_missing(int error_number) { return error_number == ENOENT || error_number == ENOTDIR; }
 
+bool file_lacks_space(int error_number) {
+  return error_number == ENOSPC || error_number == EDQUOT || error_number == EFBIG;
+}
+
 bool file_exists(const char *path) {
   struct stat status;
   return stat(path, &status) == 0;
 }
 
-/** A failure shows when the file is made. */
-static void make_directories_of(const char *path) {
-  char directory[PATH_MAX];
-  text_copy(directory, sizeof directory, path);
-  for (char *slash = strchr(directory + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
-    *slash = '\0';
-    if (!file_exists(directory)) mkdir(directory, S_IRWXU);
-    *slash = '/';
+bool file_is_empty(const char *path) {
+  struct stat status;
+  return stat(path, &status) == 0 && status.st_size == 0;
+}
+
+/** The length of the longest part of an absolute path that exists, and its status. */
+static size_t find_existing(const char *path, struct stat *status) {
+  char part[PATH_MAX];
+  *status = (struct stat){0};
+  text_copy(part, sizeof part, path);
+  while (stat(part[0] == '\0' ? "/" : part, status) != 0 && strchr(part, '/') != NULL) *strrchr(part, '/') = '\0';
+  return strlen(part);
+}
+
+bool file_would_lock_out(const char *path) {
+  struct stat parent;
+  return geteuid() == 0 && find_existing(path, &parent) < strlen(path) && parent.st_uid != 0;
+}
+
+/** chmod() would follow a link that the parent's owner has put in the directory's place. */
+static int make_with_mode(const char *path, mode_t mode) {
+  if (mkdir(path, mode) != 0) return errno == EEXIST ? 0 : errno;
+  int directory = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+  if (directory < 0) return errno;
+  fchmod(directory, mode);
+  close(directory);
+  return 0;
+}
+
+int file_make_directory(const char *path, enum directory_use use) {
+  char part[PATH_MAX];
+  struct stat parent;
+  size_t length = find_existing(path, &parent);
+  bool locks_out = file_would_lock_out(path);
+  if (strlen(path) >= sizeof part) return ENAMETOOLONG;
+  if (use == DIRECTORY_OF_USER && locks_out) return EPERM;
+  mode_t mode = use == DIRECTORY_OF_MACHINE ? 0755 : 0700;
+  if (use == DIRECTORY_SHARED && (locks_out || (parent.st_mode & S_IWOTH) != 0)) mode = 0777;
+  int error = 0;
+  while (error == 0 && path[length] != '\0') {
+    length += 1 + strcspn(path + length + 1, "/");
+    text_copy(part, length + 1, path);
+    error = make_with_mode(part, mode);
   }
+  return error;
+}
+
+static void directory_of(const char *path, char directory[PATH_MAX]) {
+  text_copy(directory, PATH_MAX, path);
+  strrchr(directory, '/')[1] = '\0';
 }
 
 /** On macOS, fsync leaves the data in the drive's cache. Some file systems there have nothing better. */
@@ -62,8 +108,7 @@ static int sync_file(int file) {
 /** Makes a rename or a removal durable. Some file systems can't, and then nothing else can. */
 static void sync_directory_of(const char *path) {
   char directory[PATH_MAX];
-  text_copy(directory, sizeof directory, path);
-  strrchr(directory, '/')[1] = '\0';
+  directory_of(path, directory);
   int file = open(directory, O_RDONLY | O_CLOEXEC);
   if (file < 0) return;
   sync_file(file);
@@ -79,21 +124,34 @@ static int write_all(int file, const struct buffer *content) {
   return 0;
 }
 
+int file_rename(const char *from, const char *to) {
+  if (rename(from, to) != 0) return errno;
+  sync_directory_of(to);
+  return 0;
+}
+
 /** `file` is the result of opening the draft. */
-static int replace_with(int file, const char *path, const char *draft, const struct buffer *content) {
+static int replace_with(int file, const char *path, const char *draft, const struct buffer *content, int64_t *sync_ms) {
   if (file < 0) return errno;
   int error = write_all(file, content);
-  if (error == 0 && sync_file(file) != 0) error = errno;
+  if (error == 0) {
+    int64_t start_ms = system_now().monotonic_ms;
+    if (sync_file(file) != 0) error = errno;
+    *sync_ms = system_now().monotonic_ms - start_ms;
+  }
   if (close(file) != 0 && error == 0) error = errno;
-  if (error == 0 && rename(draft, path) != 0) error = errno;
+  if (error == 0) error = file_rename(draft, path);
   if (error != 0) unlink(draft);
-  sync_directory_of(path);
   return error;
 }
 
 int file_replace(const char *path, const char *draft, const struct buffer *content) {
-  make_directories_of(path);
-  return replace_with(open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR), path, draft, content);
+  char directory[PATH_MAX];
+  int64_t sync_ms = 0;
+  directory_of(path, directory);
+  int error = file_make_directory(directory, DIRECTORY_PRIVATE);
+  if (error != 0) return error;
+  return replace_with(open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), path, draft, content, &sync_ms);
 }
 
 int file_remove(const char *path) {
@@ -126,14 +184,18 @@ int file_list(const char *path, struct buffer *names) {
 }
 
 int file_create_draft(const char *draft) {
-  make_directories_of(draft);
-  int file = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
-  return file >= 0 && close(file) == 0 ? 0 : errno;
+  int file = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+  if (file < 0) return errno;
+  // It fails on a file system without modes, which needs none.
+  fchmod(file, 0644);
+  return close(file) == 0 ? 0 : errno;
 }
 
-int file_commit_draft(const char *path, const char *draft, const struct buffer *content) {
-  return replace_with(open(draft, O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK), path, draft, content);
+int file_commit_draft(const char *path, const char *draft, const struct buffer *content, int64_t *sync_ms) {
+  return replace_with(open(draft, O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK), path, draft, content, sync_ms);
 }
+
+int file_remove_draft(const char *draft) { return unlink(draft) == 0 || file_is_missing(errno) ? 0 : errno; }
 
 void file_append(const char *path, const struct buffer *content) {
   int flags = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NONBLOCK | O_NOCTTY;

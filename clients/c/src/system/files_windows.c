@@ -2,6 +2,7 @@
 #include <windows.h>
 
 #include "system/files.h"
+#include "system/system.h"
 #include "system/wide.h"
 
 /** A virus scanner or an indexer may keep a new file open for a moment. */
@@ -53,51 +54,65 @@ bool file_is_missing(int error_number) {
   return error_number == ERROR_FILE_NOT_FOUND || error_number == ERROR_PATH_NOT_FOUND;
 }
 
-bool file_exists(const char *path) {
+bool file_lacks_space(int error_number) {
+  return error_number == ERROR_DISK_FULL || error_number == ERROR_HANDLE_DISK_FULL ||
+         error_number == ERROR_DISK_QUOTA_EXCEEDED;
+}
+
+static bool read_status(const char *path, WIN32_FILE_ATTRIBUTE_DATA *status) {
   wchar_t *wide = wide_from_text(path);
-  bool exists = wide != NULL && GetFileAttributesW(wide) != INVALID_FILE_ATTRIBUTES;
+  bool is_read = wide != NULL && GetFileAttributesExW(wide, GetFileExInfoStandard, status);
   free(wide);
-  return exists;
+  return is_read;
 }
 
-/** A failure shows when the file is made. */
-static void make_directories_of(wchar_t *path) {
-  for (wchar_t *slash = wcschr(path, L'\\'); slash != NULL; slash = wcschr(slash + 1, L'\\')) {
-    *slash = 0;
-    CreateDirectoryW(path, NULL);
-    *slash = L'\\';
+bool file_exists(const char *path) {
+  WIN32_FILE_ATTRIBUTE_DATA status;
+  return read_status(path, &status);
+}
+
+bool file_is_empty(const char *path) {
+  WIN32_FILE_ATTRIBUTE_DATA status;
+  return read_status(path, &status) && status.nFileSizeLow == 0 && status.nFileSizeHigh == 0;
+}
+
+/** Makes what comes before the last backslash. A drive or a server can't be made, so a later success counts. */
+static int make_directories_of(const char *path) {
+  wchar_t *wide = wide_from_text(path);
+  if (wide == NULL) return ERROR_INVALID_NAME;
+  int error = 0;
+  for (wchar_t *slash = wcschr(wide, L'\\'); slash != NULL; slash = wcschr(slash + 1, L'\\')) {
+    wchar_t next = slash[1];
+    slash[1] = 0;
+    if (!CreateDirectoryW(wide, NULL) && error == 0) error = last_error();
+    if (GetFileAttributesW(wide) != INVALID_FILE_ATTRIBUTES) error = 0;
+    slash[1] = next;
   }
-}
-
-static int write_file(DWORD creation, const wchar_t *path, const struct buffer *content) {
-  HANDLE file = open_file(path, GENERIC_WRITE, creation);
-  if (file == INVALID_HANDLE_VALUE) return last_error();
-  DWORD length = 0;
-  bool is_written =
-      WriteFile(file, buffer_text(content), (DWORD)content->length, &length, NULL) && FlushFileBuffers(file);
-  int error = is_written ? 0 : last_error();
-  CloseHandle(file);
+  free(wide);
   return error;
 }
 
-static int replace(DWORD creation, wchar_t *path, const wchar_t *draft, const struct buffer *content) {
-  make_directories_of(path);
-  int error = write_file(creation, draft, content);
-  for (int attempt = 1; error == 0 && !MoveFileExW(draft, path, MOVEFILE_REPLACE_EXISTING | MOVEFILE_WRITE_THROUGH);
-       attempt++) {
+/** New directories inherit the permissions of their parents. */
+int file_make_directory(const char *path, enum directory_use use) {
+  (void)use;
+  if (file_exists(path)) return 0;
+  struct buffer inside = {0};
+  BUFFER_JOIN(&inside, path, SLASH);
+  int error = inside.has_failed ? ERROR_NOT_ENOUGH_MEMORY : make_directories_of(inside.bytes);
+  buffer_free(&inside);
+  return error;
+}
+
+int file_rename(const char *from, const char *to) {
+  wchar_t *wide_from = wide_from_text(from);
+  wchar_t *wide_to = wide_from_text(to);
+  int error = wide_from == NULL || wide_to == NULL ? ERROR_INVALID_NAME : 0;
+  DWORD flags = MOVEFILE_REPLACE_EXISTING | MOVEFILE_WRITE_THROUGH;
+  for (int attempt = 1; error == 0 && !MoveFileExW(wide_from, wide_to, flags); attempt++) {
     if (!waits_for_file(attempt)) error = last_error();
   }
-  if (error != 0) DeleteFileW(draft);
-  return error;
-}
-
-static int replace_with(DWORD creation, const char *path, const char *draft, const struct buffer *content) {
-  wchar_t *wide_path = wide_from_text(path);
-  wchar_t *wide_draft = wide_from_text(draft);
-  int error =
-      wide_path == NULL || wide_draft == NULL ? ERROR_INVALID_NAME : replace(creation, wide_path, wide_draft, content);
-  free(wide_path);
-  free(wide_draft);
+  free(wide_from);
+  free(wide_to);
   return error;
 }
 
@@ -122,21 +137,43 @@ int file_absolute_path(const char *path, struct buffer *absolute) {
 }
 
 int file_replace(const char *path, const char *draft, const struct buffer *content) {
-  return replace_with(CREATE_NEW, path, draft, content);
+  int error = make_directories_of(path);
+  return error != 0 ? error : file_publish(path, draft, content);
 }
 
-int file_commit_draft(const char *path, const char *draft, const struct buffer *content) {
-  return replace_with(OPEN_EXISTING, path, draft, content);
-}
-
-int file_create_draft(const char *draft) {
+static int open_draft(const char *draft, DWORD creation, HANDLE *file) {
   wchar_t *wide = wide_from_text(draft);
   if (wide == NULL) return ERROR_INVALID_NAME;
-  make_directories_of(wide);
-  int error = write_file(CREATE_NEW, wide, &(struct buffer){0});
+  *file = open_file(wide, GENERIC_WRITE, creation);
+  int error = *file == INVALID_HANDLE_VALUE ? last_error() : 0;
   free(wide);
   return error;
 }
+
+int file_create_draft(const char *draft) {
+  HANDLE file = NULL;
+  int error = open_draft(draft, CREATE_NEW, &file);
+  if (error == 0) CloseHandle(file);
+  return error;
+}
+
+int file_commit_draft(const char *path, const char *draft, const struct buffer *content, int64_t *sync_ms) {
+  HANDLE file = NULL;
+  DWORD length = 0;
+  int error = open_draft(draft, OPEN_EXISTING, &file);
+  if (error == 0) {
+    int64_t start_ms = system_now().monotonic_ms;
+    if (!WriteFile(file, buffer_text(content), (DWORD)content->length, &length, NULL) || !FlushFileBuffers(file))
+      error = last_error();
+    *sync_ms = system_now().monotonic_ms - start_ms;
+    CloseHandle(file);
+  }
+  if (error == 0) error = file_rename(draft, path);
+  if (error != 0) file_remove(draft);
+  return error;
+}
+
+int file_remove_draft(const char *draft) { return file_remove(draft); }
 
 int file_list(const char *path, struct buffer *names) {
   struct buffer pattern = {0};

@@ -7,7 +7,7 @@
 
 enum { LOOKUP_WAIT_MS = 2000 };
 
-// The library's only global variables, since the handlers of a fork take no argument.
+// These are global, since the handlers of a fork take no argument.
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static int *descriptors;
 static size_t descriptor_count;

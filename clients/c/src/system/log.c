@@ -4,7 +4,7 @@
 #include "system/machine.h"
 #include "system/system.h"
 
-/** Further lines are dropped while the disk stalls. */
+/** Further lines are dropped while the disk or the log's reader stalls. */
 enum { WAITING_BYTES_MAX = 1024 * 1024 };
 
 void log_init(struct log *log) {

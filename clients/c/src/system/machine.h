@@ -7,6 +7,9 @@
 /** Free them with host_facts_free(). */
 struct host_facts machine_facts(void);
 
+/** Fails with HOST_ID_UNKNOWN and the reason, and leaves the id empty. */
+bool machine_host_id(char id[LIC_HOST_ID_SIZE], lic_error *error);
+
 /** Adds a text that is the same for all processes that see the same process ids. */
 void machine_process_scope(struct buffer *scope);
 
@@ -18,7 +21,15 @@ bool machine_process_has_ended(long id);
 /** Whether the program has more rights than the user who has set its environment. */
 bool machine_is_privileged(void);
 
+/** Adds what `~` stands for (docs/reference/local-licenses.md, The user's name); nothing if that is unknown. */
+void machine_home_directory(struct buffer *path);
+
 /** Adds where programs keep their state; nothing if that is unknown. */
 void machine_state_directory(struct buffer *path, bool is_for_all_users);
+
+#ifndef _WIN32
+/** The same for the user's home from the user database, whatever the environment says. */
+void machine_own_state_directory(struct buffer *path);
+#endif
 
 #endif

@@ -138,18 +138,26 @@ long machine_process_id(void) { return getpid(); }
 
 bool machine_process_has_ended(long id) { return kill((pid_t)id, 0) != 0 && errno == ESRCH; }
 
+void machine_home_directory(struct buffer *path) {
+  size_t length = path->length;
+  if (!machine_is_privileged()) system_variable("HOME", path);
+  if (path->length == length) system_home_directory(path);
+}
+
 void machine_state_directory(struct buffer *path, bool is_for_all_users) {
   if (is_for_all_users) {
     buffer_add_text(path, MACHINES_STATE);
     return;
   }
-  if (!machine_is_privileged()) {
 #ifndef __APPLE__
-    system_variable("XDG_STATE_HOME", path);
-    if (path->length > 0) return;
+  if (!machine_is_privileged()) system_variable("XDG_STATE_HOME", path);
+  if (path->length > 0) return;
 #endif
-    system_variable("HOME", path);
-  }
-  if (path->length == 0) system_home_directory(path);
+  machine_home_directory(path);
+  if (path->length > 0) buffer_add_text(path, USERS_STATE);
+}
+
+void machine_own_state_directory(struct buffer *path) {
+  system_home_directory(path);
   if (path->length > 0) buffer_add_text(path, USERS_STATE);
 }

@@ -57,13 +57,15 @@ bool machine_process_has_ended(long id) {
 
 bool machine_is_privileged(void) { return false; }
 
+void machine_home_directory(struct buffer *path) { system_variable("USERPROFILE", path); }
+
 void machine_state_directory(struct buffer *path, bool is_for_all_users) {
   system_variable(is_for_all_users ? "ProgramData" : "LOCALAPPDATA", path);
   if (path->length > 0) return;
   if (is_for_all_users) {
     buffer_add_text(path, "C:\\ProgramData");
   } else {
-    system_variable("USERPROFILE", path);
+    machine_home_directory(path);
     if (path->length > 0) buffer_add_text(path, "\\AppData\\Local");
   }
 }

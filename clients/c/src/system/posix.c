@@ -54,11 +54,9 @@ static bool find_user(struct user *user) {
 
 void system_user_name(struct buffer *name) {
   struct user user;
-  if (find_user(&user)) {
-    buffer_add_text(name, user.entry.pw_name);
-  } else {
-    system_variable("USER", name);
-  }
+  if (find_user(&user)) buffer_add_text(name, user.entry.pw_name);
+  if (name->length == 0) system_variable("USER", name);
+  if (name->length == 0) system_variable("LOGNAME", name);
 }
 
 void system_home_directory(struct buffer *path) {

@@ -33,10 +33,19 @@ void test_borrows(void);
 
 // These need no servers.
 
+/** Adds the size and the vendor to the options. */
+lic_client *open_local(lic_options options);
+
+/** The file that LIC_TRIAL names. The caller frees it. */
+struct buffer read_trial(void);
+
 void test_system(void);
 
 /** LIC_TRIAL names tests/trial.lic, and the setting is empty. */
 void test_trial(void);
+
+/** The same. It writes into the user's configuration directory, which has to be a temporary one. */
+void test_sources(void);
 
 /** The setting names a license for one seat of `one`. Prints its path. The store is in its default place. */
 void test_single_seat(void);

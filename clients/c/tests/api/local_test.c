@@ -6,7 +6,7 @@ enum { CLIENTS = 2, THREADS = 4, ROUNDS = 3, TRIAL_SEATS = 2, TRIAL_BYTES_MAX = 
 
 #define STORE "st\xC3\xB6re" SLASH "licenses.store"
 
-static lic_client *open_local(lic_options options) {
+lic_client *open_local(lic_options options) {
   options.size = sizeof options;
   options.vendor = "acme";
   options.vendor_keys = getenv("LIC_VENDOR_KEY");
@@ -60,10 +60,16 @@ static void threads_and_clients_share_the_count(lic_client *const *clients, int6
   for (size_t i = 0; i < THREADS; i++) thread_join(&workers[i].thread);
 }
 
-void test_trial(void) {
+struct buffer read_trial(void) {
   struct buffer trial = {0};
   const char *path = getenv("LIC_TRIAL");
-  CHECK(path != NULL && file_read(path, TRIAL_BYTES_MAX, &trial) == 0 && file_remove(STORE) == 0);
+  CHECK(path != NULL && file_read(path, TRIAL_BYTES_MAX, &trial) == 0);
+  return trial;
+}
+
+void test_trial(void) {
+  struct buffer trial = read_trial();
+  CHECK(file_remove(STORE) == 0);
   lic_options options = {.trial = trial.bytes, .license_store = STORE};
   lic_client *clients[CLIENTS] = {open_local(options), open_local(options)};
   buffer_free(&trial);

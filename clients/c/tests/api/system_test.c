@@ -72,8 +72,10 @@ static void a_draft_is_committed_once_and_beside_a_reader(void) {
   DWORD sharing = FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE;
   CHECK(CreateFileA("scanned.draft", GENERIC_READ, sharing, NULL, OPEN_EXISTING, 0, NULL) != INVALID_HANDLE_VALUE);
 #endif
-  CHECK(file_commit_draft(path.bytes, draft.bytes, &path) == 0);
-  CHECK(file_is_missing(file_commit_draft(path.bytes, draft.bytes, &draft)));
+  int64_t sync_ms = -1;
+  CHECK(file_is_empty(draft.bytes) && file_commit_draft(path.bytes, draft.bytes, &path, &sync_ms) == 0);
+  CHECK(sync_ms >= 0 && !file_is_empty(path.bytes));
+  CHECK(file_is_missing(file_commit_draft(path.bytes, draft.bytes, &draft, &sync_ms)));
   CHECK(file_read(path.bytes, path.length, &content) == 0 && text_equal(content.bytes, path.bytes));
   buffer_free(&path);
   buffer_free(&draft);

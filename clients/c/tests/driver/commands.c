@@ -1,4 +1,5 @@
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/failure.h"
 #include "driver.h"
@@ -159,6 +160,12 @@ static lic_status put_host_id(struct buffer *answer, lic_error *error) {
   return error->status;
 }
 
+static lic_status install(lic_client *client, const char *text, struct buffer *answer, lic_error *error) {
+  char path[LIC_PATH_SIZE];
+  if (lic_install(client, text, strlen(text), path, error) == LIC_OK) json_put_text(answer, "path", path);
+  return error->status;
+}
+
 static void replace_canceller(struct command *command, lic_canceller *canceller) {
   monitor_lock(&command->driver->monitor);
   lic_canceller_free(command->canceller);
@@ -227,6 +234,7 @@ static const char *known_fields(const struct json *fields) {
        "id do client servers user host controlWaitMs localLicenses trial licenseStore retake proxy" TRUST_FIELDS},
       {"checkout", "id do client requests waitMs orBorrowed"},
       {"features", "id do client"},
+      {"install", "id do client text"},
       {"hostId", "id do"},
       {"present", "id do client file"},
       {"cancel", "id do call"},
@@ -266,6 +274,7 @@ lic_status driver_carry_out(struct command *command, struct buffer *answer, lic_
   if (json_is(fields, "do", "return")) return lic_return_borrow(client, request.borrow_file, error);
   if (json_is(fields, "do", "present")) return lic_present_borrow(client, request.borrow_file, error);
   if (json_is(fields, "do", "features")) return list_features(client, answer, error);
+  if (json_is(fields, "do", "install")) return install(client, json_text(fields, "text"), answer, error);
   if (json_is(fields, "do", "hostId")) return put_host_id(answer, error);
   if (json_is(fields, "do", "open")) {
     if (open_client(fields, &client, error)) return error->status;

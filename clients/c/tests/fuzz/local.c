@@ -3,11 +3,12 @@
 #include <string.h>
 
 #include "check.h"
-#include "json/write.h"
 #include "license/crypto.h"
 #include "license/host_id.h"
-#include "license/local_count.h"
+#include "license/license.h"
+#include "license/license_text.h"
 #include "license/local_store.h"
+#include "license/local_tally.h"
 #include "local/setting.h"
 #include "logic/proxy.h"
 
@@ -17,41 +18,56 @@ void fuzz_setting(const struct buffer *input) {
   lic_error error;
   buffer_add(&text, input->bytes, input->length);
   text_decode(&text);
-  CHECK(setting_parse(&setting, buffer_text(&text), "the input", &error) || text_equal(error.code, "ADDRESS_INVALID"));
+  CHECK(setting_parse(&setting, buffer_text(&text), (struct setting_origin){"the input", NULL}, &error) ||
+        text_equal(error.code, "ADDRESS_INVALID"));
   for (size_t at = 0; at < setting.paths.length; at += strlen(setting.paths.bytes + at) + 1) {
     const char *path = setting.paths.bytes + at;
-    CHECK_FOR(path, path[0] != '\0' && strpbrk(path, "#,;\r\n") == NULL && strstr(buffer_text(&text), path) != NULL);
+    CHECK_FOR(path, path[0] != '\0' && strpbrk(path, "\r\n") == NULL && strstr(buffer_text(&text), path) != NULL);
   }
   buffer_free(&setting.paths);
   buffer_free(&text);
 }
 
-/** The license has three seats. No holders make it grant more. */
-static void count_seats(struct local_count *count, const struct json *holders) {
+void fuzz_license_text(const struct buffer *input) {
+  struct buffer text = {0};
+  struct buffer one = {0};
+  lic_error error;
+  buffer_add(&text, input->bytes, input->length);
+  text_decode(&text);
+  struct license_finder finder = {.text = buffer_text(&text)};
+  while (license_text_next(&finder, &one, &error)) {
+    struct json parsed;
+    CHECK(json_parse(&parsed, buffer_text(&one), one.length, JSON_LICENSE) == (error.status == LIC_OK));
+    CHECK(strstr(finder.text, buffer_text(&one)) != NULL);
+    json_free(&parsed);
+  }
+  CHECK(finder.count >= 1 && finder.count <= LICENSE_FILES_MAX + 1);
+  buffer_free(&text);
+}
+
+static int64_t count_seats(const struct json *holders) {
   int64_t taken = 0;
-  for (size_t i = 0; holders != NULL && i < holders->count; i++) {
+  for (size_t i = 0; i < holders->count; i++) {
     const struct json *seats = json_list(&holders->items[i], "seats");
     for (size_t j = 0; j < seats->count; j++) {
       const struct json *seat = &seats->items[j];
-      local_count_add(count, json_text(seat, "feature"), json_text(seat, "version"), json_whole(seat, "count"));
       if (json_is(seat, "feature", "compare") && json_is(seat, "version", "12.0")) taken += json_whole(seat, "count");
     }
   }
-  struct wanted wanted = {.feature = "compare", .count = 5, .count_min = 1};
-  struct local_grant grant;
-  lic_error error;
-  CHECK(!local_count_take(count, &wanted, &grant, &error) || (grant.count >= 1 && taken + grant.count <= 3));
-  buffer_free(&count->taken);
+  return taken;
 }
 
-static void write_back(const struct local_store *store, struct local_time time) {
+static bool is_another(const struct json *holder, const void *own_key) { return !text_equal(holder->key, own_key); }
+
+/** The license has three seats. No holders make it grant more. */
+static void write_back(const struct local_store *store, const struct local_tally *tally, bool is_granted) {
   struct buffer holders = {0};
   struct buffer text = {0};
   struct local_store again;
-  json_put_members_but(&holders, json_member(store->shared, "holders"), "");
-  local_store_write(&text, store, time, &holders);
+  local_tally_write(tally, &holders, "own", "process");
+  local_store_write(&text, store, &tally->time.record, &holders);
   CHECK_FOR(text.bytes, local_store_parse(&again, &text, "acme", "T-1"));
-  CHECK(json_whole(again.shared, "firstUseMs") <= json_whole_or(store->shared, "firstUseMs", NEVER_MS));
+  CHECK(!is_granted || count_seats(json_member(again.shared, "holders")) <= 3);
   for (size_t i = 0; i < store->content.count; i++) {
     const struct json *record = &store->content.items[i];
     CHECK(record == store->shared || record == store->ledger ||
@@ -66,11 +82,15 @@ static void transact(const struct local_store *store) {
   static const char terms[] = "[{\"name\":\"compare\",\"version\":\"12.0\",\"count\":3,\"days\":36500}]";
   struct json features;
   CHECK(json_parse(&features, terms, strlen(terms), JSON_MESSAGE));
-  struct local_time own = {.first_use_ms = NEVER_MS};
-  struct local_count count = {.features = &features, .user = "ann", .host = "ws1"};
-  count.time = local_time_read(&features, own, store->shared, store->ledger, 1798761600000);
-  count_seats(&count, json_member(store->shared, "holders"));
-  write_back(store, count.time);
+  struct time_facts facts = {.features = &features, .wall_ms = 1798761600000};
+  facts.stored = time_record_of(store->shared, store->ledger, 0);
+  struct local_tally tally = {.features = &features, .time = local_time_read(&facts), .user = "ann", .host = "ws1"};
+  struct wanted wanted = {.feature = "compare", .count = 5, .count_min = 1};
+  struct local_item item = {.wanted = &wanted};
+  lic_error error;
+  local_tally_add_others(&tally, json_member(store->shared, "holders"), is_another, "own");
+  write_back(store, &tally, local_tally_take(&tally, &item, 1, &error));
+  local_tally_free(&tally);
   json_free(&features);
 }
 

@@ -7,6 +7,9 @@
 /** A file in any encoding. No path is empty or has a separator. */
 void fuzz_setting(const struct buffer *input);
 
+/** A file in any encoding. It has a bounded number of results, and each license is JSON that the text has. */
+void fuzz_license_text(const struct buffer *input);
+
 /** A store without its first line. What is written back can be read, and keeps the records of other licenses. */
 void fuzz_store(const struct buffer *input);
 

@@ -20,13 +20,13 @@ static void settle(void) {
     product_take_results();
     callbacks_announce(world.client);
     servers_act();
-  } while (world.client->engine.clock.wake_at_ms <= world.now.monotonic_ms);
+  } while (world.client->clock.wake_at_ms <= world.now.monotonic_ms);
   client_unlock(world.client);
 }
 
 /** Advances to the client's next timer. False once the limit is reached. */
 static bool advance(int64_t until_ms) {
-  int64_t passed_ms = lesser(world.client->engine.clock.wake_at_ms, until_ms) - world.now.monotonic_ms;
+  int64_t passed_ms = lesser(world.client->clock.wake_at_ms, until_ms) - world.now.monotonic_ms;
   world.now.monotonic_ms += passed_ms;
   world.now.wall_ms += passed_ms;
   settle();
@@ -95,7 +95,7 @@ static void play_step(const struct json *step) {
   const struct kind *kind = kinds;
   while (kind->name != NULL && !json_is(step, "do", kind->name)) kind++;
   REQUIRE(kind->name != NULL && unknown_field(step, kind->fields) == NULL);
-  world.client->engine.clock.now = world.now;
+  world.client->clock.now = world.now;
   kind->play(step);
   if (kind->play != play_jump && kind->play != product_ask_holds) settle();
 }

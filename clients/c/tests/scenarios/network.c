@@ -3,7 +3,7 @@
 #include "scenarios.h"
 
 static struct link *link_of(const struct wire *wire) {
-  return engine_link(&world.client->engine, (size_t)(wire - world.wires));
+  return engine_link(&world.client->triads->engine, (size_t)(wire - world.wires));
 }
 
 static const struct json *observe(const struct wire *wire, struct buffer *text) {
@@ -19,7 +19,7 @@ static void deliver(const struct wire *wire, const struct json *message, const s
   write_resolved(&text, NULL, message, it);
   frame_add(&link->inbox, text.bytes, text.length);
   buffer_free(&text);
-  engine_link_received(&world.client->engine, link);
+  engine_link_received(&world.client->triads->engine, link);
   clock_step_again(link->clock);
 }
 
@@ -37,7 +37,7 @@ static void dial(struct wire *wire, struct link *link) {
   wire->is_accepted = text_equal(world.modes[wire->server], "accept");
   if (wire->is_accepted) {
     link_accepted(link);
-    engine_link_opened(&world.client->engine, link, json_text(world.setup, "certificateSha256"));
+    engine_link_opened(&world.client->triads->engine, link, json_text(world.setup, "certificateSha256"));
   } else if (!text_equal(world.modes[wire->server], "ignore")) {
     link_fail(link, "NO_SERVER", "refused");
   }
@@ -75,7 +75,7 @@ static void hang_up(struct wire *wire, struct link *link) {
 }
 
 void servers_act(void) {
-  for (struct wire *wire = world.wires; wire < world.wires + engine_link_count(&world.client->engine); wire++) {
+  for (struct wire *wire = world.wires; wire < world.wires + engine_link_count(&world.client->triads->engine); wire++) {
     struct link *link = link_of(wire);
     if (link->stage == LINK_DIALING && wire->number == 0) dial(wire, link);
     while (link->outbox.length > 0) read_frame(wire, link);

@@ -68,7 +68,8 @@ static void observe_result(const struct use_of_client *use, const lic_error *err
   json_put_text(&text, "code", error->status == LIC_OK ? "OK" : error->code);
   if (use->call != NULL && use->call->kind == CALL_STATUS && error->status == LIC_OK) {
     json_open(&text, "features", '[');
-    about_list(&(struct listing){put_feature, &text}, world.client->engine.issuer.license, NULL, 0, &(lic_error){0});
+    about_list(&(struct listing){put_feature, &text}, world.client->triads->engine.issuer.license, NULL, 0,
+               &(lic_error){0});
     json_close(&text, ']');
   }
   observation_add(&text);
@@ -83,7 +84,7 @@ static void begin(struct use_of_client *use, enum call_kind kind, lic_request *r
   REQUIRE(use->call != NULL && arguments_read_wanted(&use->call->items[0].wanted, request, &error));
   use->call->wait_ms = request->wait_ms;
   use->call->has_caller = true;
-  engine_begin(&world.client->engine, use->call);
+  engine_begin(&world.client->triads->engine, use->call);
 }
 
 static void call_by_name(const struct json *step) {
@@ -132,6 +133,7 @@ void product_take_results(void) {
     if (call == NULL || !call->has_result) continue;
     observe_result(use, &call->error);
     if (call->kind == CALL_CHECKOUT && call->error.status == LIC_OK) {
+      use->seat->triad = world.client->triads;
       seat_open_granted(use->seat, world.client, call->items[0].holding);
     } else {
       free(use->seat);

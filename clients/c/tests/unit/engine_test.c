@@ -14,12 +14,10 @@ static bool has_sent(const struct scene *scene, const char *text) {
   return strstr(buffer_text(&scene->sent), text) != NULL;
 }
 
-static int64_t sleep_ms(const struct scene *scene) {
-  return scene->engine.clock.wake_at_ms - scene->engine.clock.now.monotonic_ms;
-}
+static int64_t sleep_ms(const struct scene *scene) { return scene->clock.wake_at_ms - scene->clock.now.monotonic_ms; }
 
 static bool holds(const struct scene *scene, const struct holding *holding) {
-  return !holding_has_ended(holding) && term_lasts(holding_term(holding), scene->engine.clock.now);
+  return !holding_has_ended(holding) && term_lasts(holding_term(holding), scene->clock.now);
 }
 
 static struct holding *take_seat(struct scene *scene) {
@@ -47,7 +45,7 @@ static void an_idle_client_wakes_only_for_its_heartbeat(struct scene *scene) {
 static void nothing_is_held_after_a_sleep_until_a_later_message_is_answered(struct scene *scene) {
   const struct holding *holding = take_seat(scene);
   scene_pass(scene, 15000);
-  scene->engine.clock.now.wall_ms += CLOCK_SKEW_MS_MAX + 1;
+  scene->clock.now.wall_ms += CLOCK_SKEW_MS_MAX + 1;
   CHECK(!holds(scene, holding));
   scene_say(scene, "{'t':'heartbeatAnswer','number':1,'epoch':1,'leaseMs':60000,'ending':[]}");
   CHECK(!holds(scene, holding) && has_sent(scene, "\"number\":2"));
@@ -167,6 +165,17 @@ static void a_notice_outlasts_the_answers_to_other_requests(struct scene *scene)
   CHECK(call->has_result && scene->engine.session.early_notices.length == 0);
 }
 
+/** A late grant from its queue would pass for one of the next session. */
+static void the_connection_of_an_abandoned_session_is_reset(struct scene *scene) {
+  scene_call(scene, CALL_CHECKOUT, "solve", 5000);
+  scene_link(scene)->view.lease_ms = 1000;
+  scene_pass(scene, 1001);
+  scene_say(scene, "{'t':'control','state':'in-control','term':2}");
+  CHECK(!has_sent(scene, "\"checkout\"") && scene_link(scene)->stage == LINK_CLOSED);
+  scene_pass(scene, 1000);
+  CHECK(has_sent(scene, "\"checkout\"") && scene_link(scene)->dials == 2);
+}
+
 static void a_refused_status_request_has_no_time(struct scene *scene) {
   const struct call *call = scene_call(scene, CALL_STATUS, "", 0);
   scene_say(scene, "{'t':'error','id':1,'code':'BUSY','message':'','retryable':true}");
@@ -211,6 +220,7 @@ void test_engine(void) {
       requests_in_flight_are_limited,
       the_number_of_an_unreadable_request_goes_to_the_next,
       a_notice_outlasts_the_answers_to_other_requests,
+      the_connection_of_an_abandoned_session_is_reset,
       a_refused_status_request_has_no_time,
       the_servers_have_the_whole_timeout_after_a_slow_lookup,
       a_lookup_that_hangs_is_limited_and_named,

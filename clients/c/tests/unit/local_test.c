@@ -14,7 +14,7 @@ void test_setting_case(const struct json *vector) {
   const char *text = json_text(vector, "text");
   struct setting setting = {0};
   lic_error error;
-  bool is_valid = setting_parse(&setting, text, "the test", &error);
+  bool is_valid = setting_parse(&setting, text, (struct setting_origin){"the test", NULL}, &error);
   CHECK_FOR(text, json_is(expected, "code", is_valid ? NULL : error.code) && setting.servers.count == addresses->count);
   for (size_t i = 0; i < addresses->count; i++) {
     CHECK_FOR(text, text_equal(address_format(&setting.servers.addresses[i]).text, addresses->items[i].text));
@@ -77,7 +77,7 @@ void test_decision_case(const struct json *vector) {
   const struct json *steps = json_list(vector, "steps");
   struct local_count count = {
       .features = json_list(vector, "features"),
-      .time = {.first_use_ms = json_whole(vector, "firstUseMs"), .mark_ms = json_whole(vector, "atMs")},
+      .time = {.first_use_ms = json_whole(vector, "firstUseMs"), .at_ms = json_whole(vector, "atMs")},
   };
   for (size_t i = 0; i < steps->count; i++) {
     const struct json *seats = json_list(json_member(&steps->items[i], "expect"), "seats");
@@ -90,22 +90,6 @@ void test_decision_case(const struct json *vector) {
     }
   }
   buffer_free(&count.taken);
-}
-
-static struct local_time time_of(const struct json *times) {
-  return (struct local_time){json_whole_or(times, "firstUseMs", NEVER_MS), json_whole(times, "markMs"),
-                             json_whole(times, "floorMs"), json_is_true(times, "isRecorded"),
-                             json_is_true(times, "isSetBack")};
-}
-
-void test_time_case(const struct json *vector) {
-  struct local_time expected = time_of(json_member(vector, "expect"));
-  struct local_time time =
-      local_time_read(json_list(vector, "features"), time_of(json_member(vector, "own")), json_member(vector, "shared"),
-                      json_member(vector, "ledger"), json_whole(vector, "wallMs"));
-  CHECK(time.first_use_ms == expected.first_use_ms && time.mark_ms == expected.mark_ms);
-  CHECK(time.floor_ms == expected.floor_ms);
-  CHECK(time.is_recorded == expected.is_recorded && time.is_set_back == expected.is_set_back);
 }
 
 void test_store_case(const struct json *vector) {

@@ -31,6 +31,7 @@ int main(int argc, char **argv) {
       {"arguments", test_arguments, NULL},
       {"engine", test_engine, NULL},
       {"proxy", test_proxy, NULL},
+      {"holders", test_holders, NULL},
       {"canonical", NULL, test_canonical_case},
       {"coverage", NULL, test_coverage_case},
       {"welcomes", NULL, test_welcome_case},
@@ -39,6 +40,7 @@ int main(int argc, char **argv) {
       {"local-decisions", NULL, test_decision_case},
       {"local-time", NULL, test_time_case},
       {"local-stores", NULL, test_store_case},
+      {"license-texts", NULL, test_license_text_case},
       {"tokens", NULL, test_token_case},
       {"signatures", NULL, test_signature_case},
   };

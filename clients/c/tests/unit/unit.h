@@ -9,6 +9,7 @@ void test_text(void);
 void test_arguments(void);
 void test_engine(void);
 void test_proxy(void);
+void test_holders(void);
 
 /** Each case has a `text` and its `canonical` form. */
 void test_canonical_case(const struct json *vector);
@@ -19,6 +20,7 @@ void test_host_id_case(const struct json *vector);
 void test_decision_case(const struct json *vector);
 void test_time_case(const struct json *vector);
 void test_store_case(const struct json *vector);
+void test_license_text_case(const struct json *vector);
 void test_token_case(const struct json *vector);
 void test_signature_case(const struct json *vector);
 

@@ -1,0 +1,128 @@
+#include "api/order.h"
+#include <string.h>
+#include "api/client.h"
+#include "api/discovery.h"
+#include "api/transaction.h"
+#include "base/failure.h"
+
+/** The states of many addresses are cut to this length, which leaves room for their origin. */
+enum { STATES_BYTES_MAX = 640 };
+
+static void name_origin(struct attempt *attempt) {
+  const struct address_list *list = &attempt->triad->addresses;
+  lic_error *error = &attempt->error;
+  if (list->count == 0 || !text_is_among(error->code, "NO_SERVER NO_QUORUM SERVER_NOT_TRUSTED")) return;
+  char states[STATES_BYTES_MAX];
+  struct buffer notes = {0};
+  text_copy(states, sizeof states, error->message);
+  for (size_t i = 0; failure_is(error, "NO_SERVER") && i < list->count; i++) {
+    const char *host = list->addresses[i].host;
+    if (is_license_name(host)) BUFFER_JOIN(&notes, " ", host, " was taken for a host, because no such file exists.");
+  }
+  bool has_stop = text_equal(strrchr(states, '.'), ".");
+  text_format(error->message, sizeof error->message, "%s%s The addresses are from %s.%s", states, has_stop ? "" : ".",
+              attempt->place, buffer_text(&notes));
+  buffer_free(&notes);
+}
+
+/** Returns whether the result is that of the call. */
+static bool ask(const struct order *order, struct attempt *attempt) {
+  attempt->has_result = true;
+  if (attempt->local == NULL && attempt->triad == NULL) return false;
+  failure_clear(&attempt->error);
+  bool is_final = order->ask(order->context, attempt) || attempt->error.status == LIC_CANCELLED;
+  if (attempt->triad == NULL || attempt_has_succeeded(attempt)) return is_final;
+  monitor_lock(&order->client->monitor);
+  attempt->is_foreign = failure_is(&attempt->error, "SERVER_NOT_TRUSTED") && attempt->triad->is_foreign;
+  monitor_unlock(&order->client->monitor);
+  name_origin(attempt);
+  return is_final;
+}
+
+static bool recall_failure(lic_client *client, struct attempt *attempt) {
+  client_lock(client);
+  if (client->clock.now.monotonic_ms < attempt->triad->failing_until_ms) {
+    attempt->has_result = attempt->is_remembered = true;
+    attempt->error = attempt->triad->failure;
+    attempt->is_foreign = attempt->triad->is_foreign;
+    name_origin(attempt);
+  }
+  monitor_unlock(&client->monitor);
+  return attempt->has_result;
+}
+
+static bool recall_answer(const struct attempts *earlier, struct attempt *attempt) {
+  for (const struct attempt *one = earlier->first; one != NULL; one = one->next) {
+    if (one->triad != attempt->triad || !one->has_result || !attempt_is_answered(one)) continue;
+    attempt->has_result = true;
+    attempt->error = one->error;
+  }
+  return attempt->has_result;
+}
+
+// Each of the following passes returns the attempt whose result is that of the call, or NULL.
+
+static const struct attempt *ask_settings(const struct order *order, const struct attempts *earlier) {
+  for (struct attempt *one = order->attempts.first; one != NULL && one->kind != ATTEMPT_TRIAL; one = one->next) {
+    if (order->needs_servers && one->kind != ATTEMPT_SERVERS) continue;
+    if (one->triad != NULL && (recall_answer(earlier, one) || recall_failure(order->client, one))) continue;
+    if (ask(order, one)) return one;
+  }
+  return NULL;
+}
+
+static const struct attempt *ask_trial(const struct order *order) {
+  enum trial_use use = order->needs_servers ? TRIAL_NOT_USED : attempts_trial_use(&order->attempts);
+  for (struct attempt *one = order->attempts.first; one != NULL && use != TRIAL_NOT_USED; one = one->next) {
+    if (one->kind != ATTEMPT_TRIAL || one->has_result) continue;
+    bool is_allowed =
+        use == TRIAL_MAY_START || (one->local != NULL && transaction_has_begun(order->client, one->local));
+    if (is_allowed && ask(order, one)) return one;
+  }
+  return NULL;
+}
+
+static const struct attempt *ask_failing_servers(const struct order *order) {
+  const struct attempts *attempts = &order->attempts;
+  if (attempts_have(attempts, attempt_has_succeeded) || attempts_have(attempts, attempt_is_answered)) return NULL;
+  bool has_asked = false;
+  for (struct attempt *one = attempts->first; one != NULL; one = one->next) {
+    if (!one->is_remembered) continue;
+    if (ask(order, one)) return one;
+    has_asked = true;
+  }
+  // The servers may have turned out to be another vendor's.
+  return has_asked ? ask_trial(order) : NULL;
+}
+
+static bool ask_all(const struct order *order, const struct attempts *earlier, lic_error *error) {
+  const struct attempt *last = ask_settings(order, earlier);
+  if (last == NULL) last = ask_trial(order);
+  if (last == NULL && earlier->first == NULL) last = ask_failing_servers(order);
+  if (last != NULL) {
+    *error = last->error;
+    return attempt_has_succeeded(last);
+  }
+  if (attempts_have(&order->attempts, attempt_has_succeeded)) return true;
+  if (order->attempts.first == NULL) {
+    *error = order->client->site.absence;
+    return false;
+  }
+  fail(error, "SERVERS_NOT_CONFIGURED", "This call needs license servers, and none are configured.");
+  attempts_explain(&order->attempts, error);
+  return false;
+}
+
+bool order_run(struct order *order, lic_error *error) {
+  struct attempts earlier = order->attempts;
+  order->attempts = (struct attempts){0};
+  bool is_done = discovery_list_sources(order->client, &order->attempts, error) && ask_all(order, &earlier, error);
+  attempts_free(&earlier);
+  return is_done;
+}
+
+bool order_run_once(struct order order, lic_error *error) {
+  bool is_done = order_run(&order, error);
+  attempts_free(&order.attempts);
+  return is_done;
+}

@@ -1,0 +1,27 @@
+// Takes a call from source to source (docs/reference/local-licenses.md, The order).
+#ifndef LIC_API_ORDER_H
+#define LIC_API_ORDER_H
+
+#include "local/attempts.h"
+
+struct order {
+  lic_client *client;
+  /** Asks a usable source. The attempt's error is LIC_OK before. Returns whether its result is that of the call. */
+  bool (*ask)(void *context, struct attempt *attempt);
+  void *context;
+  /** Local licenses can't serve the call. */
+  bool needs_servers;
+  /** Those of the last run. The owner frees them. */
+  struct attempts attempts;
+};
+
+/**
+ * Without the client's lock: returns whether a source has succeeded. A further run of the same order, as during a wait
+ * for a local seat, spares the servers that have answered or are failing.
+ */
+bool order_run(struct order *order, lic_error *error);
+
+/** One run, after which the attempts are freed. */
+bool order_run_once(struct order order, lic_error *error);
+
+#endif
