@@ -1,16 +1,21 @@
+import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { runtime } from '@lic/runtime';
 import type { BorrowStore } from '../borrow/stored-borrow.ts';
 import { mustBe } from '../options/arguments.ts';
 import { runSerially } from '../run-serially.ts';
 import type { LicenseStore } from '../standalone/license-store.ts';
-import { type Modes, SharedFile } from './shared-file.ts';
+import { makeSharedDirectory } from './directories.ts';
+import { backUpFile } from './file-backup.ts';
+import { type Access, SharedFile } from './shared-file.ts';
 import { thisMachine } from './this-machine.ts';
 
-/** One store for each path, so that a return finds all users of the borrow. */
-const stores = new Map<string, WeakRef<BorrowStore>>();
-const forgotten = new FinalizationRegistry<string>((path) => {
-  if (stores.get(path)?.deref() === undefined) stores.delete(path);
+type FileStore = BorrowStore & LicenseStore;
+
+/** One store for each kind and path, so that a return finds all users of a borrow, and clients share their memory. */
+const stores = new Map<string, WeakRef<FileStore>>();
+const forgotten = new FinalizationRegistry<string>((key) => {
+  if (stores.get(key)?.deref() === undefined) stores.delete(key);
 });
 
 /**
@@ -18,36 +23,44 @@ const forgotten = new FinalizationRegistry<string>((path) => {
  * returns the same store. Throws errors of the file system.
  */
 export function fileBorrowStore(path: string): BorrowStore {
-  const whole = checkedPath(path);
-  const known = stores.get(whole)?.deref();
-  if (known !== undefined) return known;
   // Only its owner may use or return a borrow.
-  const store = newStore(whole, { file: 0o600, directory: 0o700 });
-  stores.set(whole, new WeakRef(store));
-  forgotten.register(store, whole);
-  return store;
+  return storeAt(path, { mode: 0o600, makeDirectory: (one) => mkdir(one, { recursive: true, mode: 0o700 }) });
 }
 
 /**
- * The store of `openLicense` in a file, which processes may share. All their users must be able to read it, and to
- * write to its directory.
+ * The store of `openLicense` in a file, which processes may share. All their users must be able to write to its
+ * directory.
  */
 export function fileLicenseStore(path: string): LicenseStore {
-  return newStore(checkedPath(path), { file: 0o666, directory: 0o777 });
+  return licenseStoreAt(path, makeSharedDirectory);
 }
 
-function checkedPath(path: string): string {
-  if (typeof path !== 'string' || path === '') throw mustBe('path', 'the path of a file', path);
-  return resolve(path);
+/** A license store in a file that every user may read. */
+export function licenseStoreAt(path: string, makeDirectory: Access['makeDirectory']): LicenseStore {
+  return storeAt(path, { mode: 0o644, makeDirectory });
 }
 
-function newStore(path: string, modes: Modes): BorrowStore & LicenseStore {
-  const file = new SharedFile(path, modes, runtime);
-  return {
+function storeAt(given: string, access: Access): FileStore {
+  if (typeof given !== 'string' || given === '') throw mustBe('path', 'the path of a file', given);
+  const path = resolve(given);
+  const key = `${access.mode} ${path}`;
+  const known = stores.get(key)?.deref();
+  if (known !== undefined) return known;
+  const file = new SharedFile(path, access, runtime);
+  const store: FileStore = {
+    path,
     machine: thisMachine,
     load: () => runSerially(file, () => file.read()),
     save: (text) => runSerially(file, () => file.update(() => Promise.resolve(text))),
-    update: (change) => runSerially(file, () => file.update(change)),
+    update: (change, signal) => runSerially(file, () => file.update(change, signal)),
+    updateAtExit(change) {
+      // Other clients see the end of a whole process by themselves.
+      if (process.getBuiltinModule?.('node:worker_threads').isMainThread === false) file.updateAtExit(change);
+    },
     remove: () => runSerially(file, () => file.remove()),
+    backUp: () => runSerially(file, () => backUpFile(path)),
   };
+  stores.set(key, new WeakRef(store));
+  forgotten.register(store, key);
+  return store;
 }

@@ -1,16 +1,16 @@
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runtime } from '@lic/runtime';
 import { expect, test } from 'vitest';
 import { testDirectory } from '../testing/test-directory.ts';
-import { draftMsMax, SharedFile, updateMsMax } from './shared-file.ts';
+import { draftMsMax, patienceMs, SharedFile } from './shared-file.ts';
 
 /** A writer whose clock moves by `stepMs` whenever it is read. */
 function writer(directory: string, stepMs = 0): SharedFile {
   let nowMs = 0;
   return new SharedFile(
     join(directory, 'store'),
-    { file: 0o600, directory: 0o700 },
+    { mode: 0o644, makeDirectory: async () => {} },
     { ...runtime, monotonic: () => (nowMs += stepMs) },
   );
 }
@@ -34,5 +34,30 @@ test('a writer that stalls is overtaken, and begins again', async () => {
 test('a writer that never gets the lock gives up', async () => {
   const directory = testDirectory();
   writeFileSync(join(directory, '.store.draft.elsewhere-1.x'), '');
-  await expect(writer(directory, updateMsMax).update(async () => '')).rejects.toMatchObject({ code: 'STORE_IN_USE' });
+  await expect(writer(directory, 3 * patienceMs.min).update(async () => '')).rejects.toMatchObject({
+    code: 'STORE_IN_USE',
+  });
+});
+
+test('a draft with content is left to its slow writer, but not for good', async () => {
+  const directory = testDirectory();
+  writeFileSync(join(directory, '.store.draft.elsewhere-1.x'), 'being synced');
+  let nowMs = 0;
+  const setTimer = (_: number, fire: () => void) => {
+    nowMs += 1_000;
+    return runtime.setTimer(0, fire);
+  };
+  const access = { mode: 0o644, makeDirectory: async () => {} };
+  await new SharedFile(join(directory, 'store'), access, { ...runtime, monotonic: () => nowMs, setTimer }).update(
+    async () => '',
+  );
+  expect(nowMs).toBe(20_000);
+});
+
+test('the mode does not depend on the umask', async ({ skip, onTestFinished }) => {
+  skip(process.platform === 'win32', 'needs Unix');
+  const [directory, umask] = [testDirectory(), process.umask(0o077)];
+  onTestFinished(() => void process.umask(umask));
+  await writer(directory).update(async () => '');
+  expect(statSync(join(directory, 'store')).mode & 0o777).toBe(0o644);
 });

@@ -1,19 +1,34 @@
-import { type FileHandle, mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
+import {
+  closeSync,
+  fchmodSync,
+  fsyncSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { type FileHandle, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { encodeBase64url } from '@lic/core';
 import { errorCode, LicError, type Runtime, retryWhileBusy } from '@lic/interfaces';
 import { thisMachine } from './this-machine.ts';
 
-/** A draft (temporary file) that blocks other writers for this long is removed, ms. */
+/** An empty draft (temporary file) that blocks other writers for this long is removed, ms. */
 export const draftMsMax = 5_000;
-/** How long an update tries to get exclusive access, ms. */
-export const updateMsMax = 60_000;
+/** The bounds of the wait for a draft with content, whose writer may be syncing it to a slow disk, ms. */
+export const patienceMs = { min: 20_000, max: 120_000 } as const;
 const pauseMsMax = 200;
+/** How long an exiting thread tries to get exclusive access, ms. */
+const exitMsMax = 1_000;
 
-/** Permissions of new files and directories, before the umask. */
-export interface Modes {
-  readonly file: number;
-  readonly directory: number;
+/** Who may use a file. */
+export interface Access {
+  /** The file's mode, whatever the umask. */
+  readonly mode: number;
+  /** Creates the file's directory if it is missing. */
+  readonly makeDirectory: (path: string) => Promise<unknown>;
 }
 
 /**
@@ -27,14 +42,17 @@ export class SharedFile {
   readonly #path: string;
   readonly #directory: string;
   readonly #draftPrefix: string;
-  readonly #modes: Modes;
+  readonly #access: Access;
   readonly #runtime: Runtime;
+  #patienceMs: number = patienceMs.min;
+  /** The name of this writer's latest draft. */
+  #draft: string | undefined;
 
-  constructor(path: string, modes: Modes, runtime: Runtime) {
+  constructor(path: string, access: Access, runtime: Runtime) {
     this.#path = path;
     this.#directory = dirname(path);
     this.#draftPrefix = `.${basename(path)}.draft.`;
-    this.#modes = modes;
+    this.#access = access;
     this.#runtime = runtime;
   }
 
@@ -43,23 +61,49 @@ export class SharedFile {
   }
 
   /** Creates missing directories. Throws `STORE_IN_USE`, errors of the file system, and those of `change`. */
-  async update(change: (text: string | undefined) => Promise<string>): Promise<void> {
+  async update(change: (text: string | undefined) => Promise<string>, signal?: AbortSignal): Promise<void> {
     const runtime = this.#runtime;
-    const untilMs = runtime.monotonic() + updateMsMax;
+    const startedMs = runtime.monotonic();
     const firstSeenMs = new Map<string, number>();
-    await mkdir(this.#directory, { recursive: true, mode: this.#modes.directory });
+    await this.#access.makeDirectory(this.#directory);
     for (let attempt = 1; !(await this.#attempt(change, firstSeenMs)); attempt++) {
-      if (runtime.monotonic() >= untilMs)
+      signal?.throwIfAborted();
+      const waitedMs = runtime.monotonic() - startedMs;
+      if (waitedMs >= 3 * this.#patienceMs)
         throw new LicError(
           'STORE_IN_USE',
-          `Other processes kept ${this.#path} busy for ${updateMsMax / 1000} s. Try again.`,
+          `Other processes kept ${this.#path} busy for ${Math.round(waitedMs / 1000)} s. Try again.`,
           { retryable: true },
         );
-      const [jitter = 0] = runtime.random(1);
-      const pauseMs = (Math.min(pauseMsMax, 2 ** attempt) * jitter) / 255;
-      await new Promise<void>((resolve) => runtime.setTimer(pauseMs, resolve));
+      await new Promise<void>((resolve) => runtime.setTimer(this.#pauseMs(attempt), resolve));
     }
-    await syncDirectory(this.#directory);
+    // The file is replaced by now, and some file systems can't sync a directory.
+    if (!signal?.aborted) await syncDirectory(this.#directory).catch(() => {});
+  }
+
+  /** Replaces the existing file synchronously. Does nothing if other writers keep it busy. */
+  updateAtExit(change: (text: string) => string): void {
+    // An update in flight will never finish.
+    if (this.#draft !== undefined) rmSync(join(this.#directory, this.#draft), { force: true });
+    const untilMs = this.#runtime.monotonic() + exitMsMax;
+    do {
+      const name = this.#newDraft();
+      const draft = join(this.#directory, name);
+      const file = openSync(draft, 'wx', this.#access.mode);
+      try {
+        if (!readdirSync(this.#directory).some((other) => other !== name && other.startsWith(this.#draftPrefix))) {
+          fchmodSync(file, this.#access.mode);
+          writeFileSync(file, change(readFileSync(this.#path, 'utf8')));
+          fsyncSync(file);
+          renameSync(draft, this.#path);
+          return;
+        }
+      } finally {
+        closeSync(file);
+        rmSync(draft, { force: true });
+      }
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, this.#pauseMs(4));
+    } while (this.#runtime.monotonic() < untilMs);
   }
 
   async remove(): Promise<void> {
@@ -70,13 +114,18 @@ export class SharedFile {
   /** Returns whether the file was replaced. */
   async #attempt(change: Parameters<SharedFile['update']>[0], firstSeenMs: Map<string, number>): Promise<boolean> {
     if (await this.#hasOtherWriter(firstSeenMs)) return false;
-    const name = `${this.#draftPrefix}${thisMachine.processId()}.${encodeBase64url(this.#runtime.random(9))}`;
+    const name = this.#newDraft();
     const draft = join(this.#directory, name);
-    const file = await open(draft, 'wx', this.#modes.file);
+    const file = await open(draft, 'wx', this.#access.mode);
     try {
       if (await this.#hasOtherWriter(firstSeenMs, name)) return false;
       await file.writeFile(await change(await this.read()));
+      // Some file systems have no modes.
+      await file.chmod(this.#access.mode).catch(() => {});
+      const startedMs = this.#runtime.monotonic();
       await syncAndClose(file);
+      const syncMs = this.#runtime.monotonic() - startedMs;
+      this.#patienceMs = Math.min(patienceMs.max, Math.max(patienceMs.min, 3 * syncMs));
       // The same draft is tried again, since a virus scanner would open each new one.
       return (await this.#retry(() => rename(draft, this.#path)).then(() => true, ignoreMissing)) ?? false;
     } finally {
@@ -84,6 +133,21 @@ export class SharedFile {
       // A draft that stays only delays the next writer, which removes it.
       await this.#retry(() => rm(draft, { force: true })).catch(() => {});
     }
+  }
+
+  #newDraft(): string {
+    this.#draft = `${this.#draftPrefix}${thisMachine.processId()}.${encodeBase64url(this.#runtime.random(9))}`;
+    return this.#draft;
+  }
+
+  #pauseMs(attempt: number): number {
+    const [jitter = 0] = this.#runtime.random(1);
+    return (Math.min(pauseMsMax, 2 ** attempt) * jitter) / 255;
+  }
+
+  async #isStopped(draft: string, seenForMs: number): Promise<boolean> {
+    if (seenForMs < draftMsMax) return false;
+    return seenForMs >= this.#patienceMs || (await stat(draft).catch(() => undefined))?.size === 0;
   }
 
   #retry<Value>(call: () => Promise<Value>): Promise<Value> {
@@ -99,8 +163,10 @@ export class SharedFile {
       const nowMs = this.#runtime.monotonic();
       const sinceMs = firstSeenMs.get(name) ?? nowMs;
       firstSeenMs.set(name, sinceMs);
-      if (nowMs - sinceMs < draftMsMax && !thisMachine.hasEnded(processId)) hasOtherWriter = true;
-      else await this.#retry(() => rm(join(this.#directory, name), { force: true }));
+      const draft = join(this.#directory, name);
+      if (thisMachine.hasEnded(processId) || (await this.#isStopped(draft, nowMs - sinceMs)))
+        await this.#retry(() => rm(draft, { force: true }));
+      else hasOtherWriter = true;
     }
     return hasOtherWriter;
   }

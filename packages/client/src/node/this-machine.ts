@@ -21,10 +21,13 @@ function orElse(read: () => string, otherwise: string): string {
   }
 }
 
+const userName = (): string =>
+  orElse(() => userInfo().username, process.env['USER'] || process.env['LOGNAME'] || 'unknown');
+
 /** The machine of this process, for a `LicenseStore` of your own. */
 export const thisMachine: Machine = {
   hostFacts: async () => (await hostHere()).hostFacts,
-  identity: () => ({ user: orElse(() => userInfo().username, 'unknown'), host: hostname() }),
+  identity: () => ({ user: userName(), host: hostname() }),
   processId: () => `${processScope()}-${process.pid}`,
   hasEnded(processId) {
     const [itsScope, pid] = processId.split('-');

@@ -10,6 +10,7 @@ import {
   type Ledger,
   type LedgerCommand,
   type LedgerReply,
+  type SeatsTaken,
   type SessionRequest,
   sha256Hex,
 } from '@lic/core';
@@ -32,9 +33,30 @@ export interface Opener {
   readonly identity: Identity;
   readonly machine: Machine | undefined;
   readonly runtime: Runtime;
-  /** The license's first use is its first grant or consumption, not its first transaction. */
-  readonly startsAtGrant?: boolean;
 }
+
+/** A seat that the product holds. */
+export interface HeldSeat {
+  /** Its grant in the last transaction. */
+  readonly view: GrantView;
+}
+
+/** The pool and the seats that a grant takes. */
+export const poolOf = ({ takes, feature, version, count }: GrantView): SeatsTaken =>
+  takes ?? { feature, version, count };
+
+/** The grants that a request has made. */
+export const grantsIn = (reply: LedgerReply | undefined): readonly GrantView[] =>
+  reply?.kind === 'granted' ? [reply.grant, ...(reply.more ?? [])] : [];
+
+const areSameSeats = (a: SeatsTaken, b: SeatsTaken): boolean =>
+  a.feature === b.feature && a.version === b.version && a.count === b.count;
+
+/** The release of seats that were granted earlier, which every maintenance period covers. */
+const releasedAt = '1970-01-01';
+
+/** A store keeps this many silent holders, since those of other containers may never be seen to end. */
+export const silentHoldersMax = 64;
 
 type Holders = Readonly<Record<string, Holder>>;
 
@@ -55,9 +77,10 @@ export class LedgerTransaction {
   readonly ledger: Ledger;
   /** License time. */
   readonly atMs: number;
-  hasGranted = false;
-  /** Replaces the message of `EXPIRED` if the clock may be wrong. */
-  readonly #doubt: string | undefined;
+  /** Whether the store had seats of the opener. */
+  readonly wasHolder: boolean;
+  /** The other holders that have not renewed within their hold, the last seen first. `upkeep` finds them. */
+  silent: readonly string[] = [];
   readonly #opener: Opener;
   readonly #sessions: Map<string, StoredSession>;
   readonly #holders: Map<string, Holder>;
@@ -65,15 +88,14 @@ export class LedgerTransaction {
   constructor(
     ledger: Ledger,
     opener: Opener,
-    { markMs, sessions, holders }: Pick<LedgerRecord, 'markMs' | 'sessions'> & { readonly holders: Holders },
-    doubt?: string,
+    { atMs, sessions, holders }: Pick<LedgerRecord, 'sessions'> & { readonly atMs: number; readonly holders: Holders },
   ) {
-    this.#doubt = doubt;
     this.ledger = ledger;
-    this.atMs = markMs;
+    this.atMs = atMs;
     this.#opener = opener;
-    this.#sessions = seenBy(markMs, sessions);
-    this.#holders = seenBy(markMs, holders);
+    this.#sessions = seenBy(atMs, sessions);
+    this.#holders = seenBy(atMs, holders);
+    this.wasHolder = this.#holders.has(opener.id);
   }
 
   /** Throws if the ledger does not run the command. A denial is a reply. */
@@ -83,49 +105,89 @@ export class LedgerTransaction {
     return reply;
   }
 
-  /**
-   * Renews the opener's leases, and ends what has expired. Reclaims the seats of processes that have ended, or have not
-   * renewed within their hold.
-   */
+  /** Ends what has expired, frees the seats of processes that have ended, and finds the silent holders. */
   upkeep(): void {
     this.apply({ kind: 'tick' });
-    for (const [opener, session] of this.#sessions) {
-      if (opener === this.#opener.id) session.seenMs = this.atMs;
-      const view = this.ledger.session(session.id);
-      if (view === undefined) continue;
+    const silent: { readonly id: string; readonly seenMs: number }[] = [];
+    for (const [id, { processId, seenMs }] of new Map<string, StoredSession | Holder>([
+      ...this.#sessions,
+      ...this.#holders,
+    ])) {
+      const session = this.#sessions.get(id);
+      const view = session && this.ledger.session(session.id);
       // A client of another language can't change the ledger, so it reclaims seats by removing their holder.
-      const isRemoved = session.isHolder && !this.#holders.has(opener);
-      const silentMs = isRemoved || this.#hasEnded(session) ? view.holdMsMax : this.atMs - session.seenMs;
-      if (silentMs >= view.holdMsMin) this.apply({ kind: 'reclaim', session: session.id, silentMs });
+      const isRemoved = session?.isHolder === true && !this.#holders.has(id);
+      if (isRemoved || (processId !== undefined && this.#opener.machine?.hasEnded(processId))) this.#remove(id);
+      else if (id === this.#opener.id || this.atMs - seenMs < (view?.holdMsMin ?? holdMs)) continue;
+      else if (this.#holders.has(id) || this.#grants(id).length > 0) silent.push({ id, seenMs });
+      else this.#remove(id);
     }
-    for (const [id, holder] of this.#holders) {
-      const isGone = holder.inLedger
-        ? this.grants(id).length === 0
-        : this.#hasEnded(holder) || this.atMs - holder.seenMs >= holdMs;
-      if (isGone) this.#holders.delete(id);
-    }
+    const ids = silent.sort((a, b) => b.seenMs - a.seenMs).map(({ id }) => id);
+    for (const id of ids.splice(silentHoldersMax)) this.evict(id);
+    this.silent = ids;
   }
 
-  /** An opener's grants. */
-  grants(opener = this.#opener.id): readonly GrantView[] {
-    const session = this.#sessions.get(opener);
-    return session === undefined ? [] : this.ledger.grantsOf(session.id);
+  /** Frees those seats of a silent holder whose hold has passed. */
+  evict(id: string): void {
+    const [session, holder] = [this.#openSession(id), this.#holders.get(id)];
+    if (session) this.apply({ kind: 'reclaim', session: session.id, silentMs: this.atMs - session.seenMs });
+    const seats = this.#grants(id).map(poolOf);
+    if (holder && seats.length > 0) this.#holders.set(id, { ...holder, seats });
+    else this.#holders.delete(id);
+  }
+
+  /**
+   * Makes the opener's grants match the seats that its product holds. A seat whose grant is gone, as after a change of
+   * the store or the edition, is taken again if there is room. Returns each seat's grant, or why the seat ends.
+   */
+  renew(held: readonly HeldSeat[]): readonly (GrantView | 'expired' | 'reclaimed')[] {
+    const grants = this.#grants(this.#opener.id);
+    const kept = held.map(({ view }) =>
+      grants.find((one) => one.id === view.id && one.ending === undefined && areSameSeats(one, view)),
+    );
+    for (const grant of grants) if (!kept.includes(grant)) this.request({ kind: 'checkin', grant: grant.id });
+    return held.map(({ view }, at) => kept[at] ?? this.#takeAgain(view));
   }
 
   /** Runs a request in the opener's session, which is opened if necessary. */
   request(request: SeatRequest): LedgerReply {
     const standIns = request.kind === 'checkout' ? this.#occupyOthersSeats() : [];
     const reply = this.#run(request, this.#opener);
-    for (const id of standIns) this.leave(id);
-    this.hasGranted ||= reply.kind === 'granted' || reply.kind === 'consumed';
+    for (const id of standIns) this.#leave(id);
     return reply;
   }
 
-  /** Checks out the seats of other languages' holders, so that the ledger counts them. Returns the sessions' keys. */
+  #takeAgain({ feature, version, count }: GrantView): GrantView | 'expired' | 'reclaimed' {
+    const request = { kind: 'checkout', feature, version, count, releasedAt } as const;
+    // As long as the holder was in the store, the other clients have left room for it.
+    const reply = this.wasHolder ? this.#run(request, this.#opener) : this.request(request);
+    return grantsIn(reply)[0] ?? (reply.kind === 'denied' && reply.denial.code === 'EXPIRED' ? 'expired' : 'reclaimed');
+  }
+
+  #grants(id: string): readonly GrantView[] {
+    const session = this.#sessions.get(id);
+    return session === undefined ? [] : this.ledger.grantsOf(session.id);
+  }
+
+  #remove(id: string): void {
+    const session = this.#sessions.get(id);
+    const view = session && this.ledger.session(session.id);
+    if (view) this.apply({ kind: 'reclaim', session: session.id, silentMs: view.holdMsMax });
+    this.#holders.delete(id);
+  }
+
+  /** A holder's seats that have no grant: those of other languages, and those that another edition has ended. */
+  #seatsOutsideLedger(id: string, { seats }: Holder): readonly SeatsTaken[] {
+    const granted = this.#grants(id).flatMap((grant) => (grant.ending === undefined ? [poolOf(grant)] : []));
+    return seats.filter((seat) => !granted.some((one) => areSameSeats(one, seat)));
+  }
+
+  /** Checks out the other holders' seats that the ledger lacks, so that it counts them. Returns the sessions' keys. */
   #occupyOthersSeats(): Iterable<string> {
     const ids = new Set<string>();
-    const taken = [...this.#holders.values()]
-      .flatMap((holder) => (holder.inLedger ? [] : holder.seats.map((seats) => ({ ...seats, holder }))))
+    const taken = [...this.#holders]
+      .filter(([id]) => id !== this.#opener.id)
+      .flatMap(([id, holder]) => this.#seatsOutsideLedger(id, holder).map((seats) => ({ ...seats, holder })))
       // Otherwise seats of a suite would join their user's share in a higher version.
       .sort((a, b) => compareVersions(a.version, b.version));
     for (const { feature, version, count, holder } of taken) {
@@ -134,7 +196,7 @@ export class LedgerTransaction {
       const identity = { user: holder.user, host: isSuite ? holder.host : 'this machine' };
       const id = JSON.stringify(identity);
       ids.add(id);
-      const seats = { feature, version, count, countMin: 1, releasedAt: '1970-01-01' };
+      const seats = { feature, version, count, countMin: 1, releasedAt };
       this.#run({ kind: 'checkout', ...seats }, { id, identity });
     }
     return ids;
@@ -149,23 +211,19 @@ export class LedgerTransaction {
     const opening = seq === 1 ? { opening: { user, host, secretHash: sha256Hex(session.id) } } : {};
     const command = { ...request, ...opening, session: session.id, seq, awaited: seq, attempt: 1, epoch };
     const reply = this.apply(command);
-    if (reply.kind !== 'denied') return reply;
-    const denial = this.ledger.shownDenial(reply.denial, command);
-    return {
-      ...reply,
-      denial: denial.code === 'EXPIRED' ? { ...denial, message: this.#doubt ?? denial.message } : denial,
-    };
+    return reply.kind === 'denied' ? { ...reply, denial: this.ledger.shownDenial(reply.denial, command) } : reply;
   }
 
-  /** Ends an opener's session, if it has one. */
-  leave(id = this.#opener.id): void {
+  #leave(id: string): void {
     if (this.#openSession(id)) this.#run({ kind: 'goodbye' }, { ...this.#opener, id });
   }
 
-  /** The sessions that have not ended, and the clients that have seats. */
-  records(): Pick<LedgerRecord, 'sessions'> & { readonly holders: Holders } {
+  /** Renews the opener's leases. Returns the sessions that have not ended, and the clients that have seats. */
+  finish(): Pick<LedgerRecord, 'sessions'> & { readonly holders: Holders } {
     const { id, identity, machine } = this.#opener;
-    const seats = this.grants().map(({ takes, feature, version, count }) => takes ?? { feature, version, count });
+    const ownSession = this.#sessions.get(id);
+    if (ownSession) ownSession.seenMs = this.atMs;
+    const seats = this.#grants(id).map(poolOf);
     const own = { processId: machine?.processId(), user: identity.user, host: identity.host, seenMs: this.atMs };
     if (seats.length === 0) this.#holders.delete(id);
     else this.#holders.set(id, { ...own, seats, inLedger: true });
@@ -173,10 +231,6 @@ export class LedgerTransaction {
       .filter(([key]) => this.#openSession(key))
       .map(([key, session]) => [key, { ...session, isHolder: this.#holders.has(key) }] as const);
     return { sessions: Object.fromEntries(sessions), holders: Object.fromEntries(this.#holders) };
-  }
-
-  #hasEnded({ processId }: Pick<Holder, 'processId'>): boolean {
-    return processId !== undefined && this.#opener.machine?.hasEnded(processId) === true;
   }
 
   #openSession(id: string): StoredSession | undefined {

@@ -1,11 +1,10 @@
 import { type HostFacts, type SeatsTaken, sha256Hex } from '@lic/core';
-import { LicError } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { BorrowStore } from '../borrow/stored-borrow.ts';
-import { throwStoreFailed } from '../errors.ts';
 import { isObject } from '../options/arguments.ts';
 import type { Identity } from '../options/options.ts';
 import { runSerially } from '../run-serially.ts';
-import type { LocalTime } from './local-time.ts';
+import type { TimeRecord } from './local-time.ts';
 
 /** The machine that a store is on: `thisMachine` of `@lic/client/node`. */
 export interface Machine {
@@ -26,9 +25,14 @@ export interface Machine {
 export interface LicenseStore extends Pick<BorrowStore, 'load' | 'save'> {
   /**
    * Replaces the text durably by the result of `change`, with no change by another process in between. It may call
-   * `change` again after a conflict. A store that processes share needs it.
+   * `change` again after a conflict. A store that processes share needs it. If `change` rejects, the text stays. `signal`
+   * ends the wait for other writers.
    */
-  update?(change: (text: string | undefined) => Promise<string>): Promise<void>;
+  update?(change: (text: string | undefined) => Promise<string>, signal?: AbortSignal): Promise<void>;
+  /** Replaces the text synchronously, for a thread that exits while it has seats. */
+  updateAtExit?(change: (text: string) => string): void;
+  /** Where the store is, for messages. */
+  readonly path?: string;
   readonly machine?: Machine;
 }
 
@@ -67,9 +71,8 @@ export interface Holder {
   readonly inLedger?: boolean;
 }
 
-/** The record of a license that the clients of all languages share (docs/reference/local-licenses.md). */
-interface SharedRecord extends LocalTime {
-  readonly firstUseMs: number;
+/** The record of a license that the clients of all languages share (docs/reference/license-store.md). */
+interface SharedRecord extends TimeRecord {
   readonly holders: Readonly<Record<string, Holder>>;
 }
 
@@ -82,21 +85,50 @@ export interface StoredLicense {
 /** The first line of a store's text: the format, and a checksum of the JSON that follows. */
 const headerOf = (json: string): string => `lic-license-store 1 ${sha256Hex(json)}\n`;
 
-/** Updates a store's record of one license. Throws `LICENSE_STORE_INVALID` or `STORE_FAILED`. */
-export function updateLicense(
+/** A store's text with these records of one license. `all` is its former content. */
+export function formatStore(all: object | undefined, key: string, { ledger, shared }: StoredLicense): string {
+  const json = JSON.stringify({ ...all, [key]: ledger, [`shared:${key}`]: shared });
+  return headerOf(json) + json;
+}
+
+/**
+ * Updates a store's records of one license, unless `change` returns undefined. Throws `LICENSE_STORE_INVALID`,
+ * `STORE_IN_USE` or `STORE_FAILED`.
+ */
+export async function updateLicense(
   store: LicenseStore,
   key: string,
-  change: (stored: StoredLicense) => Promise<StoredLicense>,
+  change: (stored: StoredLicense) => Promise<StoredLicense | undefined>,
+  signal?: AbortSignal,
 ): Promise<void> {
+  let isUnchanged = false;
   const changeText = async (text: string | undefined): Promise<string> => {
-    const { all, ...stored } = parseStore(text, key);
-    const { ledger, shared } = await change(stored);
-    const json = JSON.stringify({ ...all, [key]: ledger, [`shared:${key}`]: shared });
-    return headerOf(json) + json;
+    const { all, ...stored } = parseStore(text, key, store.path);
+    const next = await change(stored);
+    isUnchanged = next === undefined;
+    if (next === undefined) throw new Error('The store stays as it is.');
+    return formatStore(all, key, next);
   };
   const update = async (): Promise<void> =>
-    store.update?.(changeText) ?? store.save(await changeText(await store.load()));
-  return runSerially(store, update).catch(throwStoreFailed);
+    store.update?.(changeText, signal) ?? store.save(await changeText(await store.load()));
+  await runSerially(store, update).catch((error: unknown) => {
+    if (!isUnchanged) throw isLicError(error) ? error : storeFailed(error, store.path);
+  });
+}
+
+const cures: readonly (readonly [codes: RegExp, cure: string])[] = [
+  [/ENOSPC|EDQUOT/, 'Free some space on its disk.'],
+  [/EROFS/, 'Make its disk writable, or use a home directory that is.'],
+  [/EACCES|EPERM/, 'Let this user read it and write to its directory, or use a home directory that this user owns.'],
+];
+
+const storeName = (path: string | undefined): string => `The license store${path === undefined ? '' : ` ${path}`}`;
+
+function storeFailed(cause: unknown, path: string | undefined): LicError {
+  const [, cure = 'Check its path, disk and permissions.'] =
+    cures.find(([codes]) => codes.test(errorCode(cause))) ?? [];
+  const reason = errorMessage(cause).replace(/, \w+ '.*\.draft\..*/, '');
+  return new LicError('STORE_FAILED', `${storeName(path)} can't be read or written (${reason}). ${cure}`, { cause });
 }
 
 const areTexts = (...values: unknown[]): boolean => values.every((value) => typeof value === 'string');
@@ -115,7 +147,11 @@ const isValid = ({ ledger, shared }: StoredLicense): boolean =>
       Object.values(shared.holders).every(isHolder)));
 
 /** The records of one license, and the whole content. Throws `LICENSE_STORE_INVALID`. */
-export function parseStore(text: string | undefined, key: string): StoredLicense & { readonly all?: object } {
+export function parseStore(
+  text: string | undefined,
+  key: string,
+  path?: string,
+): StoredLicense & { readonly all?: object } {
   if (!text) return {};
   const json = text.slice(text.indexOf('\n') + 1);
   try {
@@ -127,6 +163,6 @@ export function parseStore(text: string | undefined, key: string): StoredLicense
   }
   throw new LicError(
     'LICENSE_STORE_INVALID',
-    'The license store was changed or damaged, or has other data, such as a borrow. Restore it from a backup, or ask the vendor.',
+    `${storeName(path)} was changed or damaged, or has other data, such as a borrow. Restore it from a backup, or ask the vendor.`,
   );
 }

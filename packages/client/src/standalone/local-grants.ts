@@ -1,20 +1,23 @@
-import type { EndReason, GrantView, LedgerReply } from '@lic/core';
+import type { EndReason, GrantView, LedgerReply, License } from '@lic/core';
 import { errorMessage, type Timer } from '@lic/interfaces';
 import { ClientError } from '../errors.ts';
 import { type Grant, type GrantParts, HeldGrant, type SeatSource } from '../grant.ts';
 import { type Holding, newHolding } from '../logic/grants/holding.ts';
+import { closeAgainWaitMs, closeWaitMs } from '../logic/timing.ts';
 import { runSerially } from '../run-serially.ts';
-import type { LedgerTransaction, SeatRequest } from './ledger-transaction.ts';
+import { grantsIn, type LedgerTransaction, poolOf, type SeatRequest } from './ledger-transaction.ts';
 import type { StoredLedger } from './stored-ledger.ts';
 
-/** How often the latest time is saved while no lease needs it more often, ms. */
-const markEveryMs = 60_000;
+/** A seat with a long lease is renewed this often, so that the store has its last use, ms. */
+const renewalMsMax = 60_000;
 
 interface LocalGrant {
   readonly holding: Holding;
   readonly grant: HeldGrant;
+  /** The grant in the last transaction's ledger. */
+  view: GrantView;
   /** When the grant's license and its grace period expire, license time. */
-  readonly endMs: number;
+  endMs: number;
 }
 
 interface LocalGrantsOptions extends Pick<GrantParts, 'runtime' | 'logger'> {
@@ -34,103 +37,131 @@ export interface Outcome {
  * which each transaction on the store renews.
  */
 export class LocalGrants {
+  /** The source of new grants. */
+  source: SeatSource;
   readonly #stored: StoredLedger;
-  readonly #keepAlive: boolean;
-  readonly #source: SeatSource;
-  readonly #parts: GrantParts;
-  readonly #held = new Map<string, LocalGrant>();
+  readonly #options: LocalGrantsOptions;
+  readonly #held = new Set<LocalGrant>();
+  readonly #disposals = { isOverdue: false };
+  /** Aborted when closing has waited long enough. */
+  readonly #abandoned = new AbortController();
   /** License time of the last saved transaction. */
   #renewedMs = -Infinity;
   #timer: Timer | undefined;
   #isRenewing = false;
+  /** Set while the store has seats of this client. */
+  #cancelExit: (() => void) | undefined;
+  /** How many seats of this client the store has. */
+  #storedSeats = 0;
   #closed: Promise<void> | undefined;
 
-  constructor(stored: StoredLedger, { runtime, logger, source, keepAlive = false }: LocalGrantsOptions) {
-    this.#keepAlive = keepAlive;
-    this.#source = source;
+  constructor(stored: StoredLedger, options: LocalGrantsOptions) {
+    this.source = options.source;
     this.#stored = stored;
-    this.#parts = {
-      runtime,
-      logger,
-      holds: (holding) => this.#holds(holding),
-      stateOf: (holding) => (holding.end !== null ? 'ended' : this.#holds(holding) ? 'holding' : 'lost'),
-      wake: () => this.#wake(),
-      checkin: async (id) => {
-        if (this.#end(id, 'checkedIn') && this.#closed === undefined) await this.#transact();
-      },
-    };
-    this.#arm();
+    this.#options = options;
   }
 
-  /** Rejects with `CLOSED`, and with errors of the store. */
+  /** Rejects with `CLOSED`, `CLOCK_SET_BACK`, and errors of the store. */
   async request(request: SeatRequest): Promise<Outcome> {
-    const outcome = this.#closed === undefined ? await this.#transact(request) : undefined;
+    const outcome = await runSerially(this, async () => (this.#closed ? undefined : this.#transact(request)));
     // Consumed units are reported even if the license was closed meanwhile.
     if (outcome !== undefined && (this.#closed === undefined || request.kind === 'consume')) return outcome;
-    throw new ClientError('CLOSED', 'The license is closed. Open it again with openLicense.');
+    throw licenseClosed();
   }
 
+  /** Continues with another verified edition of the license, under which the held seats are renewed at once. */
+  replace(license: License, source: SeatSource): void {
+    this.source = source;
+    this.#stored.replace(license);
+    this.#wake();
+  }
+
+  /** Resolves within `closeWaitMs`, however slow the store is. */
   close(): Promise<void> {
     this.#timer?.cancel();
-    this.#closed ??= runSerially(this, () => {
-      for (const id of this.#held.keys()) this.#end(id, 'checkedIn');
-      return this.#stored.transact((transaction) => transaction.leave());
-    }).catch((error: unknown) => this.#warn(error));
+    this.#closed ??= new Promise((resolve) => {
+      const timer = this.#options.runtime.setTimer(this.#disposals.isOverdue ? closeAgainWaitMs : closeWaitMs, () => {
+        this.#abandoned.abort(licenseClosed());
+        resolve();
+      });
+      void this.#release().then(() => {
+        timer.cancel();
+        resolve();
+      });
+    });
+    for (const held of this.#held) this.#end(held, 'checkedIn');
     return this.#closed;
   }
 
-  #transact(request?: SeatRequest): Promise<Outcome> {
+  /** Removes ended seats from the store. One transaction serves all seats that have ended by its turn. */
+  #release(): Promise<void> {
     return runSerially(this, async () => {
-      const { transaction, gone, reply } = await this.#stored.transact((transaction) => ({
-        transaction,
-        gone: this.#reconcile(transaction),
-        reply: request && transaction.request(request),
-      }));
-      this.#emitDueEvents();
-      for (const [id, reason] of gone) this.#end(id, reason);
-      this.#renewedMs = transaction.atMs;
-      this.#emitDueEvents();
-      const views = reply?.kind === 'granted' ? [reply.grant, ...(reply.more ?? [])] : [];
-      const grants = views.map((view) => this.#add(view, transaction));
-      this.#arm();
-      return { reply, grants };
-    });
+      if (this.#storedSeats > this.#held.size) await this.#transact();
+    }).catch((error: unknown) => this.#warn(error));
   }
 
-  /** Checks in the grants that the product has released. Returns the product's grants that the ledger has ended. */
-  #reconcile(transaction: LedgerTransaction): ReadonlyMap<string, EndReason> {
-    const gone = new Map<string, EndReason>([...this.#held.keys()].map((id) => [id, 'reclaimed']));
-    for (const { id, ending } of transaction.grants()) {
-      if (!this.#held.has(id)) transaction.request({ kind: 'checkin', grant: id });
-      else if (ending === undefined) gone.delete(id);
-      else gone.set(id, ending.reason);
+  async #transact(request?: SeatRequest): Promise<Outcome> {
+    const held = [...this.#held];
+    const { signal } = this.#abandoned;
+    const { transaction, renewed, reply } = await this.#stored.transact({ held, request, signal });
+    const views = grantsIn(reply);
+    this.#noteStored(renewed.filter((view) => typeof view !== 'string').length + views.length);
+    for (const [at, one] of held.entries()) {
+      const view = renewed[at]!;
+      if (typeof view === 'string') continue;
+      // A new edition or a corrected clock moves the expiry.
+      Object.assign(one, { view, endMs: endOf(view, transaction) });
+      Object.assign(one.holding, { expiresAtMs: view.expiresAtMs });
     }
-    return gone;
+    this.#emitDueEvents();
+    for (const [at, reason] of renewed.entries()) if (typeof reason === 'string') this.#end(held[at]!, reason);
+    this.#renewedMs = transaction.atMs;
+    this.#emitDueEvents();
+    const grants = this.#closed === undefined ? views.map((view) => this.#add(view, transaction)) : [];
+    this.#arm();
+    return { reply, grants };
   }
 
-  #add(view: GrantView, { ledger }: LedgerTransaction): Grant {
-    const { feature, version } = view.takes ?? view;
-    const pool = ledger.pools().find((one) => one.feature === feature && one.version === version);
-    const license = ledger.license();
-    const holding = { ...newHolding(view), licensee: license?.licensee, licenseId: license?.id, source: this.#source };
-    const grant = new HeldGrant(holding, this.#parts);
-    this.#held.set(view.id, { holding, grant, endMs: pool?.graceUntilMs ?? view.expiresAtMs ?? Infinity });
+  #noteStored(seats: number): void {
+    this.#storedSeats = seats;
+    if (seats > 0) {
+      this.#cancelExit ??= this.#options.runtime.onExit?.(() => this.#stored.leaveAtExit());
+      return;
+    }
+    this.#cancelExit?.();
+    this.#cancelExit = undefined;
+  }
+
+  #add(view: GrantView, transaction: LedgerTransaction): Grant {
+    const { runtime, logger } = this.#options;
+    const license = transaction.ledger.license();
+    const holding = { ...newHolding(view), licensee: license?.licensee, licenseId: license?.id, source: this.source };
+    const grant = new HeldGrant(holding, {
+      runtime,
+      logger,
+      disposals: this.#disposals,
+      holds: () => this.#holds(held),
+      stateOf: () => (holding.end !== null ? 'ended' : this.#holds(held) ? 'holding' : 'lost'),
+      wake: () => this.#wake(),
+      checkin: async () => {
+        if (this.#end(held, 'checkedIn')) await this.#release();
+      },
+    });
+    const held: LocalGrant = { holding, grant, view, endMs: endOf(view, transaction) };
+    this.#held.add(held);
     return grant;
   }
 
   /** Returns whether the grant was held. */
-  #end(id: string, code: EndReason): boolean {
-    const held = this.#held.get(id);
-    if (held === undefined) return false;
-    this.#held.delete(id);
+  #end(held: LocalGrant, code: EndReason): boolean {
+    if (!this.#held.delete(held)) return false;
     held.holding.end = { code };
     held.grant.handle({ type: 'ended', code });
     return true;
   }
 
-  #holds(holding: Holding): boolean {
-    const held = this.#held.get(holding.id);
-    return held?.holding === holding && this.#stored.nowMs() < this.#heldUntilMs(held);
+  #holds(held: LocalGrant): boolean {
+    return this.#held.has(held) && this.#stored.nowMs() < this.#heldUntilMs(held);
   }
 
   #heldUntilMs({ holding, endMs }: LocalGrant): number {
@@ -139,9 +170,10 @@ export class LocalGrants {
 
   /** Emits the events that are due by the clocks. */
   #emitDueEvents(): void {
-    for (const { holding, grant, endMs } of this.#held.values()) {
-      if (this.#stored.nowMs() >= endMs) this.#end(holding.id, 'expired');
-      else if (holding.isLost === this.#holds(holding)) {
+    for (const held of this.#held) {
+      const { holding, grant, endMs } = held;
+      if (this.#stored.nowMs() >= endMs) this.#end(held, 'expired');
+      else if (holding.isLost === this.#holds(held)) {
         holding.isLost = !holding.isLost;
         grant.handle({ type: holding.isLost ? 'lost' : 'resumed' });
       }
@@ -151,9 +183,9 @@ export class LocalGrants {
   #wake(): void {
     this.#emitDueEvents();
     this.#arm();
-    if (this.#isRenewing || this.#closed !== undefined) return;
+    if (this.#isRenewing || this.#storedSeats === 0 || this.#closed !== undefined) return;
     this.#isRenewing = true;
-    void this.#transact()
+    void runSerially(this, () => this.#transact())
       .catch((error: unknown) => this.#warn(error))
       .finally(() => {
         this.#isRenewing = false;
@@ -162,18 +194,26 @@ export class LocalGrants {
 
   #arm(): void {
     this.#timer?.cancel();
-    if (this.#closed !== undefined) return;
+    if (this.#closed !== undefined || this.#held.size === 0) return;
+    const { runtime, keepAlive = false } = this.#options;
     const nowMs = this.#stored.nowMs();
-    let waitMs = markEveryMs;
-    for (const held of this.#held.values()) {
+    let waitMs = Infinity;
+    for (const held of this.#held) {
       const eventMs = held.holding.isLost ? held.endMs : this.#heldUntilMs(held);
-      waitMs = Math.min(waitMs, held.holding.leaseMs / 4, eventMs - nowMs);
+      waitMs = Math.min(waitMs, held.holding.leaseMs / 4, renewalMsMax, eventMs - nowMs);
     }
-    const keepAlive = this.#keepAlive && this.#held.size > 0;
-    this.#timer = this.#parts.runtime.setTimer(Math.max(1, waitMs), () => this.#wake(), { keepAlive });
+    this.#timer = runtime.setTimer(Math.max(1, waitMs), () => this.#wake(), { keepAlive });
   }
 
   #warn(error: unknown): void {
-    this.#parts.logger.warn('the license store could not be written', { reason: errorMessage(error) });
+    this.#options.logger.warn('the license store could not be written', { reason: errorMessage(error) });
   }
+}
+
+const licenseClosed = (): ClientError => new ClientError('CLOSED', 'The license is closed. Open it again.');
+
+function endOf(view: GrantView, { ledger }: LedgerTransaction): number {
+  const { feature, version } = poolOf(view);
+  const pool = ledger.pools().find((one) => one.feature === feature && one.version === version);
+  return pool?.graceUntilMs ?? view.expiresAtMs ?? Infinity;
 }

@@ -1,102 +1,152 @@
-import { featureGraceEndMs, type License, type LicenseFeature, unpackFeatures, withFirstUse } from '@lic/core';
+import { featureGraceEndMs, type License, unpackFeatures, withFirstUse } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import { dayOf, expiredOrWrongClock, recordedPastEndMsMax } from '../recorded-time.ts';
+import { dayOf } from '../recorded-time.ts';
 
-/** A wrong time zone puts a clock off by less than this, ms. */
-const clockBehindMsMax = 86_400_000;
+/** A longer step of the clock is a jump, ms. A wrong time zone puts a clock off by less. */
+const stepMsMax = 86_400_000;
+/** A corrected clock may be this far behind an earlier correct reading, ms. */
+const driftMsMax = 3_600_000;
 
-/** The time of a license without servers, UTC ms. */
-export interface LocalTime {
-  /** The latest time that was observed. */
+/** What a store records of a license's time, UTC ms (docs/reference/license-store.md). */
+export interface TimeRecord {
+  readonly firstUseMs: number;
+  /** The time of the last transaction. */
   readonly markMs: number;
-  /** The mark without the leaps of the clock, which may have been wrong. Time never runs back beyond it. */
+  /** The mark without the jumps of the clock. The time of a paid license never runs back beyond it. */
   readonly floorMs: number;
-}
-
-/** What a license's terms mean for its time. */
-interface TimeRules {
-  /** A longer step of the clock is a leap, ms. */
-  readonly stepMsMax: number;
-  /** The last expiry with its grace period; -Infinity if nothing expires. */
-  readonly lastEndMs: number;
-  /** A later time is not recorded. Infinity if a feature is permanent, since its seats must be recorded. */
-  readonly recordedMsMax: number;
-}
-
-/** Whether a feature counts days from the first use. */
-const isTrial = ({ features }: License): boolean => features.some(({ days }) => days !== undefined);
-
-/** `dated` is the license with the expiries that follow from its first use. */
-function timeRulesOf(signed: License, dated: License): TimeRules {
-  const ends = unpackFeatures(dated.features).map(featureGraceEndMs);
-  const lastEndMs = ends.filter(Number.isFinite).reduce((lastMs, endMs) => Math.max(lastMs, endMs), -Infinity);
-  return {
-    // A trial's days off count too.
-    stepMsMax: isTrial(signed) ? recordedPastEndMsMax : clockBehindMsMax,
-    lastEndMs,
-    recordedMsMax: ends.includes(Infinity) ? Infinity : lastEndMs + recordedPastEndMsMax,
-  };
-}
-
-/**
- * Follows the wall clock forward. A leap may be a holiday or a wrong clock, which only a later leap back can tell. So
- * that one undoes earlier leaps, unless the license was seen to expire.
- */
-function followClock(time: LocalTime, wallMs: number, { stepMsMax, lastEndMs }: TimeRules): LocalTime {
-  const { markMs } = time;
-  const hasExpired = markMs >= lastEndMs && markMs <= lastEndMs + recordedPastEndMsMax;
-  const floorMs = hasExpired ? markMs : time.floorMs;
-  const stepMs = wallMs - markMs;
-  if (Math.abs(stepMs) > stepMsMax) return { markMs: Math.max(wallMs, floorMs), floorMs };
-  return advanced({ markMs, floorMs }, Math.max(0, stepMs));
-}
-
-/** The time after `ms` have certainly passed. */
-export function advanced({ markMs, floorMs }: LocalTime, ms: number): LocalTime {
-  return { markMs: markMs + ms, floorMs: floorMs + ms };
+  /** The last time before the license's end at which a seat was held. */
+  readonly usedMs?: number | undefined;
+  /** The license's end, once a client has seen it pass. */
+  readonly endedMs?: number | undefined;
+  /** The length of the clock's last jump during a trial. It is negative for a jump back. */
+  readonly jumpMs?: number | undefined;
 }
 
 /** What a process knows of a license's time. */
 export interface KnownTimes {
   readonly wallMs: number;
-  /** The time of its last saved transaction, advanced by the monotonic clock. */
-  readonly own: LocalTime & { readonly firstUseMs?: number };
-  readonly shared?: LocalTime & { readonly firstUseMs: number };
-  readonly ledger?: { readonly firstUseMs: number; readonly markMs: number };
+  /** The record that the process wrote last, advanced by the monotonic clock. */
+  readonly own?: TimeRecord | undefined;
+  readonly shared?: TimeRecord | undefined;
+  readonly ledger?: Pick<TimeRecord, 'firstUseMs' | 'markMs'> | undefined;
 }
 
-export interface ClockReading extends LocalTime {
+/** The time by which a transaction decides. */
+export interface ClockReading {
+  readonly atMs: number;
   readonly firstUseMs: number;
-  /** If not, all features have expired at that time, and the store stays as it is. */
-  readonly isRecorded: boolean;
-  /** The message for an expiry that only the wall clock claims. */
-  readonly doubt?: string;
+  /** The wall clock is too far behind for a checkout. */
+  readonly isSetBack: boolean;
+  /** What the transaction stores if it writes. */
+  readonly record: TimeRecord;
 }
 
-/** Combines the times of this process, the store and the wall clock, and determines the first use. */
-export function readClock(signed: License, { wallMs, own, shared, ledger }: KnownTimes): ClockReading {
-  const firstUses = [own, shared, ledger].flatMap((one) => one?.firstUseMs ?? []);
-  const firstUseMs = firstUses.length > 0 ? Math.min(...firstUses) : Math.floor(Math.max(wallMs, own.markMs));
-  // A trial never runs back beyond its first use, which would add days.
-  const floorMs = Math.max(own.floorMs, shared?.floorMs ?? 0, isTrial(signed) ? firstUseMs : 0);
-  const markMs = Math.max(own.markMs, shared?.markMs ?? 0, ledger?.markMs ?? 0, floorMs);
-  const rules = timeRulesOf(signed, withFirstUse(signed, firstUseMs));
-  const time = followClock({ floorMs, markMs }, wallMs, rules);
-  const isRecorded = time.markMs <= rules.recordedMsMax;
-  const reading = { ...time, firstUseMs: Math.min(firstUseMs, Math.floor(time.markMs)), isRecorded };
-  if (isRecorded || (firstUses.length > 0 && time.floorMs >= rules.lastEndMs)) return reading;
-  const causes = expiredOrWrongClock('license', rules.lastEndMs, wallMs);
-  return { ...reading, doubt: `${causes} Correct the clock, or ask the vendor for a new license.` };
+/** Whether a feature counts days from the first use. */
+export const isTrial = ({ features }: License): boolean => features.some(({ days }) => days !== undefined);
+
+/** The record after `ms` have certainly passed. */
+export function advanced(record: TimeRecord, ms: number): TimeRecord {
+  return { ...record, markMs: record.markMs + ms, floorMs: record.floorMs + ms };
 }
 
-/** Refuses a clock that was set back. Otherwise a trial would count only the hours in which the product runs. */
-export function checkClock(features: readonly LicenseFeature[], latestMs: number, wallMs: number): void {
-  const hasEndAhead = features.map(featureGraceEndMs).some((endMs) => endMs > latestMs && endMs < Infinity);
-  if (!hasEndAhead || latestMs - wallMs <= clockBehindMsMax) return;
-  const [now, latest] = [wallMs, latestMs].map(dayOf);
+/** Combines the times of this process, the store and the wall clock. */
+export function readClock(signed: License, known: KnownTimes): ClockReading {
+  const { wallMs, own } = known;
+  const issuedMs = Date.parse(signed.issuedAt);
+  const stored = storedRecord(known, issuedMs);
+  const startMs = Math.max(wallMs, issuedMs);
+  const isOwn = own !== undefined && (!stored || (own.firstUseMs === stored.firstUseMs && own.markMs > stored.markMs));
+  const last: TimeRecord = isOwn
+    ? { ...own, endedMs: latest(own.endedMs, stored?.endedMs) }
+    : (stored ?? { firstUseMs: startMs, markMs: startMs, floorMs: issuedMs, usedMs: issuedMs });
+  const usedMs = !isOwn && last.markMs < endOf(signed, last).endMs ? last.markMs : lastUseMs(signed, last);
+
+  const next = nextRecord(signed, { ...last, usedMs }, wallMs);
+  const { markMs: atMs, firstUseMs } = next;
+  const { endMs, hasPermanent } = endOf(signed, next);
+  if (atMs < endMs) {
+    const isSetBack = endMs < Infinity && atMs - wallMs > stepMsMax;
+    return { atMs, firstUseMs, isSetBack, record: { ...next, usedMs: atMs } };
+  }
+  // The clock may be wrong, so a time after the end is recorded only if seats can still be granted.
+  const kept = hasPermanent ? next : (stored ?? last);
+  const record = { ...kept, usedMs, endedMs: latest(next.endedMs, endMs), jumpMs: undefined };
+  return { atMs, firstUseMs, isSetBack: false, record };
+}
+
+/** Throws `CLOCK_SET_BACK` if the wall clock is too far behind for a checkout. */
+export function checkClock({ isSetBack, atMs: latestMs }: ClockReading, wallMs: number): void {
+  if (!isSetBack) return;
   throw new LicError(
     'CLOCK_SET_BACK',
-    `This machine's date is ${now}, but the license was issued or used on ${latest}. Correct the clock, or ask the vendor for a new license.`,
+    `This machine's date is ${dayOf(wallMs)}, but the license was issued or used on ${dayOf(latestMs)}. Correct the clock, or ask the vendor for a new license.`,
     { details: { wallMs, latestMs } },
   );
+}
+
+function storedRecord({ shared, ledger }: KnownTimes, issuedMs: number): TimeRecord | undefined {
+  const records = [shared, ledger].flatMap((one) => one ?? []);
+  if (records.length === 0) return undefined;
+  const optional = (ms: unknown): number | undefined => (typeof ms === 'number' ? ms : undefined);
+  return {
+    firstUseMs: Math.min(...records.map(({ firstUseMs }) => firstUseMs)),
+    markMs: Math.max(...records.map(({ markMs }) => markMs)),
+    floorMs: shared?.floorMs ?? issuedMs,
+    usedMs: optional(shared?.usedMs),
+    endedMs: optional(shared?.endedMs),
+    jumpMs: optional(shared?.jumpMs),
+  };
+}
+
+const latest = (a: number | undefined, b: number | undefined): number | undefined =>
+  a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
+
+/** Clients up to 0.4.0 don't record the last use, so it is estimated in the user's favour. */
+function lastUseMs(signed: License, { usedMs, floorMs, firstUseMs }: TimeRecord): number {
+  return usedMs ?? (isTrial(signed) ? Math.max(floorMs, firstUseMs) : firstUseMs);
+}
+
+/** The last finite end of a grace period, or Infinity if there is none. */
+function endOf(signed: License, { firstUseMs }: TimeRecord): { endMs: number; hasPermanent: boolean } {
+  const ends = unpackFeatures(withFirstUse(signed, firstUseMs).features).map(featureGraceEndMs);
+  const finite = ends.filter(Number.isFinite);
+  return {
+    endMs: finite.length === 0 ? Infinity : finite.reduce((a, b) => Math.max(a, b)),
+    hasPermanent: finite.length < ends.length,
+  };
+}
+
+/** Forgets an end that was seen if the clock is back before it, unless the clock is also behind the last use. */
+function nextRecord(signed: License, last: TimeRecord & { readonly usedMs: number }, wallMs: number): TimeRecord {
+  const { markMs, floorMs, usedMs, endedMs = markMs } = last;
+  const { endMs } = endOf(signed, last);
+  if (wallMs >= endMs || Math.max(markMs, endedMs) < endMs) return followClock(signed, last, wallMs);
+  if (wallMs < usedMs - driftMsMax) return { ...last, markMs: Math.max(markMs, endMs) };
+  const atLastUse = { markMs: usedMs, floorMs: Math.min(floorMs, usedMs), jumpMs: undefined, endedMs: undefined };
+  return followClock(signed, { ...last, ...atLastUse }, wallMs);
+}
+
+function followClock(signed: License, last: TimeRecord, wallMs: number): TimeRecord {
+  const stepMs = wallMs - last.markMs;
+  const stepped = Math.abs(stepMs) <= stepMsMax ? advanced(last, Math.max(0, stepMs)) : undefined;
+  if (isTrial(signed)) {
+    const isBeforeIssue = wallMs < Date.parse(signed.issuedAt) - stepMsMax;
+    const next = stepped ?? (isBeforeIssue ? last : trialAfterJump(last, stepMs));
+    return { ...next, floorMs: next.markMs };
+  }
+  const markMs = Math.max(wallMs, last.floorMs);
+  return stepped ?? { ...last, markMs, firstUseMs: Math.min(last.firstUseMs, markMs) };
+}
+
+/**
+ * A jump back moves the first use, so that the trial keeps the days that have passed. But a clock that returns close to
+ * where it was before its last jump shows that this jump was a wrong reading, which must cost no days.
+ */
+function trialAfterJump(last: TimeRecord, stepMs: number): TimeRecord {
+  const { firstUseMs, jumpMs = 0 } = last;
+  const markMs = last.markMs + stepMs;
+  const netMs = stepMs + jumpMs;
+  return netMs >= -driftMsMax && netMs < Math.abs(jumpMs) / 2
+    ? { ...last, markMs, firstUseMs: firstUseMs - Math.min(jumpMs, 0), jumpMs: undefined }
+    : { ...last, markMs, firstUseMs: firstUseMs + Math.min(stepMs, 0), jumpMs: stepMs };
 }

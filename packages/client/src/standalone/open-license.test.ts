@@ -1,6 +1,7 @@
 import { ed25519Scheme, hostBindingOf, type LicenseFeature, licenseLimits, signLicense, type Terms } from '@lic/core';
+import { silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import type { Grant } from '../grant.ts';
 import { thisMachine } from '../node.ts';
 import { fullDisk, memoryStore } from '../testing/borrow-stores.ts';
@@ -63,14 +64,11 @@ describe('a trial', () => {
     expect([events, grant.ended, grant.signal.aborted]).toEqual([['ended'], { code: 'expired' }, true]);
   });
 
-  test('does not open while the clock is more than a day behind; a bought license in the same store does', async () => {
+  test('does not open before its date of issue; a permanent license does', async () => {
     const { start } = await machineWith({ days: 30 });
     expect(await codeOf(start(-2))).toBe('CLOCK_SET_BACK');
-    await start(20);
-    expect(await codeOf(start(18))).toBe('CLOCK_SET_BACK');
     const bought = await start(-2, { text: await sign([{}], {}, 'bought') });
     expect(await bought.checkout('compare')).toMatchObject({ holds: true, expiresAt: undefined });
-    expect((await start(19.5)).firstUsedAt).toEqual(new Date('2026-01-21'));
   });
 
   test('is extended by a license with the same id, which keeps the first use', async () => {
@@ -82,16 +80,37 @@ describe('a trial', () => {
 });
 
 describe('a wrong clock', () => {
-  test.each([{ days: 365 }, { expiresAt: '2026-12-31' }])('long after the end of %o is not recorded', async (terms) => {
-    const { start, store } = await machineWith(terms);
-    await start();
-    const saved = store.text;
-    const message = expect.stringContaining('Either it has expired, or the clock is wrong');
-    await expect((await start(396)).checkout('compare')).rejects.toMatchObject({ code: 'EXPIRED', message });
-    expect(store.text).toBe(saved);
+  const [paid, trial] = [{ expiresAt: '2026-12-31' }, { days: 30 }];
+  // Each number is the day that the clock shows at a start. A start with `!` is denied as expired.
+  test.each([
+    ["next year's date is forgotten", paid, '15 380! 380! 15 364 365!'],
+    ["next year's date at the first start is forgotten", paid, '380! 15'],
+    ['a seat in the grace period under a wrong date is forgotten', { ...paid, graceDays: 30 }, '15 380 15'],
+    ['an ended license stays ended behind its last seat', paid, '0 300 3650! 299! 1!'],
+    ['a trial that began a year ahead keeps its days', trial, '365 375 10 29 30! 376!'],
+    ['a trial that began three days ahead keeps its days', trial, '3 0 29 30!'],
+    ['a trial keeps its days after a late correction', trial, '3 13 10 29 30!'],
+    ['a wrong date inside a trial costs no days', trial, '0 2 22 3 29 30!'],
+    ['a wrong date after a trial costs no days', trial, '0 2 40! 3 29 30!'],
+    ['a wrong date before a trial costs no days', trial, '400 410 45 411 429 430!'],
+    ['an ended trial stays ended behind its last seat', trial, '100 120 131! 119! 100! 1!'],
+  ])('%s', async (_, terms, history) => {
+    const { start } = await machineWith(terms);
     const outcomes = [];
-    for (const day of [1, 394, 3650, 2]) outcomes.push(await codeOf((await start(day)).checkout('compare')));
-    expect(outcomes).toEqual(['granted', 'EXPIRED', 'EXPIRED', 'EXPIRED']);
+    for (const day of history.split(' ').map(parseFloat)) {
+      const code = await codeOf(start(day).then((license) => license.withLicense('compare', () => {})));
+      outcomes.push(`${day}${{ granted: '', EXPIRED: '!' }[code] ?? code}`);
+    }
+    expect(outcomes.join(' ')).toBe(history);
+  });
+
+  test('that is corrected under two running windows moves the end of their trial once', async () => {
+    const { start, pass } = await machineWith({ days: 30, count: 2 });
+    const windows = [await start(365), await start(365)];
+    const grants = await Promise.all(windows.map((one) => one.checkout('compare')));
+    for (const { runtime } of windows) runtime.stepWall(-365 * dayMs);
+    await pass(60_000);
+    for (const grant of grants) expect(grant).toMatchObject({ holds: true, expiresAt: new Date('2026-01-31') });
   });
 
   test.each([[[365]], [[0, 20]], [[0, 365, 700]]])('inside a long license is undone: days %j', async (days) => {
@@ -118,25 +137,74 @@ describe('a wrong clock', () => {
     expect(await codeOf(other.checkout('compare'))).toBe('granted');
   });
 
-  test('does not undo daily use, or the days off of a trial', async () => {
-    const seat = await machineWith({ expiresAt: '2028-12-31' });
-    for (const day of [0, 1, 2, 3]) await seat.start(day);
-    const trial = await machineWith({ days: 30 });
-    for (const day of [100, 120]) await trial.start(day);
-    for (const started of [() => seat.start(1), () => trial.start(101), () => trial.start(1)])
-      expect(await codeOf(started())).toBe('CLOCK_SET_BACK');
+  test('at the first start does not end a rental beside a permanent feature', async () => {
+    const { start } = await machineWith({}, { name: 'merge', ...paid });
+    await (await start(380)).withLicense('compare', () => {});
+    expect(await codeOf((await start(15)).checkout('merge'))).toBe('granted');
+  });
+
+  test('does not undo daily use', async () => {
+    const { start } = await machineWith({ expiresAt: '2028-12-31' });
+    for (const day of [0, 1, 2, 3]) await start(day);
+    expect(await codeOf(start(1))).toBe('CLOCK_SET_BACK');
   });
 });
 
-test('a first use, a seat or a consumption that can not be recorded is refused', async () => {
-  const { start, store } = await machineWith({ days: 30 }, { name: 'export', metered: 'day' });
-  store.before = fullDisk;
-  expect(await codeOf(start())).toBe('STORE_FAILED');
-  store.before = () => {};
-  const license = await start();
-  store.before = fullDisk;
-  expect(await codeOf(license.checkout('compare'))).toBe('STORE_FAILED');
-  expect(await codeOf(license.consume('export'))).toBe('STORE_FAILED');
+describe('without a usable store', () => {
+  test('a trial and metered units are refused with the cause and the cure', async () => {
+    const { start, store } = await machineWith({ days: 30 }, { name: 'export', metered: 'day' });
+    store.before = fullDisk;
+    await expect(start()).rejects.toThrow(/no space left.*Free some space/);
+    store.before = () => {};
+    const license = await start();
+    store.before = fullDisk;
+    expect(await codeOf(license.checkout('compare'))).toBe('STORE_FAILED');
+    expect(await codeOf(license.consume('export'))).toBe('STORE_FAILED');
+  });
+
+  test.each([{ before: fullDisk }, { text: 'damaged' }])('paid seats count within the process: %o', async (fault) => {
+    const { start, store } = await machineWith({}, { name: 'merge', days: 30 });
+    Object.assign(store, fault);
+    const warn = vi.fn();
+    const license = await start(0, { logger: { ...silentLogger, warn } });
+    await license.checkout('compare');
+    expect(await codeOf((await start()).checkout('compare'))).toBe('NO_SEATS');
+    expect(await codeOf(license.checkout('merge'))).toMatch(/STORE/);
+    expect(warn.mock.calls).toEqual([[expect.any(String), { reason: expect.stringMatching(/no space|damaged/) }]]);
+  });
+
+  test('what can be read still counts', async () => {
+    const { start, store } = await machineWith({ expiresAt: '2026-12-31' });
+    for (const day of [300, 400]) await start(day);
+    store.before = fullDisk;
+    expect(await codeOf((await start(100)).checkout('compare'))).toBe('EXPIRED');
+  });
+
+  test('a held seat stays, and is counted again once the store works', async () => {
+    const { start, pass, store } = await machineWith({});
+    const grant = await (await start()).checkout('compare');
+    const events = eventsOf(grant);
+    store.before = fullDisk;
+    await pass(2 * grant.leaseMs);
+    store.before = () => {};
+    await pass(grant.leaseMs);
+    expect([events, grant.holds]).toEqual([[], true]);
+    expect(await codeOf((await start(0, { store: { ...store } })).checkout('compare'))).toBe('NO_SEATS');
+  });
+
+  test('disposing of grants and closing take about two seconds in all', async () => {
+    const { start, pass, store } = await machineWith({ count: 3 });
+    const license = await start();
+    const grants = await Promise.all([1, 2, 3].map(() => license.checkout('compare')));
+    store.save = () => new Promise(() => {});
+    const onClosed = vi.fn();
+    const dispose = async () => {
+      for (const one of [...grants.slice(1), license]) await one[Symbol.asyncDispose]();
+    };
+    void dispose().then(onClosed);
+    await pass(2_500);
+    expect([onClosed.mock.calls.length, grants[0]?.holds]).toEqual([1, false]);
+  });
 });
 
 describe('processes that share a store', () => {
@@ -181,18 +249,36 @@ describe('processes that share a store', () => {
     expect(grant.ended).toEqual({ code: 'reclaimed' });
   });
 
-  test('lose a grant while the store fails, and resume it', async () => {
-    const { start, pass, store } = await machineWith({});
-    const grant = await (await start()).checkout('compare');
-    const events = eventsOf(grant);
-    store.before = () => {
-      throw new Error('the disk is full');
-    };
-    await pass(2 * grant.leaseMs);
-    expect([events, grant.signal.aborted]).toEqual([['lost'], true]);
-    store.before = () => {};
-    await pass(grant.leaseMs);
-    expect([events, grant.signal.aborted]).toEqual([['lost', 'resumed'], false]);
+  test.each([
+    { count: 'uncounted', holding: [true, true] },
+    { count: 3, holding: [true, true] },
+    { count: 2, holding: [false, true] },
+  ] as const)('take only the seats of sleepers that they need: $count', async ({ count, holding }) => {
+    const { start, pass } = await machineWith({ count });
+    const [sleepers, grants] = [[await start(), await start()], [] as Grant[]];
+    for (const sleeper of sleepers) {
+      grants.push(await sleeper.checkout('compare'));
+      sleeper.runtime.pause();
+      await pass(3_600_000);
+    }
+    await (await start()).checkout('compare');
+    for (const { runtime } of sleepers) runtime.resume();
+    await pass(1_000);
+    expect(grants.map(({ holds }) => holds)).toEqual(holding);
+  });
+
+  test.each([
+    { old: { expiresAt: '2026-01-05' }, code: 'EXPIRED' },
+    { old: { version: '11.0' }, code: 'granted' },
+  ])('keep their seats beside another edition: $old', async ({ old, code }) => {
+    const { start, pass } = await machineWith(old);
+    const window = await start(10);
+    const renewed = await start(10, { text: await sign([{ count: 2 }, { name: 'merge' }]) });
+    const grants = await renewed.checkoutAll([{ feature: 'compare' }, { feature: 'merge' }]);
+    const events = grants.map(eventsOf);
+    expect(await codeOf(window.checkout('compare').then((grant) => events.push(eventsOf(grant))))).toBe(code);
+    await pass(130_000);
+    expect([events.flat(), await codeOf(renewed.checkout('merge'))]).toEqual([[], 'NO_SEATS']);
   });
 
   test('have the terms of a license with servers', async () => {

@@ -1,8 +1,6 @@
 import {
   encodeBase64url,
   featureEndMs,
-  type HostFacts,
-  hostBindingOf,
   isHost,
   type License,
   type LicenseFeature,
@@ -14,6 +12,7 @@ import { LicError, type Runtime } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { ClientError } from '../errors.ts';
 import { dateOf } from '../grant.ts';
+import { oneLicenseIn } from '../license-texts.ts';
 import { checkIdentity, checkMethods, checkOptions, mustBe } from '../options/arguments.ts';
 import { checkedLogger } from '../options/client-logger.ts';
 import { namesOf } from '../options/option-names.ts';
@@ -23,7 +22,8 @@ import { checkedKeys } from '../options/vendor-keys.ts';
 import type { LicenseStore, Machine } from './license-store.ts';
 import { localCalls, type Seats } from './local-calls.ts';
 import { LocalGrants } from './local-grants.ts';
-import { checkClock } from './local-time.ts';
+import { shownHostId } from './shown-host-id.ts';
+import { onlyStore } from './store-chain.ts';
 import { StoredLedger } from './stored-ledger.ts';
 
 /** Options of {@link openLicense}. */
@@ -78,25 +78,18 @@ export async function openLicense(options: OpenLicenseOptions): Promise<OpenLice
   checkIdentity(identity);
   const logger = checkedLogger(options.logger);
 
-  const license = await verifyLicense(text, checkedKeys(options.vendorKey));
+  const license = await verifyLicense(oneLicenseIn(text), checkedKeys(options.vendorKey));
   checkNotRevoked(license, checkedRevoked(options.revoked));
   await checkUsableHere(license, machine);
-  const stored = new StoredLedger(license, store, {
-    id: encodeBase64url(runtime.random(16)),
-    identity,
-    machine,
-    runtime,
-  });
-  const [features, firstUsedAt] = await stored.transact(({ ledger, atMs }, firstUseMs) => {
-    const inForce = ledger.license()?.features ?? [];
-    checkClock(inForce, atMs, runtime.now());
-    return [inForce, new Date(firstUseMs)] as const;
-  });
+  const id = encodeBase64url(runtime.random(16));
+  const stored = new StoredLedger(license, onlyStore(store), { id, identity, machine, runtime, logger });
+  const { transaction, reading } = await stored.transact({ isOpening: true });
+  const features = transaction.ledger.license()?.features ?? [];
   return {
     id: license.id,
     licensee: license.licensee,
     features,
-    firstUsedAt,
+    firstUsedAt: new Date(reading.firstUseMs),
     expiresAt: dateOf(unpackFeatures(features).reduce((lastMs, feature) => Math.max(lastMs, featureEndMs(feature)), 0)),
     ...localCalls(new LocalGrants(stored, { runtime, logger, source: { kind: 'file' } }), runtime),
   };
@@ -128,12 +121,4 @@ export async function checkUsableHere({ id, servers, hostId }: License, machine:
       `License ${id} is for another machine. Use it there, or ask the vendor for a license for this one (${shownHostId(facts)}).`,
       { details: { licensed: hostId } },
     );
-}
-
-function shownHostId(facts: HostFacts): string {
-  try {
-    return hostBindingOf(facts);
-  } catch {
-    return 'it has no host id';
-  }
 }

@@ -1,45 +1,43 @@
 import { encodeBase64url, entitlementsOf, type License } from '@lic/core';
 import type { Logger, Runtime } from '@lic/interfaces';
-import { closedError } from '../../errors.ts';
 import type { SeatSource } from '../../grant.ts';
 import { listFeatures } from '../../licensed-features.ts';
 import type { Identity } from '../../options/options.ts';
-import type { LicenseStore } from '../../standalone/license-store.ts';
-import { localCalls, type Seats } from '../../standalone/local-calls.ts';
+import { localCalls } from '../../standalone/local-calls.ts';
 import { LocalGrants } from '../../standalone/local-grants.ts';
-import { checkClock } from '../../standalone/local-time.ts';
+import { onlyStore } from '../../standalone/store-chain.ts';
 import { StoredLedger } from '../../standalone/stored-ledger.ts';
+import { fileLicenseStore } from '../file-stores.ts';
+import { thisMachine } from '../this-machine.ts';
 import type { SourceCalls } from './source.ts';
+import { defaultStores } from './store-path.ts';
 
 export interface LocalSourceParts {
   readonly identity: Identity;
   readonly runtime: Runtime;
   readonly logger: Logger;
-  readonly store: LicenseStore;
+  /** The path of the store that the product names. */
+  readonly licenseStore: string | undefined;
 }
 
-/** The calls of a verified license without servers. Its first use is its first grant. */
-export function localSource(license: License, name: SeatSource, parts: LocalSourceParts): SourceCalls {
-  const { identity, runtime, logger, store } = parts;
-  const opener = { id: encodeBase64url(runtime.random(16)), identity, machine: store.machine, runtime };
-  const stored = new StoredLedger(license, store, { ...opener, startsAtGrant: true });
-  let seats: Seats | undefined;
-  let isClosed = false;
-  const open = async (): Promise<Seats> => {
-    const { dated, atMs } = await stored.peek();
-    if (isClosed) throw closedError();
-    checkClock(dated.features, atMs, runtime.now());
-    seats ??= localCalls(new LocalGrants(stored, { runtime, logger, source: name, keepAlive: true }), runtime);
-    return seats;
-  };
+/** A verified license without servers, as a source of seats. */
+export interface LocalSource extends SourceCalls {
+  /** Whether the license has had its first use, which is its first grant. */
+  hasBegun(): Promise<boolean>;
+  /** Continues with another edition or file of the license. Seats that are held stay. */
+  replace(license: License, name: SeatSource): void;
+}
+
+export function localSource(license: License, source: SeatSource, parts: LocalSourceParts): LocalSource {
+  const { identity, runtime, logger, licenseStore } = parts;
+  const places = licenseStore === undefined ? defaultStores(license.vendor) : onlyStore(fileLicenseStore(licenseStore));
+  const id = encodeBase64url(runtime.random(16));
+  const stored = new StoredLedger(license, places, { id, identity, machine: thisMachine, runtime, logger });
+  const grants = new LocalGrants(stored, { runtime, logger, source, keepAlive: true });
   return {
-    checkout: async (feature, options) => (await open()).checkout(feature, options),
-    checkoutAll: async (wanted, options) => (await open()).checkoutAll(wanted, options),
-    consume: async (feature, options) => (await open()).consume(feature, options),
-    features: async () => listFeatures(entitlementsOf([(await stored.peek()).dated]), name),
-    async close() {
-      isClosed = true;
-      await seats?.close();
-    },
+    ...localCalls(grants, runtime),
+    features: async () => listFeatures(entitlementsOf([(await stored.peek()).dated]), grants.source),
+    hasBegun: async () => (await stored.peek()).hasBegun,
+    replace: (edition, name) => grants.replace(edition, name),
   };
 }

@@ -1,7 +1,10 @@
 import { type License, type LicenseFeature, sha256Hex } from '@lic/core';
+import { silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import type { FeatureRequest } from '../../options/options.ts';
+import { grantsIn } from '../../standalone/ledger-transaction.ts';
 import { type Holder, updateLicense } from '../../standalone/license-store.ts';
+import { onlyStore } from '../../standalone/store-chain.ts';
 import { StoredLedger } from '../../standalone/stored-ledger.ts';
 import { memoryStore } from '../borrow-stores.ts';
 
@@ -74,12 +77,13 @@ export async function decisionCase(seed: number, asOthers = false): Promise<obje
       await updateLicense(store, 'acme T-1', async () => ({
         shared: { firstUseMs, markMs: atMs, floorMs: atMs, holders },
       }));
-    const stored = new StoredLedger(unsigned(features), store, { id: `${at}`, identity, machine: undefined, runtime });
+    const opener = { id: `${at}`, identity, machine: undefined, runtime, logger: silentLogger };
+    const stored = new StoredLedger(unsigned(features), onlyStore(store), opener);
     const [first, ...more] = requests.map((one) => ({ count: 1, ...one }));
-    const reply = await stored.transact((one) =>
-      one.request({ kind: 'checkout', ...first!, ...(more.length > 0 && { more }) }),
-    );
-    const seats = (reply.kind === 'granted' ? [reply.grant, ...(reply.more ?? [])] : []).map(
+    const { reply } = await stored.transact({
+      request: { kind: 'checkout', ...first!, ...(more.length > 0 && { more }) },
+    });
+    const seats = grantsIn(reply).map(
       ({ feature, version, count, takes, expiresAtMs, inGrace = false, vendorData }) => ({
         version,
         count,
@@ -90,7 +94,7 @@ export async function decisionCase(seed: number, asOthers = false): Promise<obje
       }),
     );
     holders[`other ${at}`] = { ...identity, seenMs: atMs, seats: seats.map(({ pool }) => pool) };
-    decided.push({ ...identity, requests, expect: reply.kind === 'denied' ? { code: reply.denial.code } : { seats } });
+    decided.push({ ...identity, requests, expect: reply?.kind === 'denied' ? { code: reply.denial.code } : { seats } });
   }
   return { features, firstUseMs, atMs, steps: decided };
 }

@@ -1,8 +1,7 @@
-import { type HostFacts, hostBindingOf, hostIdOf, isHost, sha256Hex, withFirstUse } from '@lic/core';
+import { type HostFacts, hostBindingOf, hostIdOf, isHost, sha256Hex } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
-import { parseSetting } from '../../node/sources/setting.ts';
 import { parseStore } from '../../standalone/license-store.ts';
-import { checkClock, readClock } from '../../standalone/local-time.ts';
+import { readClock } from '../../standalone/local-time.ts';
 import { dayMs, issuedMs, picker, unsigned } from './decisions.ts';
 
 function orCode<Result>(run: () => Result): Result | { code: string } {
@@ -12,18 +11,6 @@ function orCode<Result>(run: () => Result): Result | { code: string } {
     return { code: errorCode(error) };
   }
 }
-
-export const settingCases = [
-  ' # nothing, /a.lic',
-  'lic1 lic2:7000; 7001@lic3:@lic4',
-  'tls://lic1/ lic2/',
-  'lic1/ lic2',
-  '/opt/acme/my licenses , lic1\r\n./a.lic # bought in May',
-  '"C:\\Program Files\\Acme\\a.lic";C:/acme;\\\\files\\licenses',
-  '., .., /, licenses/Köln.json',
-  'no-such-file.lic',
-  '/a.lic, lic1:99999',
-].map((text) => ({ text, expect: orCode(() => parseSetting(text)) }));
 
 const [machineId, productUuid] = ['3d1219c7c4c5404aaa1f6d2a48adfda4', '{4C4C4544-0042-3510-8052-B4C04F4D3232}'];
 const macs = ['00:1B:21:3A:4B:5C', '02:42:ac:11:00:02', '00:00:00:00:00:00', '00-1b-21-00-00-01'];
@@ -52,7 +39,7 @@ export const hostCases = [...machines, ...nameless].map((facts) => ({
   isHost: Object.fromEntries(hostIds.map((id) => [id, isHost(id, facts)])),
 }));
 
-export const timeCases = Array.from({ length: 120 }, (_, seed) => {
+export const timeCases = Array.from({ length: 300 }, (_, seed) => {
   const pick = picker(seed);
   const day = (...days: readonly number[]): number => issuedMs + pick(...days) * dayMs;
   const terms = pick<object[]>(
@@ -63,20 +50,22 @@ export const timeCases = Array.from({ length: 120 }, (_, seed) => {
     [{ days: 30 }, {}],
   );
   const license = unsigned(terms.map((one, at) => ({ name: `f${at}`, version: '1.0', count: 1, ...one })));
-  const shared = { firstUseMs: day(10), markMs: day(20, 20, 40, 70, 400), floorMs: day(10, 20) };
-  const [fresh, running] = [
-    { markMs: issuedMs, floorMs: issuedMs },
-    { firstUseMs: day(10), markMs: day(21), floorMs: day(15) },
-  ];
+  const markMs = day(20, 20, 30, 40, 70, 400);
+  const later = pick<object>(
+    {},
+    { usedMs: day(20) },
+    { usedMs: day(20), endedMs: day(25, 40, 40) },
+    { usedMs: Math.min(markMs, day(30)), jumpMs: pick(-20, -10, 10, 15) * dayMs },
+  );
+  const shared = { firstUseMs: day(10), markMs, floorMs: day(10, 20), ...later };
+  const running = { firstUseMs: day(10, 10, 12), markMs: day(21, 41), floorMs: day(15), usedMs: day(21) };
   const known = {
-    wallMs: day(-2, 5, 19, 21, 39, 40, 50, 70, 400) + pick(-1, 0, 1),
-    own: pick(fresh, fresh, running),
-    shared: pick(undefined, shared, shared),
-    ledger: pick(undefined, undefined, { firstUseMs: day(5, 15), markMs: day(15, 25) }),
+    wallMs: day(-2, 5, 10, 19, 20, 21, 30, 39, 40, 50, 400) + pick(-3_600_001, -3_600_000, -1, 0, 1),
+    own: pick(undefined, undefined, running),
+    shared: pick(undefined, shared, shared, shared),
+    ledger: pick(undefined, undefined, undefined, { firstUseMs: day(5, 15), markMs: day(15, 25) }),
   };
-  const { doubt: _doubt, ...time } = readClock(license, known);
-  const refusal = orCode(() => checkClock(withFirstUse(license, time.firstUseMs).features, time.markMs, known.wallMs));
-  return { features: license.features, ...known, expect: { ...time, isSetBack: refusal !== undefined } };
+  return { features: license.features, ...known, expect: readClock(license, known) };
 });
 
 const sealed = (json: string): string => `lic-license-store 1 ${sha256Hex(json)}\n${json}`;

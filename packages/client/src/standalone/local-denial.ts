@@ -1,0 +1,37 @@
+import { type Denial, type DenialCode, denialCodes, type License } from '@lic/core';
+import { dayOf } from '../recorded-time.ts';
+import type { Machine } from './license-store.ts';
+import { isTrial } from './local-time.ts';
+import { shownHostId } from './shown-host-id.ts';
+
+/** These replace the ledger's explanations that speak of queues, administrators or servers. */
+const explanations: Partial<Record<DenialCode, string>> = {
+  NO_SEATS: 'End another use of it on this machine, or ask the vendor for more seats.',
+  NOT_NAMED: 'The feature is licensed for named users, and this user has no seat. Ask the vendor for more seats.',
+  TOO_MANY_SESSIONS: 'Too many programs use this license at the same time.',
+  TOO_MANY_CONSUMPTIONS: 'There were too many consumptions within a few minutes. Consume several units at once.',
+};
+
+interface Circumstances {
+  readonly license: License;
+  readonly wallMs: number;
+  readonly machine: Machine | undefined;
+}
+
+/** A denial of the ledger, worded for the user of a license without servers. */
+export async function localDenial(denial: Denial, circumstances: Circumstances): Promise<Denial> {
+  const { code, feature, message } = denial;
+  const explanation = code === 'EXPIRED' ? await explainExpiry(circumstances) : explanations[code];
+  if (explanation === undefined) return denial;
+  const facts = message
+    .replace(denialCodes[code].explanation, '')
+    .replace(/^Others wait .*/, () => `Too few seats of "${feature}" are free.`);
+  return { ...denial, message: `${facts.trim()} ${explanation}` };
+}
+
+async function explainExpiry({ license, wallMs, machine }: Circumstances): Promise<string> {
+  const causes = `This machine's date is ${dayOf(wallMs)}. Either it has expired, or the clock is wrong.`;
+  if (!isTrial(license)) return `${causes} The vendor can renew the license.`;
+  const host = machine === undefined ? '' : ` for this machine (${shownHostId(await machine.hostFacts())})`;
+  return `${causes} To continue after the trial, ask the vendor for a license${host}.`;
+}
