@@ -21,10 +21,11 @@ import lic.client.Request;
 import lic.client.Seat;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.JsonParser;
+import lic.client.internal.site.FileNames;
 
 /**
  * The driver for the conformance suite (labs/conformance/README.md). It uses the client's public
- * API, and its JSON classes for the commands.
+ * API, and its classes for JSON and file names.
  */
 final class Driver {
   private static final String REQUEST = " feature version releasedAt count countMin";
@@ -75,6 +76,9 @@ final class Driver {
               "features",
               client(command).features().stream().map(Driver::describeFeature).toList());
       case "hostId" -> JsonObject.EMPTY.with("hostId", LicenseClient.hostId());
+      case "install" ->
+          JsonObject.EMPTY.with(
+              "path", FileNames.text(client(command).install(command.text("text"))));
       case "holds" -> JsonObject.EMPTY.with("holds", seat(command).holds());
       case "consume" -> consume(command);
       case "openBorrow" -> openBorrow(command);
@@ -102,7 +106,10 @@ final class Driver {
   }
 
   private void open(JsonObject command) {
-    LicenseClientBuilder builder = builder(command).user(command.text("user"));
+    LicenseClientBuilder builder = builder(command);
+    if (command.has("user")) {
+      builder.user(command.text("user"));
+    }
     if (command.has("servers")) {
       builder.servers(texts(command, "servers"));
     }
@@ -110,7 +117,7 @@ final class Driver {
       builder.trial(command.text("trial"));
     }
     if (command.has("licenseStore")) {
-      builder.licenseStore(Path.of(command.text("licenseStore")));
+      builder.licenseStore(FileNames.path(command.text("licenseStore")));
     }
     if (command.has("proxy")) {
       builder.proxy(command.text("proxy"));
@@ -139,7 +146,7 @@ final class Driver {
             .waitFor(millis(command, "waitMs"))
             .onQueued(position -> output.println(queued.with("position", position)));
     if (command.has("orBorrowed")) {
-      request = request.orBorrowed(Path.of(command.text("orBorrowed")));
+      request = request.orBorrowed(FileNames.path(command.text("orBorrowed")));
     }
     return keep(wanted, List.of(client(command).checkout(request)));
   }
@@ -178,6 +185,7 @@ final class Driver {
           "client servers user controlWaitMs localLicenses trial licenseStore retake proxy"
               + BUILDER;
       case "checkout" -> "client requests waitMs orBorrowed";
+      case "install" -> "client text";
       case "cancel" -> "call";
       case "holds", "active", "checkin" -> "seat";
       case "consume" -> "client" + REQUEST;
@@ -199,10 +207,11 @@ final class Driver {
   }
 
   private static LicenseClientBuilder builder(JsonObject command) {
-    return LicenseClient.builder(command.text("vendor"), texts(command, "vendorKeys"))
-        .host(command.text("host"))
-        .revokedLicenses(texts(command, "revokedLicenses"))
-        .revokedServerKeys(texts(command, "revokedServerKeys"));
+    LicenseClientBuilder builder =
+        LicenseClient.builder(command.text("vendor"), texts(command, "vendorKeys"))
+            .revokedLicenses(texts(command, "revokedLicenses"))
+            .revokedServerKeys(texts(command, "revokedServerKeys"));
+    return command.has("host") ? builder.host(command.text("host")) : builder;
   }
 
   private static Request request(JsonObject fields) {
@@ -243,7 +252,7 @@ final class Driver {
         .with("vendorData", one.vendorData().orElse(null))
         .with("expiresAtMs", one.expiresAt().map(Instant::toEpochMilli).orElse(null))
         .with("source", one.source().kind().toString())
-        .with("sourcePath", one.source().path().map(Path::toString).orElse(null));
+        .with("sourcePath", one.source().path().map(FileNames::text).orElse(null));
   }
 
   private static JsonObject change(Seat seat, Seat.State state) {
@@ -263,7 +272,7 @@ final class Driver {
   }
 
   private static Path file(JsonObject command) {
-    return Path.of(command.text("file"));
+    return FileNames.path(command.text("file"));
   }
 
   private static String[] texts(JsonObject command, String name) {

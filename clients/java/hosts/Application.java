@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import lic.client.LicenseClient;
+import lic.client.LicenseClientBuilder;
 import lic.client.LicenseException;
 import lic.client.Request;
 import lic.client.Seat;
@@ -22,12 +24,7 @@ final class Application {
   private static final Path BORROW = Path.of("imaging.borrow");
   private static final int WORKERS = 400;
 
-  private final LicenseClient client =
-      LicenseClient.builder("acme", System.getenv("LIC_VENDOR_KEY"))
-          .user(System.getProperty("user"))
-          .controlWait(Duration.ofSeconds(Long.getLong("waitSeconds", 60)))
-          .closeAtExit(!Boolean.getBoolean("ownHook"))
-          .build();
+  private final LicenseClient client = open();
   private final List<Seat> seats = new ArrayList<>();
   private final List<CompletableFuture<Void>> workers = new ArrayList<>();
   private final AtomicLong units = new AtomicLong();
@@ -48,10 +45,23 @@ final class Application {
     }
   }
 
+  private static LicenseClient open() {
+    LicenseClientBuilder builder =
+        LicenseClient.builder("acme", System.getenv("LIC_VENDOR_KEY"))
+            .localLicenses(true)
+            .controlWait(Duration.ofSeconds(Long.getLong("waitSeconds", 60)))
+            .closeAtExit(!Boolean.getBoolean("ownHook"));
+    Optional.ofNullable(System.getProperty("user")).ifPresent(builder::user);
+    Optional.ofNullable(System.getenv("TRIAL")).ifPresent(builder::trial);
+    return builder.build();
+  }
+
   private Object run(String command) {
     switch (command) {
       case "checkout" -> seats.add(client.checkout(SEAT));
       case "checkin" -> seats.remove(0).close();
+      case "close" -> client.close();
+      case "install" -> client.install(System.getenv("LICENSE"));
       case "borrow" -> client.borrow(SEAT, Duration.ofHours(1), BORROW);
       case "open" -> seats.add(client.openBorrow(SEAT, BORROW));
       case "return" -> client.returnBorrow(BORROW);
@@ -77,6 +87,7 @@ final class Application {
   private Object answer(String question) {
     return switch (question) {
       case "state?" -> seats.get(0).state();
+      case "source?" -> seats.get(0).source().kind();
       case "units used?" -> units.get();
       case "units used and left?" ->
           client.consume(Request.of("render")).left() + units.incrementAndGet();

@@ -1,5 +1,6 @@
 package lic.client;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -7,12 +8,8 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.OptionalDouble;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import lic.client.internal.borrow.BorrowedSeat;
 import lic.client.internal.borrow.Borrowing;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
@@ -20,12 +17,13 @@ import lic.client.internal.license.Dates;
 import lic.client.internal.license.Encodings;
 import lic.client.internal.local.Machine;
 import lic.client.internal.runtime.Engine;
+import lic.client.internal.runtime.ExitHook;
 import lic.client.internal.runtime.Options;
 import lic.client.internal.runtime.SeatSource;
-import lic.client.internal.runtime.Setting;
-import lic.client.internal.runtime.Site;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.session.Call;
+import lic.client.internal.site.Site;
+import lic.client.internal.sources.Installer;
 import lic.client.internal.sources.Retakes;
 import lic.client.internal.sources.Sources;
 import lic.client.internal.time.Clocks;
@@ -52,21 +50,23 @@ import lic.client.internal.wire.Body;
 public final class LicenseClient implements AutoCloseable {
   private static final int ID_BYTES = 16;
 
-  /** The threads get this long to end, also if the goodbye has used up the time. */
-  private static final long JOIN_MS_MIN = 250;
+  /** The threads and the log each get this long, also if the goodbye has used up the time. */
+  private static final long JOIN_MS_MIN = 200;
 
   private final Options options;
-  private final Supplier<Setting> setting;
   private final Threads threads = new Threads();
   private final SecureRandom random = new SecureRandom();
-  private final Set<Seat> openBorrows = ConcurrentHashMap.newKeySet();
   private final Retakes retakes = new Retakes(threads);
-  private Sources sources;
-  private boolean isClosed;
+  private final Sources sources;
 
-  LicenseClient(Options options, Supplier<Setting> setting) {
+  /** Null before the first call that may take a seat. */
+  private ExitHook exitHook;
+
+  private volatile boolean isClosed;
+
+  LicenseClient(Options options) {
     this.options = options;
-    this.setting = setting;
+    sources = new Sources(options, Clocks.SYSTEM, threads);
   }
 
   /**
@@ -88,14 +88,33 @@ public final class LicenseClient implements AutoCloseable {
    * @throws LicenseException {@code HOST_ID_UNKNOWN}
    */
   public static String hostId() {
-    return Machine.facts(Site.here())
-        .hostId()
-        .orElseThrow(
-            () ->
-                new LicenseException(
-                    "HOST_ID_UNKNOWN",
-                    "This machine has no host id. Give it a machine id, or ask for a license"
-                        + " without host id."));
+    return new Machine(Site.here()).hostId();
+  }
+
+  /**
+   * Verifies a license that the user was sent, and saves it in the vendor's license directory. The
+   * next checkout uses it, also in other products that are running.
+   *
+   * @param text one or more licenses; other text around them, such as a mail's greeting, is ignored
+   * @return the file of the first license
+   * @throws LicenseException why a license can't be used, such as {@code LICENSE_SIGNATURE}, {@code
+   *     HOST_ID_MISMATCH} or {@code EXPIRED}; {@code STORE_FAILED}; {@code LOCAL_LICENSES_DISABLED}
+   *     without {@link LicenseClientBuilder#localLicenses}
+   */
+  public Path install(String text) {
+    return install(Arguments.given("text", text).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Installs the content of a license file.
+   *
+   * @param content text in UTF-8, UTF-16 or Windows-1252
+   * @return the file of the first license
+   * @throws LicenseException as {@link #install(String)}
+   */
+  public Path install(byte[] content) {
+    checkOpen();
+    return new Installer(options).install(Arguments.given("content", content));
   }
 
   /**
@@ -109,7 +128,8 @@ public final class LicenseClient implements AutoCloseable {
   }
 
   /**
-   * Takes seats of one feature: from the first local license that has them, else from the servers.
+   * Takes seats of one feature: from the license directories, else from each setting, else from the
+   * trial.
    *
    * @param request the feature, the count, and how long to wait
    * @return the seats, until they are closed
@@ -150,10 +170,10 @@ public final class LicenseClient implements AutoCloseable {
    * @throws LicenseException as {@link #checkout}
    */
   public Consumption consume(Request request) {
-    Call call =
-        Call.consume(
-            newId(), Arguments.given("request", request).wantedAtOnce(), options.controlWaitMs());
-    var answer = (Body.Consumed) engine().ask(call, null).answer();
+    Claim.Wanted wanted = Arguments.given("request", request).wantedAtOnce();
+    var answer =
+        (Body.Consumed)
+            sources().consume(() -> Call.consume(newId(), wanted, options.controlWaitMs()));
     Claim.Given units = answer.units();
     return new Consumption(
         units.feature(), units.count(), answer.left(), Dates.instantIfEver(units.resetsAtMs()));
@@ -207,20 +227,10 @@ public final class LicenseClient implements AutoCloseable {
    * @throws LicenseException {@code BORROW_UNKNOWN} without a borrow; {@code BORROW_OVER}, {@code
    *     BORROW_OTHER_HOST}, {@code BORROW_SIGNATURE}, {@code NOT_COVERED} and others
    */
-  public synchronized Seat openBorrow(Request request, Path file) {
+  public Seat openBorrow(Request request, Path file) {
     checkOpen();
     Claim.Wanted wanted = Arguments.given("request", request).wanted();
-    Seat seat =
-        BorrowedSeat.open(
-            Arguments.given("file", file),
-            wanted,
-            options.vendor(),
-            options.host(),
-            Clocks.SYSTEM,
-            threads);
-    openBorrows.removeIf(open -> !open.holds());
-    openBorrows.add(seat);
-    return seat;
+    return sources.openBorrow(Arguments.given("file", file), wanted);
   }
 
   /**
@@ -243,7 +253,8 @@ public final class LicenseClient implements AutoCloseable {
    *     NO_SERVER} and others
    */
   public void presentBorrow(Path file) {
-    engine().ask(Call.present(borrowing(file).tokenToPresent(), options.controlWaitMs()), null);
+    String token = borrowing(file).tokenToPresent();
+    sources.ask(() -> Call.present(token, options.controlWaitMs()));
   }
 
   /**
@@ -253,21 +264,28 @@ public final class LicenseClient implements AutoCloseable {
   @Override
   public void close() {
     long sinceNanos = System.nanoTime();
-    Sources started;
     synchronized (this) {
       isClosed = true;
-      started = sources;
     }
     retakes.close();
-    for (Seat borrow : openBorrows) {
-      borrow.close();
+    sources.close();
+    if (exitHook != null) {
+      exitHook.set(false);
     }
-    if (started != null) {
-      started.close();
-    }
-    long leftMs =
-        Engine.RELEASE_WAIT_MS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
-    threads.join(Duration.ofMillis(Math.max(leftMs, JOIN_MS_MIN)));
+    threads.join(Duration.ofMillis(threads.disk().isStalled() ? JOIN_MS_MIN : leftMs(sinceNanos)));
+    options.log().flush(leftMs(sinceNanos));
+  }
+
+  /** Joins no thread, since a listener's thread may be the one that exits. */
+  private void closeAtExit() {
+    long sinceNanos = System.nanoTime();
+    sources.close();
+    options.log().flush(leftMs(sinceNanos));
+  }
+
+  private static long leftMs(long closingSinceNanos) {
+    long usedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - closingSinceNanos);
+    return Math.max(Engine.RELEASE_WAIT_MS - usedMs, JOIN_MS_MIN);
   }
 
   private List<Seat> seatsOf(SeatSource.Order order) {
@@ -276,22 +294,21 @@ public final class LicenseClient implements AutoCloseable {
   }
 
   private Borrowing borrowing(Path file) {
+    Arguments.given("file", file);
+    sources().requireServers();
     return new Borrowing(
-        Arguments.given("file", file),
-        new ServerLender(engine(), options.controlWaitMs()),
+        file,
+        new ServerLender(sources, options.controlWaitMs()),
         options.vendor(),
         options.host(),
         Clocks.SYSTEM);
   }
 
-  private Engine engine() {
-    return sources().engine();
-  }
-
   private synchronized Sources sources() {
     checkOpen();
-    if (sources == null) {
-      sources = new Sources(setting.get(), options, threads);
+    if (exitHook == null) {
+      exitHook = new ExitHook(this::closeAtExit);
+      exitHook.set(options.closesAtExit());
     }
     return sources;
   }
@@ -306,21 +323,20 @@ public final class LicenseClient implements AutoCloseable {
     return Encodings.randomId(random, ID_BYTES);
   }
 
-  private record ServerLender(Engine engine, double timeoutMs) implements Borrowing.Lender {
+  private record ServerLender(Sources sources, double timeoutMs) implements Borrowing.Lender {
     @Override
     public OptionalDouble timeMs() {
-      return ((Body.Status) engine.ask(Call.status(timeoutMs), null).answer()).timeMs();
+      return ((Body.Status) sources.ask(() -> Call.status(timeoutMs))).timeMs();
     }
 
     @Override
     public String borrow(String id, Claim.Wanted wanted, JsonObject ends) {
-      return ((Body.Borrowed) engine.ask(Call.borrow(id, wanted, ends, timeoutMs), null).answer())
-          .token();
+      return ((Body.Borrowed) sources.ask(() -> Call.borrow(id, wanted, ends, timeoutMs))).token();
     }
 
     @Override
     public void giveBack(String id) {
-      engine.ask(Call.giveBack(id, timeoutMs), null);
+      sources.ask(() -> Call.giveBack(id, timeoutMs));
     }
   }
 }

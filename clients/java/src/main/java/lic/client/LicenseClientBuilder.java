@@ -15,10 +15,10 @@ import lic.client.internal.license.Vendor;
 import lic.client.internal.license.VerifyingKey;
 import lic.client.internal.runtime.HttpProxy;
 import lic.client.internal.runtime.Options;
-import lic.client.internal.runtime.Setting;
-import lic.client.internal.runtime.Site;
 import lic.client.internal.session.Call;
 import lic.client.internal.session.Identity;
+import lic.client.internal.site.Setting;
+import lic.client.internal.site.Site;
 
 /**
  * The settings of a {@link LicenseClient}. Its methods throw {@code INVALID_ARGUMENT} or {@code
@@ -31,8 +31,8 @@ public final class LicenseClientBuilder {
   private final Site site = Site.here();
   private final String vendor;
   private final List<VerifyingKey> vendorKeys = new ArrayList<>();
-  private Setting servers = Setting.EMPTY;
-  private Setting fallback = Setting.EMPTY;
+  private Setting servers;
+  private Setting fallback;
   private Set<String> revokedLicenses = Set.of();
   private Set<String> revokedServerKeys = Set.of();
   private JsonObject opening = JsonObject.EMPTY;
@@ -62,9 +62,9 @@ public final class LicenseClientBuilder {
   }
 
   /**
-   * Names the servers and license files. By default the client uses those of the site: for the
-   * vendor {@code acme} the variable {@code ACME_LICENSE_SERVERS}, else {@code LIC_SERVERS}, else
-   * the first standard {@code license-servers.conf}.
+   * Names the servers and license files. By default the client tries each setting of the site: for
+   * the vendor {@code acme} the variable {@code ACME_LICENSE_SERVERS}, then {@code LIC_SERVERS},
+   * then each standard {@code license-servers.conf}.
    *
    * @param addresses {@code host}, {@code host:port}, {@code port@host} or {@code tls://host:port},
    *     paths of license files or of their directories, or lists of them with commas; the preferred
@@ -77,7 +77,7 @@ public final class LicenseClientBuilder {
   }
 
   /**
-   * Names the servers for a site that names none.
+   * Names the servers for a site that names none of this vendor's.
    *
    * @param addresses as for {@link #servers}
    * @return this builder
@@ -193,8 +193,8 @@ public final class LicenseClientBuilder {
   }
 
   /**
-   * Accepts licenses without servers from the customer's setting. They are easier to abuse than
-   * servers.
+   * Accepts licenses without servers, and searches the vendor's license directories. Such licenses
+   * are easier to abuse than servers.
    *
    * @param accepts by default false
    * @return this builder
@@ -205,8 +205,8 @@ public final class LicenseClientBuilder {
   }
 
   /**
-   * Sets a trial that the product ships. It is used only if no server or license file is
-   * configured, and there are no fallback servers.
+   * Sets a trial that the product ships. It is the last source, and is not used beside a setting
+   * for this vendor or fallback servers. No outage or damaged file starts it.
    *
    * @param license the text of a license without servers
    * @return this builder
@@ -261,13 +261,14 @@ public final class LicenseClientBuilder {
   public LicenseClient build() {
     JsonObject who =
         opening
-            .with("user", opening.has("user") ? null : Arguments.name("user", Site.user()))
+            .with("user", opening.has("user") ? null : Arguments.name("user", site.user()))
             .with("host", opening.has("host") ? null : Arguments.name("host", site.host()));
-    Setting named = servers;
-    Setting otherwise = fallback;
     var options =
         new Options(
+            vendor,
             new Vendor(List.copyOf(vendorKeys), revokedLicenses, revokedServerKeys),
+            servers,
+            fallback,
             new Identity(who, booking),
             site,
             controlWait.toMillis(),
@@ -278,9 +279,7 @@ public final class LicenseClientBuilder {
             retakes,
             proxy,
             new Log(site.variable("LIC_LOG", "")));
-    return new LicenseClient(
-        options,
-        () -> named.isEmpty() ? site.setting(vendor, otherwise, options.trial() != null) : named);
+    return new LicenseClient(options);
   }
 
   private LicenseClientBuilder opening(String argument, String value) {
@@ -288,9 +287,11 @@ public final class LicenseClientBuilder {
     return this;
   }
 
-  private static Setting parse(String argument, String... addresses) {
+  private Setting parse(String argument, String... addresses) {
     Setting parsed =
-        Setting.parse(String.join("\n", checked(argument, addresses)), "the list of servers");
+        Setting.parse(
+            String.join("\n", checked(argument, addresses)),
+            new Setting.Origin(site, "the list of servers", "", false));
     Arguments.check(!parsed.isEmpty(), argument, "at least one address or path");
     return parsed;
   }

@@ -3,6 +3,7 @@ package lic.client;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
+import lic.client.internal.site.FileNames;
 
 /**
  * Where a seat or a listed feature comes from.
@@ -13,7 +14,7 @@ import java.util.Optional;
 public record Source(Kind kind, Optional<Path> path) {
   /** The kinds of sources. */
   public enum Kind {
-    /** A license without servers that the customer's setting names. */
+    /** A license without servers in a license directory, or named by a setting. */
     FILE,
     /** The trial that the product ships. */
     TRIAL,
@@ -39,6 +40,6 @@ public record Source(Kind kind, Optional<Path> path) {
 
   @Override
   public String toString() {
-    return path.map(Path::toString).orElse(kind.toString());
+    return path.map(FileNames::text).orElse(kind.toString());
   }
 }

@@ -1,27 +1,50 @@
 package lic.client.internal;
 
-import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import lic.client.internal.json.JsonObject;
+import lic.client.internal.runtime.Threads;
+import lic.client.internal.site.Disk;
+import lic.client.internal.site.FileNames;
+import lic.client.internal.time.Clocks;
 
 /**
- * The diagnostic log that {@code LIC_LOG} switches on. Callers must pass no secrets.
- *
- * @param target {@code stderr}, a file, or empty for no log
+ * The diagnostic log that {@code LIC_LOG} switches on. Callers must pass no secrets. A thread
+ * writes the lines, so a stalled reader blocks nobody.
  */
-public record Log(String target) {
+public final class Log {
   /** Logs nothing. */
   public static final Log NONE = new Log("");
+
+  /** Lines are dropped while this much text waits for the reader. */
+  static final int WAITING_CHARS_MAX = 256 * 1024;
+
+  /** Nobody waits for a write that takes longer. */
+  private static final double STALLED_MS = 1000;
+
+  private final String target;
+  private final StringBuilder waiting = new StringBuilder();
+
+  /** Null while there is nothing to write. */
+  private Thread writer;
+
+  private double writingSinceMs;
+
+  /** {@code target} is {@code stderr}, a file, or empty for no log. */
+  public Log(String target) {
+    this.target = target;
+  }
 
   /** Whether lines are written. */
   public boolean isOn() {
@@ -43,30 +66,74 @@ public record Log(String target) {
             .toFormatter(Locale.ROOT)
             .format(Instant.now());
     String line = time + " lic[" + ProcessHandle.current().pid() + "] " + event + " " + json + "\n";
-    if (target.equals("stderr")) {
-      System.err.print(line);
-    } else {
-      append(line);
+    enqueue(line);
+  }
+
+  /** Waits until all lines are written, unless the reader is stalled. */
+  public void flush(double longestMs) {
+    Thread busy;
+    double leftMs;
+    synchronized (this) {
+      busy = writer;
+      leftMs = Math.min(longestMs, writingSinceMs + STALLED_MS - Clocks.SYSTEM.now().monotonicMs());
+    }
+    try {
+      if (busy != null) {
+        TimeUnit.MILLISECONDS.timedJoin(busy, (long) leftMs);
+      }
+    } catch (InterruptedException cause) {
+      Thread.currentThread().interrupt();
     }
   }
 
-  private void append(String line) {
+  private synchronized void enqueue(String line) {
+    if (waiting.length() < WAITING_CHARS_MAX) {
+      waiting.append(line);
+    }
     try {
-      createPrivate(Path.of(target));
-      try (var output = new FileOutputStream(target, true)) {
-        output.write(line.getBytes(StandardCharsets.UTF_8));
+      if (writer == null || !writer.isAlive()) {
+        writingSinceMs = Clocks.SYSTEM.now().monotonicMs();
+        writer = Threads.create("lic-log", this::drain);
+        writer.start();
       }
+    } catch (OutOfMemoryError | SecurityException noThread) {
+      // The next line tries again.
+      writer = null;
+    }
+  }
+
+  private void drain() {
+    for (String lines = take(); !lines.isEmpty(); lines = take()) {
+      if (target.equals("stderr")) {
+        System.err.print(lines);
+      } else {
+        append(lines);
+      }
+    }
+  }
+
+  private synchronized String take() {
+    String lines = waiting.toString();
+    waiting.setLength(0);
+    writingSinceMs = Clocks.SYSTEM.now().monotonicMs();
+    writer = lines.isEmpty() ? null : writer;
+    return lines;
+  }
+
+  private void append(String lines) {
+    try (var output = open(FileNames.path(target))) {
+      output.write(lines.getBytes(StandardCharsets.UTF_8));
     } catch (IOException | InvalidPathException | SecurityException ignored) {
       return;
     }
   }
 
-  private static void createPrivate(Path path) throws IOException {
+  private static OutputStream open(Path path) throws IOException {
     try {
-      Files.createFile(
-          path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    } catch (FileAlreadyExistsException | UnsupportedOperationException existsOrWindows) {
-      return;
+      Disk.createPrivate(path);
+      return Files.newOutputStream(path, StandardOpenOption.APPEND);
+    } catch (FileAlreadyExistsException exists) {
+      return Files.newOutputStream(path, StandardOpenOption.APPEND, StandardOpenOption.CREATE);
     }
   }
 }

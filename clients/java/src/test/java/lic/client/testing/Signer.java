@@ -50,17 +50,26 @@ public final class Signer {
     return signed(terms, List.of());
   }
 
+  /** A license with another value of a field, signed again. */
+  public static JsonObject changed(JsonObject license, String field, Object value) {
+    return withSignature(license.with(field, value));
+  }
+
   private static JsonObject signed(String terms, List<JsonObject> servers) {
     JsonObject feature =
         JsonParser.object("{\"name\":\"compare\",\"version\":\"12.0\"," + terms + "}");
-    JsonObject signature = JsonObject.EMPTY.with("alg", "Ed25519");
     JsonObject file =
         JsonParser.object(
                 "{\"lic\":1,\"id\":\"ACME-1\",\"vendor\":\"acme\",\"licensee\":\"Contoso\"}")
             .with("servers", servers)
             .with("issuedAt", "2020-01-01T00:00:00Z")
-            .with("features", List.of(feature))
-            .with("signature", signature);
+            .with("features", List.of(feature));
+    return withSignature(file);
+  }
+
+  private static JsonObject withSignature(JsonObject terms) {
+    JsonObject signature = JsonObject.EMPTY.with("alg", "Ed25519");
+    JsonObject file = terms.with("signature", signature);
     return file.with("signature", signature.with("value", VENDOR.sign(JsonWriter.canonical(file))));
   }
 

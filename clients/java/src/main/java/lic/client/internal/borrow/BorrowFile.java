@@ -1,13 +1,13 @@
 package lic.client.internal.borrow;
 
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,7 +15,9 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import lic.client.LicenseException;
 import lic.client.internal.json.MalformedException;
-import lic.client.internal.runtime.Disk;
+import lic.client.internal.license.Encodings;
+import lic.client.internal.site.Disk;
+import lic.client.internal.site.FileNames;
 
 /**
  * A file with one borrow, which is replaced atomically and durably. Its methods throw {@code
@@ -37,17 +39,30 @@ final class BorrowFile {
 
   private final Path path;
 
+  /** Where the file is during a return that the disk has no room to record. */
+  private final Path aside;
+
   private BorrowFile(Path path) {
     this.path = path;
+    aside = path.resolveSibling(".returning." + Encodings.shortHash(FileNames.name(path), 16));
   }
 
   static BorrowFile at(Path path) {
-    return FILES.computeIfAbsent(path.toAbsolutePath().normalize(), BorrowFile::new);
+    return FILES.computeIfAbsent(FileNames.absolute(path).normalize(), BorrowFile::new);
   }
 
   /** Null if the file is missing or empty. Throws {@code BORROW_INVALID} if it is damaged. */
   synchronized StoredBorrow load() {
-    try (InputStream input = Files.newInputStream(path)) {
+    return read(path);
+  }
+
+  /** Like {@link #load}, but also finds a borrow that is set aside. */
+  synchronized StoredBorrow loadToReturn() {
+    return read(isSetAside() ? aside : path);
+  }
+
+  private StoredBorrow read(Path file) {
+    try (InputStream input = Files.newInputStream(file)) {
       String text = new String(input.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
       return text.isEmpty() ? null : StoredBorrow.parse(text);
     } catch (NoSuchFileException missing) {
@@ -75,20 +90,37 @@ final class BorrowFile {
   synchronized void save(StoredBorrow stored) {
     try {
       Files.createDirectories(path.getParent());
-      // The JavaScript client waits for drafts with this prefix, and removes those that a crash has
-      // left.
-      Path draft = Files.createTempFile(path.getParent(), "." + path.getFileName() + ".draft.", "");
-      try {
-        // An interrupt would close a channel, but not this stream.
-        try (var output = new FileOutputStream(draft.toFile())) {
-          output.write(stored.text().getBytes(StandardCharsets.UTF_8));
-          output.getFD().sync();
-        }
-        Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
-      } finally {
-        Files.deleteIfExists(draft);
+      Disk.replace(path, stored.text(), "rw-------");
+    } catch (IOException cause) {
+      throw failure(cause);
+    }
+  }
+
+  /** Disables the borrow without any room on the disk. */
+  synchronized void setAside() {
+    try {
+      if (!isSetAside()) {
+        Disk.rename(path, aside);
       }
-      Disk.syncDirectory(path.getParent());
+    } catch (IOException cause) {
+      throw failure(cause);
+    }
+  }
+
+  /** Undoes a return that the servers have refused, also on a full disk. */
+  synchronized void restore(StoredBorrow stored) {
+    try {
+      if (isSetAside()) {
+        Disk.rename(aside, path);
+      }
+      Files.deleteIfExists(aside);
+      if (!stored.equals(load()) && !trySave(stored)) {
+        // The record of a return is longer, so its blocks have room for the borrow.
+        byte[] text = stored.text().getBytes(StandardCharsets.UTF_8);
+        byte[] padded = Arrays.copyOf(text, (int) Math.max(text.length, Files.size(path)));
+        Arrays.fill(padded, text.length, padded.length, (byte) ' ');
+        Files.write(path, padded, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+      }
     } catch (IOException cause) {
       throw failure(cause);
     }
@@ -96,6 +128,7 @@ final class BorrowFile {
 
   synchronized void remove() {
     try {
+      Files.deleteIfExists(aside);
       Files.deleteIfExists(path);
       Disk.syncDirectory(path.getParent());
     } catch (IOException cause) {
@@ -107,10 +140,10 @@ final class BorrowFile {
     return new LicenseException(
         "BORROW_INVALID",
         "The borrow in "
-            + path
+            + FileNames.text(path)
             + " is damaged or of another vendor, and its seats may still be taken. Have an"
             + " administrator return it (lic return ID), then delete it and borrow again.",
-        Map.of("file", path.toString()),
+        Map.of("file", FileNames.text(path)),
         cause);
   }
 
@@ -124,11 +157,15 @@ final class BorrowFile {
     }
   }
 
+  private boolean isSetAside() {
+    return Files.exists(aside) && Files.notExists(path);
+  }
+
   private LicenseException failure(IOException cause) {
     return new LicenseException(
         "STORE_FAILED",
-        "The borrow file " + path + " can't be used: " + cause,
-        Map.of("file", path.toString()),
+        "The borrow file " + FileNames.text(path) + " can't be used: " + Disk.reason(cause) + ".",
+        Map.of("file", FileNames.text(path)),
         cause);
   }
 }

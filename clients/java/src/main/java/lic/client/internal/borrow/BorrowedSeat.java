@@ -8,13 +8,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import lic.client.LicenseException;
-import lic.client.Seat;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.Dates;
 import lic.client.internal.license.Vendor;
 import lic.client.internal.license.Verdict;
 import lic.client.internal.runtime.LicensedSeat;
 import lic.client.internal.runtime.Threads;
+import lic.client.internal.site.FileNames;
 import lic.client.internal.time.Clocks;
 import lic.client.internal.time.Moment;
 
@@ -42,6 +42,7 @@ public final class BorrowedSeat extends LicensedSeat {
 
   private final CompletableFuture<End> end = new CompletableFuture<>();
   private final CountDownLatch isOver = new CountDownLatch(1);
+  private final CountDownLatch isMarked = new CountDownLatch(1);
 
   BorrowedSeat(
       BorrowFile file,
@@ -63,7 +64,7 @@ public final class BorrowedSeat extends LicensedSeat {
   }
 
   /** Verifies the borrow in a file, which must have at least the wanted seats. */
-  public static Seat open(
+  public static BorrowedSeat open(
       Path path, Claim.Wanted wanted, Vendor vendor, String host, Clocks clocks, Threads threads) {
     BorrowFile file = BorrowFile.at(path);
     if (!(file.load() instanceof StoredBorrow.Usable stored)) {
@@ -134,8 +135,13 @@ public final class BorrowedSeat extends LicensedSeat {
 
   @Override
   public void close() {
+    beginClose().run();
+  }
+
+  /** Ends the seat. Returns the wait for its thread to save the latest time. */
+  Runnable beginClose() {
     end(End.CHECKED_IN);
-    mark();
+    return threads.disk().begin(isMarked);
   }
 
   String borrowId() {
@@ -170,6 +176,10 @@ public final class BorrowedSeat extends LicensedSeat {
         continue;
       }
     }
+    if (end.getNow(null) == End.CHECKED_IN || end.getNow(null) == FAR_FUTURE) {
+      mark();
+    }
+    isMarked.countDown();
   }
 
   /** A disk that fails must not cost the borrow. The next mark tries again. */
@@ -207,6 +217,7 @@ public final class BorrowedSeat extends LicensedSeat {
   private static LicenseException unknown(Path path) {
     return new LicenseException(
         "BORROW_UNKNOWN",
-        path + " has no usable borrow. Borrow while a license server can be reached.");
+        FileNames.text(path)
+            + " has no usable borrow. Borrow while a license server can be reached.");
   }
 }

@@ -92,7 +92,7 @@ public final class Borrowing {
   public void giveBack() {
     lock();
     try {
-      StoredBorrow stored = file.load();
+      StoredBorrow stored = file.loadToReturn();
       if (stored instanceof StoredBorrow.Usable usable) {
         BorrowToken token = BorrowToken.verify(usable.token(), vendor);
         // Otherwise the attempt would disable the borrow while no server can be reached.
@@ -145,14 +145,13 @@ public final class Borrowing {
   }
 
   /**
-   * On a full disk only its removal disables a borrow. That may lose the id, so a server has to
-   * answer first.
+   * On a full disk only a rename disables a borrow. Other clients then miss its id, so a server has
+   * to answer first.
    */
   private void disable(StoredBorrow.Returning returning) {
     if (!file.trySave(returning)) {
       compareClocks();
-      file.remove();
-      file.trySave(returning);
+      file.setAside();
     }
     file.users.forEach(user -> user.end(BorrowedSeat.RETURNED));
   }
@@ -166,7 +165,7 @@ public final class Borrowing {
         throw cause;
       }
       boolean hasToken = returning.disabled() != null;
-      file.save(hasToken ? returning.disabled() : new StoredBorrow.Pending(returning.id()));
+      file.restore(hasToken ? returning.disabled() : new StoredBorrow.Pending(returning.id()));
       String advice =
           hasToken
               ? ""

@@ -23,16 +23,23 @@ public final class JsonParser {
 
   private final String text;
   private final Matcher number;
+  private final int firstLine;
   private int at;
 
-  private JsonParser(String text) {
+  private JsonParser(String text, int firstLine) {
+    this.firstLine = firstLine;
     this.text = text;
     number = NUMBER.matcher(text);
   }
 
   /** Parses exactly one value. */
   public static Object parse(String text) {
-    var parser = new JsonParser(text);
+    return parse(text, 1);
+  }
+
+  /** Parses exactly one value, which begins in this line of a file. */
+  public static Object parse(String text, int firstLine) {
+    var parser = new JsonParser(text, firstLine);
     Object value = parser.value(0);
     if (!parser.isAtEnd()) {
       throw parser.expected("the end of the text");
@@ -47,7 +54,7 @@ public final class JsonParser {
 
   /** Parses objects that follow each other, as the files of a license set do. */
   public static List<JsonObject> objects(String text) {
-    var parser = new JsonParser(text);
+    var parser = new JsonParser(text, 1);
     var objects = new ArrayList<JsonObject>();
     while (!parser.isAtEnd()) {
       objects.add(JsonObject.cast(parser.value(0), JsonObject.class, "the text"));
@@ -104,7 +111,8 @@ public final class JsonParser {
     var string = new StringBuilder();
     for (char next = next(); next != '"'; next = next()) {
       if (next < ' ') {
-        throw expected("no control character");
+        at--;
+        throw expected("no line break or control character inside a string");
       }
       string.append(next == '\\' ? escaped() : next);
     }
@@ -173,7 +181,7 @@ public final class JsonParser {
   }
 
   /** Includes the spaces that mail programs put into license files, and the byte order mark. */
-  private static boolean isSpace(char character) {
+  public static boolean isSpace(char character) {
     return switch (character) {
       case ' ', '\t', '\r', '\n', 0xa0, 0x202f, 0x3000, 0xfeff -> true;
       default -> character >= 0x2000 && character <= 0x200b;
@@ -181,6 +189,7 @@ public final class JsonParser {
   }
 
   private MalformedException expected(String what) {
-    return new MalformedException("expected " + what + " at character " + at);
+    long line = firstLine + text.chars().limit(at).filter(one -> one == '\n').count();
+    return new MalformedException("expected " + what + " at line " + line);
   }
 }

@@ -63,7 +63,7 @@ public final class Dates {
   }
 
   /** Formats an expiry: the last day, or the instant if it is not the end of a day. */
-  static String endText(double ms) {
+  public static String endText(double ms) {
     return ms % DAY_MS == 0 ? dayText(ms - DAY_MS) : instant(ms).toString();
   }
 

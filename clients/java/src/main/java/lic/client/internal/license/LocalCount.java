@@ -3,6 +3,7 @@ package lic.client.internal.license;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
 import lic.client.LicenseException;
@@ -15,7 +16,7 @@ import lic.client.internal.json.JsonWriter;
  */
 public final class LocalCount {
   /** Seats that are granted. Their {@code takes} always names the pool. */
-  public record Taken(Claim.Given seats, Verdict.Covered terms, boolean inGrace) {}
+  public record Taken(Claim.Given seats, Verdict.Covered terms, boolean inGrace, boolean hasDays) {}
 
   private final Entitlements licensed;
   private final double nowMs;
@@ -29,10 +30,22 @@ public final class LocalCount {
 
   /** Counts seats that are held. {@code who} has a user and a host. */
   public void count(JsonObject who, Claim.Takes seats) {
-    licensed.candidates(seats.feature()).stream()
-        .filter(one -> one.isOwn() && Versions.isAtLeast(one.version(), seats.version()))
-        .findFirst()
-        .ifPresent(one -> uses.add(use(one.pool(), who, seats.count())));
+    poolOf(seats).ifPresent(pool -> uses.add(use(pool, who, seats.count())));
+  }
+
+  /** Whether the pool of these seats has room for them. */
+  public boolean fits(JsonObject who, Claim.Takes seats) {
+    return poolOf(seats).filter(pool -> available(pool, who) >= seats.count()).isPresent();
+  }
+
+  /**
+   * The same seats under this edition of the license. If it lacks their pool, they keep their
+   * terms.
+   */
+  public Taken continued(JsonObject who, Taken before) {
+    return poolOf(before.seats().takes())
+        .map(pool -> taken(pool, who, before.seats()))
+        .orElse(before);
   }
 
   /** Takes seats of all features, or throws the denial and takes none. */
@@ -69,22 +82,34 @@ public final class LocalCount {
                         .findFirst())
             .orElse(left.get(0));
     Pool pool = best.pool();
-    Pool.Part part = pool.lastPart();
     int count = (int) Math.min(wanted.count(), available(pool, who));
-    Use use = use(pool, who, count);
-    uses.add(use);
+    uses.add(use(pool, who, count));
     var takes = new Claim.Takes(pool.name(), pool.terms().text("version"), count);
+    return taken(
+        pool, who, new Claim.Given(wanted.feature(), best.version(), count, takes, 0, 0, 0));
+  }
+
+  private Optional<Pool> poolOf(Claim.Takes seats) {
+    return licensed.candidates(seats.feature()).stream()
+        .filter(one -> one.isOwn() && Versions.isAtLeast(one.version(), seats.version()))
+        .findFirst()
+        .map(Entitlements.Source::pool);
+  }
+
+  private Taken taken(Pool pool, JsonObject who, Claim.Given seats) {
+    Pool.Part part = pool.lastPart();
     return new Taken(
-        new Claim.Given(wanted.feature(), best.version(), count, takes, 0, 0, 0),
+        seats,
         new Verdict.Covered(
             part.file().text("id"),
             part.file().text("licensee"),
             pool.terms().text("vendorData", null),
             part.expiresAtMs(),
             part.endsAtMs(),
-            takes,
-            use),
-        nowMs >= part.expiresAtMs());
+            seats.takes(),
+            use(pool, who, seats.count())),
+        nowMs >= part.expiresAtMs(),
+        pool.terms().has("days"));
   }
 
   /** The candidates that could serve the request if all their seats were free. */
@@ -123,10 +148,7 @@ public final class LocalCount {
       throw startMs.isPresent()
           ? denial(
               wanted, "NOT_STARTED", "is licensed from " + Dates.dayText(startMs.getAsDouble()))
-          : denial(
-              wanted,
-              "EXPIRED",
-              "expired on " + Dates.endText(expiryMs) + ". Ask the vendor for a new license");
+          : denial(wanted, "EXPIRED", "expired on " + Dates.endText(expiryMs));
     }
   }
 

@@ -1,60 +1,74 @@
 package lic.client.internal.local;
 
 import lic.client.internal.json.JsonObject;
-import lic.client.internal.license.Dates;
-import lic.client.internal.license.Entitlements;
-import lic.client.internal.license.LocalLicense;
 
 /**
- * The time of a local license, as packages/core/vectors/local-time.json defines it.
+ * What a store records of a license's time (docs/reference/license-store.md).
  *
- * @param firstUseMs infinite before the first use
- * @param markMs the latest time that was seen
- * @param floorMs no correction of the clock lowers the mark below this
+ * @param markMs the time of the last transaction
+ * @param floorMs the mark without the jumps of the clock
+ * @param usedMs the last time before the license's end at which a seat was held, or {@link #NEVER}
+ * @param endedMs the license's end once a client has seen it pass, or {@link #NEVER}
+ * @param jumpMs the clock's last jump during a trial, or 0
  */
-record LicenseTime(double firstUseMs, double markMs, double floorMs) {
-  /** The time of a transaction. */
-  record Reading(LicenseTime time, boolean isRecorded, boolean isSetBack) {}
+record LicenseTime(
+    double firstUseMs,
+    double markMs,
+    double floorMs,
+    double usedMs,
+    double endedMs,
+    double jumpMs) {
+  static final double NEVER = Double.NEGATIVE_INFINITY;
 
-  private static final double MONTH_MS = 30 * Dates.DAY_MS;
-
-  /** Absent fields have no effect on {@link #read}. */
-  static LicenseTime of(JsonObject json) {
+  /** Combines a store's two records, which may be empty. Null if both are. */
+  static LicenseTime of(JsonObject shared, JsonObject ledger, double issuedAtMs) {
+    if (!shared.has("markMs") && !ledger.has("markMs")) {
+      return null;
+    }
     return new LicenseTime(
-        json.number("firstUseMs", Double.POSITIVE_INFINITY),
-        json.number("markMs", 0),
-        json.number("floorMs", 0));
+        Math.min(
+            shared.number("firstUseMs", Double.MAX_VALUE),
+            ledger.number("firstUseMs", Double.MAX_VALUE)),
+        Math.max(shared.number("markMs", NEVER), ledger.number("markMs", NEVER)),
+        shared.number("floorMs", issuedAtMs),
+        optional(shared, "usedMs", NEVER),
+        optional(shared, "endedMs", NEVER),
+        optional(shared, "jumpMs", 0));
   }
 
   LicenseTime after(double elapsedMs) {
-    return new LicenseTime(
-        firstUseMs, markMs + Math.floor(elapsedMs), floorMs + Math.floor(elapsedMs));
+    return at(firstUseMs, markMs + Math.floor(elapsedMs), floorMs + Math.floor(elapsedMs));
   }
 
-  /** Combines the client's own time with the store's records and the wall clock. */
-  Reading read(
-      LocalLicense license, JsonObject sharedRecord, JsonObject ledgerRecord, double wallMs) {
-    LicenseTime shared = of(sharedRecord);
-    LicenseTime ledger = of(ledgerRecord.without("floorMs"));
-    double first = Math.min(firstUseMs, Math.min(shared.firstUseMs, ledger.firstUseMs));
-    first = Double.isFinite(first) ? first : Math.max(wallMs, markMs);
-    double floor = Math.max(Math.max(floorMs, shared.floorMs), license.isTrial() ? first : 0);
-    double mark = Math.max(Math.max(markMs, floor), Math.max(shared.markMs, ledger.markMs));
-    Entitlements licensed = license.from(first);
-    double lastEnd =
-        licensed.endsMs().filter(Double::isFinite).max().orElse(Double.NEGATIVE_INFINITY);
-    if (lastEnd <= mark && mark <= lastEnd + MONTH_MS) {
-      floor = mark;
-    }
-    if (Math.abs(wallMs - mark) > (license.isTrial() ? MONTH_MS : Dates.DAY_MS)) {
-      mark = Math.max(wallMs, floor);
-    } else if (wallMs > mark) {
-      floor += wallMs - mark;
-      mark = wallMs;
-    }
-    return new Reading(
-        new LicenseTime(Math.min(first, mark), mark, floor),
-        mark <= lastEnd + MONTH_MS || licensed.endsMs().anyMatch(Double::isInfinite),
-        mark > wallMs + Dates.DAY_MS && mark < lastEnd);
+  LicenseTime at(double firstUse, double mark, double floor) {
+    return new LicenseTime(firstUse, mark, floor, usedMs, endedMs, jumpMs);
+  }
+
+  LicenseTime withUsed(double used) {
+    return new LicenseTime(firstUseMs, markMs, floorMs, used, endedMs, jumpMs);
+  }
+
+  LicenseTime withEnded(double ended) {
+    return new LicenseTime(firstUseMs, markMs, floorMs, usedMs, ended, jumpMs);
+  }
+
+  LicenseTime withJump(double jump) {
+    return new LicenseTime(firstUseMs, markMs, floorMs, usedMs, endedMs, jump);
+  }
+
+  /** Writes these times into a shared record. */
+  JsonObject into(JsonObject shared) {
+    return shared
+        .without("usedMs", "endedMs", "jumpMs")
+        .with("firstUseMs", firstUseMs)
+        .with("markMs", markMs)
+        .with("floorMs", floorMs)
+        .with("usedMs", usedMs == NEVER ? null : usedMs)
+        .with("endedMs", endedMs == NEVER ? null : endedMs)
+        .with("jumpMs", jumpMs == 0 ? null : jumpMs);
+  }
+
+  private static double optional(JsonObject json, String name, double otherwise) {
+    return json.value(name) instanceof Number number ? number.doubleValue() : otherwise;
   }
 }

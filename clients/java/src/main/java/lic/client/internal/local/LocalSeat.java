@@ -1,6 +1,7 @@
 package lic.client.internal.local;
 
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import lic.client.Source;
@@ -13,7 +14,12 @@ import lic.client.internal.session.Watchers;
 
 /** Seats of a license without servers. */
 final class LocalSeat extends LicensedSeat {
-  private final LocalCount.Taken taken;
+  /** Opens when the store no longer has the seat. */
+  final CountDownLatch released = new CountDownLatch(1);
+
+  /** Each renewal updates the terms, since the edition and the first use may change. */
+  volatile LocalCount.Taken taken;
+
   private final LocalSource owner;
   private final Watchers watchers = new Watchers();
   private final AtomicReference<End> end = new AtomicReference<>();
@@ -59,11 +65,9 @@ final class LocalSeat extends LicensedSeat {
     return Optional.ofNullable(end.get());
   }
 
-  /** Returns false if the seat had ended before. */
-  boolean end(End why) {
-    boolean isFirst = end.compareAndSet(null, why);
+  void end(End why) {
+    end.compareAndSet(null, why);
     state();
-    return isFirst;
   }
 
   @Override
@@ -78,8 +82,13 @@ final class LocalSeat extends LicensedSeat {
 
   @Override
   public void close() {
-    if (end(End.CHECKED_IN)) {
-      owner.release();
-    }
+    beginClose().run();
+  }
+
+  /** Ends the seat. Returns the wait for its source's thread to write the checkin. */
+  Runnable beginClose() {
+    end(End.CHECKED_IN);
+    owner.wake();
+    return threads.disk().begin(released);
   }
 }

@@ -1,9 +1,7 @@
 package lic.client.internal.local;
 
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -15,64 +13,74 @@ import lic.client.Seat;
 import lic.client.Source;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
+import lic.client.internal.license.Dates;
 import lic.client.internal.license.Encodings;
 import lic.client.internal.license.LocalLicense;
 import lic.client.internal.runtime.Engine;
 import lic.client.internal.runtime.LicensedSeat;
+import lic.client.internal.runtime.Options;
 import lic.client.internal.runtime.SeatSource;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.time.Clocks;
 import lic.client.internal.time.Moment;
 
-/** A client's seats of one local license. A thread renews them in the store. */
+/**
+ * A client's seats of one local license. A thread renews them in the store, and writes their
+ * checkins, so that a slow disk does not hold up closing.
+ */
 public final class LocalSource implements SeatSource {
   private static final double LEASE_MS = 60_000;
   private static final double RENEWAL_MS = 15_000;
-  private static final double RETRY_MS = 1000;
-  private static final double LOCK_WAIT_MS = 60_000;
 
-  /** The last transaction that was written. */
-  private record Written(LicenseTime time, Moment at) {
-    LicenseTime timeAt(Moment now) {
-      return time.after(now.monotonicMs() - at.monotonicMs());
-    }
-  }
+  /** The last transaction that was written, with the moments of its decision and of its end. */
+  private record Written(
+      LocalLicense edition, LicenseClock.Reading reading, Moment at, Moment end) {}
 
-  private final LocalLicense license;
-  private final Source name;
-  private final StoreFile store;
+  private final Stores stores;
+  private final Machine machine;
   private final JsonObject who;
   private final Clocks clocks;
   private final Threads threads;
   private final String holderKey = Encodings.randomId(new SecureRandom(), 16);
-  private final Lock lock = new ReentrantLock();
+  private final Lock lock = new ReentrantLock(true);
   private final Semaphore wakeUps = new Semaphore(0);
 
   /** The seats that the store has, so also those whose checkin is not written yet. */
   private final List<LocalSeat> seats = new CopyOnWriteArrayList<>();
 
-  private volatile Written written;
-  private volatile boolean isClosed;
-  private volatile Thread renewer;
+  private volatile LocalLicense license;
+  private volatile Source name;
 
-  /** {@code who} has the user and the host. */
+  /** Null before the first one. */
+  private volatile Written written;
+
+  private volatile boolean isClosed;
+  private Thread renewer;
+
+  /** Touches no file yet. */
   public LocalSource(
-      LocalLicense license,
-      Source name,
-      Path store,
-      JsonObject who,
-      Clocks clocks,
-      Threads threads) {
+      LocalLicense license, Source name, Options options, Clocks clocks, Threads threads) {
     this.license = license;
     this.name = name;
-    this.store = new StoreFile(store, license.key(), clocks);
-    this.who = who;
     this.clocks = clocks;
     this.threads = threads;
-    written =
-        new Written(
-            new LicenseTime(Double.POSITIVE_INFINITY, license.issuedAtMs(), license.issuedAtMs()),
-            clocks.now());
+    stores = new Stores(license, options, clocks);
+    machine = new Machine(options.site());
+    who = options.identity().opening();
+  }
+
+  /** Continues with another edition or path of the license. Seats that are held stay. */
+  public void replace(LocalLicense edition, Source from) {
+    name = from;
+    if (license != edition) {
+      license = edition;
+      wake();
+    }
+  }
+
+  /** Whether a seat of the license was ever granted. */
+  public boolean hasBegun() {
+    return written != null || stores.read().exist();
   }
 
   @Override
@@ -83,132 +91,131 @@ public final class LocalSource implements SeatSource {
   @Override
   public List<LicensedSeat> checkout(Order order) {
     try {
-      List<LicensedSeat> granted = transact(order.wanted(), LOCK_WAIT_MS);
+      List<LicensedSeat> granted = transact(order.wanted());
       if (isClosed) {
-        granted.forEach(Seat::close);
+        // The thread may have ended already.
+        seats.forEach(seat -> seat.end(Seat.End.CHECKED_IN));
+        transact(List.of());
         throw Engine.closed();
       }
-      wake();
       return granted;
     } catch (InterruptedException cause) {
       throw Engine.cancelled();
+    } catch (LicenseException cause) {
+      throw cause.code().equals("EXPIRED") ? withAdvice(cause) : cause;
+    } finally {
+      wake();
     }
   }
 
   @Override
   public List<LicensedFeature> features() {
-    StoreRecords records = store.read();
+    LocalLicense edition = license;
+    LicenseTime stored = stores.read().time(edition.issuedAtMs());
     Moment now = clocks.now();
-    LicenseTime time =
-        written.timeAt(now).read(license, records.shared(), records.ledger(), now.wallMs()).time();
-    return license.from(time.firstUseMs()).features(name);
+    return edition
+        .from(new LicenseClock(edition, now.wallMs()).read(remembered(now), stored).firstUseMs())
+        .features(name);
   }
 
   @Override
-  public void close() {
+  public List<Runnable> beginClose() {
     isClosed = true;
-    if (renewer != null) {
-      renewer.interrupt();
-    }
+    // All seats end before the thread wakes, so that one transaction frees them.
     seats.forEach(seat -> seat.end(Seat.End.CHECKED_IN));
-    release();
+    wake();
+    return seats.stream().map(LocalSeat::beginClose).toList();
   }
 
   /** How long a seat is held without another transaction. */
   double leftMs(LocalSeat seat) {
     Written last = written;
-    return Math.min(LEASE_MS, seat.terms().validUntilMs() - last.time.markMs()) - elapsedMs(last);
+    return Math.min(LEASE_MS, seat.terms().validUntilMs() - last.reading.atMs())
+        - elapsedMs(last.at);
   }
 
-  /** Makes the thread look at the clocks. */
+  /** Makes the thread look at the seats and the clocks. */
   void wake() {
     wakeUps.release();
   }
 
-  /**
-   * Writes the checkins, also for an interrupted thread. If that fails, a later renewal does it.
-   */
-  void release() {
-    boolean isInterrupted = Thread.interrupted();
+  private List<LicensedSeat> transact(List<Claim.Wanted> wanted) throws InterruptedException {
+    lock.lockInterruptibly();
     try {
-      renew(Engine.RELEASE_WAIT_MS);
-    } catch (InterruptedException cause) {
-      isInterrupted = true;
-    }
-    if (isInterrupted) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void renew(double waitMs) throws InterruptedException {
-    try {
-      if (!seats.isEmpty()) {
-        transact(List.of(), waitMs);
-      }
-    } catch (LicenseException failed) {
-      seats.forEach(LocalSeat::state);
-    }
-  }
-
-  private List<LicensedSeat> transact(List<Claim.Wanted> wanted, double waitMs)
-      throws InterruptedException {
-    double untilMs = clocks.now().monotonicMs() + waitMs;
-    if (!lock.tryLock((long) waitMs, TimeUnit.MILLISECONDS)) {
-      throw store.inUse();
-    }
-    try {
-      if (renewer == null) {
+      if (wanted.isEmpty() && dueInMs() > 0) {
+        // Another transaction has done the work meanwhile.
+        return List.of();
+      } else if (renewer == null) {
         renewer = threads.start("lic-local", () -> Threads.despiteFullHeap(this::keepRenewing));
       }
-      // A seat that is closed from here on needs the next transaction.
-      List<LocalSeat> open = seats.stream().filter(seat -> seat.end().isEmpty()).toList();
-      Transaction done = store.update(records -> decide(records, open, wanted), untilMs);
-      seats.retainAll(Set.copyOf(open));
-      return apply(done);
+      LocalLicense edition = license;
+      Transaction done =
+          stores.update(
+              (records, obstacle) -> {
+                Moment now = clocks.now();
+                var self = new Transaction.Holder(holderKey, who, !seats.isEmpty());
+                var transaction = new Transaction(edition, records, remembered(now), now, self);
+                transaction.renew(seats.stream().filter(seat -> seat.end().isEmpty()).toList());
+                if (!wanted.isEmpty()) {
+                  transaction.checkout(wanted, obstacle);
+                }
+                return transaction;
+              });
+      if (done.isWritten()) {
+        apply(done, edition);
+      }
+      if (done.denial != null) {
+        throw done.denial;
+      }
+      List<LocalSeat> granted =
+          done.taken.stream().map(taken -> new LocalSeat(taken, this, threads)).toList();
+      seats.addAll(granted);
+      return List.copyOf(granted);
     } finally {
       lock.unlock();
     }
   }
 
-  private Transaction decide(
-      StoreRecords records, List<LocalSeat> open, List<Claim.Wanted> wanted) {
-    Moment now = clocks.now();
-    var transaction = new Transaction(license, records, written.timeAt(now), now, holderKey, who);
-    open.forEach(transaction::renew);
-    if (!wanted.isEmpty()) {
-      transaction.checkout(wanted);
+  private void apply(Transaction done, LocalLicense edition) {
+    done.ended.forEach(LocalSeat::end);
+    for (LocalSeat seat : seats) {
+      if (done.kept.containsKey(seat)) {
+        seat.taken = done.kept.get(seat);
+      } else {
+        seats.remove(seat);
+        seat.released.countDown();
+      }
     }
-    return transaction;
+    written = new Written(edition, done.reading, done.now, clocks.now());
+    seats.forEach(LocalSeat::state);
   }
 
-  private List<LicensedSeat> apply(Transaction done) {
-    done.ended.forEach(LocalSeat::end);
-    seats.removeAll(done.ended.keySet());
-    if (done.isWritten()) {
-      written = new Written(done.time, done.now);
-    }
-    seats.forEach(LocalSeat::state);
-    if (done.denial != null) {
-      throw done.denial;
-    }
-    List<LocalSeat> granted =
-        done.taken.stream().map(taken -> new LocalSeat(taken, this, threads)).toList();
-    seats.addAll(granted);
-    return List.copyOf(granted);
+  private LicenseTime remembered(Moment now) {
+    Written last = written;
+    return last == null
+        ? null
+        : last.reading.next().after(now.monotonicMs() - last.at.monotonicMs());
+  }
+
+  private LicenseException withAdvice(LicenseException expired) {
+    boolean isTrial = license.isTrial() || name.kind() == Source.Kind.TRIAL;
+    String message =
+        "%s This machine's date is %s. Ask the vendor for a new license."
+            .formatted(expired.getMessage(), Dates.dayText(clocks.now().wallMs()));
+    return new LicenseException(
+        expired.code(), isTrial ? message + " " + machine.describe() : message, expired.details());
   }
 
   private void keepRenewing() {
-    while (!isClosed) {
+    while (!isClosed || !seats.isEmpty()) {
       try {
-        if (dueInMs() <= 0) {
-          renew(RENEWAL_MS);
-        }
-        // A renewal that is still due has failed.
         double dueInMs = dueInMs();
-        wakeUps.tryAcquire(
-            (long) Math.ceil(dueInMs > 0 ? dueInMs : RETRY_MS), TimeUnit.MILLISECONDS);
-        wakeUps.drainPermits();
-      } catch (InterruptedException closedOrIgnored) {
+        if (dueInMs <= 0) {
+          transact(List.of());
+        } else if (wakeUps.tryAcquire((long) Math.ceil(dueInMs), TimeUnit.MILLISECONDS)) {
+          wakeUps.drainPermits();
+        }
+      } catch (InterruptedException ignored) {
         continue;
       }
     }
@@ -216,16 +223,19 @@ public final class LocalSource implements SeatSource {
 
   /** Infinite without seats. */
   private double dueInMs() {
-    double renewalMs = RENEWAL_MS - elapsedMs(written);
-    return seats.stream()
-        .mapToDouble(seat -> Math.min(renewalMs, leftMs(seat)))
-        .min()
-        .orElse(Double.POSITIVE_INFINITY);
+    double dueInMs = Double.POSITIVE_INFINITY;
+    for (LocalSeat seat : seats) {
+      if (seat.end().isPresent() || written.edition != license) {
+        return 0;
+      }
+      dueInMs = Math.min(dueInMs, Math.min(RENEWAL_MS - elapsedMs(written.end), leftMs(seat)));
+    }
+    return dueInMs;
   }
 
   /** The monotonic clock may miss a sleep, and the wall clock may be set back. */
-  private double elapsedMs(Written since) {
+  private double elapsedMs(Moment since) {
     Moment now = clocks.now();
-    return Math.max(now.monotonicMs() - since.at.monotonicMs(), now.wallMs() - since.at.wallMs());
+    return Math.max(now.monotonicMs() - since.monotonicMs(), now.wallMs() - since.wallMs());
   }
 }

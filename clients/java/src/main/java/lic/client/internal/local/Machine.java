@@ -10,26 +10,66 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import lic.client.internal.runtime.Disk;
+import lic.client.LicenseException;
 import lic.client.internal.runtime.Engine;
-import lic.client.internal.runtime.Site;
+import lic.client.internal.site.Disk;
+import lic.client.internal.site.Site;
 
 /** Reads the facts of this machine from the same places as the other clients. */
 public final class Machine {
-  private static final long PROGRAM_MS_MAX = 5000;
+  private static final long PROGRAM_MS_MAX = 15_000;
 
-  private Machine() {}
+  private final Site site;
+  private HostFacts facts;
+
+  /** Reads nothing yet. */
+  public Machine(Site site) {
+    this.site = site;
+  }
+
+  /** Throws {@code HOST_ID_UNKNOWN}. */
+  public String hostId() {
+    return knownId().orElseThrow(() -> new LicenseException("HOST_ID_UNKNOWN", describe()));
+  }
+
+  /** A sentence with the host id, or with the reason why there is none. */
+  public String describe() {
+    String none =
+        site.isWindows()
+            ? "The Windows registry can't be read, so this machine has no host id. Allow reg.exe or"
+                  + " PowerShell"
+            : "This machine has no host id. Give it a machine id";
+    return knownId()
+        .map(id -> "This machine's host id is " + id + ".")
+        .orElse(none + ", or ask for a license without host id.");
+  }
+
+  /** Whether this is the named host. */
+  public boolean isHost(String id) {
+    return facts().isHost(id);
+  }
+
+  /** Without its registry, Windows shows only the cards that are up, and a dock changes those. */
+  private Optional<String> knownId() {
+    return site.isWindows() && facts().machineId().isEmpty() ? Optional.empty() : facts().hostId();
+  }
+
+  private synchronized HostFacts facts() {
+    facts = facts == null ? readFacts() : facts;
+    return facts;
+  }
 
   /** A fact that can't be read is empty. */
-  public static HostFacts facts(Site site) {
-    if (site.osName().startsWith("Windows")) {
+  private HostFacts readFacts() {
+    if (site.isWindows()) {
       return new HostFacts(
-          registry(site, "HKLM\\SOFTWARE\\Microsoft\\Cryptography", "MachineGuid"),
-          registry(site, "HKLM\\SYSTEM\\HardwareConfig", "LastConfig"),
+          registry("SOFTWARE\\Microsoft\\Cryptography", "MachineGuid"),
+          registry("SYSTEM\\HardwareConfig", "LastConfig"),
           List.of(),
           List.of(),
           macs());
@@ -112,9 +152,31 @@ public final class Machine {
     }
   }
 
-  private static String registry(Site site, String key, String name) {
-    String program = site.variable("SystemRoot", "C:\\Windows") + "\\System32\\reg.exe";
-    return printed(name + "\\s+REG_SZ\\s+(\\S+)", program, "query", key, "/v", name, "/reg:64");
+  /** A policy may forbid {@code reg.exe}. */
+  private String registry(String key, String name) {
+    String root = site.variable("SystemRoot", "C:\\Windows");
+    String value =
+        printed(
+            name + "\\s+REG_SZ\\s+(\\S+)",
+            root + "\\System32\\reg.exe",
+            "query",
+            "HKLM\\" + key,
+            "/v",
+            name,
+            "/reg:64");
+    if (!value.isEmpty()) {
+      return value;
+    }
+    // A 32-bit JVM would start a PowerShell that sees another registry.
+    String system =
+        site.variable("PROCESSOR_ARCHITEW6432", "").isEmpty() ? "\\System32" : "\\Sysnative";
+    return printed(
+        "(?m)^([{}\\p{XDigit}-]{32,})\\s*$",
+        root + system + "\\WindowsPowerShell\\v1.0\\powershell.exe",
+        "-NoProfile",
+        "-NonInteractive",
+        "-Command",
+        "(Get-ItemProperty 'HKLM:\\" + key + "')." + name);
   }
 
   /** The programs print less than a pipe holds. */
@@ -122,6 +184,7 @@ public final class Machine {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       try (InputStream output = process.getInputStream()) {
+        process.getOutputStream().close();
         if (!process.waitFor(PROGRAM_MS_MAX, TimeUnit.MILLISECONDS)) {
           return "";
         }

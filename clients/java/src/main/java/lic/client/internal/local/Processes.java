@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import lic.client.internal.license.Encodings;
-import lic.client.internal.runtime.Site;
+import lic.client.internal.site.Site;
 
 /**
  * The ids of the processes that share a store. Containers and other machines have another scope.
@@ -14,6 +14,7 @@ import lic.client.internal.runtime.Site;
 final class Processes {
   private static final String SCOPE =
       Encodings.shortHash(Site.here().host() + " " + namespace(), 16);
+  private static final boolean IS_WINDOWS = Site.here().isWindows();
   private static final Pattern IN_SCOPE = Pattern.compile(SCOPE + "-(\\d{1,10})");
 
   private Processes() {}
@@ -29,7 +30,7 @@ final class Processes {
       return false;
     }
     long pid = Long.parseLong(known.group(1));
-    if (Site.here().osName().startsWith("Windows")) {
+    if (IS_WINDOWS) {
       // The process of another user can't be opened, but it is listed.
       return ProcessHandle.allProcesses().noneMatch(process -> process.pid() == pid);
     }

@@ -73,16 +73,32 @@ record StoreRecords(JsonObject all, String key) {
     return all.has(SHARED + key) ? shared().object("holders") : JsonObject.EMPTY;
   }
 
-  /** The next content of the store. */
-  byte[] encode(LicenseTime time, JsonObject holders) {
-    JsonObject times =
-        JsonObject.EMPTY.with("firstUseMs", time.firstUseMs()).with("markMs", time.markMs());
-    JsonObject shared =
-        shared().with(times).with("floorMs", time.floorMs()).with("holders", holders);
-    return withHeader(
-        all.with(SHARED + key, shared)
-            .with(key, all.has(key) ? ledger().with(times) : null)
-            .toString());
+  /** The holders of this process, or those of all others. */
+  JsonObject holders(boolean ofThisProcess) {
+    JsonObject holders = holders();
+    return holders.without(
+        holders.names().stream()
+            .filter(
+                name -> holders.object(name).has("processId", Processes.ownId()) != ofThisProcess)
+            .toArray(String[]::new));
+  }
+
+  /** Null if the license has not been used. */
+  LicenseTime time(double issuedAtMs) {
+    return LicenseTime.of(shared(), ledger(), issuedAtMs);
+  }
+
+  StoreRecords with(LicenseTime time, JsonObject holders) {
+    JsonObject ledger =
+        ledger().with("firstUseMs", time.firstUseMs()).with("markMs", time.markMs());
+    return new StoreRecords(
+        all.with(SHARED + key, time.into(shared()).with("holders", holders))
+            .with(key, all.has(key) ? ledger : null),
+        key);
+  }
+
+  byte[] encode() {
+    return withHeader(all.toString());
   }
 
   private void checkNumbers(String name, String... fields) {

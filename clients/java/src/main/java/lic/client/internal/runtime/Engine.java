@@ -127,19 +127,27 @@ public final class Engine implements GrantedSeat.Owner {
     return new GrantedSeat(holding, this, Clocks.SYSTEM, threads);
   }
 
-  /** Gives everything back, and ends the threads. Idempotent. */
-  public void close() {
-    if (isClosed.compareAndSet(false, true)) {
-      Call goodbye = Call.goodbye(RELEASE_WAIT_MS);
-      await(goodbye, () -> logic.sayGoodbye(goodbye, Engine::closed));
-      post(() -> isStopped = true);
+  /**
+   * Begins to give everything back. Returns the wait for that, which then ends the threads.
+   * Idempotent.
+   */
+  public Runnable beginClose() {
+    if (!isClosed.compareAndSet(false, true)) {
+      return () -> {};
     }
+    Call goodbye = Call.goodbye(RELEASE_WAIT_MS);
+    submit(goodbye, () -> logic.sayGoodbye(goodbye, Engine::closed));
+    return () -> {
+      await(goodbye);
+      post(() -> isStopped = true);
+    };
   }
 
   @Override
   public void checkin(Holding holding) {
     Call checkin = Call.checkin(holding.grant().id(), RELEASE_WAIT_MS);
-    await(checkin, () -> logic.checkin(holding, checkin));
+    submit(checkin, () -> logic.checkin(holding, checkin));
+    await(checkin);
   }
 
   @Override
@@ -153,8 +161,7 @@ public final class Engine implements GrantedSeat.Owner {
    * Ignores interrupts, because a cancelled task still has to give its seats back. The call's
    * deadline is short.
    */
-  private void await(Call call, Runnable begin) {
-    submit(call, begin);
+  private void await(Call call) {
     boolean isInterrupted = false;
     while (awaited.contains(call)) {
       try {

@@ -4,12 +4,19 @@ import java.nio.file.Path;
 import lic.client.internal.Log;
 import lic.client.internal.license.Vendor;
 import lic.client.internal.session.Identity;
+import lic.client.internal.site.Setting;
+import lic.client.internal.site.SettingPlaces;
+import lic.client.internal.site.Site;
 
 /**
- * What the product has decided. {@code trial}, {@code licenseStore} and {@code proxy} may be null.
+ * What the product has decided. {@code servers}, {@code fallback}, {@code trial}, {@code
+ * licenseStore} and {@code proxy} may be null.
  */
 public record Options(
+    String vendorName,
     Vendor vendor,
+    Setting servers,
+    Setting fallback,
     Identity identity,
     Site site,
     double controlWaitMs,
@@ -20,6 +27,11 @@ public record Options(
     boolean retakes,
     HttpProxy proxy,
     Log log) {
+  /** Where the site names this vendor's servers and licenses. */
+  public SettingPlaces places() {
+    return new SettingPlaces(site, vendorName);
+  }
+
   /** Where the seats are held. */
   public String host() {
     return identity.opening().text("host");

@@ -22,6 +22,11 @@ public interface SeatSource {
   /** Takes no seat. */
   List<LicensedFeature> features();
 
-  /** Gives all seats back. Idempotent; never throws. */
-  default void close() {}
+  /**
+   * Begins to give all seats back, so that all sources do that at once. Returns the waits for it,
+   * which end within 2 s from now. Idempotent; never throws.
+   */
+  default List<Runnable> beginClose() {
+    return List.of();
+  }
 }

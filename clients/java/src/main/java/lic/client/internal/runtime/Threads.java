@@ -15,6 +15,12 @@ public final class Threads {
 
   private final List<Thread> started = new ArrayList<>();
   private final Listeners listeners = new Listeners(this);
+  private final DiskWait disk = new DiskWait();
+
+  /** For the writes that these threads make. */
+  public DiskWait disk() {
+    return disk;
+  }
 
   /** Starts a thread. Throws {@code SYSTEM}. */
   public synchronized Thread start(String name, Runnable body) {
@@ -59,7 +65,7 @@ public final class Threads {
   }
 
   /** The thread inherits no thread-local values, which may belong to one request of a server. */
-  static Thread create(String name, Runnable body) {
+  public static Thread create(String name, Runnable body) {
     var thread = new Thread(null, body, name, 0, false);
     thread.setDaemon(true);
     return thread;

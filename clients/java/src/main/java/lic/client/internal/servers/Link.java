@@ -2,10 +2,12 @@ package lic.client.internal.servers;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.MalformedException;
 import lic.client.internal.license.Issuer;
+import lic.client.internal.license.LicenseText;
 import lic.client.internal.time.Clocks;
 import lic.client.internal.time.Moment;
 import lic.client.internal.time.Step;
@@ -43,6 +45,7 @@ public final class Link implements Connection.Listener {
   private Body.Control control;
   private double controlSinceMs;
   private boolean hasCarriedSession;
+  private boolean wasUsed;
   private LicenseException failure;
 
   Link(Address address, Dialer dialer, Clocks clocks) {
@@ -143,7 +146,13 @@ public final class Link implements Connection.Listener {
 
   /** Sends a message. */
   public void send(JsonObject message) {
+    wasUsed = welcome != null;
     connection.send(message.toString());
+  }
+
+  /** Whether more than the hello was sent. */
+  public boolean wasUsed() {
+    return wasUsed;
   }
 
   /** Says whether a session depends on this connection. */
@@ -225,7 +234,12 @@ public final class Link implements Connection.Listener {
     if (!(message.body() instanceof Body.Welcome body)) {
       throw new MalformedException("its first message is no welcome");
     }
-    issuer = dialer.trust().check(body.json(), nonce, certificateSha256);
+    try {
+      issuer = dialer.trust().check(body.json(), nonce, certificateSha256);
+    } catch (LicenseException cause) {
+      String vendor = LicenseText.claimedVendor(String.valueOf(body.json().value("license")));
+      throw new LicenseException(cause.code(), cause.getMessage(), Map.of("vendor", vendor));
+    }
     welcome = message;
     control = body.control();
     dialer.log.write("connected", "address", address, "state", control.state());

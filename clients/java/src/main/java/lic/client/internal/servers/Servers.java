@@ -202,13 +202,23 @@ public final class Servers {
     for (Server server : servers.values()) {
       if (server.hasFailedPermanently()) {
         return new LicenseException(
-            server.failure.code(), server.address + ": " + server.state(), details);
+            server.failure.code(),
+            server.address + ": " + server.state(),
+            Map.of("servers", states, "vendors", claimedVendors()));
       }
     }
     return new LicenseException(
         "NO_SERVER",
         "No license server could be reached. Check the addresses and the network." + tried,
         details);
+  }
+
+  /** The vendor that each refused server has named in its welcome, or an empty text. */
+  private List<Object> claimedVendors() {
+    return servers.values().stream()
+        .filter(Server::hasFailedPermanently)
+        .map(server -> server.failure.details().getOrDefault("vendor", ""))
+        .toList();
   }
 
   private void heard(Server server, double nowMs) {

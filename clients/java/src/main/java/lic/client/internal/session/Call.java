@@ -166,6 +166,11 @@ public final class Call {
     return this;
   }
 
+  /** Whether a call that has failed may have been carried out nevertheless. */
+  public boolean isInDoubt() {
+    return wasSent && !wasAnswered;
+  }
+
   /** The verified license of the server that has answered. */
   public License license() {
     return license;

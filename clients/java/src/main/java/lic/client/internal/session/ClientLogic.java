@@ -140,7 +140,11 @@ public final class ClientLogic {
     var progress = new Calls.Progress(servers.welcomedMs(), servers.resolvedMs());
     calls.poll(step, session.isBound(), progress, this::unavailable);
     use(servers.best(step, isRelayed ? link : null, searchFromMs), step);
-    if (link != null) {
+    if (link != null && session.restartIfStale(step.now()) && link.wasUsed()) {
+      // A late result from the old session's queue would pass for one of the next session.
+      link.failed("no answer within a lease");
+      step.again();
+    } else if (link != null) {
       gate.watchExpiry(step);
       for (JsonObject message : session.outgoing(step)) {
         link.send(message);

@@ -127,6 +127,23 @@ final class Session {
     earlyNotices.clear();
   }
 
+  /**
+   * Returns true if it has given up a session whose first request is too old to repeat. The servers
+   * may have forgotten it, and would carry it out a second time.
+   */
+  boolean restartIfStale(Moment now) {
+    Pending first = needsResume() ? null : requests.oldest();
+    boolean isStale =
+        first != null
+            && first.seq == 1
+            && first.sent == null
+            && now.monotonicMs() > first.sinceMs + server.leaseMs();
+    if (isStale) {
+      restart("reclaimed", now);
+    }
+    return isStale;
+  }
+
   /** The messages that are due. */
   List<JsonObject> outgoing(Step step) {
     var messages = new ArrayList<JsonObject>();
@@ -210,14 +227,6 @@ final class Session {
   }
 
   private List<Pending> dueRequests(Moment now) {
-    Pending first = requests.oldest();
-    if (first != null
-        && first.seq == 1
-        && first.sent == null
-        && now.monotonicMs() > first.sinceMs + server.leaseMs()) {
-      // The servers may have forgotten the session, and would carry out a repeat a second time.
-      restart("reclaimed", now);
-    }
     while (!calls.unsent.isEmpty() && requests.admits(calls.unsent.peek())) {
       begin(calls.unsent.remove(), now);
     }

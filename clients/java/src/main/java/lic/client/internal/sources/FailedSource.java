@@ -1,6 +1,5 @@
 package lic.client.internal.sources;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,9 +11,24 @@ import lic.client.Source;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.runtime.LicensedSeat;
 import lic.client.internal.runtime.SeatSource;
+import lic.client.internal.site.FileNames;
 
 /** A source with the reason why it can't be used. */
-record FailedSource(Source name, LicenseException error) implements SeatSource {
+record FailedSource(Source name, LicenseException error, TrialUse trialUse)
+    implements SeatSource, LicenseChecks.Checked {
+  /** For a setting, a file or a local license. */
+  FailedSource(Source name, LicenseException error) {
+    this(
+        name,
+        error,
+        switch (error.code()) {
+          case "UNKNOWN_FEATURE", "VERSION_NOT_LICENSED", "RELEASE_NOT_COVERED" ->
+              TrialUse.MAY_START;
+          case "NO_SEATS" -> TrialUse.NEVER;
+          default -> TrialUse.IF_BEGUN;
+        });
+  }
+
   @Override
   public List<LicensedSeat> checkout(Order order) {
     throw error;
@@ -28,18 +42,21 @@ record FailedSource(Source name, LicenseException error) implements SeatSource {
   /** The most telling error, with the list of all sources. */
   static LicenseException summary(List<FailedSource> tried) {
     FailedSource best = tried.get(0);
-    if (best.isServer()) {
+    if (tried.size() == 1 && best.isServer()) {
       return best.error;
     }
     var list = new StringJoiner(", ", " Tried: ", ".");
     var sources = new ArrayList<Map<String, Object>>();
     for (FailedSource one : tried) {
-      best = one.rank() > best.rank() || one.rank() == best.rank() && one.isServer() ? one : best;
+      best =
+          one.rank() > best.rank() || one.rank() == best.rank() && one.kindRank() > best.kindRank()
+              ? one
+              : best;
       list.add(one.name + " (" + one.error.code() + ")");
       sources.add(
           JsonObject.EMPTY
               .with("kind", one.name.kind().toString())
-              .with("path", one.name.path().map(Path::toString).orElse(null))
+              .with("path", one.name.path().map(FileNames::text).orElse(null))
               .with("code", one.error.code())
               .with("message", one.error.getMessage())
               .toMap());
@@ -50,11 +67,24 @@ record FailedSource(Source name, LicenseException error) implements SeatSource {
         best.error.code(), best.error.getMessage() + list, details, best.error.getCause());
   }
 
-  private boolean isServer() {
+  /** Whether no trusted server has answered. */
+  boolean isOutage() {
+    return error.code().equals("NO_SERVER") || error.code().equals("SERVER_NOT_TRUSTED");
+  }
+
+  boolean isServer() {
     return name.kind() == Source.Kind.SERVER;
   }
 
+  private int kindRank() {
+    return List.of(Source.Kind.SERVER, Source.Kind.TRIAL).indexOf(name.kind());
+  }
+
   private int rank() {
+    if (isServer() && trialUse == TrialUse.MAY_START) {
+      // The servers are another vendor's.
+      return -1;
+    }
     return switch (error.code()) {
       case "NO_SEATS", "WAIT_OVER" -> 3;
       case "UNKNOWN_FEATURE" -> 1;

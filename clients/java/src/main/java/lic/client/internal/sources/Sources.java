@@ -1,137 +1,162 @@
 package lic.client.internal.sources;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import lic.client.LicenseException;
 import lic.client.LicensedFeature;
 import lic.client.Seat;
+import lic.client.Source;
 import lic.client.internal.Log;
+import lic.client.internal.borrow.OpenBorrows;
+import lic.client.internal.license.Claim;
 import lic.client.internal.runtime.Engine;
-import lic.client.internal.runtime.ExitHook;
 import lic.client.internal.runtime.LicensedSeat;
 import lic.client.internal.runtime.Options;
 import lic.client.internal.runtime.SeatSource;
-import lic.client.internal.runtime.Setting;
 import lic.client.internal.runtime.Threads;
+import lic.client.internal.session.Call;
 import lic.client.internal.time.Clocks;
+import lic.client.internal.wire.Body;
 
 /**
- * Tries the sources of a setting in their order (docs/reference/local-licenses.md). Any thread may
- * call it.
+ * Makes a client's calls at its sources (docs/reference/local-licenses.md). Any thread may call it.
  */
 public final class Sources {
   private static final double POLL_MS = 500;
 
-  private final List<SeatSource> sources;
-
-  /** Null if the setting leads to no servers. */
-  private final ServerSource servers;
-
+  private final Options options;
+  private final Clocks clocks;
+  private final SourceList list;
+  private final OpenBorrows borrows;
   private final Log log;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final ExitHook exitHook = new ExitHook(this::close);
 
-  /** Reads the files. An empty setting stands for the shipped trial. */
-  public Sources(Setting setting, Options options, Threads threads) {
+  /** Reads no setting or file yet. */
+  public Sources(Options options, Clocks clocks, Threads threads) {
+    this.options = options;
+    this.clocks = clocks;
+    list = new SourceList(options, clocks, threads);
+    borrows = new OpenBorrows(options.vendor(), options.host(), clocks, threads);
     log = options.log();
-    log.write("setting", "addresses", setting.addresses(), "paths", setting.paths());
-    var files = new LicenseFiles(setting, options, threads);
-    sources = new ArrayList<>(files.sources);
-    servers =
-        files.addresses.isEmpty() ? null : new ServerSource(files.addresses, options, threads);
-    if (servers != null) {
-      sources.add(servers);
-    }
-    exitHook.set(options.closesAtExit());
   }
 
-  /** Takes all seats from the first source that has them. */
+  /**
+   * Takes all seats from the first source that has them. Local licenses have no queue, so a
+   * checkout that waits for them polls.
+   */
   public List<LicensedSeat> checkout(SeatSource.Order order) {
-    List<LicensedSeat> seats = servers == null && order.waitMs() > 0 ? poll(order) : tryEach(order);
-    if (log.isOn()) {
-      seats.forEach(this::logChanges);
-    }
-    return seats;
-  }
-
-  /** The features of all sources that answer. */
-  public List<LicensedFeature> features() {
-    var features = new ArrayList<LicensedFeature>();
-    var failed = new ArrayList<FailedSource>();
-    for (SeatSource source : sources) {
-      try {
-        features.addAll(source.features());
-      } catch (LicenseException cause) {
-        failed.add(failure(source, cause));
+    double untilMs = clocks.now().monotonicMs() + order.waitMs();
+    for (boolean isFirst = true; ; isFirst = false) {
+      var round = new Checkout(order, isFirst ? untilMs : Double.NEGATIVE_INFINITY);
+      round.run(list.scan(), isFirst);
+      round.tryBorrow();
+      if (round.isDone()) {
+        if (log.isOn()) {
+          round.results.get(0).forEach(this::logChanges);
+        }
+        return round.results.get(0);
       }
+      LicenseException error = errorOf(round);
+      double leftMs = untilMs - clocks.now().monotonicMs();
+      if (order.waitMs() == 0 || !round.isLocalFull || error.code().equals("WAIT_OVER")) {
+        throw error;
+      } else if (isFirst && order.onQueued() != null) {
+        order.onQueued().accept(1);
+      }
+      if (leftMs <= 0) {
+        throw new LicenseException(
+            "WAIT_OVER", "No seat became free in time. " + error.getMessage(), error.details());
+      }
+      pause(Math.min(leftMs, POLL_MS));
     }
-    if (failed.size() == sources.size()) {
-      throw FailedSource.summary(failed);
-    }
-    return List.copyOf(features);
   }
 
-  /** For the calls that need servers. Throws {@code SERVERS_NOT_CONFIGURED}. */
-  public Engine engine() {
-    if (servers == null) {
-      throw new LicenseException(
-          "SERVERS_NOT_CONFIGURED", "This call needs license servers, and none are configured.");
-    }
-    return servers.engine();
+  /** The features of all sources that answer. The trial adds only those that no other one lists. */
+  public List<LicensedFeature> features() {
+    var round =
+        new Round<List<LicensedFeature>>() {
+          @Override
+          List<LicensedFeature> call(SeatSource source) {
+            return source.features();
+          }
+
+          @Override
+          boolean isDone() {
+            return false;
+          }
+        };
+    List<LicensedFeature> all =
+        resultsOf(round, list.scan()).stream().flatMap(List::stream).toList();
+    Predicate<LicensedFeature> isPaid = one -> one.source().kind() != Source.Kind.TRIAL;
+    Set<String> paid =
+        all.stream().filter(isPaid).map(LicensedFeature::feature).collect(Collectors.toSet());
+    return all.stream().filter(isPaid.or(one -> !paid.contains(one.feature()))).toList();
+  }
+
+  /** Makes a call at the first servers that are reachable and trusted. */
+  public Body ask(Supplier<Call> calls) {
+    return resultsOf(new AtServers(calls, false), servers()).get(0);
+  }
+
+  /** Makes a consumption at the first servers that have the units. */
+  public Body consume(Supplier<Call> calls) {
+    return resultsOf(new AtServers(calls, true), servers()).get(0);
+  }
+
+  /** Throws {@code SERVERS_NOT_CONFIGURED} if there are none. */
+  public void requireServers() {
+    servers();
+  }
+
+  /** All seats of the borrow in a file. */
+  public Seat openBorrow(Path file, Claim.Wanted wanted) {
+    return borrows.open(file, wanted);
   }
 
   /** Gives all seats back, and fails pending calls. Idempotent. */
   public void close() {
     closed.countDown();
-    for (SeatSource source : sources) {
-      source.close();
-    }
-    exitHook.set(false);
+    var waits = new ArrayList<>(list.beginClose());
+    waits.addAll(borrows.beginClose());
+    waits.forEach(Runnable::run);
   }
 
-  private List<LicensedSeat> tryEach(SeatSource.Order order) {
-    var failed = new ArrayList<FailedSource>();
-    for (SeatSource source : sources) {
-      try {
-        return source.checkout(order);
-      } catch (LicenseException cause) {
-        log.write(
-            "checkout failed",
-            "feature",
-            order.wanted().get(0).feature(),
-            "source",
-            source.name(),
-            "code",
-            cause.code());
-        failed.add(failure(source, cause));
-      }
+  private SourceList.Plan servers() {
+    SourceList.Plan all = list.scan();
+    Predicate<SeatSource> isServer = source -> source.name().kind() == Source.Kind.SERVER;
+    var plan =
+        new SourceList.Plan(
+            all.first().stream().filter(isServer).toList(),
+            all.last().stream().filter(isServer).toList());
+    if (plan.first().isEmpty() && plan.last().isEmpty()) {
+      throw options.servers() == null
+          ? options.places().notConfigured(false)
+          : new LicenseException(
+              "SERVERS_NOT_CONFIGURED",
+              "This call needs license servers, and none are configured.");
     }
-    throw FailedSource.summary(failed);
+    return plan;
   }
 
-  /** Local licenses have no queue. */
-  private List<LicensedSeat> poll(SeatSource.Order order) {
-    double untilMs = Clocks.SYSTEM.now().monotonicMs() + order.waitMs();
-    for (boolean isFirst = true; ; isFirst = false) {
-      try {
-        return tryEach(order);
-      } catch (LicenseException cause) {
-        if (!cause.code().equals("NO_SEATS")) {
-          throw cause;
-        } else if (isFirst && order.onQueued() != null) {
-          order.onQueued().accept(1);
-        }
-        double leftMs = untilMs - Clocks.SYSTEM.now().monotonicMs();
-        if (leftMs <= 0) {
-          throw new LicenseException(
-              "WAIT_OVER", "No seat became free in time. " + cause.getMessage(), cause.details());
-        }
-        pause(Math.min(leftMs, POLL_MS));
-      }
+  private <T> List<T> resultsOf(Round<T> round, SourceList.Plan plan) {
+    round.run(plan, true);
+    if (round.results.isEmpty()) {
+      throw errorOf(round);
     }
+    return round.results;
+  }
+
+  private LicenseException errorOf(Round<?> round) {
+    return round.failures().isEmpty()
+        ? options.places().notConfigured(options.localLicenses())
+        : FailedSource.summary(round.failures());
   }
 
   private void pause(double ms) {
@@ -159,11 +184,78 @@ public final class Sources {
                 seat.end().map(Seat.End::code).orElse(null)));
   }
 
-  /** Throws the errors that end the whole call. */
-  private static FailedSource failure(SeatSource source, LicenseException cause) {
-    if (Set.of("CANCELLED", "CLOSED").contains(cause.code())) {
-      throw cause;
+  private final class Checkout extends Round<List<LicensedSeat>> {
+    private final SeatSource.Order order;
+    private final Claim.Wanted first;
+
+    /** When the wait in a queue ends, monotonic. */
+    private final double untilMs;
+
+    private boolean isLocalFull;
+
+    Checkout(SeatSource.Order order, double untilMs) {
+      this.order = order;
+      this.untilMs = untilMs;
+      first = order.wanted().get(0);
     }
-    return new FailedSource(source.name(), cause);
+
+    @Override
+    List<LicensedSeat> call(SeatSource source) {
+      Path borrow = order.orBorrowed();
+      boolean hasBorrow =
+          borrow != null && source instanceof ServerSource && borrows.canServe(borrow, first);
+      double waitMs =
+          failures().isEmpty() && Double.isFinite(untilMs)
+              ? order.waitMs()
+              : Math.max(0, Math.floor(untilMs - clocks.now().monotonicMs()));
+      return source.checkout(
+          new SeatSource.Order(
+              order.wanted(), waitMs, order.onQueued(), hasBorrow ? borrow : null));
+    }
+
+    @Override
+    void failed(FailedSource failure) {
+      String code = failure.error().code();
+      isLocalFull |= !failure.isServer() && code.equals("NO_SEATS");
+      log.write(
+          "checkout failed", "feature", first.feature(), "source", failure.name(), "code", code);
+    }
+
+    void tryBorrow() {
+      if (!isDone() && order.orBorrowed() != null && isUndecided()) {
+        borrows.take(order.orBorrowed(), first).ifPresent(seat -> results.add(List.of(seat)));
+      }
+    }
+  }
+
+  private static final class AtServers extends Round<Body> {
+    private final Supplier<Call> calls;
+    private final boolean passesDenials;
+
+    /** Null if the last source was a broken setting. */
+    private Call last;
+
+    AtServers(Supplier<Call> calls, boolean passesDenials) {
+      this.calls = calls;
+      this.passesDenials = passesDenials;
+    }
+
+    @Override
+    Body call(SeatSource source) {
+      if (source instanceof FailedSource broken) {
+        last = null;
+        throw broken.error();
+      }
+      last = calls.get();
+      return ((ServerSource) source).engine().ask(last, null).answer();
+    }
+
+    /** Other servers know nothing of what these may have counted or lent. */
+    @Override
+    void failed(FailedSource failure) {
+      if (last != null && (last.isInDoubt() || !passesDenials && !failure.isOutage())) {
+        throw failure.error();
+      }
+    }
   }
 }

@@ -302,6 +302,22 @@ class BorrowTest implements Borrowing.Lender {
   }
 
   @Test
+  void staysUsableIfItsReturnIsRefusedOnAFullDisk() throws IOException {
+    borrowing().borrow("a", COMPARE, HOUR);
+    returnError = new LicenseException("NO_SERVER", "");
+    Failures.assertFails("NO_SERVER", borrowing()::giveBack);
+    makeUnwritable();
+    // The file first has the record of a return, and then the borrow.
+    for (int round = 0; round < 2; round++) {
+      returnError = new LicenseException("NO_SERVER", "");
+      Failures.assertFails("NO_SERVER", borrowing()::giveBack);
+      returnError = notReturnable(0);
+      Failures.assertFails("BORROW_NOT_RETURNABLE", borrowing()::giveBack);
+      open().close();
+    }
+  }
+
+  @Test
   void replacesADamagedFileOnlyIfItIsEmptyOrOver() throws IOException {
     borrowing().borrow("a", COMPARE, HOUR);
     String whole = Files.readString(file());
@@ -340,7 +356,7 @@ class BorrowTest implements Borrowing.Lender {
   @Test
   void aFallbackRecordsAnExpiryOfAnyFeatureButNotAnImplausibleOne() {
     borrowing().borrow("a", COMPARE, HOUR);
-    var fallback = new BorrowFallback(Signer.vendor(), "desk", clocks, threads);
+    var fallback = new OpenBorrows(Signer.vendor(), "desk", clocks, threads);
     for (int days : new int[] {365, 1}) {
       assertTrue(fallback.canServe(file(), COMPARE));
       setClockAhead(Duration.ofDays(days));

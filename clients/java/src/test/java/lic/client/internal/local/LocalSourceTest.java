@@ -1,5 +1,6 @@
 package lic.client.internal.local;
 
+import static lic.client.testing.Desktop.COMPARE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,10 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -22,36 +24,63 @@ import lic.client.internal.license.Claim;
 import lic.client.internal.license.Dates;
 import lic.client.internal.license.LocalCount;
 import lic.client.internal.license.LocalLicense;
-import lic.client.internal.runtime.Disk;
 import lic.client.internal.runtime.SeatSource;
 import lic.client.internal.runtime.Threads;
+import lic.client.internal.site.Directories;
+import lic.client.internal.site.Disk;
 import lic.client.internal.time.Clocks;
+import lic.client.testing.Desktop;
 import lic.client.testing.Failures;
 import lic.client.testing.Signer;
 import lic.client.testing.VirtualClocks;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalSourceTest {
-  private static final SeatSource.Order COMPARE =
-      new SeatSource.Order(
-          List.of(new Claim.Wanted("compare", null, null, null, null, 1, 1)), 0, null, null);
   private static final double START_MS = Dates.startMs("2030-01-01");
 
   private final VirtualClocks clocks = new VirtualClocks(START_MS);
   private final Threads threads = new Threads();
   private final List<LocalSource> sources = new ArrayList<>();
   @TempDir Path directory;
+  private Desktop desktop;
+  private String terms = "\"count\":1,\"days\":30";
+
+  @BeforeEach
+  void makeDesktop() {
+    desktop = new Desktop(directory);
+  }
 
   private Seat checkout(Clocks time) {
-    var license = new LocalLicense(Signer.localLicense("\"count\":1,\"days\":30"));
-    JsonObject who = JsonObject.EMPTY.with("user", "ann").with("host", "desk");
     var source =
         new LocalSource(
-            license, new Source(Source.Kind.TRIAL), directory.resolve("store"), who, time, threads);
+            new LocalLicense(Signer.localLicense(terms)),
+            new Source(Source.Kind.FILE),
+            desktop.options(),
+            time,
+            threads);
     sources.add(source);
     return source.checkout(COMPARE).get(0);
+  }
+
+  private StoreFile storeFile(Clocks time) {
+    return new StoreFile(desktop.store, Directories.OF_PRODUCT, "acme ACME-1", time);
+  }
+
+  /** Closing does not wait for a slow disk, but a test must. */
+  private static void checkin(Seat seat) throws InterruptedException {
+    seat.close();
+    assertTrue(((LocalSeat) seat).released.await(1, TimeUnit.MINUTES));
+  }
+
+  /** Renews the first client's seats in this thread. */
+  private void renewFirst() {
+    var other = new Claim.Wanted("other", null, null, null, null, 1, 1);
+    Failures.assertFails(
+        "UNKNOWN_FEATURE",
+        () -> sources.get(0).checkout(new SeatSource.Order(List.of(other), 0, null, null)));
   }
 
   private static Clocks later(double ms) {
@@ -74,7 +103,7 @@ class LocalSourceTest {
 
   @AfterEach
   void endsItsThreads() {
-    sources.forEach(LocalSource::close);
+    sources.forEach(LocalSource::beginClose);
     threads.join(Duration.ofMinutes(1));
     assertFalse(
         Thread.getAllStackTraces().keySet().stream()
@@ -91,35 +120,101 @@ class LocalSourceTest {
   }
 
   @Test
-  void endsATrialForGood() throws InterruptedException {
+  void takesOnlyTheSeatThatItNeedsFromTheLongestSilentHolder() throws InterruptedException {
+    terms = "\"count\":3";
+    Seat first = checkout(clocks);
+    checkout(later(1000));
+    checkout(later(3_600_000));
+    assertEquals(3, storeFile(clocks).read().holders().names().size());
+    checkout(later(3_600_000));
+    assertEquals(3, storeFile(clocks).read().holders().names().size());
+    clocks.shiftWall(3_600_000);
+    assertEquals("reclaimed", awaitEnd(first));
+  }
+
+  @Test
+  void keepsAtMost64SilentHolders() {
+    terms = "\"count\":\"uncounted\"";
+    for (int at = 0; at < 66; at++) {
+      checkout(later(at * 73_000));
+    }
+    assertEquals(64 + 1, storeFile(clocks).read().holders().names().size());
+  }
+
+  @Test
+  void revivesNoTrialBehindItsLastSeat() throws InterruptedException {
     Seat seat = checkout(clocks);
-    clocks.advance(30 * Dates.DAY_MS);
+    clocks.advance(29 * Dates.DAY_MS);
+    renewFirst();
+    clocks.advance(Dates.DAY_MS);
     assertEquals("expired", awaitEnd(seat));
-    Failures.assertFails("EXPIRED", () -> checkout(later(0)));
+    String message = Failures.assertFails("EXPIRED", () -> checkout(later(0))).getMessage();
+    assertTrue(message.matches(".*2030-01-30.*2030-01-01.*host id.*"), message);
   }
 
   @Test
-  void refusesAClockThatWasSetBack() {
-    checkout(later(2 * Dates.DAY_MS)).close();
-    Failures.assertFails("CLOCK_SET_BACK", () -> checkout(clocks));
+  void forgetsAWrongDate() throws InterruptedException {
+    terms = "\"count\":1,\"expiresAt\":\"2030-12-16\"";
+    checkin(checkout(clocks));
+    Failures.assertFails("EXPIRED", () -> checkout(later(365 * Dates.DAY_MS)));
+    assertTrue(checkout(clocks).holds());
   }
 
   @Test
-  void isLostWhileTheStoreIsDamaged() throws IOException, InterruptedException {
+  void movesATrialThatBeganUnderAWrongClock() throws InterruptedException {
+    checkin(checkout(later(3 * Dates.DAY_MS)));
+    assertEquals(Dates.instantIfEver(START_MS + 30 * Dates.DAY_MS), checkout(clocks).expiresAt());
+  }
+
+  @Test
+  void refusesAClockBeforeTheIssue() {
+    Failures.assertFails("CLOCK_SET_BACK", () -> checkout(new VirtualClocks(0)));
+    assertFalse(Files.exists(desktop.store));
+  }
+
+  @Test
+  void keepsASeatButGrantsNoTrialWhileTheStoreIsDamaged() throws IOException {
     Seat seat = checkout(clocks);
-    Path store = directory.resolve("store");
-    byte[] intact = Files.readAllBytes(store);
-    Files.writeString(store, "damaged");
-    clocks.advance(59_999);
+    Files.writeString(desktop.store, "damaged");
+    Failures.assertFails("LICENSE_STORE_INVALID", () -> checkout(clocks));
+    clocks.advance(60_000);
+    renewFirst();
     assertTrue(seat.holds());
-    clocks.advance(1);
-    assertEquals(Seat.State.LOST, seat.state());
-    var lostAndHeld = new CountDownLatch(2);
-    seat.onChange(state -> lostAndHeld.countDown());
-    Files.move(
-        Files.write(directory.resolve("copy"), intact), store, StandardCopyOption.ATOMIC_MOVE);
-    assertTrue(lostAndHeld.await(1, TimeUnit.MINUTES));
+    assertEquals("damaged", Files.readString(desktop.store));
+  }
+
+  @Test
+  void countsAPaidLicenseInMemory() throws IOException, InterruptedException {
+    desktop.store = Files.createFile(directory.resolve("file")).resolve("store");
+    assertTrue(
+        Failures.assertFails("STORE_FAILED", () -> checkout(clocks))
+            .getMessage()
+            .contains("file is not a directory"));
+    terms = "\"count\":1";
+    Seat seat = checkout(clocks);
+    Failures.assertFails("NO_SEATS", () -> checkout(clocks));
+    checkin(seat);
+    assertTrue(checkout(clocks).holds());
+  }
+
+  @Test
+  void freesASeatWhoseCheckinTheFileHasMissed() throws IOException, InterruptedException {
+    Seat seat = checkout(clocks);
+    byte[] withSeat = Files.readAllBytes(desktop.store);
+    Files.writeString(desktop.store, "damaged");
+    checkin(seat);
+    Files.write(desktop.store, withSeat);
+    assertTrue(checkout(clocks).holds());
+  }
+
+  @Test
+  void continuesASeatUnderANewEdition() {
+    Seat seat = checkout(clocks);
+    sources.get(0).replace(new LocalLicense(Signer.localLicense("\"count\":1")), seat.source());
+    clocks.advance(31 * Dates.DAY_MS);
+    renewFirst();
     assertTrue(seat.holds());
+    assertEquals(Optional.empty(), seat.expiresAt());
   }
 
   @Test
@@ -140,18 +235,22 @@ class LocalSourceTest {
   }
 
   @Test
-  void breaksTheLockOfAStalledWriterAfterFiveSeconds() throws IOException {
-    Files.createFile(directory.resolve(".store.draft.elsewhere-1.x"));
-    var store = new StoreFile(directory.resolve("store"), "acme T-1", clocks);
-    Function<StoreRecords, Transaction> change =
-        records -> {
-          throw new LicenseException("ENTERED", "");
+  void waitsLongerForAWriterThatSyncsThanForOneThatHasNotWritten() throws IOException {
+    Clocks racing =
+        () -> {
+          clocks.advance(1000);
+          return clocks.now();
         };
-    for (double ms : new double[] {4999, 1}) {
-      Failures.assertFails("STORE_IN_USE", () -> store.update(change, 0));
-      clocks.advance(ms);
+    for (var patienceMs : Map.of("", 5000, "content", 20_000).entrySet()) {
+      Files.writeString(directory.resolve(".store.draft.elsewhere-1.x"), patienceMs.getKey());
+      double sinceMs = clocks.now().monotonicMs();
+      Function<StoreRecords, Transaction> change =
+          records -> {
+            throw new LicenseException("ENTERED", "");
+          };
+      Failures.assertFails("ENTERED", () -> storeFile(racing).update(change));
+      assertEquals(patienceMs.getValue() + 2000, clocks.now().monotonicMs() - sinceMs, 1000);
+      assertEquals(List.of(), Disk.list(directory, name -> true));
     }
-    Failures.assertFails("ENTERED", () -> store.update(change, 0));
-    assertEquals(List.of(), Disk.list(directory, name -> true));
   }
 }

@@ -17,8 +17,10 @@ import lic.client.internal.json.MalformedException;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.LocalCount;
 import lic.client.internal.license.LocalLicense;
-import lic.client.internal.runtime.Setting;
+import lic.client.internal.site.Directories;
+import lic.client.internal.site.Setting;
 import lic.client.internal.time.Clocks;
+import lic.client.testing.Desktop;
 import lic.client.testing.Failures;
 import lic.client.testing.Repository;
 import lic.client.testing.Samples;
@@ -44,7 +46,8 @@ class VectorsTest {
   }
 
   private static LocalLicense licenseOf(JsonObject vector) {
-    return new LocalLicense(vector.with("id", "T-1").with("licensee", "Ann"));
+    return new LocalLicense(
+        vector.with("id", "T-1").with("issuedAt", "2026-01-01").with("licensee", "Ann"));
   }
 
   @TestFactory
@@ -53,7 +56,7 @@ class VectorsTest {
   }
 
   private static JsonObject split(String text) {
-    Setting setting = Setting.parse(text, "the vector");
+    Setting setting = Desktop.setting(text);
     return JsonObject.EMPTY
         .with("addresses", setting.addresses().stream().map(Object::toString).toList())
         .with("paths", setting.paths());
@@ -129,17 +132,20 @@ class VectorsTest {
   private static JsonObject readClock(JsonObject vector) {
     JsonObject all =
         JsonObject.EMPTY
+            .with("own", JsonObject.EMPTY)
             .with("shared", JsonObject.EMPTY)
             .with("ledger", JsonObject.EMPTY)
             .with(vector);
-    LicenseTime.Reading read =
-        LicenseTime.of(all.object("own"))
-            .read(licenseOf(all), all.object("shared"), all.object("ledger"), all.number("wallMs"));
+    LocalLicense license = licenseOf(all);
+    LicenseClock.Reading read =
+        new LicenseClock(license, all.number("wallMs"))
+            .read(
+                LicenseTime.of(all.object("own"), JsonObject.EMPTY, 0),
+                LicenseTime.of(all.object("shared"), all.object("ledger"), license.issuedAtMs()));
     return JsonObject.EMPTY
-        .with("firstUseMs", read.time().firstUseMs())
-        .with("markMs", read.time().markMs())
-        .with("floorMs", read.time().floorMs())
-        .with("isRecorded", read.isRecorded())
+        .with("atMs", read.atMs())
+        .with("firstUseMs", read.firstUseMs())
+        .with("record", read.next().into(JsonObject.EMPTY))
         .with("isSetBack", read.isSetBack());
   }
 
@@ -153,7 +159,9 @@ class VectorsTest {
   private static JsonObject load(Path path, String text) {
     try {
       StoreRecords records =
-          new StoreFile(Files.writeString(path, text), "acme T-1", Clocks.SYSTEM).read();
+          new StoreFile(
+                  Files.writeString(path, text), Directories.OF_PRODUCT, "acme T-1", Clocks.SYSTEM)
+              .read();
       return JsonObject.EMPTY
           .with("shared", records.shared().has("markMs") ? records.shared() : null)
           .with("ledger", records.ledger().has("markMs") ? records.ledger() : null);
@@ -169,7 +177,7 @@ class VectorsTest {
         random -> {
           var records =
               new StoreRecords(JsonObject.EMPTY.with("other", Samples.json(random, 3)), "acme T-1");
-          byte[] bytes = records.encode(new LicenseTime(1, 2, 1), JsonObject.EMPTY);
+          byte[] bytes = records.with(new LicenseTime(1, 2, 1, 2, 3, 4), JsonObject.EMPTY).encode();
           assertEquals(
               records.all().toString(),
               StoreRecords.parse(bytes, "acme T-1").all().without("shared:acme T-1").toString());

@@ -50,7 +50,7 @@ class EngineTest {
           throw fault;
         });
     seat.onChange(told::add);
-    engine.close();
+    engine.beginClose().run();
     threads.join(Duration.ofMinutes(1));
     assertEquals(List.of(fault, Seat.State.ENDED), told);
   }
@@ -58,7 +58,7 @@ class EngineTest {
   @Test
   void callsAListenerThatIsAddedAfterTheClose() {
     Seat seat = checkout();
-    engine.close();
+    engine.beginClose().run();
     seat.onChange(told::add);
     threads.join(Duration.ofMinutes(1));
     assertEquals(List.of(Seat.State.ENDED), told);

@@ -170,6 +170,18 @@ class ClientLogicTest {
   }
 
   @Test
+  void resetsTheConnectionOfASessionThatItGivesUp() {
+    server.answerNext("checkout", BUSY);
+    Call call = begin(Call.checkout(List.of(COMPARE), 2 * LEASE_MS, 0), 0);
+    server.clocks.advance(LEASE_MS + 1);
+    server.run(1000);
+    assertInstanceOf(Call.Done.class, call.updates().poll());
+    assertEquals(
+        List.of("hello", "checkout", "hello", "checkout"),
+        server.heard.stream().map(message -> message.text("t")).toList());
+  }
+
+  @Test
   void finishesACheckinAfterItsCallerHasStoppedWaiting() {
     Holding holding = hold();
     server.isDown = true;

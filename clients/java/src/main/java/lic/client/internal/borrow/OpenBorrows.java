@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import lic.client.LicenseException;
 import lic.client.Seat;
 import lic.client.internal.license.Claim;
@@ -14,26 +16,34 @@ import lic.client.internal.runtime.LicensedSeat;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.time.Clocks;
 
-/**
- * The seats that a client takes from borrows while no server can decide. Together they are at most
- * the borrowed seats.
- */
-public final class BorrowFallback {
+/** The seats that a client has from borrows. */
+public final class OpenBorrows {
   private final Vendor vendor;
   private final String host;
   private final Clocks clocks;
   private final Threads threads;
 
+  private final Set<BorrowedSeat> open = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The seats of checkouts that no server could decide. Together they are at most the borrowed
+   * seats.
+   */
   private final List<BorrowedSeat> taken = new ArrayList<>();
 
-  private boolean isClosed;
+  private volatile boolean isClosed;
 
   /** For borrows of this vendor and host. */
-  public BorrowFallback(Vendor vendor, String host, Clocks clocks, Threads threads) {
+  public OpenBorrows(Vendor vendor, String host, Clocks clocks, Threads threads) {
     this.vendor = vendor;
     this.host = host;
     this.clocks = clocks;
     this.threads = threads;
+  }
+
+  /** All seats of the borrow in a file. */
+  public Seat open(Path path, Claim.Wanted wanted) {
+    return keep(BorrowedSeat.open(path, wanted, vendor, host, clocks, threads));
   }
 
   /**
@@ -45,27 +55,32 @@ public final class BorrowFallback {
 
   /** Empty if the borrow can't serve the request. */
   public synchronized Optional<LicensedSeat> take(Path path, Claim.Wanted wanted) {
-    if (isClosed) {
-      throw Engine.closed();
-    }
     BorrowedSeat seat = prepare(path, wanted);
     try {
       if (seat != null) {
         seat.start(path);
         taken.add(seat);
       }
-      return Optional.ofNullable(seat);
     } catch (LicenseException unusable) {
       return Optional.empty();
     }
+    return Optional.ofNullable(seat).map(this::keep);
   }
 
-  /** Ends all seats. The borrows stay. */
-  public synchronized void close() {
+  /** Ends all seats, and returns the waits for their last writes. The borrows stay. */
+  public List<Runnable> beginClose() {
     isClosed = true;
-    for (BorrowedSeat seat : taken) {
+    return open.stream().map(BorrowedSeat::beginClose).toList();
+  }
+
+  private BorrowedSeat keep(BorrowedSeat seat) {
+    open.add(seat);
+    seat.watch(ended -> open.remove(seat));
+    if (isClosed) {
       seat.close();
+      throw Engine.closed();
     }
+    return seat;
   }
 
   /** A seat that is not started, or null. */

@@ -1,0 +1,49 @@
+package lic.client.internal.site;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import lic.client.internal.json.MalformedException;
+
+/** Decodes files as mail programs and editors save them: in UTF-8, UTF-16 or Windows-1252. */
+public final class Texts {
+  private static final int SAMPLE_BYTES = 1024;
+
+  private Texts() {}
+
+  /** Throws {@link MalformedException} for UTF-32 and for binary data. */
+  public static String decode(byte[] bytes) {
+    String start = HexFormat.of().formatHex(bytes, 0, Math.min(3, bytes.length));
+    Charset unicode =
+        start.startsWith("fffe") || start.startsWith("feff")
+            ? StandardCharsets.UTF_16
+            : unmarked(bytes);
+    int from = start.equals("efbbbf") ? 3 : 0;
+    String text;
+    try {
+      text =
+          unicode.newDecoder().decode(ByteBuffer.wrap(bytes, from, bytes.length - from)).toString();
+    } catch (CharacterCodingException notUnicode) {
+      text = new String(bytes, from, bytes.length - from, Charset.forName("windows-1252"));
+    }
+    if (text.indexOf(0) >= 0) {
+      throw new MalformedException("it is no text in UTF-8, UTF-16 or Windows-1252");
+    }
+    return text;
+  }
+
+  /** In Latin text in UTF-16, every other byte is zero. */
+  private static Charset unmarked(byte[] bytes) {
+    int length = Math.min(bytes.length, SAMPLE_BYTES);
+    int[] zeros = new int[2];
+    for (int at = 0; at < length; at++) {
+      zeros[at % 2] += bytes[at] == 0 ? 1 : 0;
+    }
+    if (4 * (zeros[0] + zeros[1]) < length) {
+      return StandardCharsets.UTF_8;
+    }
+    return zeros[1] > zeros[0] ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE;
+  }
+}

@@ -1,0 +1,191 @@
+package lic.client.internal.sources;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import lic.client.Source;
+import lic.client.internal.local.LocalSource;
+import lic.client.internal.runtime.Engine;
+import lic.client.internal.runtime.Options;
+import lic.client.internal.runtime.SeatSource;
+import lic.client.internal.runtime.Threads;
+import lic.client.internal.servers.Address;
+import lic.client.internal.site.Setting;
+import lic.client.internal.time.Clocks;
+
+/**
+ * Turns the license directories and the settings into sources, and owns those. A source stays open
+ * when its file is gone, because it may have seats.
+ */
+final class SourceList {
+  /** The customer's sources in order, and then the product's fallback servers or its trial. */
+  record Plan(List<SeatSource> first, List<SeatSource> last) {}
+
+  /** The licenses of a setting. The license directories and the trial have no {@code setting}. */
+  private record Group(Setting setting, List<LicenseChecks.Checked> licenses) {}
+
+  private final Options options;
+  private final Clocks clocks;
+  private final Threads threads;
+  private final LicenseChecks checks;
+  private final LicenseFiles files;
+  private final Map<String, LocalSource> local = new ConcurrentHashMap<>();
+  private final Map<String, ServerSource> servers = new ConcurrentHashMap<>();
+  private List<Setting> settings = List.of();
+  private Group trial;
+  private volatile boolean isClosed;
+
+  SourceList(Options options, Clocks clocks, Threads threads) {
+    this.options = options;
+    this.clocks = clocks;
+    this.threads = threads;
+    checks = new LicenseChecks(options);
+    files = new LicenseFiles(checks);
+  }
+
+  /**
+   * The sources as the license files are now. Throws the error of a setting that stops the client.
+   */
+  synchronized Plan scan() {
+    var installed =
+        new Group(
+            null,
+            options.localLicenses()
+                ? files.inDirectories(options.places().licenseDirectories())
+                : List.of());
+    // A user who is told to write or correct a setting need not restart the product.
+    if (settings.isEmpty() || settings.get(0).error() != null) {
+      readSettings(installed.licenses.isEmpty());
+    }
+    var groups = new ArrayList<>(List.of(installed));
+    boolean areGeneral = true;
+    for (Setting setting : settings) {
+      groups.add(new Group(setting, files.of(setting)));
+      areGeneral &= setting.origin().isGeneral();
+    }
+    Group last = areGeneral ? productsOwn() : new Group(null, List.of());
+    Map<String, LicenseChecks.Usable> newest = new HashMap<>();
+    for (Group group : groups) {
+      addEditions(group, newest);
+    }
+    addEditions(last, newest);
+    var first = new LinkedHashSet<SeatSource>();
+    for (Group group : groups) {
+      first.addAll(sourcesOf(group, newest));
+    }
+    var plan = new Plan(List.copyOf(first), sourcesOf(last, newest));
+    if (isClosed) {
+      throw Engine.closed();
+    }
+    return plan;
+  }
+
+  /** Does not wait for a scan, whose disk may hang. */
+  List<Runnable> beginClose() {
+    isClosed = true;
+    var waits = new ArrayList<Runnable>();
+    local.values().forEach(source -> waits.addAll(source.beginClose()));
+    servers.values().forEach(source -> waits.addAll(source.beginClose()));
+    return waits;
+  }
+
+  private void readSettings(boolean areOnlySources) {
+    settings = options.servers() == null ? options.places().read() : List.of(options.servers());
+    for (Setting one : settings) {
+      options
+          .log()
+          .write(
+              "setting",
+              "origin",
+              one.origin().name(),
+              "addresses",
+              one.addresses(),
+              "paths",
+              one.paths());
+      if (areOnlySources
+          && one == settings.get(0)
+          && one.error() != null
+          && !one.origin().isGeneral()) {
+        throw one.error();
+      }
+    }
+  }
+
+  private Group productsOwn() {
+    if (options.fallback() != null) {
+      return new Group(options.fallback(), files.of(options.fallback()));
+    } else if (trial == null) {
+      trial =
+          new Group(
+              null,
+              options.trial() == null
+                  ? List.of()
+                  : checks.checkAll(
+                      new Source(Source.Kind.TRIAL),
+                      options.trial().getBytes(StandardCharsets.UTF_8)));
+    }
+    return trial;
+  }
+
+  private static void addEditions(Group group, Map<String, LicenseChecks.Usable> newest) {
+    for (LicenseChecks.Checked checked : group.licenses) {
+      if (checked instanceof LicenseChecks.Usable one && one.addresses().isEmpty()) {
+        newest.merge(
+            keyOf(one),
+            one,
+            (known, next) ->
+                next.license().issuedAtMs() > known.license().issuedAtMs() ? next : known);
+      }
+    }
+  }
+
+  private List<SeatSource> sourcesOf(Group group, Map<String, LicenseChecks.Usable> newest) {
+    var sources = new ArrayList<SeatSource>();
+    var addresses = new ArrayList<Address>();
+    var origins = new LinkedHashSet<String>();
+    if (group.setting != null && group.setting.error() != null) {
+      return List.of(new FailedSource(new Source(Source.Kind.SERVER), group.setting.error()));
+    } else if (group.setting != null) {
+      addresses.addAll(group.setting.addresses());
+      origins.add(group.setting.origin().name());
+    }
+    for (LicenseChecks.Checked checked : group.licenses) {
+      if (!(checked instanceof LicenseChecks.Usable usable)) {
+        sources.add((FailedSource) checked);
+      } else if (!usable.addresses().isEmpty()) {
+        addresses.addAll(usable.addresses());
+        origins.add(usable.name().toString());
+      } else if (newest.get(keyOf(usable)) == usable) {
+        sources.add(open(usable));
+      }
+    }
+    if (!addresses.isEmpty()) {
+      sources.add(connect(addresses, String.join(" and ", origins)));
+    }
+    return sources;
+  }
+
+  private LocalSource open(LicenseChecks.Usable usable) {
+    LocalSource source =
+        local.computeIfAbsent(
+            keyOf(usable),
+            key -> new LocalSource(usable.license(), usable.name(), options, clocks, threads));
+    source.replace(usable.license(), usable.name());
+    return source;
+  }
+
+  private ServerSource connect(List<Address> addresses, String origin) {
+    return servers.computeIfAbsent(
+        addresses.stream().map(Address::toString).distinct().sorted().toList().toString(),
+        key -> new ServerSource(addresses, origin, options, clocks, threads));
+  }
+
+  /** The shipped trial is no edition of a file, since other rules decide on its use. */
+  private static String keyOf(LicenseChecks.Usable usable) {
+    return usable.name().kind() + " " + usable.license().key();
+  }
+}
