@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { checkedSchemas } from '../../tooling/client-bundle/check-schemas.ts';
-import { narrowIndex, smallSchemas } from '../../tooling/client-bundle/plugins.ts';
+import { fewChunks, narrowIndex, smallSchemas } from '../../tooling/client-bundle/plugins.ts';
 import { preset } from '../../tooling/tsup.ts';
 
 const root = resolve('../..');
@@ -21,5 +21,5 @@ export default {
     platform: 'neutral',
     noExternal: [/^@lic\/(core|protocol)$/, /^zod/, /^#compile$/],
   }),
-  esbuildPlugins: [smallSchemas(root), narrowIndex(root), checkedSchemas(root)],
+  esbuildPlugins: [smallSchemas(root), narrowIndex(root), fewChunks, checkedSchemas(root)],
 };

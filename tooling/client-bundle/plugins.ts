@@ -37,3 +37,17 @@ export const narrowIndex = (root: string): Plugin => ({
     });
   },
 });
+
+/**
+ * Lets the modules that `@lic/client/node` loads on demand import that whole entry. esbuild writes a chunk for each set
+ * of entries that reaches a module, so each of them would otherwise split the code that every product loads.
+ */
+export const fewChunks: Plugin = {
+  name: 'few chunks',
+  setup(build) {
+    build.onLoad({ filter: /node[\\/]sources[\\/](source-order|local-licenses|install)\.ts$/ }, ({ path }) => ({
+      contents: `${readFileSync(path, 'utf8')}export {} from '../../node.ts';`,
+      loader: 'ts',
+    }));
+  },
+};

@@ -45,6 +45,7 @@ import {
   type FeatureRequest,
 } from './options/options.ts';
 import { checkedRevoked } from './options/revoked.ts';
+import { knownOrigins, withOrigin } from './options/servers-origin.ts';
 import { chooseTransports } from './options/transport-choice.ts';
 import { checkedTrust } from './options/vendor-keys.ts';
 import { type Call, type CallOptions, PendingCalls } from './pending-calls.ts';
@@ -75,6 +76,7 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   readonly #borrowing: Borrowing;
   readonly #borrowedGrants: BorrowedGrants;
   readonly #trust: Trust;
+  readonly #origin: string | undefined;
   readonly #grants = new SmallMap<Holding, HeldGrant>();
   readonly #grantParts: GrantParts;
   readonly #disposals = { isOverdue: false };
@@ -90,7 +92,8 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     const vendorKey = checkedTrust(options);
     const revoked = checkedRevoked(options.revoked);
     const { schemes, transportFor, prefetch } = chooseTransports(options.transports, { runtime, logger });
-    for (const address of servers) transportFor(address);
+    this.#origin = options.serversOrigin ?? knownOrigins.get(servers);
+    for (const address of servers) transportFor(address, this.#origin);
     const timing = {
       ...defaultTiming,
       ...(options.controlWaitMs === undefined ? {} : { controlWaitMs: options.controlWaitMs }),
@@ -312,9 +315,14 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
       case 'done':
         this.#calls.take(output.call)?.resolve(undefined);
         break;
-      case 'failed':
-        this.#calls.fail(output.call, output.failure);
+      case 'failed': {
+        const { call, failure } = output;
+        this.#calls.fail(
+          call,
+          'message' in failure ? { ...failure, message: withOrigin(failure, this.#origin) } : failure,
+        );
         break;
+      }
       case 'grantEvent':
         this.#grants.get(output.holding)?.handle(output.event);
         if (output.event.type === 'ended') this.#grants.delete(output.holding);

@@ -48,6 +48,16 @@ export function throwStoreFailed(cause: unknown): never {
   throw new LicError('STORE_FAILED', message, { cause });
 }
 
+/** The result of `run`, or the error with a code of lic that it throws. */
+export function orError<Result>(run: () => Result): Result | LicError {
+  try {
+    return run();
+  } catch (error) {
+    if (isLicError(error)) return error;
+    throw error;
+  }
+}
+
 /** The error that a call is rejected with. */
 export function errorOf(failure: Failure): LicError {
   if (failure.code === 'DENIED') return new DenialError(failure.denial);

@@ -1,13 +1,13 @@
 // The driver of `@lic/client`: a program, and the reference for the drivers of other languages.
 import { createInterface } from 'node:readline';
-import { type Grant, type LicensedFeature, type OpenBorrow, openBorrow, type ProductClient } from '@lic/client';
-import { createClient, fileBorrowStore, hostHere } from '@lic/client/node';
-import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
+import { type Grant, type LicensedFeature, type OpenBorrow, openBorrow } from '@lic/client';
+import { createClient, fileBorrowStore, hostHere, type NodeClient, thisMachine } from '@lic/client/node';
+import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { httpProxy, tls } from '@lic/transport-tcp';
 import * as z from 'zod';
 import { commandSchema, type Fields } from '../driver-protocol.ts';
 
-const clients = new Map<number, ProductClient>();
+const clients = new Map<number, NodeClient>();
 const grants = new Map<number, Grant>();
 const borrows = new Map<number, OpenBorrow>();
 const checkouts = new Map<number, AbortController>();
@@ -30,7 +30,9 @@ function open(command: Fields<'open'>): void {
   const { vendor, servers, user, host, controlWaitMs, localLicenses, trial, licenseStore, retake } = command;
   const transports = [tls({ proxy: httpProxy(command.proxy) })];
   const sources = { vendor, servers, localLicenses, trial, licenseStore };
-  const options = { ...sources, transports, identity: { user, host }, controlWaitMs, retake };
+  const defaults = thisMachine.identity();
+  const identity = user || host ? { user: user ?? defaults.user, host: host ?? defaults.host } : undefined;
+  const options = { ...sources, transports, identity, controlWaitMs, retake };
   clients.set(command.client, createClient({ ...options, ...trustOf(command) }));
 }
 
@@ -89,8 +91,13 @@ async function carryOut(id: number, fields: object): Promise<unknown> {
       return checkout(id, command);
     case 'features':
       return { features: (await find(clients, command.client).features()).map(factsOf) };
-    case 'hostId':
-      return { hostId: (await hostHere()).hostId };
+    case 'install':
+      return { path: await find(clients, command.client).install(command.text) };
+    case 'hostId': {
+      const { hostId, reason } = await hostHere();
+      if (reason !== undefined) throw new LicError('HOST_ID_UNKNOWN', reason);
+      return { hostId };
+    }
     case 'present':
       return find(clients, command.client).presentBorrow(fileBorrowStore(command.file));
     case 'cancel':

@@ -35,6 +35,7 @@ export class BorrowedGrants {
     store: BorrowStore,
     wanted: WantedFeature,
     askServers: (hasBorrow: boolean) => Promise<Grant>,
+    isUndecided = (error: unknown): boolean => isLicError(error, 'NO_SERVER') || isLicError(error, 'NO_QUORUM'),
   ): Promise<Grant> {
     const unusable = (error: unknown): undefined => {
       this.#parts.logger.debug('the borrow can not be used', { reason: errorMessage(error) });
@@ -43,7 +44,7 @@ export class BorrowedGrants {
     try {
       return await askServers(borrow !== undefined);
     } catch (error) {
-      if (borrow === undefined || !(isLicError(error, 'NO_SERVER') || isLicError(error, 'NO_QUORUM'))) throw error;
+      if (borrow === undefined || !isUndecided(error)) throw error;
       const grant = await this.#take(store, borrow, wanted).catch(unusable);
       if (grant === undefined) throw error;
       return grant;

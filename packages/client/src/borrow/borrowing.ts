@@ -15,6 +15,7 @@ import {
   damagedError,
   loadBorrow,
   removeBorrow,
+  restoreBorrow,
   type StoredBorrow,
   saveBorrow,
 } from './stored-borrow.ts';
@@ -151,26 +152,42 @@ export class Borrowing {
     const borrow = await this.#idOf(stored);
     const before =
       'token' in stored ? stored : 'disabled' in stored ? { token: stored.disabled, markMs: stored.markMs } : undefined;
-    await this.#disable(store, { returning: borrow, ...(before && { disabled: before.token, markMs: before.markMs }) });
+    const returning = { returning: borrow, ...(before && { disabled: before.token, markMs: before.markMs }) };
+    const mayBeRefused = 'token' in stored && earlyReturnOf(await this.#verify(stored.token)) !== undefined;
+    const backup = mayBeRefused ? await store.backUp?.().catch(() => undefined) : undefined;
+    let isRecordDue = false;
     try {
+      isRecordDue = !(await this.#disable(store, returning));
       await this.#return(borrow, { hasToken: before !== undefined });
+      isRecordDue = false;
     } catch (error) {
-      if (isLicError(error, 'BORROW_NOT_RETURNABLE')) await saveBorrow(store, before ?? { pending: borrow });
+      if (!isLicError(error, 'BORROW_NOT_RETURNABLE')) throw error;
+      isRecordDue = false;
+      await restoreBorrow(store, before ?? { pending: borrow }, backup);
       throw error;
+    } finally {
+      await backup?.discard().catch(() => undefined);
+      // The outcome is unknown, and the backup may have taken the room for the record.
+      if (isRecordDue) await saveBorrow(store, returning).catch(() => undefined);
     }
     await removeBorrow(store);
   }
 
-  /** Records a return before it is sent. On a full disk, removing the borrow disables it, and usually makes room. */
-  async #disable(store: BorrowStore, returning: StoredBorrow): Promise<void> {
-    try {
-      await saveBorrow(store, returning);
-    } catch {
-      // The id may be lost with the file, so don't begin while no server is reachable.
-      await this.#serversMs();
-      await removeBorrow(store);
-      await saveBorrow(store, returning).catch(() => undefined);
-    }
+  /**
+   * Records a return before it is sent, and says whether it could. On a full disk, removing the borrow disables it, and
+   * usually makes room.
+   */
+  async #disable(store: BorrowStore, returning: StoredBorrow): Promise<boolean> {
+    const record = (): Promise<boolean> =>
+      saveBorrow(store, returning).then(
+        () => true,
+        () => false,
+      );
+    if (await record()) return true;
+    // The id may be lost with the file, so don't begin while no server is reachable.
+    await this.#serversMs();
+    await removeBorrow(store);
+    return record();
   }
 
   /**

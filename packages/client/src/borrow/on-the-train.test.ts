@@ -115,6 +115,15 @@ describe('a wrong clock afterwards', () => {
   });
 });
 
+test('a hung disk delays the closes of a borrow by 2 s together', async () => {
+  const { borrow, open, store, served } = await laptop();
+  await borrow();
+  const [users, sinceMs] = [[await open(), await open()], served.world.nowMs];
+  store.save = () => new Promise(() => {});
+  for (const user of users) await served.run(user.close());
+  expect(served.world.nowMs - sinceMs).toBeCloseTo(2000, -2);
+});
+
 describe('on a full disk', () => {
   test('a borrow opens, saves again later, and ends by the clock', async () => {
     const { setAhead, borrow, open, store, served } = await laptop();

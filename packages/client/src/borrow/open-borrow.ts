@@ -2,6 +2,7 @@ import { type BorrowToken, borrowTimeMs, type VendorKeys } from '@lic/core';
 import { LicError, type Runtime, type Timer } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { clockedAbort } from '../clocked-abort.ts';
+import { closeWaitMs } from '../logic/timing.ts';
 import { checkName, checkRelease, checkStore } from '../options/arguments.ts';
 import type { Revoked } from '../options/options.ts';
 import { checkedRevoked } from '../options/revoked.ts';
@@ -52,7 +53,7 @@ export interface OpenBorrow extends AsyncDisposable {
   readonly holds: boolean;
   /** Aborted when the borrow expires or is returned. */
   readonly signal: AbortSignal;
-  /** Tries to save the latest time, and stops the expiry timer. The borrow stays; `lic return` gives it back. */
+  /** Tries for 2 s to save the latest time, and stops the expiry timer. The borrow stays until it is returned. */
   close(): Promise<void>;
 }
 
@@ -159,8 +160,11 @@ export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow
   watch();
   const close = async (): Promise<void> => {
     timer?.cancel();
-    stops.delete(stop);
-    await saveTime();
+    await waitBriefly(
+      saveTime().then(() => stops.delete(stop)),
+      store,
+      runtime,
+    );
   };
   return {
     borrow: describe(verified),
@@ -173,6 +177,24 @@ export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+/** The stores that have kept a `close` waiting, and have not answered since. */
+const hungStores = new WeakSet<BorrowStore>();
+
+/** Waits for a write, but so that a hung store delays all closes together by only {@link closeWaitMs}. */
+function waitBriefly(write: Promise<unknown>, store: BorrowStore, runtime: Runtime): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = runtime.setTimer(hungStores.has(store) ? 0 : closeWaitMs, () => {
+      hungStores.add(store);
+      resolve();
+    });
+    void write.then(() => {
+      hungStores.delete(store);
+      timer.cancel();
+      resolve();
+    });
+  });
 }
 
 /** The wall clock, or 0 if it is so far past the borrow's end that it may be wrong. */

@@ -11,6 +11,14 @@ export interface BorrowStore {
   /** Resolves once the text is durable. */
   save(text: string): Promise<void>;
   remove(): Promise<void>;
+  /** Keeps the present text so that it can be restored on a full disk, for a return that the servers may refuse. */
+  backUp?(): Promise<BorrowBackup>;
+}
+
+export interface BorrowBackup {
+  restore(): Promise<void>;
+  /** Is also called after `restore`. */
+  discard(): Promise<void>;
 }
 
 /** The content of a store, as JSON. The ids are the client's. */
@@ -44,6 +52,18 @@ export function saveBorrow(store: BorrowStore, stored: StoredBorrow): Promise<vo
 
 export function removeBorrow(store: BorrowStore): Promise<void> {
   return access(() => store.remove());
+}
+
+/** Undoes the record of a return, also on a full disk. */
+export async function restoreBorrow(store: BorrowStore, stored: StoredBorrow, backup?: BorrowBackup): Promise<void> {
+  try {
+    await saveBorrow(store, stored);
+  } catch {
+    if (backup !== undefined) return access(() => backup.restore());
+    // The record is larger than the borrow, so removing it makes room.
+    await removeBorrow(store);
+    await saveBorrow(store, stored);
+  }
 }
 
 export function damagedError(cause?: unknown): LicError {

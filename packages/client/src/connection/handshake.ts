@@ -20,6 +20,7 @@ import {
 import { ClientError } from '../errors.ts';
 import { base64url } from '../logic/entropy.ts';
 import type { KnownLicenses } from '../logic/grants/known-license.ts';
+import type { LinkFailure } from '../logic/inputs.ts';
 import { type Send, sendSigned } from './send-signed.ts';
 import { checkCertificate, type Trust } from './trust.ts';
 
@@ -216,6 +217,7 @@ function refusal({ code, message, details }: ErrorMessage, address: string): Cli
 }
 
 /** Converts an error of {@link openConnection} to an input for the logic. */
-export function linkFailure(error: unknown): { readonly code: string; readonly message: string } {
-  return { code: isLicError(error) ? error.code : errorCode(error), message: errorMessage(error) };
+export function linkFailure(error: unknown): LinkFailure {
+  const vendor = isLicError(error) && error.details['vendor'];
+  return { code: errorCode(error), message: errorMessage(error), ...(typeof vendor === 'string' && { vendor }) };
 }

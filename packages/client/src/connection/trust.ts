@@ -120,11 +120,14 @@ async function checkSignature(welcome: WelcomeMessage, raw: object, nonce: strin
   }
 }
 
+/** The vendor that an unverified license names. It may have terms that this client can't parse. */
+export const claimedVendor = (license = ''): string | undefined => /"vendor"[^"]+"([\w.-]{1,64})"/.exec(license)?.[1];
+
 function distrust(welcome: WelcomeMessage, why: string, cause?: unknown): ClientError {
   return new ClientError(
     'SERVER_NOT_TRUSTED',
     `The server "${welcome.server.name}" is not trusted: ${why.replace(/\.$/, '')}. Check that the address is that of your license server, and that its license is from this product's vendor.`,
-    { server: welcome.server.name, key: welcome.server.key },
+    { server: welcome.server.name, key: welcome.server.key, vendor: claimedVendor(welcome.license) },
     cause,
   );
 }

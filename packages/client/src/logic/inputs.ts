@@ -20,6 +20,8 @@ export type CallId = number;
 export interface LinkFailure {
   readonly code: string;
   readonly message: string;
+  /** The vendor that the license of an untrusted server names. */
+  readonly vendor?: string;
 }
 
 /** The request for one feature. */

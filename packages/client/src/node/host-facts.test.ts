@@ -1,5 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { hostBindingOf, isHost } from '@lic/core';
 import { expect, it } from 'vitest';
 import { testDirectory } from '../testing/test-directory.ts';
 import { readLinuxFacts, readProgramFacts } from './host-facts.ts';
@@ -66,4 +67,20 @@ it("finds Windows' machine GUID, and the firmware's UUID if there is one, with a
     });
   expect(await factsWith({ MachineGuid: machineId, LastConfig: productUuid })).toEqual({ machineId, productUuid });
   expect(await factsWith({ MachineGuid: machineId })).toEqual({ machineId });
+});
+
+it('asks a fake PowerShell if reg.exe is forbidden', async () => {
+  const [machineId, productUuid] = ['0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0', '{4c4c4544-0032-4e10-8051-c7c04f4b5931}'];
+  const facts = await readProgramFacts('win32', async (file, args) => {
+    if (file.endsWith('reg.exe')) throw new Error('Registry editing has been disabled by your administrator.');
+    return `${args.at(-1)?.endsWith('.MachineGuid') ? machineId : productUuid}\r\n`;
+  });
+  expect(facts).toEqual({ machineId, productUuid });
+});
+
+it('offers no id of only cards if the registry is closed, but still matches one', async () => {
+  const macs = ['3c:fd:fe:00:00:01'];
+  const facts = { ...(await readProgramFacts('win32', () => Promise.reject(new Error('exit 1')))), macs };
+  expect(() => hostBindingOf(facts)).toThrow("the registry can't be read");
+  expect(isHost(hostBindingOf({ macs }), facts)).toBe(true);
 });

@@ -4,6 +4,7 @@ import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type HostFacts, hostBindingOf } from '@lic/core';
+import { errorMessage } from '@lic/interfaces';
 
 /** Text of a file without the white space around it; undefined if it is empty or can't be read. */
 async function readText(...path: readonly string[]): Promise<string | undefined> {
@@ -61,44 +62,62 @@ interface FactProgram {
   readonly pattern: RegExp;
 }
 
-const registryValue = (key: string, name: string): Omit<FactProgram, 'fact'> => ({
-  file: `${process.env['SystemRoot'] ?? 'C:\\Windows'}\\System32\\reg.exe`,
-  args: ['query', key, '/v', name, '/reg:64'],
-  pattern: new RegExp(`${name}\\s+REG_SZ\\s+(\\S+)`),
-});
+const registryValues = [
+  { fact: 'machineId', key: 'SOFTWARE\\Microsoft\\Cryptography', name: 'MachineGuid' },
+  // The firmware's UUID. It tells apart the copies of a disk image, which share their machine id.
+  { fact: 'productUuid', key: 'SYSTEM\\HardwareConfig', name: 'LastConfig' },
+] as const;
 
-/** For systems that have no files with their facts. */
-const factPrograms: Readonly<Record<'darwin' | 'win32', readonly FactProgram[]>> = {
-  darwin: [
-    {
-      fact: 'machineId',
-      file: '/usr/sbin/ioreg',
-      args: ['-rd1', '-c', 'IOPlatformExpertDevice'],
-      pattern: /"IOPlatformUUID" = "([^"]+)"/,
-    },
-  ],
-  win32: [
-    { fact: 'machineId', ...registryValue('HKLM\\SOFTWARE\\Microsoft\\Cryptography', 'MachineGuid') },
-    // The firmware's UUID. It tells apart the copies of a disk image, which share their machine id.
-    { fact: 'productUuid', ...registryValue('HKLM\\SYSTEM\\HardwareConfig', 'LastConfig') },
-  ],
-};
+/** For systems that have no files with their facts: the ways to read them, in the order to try. */
+function factPrograms(platform: 'darwin' | 'win32'): readonly (readonly FactProgram[])[] {
+  if (platform === 'darwin') {
+    const args = ['-rd1', '-c', 'IOPlatformExpertDevice'];
+    return [[{ fact: 'machineId', file: '/usr/sbin/ioreg', args, pattern: /"IOPlatformUUID" = "([^"]+)"/ }]];
+  }
+  const root = process.env['SystemRoot'] ?? 'C:\\Windows';
+  // A 32-bit PowerShell would see another registry.
+  const native = process.env['PROCESSOR_ARCHITEW6432'] ? 'Sysnative' : 'System32';
+  return [
+    registryValues.map(({ fact, key, name }) => ({
+      fact,
+      file: `${root}\\System32\\reg.exe`,
+      args: ['query', `HKLM\\${key}`, '/v', name, '/reg:64'],
+      pattern: new RegExp(`${name}\\s+REG_SZ\\s+(\\S+)`),
+    })),
+    // The policy against registry tools stops reg.exe, but not PowerShell.
+    registryValues.map(({ fact, key, name }) => ({
+      fact,
+      file: `${root}\\${native}\\WindowsPowerShell\\v1.0\\powershell.exe`,
+      args: ['-NoProfile', '-NonInteractive', '-Command', `(Get-ItemProperty 'HKLM:\\${key}').${name}`],
+      pattern: /^\s*(\{?[\da-f-]{32,}\}?)\s*$/i,
+    })),
+  ];
+}
 
-const programMsMax = 5000;
+/** The first start of PowerShell takes seconds. */
+const programMsMax = 15_000;
 
 async function outputOf(file: string, args: readonly string[]): Promise<string> {
   return (await promisify(execFile)(file, args, { timeout: programMsMax, windowsHide: true })).stdout;
 }
 
 /** Reads the machine's facts from the programs of macOS or Windows. The fact of a program that fails is absent. */
-export async function readProgramFacts(platform: keyof typeof factPrograms, run = outputOf): Promise<HostFacts> {
-  const found = await Promise.all(
-    factPrograms[platform].map(async ({ fact, file, args, pattern }) => {
-      const [, value] = pattern.exec(await run(file, args).catch(() => '')) ?? [];
-      return value === undefined ? [] : [[fact, value] as const];
-    }),
-  );
-  return Object.fromEntries(found.flat());
+export async function readProgramFacts(platform: 'darwin' | 'win32', run = outputOf): Promise<HostFacts> {
+  const facts: { machineId?: string; productUuid?: string } = {};
+  for (const programs of factPrograms(platform)) {
+    await Promise.all(
+      programs.map(async ({ fact, file, args, pattern }) => {
+        const [, value] = pattern.exec(await run(file, args).catch(() => '')) ?? [];
+        if (value !== undefined) facts[fact] = value;
+      }),
+    );
+    if (facts.machineId !== undefined) return facts;
+  }
+  const unreadable =
+    platform === 'win32'
+      ? "the registry can't be read with reg.exe or PowerShell"
+      : "ioreg can't read the platform UUID";
+  return { ...facts, unreadable };
 }
 
 async function gatherHostFacts(): Promise<HostFacts> {
@@ -109,13 +128,18 @@ async function gatherHostFacts(): Promise<HostFacts> {
 }
 
 /**
- * This machine's host id, and the facts that it is derived from. The id is absent if nothing identifies the machine.
+ * This machine's host id, and the facts that it is derived from. If nothing identifies the machine for good, the id is
+ * absent, and `reason` says why.
  */
-export async function hostHere(): Promise<{ readonly hostId?: string; readonly hostFacts: HostFacts }> {
+export async function hostHere(): Promise<{
+  readonly hostId?: string;
+  readonly reason?: string;
+  readonly hostFacts: HostFacts;
+}> {
   const hostFacts = await gatherHostFacts();
   try {
     return { hostId: hostBindingOf(hostFacts), hostFacts };
-  } catch {
-    return { hostFacts };
+  } catch (error) {
+    return { reason: errorMessage(error), hostFacts };
   }
 }

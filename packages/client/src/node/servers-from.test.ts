@@ -3,7 +3,8 @@ import { dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import { testDirectory } from '../testing/test-directory.ts';
 import { parseServers } from './parse-servers.ts';
-import { serverFileBytesMax, serverFiles, serversFrom } from './servers-from.ts';
+import { serversFrom } from './servers-from.ts';
+import { serverFileBytesMax, serverFiles } from './setting-places.ts';
 
 test.each([
   ['lic1', ['tls://lic1:7411']],
@@ -38,6 +39,7 @@ test("the vendor's variable overrides the common one, and both override files", 
   expect(find()).toEqual(['tls://own:7411']);
   expect(find({ LIC_SERVERS: 'a', ACME_LABS_LICENSE_SERVERS: '' })).toEqual(['tls://a:7411']);
   expect(find({ LIC_SERVERS: 'a', ACME_LABS_LICENSE_SERVERS: 'b' })).toEqual(['tls://b:7411']);
+  expect(find({ LIC_SERVERS: '/opt/globex/seat.lic' })).toEqual(['tls://own:7411']);
   writeFileSync(own, ' '.repeat(serverFileBytesMax + 1));
   expect(find).toThrow("can't be read");
 });

@@ -18,12 +18,14 @@ export function checkClientOptions(options: ClientOptions): void {
   checkClientSettings(options);
 }
 
-export function checkClientSettings({ identity, controlWaitMs, connectTimeoutMs, agent, retake }: ClientOptions): void {
+export function checkClientSettings(options: ClientOptions): void {
+  const { identity, controlWaitMs, connectTimeoutMs, agent, retake, serversOrigin } = options;
   checkIdentity(identity);
   if (retake !== undefined && typeof retake !== 'boolean') throw mustBe('retake', 'true or false', retake);
   if (controlWaitMs !== undefined) checkNumber(controlWaitMs, 'controlWaitMs', 0, Infinity);
   if (connectTimeoutMs !== undefined) checkNumber(connectTimeoutMs, 'connectTimeoutMs', 0, Infinity);
-  if (agent !== undefined && typeof agent !== 'string') throw mustBe('agent', 'a string', agent);
+  for (const [name, text] of Object.entries({ agent, serversOrigin }))
+    if (text !== undefined && typeof text !== 'string') throw mustBe(name, 'a string', text);
 }
 
 export function checkIdentity(identity: Identity): void {

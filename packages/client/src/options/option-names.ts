@@ -27,6 +27,7 @@ const request = {
 export const optionNames = {
   createClient: namesOf<ClientOptions>({
     servers: true,
+    serversOrigin: true,
     transports: true,
     vendorKey: true,
     revoked: true,

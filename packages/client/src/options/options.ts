@@ -43,6 +43,8 @@ export type ClientOptions = TrustOptions & {
    * the servers.
    */
   readonly servers: readonly string[];
+  /** The variable, file or dialog that `servers` is from, which errors about them name. `serversFrom` supplies it. */
+  readonly serversOrigin?: string;
   /** At least one, e.g. `[tls()]`. The client connects only to addresses with their schemes. */
   readonly transports: readonly TransportFactory[];
   /** Shown in reports and denials. At most 128 characters each. */

@@ -1,11 +1,13 @@
 import { LicError, type Logger, type Runtime, type Transport, type TransportFactory } from '@lic/interfaces';
 import { invalid, mustBe } from './arguments.ts';
+import { withOrigin } from './servers-origin.ts';
 
 /** The transports of a client, by URL scheme. */
 export interface TransportChoice {
   readonly schemes: readonly string[];
-  /** Throws `ADDRESS_INVALID` if no transport serves the address. */
-  transportFor(address: string): Transport;
+  readonly transports: readonly Transport[];
+  /** Throws `ADDRESS_INVALID` if no transport serves the address, and names its `origin`. */
+  transportFor(address: string, origin?: string): Transport;
   /** Looks up the address's name in the background, if its transport can. */
   prefetch(address: string): void;
 }
@@ -28,8 +30,9 @@ export function chooseTransports(
   const schemes = [...byScheme.keys()];
   return {
     schemes,
+    transports: [...new Set(byScheme.values())],
     prefetch: (address) => byScheme.get(schemeOf(address))?.prefetch?.(address),
-    transportFor(address) {
+    transportFor(address, origin) {
       const scheme = schemeOf(address);
       const transport = byScheme.get(scheme);
       if (transport !== undefined) return transport;
@@ -38,7 +41,8 @@ export function chooseTransports(
         secure === undefined
           ? `No transport serves the address "${address}": the given ones serve ${schemes.join(' and ')}. Use an address with one of these schemes, or pass the transport for this one.`
           : `This product needs TLS, and does not connect to "${address}". Write ${secure}${address.slice(scheme.length)} instead. If that server listens without TLS, ask its administrator to switch it to TLS.`;
-      throw new LicError('ADDRESS_INVALID', message, { details: { address, schemes } });
+      const code = 'ADDRESS_INVALID';
+      throw new LicError(code, withOrigin({ code, message }, origin), { details: { address, schemes } });
     },
   };
 }

@@ -11,13 +11,14 @@ export async function waitForSeat(
   attempt: () => Promise<Grant>,
   { wait = 0, signal, onQueued }: CheckoutOptions,
   runtime: Runtime,
+  isWorthWaiting = (): boolean => true,
 ): Promise<Grant> {
   const untilMs = runtime.monotonic() + wait;
   for (let isFirst = true; ; isFirst = false) {
     try {
       return await attempt();
     } catch (error) {
-      if (wait === 0 || !isDenialError(error) || error.code !== 'NO_SEATS') throw error;
+      if (wait === 0 || !isDenialError(error) || error.code !== 'NO_SEATS' || !isWorthWaiting()) throw error;
       if (runtime.monotonic() >= untilMs) {
         const tried = / Tried: .*/.exec(error.message)?.[0] ?? '';
         const message = `No seat of "${error.denial.feature}" became free within ${wait / 1000} s. End another use of it, or wait longer.${tried}`;

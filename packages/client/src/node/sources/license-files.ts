@@ -1,38 +1,54 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { licenseLimits, splitLicenses } from '@lic/core';
-import { decodeText, errorMessage, LicError } from '@lic/interfaces';
-import type { SeatSource } from '../../grant.ts';
+import { licenseLimits } from '@lic/core';
+import { errorCode, errorMessage, LicError } from '@lic/interfaces';
+import { isLicenseFileName } from './find-settings.ts';
 
 /** The most license files in one directory. */
 export const directoryFilesMax = 256;
 
-/** The text of one license, or why there is none. */
-export interface LicenseText {
-  readonly name: SeatSource;
-  readonly text: string | LicError;
+/** The content of a file, or why it can't be read. */
+export interface LicenseFile {
+  readonly path: string;
+  readonly content: Buffer | LicError;
 }
 
-/** The licenses in the file or directory at this absolute path. */
-export async function readLicenses(path: string, mayBeDirectory = true): Promise<readonly LicenseText[]> {
-  const name = { kind: 'file', path } as const;
+/** What a path may be. A `licenseDirectory` may also be missing, empty or closed to the user. */
+type PathKind = 'file' | 'fileOrDirectory' | 'licenseDirectory';
+
+/** Errors of the system that say nothing about the file, such as those of a file server that is down. */
+const outage = /^E(?:[MN]FILE|IO|STALE|BUSY|AGAIN|NOMEM|TIMEDOUT|NOTCONN|(?:HOST|NET)(?:DOWN|UNREACH))$|^UNKNOWN$/;
+
+/** Reads the license files at an absolute path. During an outage, the result is what was read `before`. */
+export async function readLicenseFiles(
+  path: string,
+  kind: PathKind,
+  before: readonly LicenseFile[] = [],
+): Promise<readonly LicenseFile[]> {
   try {
+    if (kind === 'licenseDirectory') return await readDirectory(path, 0, before);
     const stats = await stat(path);
-    if (stats.isDirectory() && mayBeDirectory) return await readDirectory(path);
+    if (stats.isDirectory() && kind !== 'file') return await readDirectory(path, 1, before);
     if (!stats.isFile() || stats.size > licenseLimits.textBytesMax)
       throw new Error(`it is not a file of at most ${licenseLimits.textBytesMax} bytes`);
-    return splitLicenses(decodeText(await readFile(path), 'its content').text).map((text) => ({ name, text }));
+    return [{ path, content: await readFile(path) }];
   } catch (cause) {
+    const code = errorCode(cause);
+    if (outage.test(code) && before.length > 0) return before;
+    if (kind === 'licenseDirectory' && ['ENOENT', 'ENOTDIR', 'EACCES', 'EPERM'].includes(code)) return [];
     const message = `No license can be read from ${path}: ${errorMessage(cause).replace(/\.$/, '')}.`;
-    return [{ name, text: new LicError('LICENSE_UNREADABLE', message, { cause }) }];
+    return [{ path, content: new LicError('LICENSE_UNREADABLE', message, { cause }) }];
   }
 }
 
-async function readDirectory(path: string): Promise<readonly LicenseText[]> {
-  const names = (await readdir(path)).filter((name) => /^[^.].*\.lic$/i.test(name)).sort();
-  if (names.length === 0 || names.length > directoryFilesMax)
-    throw new Error(`expected 1 to ${directoryFilesMax} files *.lic, found ${names.length}`);
-  const texts: (readonly LicenseText[])[] = [];
-  for (const name of names) texts.push(await readLicenses(join(path, name), false));
-  return texts.flat();
+async function readDirectory(directory: string, filesMin: number, before: readonly LicenseFile[]) {
+  const names = (await readdir(directory)).filter(isLicenseFileName).sort();
+  if (names.length < filesMin || names.length > directoryFilesMax)
+    throw new Error(`expected ${filesMin} to ${directoryFilesMax} files *.lic, found ${names.length}`);
+  const files: LicenseFile[] = [];
+  for (const path of names.map((name) => join(directory, name))) {
+    const known = before.filter((file) => file.path === path);
+    files.push(...(await readLicenseFiles(path, 'file', known)));
+  }
+  return files;
 }

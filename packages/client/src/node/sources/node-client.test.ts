@@ -4,17 +4,13 @@ import { ed25519Scheme, signLicense } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import fc from 'fast-check';
-import { expect, test, vi } from 'vitest';
-import { type Holder, updateLicense } from '../../standalone/license-store.ts';
+import { expect, test } from 'vitest';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { testDirectory } from '../../testing/test-directory.ts';
-import { fileLicenseStore } from '../file-stores.ts';
 import { directoryFilesMax } from './license-files.ts';
 import { createClient } from './node-client.ts';
 import { parseSetting } from './setting.ts';
-import { defaultStorePath } from './store-path.ts';
 
-const dayMs = 86_400_000;
 const { publicKey: vendorKey, privateKeyPem } = await ed25519Scheme.generate();
 const terms = {
   vendor: 'acme',
@@ -31,64 +27,9 @@ function machine() {
   const [licenseStore, runtime] = [join(directory, 'store'), createVirtualWorld({ seed: 1 }).runtime('desk')];
   return {
     directory,
-    runtime,
     open: (options: object = {}) => createClient({ vendorKey, transports, trial, licenseStore, runtime, ...options }),
-    /** As a client of another language would. */
-    setHolders: (holders: Record<string, Holder>) =>
-      updateLicense(fileLicenseStore(licenseStore), 'acme T-1', async ({ ledger, shared }) => ({
-        ledger,
-        shared: shared && { ...shared, holders },
-      })),
   };
 }
-
-test('a trial starts with its first seat, and then refuses a clock that is set back', async () => {
-  const { open, runtime } = machine();
-  await using client = open();
-  await expect(client.checkout('merge')).rejects.toMatchObject({
-    details: { sources: [{ kind: 'trial', code: 'UNKNOWN_FEATURE' }] },
-  });
-  runtime.stepWall(10 * dayMs);
-  expect((await client.checkout('compare')).expiresAt).toEqual(new Date('2026-02-10'));
-  runtime.stepWall(-5 * dayMs);
-  expect(await client.checkout('compare').catch(errorCode)).toBe('CLOCK_SET_BACK');
-});
-
-test('a client of another language can reclaim a seat, and keeps it for its hold', async () => {
-  const { open, runtime, setHolders } = machine();
-  await using client = open();
-  const grant = await client.checkout('compare');
-  const seats = [{ feature: 'compare', version: '11.0', count: 1 }];
-  await setHolders({ other: { user: 'bob', host: 'desk', seenMs: runtime.now(), seats } });
-  runtime.stepWall(72_999);
-  expect(await client.checkout('compare').catch(errorCode)).toBe('NO_SEATS');
-  expect(grant.ended).toEqual({ code: 'reclaimed' });
-  runtime.stepWall(1);
-  expect((await client.checkout('compare')).holds).toBe(true);
-});
-
-test('a local seat keeps the process alive, as a seat of servers does', async () => {
-  const { open, runtime } = machine();
-  const setTimer = vi.spyOn(runtime, 'setTimer');
-  await using client = open();
-  const grant = await client.checkout('compare');
-  expect(setTimer.mock.lastCall?.[2]).toEqual({ keepAlive: true });
-  await grant.checkin();
-  expect(setTimer.mock.lastCall?.[2]).toEqual({ keepAlive: false });
-});
-
-test('a local seat is taken again', async () => {
-  const { open, setHolders } = machine();
-  await using client = open({ retake: true });
-  const grant = await client.checkout('compare');
-  const resumed = new Promise((resolve) => grant.on('resumed', resolve));
-  await setHolders({});
-  await client.checkout('merge').catch(errorCode);
-  await resumed;
-  expect(grant).toMatchObject({ holds: true, ended: undefined, source: { kind: 'trial' } });
-  await client.close();
-  expect(grant.ended).toEqual({ code: 'checkedIn' });
-});
 
 test('mistakes get clear errors', async () => {
   const { open, directory } = machine();
@@ -117,6 +58,13 @@ test('a bare file name is a path in any case, if the file exists', () => {
   }
 });
 
+test('double quotes keep any path whole', () => {
+  const property = fc.property(fc.stringMatching(/^\/[a-z ,;#]{0,12}x$/), (path) => {
+    expect(parseSetting(`a, "${path}" # "/b"`)).toEqual({ addresses: ['tls://a:7411'], paths: [path] });
+  });
+  fc.assert(property, { seed: 1 });
+});
+
 test('a setting keeps its paths and addresses apart, in their order', () => {
   const entry = fc.stringMatching(/^((\/|\.\/|C:\\)[a-z @:]{0,9}x|tls:\/\/[a-z]{1,9}:7411)$/);
   const property = fc.property(fc.uniqueArray(entry), fc.constantFrom(',', ' ; ', ' # /x\r\n'), (entries, between) => {
@@ -127,16 +75,4 @@ test('a setting keeps its paths and addresses apart, in their order', () => {
     });
   });
   fc.assert(property, { seed: 1 });
-});
-
-test.for([
-  ['linux', '/var/lib', '/home/ann/.local/state'],
-  ['darwin', '/Library/Application Support', '/home/ann/Library/Application Support'],
-  ['win32', 'C:/ProgramData', 'D:/Local'],
-] as const)("the store on %s is the machine's if its directory exists", ([platform, ...bases]) => {
-  const env = { HOME: '/home/ann', LOCALAPPDATA: 'D:\\Local' };
-  const paths = [true, false].map((exists) => defaultStorePath('acme', { platform, env }, () => exists));
-  expect(paths.map((path) => path.replaceAll('\\', '/'))).toEqual(
-    bases.map((base) => `${base}/acme/license-store/licenses.store`),
-  );
 });

@@ -1,66 +1,69 @@
-import { errorCode, errorMessage, isLicError, type Logger, type Runtime } from '@lic/interfaces';
+import { errorCode, errorMessage, type Logger } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { clientEventNames, createClient as createServerClient } from '../../client.ts';
 import type { ClientEvents, ProductClient } from '../../client-interface.ts';
 import { Emitter } from '../../emitter.ts';
-import { ClientError, closedError } from '../../errors.ts';
+import { closedError } from '../../errors.ts';
 import { type Grant, HeldGrant } from '../../grant.ts';
-import type { LicensedFeature } from '../../licensed-features.ts';
-import { checkCall, checkedSeveral, checkOperation, invalid } from '../../options/arguments.ts';
+import { checkedSeveral, checkOperation } from '../../options/arguments.ts';
+import { shownKey } from '../../options/booking-key.ts';
 import { checkedLogger } from '../../options/client-logger.ts';
 import type { CheckoutOptions, ClientOptions } from '../../options/options.ts';
 import { checkedRevoked } from '../../options/revoked.ts';
 import { chooseTransports } from '../../options/transport-choice.ts';
-import { checkedTrust } from '../../options/vendor-keys.ts';
+import { checkedKeys, checkedTrust } from '../../options/vendor-keys.ts';
 import { RetakenGrants } from '../../retaken-grants.ts';
-import { waitForSeat } from '../../standalone/wait-for-seat.ts';
 import { withDiagnosticLog } from './diagnostic-log.ts';
-import { type NodeClientOptions, readOptions } from './node-options.ts';
-import { resultsOf, type Source } from './source.ts';
+import { findSettings } from './find-settings.ts';
+import { commonOptions, type NodeClientOptions } from './node-options.ts';
+import type { AllSources, SourceCalls } from './source.ts';
+import type { SourceListParts } from './source-list.ts';
 
-/**
- * Creates a client that takes its seats from what the customer's setting names: license files, servers, or else the
- * product's trial. Throws `INVALID_ARGUMENT`, `ADDRESS_INVALID` or `SERVERS_NOT_CONFIGURED`. A file that can't be used
- * shows in the errors of calls.
- */
-export function createClient(options: NodeClientOptions): ProductClient {
-  return new NodeClient(readOptions(options));
+/** What `createClient` of `@lic/client/node` returns. */
+export interface NodeClient extends ProductClient {
+  /**
+   * Verifies a license that the user was sent, and saves it in the vendor's license directory, where the next checkout
+   * of every product finds it. Resolves to the file's path. Needs the options `vendor` and `localLicenses`. Rejects
+   * with the reason why the license can't be used, with `EXPIRED`, or with `STORE_FAILED`.
+   */
+  install(text: string | Uint8Array): Promise<string>;
 }
 
-class NodeClient extends Emitter<ClientEvents> implements ProductClient {
-  readonly #runtime: Runtime;
+/**
+ * Creates a client that takes its seats from the customer's license files and servers, or else from the product's
+ * trial. Throws `INVALID_ARGUMENT`, `ADDRESS_INVALID` or `SERVERS_NOT_CONFIGURED`. A file that can't be used shows in
+ * the errors of calls.
+ */
+export function createClient(options: NodeClientOptions): NodeClient {
+  return new SourcesClient(options, commonOptions(options));
+}
+
+class SourcesClient extends Emitter<ClientEvents> implements NodeClient {
   readonly #logger: Logger;
+  readonly #parts: SourceListParts;
   readonly #retaken: RetakenGrants | undefined;
-  readonly #sources: Promise<readonly Source[]>;
-  /** Set before the sources are known. */
-  #servers: ProductClient | undefined;
+  readonly #sources: Promise<ProductClient | AllSources>;
   #closed: Promise<void> | undefined;
 
-  constructor({ common, files }: ReturnType<typeof readOptions>) {
-    const { runtime = platformRuntime, servers, identity } = common;
+  constructor(options: NodeClientOptions, common: ClientOptions) {
+    const { runtime = platformRuntime, vendor, localLicenses, licenseStore } = options;
     const logger = withDiagnosticLog(checkedLogger(common.logger), runtime);
     super(logger, clientEventNames);
-    this.#runtime = runtime;
     this.#logger = logger;
     if (common.retake)
       this.#retaken = new RetakenGrants({ runtime, logger, checkout: (...request) => this.#checkout(...request) });
-    logger.debug('the setting was read', { servers, paths: files.paths });
-    if (files.paths.length === 0 && servers.length > 0) {
-      this.#sources = Promise.resolve(this.#serverSource(common));
-      return;
-    }
-    const [vendorKey, revoked] = [checkedTrust(common), checkedRevoked(common.revoked)];
-    if (vendorKey === undefined) throw invalid('vendorKey', "A license file needs the vendor's public key.");
-    const { schemes, transportFor } = chooseTransports(common.transports, { runtime, logger });
-    for (const address of servers) transportFor(address);
-    // The code contains the whole ledger, which a product that only uses servers should not have to load.
-    this.#sources = import('./open-files.ts').then(async ({ openFiles }) => {
-      const opened = await openFiles({ ...files, vendorKey, revoked, schemes, identity, runtime, logger });
-      for (const { name, calls } of opened.sources)
-        if (isLicError(calls)) logger.debug('a license is not usable', { ...name, reason: calls.message });
-      const addresses = [...new Set([...servers, ...opened.addresses])];
-      return [...opened.sources, ...this.#serverSource({ ...common, servers: addresses })];
-    });
+    const trust = { vendorKey: checkedTrust(common) ?? [], revoked: checkedRevoked(common.revoked) };
+    const choice = chooseTransports(common.transports, { runtime, logger });
+    const plan = findSettings(options, choice);
+    for (const { origin, addresses, paths, error } of plan.settings)
+      logger.debug('the setting was read', { origin, servers: addresses, paths, error: error?.message });
+    const transports = choice.transports.map((transport) => () => transport);
+    const booking = shownKey(common.booking, logger) ?? false;
+    const connect: SourceListParts['connect'] = ({ addresses: servers, origin: serversOrigin }) =>
+      this.#connect({ ...common, servers, serversOrigin, transports, booking, logger, retake: false });
+    const product = { vendor, localLicenses, licenseStore, identity: common.identity, schemes: choice.schemes };
+    this.#parts = { ...plan, ...trust, ...product, runtime, logger, connect };
+    this.#sources = openSources(this.#parts);
     // Each call reports a failure.
     this.#sources.catch(() => {});
   }
@@ -72,7 +75,7 @@ class NodeClient extends Emitter<ClientEvents> implements ProductClient {
 
   checkoutAll: ProductClient['checkoutAll'] = async (wanted, options) => {
     const features = checkedSeveral(wanted).map(({ feature }) => feature);
-    const grants = await this.#first(features.join(), options, (calls) => calls.checkoutAll(wanted, options));
+    const grants = await this.#logged(features.join(), options, (calls) => calls.checkoutAll(wanted, options));
     return grants.map((grant, at) => this.#retaken?.keep(grant, wanted[at]) ?? grant);
   };
 
@@ -83,24 +86,28 @@ class NodeClient extends Emitter<ClientEvents> implements ProductClient {
   };
 
   consume: ProductClient['consume'] = (feature, options) =>
-    this.#first(feature, options, (calls) => calls.consume(feature, options));
+    this.#logged(feature, options, (calls) => calls.consume(feature, options));
 
-  book: ProductClient['book'] = async (...args) => (await this.#requireServers()).book(...args);
-  borrow: ProductClient['borrow'] = async (...args) => (await this.#requireServers()).borrow(...args);
-  returnBorrow: ProductClient['returnBorrow'] = async (store) => (await this.#requireServers()).returnBorrow(store);
-  presentBorrow: ProductClient['presentBorrow'] = async (store) => (await this.#requireServers()).presentBorrow(store);
-  status: ProductClient['status'] = async (options) => (await this.#requireServers()).status(options);
-  admin: ProductClient['admin'] = async (...args) => (await this.#requireServers()).admin(...args);
+  features: ProductClient['features'] = async () => (await this.#openSources()).features();
+  book: ProductClient['book'] = (...args) => this.#atServers((client) => client.book(...args));
+  borrow: ProductClient['borrow'] = (...args) => this.#atServers((client) => client.borrow(...args));
+  returnBorrow: ProductClient['returnBorrow'] = (store) => this.#atServers((client) => client.returnBorrow(store));
+  presentBorrow: ProductClient['presentBorrow'] = (store) => this.#atServers((client) => client.presentBorrow(store));
+  status: ProductClient['status'] = (options) => this.#atServers((client) => client.status(options));
+  admin: ProductClient['admin'] = (...args) => this.#atServers((client) => client.admin(...args));
 
-  async features(): Promise<readonly LicensedFeature[]> {
-    const lists: (readonly LicensedFeature[])[] = [];
-    for await (const list of resultsOf(await this.#openSources(), (calls) => calls.features())) lists.push(list);
-    return lists.flat();
+  async install(text: string | Uint8Array): Promise<string> {
+    await this.#openSources();
+    checkedKeys(this.#parts.vendorKey);
+    return (await import('./install.ts')).installForProduct(text, this.#parts);
   }
 
   close(): Promise<void> {
     this.#retaken?.close();
-    this.#closed ??= this.#closeSources();
+    this.#closed ??= this.#sources.then(
+      (sources) => sources.close(),
+      () => {},
+    );
     return this.#closed;
   }
 
@@ -108,61 +115,53 @@ class NodeClient extends Emitter<ClientEvents> implements ProductClient {
     return this.close();
   }
 
-  async #closeSources(): Promise<void> {
-    const sources = await this.#sources.catch(() => []);
-    await Promise.all(sources.flatMap(({ calls }) => (isLicError(calls) ? [] : [calls.close()])));
+  #checkout(feature: string, options: CheckoutOptions): Promise<Grant> {
+    return this.#logged(feature, options, (calls) => calls.checkout(feature, options));
   }
 
-  async #checkout(feature: string, options: CheckoutOptions): Promise<Grant> {
-    checkCall('checkout', options);
-    await this.#sources;
-    const attempt = (): Promise<Grant> =>
-      this.#first(feature, options, (calls, { kind }) =>
-        calls.checkout(feature, kind === 'server' ? options : { ...options, wait: 0 }),
-      );
-    return this.#servers === undefined ? waitForSeat(attempt, options, this.#runtime) : attempt();
-  }
-
-  /** The result of the first source that serves a request. */
-  async #first<Result>(
+  async #logged<Result>(
     feature: string,
     options: Pick<CheckoutOptions, 'signal'> | undefined,
-    call: Parameters<typeof resultsOf<Result>>[1],
+    call: (calls: SourceCalls) => Promise<Result>,
   ): Promise<Result> {
-    const results = resultsOf(await this.#openSources(), async (calls, name) => {
-      const result = await call(calls, name);
-      this.#logger.debug('checkout granted', { feature, ...(result instanceof HeldGrant ? result.source : name) });
-      return result;
-    });
+    const sources = await this.#openSources();
     try {
-      for await (const result of results) return result;
-      throw new ClientError('SERVERS_NOT_CONFIGURED', 'The setting names no license and no server.');
+      const result = await call(sources);
+      const grant: unknown = Array.isArray(result) ? result[0] : result;
+      this.#logger.debug('checkout granted', { feature, ...(grant instanceof HeldGrant && grant.source) });
+      return result;
     } catch (error) {
       this.#logger.debug('checkout failed', { feature, code: errorCode(error), reason: errorMessage(error) });
       throw options?.signal?.aborted ? options.signal.reason : error;
     }
   }
 
-  async #openSources(): Promise<readonly Source[]> {
+  async #openSources(): Promise<ProductClient | AllSources> {
     const sources = await this.#sources;
     if (this.#closed !== undefined) throw closedError();
     return sources;
   }
 
-  async #requireServers(): Promise<ProductClient> {
-    await this.#openSources();
-    if (this.#servers !== undefined) return this.#servers;
-    throw new ClientError('SERVERS_NOT_CONFIGURED', 'This needs license servers, and the setting names none.');
+  async #atServers<Result>(call: (client: ProductClient) => Promise<Result>): Promise<Result> {
+    const sources = await this.#openSources();
+    return 'atServers' in sources ? sources.atServers(call) : call(sources);
   }
 
-  #serverSource(options: ClientOptions): readonly Source[] {
-    if (options.servers.length === 0) return [];
-    this.#servers = createServerClient({ ...options, logger: this.#logger, retake: false });
+  #connect(options: ClientOptions): ProductClient {
+    const client = createServerClient(options);
     for (const type of ['connected', 'disconnected', 'moving', 'serverRefused'] as const)
-      this.#servers.on(type, (event) => {
+      client.on(type, (event) => {
         this.#logger.debug(type, { ...event });
         this.emit(type, event);
       });
-    return [{ name: { kind: 'server' }, calls: this.#servers }];
+    return client;
   }
+}
+
+/** If one setting's servers are the only source, no further code is loaded. */
+function openSources(parts: SourceListParts): Promise<ProductClient | AllSources> {
+  const [only, ...others] = parts.settings;
+  if (only && !only.error && !parts.trial && only.paths.length + others.length + parts.directories.length === 0)
+    return Promise.resolve(parts.connect(only));
+  return import('./source-order.ts').then(({ SourceOrder }) => new SourceOrder(parts));
 }

@@ -1,4 +1,6 @@
 import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { homeDirectory } from '../directories.ts';
 import { parseServers } from '../parse-servers.ts';
 
 /** What a customer's setting names. */
@@ -8,19 +10,41 @@ export interface Setting {
   readonly paths: readonly string[];
 }
 
-const isPath = (piece: string): boolean =>
-  !piece.includes('://') && (/^[./]|\\|\/\S/.test(piece) || (/\.lic$/i.test(piece) && existsSync(piece)));
-
 /**
  * Reads a list of servers, license files and directories (docs/reference/local-licenses.md). Throws `ADDRESS_INVALID`.
  *
  * @param source Where the text is from, for the message.
+ * @param directory The directory of the settings file that has the text.
  */
-export function parseSetting(text: string, source?: string): Setting {
+export function parseSetting(text: string, source?: string, directory?: string): Setting {
+  const exists = (piece: string): boolean => existsSync(locate(piece, directory));
+  const isPath = (piece: string): boolean =>
+    !piece.includes('://') && (/^[./]|\\|\/\S/.test(piece) || (/\.lic$/i.test(piece) && exists(piece)));
   const pieces = text
-    .replace(/#.*/g, '')
-    .split(/[,;\r\n]/)
-    .map((piece) => piece.trim().replace(/^"(.*)"$/, '$1'));
+    .split(/[\r\n]/)
+    .flatMap((line) => (isPath(bare(line)) && exists(bare(line)) ? [line] : piecesOf(line, isPath)))
+    .map(bare);
   const paths = new Set(pieces.filter(isPath));
   return { addresses: parseServers(pieces.filter((piece) => !paths.has(piece)).join(), source), paths: [...paths] };
+}
+
+/** The absolute path that a path of a setting stands for. */
+export function locate(path: string, directory = ''): string {
+  if (existsSync(path)) return resolve(path);
+  const home = /^~[/\\]/.test(path) && homeDirectory();
+  return home ? resolve(join(home, path.slice(2))) : resolve(directory, path);
+}
+
+const bare = (piece: string): string => piece.trim().replace(/^"(.*)"$/, '$1');
+
+function piecesOf(line: string, isPath: (piece: string) => boolean): readonly string[] {
+  const pieces: string[] = [];
+  for (let rest = line; rest !== ''; ) {
+    const [quoted = '', inside = ''] = /^\s*"([^"]*)"/.exec(rest) ?? [];
+    const kept = isPath(inside) ? quoted.length : 0;
+    const end = kept + rest.slice(kept).search(/[,;#]|$/);
+    pieces.push(rest.slice(0, end));
+    rest = rest[end] === '#' ? '' : rest.slice(end + 1);
+  }
+  return pieces;
 }

@@ -1,13 +1,15 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { decisionCase } from '../../testing/vectors/decisions.ts';
-import { hostCases, settingCases, storeCases, timeCases } from '../../testing/vectors/rules.ts';
+import { hostCases, storeCases, timeCases } from '../../testing/vectors/rules.ts';
+import { settingCases, textCases } from '../../testing/vectors/sources.ts';
 
 const decisions = await Promise.all(Array.from({ length: 60 }, (_, seed) => decisionCase(seed)));
 
 it.each(
   Object.entries({
     settings: settingCases,
+    'license-texts': textCases,
     'host-ids': hostCases,
     'local-decisions': decisions,
     'local-time': timeCases,

@@ -1,3 +1,4 @@
+import { LicError } from '@lic/interfaces';
 import { sha256Hex } from '#crypto';
 import { type HostFacts, manufacturerMacs, normalizedId, singleFactId, unknownHost } from './host-id.ts';
 
@@ -56,9 +57,14 @@ const kinds = Object.keys(hostFactKinds) as readonly HostFactKind[];
  * that host. It has hashes only, not the identifiers.
  *
  * @returns `host:`, followed by hashes such as `m4f0c…` between dots.
- * @throws `HOST_ID_UNKNOWN` if no fact is known.
+ * @throws `HOST_ID_UNKNOWN` if no fact is known, or the machine id is `unreadable`.
  */
 export const hostBindingOf = (facts: HostFacts): string => {
+  if (facts.unreadable !== undefined)
+    throw new LicError(
+      'HOST_ID_UNKNOWN',
+      `This machine has no host id: ${facts.unreadable}. Ask its administrator, or ask for a license without host id.`,
+    );
   const known = hostFactHashes(facts);
   const parts = kinds.flatMap((kind) =>
     known[kind].slice(0, devicesMax).map((hash) => `${hostFactKinds[kind]}${hash}`),

@@ -16,6 +16,11 @@ export interface HostFacts {
   readonly cards?: readonly string[];
   /** Serial numbers of the built-in disks. */
   readonly disks?: readonly string[];
+  /**
+   * Why the machine id can't be read, as a clause. Such a machine gets no host id, because one of only the cards that
+   * are up would not last. Existing ids still match it.
+   */
+  readonly unreadable?: string;
 }
 
 /** Hexadecimal digits of the hash in a host id: 128 bits. */

@@ -1,0 +1,80 @@
+import { type License, type VendorKeys, verifyLicense } from '@lic/core';
+import { isLicError, LicError } from '@lic/interfaces';
+import { claimedVendor } from '../../connection/trust.ts';
+import { orError } from '../../errors.ts';
+import type { SeatSource } from '../../grant.ts';
+import { licensesIn, oneLicenseIn } from '../../license-texts.ts';
+import type { Revoked } from '../../options/options.ts';
+import { checkNotRevoked, checkUsableHere } from '../../standalone/open-license.ts';
+import { thisMachine } from '../this-machine.ts';
+
+/** What a product accepts. */
+export interface LicenseChecks {
+  readonly vendor?: string | undefined;
+  readonly vendorKey: VendorKeys;
+  readonly revoked: Revoked;
+  readonly localLicenses: boolean | undefined;
+  /** The schemes that the product's transports serve. Default: all. */
+  readonly schemes?: readonly string[];
+}
+
+/** A license, or why the product can't use it. */
+export interface CheckedLicense {
+  readonly name: SeatSource;
+  readonly text: string;
+  readonly license: License | LicError;
+  /** The addresses of its servers that the product can reach, by rank. */
+  readonly addresses: readonly string[];
+  /** Whether it was refused as another vendor's. */
+  readonly isForeign?: boolean;
+}
+
+/** Checks each license in a file's content, or the shipped trial. */
+export async function checkLicenses(
+  content: string | Uint8Array | LicError,
+  name: SeatSource,
+  checks: LicenseChecks,
+): Promise<readonly CheckedLicense[]> {
+  const texts = isLicError(content)
+    ? content
+    : orError(() => (name.kind === 'trial' ? [oneLicenseIn(content)] : licensesIn(content)));
+  if (isLicError(texts)) return [{ name, text: '', license: texts, addresses: [] }];
+  return Promise.all(
+    texts.map(async (text) => {
+      try {
+        const license = await usableLicense(text, name, checks);
+        return { name, text, license, addresses: addressesOf(license, checks) };
+      } catch (error) {
+        if (!isLicError(error)) throw error;
+        const isForeign = error.code === 'LICENSE_SIGNATURE' && claimedVendor(text) !== checks.vendor;
+        return { name, text, license: error, addresses: [], isForeign };
+      }
+    }),
+  );
+}
+
+async function usableLicense(text: string, { kind }: SeatSource, checks: LicenseChecks): Promise<License> {
+  const license = await verifyLicense(text, checks.vendorKey);
+  checkNotRevoked(license, checks.revoked);
+  if (kind === 'file' && license.servers.length > 0) {
+    if (addressesOf(license, checks).length > 0) return license;
+    throw new LicError(
+      'ADDRESS_INVALID',
+      `License ${license.id} names no server that this product can reach by ${checks.schemes?.join(' or ')}. Name the servers' addresses instead.`,
+    );
+  }
+  if (kind === 'file' && checks.localLicenses !== true)
+    throw new LicError(
+      'LOCAL_LICENSES_DISABLED',
+      `License ${license.id} has no servers, and this product does not accept such licenses. Ask its vendor.`,
+    );
+  await checkUsableHere(license, thisMachine);
+  return license;
+}
+
+function addressesOf({ servers }: License, { schemes }: LicenseChecks): readonly string[] {
+  return servers
+    .toSorted((a, b) => a.rank - b.rank)
+    .map(({ address }) => address)
+    .filter((address) => schemes?.some((scheme) => address.startsWith(`${scheme}://`)) ?? true);
+}

@@ -1,0 +1,72 @@
+import { LicError } from '@lic/interfaces';
+import { DenialError, isDenialError } from '../../errors.ts';
+import type { LinkFailure } from '../../logic/inputs.ts';
+import type { Source } from './source.ts';
+
+/** The error of each source that has failed in one call, in the order tried. */
+export type Failures = ReadonlyMap<Source, LicError>;
+
+type Failure = readonly [Source, LicError];
+
+/** A row of the trial's table in docs/reference/local-licenses.md. */
+export type TrialUse = 'mayStart' | 'ifBegun' | 'never';
+
+/** Whether an error of servers means that no trusted server has answered. */
+export const isOutage = ({ code }: LicError): boolean => code === 'NO_SERVER' || code === 'SERVER_NOT_TRUSTED';
+
+/** The servers that sent a welcome, but were not trusted. */
+function distrusted(error: LicError): readonly LinkFailure[] {
+  const servers = isOutage(error) ? (error.details['servers'] as readonly LinkFailure[] | undefined) : undefined;
+  return servers?.filter(({ code }) => code === 'SERVER_NOT_TRUSTED') ?? [];
+}
+
+function areForeignServers(error: LicError, vendor: string | undefined): boolean {
+  const answered = distrusted(error);
+  return vendor !== undefined && answered.length > 0 && answered.every((one) => (one.vendor ?? vendor) !== vendor);
+}
+
+const notLicensed = new Set(['UNKNOWN_FEATURE', 'VERSION_NOT_LICENSED', 'RELEASE_NOT_COVERED']);
+
+/** What the failures of all other sources leave for the trial. The strictest one decides. */
+export function trialUse(failures: Failures, vendor: string | undefined): TrialUse {
+  const uses = [...failures].map(([{ servers, isForeign }, error]): TrialUse => {
+    if (isForeign || areForeignServers(error, vendor)) return 'mayStart';
+    if (servers === undefined) {
+      if (notLicensed.has(error.code)) return 'mayStart';
+      return error.code === 'NO_SEATS' ? 'never' : 'ifBegun';
+    }
+    const isOwn = isOutage(error) ? distrusted(error).some((one) => one.vendor === vendor) : servers.wasReached;
+    return isOwn ? 'never' : 'ifBegun';
+  });
+  return (['never', 'ifBegun'] as const).find((use) => uses.includes(use)) ?? 'mayStart';
+}
+
+/** Whether no server has decided a request, so that a borrow may serve it. */
+export const isUndecided = (failures: Failures): boolean =>
+  [...failures].every(([{ servers }, error]) => !servers || isOutage(error) || error.code === 'NO_QUORUM');
+
+/** The lower, the more an error tells the user. Other codes have 0. */
+const codeRanks: Readonly<Record<string, number>> = {
+  NO_SEATS: -1,
+  WAIT_OVER: -1,
+  UNKNOWN_FEATURE: 1,
+  LICENSE_SIGNATURE: 2,
+};
+const foreignServersRank = 3;
+/** Decides among equals. */
+const kindRanks: Readonly<Record<string, number>> = { trial: -0.2, server: -0.1 };
+
+/** The error of a call that has failed at every source, of which there is at least one. */
+export function combinedError(failures: Failures, vendor: string | undefined): LicError {
+  const rankOf = ([{ name }, error]: Failure): number =>
+    (areForeignServers(error, vendor) ? foreignServersRank : (codeRanks[error.code] ?? 0)) +
+    (kindRanks[name.kind] ?? 0);
+  const [source, best] = [...failures].reduce((first, other) => (rankOf(other) < rankOf(first) ? other : first));
+  if (failures.size === 1 && source.name.kind === 'server') return best;
+  const sources = [...failures].map(([{ name }, error]) => ({ ...name, code: error.code, message: error.message }));
+  const tried = sources.map(({ kind, path = kind, code }) => `${path} (${code})`);
+  const message = `${best.message} Tried: ${tried.join(', ')}.`;
+  const details = { ...best.details, sources };
+  if (isDenialError(best)) return new DenialError({ ...details, ...best.denial, message });
+  return new LicError(best.code, message, { retryable: best.retryable, details, cause: best });
+}

@@ -1,0 +1,118 @@
+import type { ProductClient } from '../../client-interface.ts';
+import { closedError } from '../../errors.ts';
+import { runSerially } from '../../run-serially.ts';
+import type { FoundSetting, SourcePlan } from './find-settings.ts';
+import { type LicenseFile, readLicenseFiles } from './license-files.ts';
+import type { LocalLicenses, LocalLicensesParts, OpenedFile } from './local-licenses.ts';
+import type { Servers, Source, Trial } from './source.ts';
+
+export interface SourceListParts extends SourcePlan, LocalLicensesParts {
+  /** Creates a client of these servers. */
+  readonly connect: (setting: Pick<FoundSetting, 'addresses' | 'origin'>) => ProductClient;
+}
+
+/** Turns the license directories and settings into sources, and owns those. */
+export class SourceList {
+  readonly #parts: SourceListParts;
+  /** The last content of each path that a setting names. */
+  readonly #read = new Map<string, readonly LicenseFile[]>();
+  /** The keys are sorted addresses. */
+  readonly #servers = new Map<string, Source & { readonly servers: Servers }>();
+  #local: LocalLicenses | undefined;
+  #trial: Promise<Trial> | undefined;
+  #nextScan: Promise<readonly Source[]> | undefined;
+  #isClosed = false;
+
+  constructor(parts: SourceListParts) {
+    this.#parts = parts;
+  }
+
+  /** The sources other than the trial, in order, as the files are now. Calls share a scan that has not begun yet. */
+  scan(): Promise<readonly Source[]> {
+    this.#nextScan ??= runSerially(this, () => {
+      this.#nextScan = undefined;
+      return this.#scan();
+    });
+    return this.#nextScan;
+  }
+
+  async trial(): Promise<Trial | undefined> {
+    const { trial } = this.#parts;
+    if (trial === undefined) return undefined;
+    const local = await this.#localLicenses();
+    this.#trial ??= local.openTrial(trial);
+    return this.#trial;
+  }
+
+  checkOpen(): void {
+    if (this.#isClosed) throw closedError();
+  }
+
+  /** Does not wait for a scan, whose disk may hang. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([
+      this.#local?.close(),
+      ...[...this.#servers.values()].map(({ servers }) => servers.client.close()),
+    ]);
+  }
+
+  async #scan(): Promise<readonly Source[]> {
+    const { directories, settings } = this.#parts;
+    const read = await Promise.all([
+      this.#readFiles({ addresses: [], paths: directories }, 'licenseDirectory'),
+      ...settings.map((setting) => this.#readFiles(setting, 'fileOrDirectory')),
+    ]);
+    const all = read.flatMap(({ files }) => files);
+    const opened = all.length === 0 ? undefined : await (await this.#localLicenses()).update(all);
+    this.checkOpen();
+    const sources = read.flatMap(({ setting, files }) =>
+      this.#sourcesOf(
+        setting,
+        files.map(({ path }) => ({ path, sources: [], addresses: [], ...opened?.get(path) })),
+      ),
+    );
+    return [...new Set(sources)];
+  }
+
+  async #readFiles(setting: FoundSetting, kind: 'licenseDirectory' | 'fileOrDirectory') {
+    const read = async (path: string): Promise<readonly LicenseFile[]> => {
+      const files = await readLicenseFiles(path, kind, this.#read.get(path));
+      this.#read.set(path, files);
+      return files;
+    };
+    return { setting, files: (await Promise.all(setting.paths.map(read))).flat() };
+  }
+
+  #sourcesOf(setting: FoundSetting, files: readonly (OpenedFile & { readonly path: string })[]): readonly Source[] {
+    if (setting.error) return [{ name: { kind: 'server' }, calls: setting.error }];
+    const local = files.flatMap(({ sources }) => sources);
+    const addresses = [...new Set([setting, ...files].flatMap((one) => one.addresses))];
+    if (addresses.length === 0) return local;
+    const origins = [setting.origin ?? [], files.filter((file) => file.addresses.length > 0).map(({ path }) => path)];
+    return [...local, this.#serversAt(addresses, origins.flat().join(' and ') || undefined)];
+  }
+
+  #serversAt(addresses: readonly string[], origin: string | undefined): Source {
+    const key = addresses.toSorted().join();
+    const known = this.#servers.get(key);
+    if (known !== undefined) return known;
+    const client = this.#parts.connect({ addresses, origin });
+    const servers: Servers = { client, wasReached: false };
+    client.on('connected', () => {
+      servers.wasReached = true;
+      servers.outage = undefined;
+    });
+    const source = { name: { kind: 'server' }, calls: client, servers } as const;
+    this.#servers.set(key, source);
+    return source;
+  }
+
+  async #localLicenses(): Promise<LocalLicenses> {
+    if (this.#local !== undefined) return this.#local;
+    // The code contains the whole ledger, which a product that only finds servers should not have to load.
+    const { LocalLicenses: Licenses } = await import('./local-licenses.ts');
+    this.#local ??= new Licenses(this.#parts);
+    return this.#local;
+  }
+}

@@ -1,0 +1,157 @@
+import { isLicError, type LicError } from '@lic/interfaces';
+import { BorrowedGrants } from '../../borrow/borrowed-grants.ts';
+import type { ProductClient } from '../../client-interface.ts';
+import { ClientError, isDenialError } from '../../errors.ts';
+import type { Grant } from '../../grant.ts';
+import type { LicensedFeature } from '../../licensed-features.ts';
+import { checkCall, checkedRequest, checkStore } from '../../options/arguments.ts';
+import type { CheckoutOptions } from '../../options/options.ts';
+import { waitForSeat } from '../../standalone/wait-for-seat.ts';
+import { notConfigured, placesOf } from '../setting-places.ts';
+import type { AllSources, Source, SourceCalls } from './source.ts';
+import { combinedError, type Failures, isOutage, isUndecided, trialUse } from './source-failures.ts';
+import { SourceList, type SourceListParts } from './source-list.ts';
+
+/** For this long, servers that could not be used don't delay the sources after them again, ms. */
+export const outageMs = 60_000;
+
+/** One call on its way through the sources. */
+interface Round<Result> {
+  readonly call: (calls: SourceCalls, source: Source) => Promise<Result>;
+  /** Whether an error must not lead to the next source. */
+  readonly isFinal?: (error: LicError, source: Source) => boolean;
+  readonly needsServers?: boolean;
+}
+
+/** Tries a client's sources one after the other (docs/reference/local-licenses.md, The order). */
+export class SourceOrder implements AllSources {
+  readonly #parts: SourceListParts;
+  readonly #list: SourceList;
+  readonly #borrowed: BorrowedGrants;
+
+  constructor(parts: SourceListParts) {
+    const { runtime, logger, vendorKey, revoked, identity } = parts;
+    this.#parts = parts;
+    this.#list = new SourceList(parts);
+    this.#borrowed = new BorrowedGrants({ runtime, logger, vendorKey, revoked, host: identity.host });
+  }
+
+  checkout: SourceCalls['checkout'] = async (feature, options = {}) => {
+    checkCall('checkout', options);
+    const wanted = checkedRequest(feature, options);
+    const { orBorrowed, ...first } = options;
+    if (orBorrowed !== undefined) checkStore(orBorrowed, 'orBorrowed');
+    const failures = new Map<Source, LicError>();
+    const ask = (how: CheckoutOptions): Promise<Grant> => {
+      const call = (calls: SourceCalls, { servers }: Source): Promise<Grant> => {
+        const hasWaited = [...failures.values()].some(({ code }) => code === 'WAIT_OVER');
+        return calls.checkout(feature, servers && !hasWaited ? how : { ...how, wait: 0 });
+      };
+      return this.#first({ call }, failures);
+    };
+    const attempt = (): Promise<Grant> => {
+      // While the checkout polls a local license, servers must not hold it up.
+      const how = failures.size === 0 ? first : { ...first, wait: 0, failFast: true };
+      failures.clear();
+      if (orBorrowed === undefined) return ask(how);
+      const askFirst = (hasBorrow: boolean) => ask({ ...how, failFast: how.failFast ?? hasBorrow });
+      const mayBorrow = (): boolean => isUndecided(failures) && !options.signal?.aborted;
+      return this.#borrowed.checkout(orBorrowed, wanted, askFirst, mayBorrow);
+    };
+    const isLocalFull = (): boolean => [...failures].some(([{ servers }, { code }]) => !servers && code === 'NO_SEATS');
+    return waitForSeat(attempt, options, this.#parts.runtime, isLocalFull);
+  };
+
+  checkoutAll: SourceCalls['checkoutAll'] = (wanted, options) =>
+    this.#first({ call: (calls) => calls.checkoutAll(wanted, options) });
+
+  consume: SourceCalls['consume'] = (feature, options) =>
+    this.#first({
+      call: (calls) => calls.consume(feature, options),
+      // The servers may have counted the units.
+      isFinal: (error, { servers }) => servers?.wasReached === true && !isDenialError(error),
+    });
+
+  atServers<Result>(call: (client: ProductClient) => Promise<Result>): Promise<Result> {
+    return this.#first({
+      call: (_, { servers }) => call(servers!.client),
+      // Other servers know nothing of a borrow that these may have lent.
+      isFinal: (error, { servers }) => servers !== undefined && (servers.wasReached || !isOutage(error)),
+      needsServers: true,
+    });
+  }
+
+  async features(): Promise<readonly LicensedFeature[]> {
+    let all: readonly LicensedFeature[] = [];
+    for await (const list of this.#results({ call: (calls) => calls.features() }, new Map())) {
+      const listed = new Set(all.map(({ feature }) => feature));
+      all = all.concat(list.filter(({ feature, source }) => source.kind !== 'trial' || !listed.has(feature)));
+    }
+    return all;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#list.close(), this.#borrowed.close()]);
+  }
+
+  async #first<Result>(round: Round<Result>, failures = new Map<Source, LicError>()): Promise<Result> {
+    return (await this.#results(round, failures).next()).value as Result;
+  }
+
+  /** Yields the result of each source that serves the call, and fills `failures`. Throws if there is no result. */
+  async *#results<Result>(round: Round<Result>, failures: Map<Source, LicError>): AsyncGenerator<Result> {
+    const { runtime, vendor } = this.#parts;
+    let hasResult = false;
+    for await (const source of this.#order(round, failures)) {
+      const { calls, servers } = source;
+      try {
+        this.#list.checkOpen();
+        if (isLicError(calls)) throw calls;
+        yield await round.call(calls, source);
+        hasResult = true;
+      } catch (error) {
+        if (!isLicError(error) || error.code === 'INVALID_ARGUMENT' || error.code === 'CLOSED') throw error;
+        if (servers && isOutage(error)) servers.outage = { error, untilMs: runtime.monotonic() + outageMs };
+        if (round.isFinal?.(error, source)) throw error;
+        failures.set(source, error);
+      }
+    }
+    if (!hasResult) throw failures.size > 0 ? combinedError(failures, vendor) : this.#noSource(round);
+  }
+
+  /** Yields the sources to ask. The caller enters each failure before it takes the next source. */
+  async *#order({ needsServers }: Round<unknown>, failures: Map<Source, LicError>): AsyncGenerator<Source> {
+    const sources = (await this.#list.scan()).filter(({ name }) => !needsServers || name.kind === 'server');
+    const postponed: Source[] = [];
+    for (const source of sources) {
+      const outage = source.servers?.outage;
+      if (outage !== undefined && this.#parts.runtime.monotonic() < outage.untilMs) {
+        failures.set(source, outage.error);
+        postponed.push(source);
+      } else yield source;
+    }
+    const haveServersAnswered = (): boolean =>
+      sources.some((source) => source.servers && !(failures.has(source) && isOutage(failures.get(source)!)));
+    const haveServersServed = sources.some((source) => source.servers && !failures.has(source));
+    const trial = needsServers || haveServersServed ? [] : await this.#trialAfter(failures);
+    yield* trial;
+    if (![...sources, ...trial].every((source) => failures.has(source))) return;
+    for (const source of postponed) if (!haveServersAnswered()) yield source;
+    // Servers that were out of reach may have turned out to be another vendor's.
+    if (postponed.length > 0 && trial.length === 0 && !needsServers) yield* await this.#trialAfter(failures);
+  }
+
+  /** The trial, if it may be used. */
+  async #trialAfter(failures: Failures): Promise<readonly Source[]> {
+    const use = trialUse(failures, this.#parts.vendor);
+    const trial = use === 'never' ? undefined : await this.#list.trial();
+    return trial !== undefined && (use === 'mayStart' || (await trial.hasBegun())) ? [trial] : [];
+  }
+
+  #noSource({ needsServers }: Round<unknown>): LicError {
+    const { vendor, directories, settings } = this.#parts;
+    if (vendor !== undefined && settings.length === 0)
+      return notConfigured(placesOf(vendor), needsServers ? [] : directories);
+    return new ClientError('SERVERS_NOT_CONFIGURED', 'This needs license servers, and the setting names none.');
+  }
+}
