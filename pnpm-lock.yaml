@@ -363,6 +363,9 @@ importers:
       '@lic/support':
         specifier: workspace:*
         version: link:../support
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../packages/testkit
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp

@@ -62,6 +62,7 @@ export const mayImport = {
     'packages/core',
     'packages/interfaces',
     'packages/protocol',
+    'packages/testkit',
     'packages/transport-tcp',
   ],
   'labs/fault-lab': [

@@ -80,6 +80,10 @@ it('wrong usage is explained', async () => {
     [['jvaa'], '"jvaa" is neither a file nor one of javascript'],
     [['--only', 'xyzzy'], 'No scenario has "xyzzy"'],
     [['--timeout', 'long'], '--timeout must be'],
+    [['differential', 'c+jvaa'], '"jvaa" is not one of javascript'],
+    [['differential', '--cases', '100001'], '--cases must be a whole number from 1 to 100000'],
+    [['differential', '--seed', 'x'], '--seed must be'],
+    [['differential', '--only', 'xyzzy'], 'No fixed case has "xyzzy"'],
     [['--fast'], "Unknown option '--fast'"],
     [[path], 'Unrecognized key: "drivers"'],
   ] as const)

@@ -8,6 +8,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { ClientUnderTest } from './clients/client-under-test.ts';
 import { javascriptClient } from './clients/javascript.ts';
 import { readRegistration, registeredClients } from './clients/registration.ts';
+import { differential, differentialUsage } from './differential/command.ts';
 import { printable, progressLine, summary } from './report.ts';
 import { runSuite, timeoutMsDefault } from './runner/run-suite.ts';
 import type { Scenario } from './runner/scenario.ts';
@@ -19,7 +20,9 @@ const usage = `Usage: npm run conformance -- [CLIENT…] [OPTIONS]
   --only TEXT        play only the scenarios whose name contains TEXT (repeatable)
   --list             list the scenarios, and play none
   --verbose          show every line of the drivers and fake servers
-  --timeout SECONDS  how long a scenario waits for each step (default: ${timeoutMsDefault / 1000})`;
+  --timeout SECONDS  how long a scenario waits for each step (default: ${timeoutMsDefault / 1000})
+
+${differentialUsage}`;
 
 const options = {
   only: { type: 'string', multiple: true },
@@ -34,7 +37,8 @@ type Print = (text: string) => void;
 /** `npm run conformance`. Resolves to 0 if all that was played has passed, to 2 for wrong usage, and otherwise to 1. */
 export async function conformance(args: readonly string[], print: Print): Promise<number> {
   try {
-    return await run(args, print);
+    const isDifferential = args[0] === 'differential' && !args.includes('--help');
+    return await (isDifferential ? differential(args.slice(1), print) : run(args, print));
   } catch (error) {
     if (!/^(INVALID_ARGUMENT|ERR_PARSE_ARGS)/.test(errorCode(error))) throw error;
     print(`${errorMessage(error)}\n\n${usage}`);

@@ -3,6 +3,9 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { javascriptClient } from './clients/javascript.ts';
 import { registeredClients } from './clients/registration.ts';
+import { fixedCases } from './differential/fixed-cases.ts';
+import { missingForSearch, search } from './differential/search.ts';
+import { seedsFrom } from './differential/seeded-cases.ts';
 import { capabilityTable, explanation } from './report.ts';
 import { exit, type Result, runSuite } from './runner/run-suite.ts';
 import { scenarios } from './scenarios/scenarios.ts';
@@ -33,6 +36,15 @@ describe.for(clients)('the client for $name', (client) => {
     if (client.missing !== '') skip(client.missing);
     expect(results.filter((one) => one.client === client && one.scenario === exit).map(explanation)).toEqual([]);
   });
+});
+
+// It is in this file because it uses the same builds of the drivers.
+it('the differential test passes its fixed cases and its first seeds', { timeout: suiteMsMax }, async ({ skip }) => {
+  const missing = missingForSearch(clients);
+  skip(missing !== '', missing);
+  const ids = [...Object.keys(fixedCases), ...seedsFrom(0, 120)];
+  const findings = await search({ teams: clients.map((client) => [client]), ids, directory: directory.path });
+  expect(findings.map(({ report }) => report)).toEqual([]);
 });
 
 it('docs/guides/product/clients.md has the table of these results', ({ skip }) => {

@@ -4,10 +4,10 @@ import { build, type Plugin } from 'esbuild';
 import type { ClientUnderTest } from './client-under-test.ts';
 
 /**
- * The built `@lic/client`, as products get it, bundled with its driver into `directory`. With plugins, which plant bugs,
- * its sources are bundled instead.
+ * The built `@lic/client`, as products get it, bundled with its driver into `directory`. With a list of plugins, which
+ * may plant bugs, its sources are bundled instead.
  */
-export function javascriptClient(directory: string, plugins: Plugin[] = []): ClientUnderTest {
+export function javascriptClient(directory: string, plugins?: Plugin[]): ClientUnderTest {
   return {
     id: 'javascript',
     name: 'JavaScript',
@@ -21,8 +21,8 @@ export function javascriptClient(directory: string, plugins: Plugin[] = []): Cli
         platform: 'node',
         format: 'esm',
         target: 'node20',
-        conditions: plugins.length === 0 ? ['module'] : ['@lic/source', 'module'],
-        plugins,
+        conditions: plugins === undefined ? ['module'] : ['@lic/source', 'module'],
+        plugins: plugins ?? [],
         logLevel: 'silent',
       });
       return { argv: [process.execPath, outfile], directory };

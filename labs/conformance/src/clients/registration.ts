@@ -6,7 +6,7 @@ import { needs } from '@lic/support/built-once';
 import { inRepository } from '@lic/support/repository';
 import { outputOf } from '@lic/support/shell';
 import * as z from 'zod';
-import type { ClientUnderTest } from './client-under-test.ts';
+import type { ClientUnderTest, DriverCommand } from './client-under-test.ts';
 
 const argv = z.array(z.string()).min(1);
 const registrationSchema = z.strictObject({
@@ -32,14 +32,19 @@ export function readRegistration(path: string): ClientUnderTest {
   const out = inRepository(`node_modules/.cache/lic-conformance/${id}-${sha256Hex(path).slice(0, 8)}`);
   const expand = (words: readonly string[]) => words.map((word) => word.replaceAll('{out}', out));
   const absent = registration.needs.filter((one) => (isAbsolute(one) ? !existsSync(one) : needs(one) !== ''));
+  const build = async (): Promise<DriverCommand> => {
+    mkdirSync(out, { recursive: true });
+    for (const step of registration.build) await outputOf(expand(step), directory);
+    return { argv: expand(registration.driver), directory };
+  };
+  let built: Promise<DriverCommand> | undefined;
   return {
     id,
     name: registration.name,
     missing: absent.length === 0 ? '' : `needs ${absent.join(', ')}`,
-    async build() {
-      mkdirSync(out, { recursive: true });
-      for (const step of registration.build) await outputOf(expand(step), directory);
-      return { argv: expand(registration.driver), directory };
+    build() {
+      built ??= build();
+      return built;
     },
   };
 }

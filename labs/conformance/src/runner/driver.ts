@@ -69,6 +69,10 @@ export class Driver {
     return this.#errorOutput.trimEnd();
   }
 
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#child.kill(signal);
+  }
+
   async kill(): Promise<void> {
     this.#isEnding = true;
     this.#child.kill('SIGKILL');

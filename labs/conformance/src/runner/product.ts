@@ -170,6 +170,11 @@ export class Product {
     return (await answerTo(this.#send({ do: 'features', client: this.#client }))).features ?? [];
   }
 
+  /** Resolves to the path of the saved license. */
+  async install(text: string): Promise<string> {
+    return (await answerTo(this.#send({ do: 'install', client: this.#client, text }))).path ?? '';
+  }
+
   async presentBorrow(file: string): Promise<void> {
     await answerTo(this.#send({ do: 'present', client: this.#client, file }));
   }

@@ -10,6 +10,7 @@ import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
 import { localLicenseScenarios } from './local-licenses.ts';
 import { seatScenarios } from './seats.ts';
+import { severalSourcesScenarios } from './several-sources.ts';
 import { welcomeScenarios } from './welcomes.ts';
 import { wireScenarios } from './wire.ts';
 
@@ -28,4 +29,5 @@ export const scenarios: readonly Scenario[] = [
   ...bookingScenarios,
   ...callScenarios,
   ...localLicenseScenarios,
+  ...severalSourcesScenarios,
 ];

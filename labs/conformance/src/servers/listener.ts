@@ -12,14 +12,14 @@ export interface Listener extends AsyncDisposable {
   cut(): void;
 }
 
-/** Listens on a free port. */
-export async function listen(onSocket: (socket: Socket) => void): Promise<Listener> {
+/** Listens on a port, by default on a free one. */
+export async function listen(onSocket: (socket: Socket) => void, port = 0): Promise<Listener> {
   const sockets = new Set<Socket>();
   const server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket.on('error', () => {}).on('close', () => sockets.delete(socket)));
     onSocket(socket);
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  await once(server.listen(port, '127.0.0.1'), 'listening');
   const cut = (): void => {
     for (const socket of sockets) socket.destroy();
   };

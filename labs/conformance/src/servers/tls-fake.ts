@@ -30,11 +30,11 @@ export class TlsFake extends FakeServer implements AsyncDisposable {
     this.#trace = trace;
   }
 
-  static async listen(options: FakeServerOptions, trace: Trace): Promise<TlsFake> {
+  static async listen(options: FakeServerOptions, trace: Trace, port = 0): Promise<TlsFake> {
     const fake = await new TlsFake(options, trace).generateIdentity();
     terminator ??= tlsTerminator();
     const tls = await terminator;
-    fake.#listener = await listen((socket) => (fake.#isDown ? socket.destroy() : fake.#accept(socket, tls)));
+    fake.#listener = await listen((socket) => (fake.#isDown ? socket.destroy() : fake.#accept(socket, tls)), port);
     return fake;
   }
 

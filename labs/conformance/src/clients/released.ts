@@ -1,0 +1,52 @@
+import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { whyNotBuilt } from '@lic/support/build-release';
+import { builtOnce } from '@lic/support/built-once';
+import { releases } from '@lic/support/releases';
+import { inRepository } from '@lic/support/repository';
+import { sh } from '@lic/support/shell';
+import { build } from 'esbuild';
+import type { ClientUnderTest, DriverCommand } from './client-under-test.ts';
+import { readRegistration } from './registration.ts';
+
+/** The first release in which all clients have local licenses. */
+const { version, commit } = releases.find((release) => release.version === '0.4.0')!;
+
+/** These clients as they were in 0.4.0, with the drivers of that release. Each is built once from the git history. */
+export function releasedClients(current: readonly ClientUnderTest[]): readonly ClientUnderTest[] {
+  return current.map(({ id, name, missing }) => ({
+    id: `${id}@${version}`,
+    name: `${name} ${version}`,
+    missing: missing || (whyNotBuilt(commit) ?? ''),
+    async build() {
+      const recipe = ['labs/conformance/src/clients/released.ts'];
+      const tree = await builtOnce(`driver-${id}-${version}`, recipe, (empty) => buildIn(empty, id));
+      if (id === 'javascript') return { argv: [process.execPath, join(tree, 'driver.mjs')], directory: tree };
+      return JSON.parse(await readFile(join(tree, 'driver.json'), 'utf8')) as DriverCommand;
+    },
+  }));
+}
+
+async function buildIn(tree: string, id: string): Promise<void> {
+  await sh(`git archive ${commit} | tar -x -C '${tree}'`, inRepository('.'));
+  if (id === 'javascript') return bundleDriver(tree);
+  const command = await readRegistration(join(tree, `clients/${id}/conformance.json`)).build();
+  await writeFile(join(tree, 'driver.json'), JSON.stringify(command));
+}
+
+/** The release's own packages get this repository's copies of their dependencies. */
+async function bundleDriver(tree: string): Promise<void> {
+  const [packages, outfile] = [await readdir(join(tree, 'packages')), join(tree, 'driver.mjs')];
+  await mkdir(join(tree, 'node_modules'));
+  await symlink('../packages', join(tree, 'node_modules/@lic'));
+  await build({
+    entryPoints: [join(tree, 'labs/conformance/src/clients/javascript-driver.ts')],
+    outfile,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    target: 'node20',
+    conditions: ['@lic/source', 'module'],
+    nodePaths: packages.map((name) => inRepository(`packages/${name}/node_modules`)),
+  });
+}
