@@ -9,12 +9,12 @@
 
 from typing import TYPE_CHECKING
 
-from ._addresses import servers_from
 from ._client import Client
 from ._features import Feature
 from ._held import SeatSource
 from ._request import Request
 from ._seat import Seat, Seats
+from ._settings import servers_from
 from ._version import __version__
 from .errors import Cancelled, Denied, InvalidArgument, LicenseError, NotTrusted, SeatLost, Unavailable
 

@@ -88,6 +88,10 @@ class AsyncClient:
         """See `Client.features`."""
         return list((await self._ask(self._client._features_call(), None))["features"])
 
+    async def install(self, text: str | bytes) -> str:
+        """See `Client.install`. A cancelled task does not stop the installation."""
+        return str((await self._ask(self._client._install_call(text), None))["path"])
+
     async def close(self) -> None:
         """Closes the `Client`, as the end of `async with` does."""
         if goodbye := self._client._say_goodbye():

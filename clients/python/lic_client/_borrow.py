@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import socket
 import threading
+import time
 from contextlib import suppress
 from functools import partial
 from typing import Callable, Iterable, Sequence
@@ -25,6 +26,8 @@ from .errors import LicenseError, SeatLost
 
 # How often the latest time is saved. A clock that is set back after a crash gains at most this.
 MARK_EVERY_S = 60
+# How long closing waits for the disk.
+SAVE_WAIT_S = 2
 
 
 class Borrowed:
@@ -68,8 +71,9 @@ class Borrow(Borrowed):
         self._has_ended = threading.Event()
         # The process that has a thread which saves the time. The seats are the machine's, so a fork holds them too.
         self._watched_in: int | None = os.getpid()
+        self._watcher: threading.Thread | None = None
         # The borrow is not closed, since a later exit handler may still use it.
-        self._exit_hook = ExitHook(lambda: self._save_time)
+        self._exit_hook = ExitHook(self._begin_saving)
         file.users.add(self._returned)
 
     @property
@@ -92,12 +96,12 @@ class Borrow(Borrowed):
             raise SeatLost("ENDED", f'The borrow of "{self.feature}" has ended: {reason}.', {"reason": reason})
 
     def close(self) -> None:
-        """Stops using the seats, and saves the time. The borrow stays in its file. Idempotent; never raises."""
+        """Stops using the seats, which stay borrowed, and saves the time within 2 s. Idempotent; never raises."""
         if self._is_closed:
             return
         self._is_closed = True
         self._exit_hook.cancel()
-        self._save_time()
+        self._begin_saving()()
         self._returned()
 
     def __enter__(self) -> Borrow:
@@ -137,11 +141,24 @@ class Borrow(Borrowed):
             elif self._returned in self._file.users:
                 self._file.save({**stored, "markMs": max(stored["markMs"], int(self._seen_ms))})
 
+    def _begin_saving(self) -> Callable[[], None]:
+        """Saves the time in another thread, since the disk may hang. Returns a function that waits for it."""
+        deadline = time.monotonic() + SAVE_WAIT_S
+        try:
+            thread = start_thread("lic-borrow", self._save_time)
+        except OSError:
+            # Python 3.12 starts no thread while it exits. The watcher saves the time when it stops.
+            if self._watcher is None or not self._watcher.is_alive() or self._ended is not None:
+                return self._save_time
+            thread = self._watcher
+            self._has_ended.set()
+        return lambda: thread.join(max(0, deadline - time.monotonic()))
+
     def _start_watching(self, on_change: Callable[[Borrow], object] | None) -> None:
         # A fork may have inherited the event's lock from a thread that it lacks.
         self._watched_in, self._has_ended = os.getpid(), threading.Event()
         try:
-            start_thread("lic-borrow", partial(self._watch, on_change, blocked_signals()))
+            self._watcher = start_thread("lic-borrow", partial(self._watch, on_change, blocked_signals()))
         except OSError:
             self._watched_in = None
             raise
@@ -150,7 +167,7 @@ class Borrow(Borrowed):
         while self._ended is None and not self._has_ended.wait(min(MARK_EVERY_S, self._read_clocks())):
             self._save_time()
         self._save_time()
-        if on_change is not None and not self._is_closed:
+        if on_change is not None and self._ended is not None and not self._is_closed:
             run_callback(partial(on_change, self), blocked)
 
 

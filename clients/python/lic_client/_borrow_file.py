@@ -71,13 +71,39 @@ class BorrowFile:
                 os.remove(draft)
             raise self._failure("written", error) from None
 
+    @property
+    def aside(self) -> BorrowFile:
+        """Has the borrow while it is being returned on a full disk."""
+        directory, name = os.path.split(self.path)
+        return BorrowFile(os.path.join(directory, f".{name}.returning"))
+
+    def move_to(self, other: BorrowFile) -> None:
+        """This needs no space on the disk."""
+        try:
+            os.replace(self.path, other.path)
+        except OSError as error:
+            raise self._failure("renamed", error) from None
+        with suppress(OSError):
+            sync_directory(os.path.dirname(self.path))
+
+    def shrink_to(self, stored: Message) -> None:
+        """Saves a shorter content, on a full disk by overwriting the file."""
+        with suppress(LicenseError):
+            return self.save(stored)
+        try:
+            with open(self.path, "r+b") as file:
+                file.write(json.dumps(stored).encode().ljust(os.path.getsize(self.path)))
+        except OSError as error:
+            raise self._failure("written", error) from None
+
     def remove(self) -> None:
         try:
             with suppress(FileNotFoundError):
                 os.remove(self.path)
-                sync_directory(os.path.dirname(self.path))
         except OSError as error:
             raise self._failure("removed", error) from None
+        with suppress(OSError):
+            sync_directory(os.path.dirname(self.path))
 
     def _failure(self, what: str, error: OSError) -> LicenseError:
         return LicenseError("STORE_FAILED", f"{self.path} can't be {what}: {error.strerror}.", {"file": self.path})

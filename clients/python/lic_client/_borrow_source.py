@@ -49,10 +49,9 @@ class BorrowSource(FileSource):
         super().__init__(BORROW)
         self._file, self._trust, self._host, self._peers = file, trust, host, peers
 
-    def examine(self, request: Message) -> Message:
+    def examine(self, request: Message) -> None:
         """Raises unless the borrow could serve the request. It records an expiry, also of another feature."""
         self._take(request).borrow.close()
-        return {}
 
     def checkout(self, requests: Sequence[Message]) -> Sequence[Held]:
         [request] = requests

@@ -62,17 +62,21 @@ class Borrowing:
         """Raises `BORROW_NOT_RETURNABLE`, in which case the borrow stays usable."""
         file = self._file
         with file.transaction:
-            if not (stored := self._load()):
+            if not (stored := self._load() or file.aside.load()):
                 return
             borrow, before = self._id_of(stored)
-            self._disable(borrow, before)
+            if "returning" not in stored and self._load():
+                self._disable(borrow, before)
+            for stop in list(file.users):
+                stop()
             try:
                 self._ask({"t": "return", "borrow": borrow})
             except LicenseError as error:
                 if error.details.get("reason") != NOT_RETURNABLE:
                     raise
-                file.save(before)
+                self._restore(before)
                 raise LicenseError(NOT_RETURNABLE, error.message, error.details) from None
+            file.aside.remove()
             file.remove()
 
     def present(self) -> None:
@@ -96,14 +100,18 @@ class Borrowing:
             with file.update:
                 file.save(returning)
         except LicenseError:
-            # A full disk still allows a removal. That loses the id, so a server must be within reach.
+            # A full disk still allows a rename. Other clients don't find that file, so a server must be within reach.
             self._servers_ms()
             with file.update:
-                file.remove()
-                with suppress(LicenseError):
-                    file.save(returning)
-        for stop in list(file.users):
-            stop()
+                file.move_to(file.aside)
+
+    def _restore(self, before: Message) -> None:
+        if self._load():
+            self._file.shrink_to(before)
+        elif self._file.aside.load():
+            self._file.aside.move_to(self._file)
+        else:
+            self._file.save(before)
 
     def _id_of(self, stored: Message) -> tuple[str, Message]:
         """The borrow's id, and what the file has if the servers refuse the return."""

@@ -53,6 +53,8 @@ class Call:
         # The result of a checkout, from whichever source, and the borrow that it may fall back to.
         self.seats: Sequence[Held] = []
         self.fallback: BorrowSource | None = None
+        # Gives back the units or the borrow, if the caller stops waiting just as they arrive.
+        self.undo: Callable[[], None] = lambda: None
         # A `consumed` answer that awaits its check, and the units once the check has passed.
         self.consumed: tuple[Origin, Message] | None = None
         self.units: Use | None = None

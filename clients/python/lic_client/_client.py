@@ -2,26 +2,22 @@
 
 from __future__ import annotations
 
-import getpass
 import os
 import re
 import socket
 import time
 from contextlib import suppress
+from functools import partial
 from queue import Empty
 from threading import Event, get_ident, main_thread
 from typing import TYPE_CHECKING, Callable, Literal, Sequence, TypeVar
 
 from . import _arguments as checked
-from ._addresses import Address, is_path, parse_addresses, parse_setting
 from ._arguments import ShortTraceback
 from ._calls import Call
 from ._encoding import Message, given, random_id
 from ._exit_hook import ExitHook
-from ._failures import no_servers
 from ._features import Feature
-from ._file_sources import FileSource
-from ._held import SeatSource
 from ._lease import system_clock
 from ._log import INFO, log
 from ._request import Request, fields_of
@@ -29,8 +25,11 @@ from ._router import Routing
 from ._runner import Runner
 from ._seat import Seat, Seats
 from ._session import Session
+from ._settings import no_entry, site_of
+from ._sources import Sources
 from ._threads import no_resources
 from ._trust import Trust
+from ._user import user_name
 from .errors import Cancelled, LicenseError
 
 # These are imported at their first use, so that a program that only takes seats starts faster.
@@ -41,6 +40,7 @@ if TYPE_CHECKING:
     from ._borrow_source import BorrowSource
     from ._borrowing import Borrowing
     from ._consumption import Consumption
+    from ._license_texts import LicenseChecks
     from ._proxy import Proxy
 
 TIMEOUT_S = 10
@@ -57,7 +57,9 @@ class Client:
         servers: A list of addresses, or one string with commas: `host`, `host:port`, `port@host`, `tls://host:port`.
             Only `tcp://host:port` is without TLS. A path names a license file, or a directory of them.
         vendor_key: The text in `vendor.pub`, or a list of such texts. Put it into the program, not into a setting.
-        user, host: Who holds the seats. By default the login name and the name of the machine.
+        user, host: Who holds the seats. By default the names of the effective user and of the machine.
+        vendor: The `vendor` of the licenses. If `servers` is empty, the client reads that vendor's settings. The
+            result of `servers_from` implies it.
         project, product: For rules of the administrator's policy.
         timeout: For how many seconds a call looks for a server in control. It is tripled while a server has
             accepted the connection and is slow to answer.
@@ -67,8 +69,9 @@ class Client:
         booking: The key of a scheduler's booking, from which checkouts take their seats. By default the variable
             `LIC_BOOKING`; False ignores that.
         close_at_exit: False leaves it to the program to call `close`, for example in an exit handler of its own.
-        local_licenses: Accepts licenses without servers from `servers`. They are easier to abuse.
-        trial: The text of a license without servers. It is used only if `servers` is empty.
+        local_licenses: Accepts licenses without servers and searches the vendor's license directories. Such licenses
+            are easier to abuse.
+        trial: The text of a license without servers. It is the last source, unless the vendor has a setting.
         license_store: The file in which such licenses keep their first use, time and seats, in place of the default.
         retake: A seat that was reclaimed, as after a laptop's sleep, is `lost` until the client has taken it again.
     """
@@ -80,6 +83,7 @@ class Client:
         user: str | None = None,
         host: str | None = None,
         *,
+        vendor: str | None = None,
         project: str | None = None,
         product: str | None = None,
         timeout: float = TIMEOUT_S,
@@ -96,7 +100,7 @@ class Client:
     ) -> None:
         with ShortTraceback():
             identity = given(
-                user=checked.name("user", _login_name() if user is None else user),
+                user=checked.name("user", user_name() if user is None else user),
                 host=checked.name("host", socket.gethostname() if host is None else host),
                 project=checked.optional_name("project", project),
                 product=checked.optional_name("product", product),
@@ -105,21 +109,21 @@ class Client:
             self._trust = Trust(vendor_key, revoked_licenses, revoked_server_keys)
             self._user: str = identity["user"]
             self._host: str = identity["host"]
-            addresses, local = self._sources(
-                parse_setting(servers),
-                trial=trial,
-                store=None if license_store is None else checked.path("license_store", license_store),
-                tls_only=checked.flag("tls_only", tls_only),
-                accepts_local=checked.flag("local_licenses", local_licenses),
-            )
-            routing = Routing(local, checked.flag("retake", retake))
-            session = Session(identity, system_clock, random_id, _booking_key(booking))
+            self._tls_only = checked.flag("tls_only", tls_only)
+            self._accepts_local = checked.flag("local_licenses", local_licenses)
+            vendor = checked.optional_name("vendor", vendor)
+            self._site = site_of(servers, vendor, tls_only=tls_only, accepts_local=local_licenses)
+            if not (self._site.settings or self._site.directories or trial):
+                raise no_entry(tls_only) if vendor is None else self._site.not_configured()
+            store = None if license_store is None else checked.path("license_store", license_store)
+            new_session = partial(Session, identity, system_clock, random_id, _booking_key(booking))
+            self._sources = self._open_sources(trial, store)
+            routing = Routing(self._sources, new_session, checked.flag("retake", retake))
             checked.flag("close_at_exit", close_at_exit)
             try:
-                self._runner = Runner(session, addresses, self._trust, _proxy(proxy), routing)
+                self._runner = Runner(self._trust, _proxy(proxy), routing)
             except OSError as error:
                 raise no_resources(error) from None
-        self._has_servers = bool(addresses)
         self._fallbacks: dict[str, BorrowSource] = {}
         self._exit_hook = ExitHook(self._begin_close) if close_at_exit else None
 
@@ -204,6 +208,15 @@ class Client:
         with ShortTraceback():
             return self._ask(self._features_call(), lambda answer: list(answer["features"]))
 
+    def install(self, text: str | bytes) -> str:
+        """Verifies the licenses in a file's content or a mail, and saves them in the vendor's license directory.
+
+        Returns the path of the first. Running clients use them from their next call on. It needs `local_licenses`
+        and `vendor`. Raises the errors of license files, `EXPIRED` and `STORE_FAILED`.
+        """
+        with ShortTraceback():
+            return self._ask(self._install_call(text), lambda answer: str(answer["path"]))
+
     def borrow(
         self,
         feature: str,
@@ -250,28 +263,22 @@ class Client:
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _sources(
-        self, entries: list[str], *, trial: str | None, store: str | None, tls_only: bool, accepts_local: bool
-    ) -> tuple[list[Address], list[FileSource]]:
+    def _open_sources(self, trial: str | None, store: str | None) -> Sources:
         if trial is not None and not (isinstance(trial, str) and "{" in trial):
             raise checked.invalid("trial", f"must be the text of a license, not {trial!r:.40}")
-        addresses, paths = parse_addresses(entries, tls_only), dict.fromkeys(filter(is_path, entries))
-        trial = None if entries else trial
-        if not paths and trial is None:
-            if not addresses:
-                schemes = "tls://" if tls_only else "tls:// or tcp://"
-                raise checked.invalid("servers", f"must have at least one {schemes} address, or a license file")
-            return addresses, []
+        site, trial = self._site, trial if self._site.allows_trial else None
+        if not site.has_files and trial is None:
+            return Sources(site)
         from ._license_files import LicenseFiles
         from ._local_license import Holder
 
-        holder = Holder(self._user, self._host, store, system_clock)
-        files = LicenseFiles(self._trust, holder, tls_only=tls_only, accepts_local=accepts_local)
-        for path in paths:
-            files.add_path(path)
-        if trial is not None:
-            files.add_text(SeatSource("trial"), trial)
-        return addresses + files.addresses, files.sources
+        holder = Holder(self._user, self._host, store, system_clock, lambda message: self._runner.log(message))
+        return LicenseFiles(site, self._license_checks(), holder, trial)
+
+    def _license_checks(self) -> LicenseChecks:
+        from ._license_texts import LicenseChecks
+
+        return LicenseChecks(self._trust, self._tls_only, self._accepts_local)
 
     def _say_goodbye(self) -> list[Call]:
         if self._exit_hook is not None:
@@ -305,6 +312,11 @@ class Client:
             call.fallback = self._fallbacks.setdefault(file.path, source)
         return call
 
+    def _install_call(self, text: str | bytes) -> Call:
+        from ._install import install
+
+        return Call({"t": "install", "job": partial(install, text, self._site, self._license_checks(), system_clock)})
+
     def _features_call(self) -> Call:
         return Call({"t": "features"}, self._timeout_s)
 
@@ -320,8 +332,9 @@ class Client:
 
         if refusal := self._runner.refusal():
             raise refusal
-        if not self._has_servers:
-            raise no_servers()
+        if not any(one.addresses for one in self._sources.current):
+            # Unless a new license names servers, this raises before a return disables the borrow.
+            ask({"t": "status"})
         return Borrowing(borrow_file(file), self._trust, self._host, ask, system_clock)
 
     def _ask(
@@ -376,11 +389,3 @@ def _proxy(proxy: object) -> Proxy | None:
     from ._proxy import parse_proxy
 
     return parse_proxy(proxy)
-
-
-def _login_name() -> str:
-    try:
-        return getpass.getuser()
-    except (ImportError, KeyError, OSError):
-        # Containers often run under a user id that has no name.
-        return "unknown"

@@ -75,6 +75,11 @@ def entitlements_of(files: Sequence[Message], first_use_ms: float = math.inf) ->
     return sources
 
 
+def ends_of_pools(file: Message, first_use_ms: float) -> set[float]:
+    """When the grace periods of a license end. The end of a permanent pool is infinite."""
+    return {_part_of(file, terms, first_use_ms).ends_at_ms for terms in _unpacked(file["features"])}
+
+
 def _unpacked(features: Sequence[Message]) -> Iterator[Message]:
     """Replaces each package by its features. Entries with `partOf` add no seats."""
     for feature in features:

@@ -1,24 +1,88 @@
-"""Combines the errors of several sources (docs/reference/local-licenses.md, The order)."""
+"""What the errors of several sources mean together (docs/reference/local-licenses.md, The trial and Errors)."""
 
 from __future__ import annotations
 
 from ._encoding import given
-from ._held import SERVER, SeatSource
+from ._held import SERVER
+from ._sources import Source
 from .errors import LicenseError
 
-Failures = list[tuple[SeatSource, LicenseError]]
+# What a source leaves for the trial. The strictest is the largest.
+MAY_START, IF_BEGUN, NEVER = range(3)
+# With these codes, no trusted server has answered.
+OUTAGES = ("NO_SERVER", "SERVER_NOT_TRUSTED")
 
+_NOT_LICENSED = ("UNKNOWN_FEATURE", "VERSION_NOT_LICENSED", "RELEASE_NOT_COVERED")
 _RANKS = {"NO_SEATS": -1, "WAIT_OVER": -1, "UNKNOWN_FEATURE": 1, "LICENSE_SIGNATURE": 2}
+_FOREIGN_SERVERS_RANK = 3
 
 
-def most_telling(failures: Failures) -> LicenseError:
-    source, error = min(failures, key=lambda one: (_RANKS.get(one[1].code, 0), one[0] != SERVER))
-    if source == SERVER and len(failures) == 1:
+class Failures(dict[Source, LicenseError]):
+    """The errors of one call, in the order tried. `vendor` is the product's."""
+
+    def __init__(self, vendor: str | None) -> None:
+        self._vendor = vendor
+
+    @property
+    def trial_use(self) -> int:
+        others = (one for one in self if one.name.kind != "trial" and not one.is_fallback)
+        return max(map(self._trial_use_after, others), default=MAY_START)
+
+    @property
+    def have_servers_answered(self) -> bool:
+        return any(one.addresses and why.code not in OUTAGES for one, why in self.items())
+
+    @property
+    def have_servers_decided(self) -> bool:
+        own = (why for one, why in self.items() if one.addresses and not self._is_foreign(why))
+        return any(why.code not in ("NO_SERVER", "NO_QUORUM") for why in own)
+
+    @property
+    def is_worth_waiting(self) -> bool:
+        """Whether a local seat may become free, and the checkout has waited in no queue."""
+        is_full = any(one.local and why.code == "NO_SEATS" for one, why in self.items())
+        return is_full and all(why.code != "WAIT_OVER" for why in self.values())
+
+    def most_telling(self) -> LicenseError:
+        source = min(self, key=self._rank_of)
+        error = self[source]
+        if source.name == SERVER and len(self) == 1:
+            return type(error)(error.code, error.message, error.details)
+        sources = [given(**one.name._asdict(), code=why.code, message=why.message) for one, why in self.items()]
+        tried = ", ".join(f"{one.name} ({why.code})" for one, why in self.items())
+        return type(error)(error.code, f"{error.message} Tried: {tried}.", {**error.details, "sources": sources})
+
+    def _rank_of(self, source: Source) -> tuple[int, bool, bool]:
+        error = self[source]
+        rank = _FOREIGN_SERVERS_RANK if source.addresses and self._is_foreign(error) else _RANKS.get(error.code, 0)
+        return rank, source.name.kind != "trial", source.name != SERVER
+
+    def _trial_use_after(self, source: Source) -> int:
+        error = self[source]
+        if self._is_foreign(error):
+            return MAY_START
+        if not source.addresses:
+            return MAY_START if error.code in _NOT_LICENSED else NEVER if error.code == "NO_SEATS" else IF_BEGUN
+        is_unknown = error.code in (*OUTAGES, "PROTOCOL_UNSUPPORTED") and self._vendor not in _vendors_in(error)
+        return IF_BEGUN if is_unknown else NEVER
+
+    def _is_foreign(self, error: LicenseError) -> bool:
+        vendors = _vendors_in(error)
+        return bool(self._vendor and vendors) and all(one not in (None, self._vendor) for one in vendors)
+
+
+def with_origin(source: Source, error: LicenseError) -> LicenseError:
+    """Tells the user where the addresses of servers that can't be used come from."""
+    notes = [f"The addresses come from {source.origin}."] if source.origin else []
+    if error.code == "NO_SERVER":
+        files = (one.host for one in source.addresses if one.host.lower().endswith(".lic"))
+        notes += [f"{file} was taken for a host, and no such file exists either." for file in files]
+    if not notes or error.code not in (*OUTAGES, "NO_QUORUM"):
         return error
-    sources = [given(kind=one.kind, path=one.path, code=why.code, message=why.message) for one, why in failures]
-    tried = ", ".join(f"{one} ({why.code})" for one, why in failures)
-    return type(error)(error.code, f"{error.message} Tried: {tried}.", {**error.details, "sources": sources})
+    return type(error)(error.code, " ".join([f"{error.message.removesuffix('.')}.", *notes]), error.details)
 
 
-def no_servers() -> LicenseError:
-    return LicenseError("SERVERS_NOT_CONFIGURED", "This call needs license servers, and none are configured.")
+def _vendors_in(error: LicenseError) -> list[object]:
+    """The vendors that refused licenses name."""
+    vendors = error.details.get("vendors")
+    return vendors if isinstance(vendors, list) else []

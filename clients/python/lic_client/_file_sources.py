@@ -34,6 +34,10 @@ class FileSource(ABC):
     def features(self) -> list[Feature]:
         return []
 
+    def has_begun(self) -> bool:
+        """Whether it has granted a seat on this machine before."""
+        return self.is_in_use
+
     def maintain(self) -> None:
         """Gives back the seats that have ended, and renews the others if that is due."""
 

@@ -14,6 +14,11 @@ from ._encoding import Message
 from ._host_ids import host_id_of
 from .errors import LicenseError
 
+if sys.platform == "win32":
+    import winreg
+else:
+    import fcntl
+
 PROGRAM_S_MAX = 5
 # From netdevice(7).
 _GET_FLAGS, _GET_ADDRESS, _GET_HARDWARE_ADDRESS, _UP_AND_RUNNING = 0x8913, 0x8915, 0x8927, 0x41
@@ -21,13 +26,22 @@ _GET_FLAGS, _GET_ADDRESS, _GET_HARDWARE_ADDRESS, _UP_AND_RUNNING = 0x8913, 0x891
 
 def host_id() -> str:
     """This machine's host id, which the vendor needs for a single seat. Raises `HOST_ID_UNKNOWN`."""
-    if found := host_id_of(host_facts()):
+    if "unreadable" in (facts := host_facts()):
+        raise LicenseError("HOST_ID_UNKNOWN", f"This machine's host id is unknown, because {facts['unreadable']}.")
+    if found := host_id_of(facts):
         return found
     advice = "Give it a machine id (systemd-machine-id-setup), or ask for a license without host id."
     raise LicenseError("HOST_ID_UNKNOWN", f"This machine has no host id. {advice}")
 
 
+def host_id_clause(facts: Message) -> str:
+    if "unreadable" in facts:
+        return f"this machine's host id is unknown, because {facts['unreadable']}"
+    return f"this machine's host id is {host_id_of(facts) or 'unknown'}"
+
+
 def host_facts() -> Message:
+    """With the clause `unreadable`, the facts may match a license, but are too unstable for a new host id."""
     return {"win32": _windows_facts, "darwin": _macos_facts}.get(sys.platform, _linux_facts)()
 
 
@@ -50,8 +64,6 @@ def _permanent_address(card: Path) -> str:
 
 def _linux_macs() -> list[str]:
     """Of the interfaces that are up and have an IP address."""
-    import fcntl
-
     macs, with_ipv6 = [], _text(Path("/proc/net"), "if_inet6").split()
     with suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as handle:
         for _, name in socket.if_nameindex():
@@ -77,14 +89,24 @@ def _windows_facts() -> Message:
     system = os.path.join(os.environ.get("SystemRoot", r"C:\Windows"), "System32")
 
     def registry_value(key: str, name: str) -> str:
-        output = _output(rf"{system}\reg.exe", "query", key, "/v", name, "/reg:64")
-        return "".join(re.findall(rf"{name}\s+REG_SZ\s+(\S+)", output)[:1])
+        output = _output(rf"{system}\reg.exe", "query", rf"HKLM\{key}", "/v", name, "/reg:64")
+        return "".join(re.findall(rf"{name}\s+REG_SZ\s+(\S+)", output)[:1]) or _in_registry(key, name)
 
-    return {
-        "machineId": registry_value(r"HKLM\SOFTWARE\Microsoft\Cryptography", "MachineGuid"),
-        "productUuid": registry_value(r"HKLM\SYSTEM\HardwareConfig", "LastConfig"),
+    facts = {
+        "machineId": registry_value(r"SOFTWARE\Microsoft\Cryptography", "MachineGuid"),
+        "productUuid": registry_value(r"SYSTEM\HardwareConfig", "LastConfig"),
         "macs": re.findall(r'"([0-9A-F-]{17})","\\Device', _output(rf"{system}\getmac.exe", "/fo", "csv", "/nh")),
     }
+    return facts if facts["machineId"] else {**facts, "unreadable": "the Windows registry can't be read"}
+
+
+def _in_registry(key: str, name: str) -> str:
+    """This also works under a policy that forbids reg.exe."""
+    if sys.platform == "win32":
+        access = winreg.KEY_QUERY_VALUE | winreg.KEY_WOW64_64KEY
+        with suppress(OSError), winreg.OpenKey(winreg.HKEY_LOCAL_MACHINE, key, 0, access) as opened:
+            return str(winreg.QueryValueEx(opened, name)[0])
+    return ""
 
 
 def _output(*command: str) -> str:

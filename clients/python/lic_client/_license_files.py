@@ -1,117 +1,87 @@
-"""Turns license files into sources and addresses (docs/reference/local-licenses.md, The setting)."""
+"""Turns license files into sources, and follows their changes (docs/reference/local-licenses.md, License files)."""
 
 from __future__ import annotations
 
-import json
+import errno
 import os
-import re
-from itertools import islice
-from typing import NoReturn, Sequence
+from typing import Union
 
-from ._addresses import Address, parse_address, text_in
-from ._encoding import Message
-from ._file_sources import FileSource
 from ._held import SeatSource
-from ._host_facts import host_facts
-from ._host_ids import host_id_of, is_host
-from ._licenses import FILES_MAX, files_in
+from ._license_texts import FILE_BYTES_MAX, LicenseChecks, Usable, unusable
 from ._local_license import Holder, LocalLicense
-from ._trust import Trust
+from ._settings import Setting, Site
+from ._sources import Source, Sources, sources_of, without_repeats
+from ._terms import start_ms
+from ._text_files import content_of, license_files_in
 from .errors import LicenseError
 
-FILE_BYTES_MAX, DIRECTORY_FILES_MAX = 1_250_000, 256
-TERMS = set("name version count suite partOf startsAt expiresAt days graceDays supportedUntil vendorData".split())
+DIRECTORY_FILES_MAX = 256
+# These errors say nothing about a file, so what was read before stays in force.
+_OUTAGES = "EMFILE ENFILE ENOMEM EAGAIN EBUSY EIO ESTALE ETIMEDOUT ENOTCONN EHOSTDOWN EHOSTUNREACH ENETUNREACH".split()
+
+# The thread of the files must import nothing, during which a fork would inherit a lock.
+for _module in ("datetime", "encodings.cp1252", "encodings.utf_16", "encodings.utf_16_be", "encodings.utf_16_le"):
+    __import__(_module)
+
+_Found = list[tuple[SeatSource, Union[Usable, LicenseError]]]
 
 
-class _Unusable(FileSource):
-    def __init__(self, name: SeatSource, code: str, why: str) -> None:
-        super().__init__(name)
-        self._code, self._message = code, f"{name.path or 'The trial'} can't be used: {why}."
-
-    def checkout(self, requests: Sequence[Message]) -> NoReturn:
-        self.features()
-
-    def features(self) -> NoReturn:
-        raise LicenseError(self._code, self._message)
-
-
-class LicenseFiles:
+class LicenseFiles(Sources):
     """A path or license that can't be used becomes a source that answers with its error."""
 
-    def __init__(self, trust: Trust, holder: Holder, *, tls_only: bool, accepts_local: bool) -> None:
-        self._trust, self._holder, self._accepts_local = trust, holder, accepts_local
-        self._schemes = ("tls://",) if tls_only else ("tls://", "tcp://")
-        self.sources: list[FileSource] = []
-        self.addresses: list[Address] = []
-        self._facts: Message = {}
+    def __init__(self, site: Site, checks: LicenseChecks, holder: Holder, trial: str | None) -> None:
+        super().__init__(site)
+        self._checks, self._holder = checks, holder
+        in_trial = [] if trial is None else checks.of(trial, "The trial", is_trial=True)
+        self._trial: _Found = [(SeatSource("trial"), one) for one in in_trial]
+        # The last content and result of each path. A file's time and size would miss some changes.
+        self._known: dict[str, tuple[bytes | None, _Found]] = {}
+        # A license outlasts its file, since its seats stay.
+        self._licenses: dict[str, LocalLicense] = {}
+        self.scan()
 
-    def add_path(self, path: str, may_be_directory: bool = True) -> None:
+    def scan(self) -> None:
+        found = [(Setting(), [one for path in self.site.directories for one in self._read(path, files_min=0)])]
+        for setting in self.site.settings:
+            found.append((setting, [one for path in setting.paths for one in self._read(path, files_min=1)]))
+        found.append((Setting(), self._trial))
+        editions = [one for _, ones in found for _, one in ones if isinstance(one, Usable) and not one.addresses]
+        latest = {one.key: one for one in sorted(reversed(editions), key=lambda one: start_ms(one.file["issuedAt"]))}
+        sources = [one for setting, ones in found for one in sources_of(setting, self._sources_in(ones, latest))]
+        self.current = without_repeats(sources)
+
+    def _sources_in(self, found: _Found, latest: dict[str, Usable]) -> list[Source]:
+        sources = []
+        for name, one in found:
+            if isinstance(one, LicenseError):
+                sources.append(Source(name, error=one))
+            elif one.addresses:
+                sources.append(Source(name, addresses=one.addresses))
+            elif one is latest[one.key]:
+                if one.key not in self._licenses:
+                    self._licenses[one.key] = LocalLicense(name, one.file, self._holder)
+                self._licenses[one.key].replace(name, one.file)
+                sources.append(Source(name, self._licenses[one.key]))
+        return sources
+
+    def _read(self, path: str, files_min: int | None = None) -> _Found:
+        """With `files_min` the path may be a directory. With 0 it is a license directory, which may be missing."""
+        name, (content, found) = SeatSource("file", path), self._known.pop(path, (None, []))
         try:
-            path = os.path.abspath(path)
-            if may_be_directory and os.path.isdir(path):
-                for name in _licenses_in(path):
-                    self.add_path(os.path.join(path, name), may_be_directory=False)
-            else:
-                self.add_text(SeatSource("file", path), text_in(path, FILE_BYTES_MAX))
+            if files_min is not None and (files_min == 0 or os.path.isdir(path)):
+                content, found = None, [one for file in _files_in(path, files_min) for one in self._read(file)]
+            elif (new := content_of(path, FILE_BYTES_MAX)) != content:
+                content, found = new, [(name, one) for one in self._checks.of(new, path)]
         except (OSError, ValueError) as error:
-            why = str(getattr(error, "strerror", error))
-            self.sources.append(_Unusable(SeatSource("file", path), "LICENSE_UNREADABLE", why))
-
-    def add_text(self, name: SeatSource, text: str) -> None:
-        try:
-            files = list(islice(files_in(text), FILES_MAX + 1))
-        except (RecursionError, ValueError):
-            files = []
-        if not 1 <= len(files) <= FILES_MAX:
-            self.sources.append(_Unusable(name, "LICENSE_INVALID", f"it is not a text of 1 to {FILES_MAX} licenses"))
-            return
-        for file in files:
-            try:
-                self._add_license(name, file)
-            except LicenseError as error:
-                self.sources.append(_Unusable(name, error.code, error.message))
-
-    def _add_license(self, name: SeatSource, file: Message) -> None:
-        if why := self._trust.revocation(self._trust.verify([json.dumps(file)]), ""):
-            raise LicenseError("LICENSE_REVOKED", why)
-        if file["servers"] and name.kind == "trial":
-            raise LicenseError("LICENSE_NEEDS_SERVERS", "it is a license for servers")
-        if file["servers"]:
-            self._add_servers(file["servers"])
-        elif self._accepts_local or name.kind == "trial":
-            self._check_local(file)
-            self._add_latest(LocalLicense(name, file, self._holder))
-        else:
-            raise LicenseError("LOCAL_LICENSES_DISABLED", "this product accepts no license without servers")
-
-    def _add_servers(self, servers: list[Message]) -> None:
-        texts = [one["address"] for one in sorted(servers, key=lambda one: int(one["rank"]))]
-        if not (usable := [parse_address(text) for text in texts if text.startswith(self._schemes)]):
-            raise LicenseError("ADDRESS_INVALID", f"none of its servers has a {' or '.join(self._schemes)} address")
-        self.addresses += usable
-
-    def _check_local(self, file: Message) -> None:
-        for feature in file["features"]:
-            if unknown := feature.keys() - TERMS:
-                why = f'"{feature["name"]}" has the term "{min(unknown)}", for which this product needs servers'
-                raise LicenseError("LICENSE_TERM_UNSUPPORTED", why)
-        if "hostId" not in file:
-            return
-        self._facts = self._facts or host_facts()
-        if not is_host(file["hostId"], self._facts):
-            why = f"it is for another machine, and this one's host id is {host_id_of(self._facts) or 'unknown'}"
-            raise LicenseError("HOST_ID_MISMATCH", why)
-
-    def _add_latest(self, license: LocalLicense) -> None:
-        for other in [one for one in self.sources if isinstance(one, LocalLicense) and one.key == license.key]:
-            if other.issued_ms >= license.issued_ms:
-                return
-            self.sources.remove(other)
-        self.sources.append(license)
+            if files_min == 0 and isinstance(error, (FileNotFoundError, NotADirectoryError, PermissionError)):
+                return []
+            if not found or errno.errorcode.get(getattr(error, "errno", 0)) not in _OUTAGES:
+                return [(name, unusable(path, "LICENSE_UNREADABLE", str(getattr(error, "strerror", error))))]
+        self._known[path] = content, found
+        return found
 
 
-def _licenses_in(directory: str) -> list[str]:
-    names = sorted(name for name in os.listdir(directory) if re.fullmatch(r"(?i)[^.].*\.lic", name))
-    if not 1 <= len(names) <= DIRECTORY_FILES_MAX:
-        raise OSError(0, f"expected 1 to {DIRECTORY_FILES_MAX} files *.lic, found {len(names)}")
-    return names
+def _files_in(directory: str, files_min: int) -> list[str]:
+    if not files_min <= len(files := license_files_in(directory)) <= DIRECTORY_FILES_MAX:
+        raise OSError(0, f"expected {files_min} to {DIRECTORY_FILES_MAX} files *.lic, found {len(files)}")
+    return files

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from contextlib import suppress
 from hashlib import sha256
 from typing import Callable, Iterator, Sequence
 
@@ -13,6 +14,8 @@ from ._issuer import License
 from .errors import LicenseError
 
 FILES_MAX = 32
+# Mail programs insert these kinds of white space.
+MAIL_SPACES = "\u00a0\u2000-\u200b\u202f\u3000\ufeff"
 # Whether a signature of a message is valid.
 Verifier = Callable[[bytes, bytes], bool]
 # The keys of each object in a license, by the field that it is in.
@@ -57,14 +60,22 @@ def verify_licenses(texts: Sequence[str], vendor_keys: Sequence[Verifier]) -> Li
 
 def files_in(text: str) -> Iterator[Message]:
     if not text.isascii():
-        # Mail programs insert other kinds of white space. Those in strings are signed, and stay.
-        spaces = r'("(?:[^"\\]|\\.)*"?)|[\u00a0\u2000-\u200b\u202f\u3000\ufeff]'
+        # White space in strings is signed, and stays.
+        spaces = rf'("(?:[^"\\]|\\.)*"?)|[{MAIL_SPACES}]'
         text = re.sub(spaces, lambda match: match[1] or " ", text)
     decoder = json.JSONDecoder(object_pairs_hook=unique_keys)
     while text := text.lstrip(" \t\r\n"):
         file, end = decoder.raw_decode(text)
         text = text[end:]
         yield file
+
+
+def named_vendor(text: object) -> str | None:
+    """The vendor that the first license in a text claims to be of."""
+    with suppress(LookupError, RecursionError, StopIteration, TypeError, ValueError):
+        if isinstance(text, str) and isinstance(vendor := next(files_in(text))["vendor"], str):
+            return vendor
+    return None
 
 
 def _is_known(value: object, field: str) -> bool:

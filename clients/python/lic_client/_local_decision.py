@@ -32,6 +32,17 @@ def decide(licensed: Entitlements, holders: list[Message], now_ms: int, requests
     return decisions
 
 
+def pool_of(licensed: Entitlements, seat: Message) -> Pool | None:
+    """The pool that a stored seat counts against."""
+    key = in_licensed_pool(licensed, Use((seat["feature"], parse_version(seat["version"])), seat["count"])).pool
+    return next((one.pool for one in licensed.get(seat["feature"], ()) if one.pool.key == key), None)
+
+
+def has_room(licensed: Entitlements, holders: list[Message], pool: Pool, count: int) -> bool:
+    """The last of the holders is the requester."""
+    return _shared_and_available(pool, licensed, holders)[1] >= count
+
+
 def _candidates(licensed: Entitlements, request: Message, now_ms: int) -> list[Source]:
     left = sorted(licensed.get(request["feature"], ()), key=lambda one: (bool(one.price), parse_version(one.version)))
     if not left:
@@ -48,7 +59,7 @@ def _candidates(licensed: Entitlements, request: Message, now_ms: int) -> list[S
     if starts := [part.starts_at_ms for part in parts if part.starts_at_ms > now_ms]:
         raise _denial("NOT_STARTED", request, f"is licensed from {time_text(min(starts))} UTC")
     end = end_text(max(part.expires_at_ms for part in parts))
-    raise _denial("EXPIRED", request, f"expired on {end}, and this machine's latest date is {time_text(now_ms)[:10]}")
+    raise _denial("EXPIRED", request, f"expired on {end}")
 
 
 def _choose(left: list[Source], licensed: Entitlements, holders: list[Message], request: Message) -> Decision:
@@ -66,9 +77,8 @@ def _shared_and_available(pool: Pool, licensed: Entitlements, holders: list[Mess
     counts: dict[tuple[str, str], list[int]] = {}
     for holder in holders:
         for seat in holder["seats"]:
-            use = Use((seat["feature"], parse_version(seat["version"])), seat["count"])
-            if in_licensed_pool(licensed, use).pool == pool.key:
-                counts.setdefault((holder["user"], holder["host"]), []).append(use.amount)
+            if pool_of(licensed, seat) is pool:
+                counts.setdefault((holder["user"], holder["host"]), []).append(seat["count"])
     is_shared = "suite" in pool.terms
     taken = sum(max(ones) if is_shared else sum(ones) for ones in counts.values())
     shared = max(counts.get((holders[-1]["user"], holders[-1]["host"]), [0])) if is_shared else 0

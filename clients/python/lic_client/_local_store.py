@@ -1,26 +1,14 @@
-"""The place and format of the license store (docs/reference/local-licenses.md, The store)."""
+"""The format of the license store (docs/reference/license-store.md, Format)."""
 
 from __future__ import annotations
 
 import json
 import math
-import os
-import sys
 from hashlib import sha256
 
 from ._encoding import Message
 from ._messages import is_license_store
 from .errors import LicenseError
-
-
-def default_store(vendor: str) -> str:
-    home, variable = os.path.expanduser("~"), os.environ.get
-    bases = {
-        "win32": (variable("ProgramData") or "C:/ProgramData", variable("LOCALAPPDATA") or f"{home}/AppData/Local"),
-        "darwin": ("/Library/Application Support", f"{home}/Library/Application Support"),
-    }.get(sys.platform, ("/var/lib", variable("XDG_STATE_HOME") or f"{home}/.local/state"))
-    of_machine, of_user = (os.path.join(base, vendor, "license-store") for base in bases)
-    return os.path.abspath(os.path.join(of_machine if os.path.exists(of_machine) else of_user, "licenses.store"))
 
 
 def parse_store(content: bytes, key: str, path: str) -> Message:

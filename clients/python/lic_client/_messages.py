@@ -55,13 +55,13 @@ def _whole(least: int = 0, most: int = NUMBER_MAX) -> Check:
     return lambda value: type(value) is int and least <= value <= most
 
 
-def _number(value: object) -> bool:
+def is_number(value: object) -> bool:
     """False also for NaN."""
     return isinstance(value, (int, float)) and not isinstance(value, bool) and abs(value) <= NUMBER_MAX
 
 
 def _duration(value: object) -> bool:
-    return isinstance(value, (int, float)) and _number(value) and value >= 0
+    return isinstance(value, (int, float)) and is_number(value) and value >= 0
 
 
 def _text(value: object) -> bool:
@@ -100,10 +100,11 @@ _GRANT = _object(
     checkoutSeq=_whole(),
     **_GIVEN,
 )
-_CONSUMPTION = _object({"resetsAtMs": _number, "takes": _TAKES}, left=_number, **_GIVEN)
+_CONSUMPTION = _object({"resetsAtMs": is_number, "takes": _TAKES}, left=is_number, **_GIVEN)
 _ENDS = _list(_object({"note": _text}, grant=_text, reason=_text))
 _HINT = _object(addresses=_list(_text))
 _NAMED = {"licenseHash": _text}
+_TRIED = {"sources": _list(_object(code=_text))}
 # Only a denial leaves no session, and so has epoch 0.
 _OF_SESSION = {"seq": _whole(), "epoch": _whole(1)}
 
@@ -120,7 +121,9 @@ _BY_TYPE: dict[str, Check] = {
     "control": _object(state=_text, term=_whole(), control=_or_null(_HINT)),
     "granted": _object({**_NAMED, "more": _list(_GRANT)}, grant=_GRANT, **_OF_SESSION),
     "queued": _object(place=_object(position=_whole()), **_OF_SESSION),
-    "denied": _object(denial=_object({"leftMs": _number}, code=_text, message=_text), seq=_whole(), epoch=_whole()),
+    "denied": _object(
+        denial=_object({"leftMs": is_number, **_TRIED}, code=_text, message=_text), seq=_whole(), epoch=_whole()
+    ),
     "borrowed": _object(token=_text, **_OF_SESSION),
     "consumed": _object(_NAMED, consumption=_CONSUMPTION, **_OF_SESSION),
     "resumed": _object(
@@ -134,5 +137,5 @@ _BY_TYPE: dict[str, Check] = {
     "heartbeatRefused": _object(number=_whole(), code=_text),
     "ending": _object(grants=_ENDS),
     "ended": _object(grants=_ENDS),
-    "error": _object({"reason": _text, "details": _object()}, code=_text, message=_text, retryable=_flag),
+    "error": _object({"reason": _text, "details": _object(_TRIED)}, code=_text, message=_text, retryable=_flag),
 }

@@ -63,7 +63,9 @@ class Retaken(Held):
         result = attempt.updates.get()
         if isinstance(result, LicenseError):
             self.attempt, self._retry_at = None, self.clock().monotonic + RETRY_S
-            if result.code in FINAL_DENIALS:
+            # An ended trial's error comes before that of servers which may be back soon.
+            is_outage = any(one["code"] == "NO_SERVER" for one in result.details.get("sources", ()))
+            if result.code in FINAL_DENIALS and not is_outage:
                 self.end(self.current.ended or "reclaimed", result.message)
         elif attempt.seats:
             [seat] = attempt.seats

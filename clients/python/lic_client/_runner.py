@@ -10,12 +10,10 @@ from functools import partial
 from queue import Empty
 from typing import TYPE_CHECKING, Callable, Iterable, Sequence
 
-from ._addresses import Address
 from ._callbacks import Callbacks
 from ._calls import Call
 from ._connection import SocketConnection
 from ._diagnostic_log import DiagnosticLog
-from ._driver import Driver, closed
 from ._encoding import random_id
 from ._held import Held
 from ._lease import system_clock
@@ -23,9 +21,8 @@ from ._link import Dialler
 from ._log import INFO, TRACE, log_exception
 from ._loop import Action, Loop
 from ._names import Names
-from ._router import Routing
+from ._router import Router, Routing, closed
 from ._seat import Seat, Seats
-from ._session import Session
 from ._threads import start_thread
 from ._trust import Trust
 from .errors import LicenseError
@@ -42,9 +39,7 @@ RETRY_S = 0.1
 class Runner:
     """Any thread may use it. The constructor raises OSError if the process has no thread or descriptor to spare."""
 
-    def __init__(
-        self, session: Session, addresses: list[Address], trust: Trust, proxy: Proxy | None, routing: Routing
-    ) -> None:
+    def __init__(self, trust: Trust, proxy: Proxy | None, routing: Routing) -> None:
         self._diagnostics = DiagnosticLog()
         self._loop, self._callbacks = Loop(), Callbacks()
         names = Names(self._loop.guard)
@@ -53,11 +48,11 @@ class Runner:
         # A proxy resolves the servers' names.
         if proxy is None:
             dialler = dialler._replace(prefetch=names.prefetch)
-        self._driver = Driver(session, addresses, dialler, routing._replace(wake=self.wake))
-        self._router = self._driver.router
+        self._router = Router(dialler, routing._replace(wake=self.wake))
         self._workers = (self._router.files.worker, self._diagnostics.worker)
         self._pid = os.getpid()
         self._is_closed = self._is_stopped = False
+        self._closed_by = 0.0
         self._failure: BaseException | None = None
         # The last checkin that was not answered in time.
         self._overdue: Call | None = None
@@ -67,7 +62,7 @@ class Runner:
             self._loop.close()
             raise
         if self._diagnostics.is_on:
-            sources = ", ".join(map(str, [*(one.name for one in routing.local), *addresses]))
+            sources = ", ".join(map(str, routing.sources.current))
             self.post(partial(self._log, TRACE, f"sources: {sources}"))
 
     @property
@@ -88,6 +83,9 @@ class Runner:
 
     def wake(self) -> None:
         self.post(lambda: None)
+
+    def log(self, message: str) -> None:
+        self.post(partial(self._log, INFO, message))
 
     def submit(self, call: Call) -> None:
         """The call gets a result, even if the client ends."""
@@ -115,7 +113,7 @@ class Runner:
         if on_change is not None:
             self._callbacks.is_needed = True
         if on_change is not None or self._diagnostics.is_on:
-            self.post(lambda: self._driver.watchers.add(seats, changed))
+            self.post(lambda: self._router.watchers.add(seats, changed))
         return seats
 
     def release(self, holdings: Sequence[Held]) -> None:
@@ -134,8 +132,9 @@ class Runner:
         """Returns the calls to wait for before `stop`, unless the client is closed already."""
         if self.refusal() is not None:
             return []
-        self._is_closed, goodbye = True, Call({"t": "goodbye"})
-        self.post(lambda: self._driver.say_goodbye(goodbye))
+        self._is_closed, goodbye = True, Call({})
+        self._closed_by = time.monotonic() + RELEASE_WAIT_S
+        self.post(lambda: self._router.say_goodbye(goodbye))
         checkins = Call({})
         self.post(lambda: self._router.files.maintain(checkins))
         return [checkins, goodbye]
@@ -166,7 +165,8 @@ class Runner:
 
     def join(self) -> None:
         if not self._is_own_thread:
-            deadline = time.monotonic() + STOP_WAIT_S
+            # A worker may hang on its disk or pipe.
+            deadline = min(time.monotonic() + STOP_WAIT_S, self._closed_by)
             self._thread.join(STOP_WAIT_S)
             for worker in self._workers:
                 worker.join(max(0, deadline - time.monotonic()))
@@ -204,23 +204,22 @@ class Runner:
         try:
             self._loop.wait(pause_s)
             with self._loop.guard.lock:
-                pause_s = self._driver.step()
+                pause_s = self._router.step()
             return pause_s if self._callbacks.start() else min(pause_s, RETRY_S)
         except (MemoryError, OSError) as error:
             time.sleep(RETRY_S)
             # A message may have been lost halfway. The next connection repeats all that is unanswered.
             with suppress(MemoryError), self._loop.guard.lock:
-                self._driver.disconnect()
-                self._driver.watchers.poll()
+                self._router.disconnect()
+                self._router.watchers.poll()
                 self._log(INFO, f"connecting again after {error!r}")
             return 0
 
     def _end(self) -> None:
         try:
-            self._driver.stop(lambda: self.refusal() or closed())
+            self._router.stop(lambda: self.refusal() or closed())
         finally:
             self._loop.close()
             # Closing has run the last posted actions, which may have added seats to watch.
-            self._driver.watchers.poll()
-            for call in list(self._driver.calls.awaited):
-                self._driver.calls.finish(call, self.refusal() or closed())
+            self._router.watchers.poll()
+            self._router.fail_awaited(lambda: self.refusal() or closed())

@@ -13,7 +13,7 @@ from ._fetch import Fetch
 from ._link import Dialler, Link
 from ._log import DEBUG, TRACE
 from ._second_dial import SecondDial
-from .errors import InvalidArgument, LicenseError, Unavailable
+from .errors import InvalidArgument, LicenseError, NotTrusted, Unavailable
 
 # The delay before the next server is dialled, while a dial is not accepted.
 STAGGER_S = 0.05
@@ -65,10 +65,6 @@ class Servers:
     @property
     def links(self) -> list[Link]:
         return [server.trusted for server in self._servers.values() if server.trusted is not None]
-
-    @property
-    def are_configured(self) -> bool:
-        return bool(self._servers)
 
     @property
     def all_failed_at(self) -> float:
@@ -180,11 +176,14 @@ class Servers:
         """Why a call has no answer, with the state of each address."""
         states = {str(server.address): _state_of(server) for server in self._servers.values()}
         tried = "; ".join(f"{address}: {state}" for address, state in states.items())
-        details = {"servers": states}
+        details: Message = {"servers": states}
         if any(link.is_in_control for link in self.links):
             return Unavailable("TIMEOUT", f"The license server did not answer in time. {tried}", details)
         if self.links:
             return Unavailable("NO_QUORUM", f"No license server is in control. {tried}", details)
+        failures = (server.failure for server in self._servers.values())
+        if vendors := [one.details.get("vendor") for one in failures if isinstance(one, NotTrusted)]:
+            details["vendors"] = vendors
         for server in self._servers.values():
             if server.failure is not None and server.failure.code in PERMANENT_FAILURES:
                 return type(server.failure)(server.failure.code, f"{server.address}: {server.failure.message}", details)

@@ -57,6 +57,9 @@ class Session:
         self._queue_lease_s, self._has_new_entry = math.inf, False
         self._last_id = self._last_repeat_id = self._last_heartbeat = 0
         self._pause_s, self._paused_until = PAUSE_S_MIN, -math.inf
+        self._first_id_of_link = 1
+        # Set if late notices of a session that was given up could arrive on this connection. They name no session.
+        self.needs_new_link = False
         self._begin()
 
     def _begin(self) -> None:
@@ -81,6 +84,7 @@ class Session:
         """Messages go to this server from here on."""
         self.unbind()
         self.calls.issuer = issuer
+        self._first_id_of_link, self.needs_new_link = self._last_id + 1, False
         self._protocol, self._default_lease_s = welcome["protocol"], welcome["settings"]["leaseMs"] / 1000
         self._knows_bookings = welcome.get("bookings") is True
         self.waiting_since, self._paused_until, self.round_trip_s = math.inf, -math.inf, 0
@@ -148,6 +152,9 @@ class Session:
         if self._is_opening and now.monotonic > self._unanswered.requests[0].since + self._default_lease_s:
             # The servers may have forgotten the session, and would carry out a repeat a second time.
             self._restart("reclaimed")
+            self.needs_new_link = self._last_id >= self._first_id_of_link
+        if self.needs_new_link:
+            return
         for request in self._unanswered.requests:
             if not request.is_out:
                 yield self._next_copy(request, now)

@@ -1,7 +1,8 @@
-"""A file that processes replace one at a time (docs/reference/local-licenses.md, Locking)."""
+"""A file that processes replace one at a time (docs/reference/license-store.md, Locking)."""
 
 from __future__ import annotations
 
+import errno
 import os
 import re
 import socket
@@ -14,9 +15,12 @@ from typing import Callable
 
 from ._borrow_file import sync_directory
 from ._encoding import random_fraction, random_id
+from ._permissions import set_mode
 from .errors import LicenseError
 
-DRAFT_S_MAX, UPDATE_S_MAX, PAUSE_S_MAX = 5, 60, 0.2
+EMPTY_DRAFT_S_MAX, RENAME_S_MAX, PAUSE_S_MAX = 5, 5, 0.2
+# How long another writer may take for its sync.
+PATIENCE_S_MIN, PATIENCE_S_MAX = 20, 120
 # Returns the new content, or None to leave the file as it is. It may be called several times.
 Change = Callable[[bytes], "bytes | None"]
 
@@ -57,8 +61,9 @@ def _scope(_pid: int) -> str:
 class SharedFile:
     """The lock is a file's name and no descriptor, so a forked child inherits none. Methods raise `STORE_FAILED`."""
 
-    def __init__(self, path: str) -> None:
-        self.path = path
+    def __init__(self, path: str, make_directory: Callable[[str], None]) -> None:
+        self.path, self._make_directory = path, make_directory
+        self._patience_s: float = PATIENCE_S_MIN
         self._directory, name = os.path.split(path)
         self._prefix = f".{name}.draft."
 
@@ -72,10 +77,10 @@ class SharedFile:
             raise self._failure(error) from None
 
     def update(self, change: Change) -> None:
-        until, pause_s = time.monotonic() + UPDATE_S_MAX, 0.001
+        until, pause_s = time.monotonic() + 3 * self._patience_s, 0.001
         first_seen: dict[str, float] = {}
         try:
-            os.makedirs(self._directory, exist_ok=True)
+            self._make_directory(self._directory)
             while self._has_other_writer(first_seen) or not self._attempt(change, first_seen):
                 if time.monotonic() >= until:
                     raise LicenseError("STORE_IN_USE", f"Other processes kept {self.path} busy. Try again.")
@@ -96,14 +101,17 @@ class SharedFile:
                     return True
                 while content:
                     content = content[file.write(content) :]
+                set_mode(file.fileno(), 0o644)
+                began_at = time.monotonic()
                 os.fsync(file.fileno())
+                self._patience_s = min(max(PATIENCE_S_MIN, 3 * (time.monotonic() - began_at)), PATIENCE_S_MAX)
             return self._replace_with(draft)
         finally:
             with suppress(OSError):
                 os.remove(draft)
 
     def _replace_with(self, draft: str) -> bool:
-        until = time.monotonic() + DRAFT_S_MAX
+        until = time.monotonic() + RENAME_S_MAX
         while True:
             try:
                 os.replace(draft, self.path)
@@ -116,7 +124,8 @@ class SharedFile:
                 if os.name != "nt" or time.monotonic() >= until:
                     raise
                 time.sleep(PAUSE_S_MAX * random_fraction())
-        sync_directory(self._directory)
+        with suppress(OSError):
+            sync_directory(self._directory)
         return True
 
     def _has_other_writer(self, first_seen: dict[str, float], own: str = "") -> bool:
@@ -125,13 +134,17 @@ class SharedFile:
         for name in os.listdir(self._directory):
             if name == own or not name.startswith(self._prefix):
                 continue
-            writer = name.removeprefix(self._prefix).partition(".")[0]
-            if now - first_seen.setdefault(name, now) < DRAFT_S_MAX and not has_ended(writer):
-                is_found = True
-            else:
-                with suppress(FileNotFoundError):
-                    os.remove(os.path.join(self._directory, name))
+            draft, writer = os.path.join(self._directory, name), name.removeprefix(self._prefix).partition(".")[0]
+            with suppress(FileNotFoundError):
+                limit_s = self._patience_s if os.lstat(draft).st_size else EMPTY_DRAFT_S_MAX
+                if now - first_seen.setdefault(name, now) < limit_s and not has_ended(writer):
+                    is_found = True
+                else:
+                    os.remove(draft)
         return is_found
 
     def _failure(self, error: OSError) -> LicenseError:
-        return LicenseError("STORE_FAILED", f"{self.path} can't be used: {error.strerror}.", {"file": self.path})
+        is_full = error.errno in (errno.ENOSPC, errno.EDQUOT)
+        cure = "Free some space on its disk" if is_full else "Make it and its directory writable for this user"
+        message = f"{self.path} can't be used: {error.strerror}. {cure}."
+        return LicenseError("STORE_FAILED", message, {"file": self.path})

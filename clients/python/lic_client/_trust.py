@@ -9,7 +9,7 @@ from ._arguments import invalid
 from ._ed25519 import Ed25519Key
 from ._encoding import Message, canonical, from_base64url
 from ._issuer import Issuer, License
-from ._licenses import verify_licenses
+from ._licenses import named_vendor, verify_licenses
 from .errors import LicenseError, NotTrusted
 
 # The formats that licenses use. Any other spelling in a revocation list would never match.
@@ -60,12 +60,11 @@ class Trust:
         """Raises NotTrusted unless a licensed server has signed our nonce, and the certificate that we were shown."""
         try:
             return self._check(welcome, nonce, certificate_sha256)
-        except NotTrusted:
-            raise
-        except LicenseError as error:
-            raise distrust(error.message) from None
+        except LicenseError as cause:
+            error = cause if isinstance(cause, NotTrusted) else distrust(cause.message)
         except (AttributeError, LookupError, RecursionError, TypeError, ValueError):
-            raise distrust("its welcome is malformed") from None
+            error = distrust("its welcome is malformed")
+        raise NotTrusted(error.code, error.message, {"vendor": named_vendor(welcome.get("license"))})
 
     def _check(self, welcome: Message, nonce: str, certificate_sha256: str | None) -> Issuer:
         if welcome["nonce"] != nonce:

@@ -8,18 +8,7 @@ import threading
 import traceback
 from typing import Any, Callable
 
-from lic_client import (
-    Borrow,
-    Client,
-    Feature,
-    InvalidArgument,
-    LicenseError,
-    Request,
-    Seat,
-    host_id,
-    open_borrow,
-    servers_from,
-)
+from lic_client import Borrow, Client, Feature, InvalidArgument, LicenseError, Request, Seat, host_id, open_borrow
 
 Fields = dict[str, Any]
 
@@ -39,6 +28,7 @@ FIELDS: dict[str, set[str]] = {
     "open": {"client", "servers", "user", "host", "controlWaitMs", *OPTIONS, *TRUST},
     "checkout": {"client", "requests", "waitMs", "orBorrowed"},
     "features": {"client"},
+    "install": {"client", "text"},
     "hostId": set(),
     "present": {"client", "file"},
     "cancel": {"call"},
@@ -75,12 +65,12 @@ class Driver:
         self._print(id=command["id"], **answer)
 
     def do_open(self, command: Fields) -> None:
-        fallback = () if "trial" in command else None
         self._clients[command["client"]] = Client(
-            command["servers"] if "servers" in command else servers_from(command["vendor"], fallback),
+            command.get("servers", []),
             command["vendorKeys"],
-            command["user"],
-            command["host"],
+            command.get("user"),
+            command.get("host"),
+            vendor=command["vendor"],
             timeout=command["controlWaitMs"] / 1000,
             tls_only=True,
             **_arguments(command, OPTIONS),
@@ -109,6 +99,9 @@ class Driver:
 
     def do_features(self, command: Fields) -> Fields:
         return {"features": list(map(_described, self._clients[command["client"]].features()))}
+
+    def do_install(self, command: Fields) -> Fields:
+        return {"path": self._clients[command["client"]].install(command["text"])}
 
     def do_hostid(self, _: Fields) -> Fields:
         return {"hostId": host_id()}

@@ -53,6 +53,8 @@ def license_file(
     servers: tuple[KeyPair, ...] = (SERVER,),
     signer: KeyPair = VENDOR,
     supersedes: list[str] | None = None,
+    vendor: str = "acme",
+    issued_at: str = "2020-01-01T00:00:00Z",
     **compare: Any,
 ) -> Message:
     """One seat of "compare" 12.0, or what `compare` says, and other features."""
@@ -60,9 +62,9 @@ def license_file(
     terms = given(
         lic=1,
         id=id,
-        vendor="acme",
+        vendor=vendor,
         licensee="Contoso",
-        issuedAt="2020-01-01T00:00:00Z",
+        issuedAt=issued_at,
         supersedes=supersedes,
         servers=[{"key": server.public} for server in servers],
         features=[{"version": "12.0", "count": 1, **one} for one in (compare, *others)],
@@ -70,6 +72,16 @@ def license_file(
     )
     terms["signature"]["value"] = signer.sign(canonical(terms))
     return terms
+
+
+def borrow_token(id: str | None, since_s: int, terms: Message) -> str:
+    """One seat of "compare" for an hour, on the host "desk"."""
+    token: Message = {
+        **{"licBorrow": 1, "borrow": id, "feature": "compare", "version": "12.0", "count": 1},
+        **{"user": "ann", "host": "desk", "sinceMs": since_s * 1000, "untilMs": (since_s + 3600) * 1000},
+        **{"instance": "i", "licenses": [json.dumps(license_file(borrow=terms))], "server": SERVER.public},
+    }
+    return json.dumps({**token, "signature": SERVER.sign(canonical(token))})
 
 
 def hash_of(*files: Message) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import errno
 import json
 import os
 import socket
@@ -17,15 +16,17 @@ from unittest import mock
 from lic_client import Borrow, Borrowed, Client, Denied, LicenseError, Unavailable, open_borrow
 from lic_client._borrow_file import borrow_file
 from lic_client._borrowing import Borrowing, ends_of
-from lic_client._encoding import Message, canonical
+from lic_client._encoding import Message
 from lic_client._lease import Instant
 from lic_client._trust import Trust
 
-from .fake_server import BOUND_S, SERVER, VENDOR, license_file
+from .desktop import full_disk
+from .fake_server import BOUND_S, VENDOR, borrow_token, license_file
 from .fixtures import CONVERSATIONS
 
 START_S, HOUR_S, DAY_S = 1_800_000_000, 3600, 86_400
 NO_SERVER = Unavailable("NO_SERVER", "")
+NOT_RETURNABLE = LicenseError("BORROW_REFUSED", "", {"reason": "BORROW_NOT_RETURNABLE"})
 
 
 class BorrowCase(unittest.TestCase):
@@ -49,12 +50,7 @@ class BorrowCase(unittest.TestCase):
         self.asked.append((request, sorted(borrow_file(self.file).load())))
         if self.failures:
             raise self.failures.pop(0)
-        token = {
-            **{"licBorrow": 1, "borrow": request.get("borrow"), "feature": "compare", "version": "12.0", "count": 1},
-            **{"user": "ann", "host": "desk", "sinceMs": START_S * 1000, "untilMs": (START_S + HOUR_S) * 1000},
-            **{"instance": "i", "licenses": [json.dumps(license_file(borrow=self.terms))], "server": SERVER.public},
-        }
-        return {"token": json.dumps({**token, "signature": SERVER.sign(canonical(token))})}
+        return {"token": borrow_token(request.get("borrow"), START_S, self.terms)}
 
     def borrow(self, duration_s: float = HOUR_S) -> Borrowed:
         return self.borrowing.borrow({"feature": "compare", "count": 1}, ends_of(duration_s, None))
@@ -187,7 +183,7 @@ class FullDisk(BorrowCase):
     def setUp(self) -> None:
         super().setUp()
         self.borrow()
-        self.full = mock.patch("os.replace", side_effect=OSError(errno.ENOSPC, "No space left on device"))
+        self.full = full_disk()
 
     def test_a_borrow_opens_ends_by_the_clock_and_saves_that_later(self) -> None:
         with self.full:
@@ -207,6 +203,24 @@ class FullDisk(BorrowCase):
             self.borrowing.give_back()
         request, keys = self.asked[-1]
         self.assertEqual((request["t"], keys, borrow.holds), ("return", [], False))
+        self.assertFalse(os.path.exists(borrow_file(self.file).aside.path))
+
+    def test_a_borrow_whose_return_is_refused_stays_usable(self) -> None:
+        with self.full:
+            for failures in ([NOT_RETURNABLE], [NO_SERVER, NOT_RETURNABLE]):
+                self.failures = list(failures)
+                self.assertEqual(
+                    [self.code_of(self.borrowing.give_back) for _ in failures][-1], "BORROW_NOT_RETURNABLE"
+                )
+                with self.open() as borrow:
+                    self.assertTrue(borrow.holds)
+
+    def test_it_also_stays_usable_if_the_disk_fills_during_the_return(self) -> None:
+        self.failures = [NO_SERVER, NOT_RETURNABLE]
+        self.assertEqual(self.code_of(self.borrowing.give_back), "NO_SERVER")
+        with self.full:
+            self.assertEqual(self.code_of(self.borrowing.give_back), "BORROW_NOT_RETURNABLE")
+            self.assertTrue(self.open().holds)
 
 
 class Requests(BorrowCase):
@@ -246,7 +260,7 @@ class Requests(BorrowCase):
 
     def test_a_return_disables_the_borrow_until_the_servers_refuse_it(self) -> None:
         self.borrow()
-        self.failures = [NO_SERVER, LicenseError("BORROW_REFUSED", "", {"reason": "BORROW_NOT_RETURNABLE"})]
+        self.failures = [NO_SERVER, NOT_RETURNABLE]
         codes = [code for _ in range(2) for code in (self.code_of(self.borrowing.give_back), self.code_of(self.open))]
         self.assertEqual(codes, ["NO_SERVER", "BORROW_UNKNOWN", "BORROW_NOT_RETURNABLE", None])
 

@@ -15,7 +15,7 @@ from unittest import mock
 
 import lic_client
 from lic_client import Client, Denied, InvalidArgument, LicenseError, Request, Unavailable, servers_from
-from lic_client._addresses import parse_addresses
+from lic_client._addresses import parse_addresses, parse_setting
 from lic_client._encoding import Message
 from lic_client._servers import ADDRESSES_MAX, Servers
 
@@ -38,6 +38,7 @@ class WithoutServers(unittest.TestCase):
             "servers": ["", None, [7411], "lic1:70000", "http://lic1", "7411", "1@lic1:2", "wss://lic1:7412"],
             "vendor_key": ["vendor.pub", [], None, "rsa:AAAA", "ed25519:" + "A" * 43],
             "user": ["", "x" * 129],
+            "vendor": ["", 1],
             "timeout": [0, "10"],
             "booking": ["", "short", True],
             "tls_only": ["yes", None],
@@ -85,7 +86,7 @@ class WithoutServers(unittest.TestCase):
                 Client(servers_from("acme"), VALID["vendorKey"], tls_only=True)
 
     def test_a_product_for_tls_learns_no_plain_address_and_not_too_many(self) -> None:
-        servers = Servers(parse_addresses("a", tls_only=True), mock.Mock(), mock.Mock())
+        servers = Servers(parse_addresses(["a"], tls_only=True), mock.Mock(), mock.Mock())
         servers._learn({"addresses": ["tcp://a:1", "ws://b:2", "tcp://3@b", "tls://b:4"]})
         self.assertEqual(list(servers.failure().details["servers"]), ["tls://a:7411", "tls://b:4"])
         servers._learn({"addresses": [f"tls://c:{port}" for port in range(1, 1000)]})
@@ -97,7 +98,7 @@ class WithoutServers(unittest.TestCase):
         modules = Path(lic_client.__file__).parent.glob("*.py")
         reading = {one.name: len(settings.findall(one.read_text("utf-8"))) for one in modules}
         self.assertEqual(reading.pop("_client.py"), 1)
-        known = "addresses borrow_file diagnostic_log host_facts local_store shared_file".split()
+        known = "borrow_file diagnostic_log host_facts settings shared_file text_files user".split()
         self.assertEqual({name for name, count in reading.items() if count}, {f"_{one}.py" for one in known})
 
     def test_an_error_names_the_addresses_and_has_no_inner_frames(self) -> None:
@@ -132,7 +133,7 @@ class WithoutServers(unittest.TestCase):
 class Addresses(unittest.TestCase):
     def test_all_forms(self) -> None:
         self.assertEqual(
-            " ".join(map(str, parse_addresses("a, b:1;2@c:@d TCP://e:3,wss://f:4,[::1]:5"))),
+            " ".join(map(str, parse_addresses(parse_setting("a, b:1;2@c:@d TCP://e:3,wss://f:4,[::1]:5")))),
             "tls://a:7411 tls://b:1 tls://c:2 tls://d:7411 tcp://e:3 tls://[::1]:5",
         )
 

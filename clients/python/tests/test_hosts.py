@@ -2,16 +2,50 @@
 
 from __future__ import annotations
 
+import json
 import signal
 import threading
+import time
 import unittest
+from contextlib import closing
 from subprocess import Popen
 from typing import ContextManager
 
 from lic_client._encoding import Message
+from lic_client._local_store import parse_store
 
-from .fake_server import VENDOR, FakeServer, license_file
+from .desktop import DesktopCase, local
+from .fake_server import VENDOR, FakeServer, borrow_token, license_file
 from .hosts import BOUND_S, next_line, outcome, started
+
+
+class EverySource(DesktopCase):
+    def passes(self, host: str) -> None:
+        token = borrow_token("id", int(time.time()), {"longestSeconds": 3600, "countMax": 1})
+        self.write("compare.borrow", json.dumps({"token": token, "markMs": 0}))
+        self.write("seat.lic", local())
+        self.write("trial.lic", local(id="TRIAL", days=30))
+        self.server = self.cleanups.enter_context(closing(FakeServer(license_file())))
+        with started(f"sources.{host}", self.server.address, VENDOR.public, DIRECTORY=str(self.root)) as process:
+            self.assertEqual(outcome(process), ("", 0))
+
+    def test_closing_does_not_wait_for_a_hung_disk(self) -> None:
+        self.passes("closes_on_a_hung_disk")
+
+    def test_an_exit_does_not_wait_for_a_hung_disk(self) -> None:
+        self.passes("exits_on_a_hung_disk_without_new_threads")
+
+    def test_the_seats_stay_with_the_parent_whose_exit_frees_them(self) -> None:
+        self.passes("forks_and_exits")
+        self.server.next("goodbye")
+        records = parse_store((self.root / "store").read_bytes(), "", "")
+        self.assertEqual([one["holders"] for one in records.values()], [{}, {}])
+
+    def test_no_thread_takes_a_signal_or_outlasts_its_client(self) -> None:
+        self.passes("blocks_signals_and_is_unloaded")
+
+    def test_a_stalled_reader_of_the_log_blocks_nothing(self) -> None:
+        self.passes("logs_to_a_stalled_reader")
 
 
 class Hosts(unittest.TestCase):

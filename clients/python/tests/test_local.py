@@ -17,13 +17,13 @@ from unittest import mock
 
 from lic_client import AsyncClient, Client, LicenseError
 from lic_client._lease import Instant
-from lic_client._license_files import DIRECTORY_FILES_MAX, FILE_BYTES_MAX
+from lic_client._license_files import DIRECTORY_FILES_MAX
+from lic_client._license_texts import FILE_BYTES_MAX
 from lic_client._local_store import format_store, parse_store
-from lic_client._shared_file import SharedFile
 
+from .desktop import DAY_S, START_S, full_disk, local
 from .fake_server import BOUND_S, VENDOR, license_file
 
-START_S, DAY_S = 1_800_000_000, 86_400
 FORKS = """
 import os, sys, unittest, lic_client
 lic_client._runner.RELEASE_WAIT_S = 20
@@ -41,10 +41,6 @@ fails("NO_SEATS", new())
 """
 
 
-def local(**terms: Any) -> str:
-    return json.dumps(license_file(servers=(), **terms))
-
-
 class Local(unittest.TestCase):
     def setUp(self) -> None:
         directory = tempfile.TemporaryDirectory()
@@ -54,7 +50,8 @@ class Local(unittest.TestCase):
         self.states: SimpleQueue[str] = SimpleQueue()
         for patch in (
             mock.patch.multiple("lic_client._runner", RELEASE_WAIT_S=BOUND_S, STOP_WAIT_S=BOUND_S),
-            mock.patch.multiple("lic_client._router", MAINTAIN_S=0.01, RETRY_S=0.01),
+            mock.patch.multiple("lic_client._router", MAINTAIN_S=0.01),
+            mock.patch.multiple("lic_client._route", RETRY_S=0.01),
         ):
             patch.start()
             self.addCleanup(patch.stop)
@@ -78,32 +75,37 @@ class Local(unittest.TestCase):
         self.now = Instant(0, START_S + 30 * DAY_S)
         seat = self.client().seat("compare", on_change=lambda seat: self.states.put(seat.state))
         self.assertEqual((seat.in_grace, seat.source), (True, ("trial", None)))
-        self.fails("CLOCK_SET_BACK", self.client(ahead_s=-2 * DAY_S))
+        self.fails("CLOCK_SET_BACK", self.client(ahead_s=-START_S))
         self.now = Instant(0, START_S + 31 * DAY_S)
         self.until("ended")
         self.assertEqual(seat.ended, "expired")
         seat.checkin()
         self.fails("EXPIRED", self.client(ahead_s=-31 * DAY_S))
 
-    def test_a_seat_is_lost_while_the_store_fails(self) -> None:
+    def test_a_seat_is_lost_while_the_store_hangs_and_held_while_it_fails(self) -> None:
         seat = self.client().seat("compare", on_change=lambda seat: self.states.put(seat.state))
-        with mock.patch("os.fsync", side_effect=OSError(0, "the disk is full")):
+        may_write = threading.Event()
+        with full_disk(), mock.patch("os.fchmod", lambda *_: may_write.wait(BOUND_S)):
             self.now = Instant(59, START_S + 59)
             self.assertTrue(seat.holds)
             self.now = Instant(59, START_S + 60)
             self.until("lost")
-        self.until("holding")
+            may_write.set()
+            self.until("holding")
 
+    @mock.patch("lic_client._retaken.RETRY_S", 0)
     def test_a_seat_that_was_reclaimed_during_a_sleep_ends_or_is_taken_again(self) -> None:
         trial = local(count=2)
         plain = self.client(trial=trial).seat("compare", on_change=lambda seat: self.states.put(seat.state))
         changed = threading.Event()
-        kept = self.client(trial=trial, retake=True).seat("compare", on_change=lambda _: changed.set())
+        retaker = self.client(trial=trial, retake=True)
+        kept = retaker.seat("compare", on_change=lambda _: changed.set())
         first_id = kept.id
         self.fails("NO_SEATS", self.client(trial=trial, ahead_s=72))
-        self.client(trial=trial, ahead_s=73).seat("compare", count=2).checkin()
-        self.now = Instant(0, START_S + 73)
-        self.until("ended")
+        with self.client(trial=trial, ahead_s=73).seat("compare", count=2):
+            self.now = Instant(0, START_S + 60)
+            self.until("ended")
+            self.fails("NO_SEATS", retaker)
         while kept.id == first_id or not kept.holds:
             self.assertTrue(changed.wait(BOUND_S))
             changed.clear()
@@ -183,17 +185,3 @@ class Local(unittest.TestCase):
         for at in range(DIRECTORY_FILES_MAX):
             self.file.with_name(f"{at}.lic").touch()
         self.fails("LICENSE_UNREADABLE", self.client(self.file.parent))
-
-    def test_a_stalled_writer_is_overtaken_and_starts_over(self) -> None:
-        file = SharedFile(str(self.store))
-
-        def stall(content: bytes) -> bytes:
-            if not content:
-                with mock.patch("lic_client._shared_file.UPDATE_S_MAX", 0):
-                    self.assertRaisesRegex(LicenseError, "STORE_IN_USE", file.update, lambda _: b"early")
-                with mock.patch("lic_client._shared_file.DRAFT_S_MAX", 0):
-                    file.update(lambda _: b"quick")
-            return content + b" slow"
-
-        file.update(stall)
-        self.assertEqual((file.read(), os.listdir(self.store.parent)), (b"quick slow", ["store"]))

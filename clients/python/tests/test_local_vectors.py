@@ -2,20 +2,25 @@
 
 from __future__ import annotations
 
+import base64
 import json
+import re
 import unittest
 from functools import partial
 from pathlib import Path
 from typing import Callable
+from unittest import mock
 
 from lic_client import InvalidArgument, LicenseError
 from lic_client._addresses import is_path, parse_addresses, parse_setting
 from lic_client._encoding import Message, given
 from lic_client._entitlements import entitlements_of
 from lic_client._host_ids import host_id_of, is_host
+from lic_client._license_texts import LicenseChecks, Usable
 from lic_client._local_decision import decide
 from lic_client._local_store import parse_store
-from lic_client._local_time import read_clock
+from lic_client._local_time import read_clock, stored_times
+from lic_client._trust import Trust
 
 VECTORS = Path(__file__).parents[3] / "packages/core/vectors"
 
@@ -39,7 +44,21 @@ class Vectors(unittest.TestCase):
             entries = parse_setting(case["text"])
             return {"addresses": list(map(str, parse_addresses(entries))), "paths": list(filter(is_path, entries))}
 
-        self.check(cases("settings"), split)
+        # The vectors have the paths as they are written.
+        with mock.patch("lic_client._addresses._located", lambda path, _: path):
+            self.check(cases("settings"), split)
+
+    def test_license_texts(self) -> None:
+        def verdict(one: Usable | LicenseError) -> Message:
+            if isinstance(one, Usable):
+                return {"id": one.file["id"], "licensee": one.file["licensee"]}
+            line = re.search(r"broken in line (\d+)", one.message)
+            return given(code=one.code, line=line and int(line[1]))
+
+        for case in cases("license-texts"):
+            with self.subTest(case["name"]):
+                checks = LicenseChecks(Trust(case["vendorKey"]), tls_only=True, accepts_local=True)
+                self.assertEqual(list(map(verdict, checks.of(base64.b64decode(case["base64"]), ""))), case["expect"])
 
     def test_host_ids(self) -> None:
         for case in cases("host-ids"):
@@ -55,9 +74,10 @@ class Vectors(unittest.TestCase):
 
     def test_time(self) -> None:
         def read(case: Message) -> Message:
-            times = (case.get(name, {}) for name in ("own", "shared", "ledger"))
-            reading = read_clock({"id": "T-1", **case}, case["wallMs"], *times)
-            return dict(zip(("firstUseMs", "markMs", "floorMs", "isRecorded", "isSetBack"), reading))
+            file = {"id": "T-1", "issuedAt": "2026-01-01", **case}
+            own, shared, ledger = (case.get(name, {}) for name in ("own", "shared", "ledger"))
+            time = read_clock(file, case["wallMs"], stored_times(file, own, {}), stored_times(file, shared, ledger))
+            return {**dict(zip(("atMs", "firstUseMs", "isSetBack"), time)), "record": time.record.fields}
 
         self.check(cases("local-time"), read)
 

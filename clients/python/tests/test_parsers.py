@@ -9,6 +9,7 @@ import socket
 import unittest
 from contextlib import suppress
 from hashlib import sha256
+from itertools import islice
 from random import Random
 from typing import Iterator
 from urllib.parse import quote
@@ -16,19 +17,27 @@ from urllib.parse import quote
 from lic_client import Denied, InvalidArgument, LicenseError
 from lic_client._addresses import Address, is_path, parse_address, parse_addresses, parse_setting
 from lic_client._entitlements import entitlements_of
+from lic_client._license_texts import FILE_LICENSES_MAX, LicenseChecks, Usable
 from lic_client._local_decision import decide
 from lic_client._local_store import format_store, parse_store
-from lic_client._local_time import read_clock
+from lic_client._local_time import read_clock, stored_times
 from lic_client._proxy import ANSWER_BYTES_MAX, parse_proxy
+from lic_client._trust import Trust
+
+from .fake_server import VENDOR, license_file
 
 RUNS = 1000
 SIGNS = [*'#,;:@/\\."[]% \t\r\n\0äß٣\udc80', "", "..", "://", "%0d%0a", "0", "65536", "a" * 300]
 VALUES = [*'null true [] {} "" "x" "1.x" "11" "\\ud800" 0 -1 2 0.5 1e15 1e999 NaN -Infinity'.split(), str(2**53 - 1)]
 SERVER, OK = Address("tls", "lic1", 7411), b"HTTP/1.1 200 OK\r\nVia: a\r\n\r\n"
 NOW_MS = 1_800_000_000_000
-LICENSE = {"id": "T-1", "features": [{"name": "compare", "version": "12.0", "count": 3, "days": 30}]}
+LICENSE = {
+    "id": "T-1",
+    "issuedAt": "2026-01-01",
+    "features": [{"name": "compare", "version": "12.0", "count": 3, "days": 30}],
+}
 HOLDER = {"user": "ann", "host": "a", "seenMs": 1, "seats": [{"feature": "compare", "version": "12.0", "count": 1}]}
-TIMES = {"firstUseMs": NOW_MS, "markMs": NOW_MS}
+TIMES = {"firstUseMs": NOW_MS, "markMs": NOW_MS, "usedMs": 1, "endedMs": 1, "jumpMs": 1}
 RECORDS = {"other": 1, "acme T-1": TIMES, "shared:acme T-1": {**TIMES, "floorMs": 1, "holders": {"a": HOLDER}}}
 
 
@@ -64,11 +73,27 @@ class Settings(unittest.TestCase):
         for text in mutations('"/opt/my licenses"; 7411@a:2@b tls://[::1]:1 # c\nC:\\a.lic', ".", SIGNS):
             for path in filter(is_path, parse_setting(text)):
                 self.assertIn(path, text)
-                self.assertNotRegex(path, "[#,;\r\n]")
+                self.assertNotRegex(path, "[\r\n]" if f'"{path}"' in text or '"' in path else "[#,;\r\n]")
             addresses = []
             with suppress(InvalidArgument):
-                addresses = parse_addresses(text)
+                addresses = parse_addresses(parse_setting(text))
             self.assertEqual([parse_address(str(one)) for one in addresses], addresses)
+
+
+class LicenseTexts(unittest.TestCase):
+    checks = LicenseChecks(Trust(VENDOR.public), tls_only=True, accepts_local=True)
+
+    def test_a_changed_mail_gives_the_signed_license_or_a_refusal(self) -> None:
+        file, outcomes = license_file(servers=(), vendorData='}"{'), set()
+        mail = f"Dear {{name}},\n{json.dumps(file, indent=4)}\nBest regards"
+        for text in islice(mutations(mail, ".", [*SIGNS, "{", "}", "\xa0"]), RUNS // 4):
+            for one in self.checks.of(text, "mail"):
+                outcomes.add(one.file == file if isinstance(one, Usable) else one.code)
+        self.assertEqual(outcomes, {True, "LICENSE_INVALID", "LICENSE_SIGNATURE"})
+
+    def test_too_many_licenses_are_one_error(self) -> None:
+        counts = [len(self.checks.of('{"a":1}' * (FILE_LICENSES_MAX + more), "file")) for more in (0, 1)]
+        self.assertEqual(counts, [FILE_LICENSES_MAX, 1])
 
 
 class Stores(unittest.TestCase):
@@ -90,11 +115,12 @@ class Stores(unittest.TestCase):
             accepted += 1
             self.assertEqual(json.loads(format_store(records).partition(b"\n")[2], parse_constant=self.fail), records)
             shared = records["shared:acme T-1"]
-            time = read_clock(LICENSE, NOW_MS, {"markMs": 0, "floorMs": 0}, shared, records["acme T-1"])
-            self.assertLessEqual(time[0], shared["firstUseMs"])
+            time = read_clock(LICENSE, NOW_MS, None, stored_times(LICENSE, shared, records["acme T-1"]))
+            parse_store(format_store({"shared:acme T-1": {**shared, **time.record.fields}}), "acme T-1", "")
+            licensed = entitlements_of([LICENSE], time.first_use_ms)
             with suppress(Denied):
                 request = {"feature": "compare", "count": 5, "countMin": 1}
-                [one] = decide(entitlements_of([LICENSE], time[0]), [*shared["holders"].values()], time[1], [request])
+                [one] = decide(licensed, [*shared["holders"].values()], time.at_ms, [request])
                 self.assertIn(one.seats, (1, 2, 3), body)
         self.assertGreater(accepted, RUNS / 20)
 

@@ -16,13 +16,14 @@ from unittest import mock
 from lic_client import Borrow, LicenseError, Request, Seat, Seats, open_borrow
 from lic_client._calls import Call
 from lic_client._client import TIMEOUT_S
-from lic_client._driver import Driver, closed
 from lic_client._encoding import Message, given, random_id
 from lic_client._lease import Instant
 from lic_client._link import Dialler
 from lic_client._request import fields_of
-from lic_client._router import Routing
+from lic_client._router import Router, Routing, closed
 from lic_client._session import Session
+from lic_client._settings import Setting, Site
+from lic_client._sources import Sources
 from lic_client._trust import Trust
 
 from .fixtures import DirectOwner
@@ -50,7 +51,8 @@ class Player:
         session = Session({"user": setup["user"], "host": setup["host"]}, self._now, random_id, setup["booking"])
         trust, nonce = Trust(setup["vendorKey"]), str(setup["nonce"])
         dialler = Dialler(self._network.connect, trust, self._now, lambda _: nonce, lambda *_: None)
-        self._driver = Driver(session, self._network.addresses, dialler, Routing(retakes=setup.get("retake", False)))
+        sources = Sources(Site([Setting(addresses=self._network.addresses)]))
+        self._router = Router(dialler, Routing(sources, lambda: session, setup.get("retake", False)))
 
     def play(self, step: Message) -> None:
         fields = {ARGUMENTS.get(name, _snake_case(name)): value for name, value in step.items()}
@@ -99,23 +101,23 @@ class Player:
     def call_checkout(self, name: str, wait_ms: int = 0, **wanted: Any) -> None:
         wait_until = (self._monotonic_ms + wait_ms) / 1000 if wait_ms else None
         self._calls[name] = Call({"t": "checkout", **fields_of([Request(**wanted)])}, TIMEOUT_S, wait_until)
-        self._driver.router.add(self._calls[name])
+        self._router.add(self._calls[name])
 
     def call_consume(self, name: str, feature: str, count: int) -> None:
         self._calls[name] = Call(given(t="consume", consumption=random_id(16), feature=feature, count=count), TIMEOUT_S)
-        self._driver.router.add(self._calls[name])
+        self._router.add(self._calls[name])
 
     def call_features(self, name: str) -> None:
         self._calls[name] = Call({"t": "features"}, TIMEOUT_S)
-        self._driver.router.add(self._calls[name])
+        self._router.add(self._calls[name])
 
     def call_checkin(self, seat: str) -> None:
         self._seats[seat].__exit__()
 
     def call_close(self) -> None:
         goodbye = Call({"t": "goodbye"})
-        goodbye.on_update = lambda: self._network.arrivals.append(lambda: self._driver.stop(closed))
-        self._driver.say_goodbye(goodbye)
+        goodbye.on_update = lambda: self._network.arrivals.append(lambda: self._router.stop(closed))
+        self._router.say_goodbye(goodbye)
 
     def call_open_borrow(self, name: str, feature: str, version: str | None = None) -> None:
         key, host, code = self._setup["vendorKey"], self._setup["host"], "OK"
@@ -144,7 +146,7 @@ class Player:
         while True:
             while arrivals:
                 arrivals.popleft()()
-            self._due_ms = self._monotonic_ms + 1000 * self._driver.step()
+            self._due_ms = self._monotonic_ms + 1000 * self._router.step()
             for name, call in self._calls.items():
                 while not call.updates.empty():
                     self._report(name, call, call.updates.get())
@@ -157,8 +159,8 @@ class Player:
             features = [f"{one.feature} {one.version}" for one in listed]
             self._observe({"t": "result", "call": name, "code": getattr(update, "code", "OK"), "features": features})
         if isinstance(update, dict) and call.seats:
-            seat = self._seats[name] = Seat(call.seats[0], DirectOwner(self._driver.router.release))
-            self._driver.watchers.add(Seats([seat]), lambda _: self._changed(name, seat))
+            seat = self._seats[name] = Seat(call.seats[0], DirectOwner(self._router.release))
+            self._router.watchers.add(Seats([seat]), lambda _: self._changed(name, seat))
 
     def _changed(self, name: str, seat: Seat) -> None:
         event = "resumed" if seat.holds else seat.state

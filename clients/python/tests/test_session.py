@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from lic_client import Denied
+from lic_client._retaken import Retaken
+
 from .fixtures import GRANT, ScriptedCase
 
 
@@ -39,6 +42,13 @@ class Sessions(ScriptedCase):
         self.advance(16)
         self.beat(ending=[{"grant": "g1", "reason": "idle"}])
         self.assertEqual((self.last["idle"], holding.ended), ([{"grant": "g1", "ms": 15_000}], "idle"))
+
+    def test_an_ended_trial_stops_no_retake_while_the_servers_are_out_of_reach(self) -> None:
+        seat = Retaken(self.take(), {}, self.checkout())
+        seat.current.end("reclaimed")
+        for code, state in (("NO_SERVER", "lost"), ("EXPIRED", "ended")):
+            seat.begin_attempt().report(Denied("EXPIRED", "", {"sources": [{"code": code}, {"code": "EXPIRED"}]}))
+            self.assertEqual(seat.state, state)
 
     def test_a_resume_ends_what_it_does_not_list(self) -> None:
         holding = self.take()

@@ -1,19 +1,19 @@
-"""Connects the session to the leader. It has no thread and no socket of its own, so it also runs on virtual time."""
+"""Connects a session to the leader of one triad. It has no thread and no socket of its own."""
 
 from __future__ import annotations
 
 import math
-from typing import Callable
 
 from ._addresses import Address
 from ._calls import Call
 from ._encoding import Message, random_fraction
+from ._features import Feature, features_of
+from ._held import SERVER
+from ._issuer import License
 from ._link import Dialler, Link
 from ._log import INFO
-from ._router import Router, Routing
 from ._servers import Servers
 from ._session import Session
-from ._watchers import Watchers
 from .errors import LicenseError
 
 # How often the clocks are read while the session is not served, and while it is served through a relay.
@@ -25,43 +25,61 @@ RELAY_AFTER_S = 1
 HANDSHAKE_WAIT_S_URGENT, HANDSHAKE_WAIT_S = 3, 10
 # An unresponsive connection is replaced after this time. The time doubles, since the server may just be slow.
 SILENCE_S_MIN, SILENCE_S_MAX = 3, 20
+# For this long, servers that could not be used don't delay the sources after them again.
+OUTAGE_S = 60
 
 
-class Driver:
-    def __init__(self, session: Session, addresses: list[Address], dialler: Dialler, routing: Routing) -> None:
+class Triad:
+    def __init__(self, session: Session, addresses: list[Address], dialler: Dialler) -> None:
         self._session, self._clock, self._log = session, dialler.clock, dialler.log
         self.calls = session.calls
-        self.watchers = Watchers()
         self._servers = Servers(addresses, dialler, self._receive)
-        self.router = Router(self.calls, self._servers, dialler, routing)
+        self._outage: LicenseError | None = None
+        self._outage_until = -math.inf
         self._link: Link | None = None
         self._term = 0
         self._search_from: float | None = None
         self._return_over_s = 0.0
         self._silence_s = SILENCE_S_MIN
 
-    def step(self) -> float:
-        """Does what is due. Returns the seconds until the next step, unless a call or a connection needs one sooner."""
-        now = self._clock().monotonic
+    @property
+    def outage(self) -> LicenseError | None:
+        """The error of a recent call that found no trusted server, unless one has answered since."""
+        return self._outage if self._clock().monotonic < self._outage_until else None
+
+    def note_outage(self, error: LicenseError) -> None:
+        self._outage, self._outage_until = error, self._clock().monotonic + OUTAGE_S
+
+    def failure_since(self, time: float) -> LicenseError | None:
+        """The error, if every server has failed at that time or later."""
+        return self._servers.failure() if time <= self._servers.all_failed_at else None
+
+    def features(self) -> list[Feature]:
+        if (issuer := self.calls.issuer) is None:
+            return []
+        license = issuer.license if isinstance(issuer.license, License) else issuer.licenses[0]
+        return features_of(license.entitlements, SERVER)
+
+    def poll(self, now: float) -> None:
+        """Gives the calls their results."""
         self._servers.poll(now)
         if self._servers.has_failed_permanently(now):
             self.calls.fail_all(self._servers.failure)
         self._choose_link(now)
         servers = self._servers
         self.calls.poll(servers.failure, self._session.is_bound, servers.welcomed_at, servers.resolved_at)
-        self.router.poll(now)
+
+    def send(self, now: float) -> None:
+        """Sends and dials what is due."""
         if self._link is not None and (messages := self._session.outgoing()):
             self._link.send(*messages)
+        if self._session.needs_new_link:
+            self._servers.drop(lambda link: link is self._link)
         self._servers.fetch_licenses(now)
         self._search(now)
-        self.watchers.poll()
-        now = self._clock().monotonic
-        return min(self._pause_s(now), max(TICK_S, self.router.due_at() - now))
 
     def say_goodbye(self, goodbye: Call) -> None:
-        """Ends all calls and grants. No server is dialled for a session that holds nothing."""
-        self.router.end_all("checkedIn", closed)
-        self.calls.fail_all(closed)
+        """No server is dialled for a session that holds nothing."""
         if self._session.is_bound or self._session.needs_server:
             self.calls.add(goodbye)
         else:
@@ -71,15 +89,14 @@ class Driver:
         """Resets the connections. The next step connects again."""
         self._servers.drop(lambda _: True)
 
-    def stop(self, error: Callable[[], LicenseError]) -> None:
-        """Ends the checkouts and grants that no goodbye has ended, and closes the connections in order."""
-        self.router.end_all("failed", error)
-        self.watchers.poll()
+    def stop(self) -> None:
+        """Closes the connections in order."""
         if self._link is not None:
             self._link.has_carried_session = False
         self.disconnect()
 
     def _receive(self, link: Link, message: Message) -> None:
+        self._outage = None
         if link is not self._link:
             return
         self._session.receive(message)
@@ -134,7 +151,7 @@ class Driver:
         repeat_after_ms: float = 0 if self._link is None else self._link.welcome["settings"]["repeatAfterMs"]
         return now - self._session.waiting_since - max(repeat_after_ms / 1000, 2 * self._session.round_trip_s)
 
-    def _pause_s(self, now: float) -> float:
+    def pause_s(self, now: float) -> float:
         """How long the thread sleeps if nothing arrives. An idle client sleeps until its next heartbeat."""
         if self._servers.is_busy:
             return TICK_S
@@ -144,7 +161,3 @@ class Driver:
             return TICK_S
         search_s = math.inf if self._link.is_in_control else RELAY_TICK_S
         return max(TICK_S, min(search_s, -self._overdue_s(now), self._session.due_in_s()))
-
-
-def closed() -> LicenseError:
-    return LicenseError("CLOSED", "The client is closed.")

@@ -1,0 +1,44 @@
+"""Reads the settings and licenses that users have saved."""
+
+from __future__ import annotations
+
+import os
+import re
+from contextlib import suppress
+
+# UTF-16 without a byte order mark is recognized by the zeros among this many bytes.
+SAMPLE_BYTES = 1024
+
+
+def content_of(file: str, bytes_max: int) -> bytes:
+    """Raises OSError."""
+    if os.path.getsize(file) > bytes_max or not os.path.isfile(file):
+        raise OSError(0, f"it is not a file of at most {bytes_max} bytes")
+    with open(file, "rb") as opened:
+        return opened.read()
+
+
+def decoded(content: bytes) -> str:
+    """Windows tools write UTF-16, UTF-8 with a byte order mark, or their code page."""
+    if content.startswith((b"\xff\xfe", b"\xfe\xff")):
+        return content.decode("utf-16", "replace")
+    sample = content[:SAMPLE_BYTES]
+    if 4 * sample.count(0) >= len(sample) > 0:
+        return content.decode("utf-16-le" if sample[1::2].count(0) > sample[::2].count(0) else "utf-16-be", "replace")
+    content = content.removeprefix(b"\xef\xbb\xbf")
+    try:
+        return content.decode()
+    except UnicodeDecodeError:
+        return content.decode("cp1252", "replace")
+
+
+def license_files_in(directory: str) -> list[str]:
+    """Raises OSError."""
+    names = sorted(name for name in os.listdir(directory) if re.fullmatch(r"(?i)[^.].*\.lic", name))
+    return [os.path.join(directory, name) for name in names]
+
+
+def has_license_file(directory: str) -> bool:
+    with suppress(OSError, ValueError):
+        return bool(license_files_in(directory))
+    return False
