@@ -9,8 +9,12 @@ export const trial = {
 } as const;
 
 /** A license of the fake servers' vendor for one seat of `one`, without servers. */
-export function singleSeat(feature: Partial<LicenseFeature>, more: Partial<Terms> = {}): Promise<string> {
+export function singleSeat(
+  feature: Partial<LicenseFeature>,
+  more: Partial<Terms> = {},
+  issuedAt = '2020-01-01T00:00:00Z',
+): Promise<string> {
   const features = [{ name: 'one', version: '1.0', count: 1, ...feature }];
   const terms = { vendor: 'acme', licensee: 'Ann', servers: [], features, ...more };
-  return signLicense({ terms, id: 'ONE', issuedAt: '2020-01-01T00:00:00Z', privateKeyPem: vendor.privateKeyPem });
+  return signLicense({ terms, id: 'ONE', issuedAt, privateKeyPem: vendor.privateKeyPem });
 }

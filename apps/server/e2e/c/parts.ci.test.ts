@@ -56,6 +56,7 @@ function seeds(): readonly string[] {
     ...casesOf(vectors.coverage).map(({ licenses }) => `t${JSON.stringify(licenses)}`),
     ...localTexts('settings').map((text) => `c${text}`),
     ...localTexts('local-stores').map((text) => `l${text.slice(text.indexOf('\n') + 1)}`),
+    ...['mDear {name},\r\n{\u00a0"a":{"b":"}\\""}}\n{"c":"d\ne"} Regards', 'm{\0"\0a\0"\0:\0[\0]\0}\0'],
     'h0123abcd\n{9A6C2D3E-1B5F}\n00:1b:21:0a:0b:0c\nt10.ATA  S1234567\n00-1B-21-0A-0B-0D',
     ...['phttp://ann:p%40ss@[::1]:3128/', 'pHTTP/1.1 407 Who?\r\nVia: a\r\n\r\n'],
     ...sessions.map((steps) => `s${steps.map(lineOf).join('\n')}`),
@@ -73,7 +74,7 @@ describe.skipIf(missingClang !== '')(
     });
     const unit = (...args: readonly string[]) => outputOf([join(programs, 'unit'), ...args]);
 
-    it.for(['json', 'text', 'arguments', 'engine', 'proxy'])(
+    it.for(['json', 'text', 'arguments', 'engine', 'proxy', 'holders'])(
       'the C client passes its unit tests of %s',
       async (group) => {
         expect(await unit(group)).toBe('');
@@ -84,7 +85,7 @@ describe.skipIf(missingClang !== '')(
       expect(await unit(group, path)).toBe('');
     });
 
-    it.for(['settings', 'host-ids', 'local-decisions', 'local-time', 'local-stores'])(
+    it.for(['settings', 'host-ids', 'local-decisions', 'local-time', 'local-stores', 'license-texts'])(
       'the C client agrees with the vectors of %s',
       async (group) => {
         expect(await unit(group, inRepository(`packages/core/vectors/${group}.json`))).toBe('');
@@ -137,8 +138,8 @@ describe.skipIf(missingLinters !== '')(titled('the sources of the C client', mis
   });
 
   it('pass clang-tidy', { timeout: 600_000 }, async () => {
-    // The files for Windows get the warnings of mingw-w64 instead. released.ci.test.ts checks those for Mbed TLS.
-    const forLinux = await files('*.c', ':!*windows.c', ':!*mbedtls.c', ':!tests/host');
+    // The files for Windows get the warnings of mingw-w64 instead.
+    const forLinux = await files('*.c', ':!*windows.c', ':!tests/host');
     const hosts = (await files('tests/host/*.c')).filter((name) => !name.endsWith('mpi.c'));
     const flags = ['-std=c11', '-D_DEFAULT_SOURCE', '-DLIC_BUNDLE_OPENSSL', '-Iinclude', '-Isrc', '-Itests'];
     expect(await outputOf(['nice', 'clang-tidy', '--quiet', ...forLinux, '--', ...flags], cSources)).toBe('');
@@ -166,8 +167,8 @@ describe.skipIf(missingTools !== '')(titled('the libraries of the C client', mis
     },
   );
 
-  it('have no global variables but those for forks', async () => {
-    const sizes = (await run(`size -A $(ls ${objects} | grep -v forks_posix)`)).match(
+  it('have no global variables but those for forks and the store in memory', async () => {
+    const sizes = (await run(`size -A $(ls ${objects} | grep -v -e forks_posix -e store_memory)`)).match(
       /(?<=^\.(?:t?data|t?bss)(?!\.rel\.ro)\S* +)\d+/gm,
     );
     expect(new Set(sizes)).toEqual(new Set(['0']));

@@ -1,4 +1,5 @@
 // Programs that use the C client, against one real triad.
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hostIdOf } from '@lic/core';
@@ -28,6 +29,7 @@ const features = [
   { name: 'solve', count: 5 },
   { name: 'one', count: 1, leaseSeconds: 86_400 },
   { name: 'many', count: 100, borrow: { longestSeconds: 86_400, countMax: 100 } },
+  { name: 'kept', count: 100, borrow: { longestSeconds: 86_400, countMax: 100, returnsMax: 1, returnsPer: 'year' } },
   { name: 'plenty', count: 1_000 },
   { name: 'tied', count: 1, leaseSeconds: 86_400, reclaim: 'disconnect' },
   { name: 'render', count: 1_000, metered: 'once' },
@@ -54,6 +56,7 @@ const staticFlags = '$(pkg-config --cflags lic) -Wl,-Bstatic $(pkg-config --stat
 const asTrial = { LIC_SERVERS: '', LIC_TRIAL: trial.path, LIC_VENDOR_KEY: trial.vendorKey };
 const readmeOutput = 'step 1 on 5 cores\nstep 2 on 5 cores\n';
 const missing = missingForReleased('clang', 'c++', 'pkg-config') || missingLocales();
+const missingMounts = spawnSync('unshare', ['--mount', 'true']).status === 0 ? '' : 'needs a mount namespace';
 
 let directory: TemporaryDirectory;
 let triad: TriadUnderTest;
@@ -64,6 +67,20 @@ function run(script: string, more: Readonly<Record<string, string>> = {}): Promi
   const assignments = Object.entries({ ...variables, ...more }).map(([name, value]) => `${name}=${value}`);
   return outputOf(['env', ...assignments, 'bash', '-ec', `exec 2>&1; ${script}`], directory.path);
 }
+
+/** Runs a test of the host program in a directory of its own, with these files. */
+async function runHost(
+  test: string,
+  more: Readonly<Record<string, string>>,
+  files: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  await using own = await TemporaryDirectory.make();
+  for (const [name, text] of Object.entries(files)) writeFileSync(own.at(name), `\ufeff${text}`, 'utf16le');
+  return await run(`cd '${own.path}'; '${directory.at('host/host-shared')}' ${test}`, more);
+}
+
+const fromFile = { LIC_SERVERS: 'one.lic', LIC_VENDOR_KEY: vendor.publicKey };
+const shipping = (text: string) => ({ LIC_SERVERS: '', LIC_TRIAL: text, LIC_VENDOR_KEY: vendor.publicKey });
 
 describe.skipIf(missing !== '')(titled('the C client', missing), () => {
   beforeAll(async () => {
@@ -89,7 +106,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
 
   describe.for([
     ['once it is installed', installedC],
-    ['as it is released, with Mbed TLS', () => unpackedRelease('linux-x64', directory.path)],
+    ['as it is released', () => unpackedRelease('linux-x64', directory.path)],
   ] as const)('%s', ([, install]) => {
     let paths: Readonly<Record<string, string>>;
     beforeAll(async () => {
@@ -142,6 +159,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       ['serves 400 OpenMP threads', 'host-shared workers'],
       ['reports or refuses a wrong clock when it borrows, and loses no borrow to one', 'host-shared wrong-clock'],
       ['opens and returns a borrow on a full disk', 'host-shared full-disk'],
+      ['keeps a borrow usable whose return is refused on a full disk', 'host-shared refused-return'],
       ['talks to the servers while the mark of a borrow waits for the disk', 'host-shared stalled-disk'],
       ['does not borrow over a damaged file', 'host-shared damaged-file'],
       ['records the expiry of a borrow that a checkout might have used', 'host-shared expired-fallback'],
@@ -153,16 +171,59 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
     it.for([
       ["leaves the parent's seat alone in a forked child", 'fork'],
       ['renews, ends or retakes its seat after a sleep, with floating-point traps', 'local-sleep'],
-      ['renews its seat, and loses it only while the store is damaged', 'local-renewal'],
+      ['renews its seat, and keeps it while a damaged store refuses new ones', 'local-renewal'],
+      ['starts no trial on a full disk, and says why', 'trial-store'],
+      ['keeps the days that have passed when the clock is corrected, and ends with the host id', 'trial-clock'],
+      ['waits for a writer that syncs, and longer on a slow disk', 'slow-writer'],
       ['holds its seat until the grace period ends, and not again with an earlier clock', 'local-expiry'],
       ['waits once for the drafts of twenty stalled writers', 'stalled-drafts'],
       ['gives up on a store that other writers keep locked', 'store-in-use'],
       ['starts over if another writer has taken it for stalled, and taken the seat', 'overtaken-writer'],
-    ])('with a single seat, %s', async ([, test]) => {
-      await using own = await TemporaryDirectory.make();
-      writeFileSync(own.at('one.lic'), `\ufeff${await singleSeat({ days: 30, graceDays: 1 })}`, 'utf16le');
-      const command = `cd '${own.path}'; '${directory.at('host/host-shared')}' ${test}`;
-      expect(await run(command, { LIC_SERVERS: 'one.lic', LIC_VENDOR_KEY: vendor.publicKey })).toBe('');
+    ])('with a single seat, %s', async ([, test = '']) => {
+      expect(await runHost(test, fromFile, { 'one.lic': await singleSeat({ days: 30, graceDays: 1 }) })).toBe('');
+    });
+
+    it.for([
+      ['keeps its seat when the disk fills', 'paid-full-disk'],
+      ['counts within the process without a store, and logs why', 'paid-without-store'],
+      ["works again after a start under next year's date", 'wrong-year'],
+      ['holds its seat under a renewed edition', 'new-edition'],
+    ])('with a paid license, %s', async ([, test = '']) => {
+      const files = {
+        'one.lic': await singleSeat({ expiresAt: new Date(Date.now() + 350 * 86_400_000).toISOString().slice(0, 10) }),
+        'renewed.txt': await singleSeat({}, {}, '2021-01-01T00:00:00Z'),
+      };
+      expect(await runHost(test, fromFile, files)).toBe('');
+    });
+
+    it.skipIf(missingMounts !== '').for([
+      ["locks nobody out by a umask, or by the mode of the machine's directory", 'machine-store'],
+      ['locks nobody out when root starts first, in their home', 'root-first'],
+      ['needs a writable home only for a trial, and gives the true reason', 'closed-home'],
+      ['takes the name from the user database, and else from the variables', 'user-name'],
+    ])(titled('with several users, %s', missingMounts), async ([, test = '']) => {
+      const both = [{ name: 'one' }, { name: 'days', days: 30 }].map((one) => ({ ...one, version: '1.0', count: 1 }));
+      expect(await runHost(test, shipping(await singleSeat({}, { features: both })))).toBe('');
+    });
+
+    it.for([
+      [
+        'holds its seat while the log stalls, and closes on a hung disk',
+        'stalled-writes',
+        ['server', 'file', 'trial', 'borrow'],
+      ],
+      ['leaves its seat to the next program when it exits', 'exit', ['file', 'trial', 'borrow']],
+    ] as const)('with each source, %s', async ([, test, kinds]) => {
+      const settings = { server: {}, borrow: {}, file: fromFile, trial: shipping(await singleSeat({ days: 30 })) };
+      const files = { 'one.lic': await singleSeat({}) };
+      const outputs = await Promise.all(
+        kinds.map((kind) => runHost(test, { ...settings[kind], LIC_SOURCE: kind }, files)),
+      );
+      expect(outputs.join('')).toBe('');
+    });
+
+    it('waits only once for a hung disk when a program with several local seats quits', async () => {
+      expect(await runHost('hung-checkins', fromFile, { 'one.lic': await singleSeat({ count: 3 }) })).toBe('');
     });
 
     it('works in a plug-in that is linked with pkg-config', async () => {
@@ -197,14 +258,14 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       expect(await run(command, { LIC_SERVERS: `localhost:${triad.basePort}` })).toBe('');
     });
 
-    it.for(['system', 'trial'])('passes its tests without servers: %s', async (group) => {
+    it.for(['system', 'trial', 'sources'])('passes its tests without servers: %s', async (group) => {
       await using home = await TemporaryDirectory.make();
       const command = `cd '${home.path}'; setarch --addr-no-randomize '${program}' ${group}`;
       expect(await run(command, { ...asTrial, XDG_CONFIG_HOME: home.path })).toBe('');
     });
   });
 
-  it('passes its tests of threads with Mbed TLS, whose keys are global', { timeout: 600_000 }, async () => {
+  it('passes its tests of threads with the OpenSSL of a release', { timeout: 600_000 }, async () => {
     expect(await run(`'${await releasedBuild('linux-x64', ['api'])}/tests/api' threads`)).toBe('');
   });
 
@@ -249,7 +310,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       return wine.run(join(build, 'tests/api.exe'), group).finally(() => Object.assign(wine.env, before));
     }
 
-    it.for(['system', 'trial'])('passes its tests without servers: %s', async (group) => {
+    it.for(['system', 'trial', 'sources'])('passes its tests without servers: %s', async (group) => {
       expect(await runWith(group, { ...asTrial, LIC_TRIAL: windowsPath(trial.path) })).toEqual({ code: 0, output: '' });
     });
 

@@ -26,11 +26,17 @@ static bool has_work(const lic_client *client) { return client->disk.marks != NU
 
 bool disk_is_idle(const lic_client *client, const void *unused) {
   (void)unused;
-  if (client->is_stopping) return true;
+  if (client->is_stopping || client->disk.is_stalled) return true;
   for (const struct local_holder *holder = client->disk.holders; holder != NULL; holder = holder->next) {
     if (holder->is_busy) return false;
   }
   return !client->disk.writer.is_working && !has_work(client);
+}
+
+void disk_await(lic_client *client) {
+  client_wake_waiters(client);
+  client_await(client, disk_is_idle, NULL, client->clock.now.monotonic_ms + RELEASE_WAIT_MS);
+  client->disk.is_stalled = client->disk.writer.is_working;
 }
 
 /** Also ends the seats of a borrow that another process has returned. */
@@ -58,6 +64,7 @@ void disk_work(lic_client *client) {
   bool is_done = holder == NULL || transaction_renew(client, holder, &error);
   client_lock(client);
   if (!is_done) log_add(&client->log, "renewal failed: %s", error.message);
+  client->disk.is_stalled = false;
   clock_step_again(&client->clock);
 }
 

@@ -13,6 +13,8 @@ struct disk {
   struct worker_thread log_writer;
   struct local_holder *holders;
   struct borrow_mark *marks;
+  /** A checkin has waited in vain for the running write, so further checkins and the closing don't wait. */
+  bool is_stalled;
 };
 
 /** `license_store` may be NULL. Call disk_free() in either case. */
@@ -25,8 +27,11 @@ bool disk_start(lic_client *client, lic_error *error);
 /** For a client that is stopping. It does not wait for a stalled disk. */
 void disk_stop(lic_client *client);
 
-/** With the lock: whether nothing is due or being written. */
+/** With the lock: whether there is no write that is worth waiting for. */
 bool disk_is_idle(const lic_client *client, const void *unused);
+
+/** With the lock: waits until the disk is idle, at most RELEASE_WAIT_MS. */
+void disk_await(lic_client *client);
 
 /** With the lock, which it releases meanwhile: writes what is due. */
 void disk_work(lic_client *client);

@@ -174,10 +174,7 @@ static bool withdraw(lic_seat *seat, bool waits, void (*on_freed)(void *context)
   unlist(client, seat);
   end_seat(seat);
   if (waits) client_await(client, is_outside_callback, seat, NEVER_MS);
-  if ((seat->local != NULL || seat->borrowed != NULL) && waits) {
-    client_wake_waiters(client);
-    client_await(client, disk_is_idle, NULL, client->clock.now.monotonic_ms + RELEASE_WAIT_MS);
-  }
+  if ((seat->local != NULL || seat->borrowed != NULL) && waits) disk_await(client);
   if (seat->triad != NULL) give_back(client, &seat->triad->engine.calls, seat->holding, waits);
   seat->is_abandoned = !is_outside_callback(client, seat);
   return !seat->is_abandoned;

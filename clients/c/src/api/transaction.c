@@ -17,7 +17,8 @@ static bool is_over_or_next(const lic_client *client, const void *subject) {
 static bool begin_turn(struct transaction *work) {
   client_lock(work->client);
   client_await(work->client, is_over_or_next, work, NEVER_MS);
-  bool continues = store_attempt_may_continue(work, work->error);
+  // A closed client still records its checkins, but waits for nobody.
+  bool continues = (work->request == NULL && !work->holder->is_busy) || store_attempt_may_continue(work, work->error);
   if (continues) work->holder->is_busy = true;
   work->source = work->holder->source;
   // A checkout may fail before it writes, so what is due stays due.

@@ -14,7 +14,8 @@ static void run(void *argument) {
     client_await(client, is_needed, worker, NEVER_MS);
     if (client->is_stopping) break;
     worker->is_working = true;
-    worker->job.work(client);
+    // A thread that the closing has left behind still writes what is due, such as the last checkins.
+    while (worker->job.is_due(client)) worker->job.work(client);
     worker->is_working = false;
     client_wake_waiters(client);
   }

@@ -1,7 +1,7 @@
 #include "license/license_text.h"
 #include <string.h>
 #include "base/failure.h"
-#include "license/license.h"
+#include "json/json.h"
 
 /** The first brace before a quote; NULL without one. */
 static const char *find_start(const char *text) {
@@ -50,15 +50,15 @@ static bool check_json(const char *text, const char *at, const char *end, lic_er
 }
 
 bool license_text_next(struct license_finder *finder, struct buffer *one, lic_error *error) {
-  const char *start = finder->count > LICENSE_FILES_MAX ? NULL : find_start(finder->text + finder->offset);
+  const char *start = finder->count > TEXT_LICENSES_MAX ? NULL : find_start(finder->text + finder->offset);
   buffer_free(one);
   if (start == NULL && finder->count > 0) return false;
   failure_clear(error);
   finder->count++;
   if (start == NULL) {
     fail(error, "LICENSE_INVALID", "it has no license");
-  } else if (finder->count > LICENSE_FILES_MAX) {
-    fail(error, "LICENSE_INVALID", "it has more than %d licenses", LICENSE_FILES_MAX);
+  } else if (finder->count > TEXT_LICENSES_MAX) {
+    fail(error, "LICENSE_INVALID", "it has more than %d licenses", TEXT_LICENSES_MAX);
   } else {
     const char *end = find_end(start);
     finder->offset = (size_t)(end - finder->text);

@@ -5,6 +5,8 @@
 #include "base/buffer.h"
 #include "lic.h"
 
+enum { TEXT_LICENSES_MAX = 256 };
+
 /** It begins with only `text`, in UTF-8. */
 struct license_finder {
   const char *text;

@@ -55,8 +55,7 @@ bool file_is_missing(int error_number) {
 }
 
 bool file_lacks_space(int error_number) {
-  return error_number == ERROR_DISK_FULL || error_number == ERROR_HANDLE_DISK_FULL ||
-         error_number == ERROR_DISK_QUOTA_EXCEEDED;
+  return error_number == ERROR_DISK_FULL || error_number == ERROR_HANDLE_DISK_FULL;
 }
 
 static bool read_status(const char *path, WIN32_FILE_ATTRIBUTE_DATA *status) {

@@ -5,7 +5,6 @@
 #include "check.h"
 #include "license/crypto.h"
 #include "license/host_id.h"
-#include "license/license.h"
 #include "license/license_text.h"
 #include "license/local_store.h"
 #include "license/local_tally.h"
@@ -41,7 +40,7 @@ void fuzz_license_text(const struct buffer *input) {
     CHECK(strstr(finder.text, buffer_text(&one)) != NULL);
     json_free(&parsed);
   }
-  CHECK(finder.count >= 1 && finder.count <= LICENSE_FILES_MAX + 1);
+  CHECK(finder.count >= 1 && finder.count <= TEXT_LICENSES_MAX + 1);
   buffer_free(&text);
 }
 

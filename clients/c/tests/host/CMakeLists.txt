@@ -6,7 +6,7 @@ set(CMAKE_CXX_STANDARD 17)
 find_package(lic 0.2 REQUIRED)
 find_package(OpenSSL REQUIRED)
 
-add_library(host OBJECT borrows.c callbacks.c disks.c forks.c host.c process.c stores.c system.c)
+add_library(host OBJECT borrows.c callbacks.c disks.c forks.c host.c paid.c process.c sources.c stores.c system.c users.c)
 target_compile_definitions(host PRIVATE _GNU_SOURCE)
 target_compile_options(host PRIVATE -fopenmp)
 target_link_libraries(host PUBLIC m -fopenmp)

@@ -1,8 +1,6 @@
 // Borrows on a machine with odd settings, a wrong clock or a bad disk.
 #include <fenv.h>
 #include <locale.h>
-#include <signal.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include "host.h"
@@ -82,13 +80,6 @@ void test_wrong_clock(void) {
   return_and_close(client);
 }
 
-static void set_disk_full(bool is_full) {
-  struct rlimit limit;
-  CHECK(signal(SIGXFSZ, SIG_IGN) != SIG_ERR && getrlimit(RLIMIT_FSIZE, &limit) == 0);
-  limit.rlim_cur = is_full ? 0 : limit.rlim_max;
-  CHECK(setrlimit(RLIMIT_FSIZE, &limit) == 0);
-}
-
 void test_full_disk(void) {
   lic_options options = {.size = sizeof options, .vendor_keys = getenv("LIC_VENDOR_KEY"), .offline = 1};
   lic_client *offline = NULL;
@@ -108,6 +99,27 @@ void test_full_disk(void) {
   set_disk_full(false);
   EXPECT("", lic_borrow(client, &day, NULL, &error));
   return_and_close(client);
+}
+
+static void fill_disk_once_disabled(void) { set_disk_full(file_has("kept.borrow", "\"returning\"")); }
+
+/** The license allows one early return of `kept`, and only the servers know that it is used up. */
+void test_refused_return(void) {
+  lic_request kept = {.size = sizeof kept, .feature = "kept", .borrow_file = "kept.borrow", .borrow_ms = HOUR_MS};
+  lic_client *client = open_client();
+  do {
+    EXPECT("", lic_borrow(client, &kept, NULL, &error));
+  } while (lic_return_borrow(client, kept.borrow_file, &error) == LIC_OK);
+  for (int is_full_at_first = 1; is_full_at_first >= 0; is_full_at_first--) {
+    lic_seat *seat = NULL;
+    set_disk_full(is_full_at_first);
+    faults.before_sync = is_full_at_first ? NULL : fill_disk_once_disabled;
+    EXPECT("BORROW_NOT_RETURNABLE", lic_return_borrow(client, kept.borrow_file, &error));
+    EXPECT("", lic_open_borrow(client, &kept, &seat, &error));
+    CHECK(lic_holds(seat) && access("kept.borrow.returning", F_OK) != 0);
+    lic_checkin(seat);
+  }
+  lic_close(client);
 }
 
 void test_damaged_file(void) {

@@ -1,4 +1,7 @@
 #include <fenv.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 #include "host.h"
 
@@ -30,28 +33,50 @@ static void sleep_and_ask(const lic_seat *seat, sem_t *outcome) {
   CHECK(sem_wait(outcome) == 0);
 }
 
+/** Another program takes the seat, and is stopped until it is killed. Its clock is ahead, as after a sleep. */
+static pid_t start_rival(void) {
+  int status = 0;
+  pid_t rival = fork();
+  if (rival == 0) {
+    CHECK(prctl(PR_SET_PDEATHSIG, SIGKILL) == 0);
+    suspend();
+    take_seat(open_local(false));
+    raise(SIGSTOP);
+  }
+  CHECK(rival > 0 && waitpid(rival, &status, WUNTRACED) == rival && WIFSTOPPED(status));
+  return rival;
+}
+
+static void end_rival(pid_t rival) { CHECK(kill(rival, SIGKILL) == 0 && waitpid(rival, NULL, 0) == rival); }
+
 void test_local_sleep(void) {
   feenableexcept(FE_INVALID | FE_DIVBYZERO | FE_OVERFLOW | FE_UNDERFLOW);
   CHECK(sem_init(&ended, 0, 0) == 0);
   lic_client *client = open_local(false);
   lic_seat *seat = take_seat(client);
   sleep_and_ask(seat, &held_again);
+  CHECK(unlink("host.store") == 0);
+  sleep_and_ask(seat, &held_again);
+  CHECK(access("host.store", F_OK) == 0);
   finish(client, seat);
 
   client = open_local(false);
   seat = take(client, (lic_request){.feature = "one", .on_change = note_end});
-  CHECK(unlink("host.store") == 0);
+  pid_t rival = start_rival();
   sleep_and_ask(seat, &ended);
   CHECK(strcmp(lic_seat_end_reason(seat), "reclaimed") == 0);
+  end_rival(rival);
   lic_checkin(seat);
   lic_close(client);
 
-  while (sem_trywait(&held_again) == 0) continue;
   client = open_local(true);
   seat = take_seat(client);
-  CHECK(unlink("host.store") == 0);
-  sleep_and_ask(seat, &held_again);
-  CHECK(access("host.store", F_OK) == 0);
+  rival = start_rival();
+  suspend();
+  expect_failure(client, "NO_SEATS");
+  CHECK(lic_seat_state(seat) == LIC_LOST);
+  end_rival(rival);
+  while (!lic_holds(seat)) pass(client, 1);
   finish(client, seat);
 }
 

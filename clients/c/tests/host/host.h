@@ -13,6 +13,7 @@
 enum {
   /** A test that hangs is ended after this time. */
   SECONDS_MAX = 100,
+  DAY_S = 86400,
 };
 
 /** How the functions of the C library that system.c replaces behave. */
@@ -41,11 +42,24 @@ extern const lic_request one;
 extern _Atomic int losses;
 extern sem_t held_again;
 
+/** Both ship the text of LIC_TRIAL as their trial. */
 lic_client *open_client(void);
+lic_client *open_with_store(const char *store);
 lic_seat *take(lic_client *client, lic_request request);
 lic_seat *take_seat(lic_client *client);
 /** The seat must still be held. */
 void finish(lic_client *client, lic_seat *seat);
+
+/** Of a checkout of `one`. */
+lic_error expect_failure(lic_client *client, const char *code);
+
+/** Makes the machine sleep, and has the client read the clocks. */
+void pass(lic_client *client, long seconds);
+
+void set_disk_full(bool is_full);
+
+/** Whether the text is in the first 4 KB of the file. */
+bool file_has(const char *path, const char *text);
 
 /** The open descriptors that have all these flags. */
 int count_descriptors(int flags);
@@ -75,5 +89,20 @@ void test_wrong_clock(void);
 void test_full_disk(void);
 void test_damaged_file(void);
 void test_expired_fallback(void);
+void test_refused_return(void);
+void test_slow_writer(void);
+void test_trial_clock(void);
+void test_trial_store(void);
+void test_stalled_writes(void);
+void test_hung_checkins(void);
+void test_exit(void);
+void test_paid_full_disk(void);
+void test_paid_without_store(void);
+void test_wrong_year(void);
+void test_new_edition(void);
+void test_machine_store(void);
+void test_root_first(void);
+void test_closed_home(void);
+void test_user_name(void);
 
 #endif

@@ -8,19 +8,19 @@
 #define STORE "host.store"
 #define DRAFT "." STORE ".draft."
 
-enum { DAY_S = 86400, STALLED_DRAFTS = 20 };
+enum { STALLED_DRAFTS = 20 };
 
-static void write_file(const char *path) {
+static void write_file(const char *path, const char *content) {
   FILE *file = fopen(path, "we");
-  CHECK(file != NULL && fputs("damaged", file) >= 0 && fclose(file) == 0);
+  CHECK(file != NULL && fputs(content, file) >= 0 && fclose(file) == 0);
 }
 
 /** Of a process on another machine, whose end this one can't see. */
-static void add_draft(void) {
+static void add_draft(const char *content) {
   static int count;
   char path[64];
   snprintf(path, sizeof path, DRAFT "0123456789abcdef-1.%d", count++);
-  write_file(path);
+  write_file(path, content);
 }
 
 static size_t remove_drafts(void) {
@@ -30,21 +30,6 @@ static size_t remove_drafts(void) {
   for (size_t i = 0; i < count; i++) CHECK(unlink(found.gl_pathv[i]) == 0);
   globfree(&found);
   return count;
-}
-
-static void expect_failure(lic_client *client, const char *code) {
-  lic_seat *seat = NULL;
-  lic_error error;
-  CHECK_FOR(error.message, lic_checkout(client, &one, &seat, &error) != LIC_OK && strcmp(error.code, code) == 0);
-}
-
-/** A cancellation wakes the client's thread, which then reads the clocks. */
-static void pass(lic_client *client, long seconds) {
-  lic_canceller *canceller = lic_canceller_new(client);
-  suspend_for(seconds);
-  lic_cancel(canceller);
-  lic_canceller_free(canceller);
-  usleep(1000);
 }
 
 static bool is_replaced(void) {
@@ -57,14 +42,43 @@ void test_local_renewal(void) {
   lic_seat *seat = take_seat(client);
   CHECK(link(STORE, "first") == 0);
   for (pass(client, 30); !is_replaced();) pass(client, 0);
-  // No further renewal succeeds, so only that one can carry the seat beyond its first lease.
-  write_file("damaged");
-  CHECK(losses == 0 && link(STORE, "renewed") == 0 && rename("damaged", STORE) == 0);
-  for (pass(client, 31); !lic_holds(seat);) pass(client, 0);
-  pass(client, 30);
-  CHECK(lic_seat_state(seat) == LIC_LOST && rename("renewed", STORE) == 0);
-  while (!lic_holds(seat)) pass(client, 1);
+  write_file("damaged", "damaged");
+  CHECK(losses == 0 && rename("damaged", STORE) == 0);
+  for (pass(client, 3600); !lic_holds(seat);) pass(client, 0);
   lic_checkin(seat);
+  expect_failure(client, "LICENSE_STORE_INVALID");
+  CHECK(file_has(STORE, "damaged"));
+  lic_close(client);
+}
+
+void test_trial_store(void) {
+  lic_client *client = open_client();
+  set_disk_full(true);
+  lic_error error = expect_failure(client, "STORE_FAILED");
+  CHECK_FOR(error.message, strstr(error.message, STORE " can't be used: File too large. Free some space") != NULL);
+  CHECK(remove_drafts() == 0);
+  set_disk_full(false);
+  finish(client, take_seat(client));
+}
+
+static void start_on_day(long day) {
+  faults.wall_jump_s = day * DAY_S;
+  lic_client *client = open_client();
+  finish(client, take_seat(client));
+}
+
+/** Ten days pass under a clock that is a year ahead. */
+void test_trial_clock(void) {
+  start_on_day(365);
+  start_on_day(375);
+  start_on_day(10);
+  start_on_day(30);
+  faults.wall_jump_s = 32L * DAY_S;
+  lic_client *client = open_client();
+  lic_error error = expect_failure(client, "EXPIRED");
+  char id[LIC_HOST_ID_SIZE];
+  CHECK_FOR(error.message, strstr(error.message, lic_host_id(id, NULL) == LIC_OK ? id : "no host id") != NULL);
+  CHECK_FOR(error.message, strstr(error.message, "This machine's date is") != NULL);
   lic_close(client);
 }
 
@@ -94,7 +108,7 @@ static void pass_two_seconds(void) {
 
 void test_stalled_drafts(void) {
   lic_client *client = open_client();
-  for (int i = 0; i < STALLED_DRAFTS; i++) add_draft();
+  for (int i = 0; i < STALLED_DRAFTS; i++) add_draft("");
   faults.before_listing = pass_two_seconds;
   lic_seat *seat = take_seat(client);
   faults.before_listing = NULL;
@@ -103,8 +117,37 @@ void test_stalled_drafts(void) {
   finish(client, seat);
 }
 
+/** How many seconds a checkout waits for a writer that never finishes its sync. */
+static int patience_s(lic_client *client) {
+  add_draft("content");
+  listings = 0;
+  faults.before_listing = pass_two_seconds;
+  lic_seat *seat = take_seat(client);
+  faults.before_listing = NULL;
+  lic_checkin(seat);
+  return 2 * (listings - 2);
+}
+
+static void sync_slowly(void) {
+  faults.before_sync = NULL;
+  suspend_for(14);
+}
+
+/** The real pauses between the listings count too, so the waits are somewhat shorter than 20 s and 42 s. */
+void test_slow_writer(void) {
+  lic_client *client = open_client();
+  int at_first_s = patience_s(client);
+  CHECK(at_first_s > 7 && at_first_s <= 20);
+  lic_seat *seat = take_seat(client);
+  faults.before_sync = sync_slowly;
+  lic_checkin(seat);
+  while (file_has(STORE, "seenMs")) pass(client, 0);
+  CHECK(patience_s(client) > 20);
+  lic_close(client);
+}
+
 static void begin_another_write(void) {
-  add_draft();
+  add_draft("");
   suspend_for(10);
 }
 

@@ -48,8 +48,10 @@ int fsync(int fd) {
 DIR *opendir(const char *name) {
   __typeof__(opendir) *real = dlsym(RTLD_NEXT, "opendir");
   void (*before_listing)(void) = faults.before_listing;
-  if (before_listing != NULL) before_listing();
-  return real(name);
+  DIR *directory = real(name);
+  // The license directories are missing, so only the store's listings count.
+  if (directory != NULL && before_listing != NULL) before_listing();
+  return directory;
 }
 
 int socket(int domain, int type, int protocol) {

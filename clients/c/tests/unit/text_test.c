@@ -3,6 +3,7 @@
 #include "check.h"
 #include "license/crypto.h"
 #include "license/dates.h"
+#include "license/license_text.h"
 #include "logic/address.h"
 #include "unit.h"
 
@@ -81,7 +82,20 @@ static void messages_stay_text(void) {
   CHECK(text_equal(cut, "a"));
 }
 
+static void a_text_has_a_limited_number_of_licenses(void) {
+  struct buffer text = {0};
+  struct buffer one = {0};
+  lic_error error;
+  for (int i = 0; i < TEXT_LICENSES_MAX + 2; i++) buffer_add_text(&text, "{\"lic\":1}");
+  struct license_finder finder = {.text = text.bytes};
+  for (int i = 0; i < TEXT_LICENSES_MAX; i++) CHECK(license_text_next(&finder, &one, &error) && error.status == LIC_OK);
+  CHECK(license_text_next(&finder, &one, &error) && failure_is(&error, "LICENSE_INVALID"));
+  CHECK(!license_text_next(&finder, &one, &error));
+  buffer_free(&text);
+}
+
 void test_text(void) {
+  a_text_has_a_limited_number_of_licenses();
   reads_lists_of_servers();
   reads_and_writes_dates();
   keys_have_one_spelling_and_no_small_order();
