@@ -1,9 +1,10 @@
 // Programs that use the C client, against one real triad.
-import { spawnSync } from 'node:child_process';
+
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hostIdOf } from '@lic/core';
 import { cSources, installedC } from '@lic/support/c-build';
+import { spawnSync } from '@lic/support/children';
 import { vendor } from '@lic/support/fake-server';
 import { freeBasePort } from '@lic/support/free-ports';
 import { runLic } from '@lic/support/run-lic';
