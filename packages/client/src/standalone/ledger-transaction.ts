@@ -77,8 +77,6 @@ export class LedgerTransaction {
   readonly ledger: Ledger;
   /** License time. */
   readonly atMs: number;
-  /** Whether the store had seats of the opener. */
-  readonly wasHolder: boolean;
   /** The other holders that have not renewed within their hold, the last seen first. `upkeep` finds them. */
   silent: readonly string[] = [];
   readonly #opener: Opener;
@@ -95,7 +93,6 @@ export class LedgerTransaction {
     this.#opener = opener;
     this.#sessions = seenBy(atMs, sessions);
     this.#holders = seenBy(atMs, holders);
-    this.wasHolder = this.#holders.has(opener.id);
   }
 
   /** Throws if the ledger does not run the command. A denial is a reply. */
@@ -160,7 +157,7 @@ export class LedgerTransaction {
   #takeAgain({ feature, version, count }: GrantView): GrantView | 'expired' | 'reclaimed' {
     const request = { kind: 'checkout', feature, version, count, releasedAt } as const;
     // As long as the holder was in the store, the other clients have left room for it.
-    const reply = this.wasHolder ? this.#run(request, this.#opener) : this.request(request);
+    const reply = this.#holders.has(this.#opener.id) ? this.#run(request, this.#opener) : this.request(request);
     return grantsIn(reply)[0] ?? (reply.kind === 'denied' && reply.denial.code === 'EXPIRED' ? 'expired' : 'reclaimed');
   }
 

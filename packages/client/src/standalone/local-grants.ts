@@ -102,8 +102,9 @@ export class LocalGrants {
 
   async #transact(request?: SeatRequest): Promise<Outcome> {
     const held = [...this.#held];
+    const hadSeats = this.#storedSeats > 0;
     const { signal } = this.#abandoned;
-    const { transaction, renewed, reply } = await this.#stored.transact({ held, request, signal });
+    const { transaction, renewed, reply } = await this.#stored.transact({ held, hadSeats, request, signal });
     const views = grantsIn(reply);
     this.#noteStored(renewed.filter((view) => typeof view !== 'string').length + views.length);
     for (const [at, one] of held.entries()) {

@@ -173,6 +173,15 @@ describe('without a usable store', () => {
     expect(warn.mock.calls).toEqual([[expect.any(String), { reason: expect.stringMatching(/no space|damaged/) }]]);
   });
 
+  test('a checkin frees its seat for the other clients of the process', async () => {
+    const { start, store } = await machineWith({});
+    const grant = await (await start()).checkout('compare');
+    store.before = fullDisk;
+    await grant.checkin();
+    await (await start()).withLicense('compare', () => {});
+    expect(await codeOf((await start()).checkout('compare'))).toBe('granted');
+  });
+
   test('what can be read still counts', async () => {
     const { start, store } = await machineWith({ expiresAt: '2026-12-31' });
     for (const day of [300, 400]) await start(day);

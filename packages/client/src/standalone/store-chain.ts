@@ -73,8 +73,10 @@ export class StoreChain {
     const damage = (): unknown => failures.find((error) => errorCode(error) === 'LICENSE_STORE_INVALID');
     for (const store of stores) {
       let decided: Promise<Result> | undefined;
-      const decide = async (stored: StoredLicense): Promise<Result> =>
-        refuseIfNeeded(await change(hasRecord(stored) ? stored : await this.#inherited(store, store)), damage());
+      const decide = async (stored: StoredLicense): Promise<Result> => {
+        const records = hasRecord(stored) ? stored : await this.#inherited(store, store);
+        return refuseIfNeeded(await change(this.#withHoldersInMemory(records, store)), damage());
+      };
       const write = async (stored: StoredLicense): Promise<StoredLicense | undefined> => {
         decided = decide(stored);
         return (await decided).next;
@@ -124,6 +126,14 @@ export class StoreChain {
     const ownId = local?.machine?.processId();
     const own = Object.entries(shared?.holders ?? {}).filter(([, { processId }]) => processId === ownId);
     return { ledger, shared: shared && { ...shared, holders: Object.fromEntries(own) } };
+  }
+
+  /** A store that can be read but not written has outdated holders of this process. */
+  #withHoldersInMemory({ ledger, shared }: StoredLicense, { machine }: LicenseStore): StoredLicense {
+    const own = this.#memory.get(this.#key)?.shared?.holders;
+    if (own === undefined || shared === undefined) return { ledger, shared };
+    const others = Object.entries(shared.holders).filter(([, { processId }]) => processId !== machine?.processId());
+    return { ledger, shared: { ...shared, holders: { ...Object.fromEntries(others), ...own } } };
   }
 
   /** Logs a change of the store in use, and not each renewal. */

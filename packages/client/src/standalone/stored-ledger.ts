@@ -36,6 +36,8 @@ const ledgerVersion = 7;
 export interface Work {
   /** The seats that the product holds. The client's other seats in the store are checked in. */
   readonly held?: readonly HeldSeat[];
+  /** The client had seats in its last transaction, which may have used another store. */
+  readonly hadSeats?: boolean;
   readonly request?: SeatRequest | undefined;
   /** The transaction counts as a use of the license, also without a seat. */
   readonly isOpening?: boolean;
@@ -182,13 +184,13 @@ async function withFewestEvictions(
 
 /** What a transaction writes. A client that neither had nor got anything records only that the license has ended. */
 async function changeOf(signed: License, stored: StoredLicense, done: Work & Decision): Promise<Change> {
-  const { transaction, reply, reading, held = [] } = done;
+  const { transaction, reply, reading, hadSeats = false } = done;
   const { record } = reading;
   const granted = grantsIn(reply);
   const isOpened = done.isOpening === true && record.usedMs === reading.atMs;
   const isConsumed = reply?.kind === 'consumed';
   const times = { firstUseMs: record.firstUseMs, markMs: record.markMs };
-  if (!isOpened && !isConsumed && !transaction.wasHolder && held.length + granted.length === 0) {
+  if (!isOpened && !isConsumed && !hadSeats && granted.length === 0) {
     const isNews = record.endedMs !== undefined && record.endedMs !== stored.shared?.endedMs;
     const ledger = stored.ledger && { ...stored.ledger, ...times };
     const next = { ledger, shared: { holders: {}, ...stored.shared, ...record } };
