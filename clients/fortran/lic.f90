@@ -24,6 +24,7 @@ module lic
     procedure :: open => open_client
     procedure :: checkout
     procedure :: features => list_features
+    procedure :: install
     procedure :: close => close_client
   end type lic_client
 
@@ -119,6 +120,15 @@ module lic
       type(c_error), intent(out) :: error
     end function c_list_features
 
+    integer(c_int) function c_install(client, text, length, path, error) bind(c, name='lic_install')
+      import :: c_char, c_error, c_int, c_ptr, c_size_t
+      type(c_ptr), value :: client
+      character(kind=c_char), intent(in) :: text(*)
+      integer(c_size_t), value :: length
+      character(kind=c_char), intent(out) :: path(4096)
+      type(c_error), intent(out) :: error
+    end function c_install
+
     integer(c_int) function c_host_id(id, error) bind(c, name='lic_host_id')
       import :: c_char, c_error, c_int
       character(kind=c_char), intent(out) :: id(256)
@@ -208,6 +218,20 @@ contains
     call describe(error, failure)
     call move_alloc(list%features, features)
   end subroutine list_features
+
+  !> Verifies the licenses in a text or in the bytes of a file, and saves them. `path` gets the first one's path.
+  subroutine install(client, text, error, path)
+    class(lic_client), intent(in) :: client
+    character(*), intent(in) :: text
+    type(lic_error), intent(out) :: error
+    character(:), allocatable, intent(out), optional :: path
+    character(kind=c_char) :: chars(4096)
+    type(c_error) :: failure
+
+    error%status = c_install(client%handle, text, len_trim(text, c_size_t), chars, failure)
+    call describe(error, failure)
+    if (present(path)) path = text_of(chars)
+  end subroutine install
 
   !> This machine's host id, which the vendor needs for a single seat.
   subroutine lic_host_id(id, error)

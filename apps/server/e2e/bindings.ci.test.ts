@@ -20,6 +20,7 @@ import { runLic } from '@lic/support/run-lic';
 import { outputOf } from '@lic/support/shell';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { trial } from './c/licenses.ts';
 
 const timeout = 600_000;
 let triad: TriadUnderTest;
@@ -39,7 +40,7 @@ async function run(
   onLine?: (line: string, input: Writable) => Promise<void>,
 ) {
   const env = { ...process.env, LIC_SERVERS: triad.addresses('tls').join(), LIC_VENDOR_KEY: triad.vendorKey };
-  const child = spawn(program, args, { env });
+  const child = spawn(program, args, { env: { ...env, XDG_CONFIG_HOME: inTemporary('config') } });
   const closed = once(child, 'close');
   const lines: string[] = [];
   const errors: string[] = [];
@@ -98,7 +99,8 @@ describe('C++', { timeout }, () => {
 describe('C#', { timeout }, () => {
   it('builds without a warning of the analyzers, and passes its tests, which include its README', async ({ skip }) => {
     skip(missingFor.dotnet() !== '', missingFor.dotnet());
-    const outcome = await run([...(await dotnetProgram('Tests')), triad.vendorKey, inTemporary('dotnet.borrow')]);
+    const args = [triad.vendorKey, inTemporary('dotnet.borrow'), trial.vendorKey, trial.path];
+    const outcome = await run([...(await dotnetProgram('Tests')), ...args]);
     expect(outcome).toEqual(passed);
     expect(outcome.lines[0]).toBe('working with compare 12.0');
     const statements = (await readmeProgram('dotnet', 'csharp')).split('\n\n').at(-1) ?? '';

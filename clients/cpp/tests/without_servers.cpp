@@ -1,4 +1,5 @@
-// without_servers VENDOR_KEY LICENSE_FILE STORE: uses one license as a trial and as a file, and prints what it gets.
+// without_servers VENDOR_KEY LICENSE_FILE STORE: uses one license as a trial and as a file, installs it, and prints
+// what it gets.
 #include <fstream>
 #include <iostream>
 #include <lic.hpp>
@@ -38,6 +39,8 @@ int main(int argc, char **argv) try {
   try_checkout(file);
   const lic::Feature listed = file.features().at(0);
   std::cout << listed.feature << ' ' << listed.vendor_data << ' ' << listed.source_path << '\n';
+  std::cout << file.install(options.trial) << '\n';
+  std::cout << file.features().at(0).source_path << '\n';
   return first.holds() && second.source_path() == argv[2] && listed.expires_at == first.expires_at().value() ? 0 : 1;
 } catch (const std::exception &error) {
   std::cerr << error.what() << '\n';

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Lic;
 
 /// <summary>
@@ -102,6 +104,26 @@ public sealed unsafe class LicenseClient : IDisposable
         Native.Error error;
         Native.Check(Native.lic_list_features(handle, Callbacks.OnFeature, call.ContextOf(features), &error), &error);
         return features;
+    }
+
+    /// <summary>
+    /// Verifies the licenses in a text, such as a mail, and saves them where products find them from their next call
+    /// on. It needs <see cref="LicenseOptions.LocalLicenses"/>, and returns the first license's path.
+    /// </summary>
+    public string Install(string text) =>
+        Install(Encoding.UTF8.GetBytes(text ?? throw new ArgumentNullException(nameof(text))));
+
+    /// <summary>Like <see cref="Install(string)"/>, for the bytes of a file in UTF-8, UTF-16 or Windows-1252.</summary>
+    public string Install(byte[] bytes)
+    {
+        _ = bytes ?? throw new ArgumentNullException(nameof(bytes));
+        var path = stackalloc byte[Native.PathSize];
+        Native.Error error;
+        fixed (byte* text = bytes)
+        {
+            Native.Check(Native.lic_install(handle, text, bytes.Length, path, &error), &error);
+        }
+        return Native.TextAt((nint)path) ?? "";
     }
 
     /// <summary>This machine's host id, which the vendor needs for a single seat.</summary>

@@ -38,10 +38,10 @@ public sealed record LicenseOptions(string Vendor, string VendorKeys)
     /// <summary>The key of a scheduler's booking. Default: the variable <c>LIC_BOOKING</c>. Empty: none.</summary>
     public string? Booking { get; init; }
 
-    /// <summary>Accepts licenses without servers from the customer's setting. They are easier to abuse.</summary>
+    /// <summary>Searches the license directories, and accepts licenses without servers (easier to abuse).</summary>
     public bool LocalLicenses { get; init; }
 
-    /// <summary>The text of a license that is used only if no server and no license file is configured.</summary>
+    /// <summary>The text of a license that is the last source, at a site without the vendor's servers.</summary>
     public string? Trial { get; init; }
 
     /// <summary>The file that counts the seats and days of such licenses, in place of the default.</summary>

@@ -44,6 +44,8 @@ internal static unsafe class Native
 
     internal const int HostIdSize = 256;
 
+    internal const int PathSize = 4096;
+
     internal struct Request
     {
         public nint Size, Feature, Version, ReleasedAt;
@@ -135,6 +137,9 @@ internal static unsafe class Native
 
     [DllImport(Library)]
     internal static extern nint lic_seat_source_path(nint seat);
+
+    [DllImport(Library)]
+    internal static extern int lic_install(ClientHandle client, byte* text, nint length, byte* path, Error* error);
 
     [DllImport(Library)]
     internal static extern int lic_host_id(byte* id, Error* error);

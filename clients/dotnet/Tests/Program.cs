@@ -1,5 +1,5 @@
-// Tests VENDOR_KEY BORROW_FILE: tests the binding against the servers in LIC_SERVERS. It prints `revoke ID` when it
-// needs a grant to be revoked.
+// Tests VENDOR_KEY BORROW_FILE [TRIAL_KEY TRIAL_FILE]: tests the binding against the servers in LIC_SERVERS. It prints
+// `revoke ID` when it needs a grant to be revoked. It installs the trial in the user's license directory.
 using System.Runtime.CompilerServices;
 using Lic;
 
@@ -15,6 +15,10 @@ CancelsWaits();
 SurvivesACallbackThatBlocksAndThrows();
 ReportsARevocation();
 Borrows(args[1]);
+if (args.Length == 4)
+{
+    Installs(args[2], File.ReadAllText(args[3]), $"{args[1]}.store");
+}
 Console.Out.Write("passed\n");
 
 static void RunsTheReadme(string vendorKey)
@@ -125,6 +129,16 @@ void Borrows(string file)
     Expect(seat is { BorrowLeft.TotalMinutes: > 30, ClockAhead.Ticks: 0 });
     client.ReturnBorrow(file);
     Expect(!File.Exists(file));
+}
+
+static void Installs(string vendorKey, string text, string store)
+{
+    using var local = new LicenseClient(new("acme", vendorKey) { LocalLicenses = true, LicenseStore = store });
+    Expect(Thrown<LicenseException>(() => File.OpenRead(local.Install(""))).Code == "LICENSE_INVALID");
+    var path = local.Install($"{text}Viele Grüße");
+    Expect(local.Install(System.Text.Encoding.Unicode.GetBytes($"\uFEFF{text}")) == path);
+    using var seat = local.Checkout(new("solve"));
+    Expect(seat.SourcePath == path);
 }
 
 static void Expect(bool condition, [CallerLineNumber] int line = 0)

@@ -1,4 +1,5 @@
-!> without_servers VENDOR_KEY LICENSE_FILE STORE: uses one license as a trial and as a file, and prints what it gets.
+!> without_servers VENDOR_KEY LICENSE_FILE STORE: uses one license as a trial and as a file, installs it, and prints
+!> what it gets.
 program without_servers
   use lic, only: lic_client, lic_error, lic_feature, lic_ok, lic_seat
   implicit none(type, external)
@@ -8,6 +9,7 @@ program without_servers
   type(lic_error) :: error
   type(lic_feature), allocatable :: listed(:)
   character(4096) :: key, path, store, text
+  character(:), allocatable :: installed
   integer :: unit, length, i
 
   call get_command_argument(1, key)
@@ -31,6 +33,11 @@ program without_servers
   print '(a, 1x, a, 1x, a)', listed(1)%feature, listed(1)%vendor_data, listed(1)%source_path
   if (.not. seats(1)%holds()) error stop 'the trial is not held'
   if (listed(1)%expires_at_ms == 0) error stop 'the trial has no end'
+  call clients(2)%install(text, error)
+  if (error%code /= 'LOCAL_LICENSES_DISABLED') error stop 'the license was not refused'
+  call clients(3)%install(text, error, installed)
+  call clients(3)%features(listed, error)
+  print '(a)', installed, listed(1)%source_path
 
   do i = 1, size(seats)
     call seats(i)%checkin()
