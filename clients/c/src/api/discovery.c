@@ -61,12 +61,13 @@ static void add_setting(lic_client *client, struct attempts *attempts, const str
   add_servers(client, attempts, setting);
 }
 
-/** The first attempt with the latest edition of this local license. */
+/** The first attempt with the latest edition of this local license. The trial may be ruled out, so it hides no file. */
 static const struct attempt *latest_edition(const struct attempts *attempts, const struct json *file) {
   const struct attempt *latest = NULL;
   for (const struct attempt *one = attempts->first; one != NULL; one = one->next) {
     const struct json *other = one->local == NULL ? NULL : one->local->file;
     if (!json_is(other, "id", json_text(file, "id")) || !json_is(other, "vendor", json_text(file, "vendor"))) continue;
+    if (latest != NULL && latest->kind != one->kind) break;
     if (latest == NULL || source_issued_ms(one->local) > source_issued_ms(latest->local)) latest = one;
   }
   return latest;
