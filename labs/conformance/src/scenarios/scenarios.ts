@@ -6,6 +6,7 @@ import { environmentScenarios } from './environment.ts';
 import { failoverScenarios } from './failover.ts';
 import { fieldScenarios } from './fields.ts';
 import { grantScenarios } from './grants.ts';
+import { installingScenarios } from './installing.ts';
 import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
 import { localLicenseScenarios } from './local-licenses.ts';
@@ -30,4 +31,5 @@ export const scenarios: readonly Scenario[] = [
   ...callScenarios,
   ...localLicenseScenarios,
   ...severalSourcesScenarios,
+  ...installingScenarios,
 ];
