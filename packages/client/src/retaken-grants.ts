@@ -1,4 +1,4 @@
-import { errorCode, errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { errorMessage, isLicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
 import { type Grant, HeldGrant } from './grant.ts';
 import type { Holding } from './logic/grants/holding.ts';
 import type { CheckoutOptions } from './options/options.ts';
@@ -7,6 +7,13 @@ import type { CheckoutOptions } from './options/options.ts';
 const accidents = new Set(['reclaimed', 'disconnected', 'sessionEnded', 'recovered']);
 const finalDenials = new Set(['EXPIRED', 'UNKNOWN_FEATURE', 'VERSION_NOT_LICENSED', 'EXCLUDED', 'NOT_INCLUDED']);
 const retryMs = 15_000;
+
+/** An ended trial's denial is not final while servers may come back. */
+export function isFinalDenial(error: unknown): boolean {
+  if (!isLicError(error) || !finalDenials.has(error.code)) return false;
+  const sources = (error.details['sources'] ?? []) as readonly { readonly code: string }[];
+  return !sources.some(({ code }) => code === 'NO_SERVER' || code === 'NO_QUORUM');
+}
 
 type End = NonNullable<Holding['end']>;
 
@@ -69,7 +76,7 @@ export class RetakenGrants {
         follow();
         if (next.holds) setLost(false);
       } catch (error) {
-        if (finalDenials.has(errorCode(error))) finish({ ...end, note: errorMessage(error) });
+        if (isFinalDenial(error)) finish({ ...end, note: errorMessage(error) });
         if (!holding.end) timer = runtime.setTimer(retryMs, () => void retake(end));
       }
     };

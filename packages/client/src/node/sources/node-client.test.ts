@@ -1,15 +1,17 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ed25519Scheme, signLicense } from '@lic/core';
-import { errorCode } from '@lic/interfaces';
+import { errorCode, LicError } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { isFinalDenial } from '../../retaken-grants.ts';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { testDirectory } from '../../testing/test-directory.ts';
 import { directoryFilesMax } from './license-files.ts';
 import { createClient } from './node-client.ts';
 import { parseSetting } from './setting.ts';
+import { combinedError } from './source-failures.ts';
 
 const { publicKey: vendorKey, privateKeyPem } = await ed25519Scheme.generate();
 const terms = {
@@ -45,6 +47,16 @@ test('mistakes get clear errors', async () => {
   await expect(open({ servers: directory }).features()).rejects.toThrow('found 0');
   for (let at = 0; at <= directoryFilesMax; at++) writeFileSync(join(directory, `${at}.lic`), '');
   expect(await open({ servers: directory }).features().catch(errorCode)).toBe('LICENSE_UNREADABLE');
+});
+
+test.for([
+  ['NO_SERVER', false],
+  ['SERVER_NOT_TRUSTED', true],
+] as const)("an ended trial's error outranks %s; that it stops a retake is %s", ([code, isFinal]) => {
+  const failure = (kind: 'server' | 'trial', error: LicError) => [{ name: { kind }, calls: error }, error] as const;
+  const failures = [failure('server', new LicError(code, '')), failure('trial', new LicError('EXPIRED', ''))];
+  const error = combinedError(new Map(failures), 'acme');
+  expect([error.code, isFinalDenial(error)]).toEqual(['EXPIRED', isFinal]);
 });
 
 test('a bare file name is a path in any case, if the file exists', () => {

@@ -13,7 +13,7 @@ import { combinedError, type Failures, isOutage, isUndecided, trialUse } from '.
 import { SourceList, type SourceListParts } from './source-list.ts';
 
 /** For this long, servers that could not be used don't delay the sources after them again, ms. */
-export const outageMs = 60_000;
+const outageMs = 60_000;
 
 /** One call on its way through the sources. */
 interface Round<Result> {
