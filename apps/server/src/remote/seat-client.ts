@@ -1,12 +1,18 @@
 import type { ClientOptions, ProductClient } from '@lic/client';
 import { createClient, type NodeClientOptions } from '@lic/client/node';
 import { fileKinds } from '../files/file-kinds.ts';
-import { readText } from '../files/read-file.ts';
+import { readAnyText } from '../files/read-file.ts';
 import { usageError } from '../system/usage-error.ts';
-import { accessAs, type ConnectOptions, clientOptions, type Purpose, settingOf } from './server-list.ts';
+import { accessAs, type ConnectOptions, clientOptions, originOf, type Purpose, settingOf } from './server-list.ts';
+
+/** The option of the commands that can search as a product does. */
+export interface VendorOption {
+  /** The vendor whose settings and license directories are used. */
+  readonly vendor?: string;
+}
 
 /** Options of the commands that can take seats without servers. */
-export interface LocalLicenseOptions {
+export interface LocalLicenseOptions extends VendorOption {
   readonly localLicenses?: boolean;
   /** The file of the trial license. */
   readonly trial?: string;
@@ -19,17 +25,38 @@ type SeatClientOptions = ConnectOptions & Purpose & LocalLicenseOptions;
 export async function seatClientOptions(
   options: SeatClientOptions,
 ): Promise<NodeClientOptions & Pick<ClientOptions, 'identity'>> {
-  // A whole address may have a form that only this option accepts.
-  if (options.servers?.split(',').every((entry) => entry.includes('://'))) return clientOptions(options);
   const { localLicenses, licenseStore } = options;
-  const { addresses, paths } = settingOf(options);
-  const isConfigured = addresses.length + paths.length > 0 || options.dir !== undefined;
-  const trial =
-    isConfigured || options.trial === undefined ? undefined : await readText(options.trial, fileKinds.license);
-  if (paths.length === 0 && trial === undefined) return clientOptions(options);
+  const isNamed = (options.servers || options.dir) !== undefined;
+  const trial = await readTrial(options, isNamed || originOf(options) !== undefined);
+  // The client verifies the trial.
+  const vendor = options.vendor ?? /"vendor"[^"]+"([a-z\d][\w.-]*)"/i.exec(trial ?? '')?.[1];
+  const local = { vendor, localLicenses, licenseStore };
+  if (vendor !== undefined && !isNamed) return { ...(await accessAs(options)), ...local, trial };
+  // A whole address may have a form that only this option accepts.
+  const isWhole = options.servers?.split(',').every((entry) => entry.includes('://'));
+  const { addresses, paths } = isWhole ? { addresses: [], paths: [] } : settingOf(options);
+  if (paths.length === 0 && (isNamed || trial === undefined)) return { ...(await clientOptions(options)), ...local };
   const access = await accessAs(options);
   if (access.insecure) throw usageError('A license file needs --vendor-key or LIC_VENDOR_KEY.');
-  return { ...access, servers: [...paths, ...addresses], localLicenses, trial, licenseStore };
+  const servers = [...paths.map((path) => `"${path}"`), ...addresses];
+  return {
+    ...access,
+    ...local,
+    servers,
+    serversOrigin: originOf(options),
+    trial: paths.length === 0 ? trial : undefined,
+  };
+}
+
+/** A missing trial does not stop a command that has another source. */
+async function readTrial({ trial }: SeatClientOptions, hasOtherSource: boolean): Promise<string | undefined> {
+  if (trial === undefined) return undefined;
+  try {
+    return (await readAnyText(trial, fileKinds.license)).text;
+  } catch (error) {
+    if (hasOtherSource) return undefined;
+    throw error;
+  }
 }
 
 export async function seatClient(options: SeatClientOptions): Promise<ProductClient> {

@@ -183,7 +183,12 @@ export interface Purpose {
 /** The client options for these command-line options. */
 export async function clientOptions(options: ServerListOptions & Purpose): Promise<ClientOptions> {
   const servers = (await listServers(options)).map(({ address }) => address);
-  return { ...(await accessAs(options)), servers };
+  return { ...(await accessAs(options)), servers, serversOrigin: originOf(options) };
+}
+
+/** Where the addresses are from, unless the command line shows that. */
+export function originOf({ servers, dir }: ConnectOptions): string | undefined {
+  return (servers ?? dir) === undefined && process.env['LIC_SERVERS'] ? 'LIC_SERVERS' : undefined;
 }
 
 /** The client options other than the servers. */

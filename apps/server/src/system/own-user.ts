@@ -5,7 +5,7 @@ export function userName(): string {
   try {
     return userInfo().username;
   } catch {
-    return process.env['USER'] ?? 'unknown';
+    return process.env['USER'] || process.env['LOGNAME'] || 'unknown';
   }
 }
 

@@ -33,6 +33,7 @@ export const commandGroups = {
   'Licenses and policy': {
     request: 'write a request for a license, to send to the vendor',
     inspect: 'show and verify license files',
+    install: "put a license where this machine's products find it",
     license: 'add, list, save and remove the licenses in force',
     reload: 'replace all licenses in force',
     policy: 'show, check and change who may have how many seats',

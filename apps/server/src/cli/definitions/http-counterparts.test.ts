@@ -22,7 +22,7 @@ interface Counterpart {
 }
 
 const seats = { paths: ['checkout', 'renew', 'checkin'], as: { wait: 'waitMs' } };
-const licenseFiles = ['localLicenses', 'trial', 'licenseStore'];
+const licenseFiles = ['vendor', 'localLicenses', 'trial', 'licenseStore'];
 
 /** Commands that don't map to the admin request of the same name. */
 const counterparts: Readonly<Record<string, Counterpart>> = {
@@ -41,8 +41,12 @@ const counterparts: Readonly<Record<string, Counterpart>> = {
   // HTTP takes the key of a booking. Only the protocol makes one.
   book: seats,
   agent: { ...seats, local: ['socket', 'keep', ...licenseFiles] },
-  borrow: { paths: ['borrow', 'present'], as: { for: 'inMs', until: 'atMs', present: 'token' }, local: ['file'] },
-  return: { paths: ['return', 'admin/return'], local: ['file'] },
+  borrow: {
+    paths: ['borrow', 'present'],
+    as: { for: 'inMs', until: 'atMs', present: 'token' },
+    local: ['file', 'vendor'],
+  },
+  return: { paths: ['return', 'admin/return'], local: ['file', 'vendor'] },
   consume: { paths: ['consume'], local: licenseFiles },
   report: {
     paths: ['admin/usageSummary', 'admin/usageTable', 'admin/acts'],

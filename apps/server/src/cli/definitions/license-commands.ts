@@ -27,6 +27,12 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
     .option('--key <key>', "the vendor's public key, or its file; without it the signature is not checked")
     .option('--json', 'one line of JSON')
     .action(runs(() => import('../licenses/inspect.ts'), 'inspect'));
+  addCommand('install <file>', "verify a license, and save it where its vendor's products on this machine find it")
+    .option('--vendor-key <key>', "the vendor's public key, or its file (LIC_VENDOR_KEY)")
+    .option('--machine', 'install it for all users (the default for root)')
+    .addOption(new Option('--user', 'install it only for this user').conflicts('machine'))
+    .option('--json', 'one line of JSON')
+    .action(runs(() => import('../licenses/install.ts'), 'install'));
 
   const imports = addCommand('import', 'convert files of another license server');
   imports

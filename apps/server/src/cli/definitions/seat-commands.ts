@@ -28,10 +28,14 @@ const asProxy = <Declared extends CommandUnknownOpts>(command: Declared): Declar
     throw new CommanderError(error.exitCode === 0 ? 0 : runCodes.failed, error.code, error.message);
   });
 
+const withVendorOption = optionSet((command) =>
+  command.option('--vendor <name>', "use this vendor's variable and settings files too, as its products do"),
+);
+
 const withLocalOptions = optionSet((command) =>
-  command
-    .option('--local-licenses', 'accept licenses without servers from the files in --servers or LIC_SERVERS')
-    .option('--trial <file>', 'a license without servers, used only if no server or license is named')
+  withVendorOption(command)
+    .option('--local-licenses', 'accept licenses without servers; with --vendor, also those of lic install')
+    .option('--trial <file>', 'a license without servers, as a product ships it; its vendor is the default of --vendor')
     .option('--license-store <file>', "the store of licenses without servers (default: that of the vendor's products)"),
 );
 
@@ -45,7 +49,7 @@ const withPurposeOptions = optionSet((command) =>
 );
 
 const withBorrowFile = optionSet((command) =>
-  command.option(
+  withVendorOption(command).option(
     '--file <file>',
     'the borrow file (default: a file named after the feature, in the directory LIC_BORROWS)',
   ),
@@ -147,7 +151,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     'agent [command...]',
     "hold seats for this user's short-lived programs; with a command, only while that command runs",
   );
-  withServerOptions(agent)
+  withVendorOption(withServerOptions(agent))
     .option(
       '--socket <path>',
       'the socket, or on Windows the named pipe, to listen on (default: LIC_AGENT, else one in a private directory; with a command, a temporary socket)',

@@ -16,7 +16,7 @@ export function explainHost(facts: HostFacts): void {
     ['FACT', 'COUNTS', 'HASH'],
     known.map(([kind, hashes]) => [titles[kind], hashes.length > 0 ? 'yes' : unknownText(kind), hashes.join(' ')]),
   );
-  if (known.every(([, hashes]) => hashes.length === 0)) return;
+  if (facts.unreadable !== undefined || known.every(([, hashes]) => hashes.length === 0)) return;
   print('');
   print('A license bound to this hostId stays valid while more than half of the readable machine facts are unchanged.');
   const older = singleFactIdOf(facts);

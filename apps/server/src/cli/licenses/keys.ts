@@ -48,6 +48,8 @@ export async function identity(options: {
   readonly json?: boolean;
 }): Promise<number> {
   const { path, publicKey, hostId, hostFacts, isNew } = await loadOrMakeIdentity(options.out);
+  const { unreadable } = hostFacts;
+  if (unreadable !== undefined) printError(`Warning: This machine has no host id: ${unreadable}.`);
   if (options.json === true) {
     const facts = options.explain === true ? { facts: hostFactHashes(hostFacts) } : {};
     print(JSON.stringify({ key: publicKey, hostId: hostId ?? null, ...facts }));

@@ -20,9 +20,22 @@ export async function signWarnings(
     .filter((license) => license.id !== id || license.licensee !== terms.licensee)
     .map((license) => `${license.id} for ${license.licensee}`);
   return [
+    ...(await hostIdWarnings(terms)),
     ...(expired.length === 0 ? [] : [`The expiry of these features is in the past: ${listed(expired)}.`]),
     ...(others.length === 0 ? [] : [`This overwrites another license in ${out}: ${listed(others)}.`]),
   ];
+}
+
+async function hostIdWarnings(terms: Terms): Promise<readonly string[]> {
+  const hostIds = [terms, ...terms.servers].flatMap(({ hostId }) => hostId ?? []);
+  if (hostIds.length === 0) return [];
+  const { hostIdSchema } = await import('@lic/vendor');
+  return hostIds
+    .filter((hostId) => !hostIdSchema.safeParse(hostId).success)
+    .map(
+      (hostId) =>
+        `The hostId "${hostId}" is not a host id as "lic identity" prints it, so the license may match no machine. Copy the whole id, in lower case.`,
+    );
 }
 
 /** None if the file is missing, or is something else. */

@@ -12,7 +12,7 @@ import { runAsProxy } from '../../jobs/run/proxy-process.ts';
 import { askAgentStatus } from '../../jobs/seats/agent-seats.ts';
 import { agentAddress, configuredSocketPath, defaultSocketPath } from '../../jobs/seats/agent-socket-path.ts';
 import { print, printInBackground, printTable, style } from '../../output/print.ts';
-import { seatClientOptions } from '../../remote/seat-client.ts';
+import { seatClientOptions, type VendorOption } from '../../remote/seat-client.ts';
 import type { ConnectOptions } from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 
@@ -23,7 +23,7 @@ interface AgentStatusOptions {
 }
 
 /** Options of `lic agent`. */
-export interface AgentOptions extends AgentStatusOptions, ConnectOptions {
+export interface AgentOptions extends AgentStatusOptions, ConnectOptions, VendorOption {
   /** Seconds. */
   readonly keep: number;
 }

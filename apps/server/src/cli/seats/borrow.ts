@@ -11,7 +11,7 @@ import { durationDoubt, parseDurationMs } from '../../config/duration.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
 import { plain, print, printTable, style } from '../../output/print.ts';
-import { seatClient } from '../../remote/seat-client.ts';
+import { seatClient, type VendorOption } from '../../remote/seat-client.ts';
 import { type ConnectOptions, resolveAccess, type ServerListOptions } from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { homeDirectory } from '../../system/own-user.ts';
@@ -20,7 +20,7 @@ import { admin } from '../admin/admin.ts';
 import { attempt, say } from './attempt.ts';
 
 /** Options that locate a borrow file: `--file`, else a file named after the feature in the borrow directory. */
-export interface BorrowFileOptions extends ConnectOptions {
+export interface BorrowFileOptions extends ConnectOptions, VendorOption {
   readonly file?: string;
   readonly json?: boolean;
 }
@@ -48,7 +48,11 @@ export function borrow(feature: string | undefined, options: BorrowCliOptions): 
  * whose machine is lost.
  */
 export function giveBack(what: string, options: BorrowFileOptions & ServerListOptions): Promise<number> {
-  if (/^b[1-9]\d*$/.test(what) && options.file === undefined) return admin({ verb: 'return', borrow: what }, options);
+  if (/^b[1-9]\d*$/.test(what) && options.file === undefined) {
+    // The servers in LIC_SERVERS may have another borrow with this id.
+    if (options.vendor !== undefined) throw usageError('To return a borrow by its id, use --servers, not --vendor.');
+    return admin({ verb: 'return', borrow: what }, options);
+  }
   return attempt(options, async () => {
     const store = fileBorrowStore(borrowPath(what, options));
     if ((await store.load()) === undefined) throw usageError(`Nothing is borrowed in ${borrowPath(what, options)}.`);

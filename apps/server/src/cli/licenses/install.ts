@@ -1,0 +1,25 @@
+import { installLicense } from '@lic/client/node';
+import { fileKinds } from '../../files/file-kinds.ts';
+import { readBytes } from '../../files/read-file.ts';
+import { plain, print } from '../../output/print.ts';
+import { resolveVendorKey } from '../../remote/server-list.ts';
+import { usageError } from '../../system/usage-error.ts';
+
+/** Options of `lic install`. */
+export interface InstallOptions {
+  readonly vendorKey?: string;
+  readonly user?: boolean;
+  readonly machine?: boolean;
+  readonly json?: boolean;
+}
+
+/** `lic install FILE`: puts a license where its vendor's products find it. */
+export async function install(file: string, options: InstallOptions): Promise<number> {
+  const vendorKey = await resolveVendorKey(options);
+  if (vendorKey === undefined) throw usageError('A license file needs --vendor-key or LIC_VENDOR_KEY.');
+  const isForMachine = options.machine === true || process.geteuid?.() === 0;
+  const scope = options.user === true ? 'user' : isForMachine ? 'machine' : undefined;
+  const path = await installLicense({ text: await readBytes(file, fileKinds.license), vendorKey, scope });
+  print(options.json === true ? JSON.stringify({ file: path }) : `Installed ${plain(path)}`);
+  return 0;
+}
