@@ -1,6 +1,8 @@
 package lic.client.internal.runtime;
 
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,6 +31,8 @@ public final class RetakenSeat extends LicensedSeat {
 
   private static final Set<String> FINAL_DENIALS =
       Set.of("EXPIRED", "UNKNOWN_FEATURE", "VERSION_NOT_LICENSED", "EXCLUDED", "NOT_INCLUDED");
+
+  private static final Set<String> UNDECIDED = Set.of("NO_SERVER", "NO_QUORUM", "TIMEOUT", "BUSY");
 
   private final Attempts attempts;
   private final Watchers watchers = new Watchers();
@@ -159,13 +163,23 @@ public final class RetakenSeat extends LicensedSeat {
   }
 
   private void failed(LicenseException error, End why) {
-    if (FINAL_DENIALS.contains(error.code())) {
+    if (FINAL_DENIALS.contains(error.code()) && !hasUndecidedSource(error)) {
       finish(new End(why.code(), error.getMessage()));
     } else if (error.code().equals("CLOSED")) {
       finish(End.CHECKED_IN);
     } else {
       attempt(RETRY_MS, why);
     }
+  }
+
+  /** The denial of one source, such as an ended trial, is not final while servers may come back. */
+  private static boolean hasUndecidedSource(LicenseException error) {
+    return error.details().get("sources") instanceof List<?> sources
+        && sources.stream()
+            .anyMatch(
+                one ->
+                    one instanceof Map<?, ?> source
+                        && UNDECIDED.contains(String.valueOf(source.get("code"))));
   }
 
   private synchronized void finish(End why) {

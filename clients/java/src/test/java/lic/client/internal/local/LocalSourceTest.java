@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import lic.client.LicenseException;
 import lic.client.Seat;
@@ -24,6 +26,7 @@ import lic.client.internal.license.Claim;
 import lic.client.internal.license.Dates;
 import lic.client.internal.license.LocalCount;
 import lic.client.internal.license.LocalLicense;
+import lic.client.internal.runtime.RetakenSeat;
 import lic.client.internal.runtime.SeatSource;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.site.Directories;
@@ -130,6 +133,30 @@ class LocalSourceTest {
     assertEquals(3, storeFile(clocks).read().holders().names().size());
     clocks.shiftWall(3_600_000);
     assertEquals("reclaimed", awaitEnd(first));
+  }
+
+  @Test
+  void keepsRetakingPastAnEndedTrialWhileServersAreDown() {
+    var first = (LocalSeat) checkout(clocks);
+    var attempts = new ArrayDeque<Consumer<LicenseException>>();
+    var seat =
+        new RetakenSeat(
+            first,
+            (afterMs, granted, failed) -> {
+              attempts.add(failed);
+              return () -> {};
+            },
+            threads);
+    first.end(new Seat.End("reclaimed", ""));
+    for (String code : List.of("NO_SERVER", "UNKNOWN_FEATURE")) {
+      assertEquals(Seat.State.LOST, seat.state());
+      attempts
+          .remove()
+          .accept(
+              new LicenseException(
+                  "EXPIRED", "", Map.of("sources", List.of(Map.of("code", code)))));
+    }
+    assertEquals(Seat.State.ENDED, seat.state());
   }
 
   @Test
