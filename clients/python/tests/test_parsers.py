@@ -91,6 +91,15 @@ class LicenseTexts(unittest.TestCase):
                 outcomes.add(one.file == file if isinstance(one, Usable) else one.code)
         self.assertEqual(outcomes, {True, "LICENSE_INVALID", "LICENSE_SIGNATURE"})
 
+    def test_each_license_in_a_file_may_have_its_own_encoding(self) -> None:
+        file = license_file(servers=(), vendorData="„Ángel Weiß“")
+        text, greeting = json.dumps(file, ensure_ascii=False), "\nGrüße\n".encode("cp1252")
+        for content, count in (
+            (text.encode() + greeting + text.encode("cp1252"), 2),
+            (greeting + text.replace("{", "{\xa0").encode(), 1),
+        ):
+            self.assertEqual([getattr(one, "file", one) for one in self.checks.of(content, "mail")], [file] * count)
+
     def test_too_many_licenses_are_one_error(self) -> None:
         counts = [len(self.checks.of('{"a":1}' * (FILE_LICENSES_MAX + more), "file")) for more in (0, 1)]
         self.assertEqual(counts, [FILE_LICENSES_MAX, 1])
