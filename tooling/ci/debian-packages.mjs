@@ -15,7 +15,9 @@ const debianPackages = {
   'x86_64-w64-mingw32-gcc': 'gcc-mingw-w64-x86-64-posix',
   'llvm-objcopy': 'llvm',
   'qemu-aarch64-static': 'qemu-user-static',
-  bzip2: 'bzip2',
+  make: 'make',
+  // OpenSSL's build needs modules that perl-base, which has the command `perl`, lacks.
+  pod2man: 'perl',
   'c++': 'g++',
   gfortran: 'gfortran',
   findent: 'findent',

@@ -1,7 +1,7 @@
 // Installs every program that tests need. CONTRIBUTING.md lists them.
 import { spawnSync } from 'node:child_process';
 import { bootstrap } from '../bootstrap.mjs';
-import { downloadCSources } from '../release/c-dependencies.mjs';
+import { downloadCSources, missingCSources } from '../release/c-dependencies.mjs';
 import * as condaPrograms from './conda-programs.mjs';
 import { installContainerRuntime } from './container-runtime.mjs';
 import { installDebianPackages } from './debian-packages.mjs';
@@ -36,7 +36,10 @@ installDebianPackages();
 bootstrap();
 for (const program of Object.values(condaPrograms)) program.install();
 pinnedNode.install();
-downloadCSources();
+if (missingCSources() !== '') downloadCSources();
 installNewerEtcd();
 installNewestSlurm();
 installContainerRuntime();
+// This module needs the installed dependencies. `npm run test:long` builds the other platforms.
+const { prebuildOpenssl } = await import('../release/openssl.mjs');
+await prebuildOpenssl(['linux-x64']);

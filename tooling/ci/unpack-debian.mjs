@@ -5,20 +5,33 @@ import { join } from 'node:path';
 
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
-/** @typedef {{ title: string, release: string, packages: readonly string[], directory: string }} Download */
+/** @typedef {{ title: string, release: string, directory: string }} Download */
+/** @typedef {(command: string, ...args: string[]) => string} Run Returns the output, and throws after a failure. */
+
+/** Prints a failure instead of throwing it. @param {string} title @param {() => unknown} step */
+const succeeds = (title, step) => {
+  try {
+    step();
+    return true;
+  } catch (error) {
+    console.error(`${title} failed: ${error}`);
+    return false;
+  }
+};
 
 /**
- * Downloads from a newer Debian release with a private apt, and runs the shell script `keep` among the files, one level
- * below `directory`. If that fails, whatever needs them fails later.
+ * Gives `work` a private apt for a newer Debian release. Its commands run in a temporary directory one level below
+ * `directory`. Returns false after a failure: whatever needs the files fails later.
  *
  * @param {Download} download
- * @param {{ type: 'deb' | 'deb-src', fetch: readonly string[], keep: string }} method
+ * @param {'deb' | 'deb-src'} type Sources also come from the release's security updates.
+ * @param {(run: Run, aptOptions: readonly string[]) => void} work
  */
-const downloadFromDebian = ({ title, release, packages, directory }, { type, fetch, keep }) => {
+const withPrivateApt = ({ title, release, directory }, type, work) => {
   console.log(`Installing ${title}`);
   const aptDirectory = join(directory, 'apt');
   mkdirSync(join(aptDirectory, 'lists/partial'), { recursive: true });
-  /** @param {string} command @param {readonly string[]} args */
+  /** @type {Run} */
   const run = (command, ...args) => {
     const { status, stdout, error } = spawnSync(command, args, {
       cwd: aptDirectory,
@@ -27,35 +40,55 @@ const downloadFromDebian = ({ title, release, packages, directory }, { type, fet
     if (status !== 0) throw new Error(error?.message ?? `${command} exited with ${status}`);
     return stdout.toString();
   };
-  try {
-    // Uses the package source of this machine.
-    const [mirror] = run('apt-get', 'indextargets', '--format', '$(REPO_URI)', 'Label: Debian').split('\n');
-    writeFileSync(join(aptDirectory, 'sources.list'), `${type} [signed-by=${keyring}] ${mirror} ${release} main\n`);
-    const settings = [
-      `Dir::Etc::SourceList=${aptDirectory}/sources.list`,
-      'Dir::Etc::SourceParts=/dev/null',
-      `Dir::State::Lists=${aptDirectory}/lists`,
-      `Dir::Cache=${aptDirectory}`,
-      'APT::Sandbox::User=root',
-      'Acquire::Languages=none',
-    ].flatMap((setting) => ['-o', setting]);
-    run('apt-get', '-qq', ...settings, 'update');
-    run('apt-get', '-qq', ...settings, ...fetch, ...packages);
-    run('sh', '-ec', keep);
-  } catch (error) {
-    console.error(`Installing ${title} failed: ${error}`);
-  }
+  /** Uses the package source of this machine. @param {string} label @param {string} suite */
+  const lineOf = (label, suite) => {
+    const [mirror] = run('apt-get', 'indextargets', '--format', '$(REPO_URI)', `Label: ${label}`).split('\n');
+    return mirror ? `${type} [signed-by=${keyring}] ${mirror} ${suite} main\n` : '';
+  };
+  const aptOptions = [
+    `Dir::Etc::SourceList=${aptDirectory}/sources.list`,
+    'Dir::Etc::SourceParts=/dev/null',
+    `Dir::State::Lists=${aptDirectory}/lists`,
+    `Dir::Cache=${aptDirectory}`,
+    'APT::Sandbox::User=root',
+    'Acquire::Languages=none',
+  ].flatMap((setting) => ['-o', setting]);
+  const isDone = succeeds(`Installing ${title}`, () => {
+    const updates = type === 'deb-src' ? lineOf('Debian-Security', `${release}-security`) : '';
+    writeFileSync(join(aptDirectory, 'sources.list'), lineOf('Debian', release) + updates);
+    // One of two lists may be enough. Apt uses no list whose signature it has refused.
+    succeeds('Updating the lists', () => run('apt-get', '-qq', ...aptOptions, 'update'));
+    work(run, aptOptions);
+  });
   rmSync(aptDirectory, { recursive: true });
+  return isDone;
 };
 
-/** Unpacks packages without installing them. @param {Download} download */
+/** Unpacks packages without installing them. @param {Download & { packages: readonly string[] }} download */
 export const unpackDebian = (download) =>
-  downloadFromDebian(download, {
-    type: 'deb',
-    fetch: ['download'],
-    keep: 'for file in *.deb; do dpkg-deb --extract "$file" ..; done',
+  withPrivateApt(download, 'deb', (run, aptOptions) => {
+    run('apt-get', '-qq', ...aptOptions, 'download', ...download.packages);
+    run('sh', '-ec', 'for file in *.deb; do dpkg-deb --extract "$file" ..; done');
   });
 
-/** Gets the authors' own archives, which source packages contain. @param {Download} download */
-export const downloadDebianSources = (download) =>
-  downloadFromDebian(download, { type: 'deb-src', fetch: ['source', '--download-only'], keep: 'mv *.orig.tar.* ..' });
+/**
+ * Gets the authors' own archive from a source package. A mirror may list versions that it does not serve.
+ *
+ * @param {Download} download
+ * @param {string} name
+ * @param {(listed: readonly string[]) => readonly string[]} choose The versions to try, in their order.
+ */
+export const downloadDebianSource = (download, name, choose) =>
+  withPrivateApt(download, 'deb-src', (run, aptOptions) => {
+    const listed = run('apt-cache', ...aptOptions, 'showsrc', '--only-source', name).match(/(?<=^Version: ).+/gm) ?? [];
+    const served = choose(listed).find((version) =>
+      succeeds(`Downloading ${name} ${version}`, () => {
+        // A failed download may have left a part of its archive.
+        run('sh', '-ec', 'rm -f *.orig.tar.*');
+        run('apt-get', '-qq', ...aptOptions, 'source', '--download-only', `${name}=${version}`);
+      }),
+    );
+    if (served === undefined) throw new Error(`No suitable version is served. Debian lists: ${listed.join(', ')}`);
+    run('sh', '-ec', 'mv *.orig.tar.* ..');
+    console.log(`Downloaded ${name} ${served}`);
+  });

@@ -1,13 +1,15 @@
-// The C client's part of a release: its sources, and its libraries for each platform.
+// The C client's part of a release: its sources, its libraries for each platform, and the sources of their OpenSSL.
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zig } from '../ci/conda-programs.mjs';
 import { manifestOf } from '../packages.mjs';
 import { root } from '../process.mjs';
-import { cDependencies, windowsRuntime } from './c-dependencies.mjs';
-import { cPlatforms, installedCLibraries, missingForCLibraries, unpackCDependency } from './c-libraries.mjs';
+import { opensslSource, windowsRuntime } from './c-dependencies.mjs';
+import { installedCLibraries } from './c-libraries.mjs';
+import { cPlatforms, missingForCLibraries } from './c-toolchain.mjs';
 import { archive, archiveSources } from './client-archive.mjs';
 import { write } from './files.mjs';
+import { unpackedOpenssl } from './openssl.mjs';
 
 export { missingForCLibraries };
 
@@ -29,7 +31,7 @@ const sectionOf = ({ name, version, license, notices }, directory, licenseFile) 
 /** @param {string} platform */
 const licenseTexts = async (platform) => {
   const sections = ['These libraries contain code of the following projects.'];
-  for (const each of cDependencies) sections.push(sectionOf(each, await unpackCDependency(each), 'LICENSE'));
+  sections.push(sectionOf(opensslSource(), await unpackedOpenssl(), 'LICENSE.txt'));
   if (platform === 'windows-x64')
     sections.push(sectionOf(windowsRuntime, join(zig.prefix, 'lib/zig/libc/mingw'), 'COPYING'));
   return `${sections.join('\n\n')}\n`;
@@ -52,7 +54,11 @@ export const packCClient = async (directory, platforms = cPlatforms) => {
     });
     paths.push(path);
   }
-  return paths;
+  // Debian drops old versions, so only this copy lets anybody build the release again.
+  const { path, version } = opensslSource();
+  const kept = join(directory, `openssl-${version}.tar.gz`);
+  write(kept, readFileSync(path));
+  return [...paths, kept];
 };
 
 /** CMake reads the version from the header. @param {string} version */

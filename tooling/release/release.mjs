@@ -14,6 +14,7 @@ import { packChart } from './helm-chart.mjs';
 import { makeJavaClient } from './java-client.mjs';
 import { missingForWindows, nodeForWindows, releaseNode } from './node-builds.mjs';
 import { missingForNuget, packNuget } from './nuget.mjs';
+import { unpackedOpenssl } from './openssl.mjs';
 import { packAll } from './pack.mjs';
 import { makeParts, missingTool } from './parts.mjs';
 import { writeSbom } from './sbom.mjs';
@@ -29,6 +30,7 @@ export const release = async (directory) => {
   const node = await releaseNode();
   const noWindows = process.platform === 'win32' ? undefined : missingForWindows();
   const nodes = noWindows === '' ? [node, await nodeForWindows()] : [node];
+  if (missingForCLibraries() === '') await unpackedOpenssl();
   // Packagers build from shallow clones. `bump` has refused to work without the history.
   const noHistory = missingCommit(lastRelease().commit);
   if (noHistory === '') await assertDescribedSince(lastRelease());

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { manifestOf, packageDirectories, publishedDirectories, withDependencies } from '../packages.mjs';
 import { root } from '../process.mjs';
-import { cDependencies, windowsRuntime } from './c-dependencies.mjs';
+import { missingCSources, opensslSource, windowsRuntime } from './c-dependencies.mjs';
 
 /** @typedef {{ name: string; version: string; license?: string; directory: string }} Component */
 
@@ -46,16 +46,14 @@ const compilerRuntimes = [
  * each executable in the release.
  */
 export const writeSbom = (file = 'lic.cdx.json', nodes = []) => {
+  const noOpenssl = missingCSources();
+  if (noOpenssl !== '') console.error(`The bill lacks the OpenSSL of the C libraries: that ${noOpenssl}`);
   const components = [
     ...componentsOf(publishedDirectories()).map((component) =>
       entryOf('library', `pkg:npm/${component.name.replace('@', '%40')}@${component.version}`, component),
     ),
-    ...cDependencies.map((library) => ({
-      ...entryOf(
-        'library',
-        `pkg:generic/${encodeURIComponent(library.name)}@${encodeURIComponent(library.version)}`,
-        library,
-      ),
+    ...(noOpenssl === '' ? [opensslSource()] : []).map((library) => ({
+      ...entryOf('library', `pkg:generic/${library.name}@${library.version}`, library),
       ...provenanceOf(library, 'the C libraries'),
     })),
     ...compilerRuntimes.map(({ container, ...runtime }) => ({

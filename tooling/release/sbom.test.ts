@@ -1,9 +1,8 @@
-import { readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { publishedDirectories } from '../packages.mjs';
-import { cDependencies } from './c-dependencies.mjs';
+import { sha256Of } from './files.mjs';
 import { componentsOf, writeSbom } from './sbom.mjs';
 
 /** The first version of each package without a known vulnerability, and the latest advisory for older ones. */
@@ -37,20 +36,30 @@ it('no published package depends on a test tool', () => {
   expect(names.filter((name) => /playwright|axe-core|vitest|fast-check|smtp-server/.test(name))).toEqual([]);
 });
 
-it('the bill of materials names every package with its license, and the origin of Node and of C code', () => {
-  const file = join(tmpdir(), `lic-sbom-${process.pid}.json`);
+it('the bill of materials names every package with its license, and the origin of Node and of C code', async () => {
+  await using directory = await TemporaryDirectory.make();
+  const file = directory.at('lic.cdx.json');
+  const archive = directory.at('openssl-3.5.99.tar.gz');
+  writeFileSync(archive, 'sources');
+  vi.stubEnv('LIC_C_SOURCES', directory.path);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const openssl = {
+    name: 'openssl',
+    version: '3.5.99',
+    sha256: sha256Of(archive),
+    origin: expect.stringContaining('supplied'),
+  };
   const node = { name: 'node', version: '26.1.0', arch: 'x64', sha256: 'ab'.repeat(32), origin: 'its makers' };
   writeSbom(file, [
     { ...node, platform: 'linux' },
     { ...node, platform: 'win32' },
   ]);
   const { components } = JSON.parse(readFileSync(file, 'utf8')) as { components: readonly Record<string, unknown>[] };
-  rmSync(file);
   expect(components).toContainEqual(
     expect.objectContaining({ name: '@noble/hashes', purl: expect.stringMatching(/^pkg:npm\/%40noble\/hashes@\d/) }),
   );
   expect(components.filter(({ licenses }) => licenses === undefined)).toEqual([]);
-  for (const { name, version, sha256, origin } of [...cDependencies, node])
+  for (const { name, version, sha256, origin } of [openssl, node])
     expect(components.find((one) => one.name === name)).toMatchObject({
       version,
       hashes: [{ content: sha256 }],

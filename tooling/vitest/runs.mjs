@@ -5,6 +5,7 @@ import { earlierNode26, node22, node24 } from '../ci/conda-programs.mjs';
 import { missingNewerEtcd, newerEtcdDirectory } from '../ci/newer-etcd.mjs';
 import { newestNodeMajor, pinnedNode, whyNotAsPinned } from '../ci/newest-node.mjs';
 import { root } from '../process.mjs';
+import { prebuildOpenssl } from '../release/openssl.mjs';
 import { sourceFiles } from '../source-files.mjs';
 import { failInvalidSkips, isCi, runVitest } from './tests.mjs';
 
@@ -89,7 +90,10 @@ export const ciRun = {
 export const longRun = {
   env: { LIC_LONG: '1' },
   parts: {
-    installations: longProject('installations'),
+    installations: async (env) => {
+      await prebuildOpenssl();
+      return longProject('installations')(env);
+    },
     'end-to-end': longProject('end-to-end'),
     searches: longProject('unit'),
     floods: longProject('floods'),

@@ -15,7 +15,7 @@ install(FILES "${PROJECT_BINARY_DIR}/lic-config.cmake" "${PROJECT_BINARY_DIR}/li
 
 file(RELATIVE_PATH pc_includedir "${CMAKE_INSTALL_FULL_LIBDIR}/pkgconfig" "${CMAKE_INSTALL_FULL_INCLUDEDIR}")
 list(TRANSFORM system_libraries PREPEND -l OUTPUT_VARIABLE pc_libraries)
-if(NOT contains_tls)
+if(NOT LIC_BUNDLE_OPENSSL)
   list(PREPEND pc_libraries -lssl -lcrypto)
 endif()
 list(APPEND pc_libraries ${static_link_options})

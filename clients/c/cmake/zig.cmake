@@ -1,5 +1,5 @@
 # Builds for any platform on Linux, with zig and LLVM's binary tools:
-#   cmake --toolchain cmake/zig.cmake -DZIG=/path/to/zig -DZIG_TARGET=aarch64-linux-gnu.2.17
+#   cmake --toolchain cmake/zig.cmake -DZIG=/path/to/zig -DZIG_TARGET=aarch64-linux-gnu.2.17 -DOPENSSL_ROOT_DIR=...
 set(CMAKE_TRY_COMPILE_PLATFORM_VARIABLES ZIG ZIG_TARGET)
 set(CMAKE_C_COMPILER "${ZIG}" cc -target ${ZIG_TARGET})
 # zig adds debug information and a sanitizer unless it is told not to.

@@ -52,7 +52,7 @@ it("the C client's portable sources are ISO C11 without variable-length arrays",
 }) => {
   skip(missingForC('clang') !== '', missingForC('clang'));
   const portable = files.filter(
-    (path) => /(?<!windows|mbedtls)\.c$/.test(path) && !readFileSync(join(cSources, path), 'utf8').includes('_WIN32'),
+    (path) => /(?<!windows)\.c$/.test(path) && !readFileSync(join(cSources, path), 'utf8').includes('_WIN32'),
   );
   // Without a feature macro, the standard headers declare nothing of POSIX.
   const flags = ['-std=c11', '-pedantic', '-Wvla', '-Werror', '-fsyntax-only', '-Iinclude', '-Isrc', '-Itests'];

@@ -8,12 +8,14 @@ import { cSources } from '@lic/support/c-build';
 import { freeBasePort } from '@lic/support/free-ports';
 import { RunningProcess } from '@lic/support/lic-process';
 import { inRepository } from '@lic/support/repository';
-import { outputOf, sh } from '@lic/support/shell';
+import { sh } from '@lic/support/shell';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { titled } from './builds.ts';
+import { expectSurvivalOfFailedAllocations } from './failed-allocations.ts';
 import {
+  callersOf,
   librariesOf,
   missingForReleased,
   oldestGlibc,
@@ -24,7 +26,7 @@ import {
 } from './released.ts';
 import { signatureCases } from './signatures.ts';
 
-const missing = missingForReleased('openssl', 'pkg-config', 'strace', 'clang-tidy');
+const missing = missingForReleased('openssl', 'pkg-config', 'strace');
 const hold = join(cSources, 'examples/hold.c');
 const p256 = 'ec -pkeyopt ec_paramgen_curve:P-256';
 
@@ -67,7 +69,7 @@ async function greets(options: TlsOptions): Promise<boolean> {
 
 describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64', missing), () => {
   beforeAll(async () => {
-    build = await releasedBuild('linux-x64', ['hold', 'unit']);
+    build = await releasedBuild('linux-x64', ['hold', 'unit', 'allocations']);
     triad = await TriadUnderTest.start([{ name: 'solve', version: '1.0', count: 100 }], ['profile=wan'], 'tls');
     prefix = await unpackedRelease('linux-x64', triad.directory);
     await triad.healthyLeader();
@@ -92,14 +94,20 @@ describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64',
     const library = join(prefix, 'lib', name);
     expect(await symbolsOf('--defined-only', scope, library)).toEqual(publicFunctions());
     const called = await symbolsOf('--undefined-only', scope, library);
-    const forbidden = /mbedtls|psa_|sodium|crypto_|exit|abort|assert|raise|^v?f?printf|puts|^signal$/;
+    const forbidden = /SSL|CRYPTO|exit|assert|raise|^v?f?printf|puts|^signal$/;
     expect(called?.filter((each) => forbidden.test(each))).toEqual([]);
   });
+
+  it("abort only in OpenSSL's assertions, which the README explains", async () => {
+    expect(await callersOf('abort', join(prefix, 'lib/liblic.a'))).toEqual(['OPENSSL_die']);
+  });
+
+  it('do not crash if an allocation of OpenSSL fails', () => expectSurvivalOfFailedAllocations(97));
 
   it('need only glibc, and come with the license texts', async () => {
     expect(await librariesOf(join(prefix, 'lib/liblic.so'))).toEqual(['libc.so.6', 'libdl.so.2', 'libpthread.so.0']);
     const texts = readFileSync(join(prefix, 'THIRD-PARTY-LICENSES'), 'utf8');
-    expect(texts).toMatch(/Apache License.*The Mbed TLS Contributors.*ISC License.*Colin Percival/s);
+    expect(texts).toMatch(/== openssl 3\.5\.\d+ .*Apache License.*The OpenSSL Project Authors/s);
   });
 
   it.for([
@@ -113,17 +121,17 @@ describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64',
     expect(await run(script)).toMatch(/^granted/);
   });
 
-  it("call none of a program's own Mbed TLS and libsodium", async () => {
-    const names = ['psa_crypto_init', 'mbedtls_ssl_read', 'crypto_sign_ed25519_verify_detached', 'sodium_memzero'];
+  it("call none of a program's own OpenSSL", async () => {
+    const names = ['OPENSSL_init_ssl', 'SSL_read', 'EVP_DigestVerify', 'CRYPTO_malloc'];
     writeFileSync(join(triad.directory, 'own.c'), names.map((name) => `void ${name}() { __builtin_trap(); }`).join(''));
     const script = `for library in '${prefix}'/lib/liblic.{a,so}; do
       cc -rdynamic '${hold}' own.c -I'${prefix}/include' "$library" -Wl,-rpath,'${prefix}/lib' -o own; ./own solve; done`;
     expect(await run(script)).toMatch(/^granted.*\ngranted/);
   });
 
-  it('take a seat on a kernel without getrandom', async () => {
-    const script = `strace -f -o trace -e inject=getrandom:error=ENOSYS '${build}/tests/hold' solve; grep -m1 urandom trace`;
-    expect(await run(script)).toMatch(/^granted.*urandom/s);
+  it('take a seat on a kernel without getrandom, and do not keep the random device open', async () => {
+    const script = `strace -fy -o trace -e inject=getrandom:error=ENOSYS '${build}/tests/hold' solve; grep urandom trace | tail -1`;
+    expect(await run(script)).toMatch(/^granted.*close\(\d+<\/dev\/urandom/s);
   });
 
   it.for([
@@ -132,8 +140,9 @@ describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64',
     ['an RSA key', 'rsa:2048'],
     ['an RSA-PSS key', 'rsa-pss -pkeyopt rsa_pss_keygen_md:sha384 -pkeyopt rsa_pss_keygen_mgf1_md:sha384'],
     ['an Ed25519 key', 'ed25519'],
+    ['an Ed448 key', 'ed448'],
     ['a chain to an Ed25519 CA', `${p256} -CA ca.pem; openssl x509 -in ca.pem`],
-    ['an unknown critical extension of 15 kB', `${p256} -addext 1.2.3.4=critical,DER:${'00'.repeat(15_000)}`],
+    ['an unknown critical extension of 20 kB', `${p256} -addext 1.2.3.4=critical,DER:${'00'.repeat(20_000)}`],
   ] as const)('take a seat from servers whose certificate has %s', async ([, options]) => {
     const pem = await certify(options);
     const { fingerprint256 } = new X509Certificate(pem);
@@ -156,6 +165,12 @@ describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64',
     expect(await greets({ key: pem, cert: pem, ...options })).toBe(isCompleted);
   });
 
+  it('can still be configured with the options for Mbed TLS, which give OpenSSL and a warning', async () => {
+    const script = `cmake -S '${cSources}' -B mapped -G Ninja -DLIC_MBEDTLS_SOURCE=a -DLIC_LIBSODIUM_SOURCE=b 2>&1
+      grep LIC_BUNDLE_OPENSSL mapped/CMakeCache.txt`;
+    expect(await run(script)).toMatch(/LIC_MBEDTLS_SOURCE.*deprecated.*Found OpenSSL.*LIC_BUNDLE_OPENSSL:BOOL=ON/s);
+  });
+
   it("refuse a server that shows another's certificate", async () => {
     const cert = await certify(p256);
     const format = { type: 'sec1', format: 'der' } as const;
@@ -164,22 +179,5 @@ describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64',
     const mixed = Buffer.concat([own.subarray(0, -64), createPrivateKey(cert).export(format).subarray(-64)]);
     const key = createPrivateKey({ key: mixed, ...format }).export({ ...format, format: 'pem' });
     expect(await greets({ key, cert })).toBe(false);
-  });
-
-  it('have sources for Mbed TLS that pass clang-tidy', { timeout: 300_000 }, async () => {
-    const commands: readonly { file: string; command: string }[] = JSON.parse(
-      readFileSync(join(build, 'compile_commands.json'), 'utf8'),
-    );
-    const flags = commands.find(({ file }) => file.endsWith('tls_mbedtls.c'))?.command.match(/ -D.*(?= -g0)/)?.[0];
-    expect(await sh(`clang-tidy --quiet {src,tests}/*/*_mbedtls.c -- -std=c11 ${flags}`, cSources)).toBe('');
-  });
-
-  it('are not built from sources with another checksum', async () => {
-    await run(
-      `for file in '${inRepository('node_modules/.debian-c-sources')}'/*; do echo >"$(basename "$file")"; done`,
-    );
-    const script = "import('./tooling/release/c-libraries.mjs').then((each) => each.buildCLibraries('linux-x64'))";
-    const command = ['env', `LIC_C_SOURCES=${triad.directory}`, process.execPath, '-e', script];
-    await expect(outputOf(command, inRepository('.'))).rejects.toThrow(/The SHA-256 of .* but must be/);
   });
 });

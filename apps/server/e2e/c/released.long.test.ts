@@ -1,4 +1,4 @@
-// The released libraries for the platforms that CI leaves out, and their Mbed TLS under sanitizers.
+// The released libraries for the platforms that CI leaves out, and the slow tests of their OpenSSL.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cSources } from '@lic/support/c-build';
@@ -8,12 +8,14 @@ import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Wine } from '../windows/wine.ts';
 import { titled } from './builds.ts';
+import { expectSurvivalOfFailedAllocations } from './failed-allocations.ts';
 import {
+  callersOf,
   librariesOf,
-  mbedtlsOptions,
   missingForReleased,
   oldestGlibc,
   publicFunctions,
+  releasedBuild,
   symbolsOf,
   unpackedRelease,
   zig,
@@ -155,28 +157,25 @@ describe.skipIf(missing !== '')(titled('the released C libraries', missing), { t
     });
   });
 
-  describe('under AddressSanitizer and UndefinedBehaviorSanitizer', () => {
-    beforeAll(async () => {
-      await outputOf(['cmake', '--preset', 'fuzz', '-B', at('fuzz'), ...(await mbedtlsOptions())], cSources);
-      await run('ninja -C fuzz -j2 driver fuzz-certificate');
-    }, timeout);
+  it('do not crash, whichever allocation of OpenSSL fails', () => expectSurvivalOfFailedAllocations(1));
 
-    it("pass the conformance suite's scenarios on certificates, signatures and the wire", async () => {
-      writeFileSync(at('conformance.json'), JSON.stringify({ name: 'C', driver: [at('fuzz/tests/driver')] }));
-      const only = ['certificate', 'TLS', 'RSA', 'edited', 'trusted', 'frame', '1000 features', 'proxy'].flatMap(
-        (text) => ['--only', text],
-      );
-      const command = ['npm', 'run', '--silent', 'conformance', '--', at('conformance.json'), ...only];
-      expect(await outputOf(command, inRepository('.'))).toMatch(/C: [1-9]\d* passed, 0 failed/);
-    });
+  // If a new OpenSSL fails this test, read its new assertion, and update the README.
+  it('contain only the assertions of OpenSSL that the README explains', async () => {
+    const library = join(await releasedBuild('linux-x64', []), 'liblic.a');
+    const explained = `EVP_BytesToKey EVP_CIPHER_set_asn1_iv EVP_DecryptFinal_ex EVP_DecryptUpdate EVP_DigestFinal_ex
+      EVP_EncodeUpdate EVP_EncryptFinal_ex PKCS5_v2_PBKDF2_keyivgen_ex evp_EncryptDecryptUpdate evp_cipher_init_internal
+      ossl_asn1_item_embed_free ossl_rcu_read_lock ossl_rcu_read_unlock`.split(/\s+/);
+    expect((await callersOf('OPENSSL_die', library)).filter((name) => !explained.includes(name))).toEqual([]);
+    expect(await callersOf('ossl_rcu_read_lock', library)).toEqual(['CONF_modules_load']);
+  });
 
-    it('withstand a fuzzer of certificates', async () => {
-      const output = await run(
-        "mkdir corpus; for key in ed25519 rsa rsa-pss 'ec -pkeyopt ec_paramgen_curve:P-256'; do",
-        'openssl req -x509 -noenc -subj /CN=lic -keyout key -outform DER -out "corpus/$key" -newkey $key; done',
-        'fuzz/tests/fuzz-certificate -seed=1 -runs=5000 -verbosity=0 -print_final_stats=1 corpus 2>&1',
-      );
-      expect(output).toContain('number_of_executed_units: 5000');
-    });
+  it("pass the conformance suite's scenarios on certificates, signatures and the wire", async () => {
+    const driver = join(await releasedBuild('linux-x64', ['driver']), 'tests/driver');
+    writeFileSync(at('conformance.json'), JSON.stringify({ name: 'C', driver: [driver] }));
+    const only = ['certificate', 'TLS', 'RSA', 'edited', 'trusted', 'frame', '1000 features', 'proxy'].flatMap(
+      (text) => ['--only', text],
+    );
+    const command = ['npm', 'run', '--silent', 'conformance', '--', at('conformance.json'), ...only];
+    expect(await outputOf(command, inRepository('.'))).toMatch(/C: [1-9]\d* passed, 0 failed/);
   });
 });

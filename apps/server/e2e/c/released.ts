@@ -1,4 +1,4 @@
-// The libraries that `npm run release` builds, which have Mbed TLS and libsodium in place of OpenSSL.
+// The libraries that `npm run release` builds, which contain a static OpenSSL 3.5.
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cSources, missingForC } from '@lic/support/c-build';
@@ -24,16 +24,13 @@ export function missingForReleased(...commands: readonly string[]): string {
   const paths = [zig, ...Object.values(oldestGlibc), inRepository('node_modules/.debian-c-sources')];
   return (
     missingForC('llvm-objcopy', 'x86_64-w64-mingw32-ld', ...commands) ||
-    (paths.every(existsSync) ? '' : 'needs zig, glibc 2.17 and the sources of Mbed TLS: node tooling/ci/install.mjs')
+    (paths.every(existsSync) ? '' : 'needs zig, glibc 2.17 and the sources of OpenSSL: node tooling/ci/install.mjs')
   );
 }
 
 /** Resolves to a build directory whose `tests` has these programs, made of the same objects as the libraries. */
 export const releasedBuild = (platform: string, programs: readonly string[]): Promise<string> =>
   call('c-libraries', 'buildCLibraries', platform, programs);
-
-/** The options that make any other build use the same Mbed TLS and libsodium. */
-export const mbedtlsOptions = (): Promise<readonly string[]> => call('c-libraries', 'cDependencyOptions');
 
 /** Packs a platform's archive and unpacks it below `parent`. Resolves to the directory with `include` and `lib`. */
 export async function unpackedRelease(platform: string, parent: string): Promise<string> {
@@ -57,3 +54,12 @@ export const symbolsOf = async (...args: readonly string[]): Promise<readonly st
 /** The libraries that a shared library of any platform names. */
 export const librariesOf = async (path: string): Promise<readonly string[]> =>
   (await outputOf(['llvm-readobj', '--needed-libs', path])).match(/(?<=^ {2})\S+/gm) ?? [];
+
+/** The functions of a static library for Linux that refer to a symbol. */
+export async function callersOf(symbol: string, library: string): Promise<readonly string[]> {
+  const sections = (await outputOf(['llvm-objdump', '--reloc', library])).split('RELOCATION RECORDS FOR [');
+  const reference = new RegExp(` ${symbol}\\b`);
+  return sections
+    .filter((section) => reference.test(section))
+    .map((section) => section.slice(0, section.indexOf(']')).replace(/^\.text\.(unlikely\.)?/, ''));
+}

@@ -42,7 +42,8 @@ export function snapshot(): Promise<string> {
 
 /** Other tests build the C libraries in the checkout too, so that is where they are compiled, once. */
 const compileCLibraries = `node --input-type=module -e "
-  import { cPlatforms, installedCLibraries, missingForCLibraries } from './tooling/release/c-libraries.mjs';
+  import { installedCLibraries } from './tooling/release/c-libraries.mjs';
+  import { cPlatforms, missingForCLibraries } from './tooling/release/c-toolchain.mjs';
   if (missingForCLibraries() === '') for (const platform of cPlatforms) await installedCLibraries(platform);"`;
 
 /** A fresh clone in which `npm run release` has run. It shares the checkout's compilers and built C libraries. */

@@ -49,6 +49,13 @@ describe('a release', { timeout: buildMsMax }, () => {
     expect(await sh(script, directory.path)).toMatch(/"vendor_keys" must be.*\bTHIRD-PARTY-LICENSES\b/s);
   });
 
+  it('has the archive of the OpenSSL that its bill of materials names', async ({ skip }) => {
+    const missing = await missingInRelease(`lic-c-${productVersion}-linux-x64.tar.gz`);
+    skip(missing !== '', missing);
+    const [, version, hash] = /generic\/openssl@([\d.]+)".*?"content": "(\w+)"/s.exec(await read('lic.cdx.json')) ?? [];
+    expect(await read('SHA256SUMS')).toContain(`${hash}  openssl-${version}.tar.gz\n`);
+  });
+
   it('has the Helm chart', async () => {
     expect(await sh(`tar -tf lic-chart-${productVersion}.tar.gz`, await releaseDirectory())).toContain('/Chart.yaml');
   });

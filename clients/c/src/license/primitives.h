@@ -1,5 +1,4 @@
-// What crypto.c needs from a cryptographic library. primitives_openssl.c and primitives_mbedtls.c implement it, along
-// with crypto_start and crypto_leave_thread.
+// What crypto.c needs from OpenSSL. primitives.c also implements crypto_start and crypto_leave_thread.
 #ifndef LIC_LICENSE_PRIMITIVES_H
 #define LIC_LICENSE_PRIMITIVES_H
 

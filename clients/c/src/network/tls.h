@@ -1,13 +1,11 @@
-// A TLS 1.3 client that works on buffers, so that only this library touches its sockets. tls_openssl.c and
-// tls_mbedtls.c implement it.
+// A TLS 1.3 client that works on buffers, so that only this library touches its sockets.
 #ifndef LIC_NETWORK_TLS_H
 #define LIC_NETWORK_TLS_H
 
 #include <stdbool.h>
-#include <string.h>
+#include <stddef.h>
 
 #include "base/buffer.h"
-#include "base/text.h"
 #include "license/crypto.h"
 
 struct tls_context;
@@ -16,11 +14,6 @@ struct tls;
 /** Accepts any certificate: servers sign theirs in the welcome. NULL after a failure. */
 struct tls_context *tls_new_context(void);
 void tls_free_context(struct tls_context *context);
-
-/** A proxy may choose the server by the name in the handshake. RFC 6066 allows no address there. */
-static inline bool tls_announces(const char *host) {
-  return strchr(host, ':') == NULL && !text_consists_of(host, DIGITS ".");
-}
 
 /** NULL after a failure. */
 struct tls *tls_new_client(struct tls_context *context, const char *host);

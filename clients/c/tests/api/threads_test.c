@@ -93,7 +93,7 @@ static void a_callback_may_check_in_but_not_wait(lic_client *client) {
   signal_await(&ended, 1);
 }
 
-/** The TLS library has state that all clients of a process share, and by default Mbed TLS has room for 32 keys. */
+/** The TLS library has state that all clients of a process share. */
 static void begin_handshakes(void *unused) {
   (void)unused;
   struct tls_context *context = tls_new_context();

@@ -1,4 +1,6 @@
 // No function leaves an entry in the thread's queue of errors.
+#include "license/primitives.h"
+
 #include <openssl/bn.h>
 #include <openssl/core_names.h>
 #include <openssl/err.h>
@@ -9,20 +11,39 @@
 #include <openssl/x509.h>
 
 #include "license/crypto.h"
-#include "license/primitives.h"
 #include "system/forks.h"
 
-bool crypto_start(void) {
 #ifdef LIC_BUNDLE_OPENSSL
+
+/** More than OpenSSL allocates for its tables and a first handshake. */
+enum { START_BYTES = 1024 * 1024 };
+
+static bool start_openssl(void) {
+  // OpenSSL never repeats a start that has failed, and hangs if it can't allocate its first locks. Without a file and a
+  // line, this call records no error, which would start OpenSSL.
+  void *room = CRYPTO_malloc(START_BYTES, NULL, 0);
+  if (room == NULL) return false;
+  OPENSSL_free(room);
   // A configuration file could load a user's code into the product. A cleanup at exit could free what the client's
-  // thread is using. An OpenSSL that is shared with the program is the program's to configure.
+  // thread is using.
   uint64_t options = OPENSSL_INIT_NO_LOAD_CONFIG | OPENSSL_INIT_NO_ATEXIT | OPENSSL_INIT_NO_LOAD_SSL_STRINGS |
                      OPENSSL_INIT_NO_LOAD_CRYPTO_STRINGS;
+  if (OPENSSL_init_ssl(options, NULL) != 1 || OSSL_LIB_CTX_get0_global_default() == NULL) return false;
+  // OpenSSL's descriptor of /dev/urandom would survive an exec.
+  RAND_keep_random_devices_open(0);
+  return true;
+}
+
 #else
-  uint64_t options = 0;
+
+/** An OpenSSL that is shared with the program is the program's to configure. */
+static bool start_openssl(void) { return OPENSSL_init_ssl(0, NULL) == 1; }
+
 #endif
+
+bool crypto_start(void) {
   forks_block();
-  bool is_started = OPENSSL_init_ssl(options, NULL) == 1;
+  bool is_started = start_openssl();
   forks_unblock();
   return is_started;
 }

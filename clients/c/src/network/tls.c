@@ -1,8 +1,11 @@
 // A `struct tls_context` is an SSL_CTX, and a `struct tls` an SSL.
+#include "network/tls.h"
+
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <string.h>
 
-#include "network/tls.h"
+#include "base/text.h"
 #include "system/forks.h"
 
 enum { RECORD_BYTES_MAX = 16384 };
@@ -31,8 +34,10 @@ void tls_free_context(struct tls_context *context) {
   forks_unblock();
 }
 
+/** A proxy may choose the server by the name in the handshake. RFC 6066 allows no address there. */
 static bool announce_name(SSL *tls, const char *host) {
-  return !tls_announces(host) || SSL_set_tlsext_host_name(tls, host) == 1;
+  bool is_address = strchr(host, ':') != NULL || text_consists_of(host, DIGITS ".");
+  return is_address || SSL_set_tlsext_host_name(tls, host) == 1;
 }
 
 static SSL *new_client(SSL_CTX *context, const char *host) {
