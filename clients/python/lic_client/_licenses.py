@@ -45,9 +45,8 @@ def verify_licenses(texts: Sequence[str], vendor_keys: Sequence[Verifier]) -> Li
             if len(files) == FILES_MAX:
                 raise LicenseError("LICENSE_SET", f"it has more than {FILES_MAX} license files")
             hashes.append(_hash(canonical(file)))
-            signature = from_base64url(file["signature"].pop("value"))
-            signed = canonical(file).encode()
-            if not any(verifies(signed, signature) for verifies in vendor_keys):
+            signature = file["signature"].pop("value")
+            if not _is_signed(canonical(file).encode(), signature, vendor_keys):
                 raise LicenseError("LICENSE_SIGNATURE", "its license is not signed by this product's vendor")
             if file["lic"] != 1 or not _is_known(file, ""):
                 raise LicenseError("LICENSE_INVALID", "its license has terms that this product is too old for")
@@ -56,6 +55,12 @@ def verify_licenses(texts: Sequence[str], vendor_keys: Sequence[Verifier]) -> Li
         return _combine(files, hashes[0] if len(hashes) == 1 else of_set)
     except (AttributeError, LookupError, RecursionError, TypeError, ValueError):
         raise LicenseError("LICENSE_INVALID", "its license is missing or malformed") from None
+
+
+def _is_signed(message: bytes, signature: str, vendor_keys: Sequence[Verifier]) -> bool:
+    with suppress(ValueError):
+        return any(verifies(message, from_base64url(signature)) for verifies in vendor_keys)
+    return False
 
 
 def files_in(text: str) -> Iterator[Message]:

@@ -20,6 +20,9 @@ def content_of(file: str, bytes_max: int) -> bytes:
 
 def decoded(content: bytes) -> str:
     """Windows tools write UTF-16, UTF-8 with a byte order mark, or their code page."""
+    # A program that writes a whole buffer leaves zeros at the end. One of them may belong to a character in UTF-16.
+    if bare := content.rstrip(b"\0"):
+        content = content[: len(bare) + (len(bare) % 2 if 0 in bare else 0)]
     if content.startswith((b"\xff\xfe", b"\xfe\xff")):
         return content.decode("utf-16", "replace")
     sample = content[:SAMPLE_BYTES]

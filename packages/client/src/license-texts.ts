@@ -28,9 +28,15 @@ export function oneLicenseIn(content: string | Uint8Array): string {
     .join('\n');
 }
 
+/** A program that writes a whole buffer leaves zeros at the end. One of them may belong to a character in UTF-16. */
+export function withoutPadding(bytes: Uint8Array): Uint8Array {
+  const length = bytes.findLastIndex((byte) => byte !== 0) + 1 || bytes.length;
+  return bytes.subarray(0, length + (bytes.subarray(0, length).includes(0) ? length % 2 : 0));
+}
+
 function decoded(content: string | Uint8Array): string {
   try {
-    return typeof content === 'string' ? content : decodeText(content, 'The license').text;
+    return typeof content === 'string' ? content : decodeText(withoutPadding(content), 'The license').text;
   } catch (cause) {
     throw new LicError('LICENSE_INVALID', errorMessage(cause), { cause });
   }

@@ -167,7 +167,16 @@ static void add_windows_1252(struct buffer *text, const char *bytes) {
   }
 }
 
+/** A program that writes a whole buffer leaves zeros at the end. One of them may belong to a character in UTF-16. */
+static void drop_padding(struct buffer *content) {
+  size_t length = content->length;
+  while (length > 0 && content->bytes[length - 1] == '\0') length--;
+  if (length == 0 || length == content->length) return;
+  content->length = length + (memchr(content->bytes, 0, length) == NULL ? 0 : length % 2);
+}
+
 void text_decode(struct buffer *content) {
+  drop_padding(content);
   if (text_starts_with(buffer_text(content), "\xEF\xBB\xBF")) buffer_drop(content, 3);
   enum encoding encoding = encoding_of(buffer_text(content), content->length);
   if (encoding == UTF_8) return;

@@ -10,18 +10,14 @@
 
 static const struct field server_shape[] = {{"key", FIELD_NAME, FIELD_REQUIRED, NULL}, {0}};
 static const struct field signature_shape[] = {{"value", FIELD_TEXT, FIELD_REQUIRED, NULL}, {0}};
+static const struct field signed_shape[] = {{"signature", FIELD_OBJECT, FIELD_REQUIRED, signature_shape}, {0}};
 
 /** The vendor's tools have checked the terms before they signed, so only the structure is checked here. */
 static const struct field file_shape[] = {
-    {"lic", FIELD_WHOLE, FIELD_REQUIRED, NULL},
-    {"id", FIELD_TEXT, FIELD_REQUIRED, NULL},
-    {"vendor", FIELD_TEXT, FIELD_REQUIRED, NULL},
-    {"licensee", FIELD_TEXT, FIELD_REQUIRED, NULL},
-    {"supersedes", FIELD_TEXTS, FIELD_OPTIONAL, NULL},
-    {"servers", FIELD_OBJECTS, FIELD_REQUIRED, server_shape},
-    {"features", FIELD_OBJECTS, FIELD_REQUIRED, NULL},
-    {"signature", FIELD_OBJECT, FIELD_REQUIRED, signature_shape},
-    {0},
+    {"lic", FIELD_WHOLE, FIELD_REQUIRED, NULL},        {"id", FIELD_TEXT, FIELD_REQUIRED, NULL},
+    {"vendor", FIELD_TEXT, FIELD_REQUIRED, NULL},      {"licensee", FIELD_TEXT, FIELD_REQUIRED, NULL},
+    {"supersedes", FIELD_TEXTS, FIELD_OPTIONAL, NULL}, {"servers", FIELD_OBJECTS, FIELD_REQUIRED, server_shape},
+    {"features", FIELD_OBJECTS, FIELD_REQUIRED, NULL}, {0},
 };
 
 static bool parse_files(struct json *files, const char *text) {
@@ -31,7 +27,7 @@ static bool parse_files(struct json *files, const char *text) {
   while (files->count < LICENSE_FILES_MAX) {
     struct json *file = &files->items[files->count++];
     if (!json_parse_next(file, &text, end, JSON_LICENSE)) return false;
-    if (!json_has_shape(file, file_shape)) return false;
+    if (!json_has_shape(file, signed_shape)) return false;
     if (text == end) return true;
   }
   return false;
@@ -99,6 +95,9 @@ static bool check_files(const struct json *files, const char *vendor_keys, lic_e
   for (size_t i = 0; i < files->count; i++) {
     if (!is_signed(&files->items[i], vendor_keys)) {
       return fail(error, "LICENSE_SIGNATURE", "its license is not signed by this product's vendor");
+    }
+    if (!json_has_shape(&files->items[i], file_shape)) {
+      return fail(error, "LICENSE_INVALID", "its license is missing or malformed");
     }
     if (json_number(&files->items[i], "lic") != 1 || !known_keys_cover(&files->items[i])) {
       return fail(error, "LICENSE_INVALID", "its license has terms that this product is too old for");

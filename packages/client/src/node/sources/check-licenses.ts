@@ -1,4 +1,14 @@
-import { type License, type VendorKeys, verifyLicense } from '@lic/core';
+import {
+  canonicalize,
+  decodeBase64url,
+  type License,
+  licenseLimits,
+  parseJson,
+  readVendorKeys,
+  schemeFor,
+  type VendorKeys,
+  verifyLicense,
+} from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { claimedVendor } from '../../connection/trust.ts';
 import { orError } from '../../errors.ts';
@@ -54,7 +64,11 @@ export async function checkLicenses(
 }
 
 async function usableLicense(text: string, { kind }: SeatSource, checks: LicenseChecks): Promise<License> {
-  const license = await verifyLicense(text, checks.vendorKey);
+  const license = await verifyLicense(text, checks.vendorKey).catch(async (cause: unknown) => {
+    if (!isLicError(cause, 'LICENSE_INVALID') || !(await hasWrongSignature(text, checks.vendorKey))) throw cause;
+    const message = `The license was changed after it was signed, or is another vendor's. ${cause.message}`;
+    throw new LicError('LICENSE_SIGNATURE', message, { details: cause.details });
+  });
   checkNotRevoked(license, checks.revoked);
   if (kind === 'file' && license.servers.length > 0) {
     if (addressesOf(license, checks).length > 0) return license;
@@ -70,6 +84,17 @@ async function usableLicense(text: string, { kind }: SeatSource, checks: License
     );
   await checkUsableHere(license, thisMachine);
   return license;
+}
+
+/** A change may also break a field's form. The signature then decides the code, as in the other languages. */
+async function hasWrongSignature(text: string, vendorKey: VendorKeys): Promise<boolean> {
+  const file = orError(() => parseJson(text, licenseLimits)) as { signature?: { value?: unknown } } | null;
+  const { value, ...signature } = file?.signature ?? {};
+  if (typeof value !== 'string') return false;
+  const [signed, bytes] = [Buffer.from(canonicalize({ ...file, signature })), decodeBase64url(value)];
+  for (const key of readVendorKeys(vendorKey))
+    if (bytes !== null && (await schemeFor(key).verify(key, signed, bytes))) return false;
+  return true;
 }
 
 function addressesOf({ servers }: License, { schemes }: LicenseChecks): readonly string[] {

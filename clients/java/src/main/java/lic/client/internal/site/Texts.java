@@ -4,7 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.stream.IntStream;
 import lic.client.internal.json.MalformedException;
 
 /** Decodes files as mail programs and editors save them: in UTF-8, UTF-16 or Windows-1252. */
@@ -14,7 +16,8 @@ public final class Texts {
   private Texts() {}
 
   /** Throws {@link MalformedException} for UTF-32 and for binary data. */
-  public static String decode(byte[] bytes) {
+  public static String decode(byte[] content) {
+    byte[] bytes = withoutPadding(content);
     String start = HexFormat.of().formatHex(bytes, 0, Math.min(3, bytes.length));
     Charset unicode =
         start.startsWith("fffe") || start.startsWith("feff")
@@ -32,6 +35,22 @@ public final class Texts {
       throw new MalformedException("it is no text in UTF-8, UTF-16 or Windows-1252");
     }
     return text;
+  }
+
+  /**
+   * A program that writes a whole buffer leaves zeros at the end. One of them may belong to a
+   * character in UTF-16.
+   */
+  private static byte[] withoutPadding(byte[] bytes) {
+    int length = bytes.length;
+    while (length > 0 && bytes[length - 1] == 0) {
+      length--;
+    }
+    if (length == 0 || length == bytes.length) {
+      return bytes;
+    }
+    boolean isWide = IntStream.range(0, length).anyMatch(at -> bytes[at] == 0);
+    return Arrays.copyOf(bytes, isWide ? length + length % 2 : length);
   }
 
   /** In Latin text in UTF-16, every other byte is zero. */
