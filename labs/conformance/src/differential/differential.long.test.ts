@@ -30,7 +30,7 @@ describe('the differential test', { timeout: 3_600_000 }, () => {
 
   it('passes fresh histories in which two languages share the stores', async () => {
     const pairs = clients.flatMap((client, at) => clients.slice(at + 1).map((other) => [client, other]));
-    const histories = seedsFrom(freshSeed(), 200).filter((seed) => caseOf(seed).logins.length > 1);
+    const histories = seedsFrom(freshSeed(), 250).filter((seed) => caseOf(seed).logins.length > 1);
     expect(await reports(pairs, histories)).toEqual([]);
   });
 
@@ -44,7 +44,7 @@ describe('the differential test', { timeout: 3_600_000 }, () => {
   });
 
   it('finds the faults of 0.4.0', async () => {
-    const seeds = seedsFrom(0, 400).filter((seed) => !caseOf(seed).needsCurrentDriver);
+    const seeds = seedsFrom(0, 500).filter((seed) => !caseOf(seed).needsCurrentDriver);
     const teams = released.map((client) => [client]);
     const found = (await reports(teams, seeds)).join('\n');
     const faults = {

@@ -22,8 +22,10 @@ export const refusedReturn = (vendor: string): Case => ({
     const product = await desk.open({ servers: [server.address] });
     await product.borrow({ ...borrow, forMs: dayMs });
     const { write } = server;
-    const refusal = '"t":"error","code":"BORROW_NOT_RETURNABLE","message":"No return is left.","retryable":false';
-    server.write = (socket, text) => write(socket, text.replace('"t":"returned"', refusal));
+    const details = { reason: 'BORROW_NOT_RETURNABLE' };
+    const refusal = { t: 'error', code: 'BORROW_REFUSED', message: 'No return is left.', retryable: false, details };
+    server.write = (socket, text) =>
+      write(socket, text.replace('"t":"returned"', JSON.stringify(refusal).slice(1, -1)));
     server.answers = async ({ t }) => {
       if (t === 'return') await desk.machine.setDisk('/home', 'full');
       return true;

@@ -32,8 +32,10 @@ function site(settings: Site['settings'], more: Partial<Site> = {}, user = ann) 
   return (vendor: string) => siteCase(vendor, whole, withVariables(user, [[vendor, whole]]));
 }
 
-const mail = (changes: Mail['changes'], encoding: Mail['encoding']) => (vendor: string) =>
-  mailCase(vendor, { licensee: 'Müller', changes, encoding }, ann);
+const mail =
+  (changes: Mail['changes'], encoding: Mail['encoding'], position = 0) =>
+  (vendor: string) =>
+    mailCase(vendor, { licensee: 'Jörg Müller', changes, encoding, position }, ann);
 
 const bought: LicenseFile = { id: 'BOUGHT', kind: 'good' };
 const good = (...files: readonly Partial<LicenseFile>[]): Setting => ({
@@ -132,6 +134,10 @@ export const fixedCases: Cases = {
   'a borrow survives a refused return on a full disk': refusedReturn,
   'a license is saved as Windows-1252': mail([], 'Windows-1252'),
   'a license ends with best regards': mail(['regards'], 'UTF-8'),
+  'mail has put no-break spaces into the texts': mail(['noBreakSpacesInTexts'], 'UTF-8'),
+  'a license has lost its line with the id': mail(['lostLine'], 'UTF-8', 0.04),
+  'a signature has lost a character': mail(['lostCharacter'], 'UTF-8', 0.9),
+  'a license is padded with zeros': mail(['zeroPadding'], 'UTF-8', 0.01),
   'mail has wrapped the signature': mail(['wrappedSignature'], 'UTF-8'),
   'a settings file is saved as Windows-1252': site({
     vendorUserFile: { ...good({ folder: 'Büro' }), encoding: 'Windows-1252' },

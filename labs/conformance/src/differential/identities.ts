@@ -41,8 +41,9 @@ function randomFacts({ pick, bytes }: SeededRandom): Facts {
 }
 
 function setFacts(machine: Machine, facts: Facts): void {
+  // A card without hardware has no directory `device`; the kernel never shows an empty one.
   for (const [path, text] of Object.entries(facts))
-    if (text === undefined) machine.remove(path);
+    if (text === undefined) machine.remove(path.replace(/\/vendor$/, ''));
     else machine.write(path, text);
   if (facts[productUuid] !== undefined) chmodSync(productUuid, 0o400);
 }

@@ -9,7 +9,7 @@ import { randomSetting, randomSite } from './settings/site.ts';
 import { siteCase, withVariables } from './settings/site-case.ts';
 
 /** So many consecutive seeds have the same logins, and so share their processes. */
-const batchSize = 40;
+const batchSize = 50;
 
 type Batch = (random: SeededRandom, vendors: readonly string[]) => readonly Case[];
 
