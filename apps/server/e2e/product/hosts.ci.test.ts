@@ -61,12 +61,12 @@ async function borrow() {
   });
   const [source, path] = [{ vendorKey: started.vendorKey, servers: started.tlsServers }, directory.at(randomUUID())];
   await using client = createClient({ ...source, transports: [tls()], identity: { user: 'ann', host: 'here' } });
-  await client.borrow('compare', { count: 2, forMs: 3_000_000, store: fileBorrowStore(path) });
+  await client.borrow('compare', { count: 2, for: 3_000_000, store: fileBorrowStore(path) });
   return { ...source, borrow: path, controlWaitMs: 200 };
 }
 
 /** The exit code of a host program, and then the lines of its output. */
-async function run(name: string, source: object, [command = '', ...args] = [process.execPath]) {
+async function run(name: string, source: object, [command = '', ...args]: readonly string[] = [process.execPath]) {
   const host = new RunningProcess(command, ...args, outfile, name, JSON.stringify(source));
   onTestFinished(() => host[Symbol.asyncDispose]());
   return [await host.ended(), ...host.lines];
