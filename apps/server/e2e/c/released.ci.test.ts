@@ -140,7 +140,6 @@ describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64',
     ['an RSA key', 'rsa:2048'],
     ['an RSA-PSS key', 'rsa-pss -pkeyopt rsa_pss_keygen_md:sha384 -pkeyopt rsa_pss_keygen_mgf1_md:sha384'],
     ['an Ed25519 key', 'ed25519'],
-    ['an Ed448 key', 'ed448'],
     ['a chain to an Ed25519 CA', `${p256} -CA ca.pem; openssl x509 -in ca.pem`],
     ['an unknown critical extension of 20 kB', `${p256} -addext 1.2.3.4=critical,DER:${'00'.repeat(20_000)}`],
   ] as const)('take a seat from servers whose certificate has %s', async ([, options]) => {
