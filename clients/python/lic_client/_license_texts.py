@@ -42,19 +42,7 @@ class LicenseChecks(NamedTuple):
 
     def of(self, content: str | bytes, subject: str, is_trial: bool = False) -> list[Usable | LicenseError]:
         """Each license in the content, or why it can't be used. The list is never empty."""
-        results = self._of_text(text := content if isinstance(content, str) else decoded(content), subject, is_trial)
-        if isinstance(content, str) or text.isascii() or not _is_garbled(results):
-            return results
-        # A greeting in Windows-1252 hides that a license beside it is in UTF-8.
-        in_utf8 = self._of_text(content.decode(errors="replace"), subject, is_trial)
-        if len(in_utf8) != len(results):
-            return results if _is_garbled(in_utf8) else in_utf8
-        return [
-            other if _is_garbled([one]) and not _is_garbled([other]) else one for one, other in zip(results, in_utf8)
-        ]
-
-    def _of_text(self, content: str, subject: str, is_trial: bool) -> list[Usable | LicenseError]:
-        found = _licenses_in(content)
+        found = _licenses_in(content if isinstance(content, str) else decoded(content))
         if not 1 <= len(found) <= FILE_LICENSES_MAX:
             none = "it has no license, which would begin with { and a straight double quote"
             return [
@@ -91,12 +79,6 @@ class LicenseChecks(NamedTuple):
 
 def unusable(subject: str, code: str, why: str, details: Message | None = None) -> LicenseError:
     return LicenseError(code, f"{subject} can't be used: {why}.", details)
-
-
-def _is_garbled(results: list[Usable | LicenseError]) -> bool:
-    return any(
-        isinstance(one, LicenseError) and one.code in ("LICENSE_INVALID", "LICENSE_SIGNATURE") for one in results
-    )
 
 
 def _licenses_in(text: str) -> list[tuple[int, str]]:

@@ -28,11 +28,15 @@ def decoded(content: bytes) -> str:
     sample = content[:SAMPLE_BYTES]
     if 4 * sample.count(0) >= len(sample) > 0:
         return content.decode("utf-16-le" if sample[1::2].count(0) > sample[::2].count(0) else "utf-16-be", "replace")
-    content = content.removeprefix(b"\xef\xbb\xbf")
+    return "".join(map(_decoded_line, content.removeprefix(b"\xef\xbb\xbf").splitlines(keepends=True)))
+
+
+def _decoded_line(line: bytes) -> str:
+    """The lines of one file may come from different editors."""
     try:
-        return content.decode()
+        return line.decode()
     except UnicodeDecodeError:
-        return content.decode("cp1252", "replace")
+        return line.decode("cp1252", "replace")
 
 
 def license_files_in(directory: str) -> list[str]:

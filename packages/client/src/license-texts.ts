@@ -29,14 +29,28 @@ export function oneLicenseIn(content: string | Uint8Array): string {
 }
 
 /** A program that writes a whole buffer leaves zeros at the end. One of them may belong to a character in UTF-16. */
-export function withoutPadding(bytes: Uint8Array): Uint8Array {
+function withoutPadding(bytes: Uint8Array): Uint8Array {
   const length = bytes.findLastIndex((byte) => byte !== 0) + 1 || bytes.length;
   return bytes.subarray(0, length + (bytes.subarray(0, length).includes(0) ? length % 2 : 0));
 }
 
+/** The text of a license file or a settings file, whose lines may come from different editors. Throws `FILE_ENCODING`. */
+export function textOfFile(content: Uint8Array, subject: string): string {
+  const bytes = withoutPadding(content);
+  const { text, encoding } = decodeText(bytes, subject);
+  if (encoding !== 'Windows-1252') return text;
+  // Each character stands for one byte, after a mark of UTF-8.
+  const unmarked = bytes.subarray(bytes.length - text.length);
+  const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
+  return text.replaceAll(/[^\r\n]+/g, (line, at: number) => {
+    const inUtf8 = utf8.decode(unmarked.subarray(at, at + line.length));
+    return inUtf8.includes('\uFFFD') ? line : inUtf8;
+  });
+}
+
 function decoded(content: string | Uint8Array): string {
   try {
-    return typeof content === 'string' ? content : decodeText(withoutPadding(content), 'The license').text;
+    return typeof content === 'string' ? content : textOfFile(content, 'The license');
   } catch (cause) {
     throw new LicError('LICENSE_INVALID', errorMessage(cause), { cause });
   }

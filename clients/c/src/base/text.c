@@ -125,6 +125,15 @@ bool text_is_among(const char *text, const char *words) {
 
 enum encoding { UTF_8, UTF_16_BIG, UTF_16_LITTLE, WINDOWS_1252 };
 
+static bool is_utf8(const char *bytes, size_t length) {
+  for (size_t at = 0, step = 0; at < length; at += step) {
+    uint32_t character = 0;
+    step = utf8_decode(bytes + at, length - at, &character);
+    if (step == 0) return false;
+  }
+  return true;
+}
+
 static enum encoding encoding_of(const char *bytes, size_t length) {
   enum { SAMPLE_BYTES = 1024 };
   if (text_starts_with(bytes, "\xFF\xFE")) return UTF_16_LITTLE;
@@ -135,12 +144,7 @@ static enum encoding encoding_of(const char *bytes, size_t length) {
   while (sample > 0 && bytes[sample - 1] == '\0') sample--;
   for (size_t i = 0; i < sample; i++) zeros[i % 2] += bytes[i] == '\0';
   if (sample > 0 && 4 * (zeros[0] + zeros[1]) >= sample) return zeros[1] > zeros[0] ? UTF_16_LITTLE : UTF_16_BIG;
-  for (size_t at = 0, step = 0; at < length; at += step) {
-    uint32_t character = 0;
-    step = utf8_decode(bytes + at, length - at, &character);
-    if (step == 0) return WINDOWS_1252;
-  }
-  return UTF_8;
+  return is_utf8(bytes, length) ? UTF_8 : WINDOWS_1252;
 }
 
 /** `high` is the index of a code unit's high byte. */
@@ -156,15 +160,38 @@ static void add_utf16(struct buffer *text, const struct buffer *content, size_t 
   }
 }
 
-static void add_windows_1252(struct buffer *text, const char *bytes) {
+static uint32_t from_windows_1252(unsigned char byte) {
   static const uint16_t from_0x80[] = {0x20AC, 0x0081, 0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021,
                                        0x02C6, 0x2030, 0x0160, 0x2039, 0x0152, 0x008D, 0x017D, 0x008F,
                                        0x0090, 0x2018, 0x2019, 0x201C, 0x201D, 0x2022, 0x2013, 0x2014,
                                        0x02DC, 0x2122, 0x0161, 0x203A, 0x0153, 0x009D, 0x017E, 0x0178};
-  for (; *bytes != '\0'; bytes++) {
-    unsigned char byte = (unsigned char)*bytes;
-    utf8_add(text, byte >= 0x80 && byte < 0xA0 ? from_0x80[byte - 0x80] : byte);
+  return byte >= 0x80 && byte < 0xA0 ? from_0x80[byte - 0x80] : byte;
+}
+
+/** The lines of one file may come from different editors. */
+static void add_line_by_line(struct buffer *text, const char *bytes) {
+  for (size_t length = 0; *bytes != '\0'; bytes += length) {
+    length = strcspn(bytes, "\r\n");
+    length += strspn(bytes + length, "\r\n");
+    if (is_utf8(bytes, length)) {
+      buffer_add(text, bytes, length);
+    } else {
+      for (size_t i = 0; i < length; i++) utf8_add(text, from_windows_1252((unsigned char)bytes[i]));
+    }
   }
+}
+
+bool text_to_windows_1252(struct buffer *bytes, const char *text) {
+  for (const char *end = text + strlen(text); text < end;) {
+    uint32_t character = 0;
+    size_t step = utf8_decode(text, (size_t)(end - text), &character);
+    unsigned char byte = 1;
+    while (byte < UINT8_MAX && from_windows_1252(byte) != character) byte++;
+    if (step == 0 || from_windows_1252(byte) != character) return false;
+    buffer_add(bytes, &byte, 1);
+    text += step;
+  }
+  return !bytes->has_failed;
 }
 
 /** A program that writes a whole buffer leaves zeros at the end. One of them may belong to a character in UTF-16. */
@@ -182,7 +209,7 @@ void text_decode(struct buffer *content) {
   if (encoding == UTF_8) return;
   struct buffer text = {.has_failed = content->has_failed};
   if (encoding == WINDOWS_1252) {
-    add_windows_1252(&text, buffer_text(content));
+    add_line_by_line(&text, buffer_text(content));
   } else {
     add_utf16(&text, content, encoding == UTF_16_LITTLE);
   }

@@ -71,8 +71,11 @@ bool text_is_among(const char *text, const char *words);
 
 /**
  * Turns a file's bytes into UTF-8 without a byte order mark. They are UTF-16 if they have its mark or many zeros, else
- * UTF-8 if that is valid, else Windows-1252.
+ * each line is UTF-8 if that is valid, else Windows-1252.
  */
 void text_decode(struct buffer *content);
+
+/** Undoes that decoding. Returns false if the code page lacks a character. */
+bool text_to_windows_1252(struct buffer *bytes, const char *text);
 
 #endif

@@ -28,7 +28,7 @@ static bool is_relative(const char *path) {
 }
 
 /** Where a path leads. A relative result begins at the working directory. The caller frees it. */
-static struct buffer locate(const char *path, const char *directory) {
+static struct buffer follow(const char *path, const char *directory) {
   struct buffer place = {0};
   if (is_relative(path) && !file_exists(path)) {
     if (text_starts_with(path, "~/") || text_starts_with(path, "~\\")) {
@@ -41,6 +41,19 @@ static struct buffer locate(const char *path, const char *directory) {
   }
   path_join(&place, path);
   return place;
+}
+
+/** The same. Under a locale without UTF-8, the names of files have the undecoded bytes of the settings file. */
+static struct buffer locate(const char *path, const char *directory) {
+  struct buffer place = follow(path, directory);
+  if (directory == NULL || file_exists(buffer_text(&place))) return place;
+  struct buffer bytes = {0};
+  struct buffer undecoded = {0};
+  if (text_to_windows_1252(&bytes, path)) undecoded = follow(buffer_text(&bytes), directory);
+  bool is_found = file_exists(buffer_text(&undecoded));
+  buffer_free(&bytes);
+  buffer_free(is_found ? &place : &undecoded);
+  return is_found ? undecoded : place;
 }
 
 static bool exists(const char *path, const char *directory) {

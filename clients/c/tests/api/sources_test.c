@@ -96,6 +96,13 @@ static void finds_a_file_beside_the_setting(const char *directory, const char *l
   write_file(setting, "K\xF6ln.lic # in Windows-1252\r\n");
   write_file(beside, license);
   expect_path(NULL, beside);
+#ifdef __linux__
+  // The file's name has the same bytes as the setting, as under a locale with Latin-1.
+  CHECK(file_remove(beside) == 0);
+  memcpy(beside + strlen(directory), "K\xF6ln.lic", sizeof "K\xF6ln.lic");
+  write_file(beside, license);
+  expect_path(NULL, beside);
+#endif
   CHECK(file_remove(setting) == 0 && file_remove(beside) == 0);
 }
 

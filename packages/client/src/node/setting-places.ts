@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, posix, resolve, win32 } from 'node:path';
-import { decodeText, errorCode, errorMessage } from '@lic/interfaces';
+import { errorCode, errorMessage } from '@lic/interfaces';
 import { ClientError } from '../errors.ts';
-import { withoutPadding } from '../license-texts.ts';
+import { textOfFile } from '../license-texts.ts';
 import { mustBe } from '../options/arguments.ts';
 import { homeDirectory } from './directories.ts';
 
@@ -83,7 +83,7 @@ function readList(file: string): string {
     isFound = true;
     if (!stats.isFile() || stats.size > serverFileBytesMax)
       throw new Error(`it is not a file of at most ${serverFileBytesMax} bytes`);
-    return decodeText(withoutPadding(readFileSync(file)), 'its content').text;
+    return textOfFile(readFileSync(file), 'its content');
   } catch (cause) {
     if (!isFound && ['ENOENT', 'ENOTDIR', 'EACCES'].includes(errorCode(cause))) return '';
     const message = `The list of license servers in ${file} can't be read: ${errorMessage(cause).replace(/\.$/, '')}.`;

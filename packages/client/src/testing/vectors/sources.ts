@@ -51,6 +51,11 @@ const contents: Readonly<Record<string, string | Buffer>> = {
   'UTF-16 BE without a mark': wide(seat).swap16(),
   'Windows-1252': ansi(seat),
   'Windows-1252 after a mark of UTF-8': ansi(`\xef\xbb\xbf${seat}`),
+  'UTF-8 between greetings in Windows-1252': Buffer.concat([ansi('Grüß Gott\r'), Buffer.from(seat), ansi('Grüße')]),
+  'one license in UTF-8 with a mark, and one in Windows-1252': Buffer.concat([
+    Buffer.from(`\uFEFF${seat}`),
+    ansi(seat),
+  ]),
   'padded with zeros': seat.padEnd(1024, '\0'),
   'UTF-16 LE with a final zero': wide(`${seat}\0`),
   'CR LF': seat.replaceAll('\n', '\r\n'),

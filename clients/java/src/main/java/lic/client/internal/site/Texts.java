@@ -29,12 +29,28 @@ public final class Texts {
       text =
           unicode.newDecoder().decode(ByteBuffer.wrap(bytes, from, bytes.length - from)).toString();
     } catch (CharacterCodingException notUnicode) {
-      text = new String(bytes, from, bytes.length - from, Charset.forName("windows-1252"));
+      text = lineByLine(bytes, from);
     }
     if (text.indexOf(0) >= 0) {
       throw new MalformedException("it is no text in UTF-8, UTF-16 or Windows-1252");
     }
     return text;
+  }
+
+  /** The lines of one file may come from different editors. */
+  private static String lineByLine(byte[] bytes, int from) {
+    var text = new StringBuilder();
+    int start = from;
+    for (int end = from + 1; end <= bytes.length; end++) {
+      if (end == bytes.length || bytes[end] == '\n' || bytes[end] == '\r') {
+        byte[] line = Arrays.copyOfRange(bytes, start, end);
+        String inUtf8 = new String(line, StandardCharsets.UTF_8);
+        boolean isValid = Arrays.equals(inUtf8.getBytes(StandardCharsets.UTF_8), line);
+        text.append(isValid ? inUtf8 : new String(line, Charset.forName("windows-1252")));
+        start = end;
+      }
+    }
+    return text.toString();
   }
 
   /**
