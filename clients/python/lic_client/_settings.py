@@ -113,7 +113,8 @@ def _parsed(setting: Setting, tls_only: bool) -> Setting:
 
 def _check_first(site: Site) -> None:
     for first in site.settings[:1]:
-        if first.error and not first.is_general and not any(map(has_license_file, site.directories)):
+        directories = site.directories if first.origin else ()
+        if first.error and not first.is_general and not any(map(has_license_file, directories)):
             raise first.error
 
 

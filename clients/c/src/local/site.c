@@ -122,7 +122,10 @@ bool site_find(struct site *site, const lic_options *options, lic_error *error) 
   if (site->is_offline) return true;
   if (options->servers != NULL)
     add_setting(site, options->servers, (struct setting_origin){"the list of servers", NULL}, false, 0);
-  if (site->setting_count > 0) return true;
+  if (site->setting_count > 0) {
+    *error = site->settings[0].failure;
+    return error->status == LIC_OK;
+  }
   if (!has_vendor) return false;
   if (options->trial != NULL) buffer_add_text(&site->trial, options->trial);
   text_decode(&site->trial);

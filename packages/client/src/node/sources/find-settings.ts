@@ -38,7 +38,7 @@ export function findSettings(options: NodeClientOptions, transports: TransportCh
     found(() => [parseSetting(place.read(), place.name, place.directory)], place, transports);
   const settings = [...own, ...places.flatMap(inPlace)];
   const [first] = settings;
-  if (first?.error && !first.isGeneral && !directories.some(hasLicenseFile)) throw first.error;
+  if (first?.error && !first.isGeneral && (own.length > 0 || !directories.some(hasLicenseFile))) throw first.error;
   if (first === undefined && directories.length === 0 && trial === undefined)
     throw vendor === undefined
       ? invalid('servers', 'Pass "vendor", or "servers" with an entry.')
