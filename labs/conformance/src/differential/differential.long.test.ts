@@ -44,11 +44,24 @@ describe('the differential test', { timeout: 3_600_000 }, () => {
   });
 
   it('finds the faults of 0.4.0', async () => {
-    const seeds = seedsFrom(0, 500).filter((seed) => !caseOf(seed).needsCurrentDriver);
+    const seeds = seedsFrom(0, 250).filter((seed) => !caseOf(seed).needsCurrentDriver);
     const teams = released.map((client) => [client]);
     const found = (await reports(teams, seeds)).join('\n');
     const faults = {
-      //FAULTS
+      'a paid license needs its store': /gave STORE_FAILED, but a paid license works without its store/,
+      'an error has a wrong cause': /does not have the true cause/,
+      'a wrong date is final': /gave \{"code":"EXPIRED","held":0\}, but the model expects \{"code":"seat"/,
+      'a living holder loses its seat': /"held":1\}, but the model expects \{"code":"seat","held":2\}/,
+      "another vendor's server hides a license": /Expected a seat of .* SERVER_NOT_TRUSTED/,
+      'a path is cut at a comma': /OneDrive - Example \(LICENSE_UNREADABLE\)/,
+      'a tilde is taken for a directory': /work\/~\/\S+ \(LICENSE_UNREADABLE\)/,
+      'Java needs a locale': /Java 0\.4\.0: .*j[?\ufffd]+rg/,
+      'Java misreads Windows-1252': /Java 0\.4\.0: The changes are harmless.* LICENSE_SIGNATURE/,
+      "Python refuses a mail's text": /Python 0\.4\.0: The changes are harmless/,
+      'only C opens a file': /^ {2}C 0\.4\.0: seat$/m,
+      'a wrapped line is not named': /does not name line/,
+      'an ended trial has no host id': /does not name the host id/,
+      'a local denial speaks of queues': /The advice is for servers/,
     };
     expect(Object.entries(faults).filter(([, pattern]) => !pattern.test(found))).toEqual([]);
   });

@@ -146,6 +146,14 @@ export const fixedCases: Cases = {
     vendorUserFile: good({ naming: 'bare' }, { naming: 'tilde' }),
   }),
   "the product's list has paths with a comma and a hash": site({ product: good(...oddFolders) }),
+  "a malformed address in the product's list is an error at once": site({
+    product: { server: 'malformed' },
+    userDirectory: good({}),
+  }),
+  'a malformed settings file hides no license directory': site({
+    vendorUserFile: { server: 'malformed' },
+    userDirectory: good({}),
+  }),
   'both license directories need no setting': site({ userDirectory: good({}), machineDirectory: good(bought) }),
   'an installed license replaces the running trial': site(
     {},

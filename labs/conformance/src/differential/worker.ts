@@ -28,5 +28,6 @@ for (const id of ids) {
   const problems = [await problemOf(played.play(desk)), await problemOf(desk.finish())];
   if (problems[1] !== undefined) await processes.killAll();
   if (id === ids.at(-1)) problems.push(await problemOf(Promise.all(processes.drivers.map((one) => one.end()))));
-  console.log(JSON.stringify({ id, verdict: desk.verdict, problem: problems.find(Boolean) }));
+  // Unlike the console, this ends the worker if the search was killed.
+  process.stdout.write(`${JSON.stringify({ id, verdict: desk.verdict, problem: problems.find(Boolean) })}\n`);
 }

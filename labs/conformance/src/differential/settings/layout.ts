@@ -54,7 +54,9 @@ export class Layout {
       return file.naming === 'quoted' || (/[,;#]/.test(path) && !staysWhole) ? `"${path}"` : path;
     });
     if (server === undefined) return paths;
-    return [hasComment ? `${ports[server]}@127.0.0.1` : `tls://127.0.0.1:${ports[server]}`, ...paths];
+    // In the product's list, JavaScript leaves the syntax after a scheme to the transport, which may be a custom one.
+    const scheme = place === 'product' && server === 'malformed' ? '' : 'tls://';
+    return [hasComment ? `${ports[server]}@127.0.0.1` : `${scheme}127.0.0.1:${ports[server]}`, ...paths];
   }
 
   textOf(place: Place, setting: Setting): string {

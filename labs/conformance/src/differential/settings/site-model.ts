@@ -22,7 +22,8 @@ export class SiteModel {
   /** Whether a malformed setting stops a client that starts now. */
   get isStopped(): boolean {
     const [first = 'generalVariable'] = this.#places;
-    return !first.startsWith('general') && this.#site.settings[first]?.server === 'malformed' && this.#files.size === 0;
+    if (this.#site.settings[first]?.server !== 'malformed') return false;
+    return first === 'product' || (first.startsWith('vendor') && this.#files.size === 0);
   }
 
   setFile(directory: Place, name: string, file: LicenseFile | undefined): void {
