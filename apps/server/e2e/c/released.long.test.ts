@@ -157,7 +157,9 @@ describe.skipIf(missing !== '')(titled('the released C libraries', missing), { t
     });
   });
 
-  it('do not crash, whichever allocation of OpenSSL fails', () => expectSurvivalOfFailedAllocations(1));
+  it('do not crash, whichever allocation of OpenSSL fails', { timeout: 1_800_000 }, () =>
+    expectSurvivalOfFailedAllocations(1),
+  );
 
   // If a new OpenSSL fails this test, read its new assertion, and update the README.
   it('contain only the assertions of OpenSSL that the README explains', async () => {

@@ -130,6 +130,7 @@ static void search(const char *use, bool is_lasting, long stride) {
     }
   }
   printf("],\"recovered\":%ld,\"stuck\":%ld}\n", outcomes[RECOVERED], outcomes[STUCK]);
+  fflush(stdout);
 }
 
 int main(int argc, char **argv) {
