@@ -1,4 +1,4 @@
-"""What the errors of several sources mean together (docs/reference/local-licenses.md, The trial and Errors)."""
+"""What the errors of several sources mean together (docs/reference/local-licenses.md, The order)."""
 
 from __future__ import annotations
 
