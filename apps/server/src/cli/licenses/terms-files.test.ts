@@ -71,3 +71,24 @@ it('refuses to sign terms with placeholders', async () => {
     expect(signed).toMatchObject({ code: 1, stderr: expect.stringContaining(`${field}: not filled in`) });
   }
 });
+
+it('warns of a host id that lic identity never prints', async () => {
+  await using directory = await TemporaryDirectory.make();
+  await lic('keygen', '-o', directory.path);
+  const [real, terms] = ['host:m0123456789abcdef', JSON.parse(json)];
+  const warns = async (changes: object): Promise<boolean> => {
+    await writeFile(directory.at('terms'), JSON.stringify({ ...terms, ...changes }));
+    const { stderr } = await lic(
+      'sign',
+      directory.at('terms'),
+      '-k',
+      directory.at('vendor.key'),
+      '-o',
+      directory.at('a'),
+    );
+    return stderr.includes('Warning: The hostId');
+  };
+  for (const hostId of [real, '00:1A:2B:3C:4D:5E', real.toUpperCase(), real.slice(0, -1)])
+    expect(await warns({ servers: [], hostId })).toBe(hostId !== real);
+  expect(await warns({ servers: [{ ...terms.servers[0], hostId: 'ANY' }] })).toBe(true);
+});
