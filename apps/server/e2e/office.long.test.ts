@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { Office } from '@lic/vendor';
@@ -55,20 +55,19 @@ it('issues with a key that has a passphrase, and records nothing with a wrong on
   expect((await withPassphrase('correct horse', ...rekey)).stdout).toContain('acme-0002.lic');
 }, 120_000);
 
-it('lic customers lists 10 000 customers with three files each', async () => {
+it('lic migrates and lists 10 000 customers with three files each', async () => {
   await using directory = await TemporaryDirectory.make();
   const { office, issue } = await officeIn(directory);
   await lic(...issue, '--add', 'compare=5');
   await lic(...issue, '--renew', '1y', '--product', 'studio=20');
-  const path = directory.at('journal.jsonl');
-  const lines = readFileSync(path, 'utf8').split(/(?<=\n)/);
-  const own = lines.filter((line) => line.includes('"acme"')).join('');
+  const own = readFileSync(directory.at('journals/82/acme.jsonl'), 'utf8');
   const others = Array.from({ length: 9999 }, (_, at) => own.replaceAll('acme', `customer-${at}`));
-  writeFileSync(path, [...lines, ...others].join(''));
+  appendFileSync(directory.at('journal.jsonl'), others.join(''));
+  expect(await lic('office', 'migrate', ...office)).toMatchObject({ code: 0 });
   for (const format of [[], ['--csv'], ['--json']]) {
     const startMs = performance.now();
     const { stdout } = await lic('customers', ...office, ...format);
     process.stdout.write(`lic customers ${format.join('')}: ${Math.round(performance.now() - startMs)} ms\n`);
     expect(stdout.match(/active/g)).toHaveLength(10_000);
   }
-}, 120_000);
+}, 600_000);

@@ -33,6 +33,16 @@ export function describeSupersedingOffice(define: DefineTests): void {
   describeReleases(releases.slice(3, 4), define);
 }
 
+/** Defines tests of the releases whose office has one journal for all customers. */
+export function describeSingleJournalOffices(define: DefineTests): void {
+  describeReleases(releases.slice(2, 5), define);
+}
+
+/** Defines tests of 0.4.0, whose office has one edition for each product, and one maintenance for each feature. */
+export function describeUniformOffice(define: DefineTests): void {
+  describeReleases(releases.slice(4, 5), define);
+}
+
 /** Each release is built before the first of its tests. */
 function describeReleases(chosen: readonly Release[], define: DefineTests): void {
   for (const release of chosen) {

@@ -22,7 +22,7 @@ describeSupersedingOffice((released) => {
       at('out.lic'),
       '--yes',
     ];
-    await lic('office', 'init', '--vendor', 'vendor', '--office', directory.path);
+    await old('office', 'init', '--vendor', 'vendor', '--office', directory.path);
     await lic('keygen', '-o', directory.path);
     for (const name of ['first', 'second'])
       await lic('request', '--identity', at(name), '--address', 'tls://lic1:7411', '-o', at(`${name}.json`));

@@ -1,4 +1,4 @@
-import { appendFile, cp, readFile, writeFile } from 'node:fs/promises';
+import { appendFile, cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { parseLicense } from '@lic/core';
 import { runLic } from '@lic/support/run-lic';
@@ -45,11 +45,13 @@ export async function writeOffice({ lic }: Version, directory: string): Promise<
   await sell('maintained', '--reduce', 'studio=3');
   // A second clone issues to the same customer, and git joins both journals.
   await cp(at('office'), at('clone'), { recursive: true });
-  const common = await readFile(at('office/journal.jsonl'), 'utf8');
+  const files = await readdir(at('office'), { recursive: true });
+  const journal = files.find((file) => basename(file) === 'maintained.jsonl') ?? 'journal.jsonl';
+  const common = await readFile(at(`office/${journal}`), 'utf8');
   await sell('maintained', '--add', 'studio=1', '--reference', 'first-clerk');
   await sell('maintained', '--add', 'studio=2', '--reference', 'second-clerk', '--office', at('clone'));
-  const ofClone = await readFile(at('clone/journal.jsonl'), 'utf8');
-  await appendFile(at('office/journal.jsonl'), ofClone.slice(common.length));
+  const ofClone = await readFile(at(`clone/${journal}`), 'utf8');
+  await appendFile(at(`office/${journal}`), ofClone.slice(common.length));
   await cp(at('clone/licenses'), at('office/licenses'), { recursive: true, force: false });
   await sell('maintained', '--merge');
   const { hostId } = JSON.parse(await run(['identity', '-o', at('own'), '--json'])) as { readonly hostId: string };

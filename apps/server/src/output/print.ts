@@ -63,7 +63,7 @@ export function printTable(
   right?: ReadonlySet<number>,
 ): void {
   const widths = head.map((title, column) =>
-    Math.max(title.length, ...rows.map((row) => visibleLength(row[column] ?? ''))),
+    rows.reduce((width, row) => Math.max(width, visibleLength(row[column] ?? '')), title.length),
   );
   const line = (cells: readonly string[]): string =>
     cells

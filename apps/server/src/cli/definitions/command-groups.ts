@@ -59,7 +59,7 @@ export const commandGroups = {
   'For vendors': {
     keygen: "generate a vendor's key pair",
     sign: 'sign terms into a license file',
-    office: "create a vendor's office, or record a revocation in it",
+    office: "create or migrate a vendor's office, or record a revocation in it",
     issue: "sign and record a customer's first or next license file",
     customers: 'list who has which products until when',
     'test-server': "run a server for a product's tests",

@@ -59,7 +59,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--for <term>', 'the term of a first license or add-on: 1y, 18m, 90d, its last day, or permanent', term)
     .option(
       '--start <date>',
-      'the first day of a first license, add-on, reduction or lapsed renewal (default: today)',
+      'the first day of a first license, add-on, reduction, or lapsed renewal or maintenance (default: today)',
       date,
     )
     .option('--renew <term>', 'extend the license and its maintenance by this term', term)
@@ -70,6 +70,20 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
       term,
     )
     .option('--reduce <name=quantity...>', 'take this many away, from --start on', quantity)
+    .option(
+      '--seats <which>',
+      'the seats to reduce, update or renew: permanent, subscription, rented, all, or their last day',
+      term,
+    )
+    .addOption(
+      new Option('--edition <which>', "the added products as in today's catalog, or as they were sold").choices([
+        'catalog',
+        'sold',
+      ] as const),
+    )
+    .option('--terms-of <product>', 'the product whose vendorData and lease a shared feature gets')
+    .option('--cancel', 'take away all that the customer has, and revoke the licenses')
+    .option('--reissue', 'sign what the customer has again, after its license was revoked')
     .option('--undo <order>', "take back a wrong order: its reference, or its file's name")
     .option('--merge', 'combine the orders that two copies of the office have issued to the customer')
     .option('--rehost <file>', 'replace one server with the machine of this request')
@@ -114,10 +128,13 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--json', 'one line of JSON')
     .action(runs(statements, 'checkStatement'));
 
-  const commands = addCommand('office', "create a vendor's office, or record a revocation in it");
+  const commands = addCommand('office', "create or migrate a vendor's office, or record a revocation in it");
   withOfficeOption(commands.command('init').description('create an office with an example catalog'))
     .requiredOption('--vendor <name>', "the vendor's name in licenses")
     .action(runs(office, 'init'));
+  withOfficeOption(commands.command('migrate'))
+    .description('give each customer a journal; lic 0.4.0 and earlier then refuse the office')
+    .action(runs(office, 'migrate'));
   withOfficeOption(commands.command('revoke <customer>').description('add to the list of revoked licenses and keys'))
     .option('--license <id>', 'a license of the customer (repeatable)', collect)
     .option('--server-key <key>', 'a server key of the customer (repeatable)', collect)

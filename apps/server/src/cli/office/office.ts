@@ -16,6 +16,15 @@ export async function init({ office, vendor }: OfficeOptions & { readonly vendor
   return 0;
 }
 
+/** `lic office migrate`. */
+export async function migrate({ office }: OfficeOptions): Promise<number> {
+  if (await new Office(office).migrate()) {
+    print(`Each customer now has a journal in ${join(office, 'journals')}. lic 0.4.0 and earlier refuse this office.`);
+    print('Commit it with the new files: git add --all && git commit');
+  } else print('Each customer has a journal already. Nothing was changed.');
+  return 0;
+}
+
 /** Options of `lic office revoke`. */
 export interface RevokeOptions extends OfficeOptions {
   readonly license?: string[];

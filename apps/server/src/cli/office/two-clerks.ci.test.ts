@@ -1,23 +1,13 @@
 import { rmSync } from 'node:fs';
-import { execFileAsync, spawnSync } from '@lic/support/children';
+import { commitAll, git as gitIn, hasGit } from '@lic/support/git';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { lic } from '../../testing/printed.ts';
 
-const hasGit = spawnSync('git', ['--version']).status === 0;
-
 it.skipIf(!hasGit)('two clerks lose no order (needs git)', { timeout: 120_000 }, async () => {
   await using directory = await TemporaryDirectory.make();
-  const env = { PATH: process.env.PATH, HOME: directory.path, GIT_CONFIG_NOSYSTEM: '1' };
-  const git = (clerk: string, ...args: string[]) =>
-    execFileAsync('git', ['-c', 'user.name=clerk', '-c', 'user.email=clerk@example.com', ...args], {
-      cwd: directory.at(clerk),
-      env,
-    });
-  const commit = async (clerk: string): Promise<void> => {
-    await git(clerk, 'add', '--all');
-    await git(clerk, 'commit', '--message', 'Issue');
-  };
+  const git = (clerk: string, ...args: string[]) => gitIn(directory.at(clerk), ...args);
+  const commit = (clerk: string) => commitAll(directory.at(clerk));
   const run = (clerk: string, ...args: string[]) => lic(...args, '--office', directory.at(clerk));
   const issue = async (clerk: string, ...args: string[]): Promise<void> => {
     expect(await run(clerk, 'issue', ...args, '-k', directory.at('vendor.key'))).toMatchObject({ code: 0 });
