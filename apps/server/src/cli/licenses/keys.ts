@@ -87,7 +87,7 @@ export async function sign(terms: string, options: SignOptions): Promise<number>
   if (options.json === true) print(JSON.stringify({ id: license.id, hash: licenseHash(license), file: options.out }));
   else print(`Signed ${options.out}: license ${license.id}`);
   if (license.servers.length === 0) printError(plain(`Note: This is a ${standaloneText(license)}.`));
-  for (const note of [needsSharedLog(license), refusalByReleases(license)])
+  for (const note of license.servers.length === 0 ? [] : [needsSharedLog(license), refusalByReleases(license)])
     if (note !== null) printError(`Note: ${note}`);
   for (const warning of sharedAddresses(license.servers)) printError(`Warning: ${warning}`);
   return 0;

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { type IssuedFile, type IssuePlan, type LicenseRequest, Office, type Order, parseRequest } from '@lic/vendor';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
@@ -56,6 +57,10 @@ export async function issue(customer: string, options: IssueOptions): Promise<nu
 }
 
 async function readRequest(path: string): Promise<LicenseRequest> {
+  if (/^(?:host|machine|product|mac):/i.test(path) && !existsSync(path))
+    throw usageError(
+      "--rehost and --request take the file that lic request writes on a server, not a host id. Name a single seat's machine with --host-id.",
+    );
   return parseRequest(await readText(path, fileKinds.request), path);
 }
 
@@ -72,14 +77,18 @@ function showUnissued(plan: IssuePlan, { json }: IssueOptions, exitCode: 0 | 2):
   return exitCode;
 }
 
-async function deliver({ text, path, entry, plan }: IssuedFile, { out, json, dryRun }: IssueOptions): Promise<number> {
+async function deliver({ text, path, entry, plan }: IssuedFile, options: IssueOptions): Promise<number> {
+  const { out, json, dryRun, request } = options;
   if (json === true)
     print(JSON.stringify({ ok: true, ...plan, file: entry.file, path, ids: entry.ids, repeated: plan === undefined }));
   else if (plan === undefined) print(`This reference was issued at ${entry.at}, as ${path}. Nothing new was issued.`);
+  else if (plan.after.length === 0)
+    print('Cancelled. Put the output of lic customers --revoked into the next release of your products.');
   else if (entry.servers.length === 0) print(`Issued ${path}. It needs no server: the product opens the file.`);
   else {
     const isForNewServers =
-      ((entry.number === 1 || (plan.before.length === 0 && entry.reasons.includes('startOver'))) &&
+      ((entry.number === 1 ||
+        (plan.before.length === 0 && request !== undefined && entry.reasons.includes('startOver'))) &&
         entry.adopted === undefined) ||
       entry.replaced?.length === entry.servers.length;
     const next = isForNewServers ? 'lic init --license' : 'lic license add';

@@ -94,3 +94,19 @@ it("shows a customer, writes the last file again, and overwrites nobody else's",
   expect((await ending('2098-12-31')).stdout).toMatch(/^ann +ann +active +2098-12-31/m);
   expect((await ending('2098-02-30')).code).toBe(2);
 });
+
+it('sells and cancels a single seat, and says which option takes a host id', async () => {
+  await using directory = await TemporaryDirectory.make();
+  vi.stubEnv('LIC_OFFICE', directory.path);
+  await lic('office', 'init', '--vendor', 'vendor');
+  await lic('keygen', '-o', directory.path);
+  const issue = (...args: string[]) => lic('issue', 'ann', ...args, '-k', directory.at('vendor.key'));
+  const hostId = `host:m${'1'.repeat(16)}`;
+  const { stdout, stderr } = await issue('--host-id', hostId, '--product', 'compare=1', '--for', 'permanent');
+  expect([stdout, stderr]).toEqual([expect.stringContaining('uncounted seats permanently'), '']);
+  expect((await issue('--rehost', hostId)).stderr).toContain('--host-id');
+  expect((await issue('--reduce', 'compare=1', '--seats', 'rented')).stderr).toContain('has compare=0');
+  expect((await issue('--cancel')).code).toBe(2);
+  expect((await issue('--cancel', '--yes')).stdout).toContain('Cancelled.');
+  expect((await lic('customers')).stdout).toMatch(/ann +cancelled/);
+});

@@ -22,7 +22,8 @@ export function showPlan({ customer, file, licenses, before, after, maintenance,
     if (ids.length > 0) print(plain(`${verb} ${ids.length > 5 ? `${ids.length} licenses` : ids.join(', ')}`));
   print('');
   const kind = days === undefined ? 'A single seat' : `A trial for ${days} days from its first use`;
-  if (servers.length === 0) print(`${kind}, on ${first.terms.hostId ?? 'any machine'}`);
+  if (after.length === 0) print('A cancellation');
+  else if (servers.length === 0) print(`${kind}, on ${first.terms.hostId ?? 'any machine'}`);
   else
     printTable(
       ['RANK', 'SERVER', 'ADDRESS', 'KEY', 'HOST ID'],
