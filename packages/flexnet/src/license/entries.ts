@@ -29,13 +29,18 @@ const flags = new Set(
   'BORROW CAPACITY FLOAT_OK HOST_BASED USER_BASED SUPERSEDE TS_OK ONE_TS_OK PRIMARY_IS_MASTER'.split(' '),
 );
 
+/** The oldest format has such a host id after the license key, without `HOSTID=`. */
+const hostTypes = new Set('DISK_SERIAL_NUM DISPLAY FLEXID HOSTNAME ID ID_STRING INTERNET USER'.split(' '));
+
 /**
  * Reads the words after the fixed fields: keywords, an old-style license key, and the bare vendor string of the oldest
  * format.
  */
 export function readAttributes(words: readonly Word[], notes: Notes): Attributes {
   const attributes = new Map<string, Word>();
-  for (const word of words) {
+  for (const written of words) {
+    const isHost = attributes.has('LICENSE_KEY') && hostTypes.has(written.key ?? '');
+    const word = isHost ? { ...written, key: 'HOSTID', value: `${written.key}=${written.value}` } : written;
     const key = word.key ?? bareKey(word, attributes);
     if (key === undefined) notes.add(word.line, word.value || '""', 'This keyword is unknown and was left out.');
     else if (attributes.has(key))

@@ -95,7 +95,7 @@ function readPool(pool: readonly Part[], notes: Notes): readonly LicenseFeature[
   });
 }
 
-/** Drops uncounted node-locked seats if the pool has other seats, which would otherwise become uncounted too. */
+/** Drops uncounted seats with a HOSTID if the pool has other seats, which would otherwise become uncounted too. */
 function withoutNodeLocked(pool: readonly Part[], notes: Notes): readonly Part[] {
   const isNodeLocked = ({ count, traits }: Part): boolean => count === 'uncounted' && traits.isBound;
   if (pool.every(isNodeLocked)) return pool;
@@ -103,7 +103,7 @@ function withoutNodeLocked(pool: readonly Part[], notes: Notes): readonly Part[]
     notes.add(
       part.entry.line,
       part.entry.keyword,
-      `Left out: ${part.name} is uncounted and node-locked in this line. In lic it would make the counted seats unlimited too.`,
+      `Left out: ${part.name} is uncounted in this line, but only for its HOSTID. In lic it would make the counted seats unlimited too.`,
     );
   return pool.filter((part) => !isNodeLocked(part));
 }

@@ -41,7 +41,7 @@ it.each([
   [
     'the FEATURE behind one without a count',
     ['FEATURE f acmed 1.0 permanent 0 HOSTID=12345678 SIGN=0', 'FEATURE f acmed 1.0 permanent 7 SIGN=0'],
-    ['f 1.0 7'],
+    ['f 1.0 7', 'f 1.0 uncounted'],
   ],
   [
     'INCREMENTs, which add up by version',
@@ -436,7 +436,7 @@ it('generated input: never throws, and its terms can be signed once the keys are
       for (const terms of result === undefined ? [] : [result.terms, ...result.moreTerms]) {
         if (terms.features.length === 0) continue;
         const servers = terms.servers.slice(0, 1).map((server, i) => ({ ...server, key: `ed25519:${key(i)}` }));
-        parseTerms({ ...terms, licensee: 'Example GmbH', servers });
+        parseTerms({ ...terms, licensee: 'Example GmbH', servers, hostId: terms.hostId && 'host:m0123456789abcdef' });
       }
     }),
     generatedInput(process.env, 500),

@@ -10,6 +10,7 @@ import { readFeatures } from './features.ts';
 import { lineKeywords, usedOfPackages } from './keywords.ts';
 import { LicenseNames } from './license-names.ts';
 import { readLicensee } from './licensee.ts';
+import { splitSeats } from './local-seats.ts';
 import { Notes } from './notes.ts';
 import { type Package, readPackage } from './packages.ts';
 import { type FlexnetRecord, readRecords } from './records.ts';
@@ -19,9 +20,9 @@ import { noteVendors } from './vendors.ts';
 
 /** The result of an import. */
 export interface ImportedLicense {
-  /** The terms of the first license. The servers' keys must be filled in before signing. */
+  /** The terms of the first license. The servers' keys, or the `hostId` of a single seat, must be filled in before signing. */
   readonly terms: Terms;
-  /** Terms for other licenses: seats with another period, or of another vendor. */
+  /** Terms for other licenses: seats with another period, for another machine, or of another vendor. */
   readonly moreTerms: readonly Terms[];
   /** The mapping of feature names, for converting an options file that belongs to this license. */
   readonly names: LicenseNames;
@@ -55,21 +56,34 @@ export function importLicense(text: string): ImportedLicense | undefined {
   if (entries.length === 0 && !isFlexnet) return undefined;
   const seats = countSeats(entries, packages, notes);
   const vendors = groupBy(seats, ({ entry }) => entry.vendor.toLowerCase());
-  const servers = readServers(othersWith('SERVER'), notes);
+  const serverLines = othersWith('SERVER');
+  const splits = [...vendors.values()].map((own) => ({ own, ...splitSeats(own, serverLines.length > 0, notes) }));
+  const needsServers = seats.length === 0 || splits.some(({ served }) => served.length > 0);
+  const servers = needsServers ? readServers(serverLines, notes) : [];
+  for (const { line } of needsServers ? [] : serverLines)
+    notes.add(
+      line,
+      'SERVER',
+      'This line was left out: all seats are node-locked and uncounted, so they need no server.',
+    );
   noteVendors(othersWith('VENDOR', 'DAEMON'), new Set(vendors.keys()), notes);
   for (const { attributes } of packages) noteOthers(attributes, usedOfPackages, notes);
   for (const { line } of othersWith('USE_SERVER'))
-    notes.add(line, 'USE_SERVER', 'This line is not needed: lic clients always use the servers.');
+    notes.add(line, 'USE_SERVER', 'This line is not needed: lic clients always use the servers that a license names.');
 
   const licensee = readLicensee(new Set(seats.map(({ entry }) => entry)), notes);
-  const termsOf = (vendor: string, features: Terms['features']): Terms => ({
+  const termsOf = (
+    vendor: string,
+    features: Terms['features'],
+    place: Pick<Terms, 'servers' | 'hostId'> = { servers },
+  ): Terms => ({
     vendor: plainName(vendor, 'v'),
     licensee,
-    servers,
+    ...place,
     features,
   });
   const names = new LicenseNames();
-  const [terms, ...moreTerms] = [...vendors.values()].flatMap((own, i) => {
+  const [terms, ...moreTerms] = splits.flatMap(({ own, served, local }, i) => {
     const vendor = own[0]?.entry.vendor ?? '';
     for (const { entry } of i === 0 ? [] : own)
       notes.add(
@@ -78,9 +92,13 @@ export function importLicense(text: string): ImportedLicense | undefined {
         `This line belongs to another vendor, ${vendor}, who must sign a separate license.`,
       );
     const features = new FeatureNames(notes);
-    const lists = readFeatures(own, features, notes);
-    names.add(features, own);
-    return lists.map((list) => termsOf(vendor, list));
+    const forServers = readFeatures(served, features, notes).map((list) => termsOf(vendor, list));
+    // A policy applies only to the seats of servers.
+    names.add(features, served);
+    const withoutServers = local.flatMap(({ seats: ofMachine, ...binding }) =>
+      readFeatures(ofMachine, features, notes).map((list) => termsOf(vendor, list, { servers: [], ...binding })),
+    );
+    return [...forServers, ...withoutServers];
   });
   if (terms === undefined) notes.add(1, 'FEATURE', 'No line licenses a feature. The terms need at least one.');
   const [vendor] = othersWith('VENDOR', 'DAEMON').flatMap(({ words }) => words[0]?.value ?? []);

@@ -1,4 +1,5 @@
 import { type LicenseServer, licenseLimits } from '@lic/core';
+import { readHostIds } from './host-ids.ts';
 import { Notes } from './notes.ts';
 import { type FlexnetRecord, readRecords } from './records.ts';
 import type { Word } from './words.ts';
@@ -37,7 +38,7 @@ export function readServers(records: readonly FlexnetRecord[], notes: Notes): Li
       const why = `${first.value} is not an address that clients can reach. Put the host name into the server's address.`;
       notes.add(line, 'SERVER', why);
     }
-    const id = hostId === undefined ? '' : ` ${textOf(hostId)} no longer binds the server.`;
+    const id = hostId === undefined || machine === '' ? '' : ` ${textOf(hostId)} no longer binds the server.`;
     const missing = `Fill in the key of this server. "lic identity" on ${server.name} prints the key and the hostId.`;
     notes.add(line, 'SERVER', `${missing}${id}`);
   }
@@ -60,7 +61,7 @@ export function serversOfLicense(text: string): readonly string[] {
 /** The host id in lower case; empty if it does not identify a machine. */
 function machineOf(hostId: Word | undefined): string {
   const id = hostId === undefined ? '' : textOf(hostId).toLowerCase();
-  return /^(?:any|demo|this_host|0+|\d{1,5})?$/.test(id) ? '' : id;
+  return /^(?:this_host|0+|\d{1,5})?$/.test(id) || readHostIds(id)?.kind === 'anywhere' ? '' : id;
 }
 
 /** Reads the words after host and host id: a port, then keywords, which are noted. */

@@ -1,5 +1,6 @@
 import { type LicenseFeature, licenseLimits } from '@lic/core';
 import type { Attributes } from './entries.ts';
+import { readHostIds } from './host-ids.ts';
 import { usedOfEntries, withoutCounterpart } from './keywords.ts';
 import type { Notes } from './notes.ts';
 import type { Word } from './words.ts';
@@ -16,7 +17,7 @@ export interface Traits {
   /** 0 if the seats can't be borrowed. */
   readonly borrowSeconds: number;
   readonly vendorData: string | undefined;
-  /** The seats are node-locked, which a lic license with servers can't express. */
+  /** A HOSTID restricts the seats, which a lic license with servers can't express. */
   readonly isBound: boolean;
 }
 
@@ -56,7 +57,7 @@ export function readTraits(attributes: Attributes, isSuite: boolean, notes: Note
     lingerSeconds: number('LINGER', licenseLimits.keepSecondsMax, 'seconds'),
     borrowSeconds: hours * 3600,
     vendorData: readVendorData(attributes.get('VENDOR_STRING'), notes),
-    isBound: readHost(attributes.get('HOSTID'), notes),
+    isBound: (readHostIds(attributes.get('HOSTID')?.value)?.kind ?? 'anywhere') !== 'anywhere',
   };
 }
 
@@ -108,16 +109,6 @@ function readVendorData(word: Word | undefined, notes: Notes): string | undefine
   if (text.length <= licenseLimits.vendorDataCharsMax) return text;
   notes.add(word.line, 'VENDOR_STRING', `Left out: it is longer than ${licenseLimits.vendorDataCharsMax} characters.`);
   return undefined;
-}
-
-function readHost(word: Word | undefined, notes: Notes): boolean {
-  if (word === undefined || word.value.toUpperCase() === 'ANY') return false;
-  const isDemo = word.value.toUpperCase() === 'DEMO';
-  const why = isDemo
-    ? 'A demo license runs on any machine. lic has no demo flag. If the product needs one, put it in vendorData.'
-    : `The seats were node-locked to ${word.value}. lic binds only servers, so any machine can use them. To restrict them, add an "include" rule to the policy.`;
-  notes.add(word.line, 'HOSTID', why);
-  return !isDemo;
 }
 
 /** Text with single spaces between words. */

@@ -90,8 +90,8 @@ export class WordReader {
 function wordOf(text: string, line: number, isQuoted: boolean): Word {
   const spelling = named.exec(text)?.[1];
   const rest = spelling === undefined ? text : text.slice(spelling.length + 1);
-  // A lone quote has no content.
-  const inner = isQuoted ? rest.slice(1, -1) : rest;
+  // A lone quote has no content. In HOSTID=USER="Ann Lee" the quotes are a part of the value.
+  const inner = isQuoted && !named.test(rest) ? rest.slice(1, -1) : rest;
   const value = /\s/.test(inner) ? inner.replaceAll(/\s+/g, ' ').trim() : inner;
   return { line, key: spelling?.toUpperCase(), spelling, value, isQuoted };
 }

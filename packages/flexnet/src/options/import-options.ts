@@ -39,7 +39,9 @@ export function importOptions(text: string, license?: ImportedLicense): Imported
   for (const why of unlistedTexts(license, draft, converter.partialLists)) note({ line: 1, keyword: 'INCLUDE', why });
   draft.joinLists();
   const policy = settlePolicy(groups, draft, {
-    features: license && [license.terms, ...license.moreTerms].flatMap(({ features }) => features),
+    features:
+      license &&
+      [license.terms, ...license.moreTerms].flatMap(({ servers, features }) => (servers.length > 0 ? features : [])),
     addNote,
   });
   noteOverlaps(draft.rules, groups, addNote);

@@ -149,7 +149,7 @@ export class LineConverter {
       return [convertedName(name, addNote)];
     }
     const features = this.#license.featuresOf(name);
-    if (features.length === 0) addNote(`left out: the license has no feature or package "${name}".`);
+    if (features.length === 0) addNote(`left out: the license has no feature or package "${name}" for servers.`);
     else if (plainName(name, 'f') !== name) noteRenamed(name, features.join(', '), addNote);
     return features;
   }

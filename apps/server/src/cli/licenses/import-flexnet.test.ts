@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
+import { openLicense } from '@lic/client';
+import { fileLicenseStore } from '@lic/client/node';
 import { combineLicenses, parseLicense, type Terms } from '@lic/core';
 import type { ImportNote } from '@lic/flexnet';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -43,6 +45,28 @@ it('writes terms that can be signed once the key is filled in, and loaded togeth
     [5, undefined],
     [10, '2027-12-31'],
   ]);
+});
+
+it('converts a node-locked file to a single seat, which opens once the host id is filled in', async ({ skip }) => {
+  await using directory = await TemporaryDirectory.make();
+  const [file, terms, seat] = [directory.at('flexnet.lic'), directory.at('terms.json'), directory.at('seat.lic')];
+  await writeFile(file, 'FEATURE draft acmed 3.0 permanent uncounted HOSTID=0a1b2c3d4e5f NOTICE="Licensed to Example"');
+  expect(await lic('import', 'flexnet', file, '-o', terms)).toMatchObject({ code: 0 });
+  await lic('keygen', '-o', directory.at('vendor'));
+  const sign = () => lic('sign', terms, '-k', directory.at('vendor', 'vendor.key'), '-o', seat);
+  expect(await sign()).toMatchObject({ code: 1, stderr: expect.stringContaining('hostId: not filled in') });
+
+  const identity = await lic('identity', '-o', directory.at('machine'), '--json');
+  const { hostId } = JSON.parse(identity.stdout) as { hostId?: string | null };
+  skip(!hostId, 'this machine has no host id');
+  await writeFile(terms, (await readFile(terms, 'utf8')).replace(/FILL IN.*"/, `${hostId}"`));
+  expect(await sign()).toMatchObject({ code: 0 });
+  await using opened = await openLicense({
+    text: await readFile(seat, 'utf8'),
+    vendorKey: (await readFile(directory.at('vendor', 'vendor.pub'), 'utf8')).trim(),
+    store: fileLicenseStore(directory.at('store')),
+  });
+  expect(await opened.checkout('draft')).toMatchObject({ feature: 'draft', version: '3.0' });
 });
 
 it('prints terms and notes as one line of JSON', async () => {

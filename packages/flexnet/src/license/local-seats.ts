@@ -1,0 +1,102 @@
+import { groupBy } from '../conversion/group-by.ts';
+import { type HostIds, readHostIds } from './host-ids.ts';
+import type { Notes } from './notes.ts';
+import type { Seats } from './seats.ts';
+import { inOneLine } from './traits.ts';
+
+/** The seats of a license without servers. */
+export interface LocalSeats {
+  /** A placeholder that names the machine. Absent if the seats run on any machine. */
+  readonly hostId?: string;
+  readonly seats: readonly Seats[];
+}
+
+/** Keywords that need a policy, or whose terms only the JavaScript client accepts in a license without servers. */
+const serverKeywords = 'BORROW DUP_GROUP FLOAT_OK HOST_BASED LINGER OVERDRAFT SUITE_DUP_GROUP USER_BASED'.split(' ');
+
+/** Keeps a placeholder within the length of a `hostId`. */
+const idCharsMax = 120;
+
+const hostOf = ({ entry }: Seats): HostIds | undefined => readHostIds(entry.attributes.get('HOSTID')?.value);
+
+/** Separates the seats of one vendor that need servers from those of each machine, and notes what became of each HOSTID. */
+export function splitSeats(
+  seats: readonly Seats[],
+  hasServers: boolean,
+  notes: Notes,
+): { readonly served: readonly Seats[]; readonly local: readonly LocalSeats[] } {
+  const machines = new Map(groupBy(seats, (one) => machineOf(one, hasServers)));
+  const others = machines.get('') ?? [];
+  machines.delete('');
+  const local = [...machines].map(([ids, own]): LocalSeats => {
+    for (const one of own) noteHost(one, singleSeatNote, notes);
+    return {
+      hostId: inOneLine(`FILL IN: the hostId that "lic identity" prints on the machine of ${ids.slice(0, idCharsMax)}`),
+      seats: own.map((one) => withoutServerKeywords(one, notes)),
+    };
+  });
+  const needsServers =
+    hasServers || others.some((one) => one.count !== 'uncounted' || hostOf(one)?.kind !== 'anywhere');
+  for (const one of others) noteHost(one, needsServers ? servedNote : unboundNote, notes);
+  if (needsServers) return { served: others, local };
+  return { served: [], local: [...local, { seats: others.map((one) => withoutServerKeywords(one, notes)) }] };
+}
+
+/** The ids of the machine that gets these seats as a single seat, or else nothing. */
+function machineOf(seats: Seats, hasServers: boolean): string {
+  const host = hostOf(seats);
+  if (host === undefined || host.kind === 'anywhere' || host.kind === 'network') return '';
+  // Servers go on counting what they have counted, and their policy can restrict seats to a user.
+  return hasServers && (seats.count !== 'uncounted' || host.kind === 'user') ? '' : host.ids.join(' ');
+}
+
+function withoutServerKeywords(seats: Seats, notes: Notes): Seats {
+  const attributes = new Map(seats.entry.attributes);
+  // The license as a whole is bound, so these seats are no more restricted than the others in it.
+  attributes.delete('HOSTID');
+  for (const [key, { line }] of attributes) {
+    if (!serverKeywords.includes(key)) continue;
+    notes.add(line, key, 'Left out: this keyword is for servers, and the line becomes a license without servers.');
+    attributes.delete(key);
+  }
+  return { ...seats, entry: { ...seats.entry, attributes } };
+}
+
+function noteHost(seats: Seats, noteOf: (text: string, host: HostIds) => string | undefined, notes: Notes): void {
+  const [word, host] = [seats.entry.attributes.get('HOSTID'), hostOf(seats)];
+  if (word === undefined) return;
+  const why = host === undefined ? 'Left out: it names no host id.' : noteOf(word.value, host);
+  if (why !== undefined) notes.add(word.line, 'HOSTID', why);
+}
+
+const optIn = 'The product must accept local licenses.';
+
+function singleSeatNote(text: string, { kind, ids }: HostIds): string {
+  return [
+    `The seats were locked to ${text}, and become a single seat: a license without servers, for one machine.`,
+    ...(kind === 'dongle' ? ['lic does not support dongles, so the seat no longer moves with one.'] : []),
+    ...(kind === 'user' ? ['It is valid for all users and displays of that machine.'] : []),
+    'Fill in the hostId that "lic identity" prints there; a FlexNet host id does not work.',
+    ...(ids.length > 1 ? ['If these ids belong to several machines, sign the terms once for each.'] : []),
+    optIn,
+  ].join(' ');
+}
+
+function unboundNote(text: string): string {
+  const result = `${text} matches every machine, so the terms have no servers and no hostId: anybody who has the file can use it.`;
+  return [result, optIn, markNote(text) ?? []].flat().join(' ');
+}
+
+function servedNote(text: string, { kind }: HostIds): string | undefined {
+  if (kind === 'anywhere') return markNote(text);
+  const result = `The seats were locked to ${text}. The servers grant them to anybody, until an "include" rule of the policy restricts them.`;
+  return kind === 'network'
+    ? result
+    : `${result} To bind them to one machine, move them to terms with "servers": [] and its "hostId".`;
+}
+
+/** Products can read DEMO and ID=, which mark a license without binding it. */
+function markNote(text: string): string | undefined {
+  if (text.toUpperCase() === 'ANY') return undefined;
+  return `The mark ${text} binds no machine, and was left out. If the product reads it, put it in vendorData.`;
+}
