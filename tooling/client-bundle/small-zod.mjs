@@ -4,7 +4,6 @@
 // the added methods don't reach a product's zod. `small-zod.ci.test.ts` holds the bundle's results to those of the sources,
 // and `check-schemas.ts` fails the build if a schema needs more.
 import * as mini from 'zod/mini';
-import english from 'zod/v4/locales/en.js';
 
 export {
   array,
@@ -26,9 +25,6 @@ export {
   ZodMiniOptional as ZodOptional,
   ZodMiniType as ZodType,
 } from 'zod/mini';
-
-// All copies of zod share one configuration, so a language that the product has chosen stays.
-if (mini.config().localeError === undefined) mini.config(english());
 
 /** @typedef {mini.ZodMiniType<never, never> & { description?: string }} Schema */
 

@@ -172,6 +172,7 @@ export { hasWildcard, isPatternSubject } from './policy/patterns.ts';
 export { type Price, type PriceList, priceOf } from './policy/prices.ts';
 export type { DirectoryLookup, UserGroup } from './policy/user-groups.ts';
 export { UserNames } from './policy/user-names.ts';
+export { inWords, parseBySchema, schemaProblems } from './schema/schema-words.ts';
 export { parseActionFields } from './usage/action-fields.ts';
 export { type UnsignedReason, type UsageBreak, type UsageBreakCode, usageBreakCodes } from './usage/breaks.ts';
 export { type AddedLine, type ChainedLine, chainRecord, chainStart, hashesOf } from './usage/chain.ts';

@@ -1,4 +1,4 @@
-import { adminKeyOf } from '@lic/core';
+import { adminKeyOf, inWords } from '@lic/core';
 import { LicError, readNumber } from '@lic/interfaces';
 import {
   type AdminRequest,
@@ -127,7 +127,7 @@ function fieldsOf({ shape }: z.ZodObject, parameters: URLSearchParams): Record<s
 }
 
 function checked<Value>(schema: z.ZodType<Value>, fields: object): Value {
-  const result = schema.safeParse(fields);
+  const result = schema.safeParse(fields, inWords);
   if (result.success) return result.data;
   const [issue] = result.error.issues;
   if (issue?.code === 'unrecognized_keys') throw badParameter(String(issue.keys[0]), 'there is no such parameter');

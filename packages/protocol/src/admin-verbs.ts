@@ -263,7 +263,10 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       help: 'Grants a role to an administrator, replacing any earlier role',
       role: 'admin',
       fields: {
-        name: z.string().regex(adminNamePattern).describe('letters, digits, and `.`, `_`, `-`, `@` between them'),
+        name: z
+          .string()
+          .regex(adminNamePattern, 'expected up to 64 letters and digits, with ".", "_", "-" or "@" between them')
+          .describe('letters, digits, and `.`, `_`, `-`, `@` between them'),
         key: publicKey().describe('the public key of their secret'),
         role: z.enum(adminRoles).describe('`viewer`, `helpdesk`, `operator` or `admin`'),
         forMs: z

@@ -1,3 +1,4 @@
+import { inWords } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import type * as z from 'zod';
 import { adminRequestSchema } from './admin-verbs.ts';
@@ -34,6 +35,7 @@ export function decodeAdminRequest(verb: AdminRequest['verb'], text: string, byt
   const check: MessageCheck<AdminRequest> = (value) =>
     adminRequestSchema.safeParse(
       typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value, verb } : value,
+      inWords,
     );
   return decode(text, check, bytesMax, assertSimple);
 }
@@ -42,7 +44,7 @@ export function decodeAdminRequest(verb: AdminRequest['verb'], text: string, byt
  * Decodes the body of an HTTP request that has this schema. Limits and errors are those of {@link decodeClientMessage}.
  */
 export function decodeFields<Fields>(schema: z.ZodType<Fields>, text: string): Fields {
-  return decode(text, (value) => schema.safeParse(value), protocolLimits.messageBytesMax, assertSimple);
+  return decode(text, (value) => schema.safeParse(value, inWords), protocolLimits.messageBytesMax, assertSimple);
 }
 
 /**
@@ -85,7 +87,7 @@ function endOfString(text: string, from: number): number {
   return text.length;
 }
 
-/** Bounds the reason in an error, since zod lists every unknown field in it. */
+/** Bounds the reason in an error, which may list all verbs. */
 const reasonCharsMax = 500;
 
 const adminOpening = /^\{"t":"admin","id":(\d{1,15}),(?:"token":"([^"\\]{1,128})"|"proof":\{"key":"([^"\\]{1,128})")/;

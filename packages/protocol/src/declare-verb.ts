@@ -23,7 +23,8 @@ export function verb<const Name extends string, Fields extends z.ZodRawShape, Re
 }
 
 /** The public key of an administrator's secret. */
-export const publicKey = () => z.string().regex(/^ed25519:[A-Za-z0-9_-]{43}$/);
+export const publicKey = () =>
+  z.string().regex(/^ed25519:[A-Za-z0-9_-]{43}$/, 'expected a public key: "ed25519:" and 43 characters of base64url');
 
 /** A person who is signed in. */
 export const signedIn = () => z.object({ name: z.string(), role: z.enum(adminRoles), until: facts.instant() });

@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { inWords } from '@lic/core';
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import type * as z from 'zod';
@@ -40,12 +41,12 @@ describe('a message that is checked by its kind', () => {
     fc.assert(
       fc.property(fc.constantFrom(...messages), fc.nat(10_000), value, (message, at, spoiled) => {
         const wrong = corrupt(message, at, spoiled);
-        expect(outcome(check(wrong))).toStrictEqual(outcome(schema.safeParse(wrong)));
+        expect(outcome(check(wrong))).toStrictEqual(outcome(schema.safeParse(wrong, inWords)));
       }),
       { numRuns: 1_000 },
     );
     for (const none of [null, 17, 'hello', [], {}])
-      expect(outcome(check(none))).toStrictEqual(outcome(schema.safeParse(none)));
+      expect(outcome(check(none))).toStrictEqual(outcome(schema.safeParse(none, inWords)));
   });
 });
 

@@ -1,3 +1,4 @@
+import { inWords } from '@lic/core';
 import type * as z from 'zod';
 import { compile } from '#compile';
 
@@ -31,7 +32,7 @@ export function messageCheck<Messages extends z.ZodDiscriminatedUnion<readonly K
   };
   const check: MessageCheck<z.output<Messages>> = (value) => {
     const t = (value as { readonly t?: unknown } | null)?.t;
-    return schemaOf(t).safeParse(value) as z.ZodSafeParseResult<z.output<Messages>>;
+    return schemaOf(t).safeParse(value, inWords) as z.ZodSafeParseResult<z.output<Messages>>;
   };
   return Object.assign(check, { prepare: schemaOf });
 }

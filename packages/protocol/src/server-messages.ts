@@ -39,7 +39,7 @@ export const welcomeSchema = z.object({
    */
   certificateSha256: z
     .string()
-    .regex(/^[0-9a-f]{64}$/)
+    .regex(/^[0-9a-f]{64}$/, 'expected 64 lower-case hexadecimal digits')
     .optional(),
   licenseHash: z.string().nullable(),
   /**

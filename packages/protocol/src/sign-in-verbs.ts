@@ -7,7 +7,7 @@ import { protocolLimits } from './limits.ts';
 export const signInRequestSchema = /* @__PURE__ */ ifUsed(() => {
   const key = publicKey().describe('the public key of a new secret');
   const uri = z.url({ protocol: /^https?$/ }).max(512);
-  const random = z.string().regex(/^[\w-]{43}$/);
+  const random = z.string().regex(/^[\w-]{43}$/, 'expected 43 characters of base64url');
   const fromProvider = z.string().min(1).max(protocolLimits.signInCharsMax);
   return z.discriminatedUnion('verb', [
     verb('signInStart', {

@@ -1,3 +1,4 @@
+import { inWords } from '@lic/core';
 import { yamlProblem } from '@lic/core/yaml';
 import * as z from 'zod';
 import { parseYaml, withoutUrlSecrets } from '../files/parse-yaml.ts';
@@ -14,7 +15,7 @@ export function parseConfig<Config>(schema: z.ZodType<Config>, text: string, pat
   } catch (error) {
     throw usageError(`${path} ${yamlProblem(error)}`, 'CONFIG_INVALID');
   }
-  const result = schema.safeParse(value, { reportInput: true });
+  const result = schema.safeParse(value, { ...inWords, reportInput: true });
   if (result.success) return result.data;
   const lines = issueLines(result.error, schema, value).map((line) => `  ${line}`);
   throw usageError(`${path} can't be used:\n${lines.join('\n')}`, 'CONFIG_INVALID');
@@ -47,11 +48,10 @@ function describe(issue: Issue, schema: z.ZodType, root: unknown): readonly stri
     });
   }
   const value = valueAt(root, issue.path);
-  const wanted = issue.message.replace(/^[^:]+: (?=expected )/, '').replace(/, received .*$/, '');
   const help = firstSentence(schemaAt(schema, issue.path)?.description);
   const key = pathText(issue.path);
   const got = secretKeys.test(key) ? 'got a value that may be secret' : `got ${excerpt(value)}`;
-  return [`${key}: ${value === undefined ? 'missing' : got}; ${wanted}${help}`];
+  return [`${key}: ${value === undefined ? 'missing' : got}; ${issue.message}${help}`];
 }
 
 /** These lines reach the log, so they never quote a value that may contain a webhook's URL, a key or a password. */

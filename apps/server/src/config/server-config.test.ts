@@ -42,13 +42,13 @@ const address = 'expected tcp://host:port, tls://, ws:// or wss://, an IPv6 host
 const duration = 'expected a duration such as 250ms, 60s, 5m or 24h';
 
 it.each([
-  [{ data: undefined }, 'data: missing; expected string (The data directory)'],
+  [{ data: undefined }, 'data: missing; expected text (The data directory)'],
   [
     { license: 5 },
     'license: got 5; expected a path, or a list of paths (The signed license file, or several whose licenses count together)',
   ],
-  [{ license: [] }, 'license: got []; expected array to have >=1 items'],
-  [{ license: ['a.lic', 5] }, 'license[1]: got 5; expected string'],
+  [{ license: [] }, 'license: got []; expected a list of 1 to'],
+  [{ license: ['a.lic', 5] }, 'license[1]: got 5; expected text'],
   [{ license: ['a.lic', 'a.lic'] }, 'license: got ["a.lic","a.lic"]; expected each file once'],
   [{ vendorKey: 5 }, 'vendorKey: got 5; expected a key or path, or a list of them'],
   [{ dta: 1 }, 'dta: unknown key, got 1; expected one of license, vendorKey'],
@@ -58,7 +58,7 @@ it.each([
   [{ directory: { url: 'ldap://dc1', base: 'dc=a', bindPw: 'pw' } }, 'directory.bindPw: unknown key; expected'],
   [{ directory: { url: 'ldap://dc1', base: 'a.com' } }, 'expected a distinguished name'],
   [{ directory: { url: 'ldap://dc1', base: 'dc=a', bindDn: 'r' } }, 'expected both bindDn and passwordFile'],
-  [{ listen: [] }, 'listen: got []; expected array to have >=1 items'],
+  [{ listen: [] }, 'listen: got []; expected a list of at least 1 item'],
   [{ listen: ['tcp://a:1', 'http://a:1'] }, `listen[1]: got "http://a:1"; ${address}`],
   [{ listen: ['tcp://a:65536'] }, `listen[0]: got "tcp://a:65536"; ${address}`],
   [{ listen: ['tcp://::1:7411'] }, `listen[0]: got "tcp://::1:7411"; ${address}`],
@@ -73,7 +73,7 @@ it.each([
     'consensus: got "etcd"; expected {kind: raft}, or {kind: etcd, endpoints: …} (Where the log is stored)',
   ],
   [{ consensus: { kind: 'zookeeper' } }, 'consensus.kind: got "zookeeper"; expected'],
-  [{ consensus: { kind: 'etcd' } }, 'consensus.endpoints: missing; expected array'],
+  [{ consensus: { kind: 'etcd' } }, 'consensus.endpoints: missing; expected a list'],
   [{ consensus: { ...etcd, endpoints: ['etcd1:2379'] } }, 'consensus.endpoints[0]: got "etcd1:2379"; expected http://'],
   [
     { consensus: { ...etcd, endpoint: 'x' } },
@@ -88,7 +88,7 @@ it.each([
     'consensus.tls: got {"cert":"x"}; expected cert and key, or neither',
   ],
   [{ consensus: { kind: 'raft', endpoints: [] } }, 'consensus.endpoints: unknown key, got []; expected one of kind'],
-  [{ tls: { cert: 'a' } }, 'tls.key: missing; expected string'],
+  [{ tls: { cert: 'a' } }, 'tls.key: missing; expected text'],
   [{ tls: { cert: 'a', key: 'b', cipher: 'x' } }, 'tls.cipher: unknown key, got "x"; expected one of cert, key, ca'],
   [{ profile: 'lann' }, 'profile: got "lann"; expected lan, wan, or an object'],
   [{ profile: { round: 5 } }, `profile.round: got 5; ${duration}`],
@@ -98,8 +98,8 @@ it.each([
   ],
   [{ lease: 60 }, `lease: got 60; ${duration} (The lease for features whose license specifies none)`],
   [{ lease: '25h' }, `lease: got "25h"; ${duration}, at most 86400s`],
-  [{ drift: 2 }, 'drift: got 2; expected number to be <=0.5'],
-  [{ failback: 'maybe' }, 'failback: got "maybe"; expected one of "auto"|"sticky"'],
+  [{ drift: 2 }, 'drift: got 2; expected a number of at least 0 and at most 0.5'],
+  [{ failback: 'maybe' }, 'failback: got "maybe"; expected one of "auto", "sticky"'],
 ])('of %j names the key, the value and what was expected', (more, text) => {
   expect(() => parsed(more)).toThrow(expect.objectContaining({ code: 'CONFIG_INVALID' }));
   expect(() => parsed(more)).toThrow(text);

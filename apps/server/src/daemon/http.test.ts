@@ -289,7 +289,7 @@ it.each([
   ['usage?from=2026-02-03&to=2026-02-01', 400, 'ends before', undefined],
   ['usage.csv?table=heat', 400, '"feature"', undefined],
   ['admin/revoke', 400, 'not JSON. See /api/v1/openapi.json', '{'],
-  ['admin/transfer', 400, 'expected object', 'null'],
+  ['admin/transfer', 400, 'expected an object', 'null'],
   ['admin/time', 400, 'name', { verb: 'adminRemove', name: 'vera' }],
   ['admin/revoke', 400, 'parts', '['.repeat(100_000)],
   ['admin/revoke', 413, 'more than', ' '.repeat(protocolLimits.messageBytesMax + 1)],

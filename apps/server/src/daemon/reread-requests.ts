@@ -1,7 +1,9 @@
 // Tells a server to reread its configuration without a signal, through two files in its data directory. Whoever may
 // write there may ask, and no token, certificate or quorum is needed: those may be what the new configuration repairs.
+
 import { access, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parseBySchema } from '@lic/core';
 import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
 import * as z from 'zod';
 import { replaceFile } from '../files/replace-file.ts';
@@ -77,5 +79,5 @@ export async function requestReread(data: string, runtime: Runtime): Promise<Rer
 }
 
 async function readAnswer(path: string): Promise<RereadOutcome> {
-  return outcomeSchema.parse(JSON.parse(await readFile(path, 'utf8')));
+  return parseBySchema(outcomeSchema, JSON.parse(await readFile(path, 'utf8')));
 }

@@ -1,3 +1,4 @@
+import { parseBySchema } from '@lic/core';
 import type { TransportFactory } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import {
@@ -68,7 +69,7 @@ export function askSite(servers: readonly KnownServer[], access: Access): Promis
   const answers = servers.map(async (server): Promise<SiteAnswer> => {
     try {
       await using connection = await connect(server, { ...access, answerTimeoutMs: surveyTimeoutMs });
-      return { site: siteSchema.parse((await connection.admin({ verb: 'site' })).result) };
+      return { site: parseBySchema(siteSchema, (await connection.admin({ verb: 'site' })).result) };
     } catch (error) {
       return { error };
     }

@@ -1,5 +1,5 @@
 import type { ServerConnection } from '@lic/client';
-import { splitLicenses, type UsageLines } from '@lic/core';
+import { parseBySchema, splitLicenses, type UsageLines } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { type VerbResult, verbResults } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
@@ -100,7 +100,7 @@ async function* pagesOf(
 type UsagePage = VerbResult<'usage'>;
 
 async function readPage(connection: ServerConnection, token: string, from: number): Promise<UsagePage> {
-  return verbResults.usage.parse((await connection.admin({ verb: 'usage', from }, token)).result);
+  return parseBySchema(verbResults.usage, (await connection.admin({ verb: 'usage', from }, token)).result);
 }
 
 /**

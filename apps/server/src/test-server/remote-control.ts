@@ -1,16 +1,16 @@
 import type { Grant } from '@lic/client';
-import { licenseFeatureSchema } from '@lic/core';
+import { inWords, licenseFeatureSchema, schemaProblems } from '@lic/core';
 import { errorMessage, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import type { TestFeature, TestServer } from './test-server.ts';
 
-const featuresSchema = z.array(licenseFeatureSchema.partial().required({ name: true })).min(1);
+const featuresSchema = z.array(licenseFeatureSchema.partial().extend({ name: licenseFeatureSchema.shape.name })).min(1);
 
 /** Checks the features of terms, where `version` and `count` may be missing. Throws `INVALID_ARGUMENT`. */
 export function checkFeatures(value: unknown): readonly TestFeature[] {
-  const parsed = featuresSchema.safeParse(value);
+  const parsed = featuresSchema.safeParse(value, inWords);
   if (parsed.success) return parsed.data;
-  throw invalid(`These are not the features of a license:\n${z.prettifyError(parsed.error)}`);
+  throw invalid(`These are not the features of a license:\n  ${schemaProblems(parsed.error).join('\n  ')}`);
 }
 
 /** Reads words such as `compare`, `compare=5` and `compare=uncounted`. Throws `INVALID_ARGUMENT`. */

@@ -9,6 +9,7 @@ import { licenseLimits } from '../license/license.ts';
 import { combineLicenses } from '../license/license-set.ts';
 import { parseLicense } from '../license/parse-license.ts';
 import { verifyLicense } from '../license/sign-license.ts';
+import { inWords } from '../schema/schema-words.ts';
 import { isSameHostName } from './host-name.ts';
 
 /** Maximum number of license files in a token. */
@@ -23,7 +24,7 @@ const name = z.string().min(1).max(nameCharsMax);
 const borrowTokenSchema = z.strictObject({
   licBorrow: z.literal(1),
   /** The id of the borrow. Anybody who has the token, and so the id, may return the borrow. */
-  borrow: z.string().regex(/^[A-Za-z0-9_-]{22}$/),
+  borrow: z.string().regex(/^[A-Za-z0-9_-]{22}$/, 'expected 22 characters of base64url'),
   feature: name,
   version: name,
   count: z.int().min(1).max(licenseLimits.countMax),
@@ -118,7 +119,7 @@ const read = (text: string): BorrowToken => {
   } catch (cause) {
     throw refusal('BORROW_INVALID', 'its text is not JSON', cause);
   }
-  const parsed = borrowTokenSchema.safeParse(value);
+  const parsed = borrowTokenSchema.safeParse(value, inWords);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   throw refusal('BORROW_INVALID', `at "${issue?.path.join('.') ?? ''}": ${issue?.message ?? 'something else'}`);

@@ -371,7 +371,8 @@ class PolicyReader {
     const count = typeof value === 'string' && /^\d{1,9}$/.test(value) ? Number(value) : value;
     if (Number.isSafeInteger(count) && (count as number) >= least && (count as number) <= policyLimits.countMax)
       return count as number;
-    this.#fail(line, `expected a whole number from ${least} to ${policyLimits.countMax}, not ${String(count)}.`);
+    const got = isScalar(node) ? `, not ${String(count)}` : '';
+    this.#fail(line, `expected a whole number from ${least} to ${policyLimits.countMax}${got}.`);
     return undefined;
   }
 

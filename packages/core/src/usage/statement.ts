@@ -34,7 +34,7 @@ export function monthSpan(month: string): { readonly fromMs: number; readonly to
  */
 export function statementSchema() {
   const instant = z.iso.datetime({ precision: 3 });
-  const hash = z.string().regex(/^[0-9a-f]{64}$/);
+  const hash = z.string().regex(/^[0-9a-f]{64}$/, 'expected 64 lower-case hexadecimal digits');
   const count = z.int().min(0);
   const hours = z.number().min(0);
   const licenseId = z.string().min(1).max(licenseLimits.textCharsMax);
@@ -44,7 +44,7 @@ export function statementSchema() {
     z.array(z.strictObject(shape)).max(statementLimits.rowsMax);
   return z.strictObject({
     licStatement: z.literal(1, 'expected 1, as in a file that "lic statement" has written'),
-    month: z.string().regex(monthPattern),
+    month: z.string().regex(monthPattern, 'expected a month such as 2026-11'),
     from: instant,
     to: instant,
     incomplete: z.array(z.enum(['MONTH_NOT_OVER', 'RECORDS_DELETED', 'RECORDS_DAMAGED'])).max(3),
@@ -52,14 +52,17 @@ export function statementSchema() {
     units: rows({ ...pool, used: z.int(), overdraft: z.int() }),
     recoveries: count,
     recoveryLog: rows({ at: instant, lastUseAt: instant.nullable() }),
-    incidents: rows({ code: z.string().regex(/^[A-Z][A-Z0-9_]{0,63}$/), times: count }),
+    incidents: rows({
+      code: z.string().regex(/^[A-Z][A-Z0-9_]{0,63}$/, 'expected a code of up to 64 capitals, digits or underscores'),
+      times: count,
+    }),
     licenses: rows({ hash, ids: z.array(licenseId).min(1).max(licenseFilesMax) }).min(1),
     after: position,
     head: position,
-    instance: z.string().regex(/^[\w-]{1,64}$/),
+    instance: z.string().regex(/^[\w-]{1,64}$/, 'expected 1 to 64 letters, digits, hyphens or underscores'),
     signedAt: instant,
     key: licenseServerSchema.shape.key,
-    signature: z.string().regex(/^[\w-]{86}$/),
+    signature: z.string().regex(/^[\w-]{86}$/, 'expected 86 characters of base64url'),
   });
 }
 

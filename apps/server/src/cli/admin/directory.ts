@@ -1,3 +1,4 @@
+import { parseBySchema } from '@lic/core';
 import type { AdminRequest } from '@lic/protocol';
 import { type VerbResult, verbResults } from '@lic/protocol/api';
 import { plain, print, printTable, style } from '../../output/print.ts';
@@ -22,7 +23,7 @@ function run(request: AdminRequest, options: AdminOptions): Promise<number> {
     let answer = await ask(request);
     // The server waits some seconds for a running sync before it answers.
     while (answer.result['isRunning'] === true) answer = await ask({ verb: 'directoryShow' });
-    const report = verbResults.directoryShow.parse(answer.result);
+    const report = parseBySchema(verbResults.directoryShow, answer.result);
     const code = problemOf(report);
     if (options.json === true)
       print(JSON.stringify({ ok: code === undefined, code, message: answer.message, ...report }));

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { type DenialCode, type DenialCodeEntry, denialCodes } from '@lic/core';
+import { type DenialCode, type DenialCodeEntry, denialCodes, parseBySchema } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
 import { denialSchema } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
@@ -69,7 +69,7 @@ async function explainCheckout(
     const answer = await askAdmin(await resolveServers(options), await resolveAccess(options), request);
     const { message, result } = answer;
     const { granted, ...facts } = result;
-    const denial = granted === true ? undefined : denialSchema.parse(facts);
+    const denial = granted === true ? undefined : parseBySchema(denialSchema, facts);
     if (json === true) print(JSON.stringify({ ok: true, message, ...result }));
     else if (denial === undefined) print(plain(message));
     else {

@@ -1,4 +1,4 @@
-import { encodeBase64url, sha256Hex } from '@lic/core';
+import { encodeBase64url, parseBySchema, sha256Hex } from '@lic/core';
 import { type HttpExchange, isLicError, LicError, silentLogger } from '@lic/interfaces';
 import { type ApiBackend, type Caller, callerSchema, type HttpApiFactory } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
@@ -41,7 +41,7 @@ export async function serveLocally(http: HttpApiFactory, triad: TriadLink, port:
 async function callerAt(triad: TriadLink): Promise<Caller> {
   try {
     // The page can't sign in through this proxy: `lic login` does that.
-    const { laterRole, signIn: _, ...caller } = callerSchema.parse((await triad.run({ verb: 'me' })).result);
+    const { laterRole, signIn: _, ...caller } = parseBySchema(callerSchema, (await triad.run({ verb: 'me' })).result);
     return { ...caller, role: laterRole ?? caller.role };
   } catch (cause) {
     if (!isLicError(cause, 'BAD_MESSAGE')) throw cause;

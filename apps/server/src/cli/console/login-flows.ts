@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { encodeBase64url } from '@lic/core';
+import { encodeBase64url, parseBySchema } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { SignInRequest } from '@lic/protocol';
 import { type VerbResult, verbResults } from '@lic/protocol/api';
@@ -42,14 +42,15 @@ export async function signInByRedirect(
   const { uri } = redirect;
   const challenge = createHash('sha256').update(verifier).digest('base64url');
   const started = await ask({ verb: 'signInStart', key, redirect: { uri, state, challenge } });
-  const { href } = new URL(verbResults.signInStart.parse(started).url);
+  const { href } = new URL(parseBySchema(verbResults.signInStart, started).url);
   printError(`Sign in with a browser on this machine, or else use --device:\n${style('cyan', href, process.stderr)}`);
   await using _browser = open ? await openBrowser(href) : undefined;
   const late = new Promise<never>((_, reject) => {
     runtime.setTimer(redirectMsMax, () => reject(notInTime()), { keepAlive: false });
   });
   const query = await Promise.race([redirect.query, late]);
-  const result = verbResults.signInFinish.parse(
+  const result = parseBySchema(
+    verbResults.signInFinish,
     await ask({ verb: 'signInFinish', key, flow: { uri, query, verifier } }),
   );
   if ('wait' in result) throw notInTime();
@@ -58,14 +59,15 @@ export async function signInByRedirect(
 
 /** The device flow, through a browser on any machine. */
 export async function signInByDevice({ key, ask }: LoginFlow): Promise<SignedIn> {
-  const { url, device } = verbResults.signInStart.parse(await ask({ verb: 'signInStart', key }));
+  const { url, device } = parseBySchema(verbResults.signInStart, await ask({ verb: 'signInStart', key }));
   if (device === undefined) throw new LicError('BAD_MESSAGE', 'The server has not started the device flow.');
   printError(`Open this page on any device:\n${style('cyan', new URL(url).href, process.stderr)}`);
   printError(`The code is ${style('bold', plain(device.userCode), process.stderr)}`);
   const endMs = runtime.monotonic() + device.expiresInMs;
   for (let pauseMs = device.intervalMs; runtime.monotonic() + pauseMs < endMs; ) {
     await new Promise<void>((resolve) => void runtime.setTimer(pauseMs, resolve));
-    const result = verbResults.signInFinish.parse(
+    const result = parseBySchema(
+      verbResults.signInFinish,
       await ask({ verb: 'signInFinish', key, flow: { ticket: device.ticket } }).catch(slowDownIfPassing),
     );
     if (!('wait' in result)) return result;

@@ -1,5 +1,5 @@
 import type { ServerConnection } from '@lic/client';
-import { adminKeyOf } from '@lic/core';
+import { adminKeyOf, parseBySchema } from '@lic/core';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { callerSchema } from '@lic/protocol/api';
@@ -87,7 +87,7 @@ async function findServer(servers: readonly KnownServer[], access: Access) {
 }
 
 async function offerOf(connection: ServerConnection) {
-  const { signIn } = callerSchema.parse(await resultOf(connection, { verb: 'me' }));
+  const { signIn } = parseBySchema(callerSchema, await resultOf(connection, { verb: 'me' }));
   if (signIn === undefined) throw notOffered();
   const { control, servers } = connection.welcome;
   if (control === null)

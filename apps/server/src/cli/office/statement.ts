@@ -1,4 +1,4 @@
-import { formatStatement, incompleteReasons, type Statement, statementSchema } from '@lic/core';
+import { formatStatement, incompleteReasons, parseBySchema, type Statement, statementSchema } from '@lic/core';
 import { errorCode, isLicError, LicError } from '@lic/interfaces';
 import { Office } from '@lic/vendor';
 import { readerLimits } from '../../daemon/usage-process.ts';
@@ -46,7 +46,7 @@ async function bestStatement(month: string, options: ServerListOptions): Promise
     if (server.token === undefined) continue;
     try {
       const { result } = await askAdmin([server], access, { verb: 'statement', month });
-      const statement = statementSchema().parse(result);
+      const statement = parseBySchema(statementSchema(), result);
       if (statement.incomplete.every((reason) => reason === 'MONTH_NOT_OVER')) return statement;
       if (best === undefined || statement.from < best.from) best = statement;
     } catch (error) {

@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import type { PriceList } from '@lic/core';
+import { type PriceList, parseBySchema } from '@lic/core';
 import { isPolicyInvalid, parsePolicy } from '@lic/core/policy-text';
 import type { AdminRequest, Query } from '@lic/protocol';
 import { type Estimate, type TablePage, type Usage, type UsageCurve, verbResults } from '@lic/protocol/api';
@@ -69,14 +69,17 @@ async function serverFigures(options: AdminOptions): Promise<FigureSource> {
   };
   return {
     async isSmall() {
-      const { first, records } = verbResults.usage.parse(await ask({ verb: 'usage', from: Number.MAX_SAFE_INTEGER }));
+      const { first, records } = parseBySchema(
+        verbResults.usage,
+        await ask({ verb: 'usage', from: Number.MAX_SAFE_INTEGER }),
+      );
       return records - first < smallRecord.recordsMax;
     },
     endMs: async () => runtime.now(),
-    summary: async (query) => verbResults.usageSummary.parse(await ask({ verb: 'usageSummary', ...query })),
-    table: async (query) => verbResults.usageTable.parse(await ask({ verb: 'usageTable', ...query })),
-    curve: async (query) => verbResults.usageCurve.parse(await ask({ verb: 'usageCurve', ...query })),
-    estimate: async (query) => verbResults.usageEstimate.parse(await ask({ verb: 'usageEstimate', ...query })),
+    summary: async (query) => parseBySchema(verbResults.usageSummary, await ask({ verb: 'usageSummary', ...query })),
+    table: async (query) => parseBySchema(verbResults.usageTable, await ask({ verb: 'usageTable', ...query })),
+    curve: async (query) => parseBySchema(verbResults.usageCurve, await ask({ verb: 'usageCurve', ...query })),
+    estimate: async (query) => parseBySchema(verbResults.usageEstimate, await ask({ verb: 'usageEstimate', ...query })),
   };
 }
 

@@ -1,5 +1,5 @@
 import type { ServerConnection } from '@lic/client';
-import { splitLicenses } from '@lic/core';
+import { parseBySchema, splitLicenses } from '@lic/core';
 import type { LmstatFacts } from '@lic/flexnet/lmstat';
 import { isLicError } from '@lic/interfaces';
 import { queryLimits, type StatusReport } from '@lic/protocol';
@@ -115,7 +115,7 @@ async function allGrants(connection: ServerConnection, token: string | undefined
   let after: string | undefined;
   do {
     const { result } = await connection.admin({ verb: 'grants', limit, ...(after && { after }) }, token);
-    const page = grantPageSchema.parse(result);
+    const page = parseBySchema(grantPageSchema, result);
     grants.push(...page.rows);
     after = page.next;
   } while (after !== undefined);
@@ -126,7 +126,7 @@ async function allWaiting(connection: ServerConnection, token: string | undefine
   const waiting: QueuePage['rows'] = [];
   for (;;) {
     const { result } = await connection.admin({ verb: 'queue', limit, offset: waiting.length }, token);
-    const { rows } = queuePageSchema.parse(result);
+    const { rows } = parseBySchema(queuePageSchema, result);
     waiting.push(...rows);
     if (rows.length < limit) return waiting;
   }

@@ -149,7 +149,7 @@ describe('a channel', { timeout }, () => {
   const email = { ...addresses, server: 'smtp://mail.example.com' };
   it.each([
     [{ webhooks: [{ url: 'chat.example.com' }] }, 'alerts.webhooks[0].url'],
-    [{ webhooks: Array.from({ length: 21 }, () => ({ url: 'https://example.com' })) }, '<=20'],
+    [{ webhooks: Array.from({ length: 21 }, () => ({ url: 'https://example.com' })) }, 'at most 20 items'],
     [{ webhooks: [{ url: 'https://example.com', tokenFile: 'empty' }] }, 'it is empty'],
     [{ email: { ...email, server: 'mail.example.com' } }, 'expected smtp://HOST:PORT'],
     [{ email: { ...email, to: ['a@example.com, b@example.com'] } }, 'alerts.email.to[0]'],

@@ -1,4 +1,4 @@
-import { releaseSchema } from '@lic/core';
+import { inWords, releaseSchema, schemaProblems } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import { protocolLimits } from '@lic/protocol';
 import * as z from 'zod';
@@ -37,11 +37,8 @@ export type AgentRequest =
 
 /** Parses a line from a job: one JSON object. Throws `INVALID_REQUEST`. */
 export function readRequest(line: string): AgentRequest {
-  const { data, error } = requestSchema.safeParse(parsed(line));
-  if (error !== undefined) {
-    const issues = error.issues.map(({ path, message }) => `${path.join('.') || 'the line'}: ${message}`);
-    throw invalidRequest(issues.join('; '));
-  }
+  const { data, error } = requestSchema.safeParse(parsed(line), inWords);
+  if (error !== undefined) throw invalidRequest(schemaProblems(error).join('; '));
   if (data.t === 'status') return { t: data.t };
   const { v: _, t, project, product, ...wanted } = data;
   if (wanted.counts !== undefined && wanted.counts.length !== wanted.features.length)

@@ -1,5 +1,6 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parseBySchema } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import { id128Schema } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
@@ -110,7 +111,7 @@ export class JobFiles {
 
   async #read<Value>(name: string, schema: z.ZodType<Value>): Promise<Value | undefined> {
     try {
-      return schema.parse(JSON.parse(await readFile(join(this.#directory, name), 'utf8')));
+      return parseBySchema(schema, JSON.parse(await readFile(join(this.#directory, name), 'utf8')));
     } catch (error) {
       if (errorCode(error) === 'ENOENT') return undefined;
       // The parser's message would quote the file, and so the key.

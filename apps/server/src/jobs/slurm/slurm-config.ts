@@ -9,6 +9,7 @@ import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
 
 const name = z.string().min(1).max(protocolLimits.nameCharsMax);
+const keyExpected = "expected the vendor's public key, or its file";
 
 function configSchema(base: string) {
   const path = z
@@ -19,7 +20,7 @@ function configSchema(base: string) {
   const vendor = z.strictObject({
     servers: z.array(z.string().refine(isDialable, addressExpected)).min(1),
     /** The vendor's public key, or its file. */
-    vendorKey: z.union([z.string().regex(/^(ed25519|rsa):/), path], "expected the vendor's public key, or its file"),
+    vendorKey: z.union([z.string().regex(/^(ed25519|rsa):/, keyExpected), path], keyExpected),
     ca: path.optional(),
     /** The secret of an administrator, which lets the loop ask what the policy allows a user or project. */
     tokenFile: path.optional(),

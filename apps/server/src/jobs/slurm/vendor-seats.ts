@@ -1,4 +1,5 @@
 import type { ServerConnection } from '@lic/client';
+import { parseBySchema } from '@lic/core';
 import { SerialQueue } from '@lic/overload';
 import { queryLimits, type StatusReport } from '@lic/protocol';
 import { type VerbResult, verbResults } from '@lic/protocol/api';
@@ -45,7 +46,7 @@ export class VendorSeats {
     const token = this.#servers[0]?.token;
     try {
       const { result } = await this.#ask((connection) => connection.admin({ verb: 'me' }, token));
-      [this.#token, this.#seesNames] = [token, verbResults.me.parse(result).seesNames];
+      [this.#token, this.#seesNames] = [token, parseBySchema(verbResults.me, result).seesNames];
     } catch (error) {
       if (token === undefined || !isTokenRefused(error)) throw error;
       [this.#token, this.#seesNames] = [undefined, false];
@@ -107,7 +108,7 @@ export class VendorSeats {
       const { result } = await this.#ask((connection) =>
         connection.admin({ verb: 'policySeats', feature, clients }, this.#token),
       );
-      pages.push(verbResults.policySeats.parse(result).clients);
+      pages.push(parseBySchema(verbResults.policySeats, result).clients);
     }
     // Limits for a client without its user would keep a job held for ever, as under an `include` rule.
     return this.#seesNames ? pages.flat() : pages.flat().map(({ reserved }) => ({ reserved }));

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { nodeFileSystem } from '@lic/consensus';
-import type { UsageLines } from '@lic/core';
+import { parseBySchema, type UsageLines } from '@lic/core';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { type BackupHead, backupHeadSchema } from '@lic/protocol/api';
 import * as z from 'zod';
@@ -87,7 +87,7 @@ export async function* ledgerChunksIn(path: string): AsyncGenerator<Uint8Array> 
   for await (const lines of linesIn(path))
     for (const line of lines) {
       if (isUsageLine(line)) return;
-      if (isLedgerLine(line)) yield Buffer.from(chunkSchema.parse(JSON.parse(line)).ledger, 'base64');
+      if (isLedgerLine(line)) yield Buffer.from(parseBySchema(chunkSchema, JSON.parse(line)).ledger, 'base64');
     }
 }
 

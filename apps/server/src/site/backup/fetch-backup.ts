@@ -1,5 +1,5 @@
 import type { ServerConnection } from '@lic/client';
-import { ledgerVersions } from '@lic/core';
+import { ledgerVersions, parseBySchema } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { backupHeadSchema, verbResults } from '@lic/protocol/api';
@@ -30,11 +30,11 @@ export async function* fetchBackup(
     if (!isLicError(error, 'PROTOCOL_UNSUPPORTED')) throw error;
     return ask({ verb: 'backup' });
   });
-  const head = backupHeadSchema.parse(first['head']);
-  let part = verbResults.backup.parse(first);
+  const head = parseBySchema(backupHeadSchema, first['head']);
+  let part = parseBySchema(verbResults.backup, first);
   yield [headLine(head), ...part.chunks.map(ledgerLine)];
   while (part.next !== null) {
-    part = verbResults.backup.parse(await ask({ verb: 'backup', next: part.next }));
+    part = parseBySchema(verbResults.backup, await ask({ verb: 'backup', next: part.next }));
     yield part.chunks.map(ledgerLine);
   }
   yield* usageThrough(head.records);

@@ -1,6 +1,13 @@
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
-import { checkServerIdentity, type License, parseLicense, splitLicenses, verifyLicenses } from '@lic/core';
+import {
+  checkServerIdentity,
+  type License,
+  parseBySchema,
+  parseLicense,
+  splitLicenses,
+  verifyLicenses,
+} from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
 import { Document, isScalar, visit } from 'yaml';
 import * as z from 'zod';
@@ -74,9 +81,9 @@ async function readExisting({ config, force }: DraftOptions): Promise<z.infer<ty
   const text = await readText(config, fileKinds.configuration);
   let existing: z.infer<typeof existingSchema>;
   try {
-    existing = existingSchema.parse(parseYaml(text) ?? {});
+    existing = parseBySchema(existingSchema, parseYaml(text) ?? {});
   } catch (error) {
-    const why = error instanceof z.ZodError ? z.prettifyError(error) : errorMessage(error);
+    const why = errorMessage(error);
     throw usageError(`${config} exists and is not a configuration, so it is left alone: ${why}`, 'CONFIG_INVALID');
   }
   if ('license' in existing && force !== true)

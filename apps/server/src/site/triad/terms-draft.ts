@@ -1,4 +1,4 @@
-import { licenseLimits, licenseServerSchema, parseJson, type Terms } from '@lic/core';
+import { inWords, licenseLimits, licenseServerSchema, parseJson, schemaProblems, type Terms } from '@lic/core';
 import { errorMessage, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 
@@ -28,10 +28,8 @@ export function termsDraft(source: unknown, path: string): TermsDraft {
   } catch (error) {
     throw new LicError('LICENSE_INVALID', `The terms ${path} are not JSON: ${errorMessage(error)}`, { cause: error });
   }
-  const result = draftSchema.safeParse(value);
+  const result = draftSchema.safeParse(value, inWords);
   if (result.success) return result.data as unknown as TermsDraft;
-  const lines = result.error.issues.map(
-    ({ path: at, message }) => `\n  ${at.map(String).join('.') || 'the file'}: ${message}`,
-  );
+  const lines = schemaProblems(result.error).map((line) => `\n  ${line}`);
   throw new LicError('LICENSE_INVALID', `The terms ${path} can't be accepted:${lines.join('')}`);
 }

@@ -155,7 +155,7 @@ it.each([
 
 it.each([
   ['{"servers":[]}', 'servers'],
-  ['{"servers":[{"rank":1,"name":"../up"}]}', 'servers.0.name'],
+  ['{"servers":[{"rank":1,"name":"../up"}]}', 'servers[0].name'],
   ['{', 'not JSON'],
   ['{"servers":[{"rank":1,"name":"a"}]}', 'vendor: missing'],
 ])('explains what is wrong with the terms %j', async (text, where) => {

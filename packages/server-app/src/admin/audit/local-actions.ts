@@ -1,4 +1,4 @@
-import { type ActionFields, adminRoles, isActionFields } from '@lic/core';
+import { type ActionFields, adminRoles, isActionFields, parseBySchema } from '@lic/core';
 import { errorCode, isLicError, type Timer } from '@lic/interfaces';
 import type { RecoveryRequest } from '@lic/protocol';
 import * as z from 'zod';
@@ -117,7 +117,7 @@ export class LocalActions {
     this.#isRead = true;
     if (text === undefined) return;
     try {
-      this.#waiting = z.array(localActionSchema).parse(JSON.parse(text));
+      this.#waiting = parseBySchema(z.array(localActionSchema), JSON.parse(text));
     } catch (error) {
       logger.warn('the file with administrative actions that wait to be recorded is damaged', {
         path: this.#path(),

@@ -1,3 +1,4 @@
+import { inWords, schemaProblems } from '@lic/core';
 import { absentIncarnation, errorMessage, LicError, type LogStore, type Runtime } from '@lic/interfaces';
 import * as z from 'zod';
 
@@ -60,8 +61,8 @@ export function decodeDirectoryRecord(bytes: Uint8Array): DirectoryRecord {
       { details: { format } },
     );
   }
-  const parsed = formats[format ?? 1].safeParse(value);
-  if (!parsed.success) throw invalid(z.prettifyError(parsed.error), parsed.error);
+  const parsed = formats[format ?? 1].safeParse(value, inWords);
+  if (!parsed.success) throw invalid(schemaProblems(parsed.error).join('; '), parsed.error);
   const { format: _, ...record } = parsed.data;
   return record;
 }

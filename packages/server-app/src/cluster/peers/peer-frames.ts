@@ -1,3 +1,4 @@
+import { inWords, schemaProblems } from '@lic/core';
 import { LicError, type PeerId } from '@lic/interfaces';
 import * as z from 'zod';
 
@@ -63,7 +64,7 @@ const helloSchema = z.strictObject({
   from: key,
   to: key,
   /** 32 random bytes, base64url. */
-  nonce: z.string().regex(/^[A-Za-z0-9_-]{43}$/),
+  nonce: z.string().regex(/^[A-Za-z0-9_-]{43}$/, 'expected 43 characters of base64url'),
   bootId: z.string().min(1).max(64),
   /** The triad instance, or null while forming. */
   instance: instanceSchema.nullable(),
@@ -138,7 +139,7 @@ export function encodeBytes(type: number, bytes: Uint8Array): Uint8Array {
 }
 
 /** Why a connection is refused. The sender may not be authenticated, so the receiver only logs it. */
-export const refuseSchema = z.strictObject({ code: z.string().regex(/^[A-Z_]{1,40}$/) });
+export const refuseSchema = z.strictObject({ code: z.string().regex(/^[A-Z_]{1,40}$/, 'expected a code in capitals') });
 /** A notice to a linked peer about the link itself. */
 export const noticeSchema = z.strictObject({ kind: z.enum(['replaced', 'renewing', 'identity-in-use', 'stopping']) });
 export const pingSchema = z.strictObject({ id: z.int().min(0) });
@@ -185,9 +186,9 @@ function decodeJson<Schema extends z.ZodType>(schema: Schema, bytes: Uint8Array,
   } catch (cause) {
     throw new LicError('FRAME_GARBAGE', `A peer's ${what} is not JSON.`, { cause });
   }
-  const parsed = schema.safeParse(value);
+  const parsed = schema.safeParse(value, inWords);
   if (!parsed.success) {
-    throw new LicError('FRAME_GARBAGE', `A peer's ${what} is malformed: ${z.prettifyError(parsed.error)}`);
+    throw new LicError('FRAME_GARBAGE', `A peer's ${what} is malformed: ${schemaProblems(parsed.error).join('; ')}`);
   }
   return parsed.data;
 }

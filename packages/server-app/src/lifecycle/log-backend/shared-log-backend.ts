@@ -1,3 +1,4 @@
+import { parseBySchema } from '@lic/core';
 import { errorMessage, LicError, sharedIncarnation } from '@lic/interfaces';
 import * as z from 'zod';
 import type { RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
@@ -90,7 +91,7 @@ function encodeRecord(formed: FormedRecord): Uint8Array {
 /** Throws `TRIAD_RECORD_INVALID`. */
 function decodeRecord(bytes: Uint8Array): FormedRecord {
   try {
-    return recordSchema.parse(JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes))).formed;
+    return parseBySchema(recordSchema, JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes))).formed;
   } catch (cause) {
     const what = `The triad's record in the shared service can't be read: ${errorMessage(cause)}`;
     const why =

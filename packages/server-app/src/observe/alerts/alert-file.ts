@@ -1,3 +1,4 @@
+import { parseBySchema } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { readSmallFile, replaceSmallFile } from '../../usage/small-file.ts';
@@ -23,7 +24,7 @@ export class AlertFile {
     const { usage } = this.#parts.options;
     try {
       this.#written = (usage && (await readSmallFile(usage.fileSystem, `${usage.folder}/${name}`))) ?? '[]';
-      return alertEntriesSchema.parse(JSON.parse(this.#written));
+      return parseBySchema(alertEntriesSchema, JSON.parse(this.#written));
     } catch (error) {
       this.#parts.logger.warn("the file of sent alerts can't be read: some may be sent again", {
         reason: errorMessage(error),
