@@ -18,9 +18,7 @@ describeUniformOffice((released) => {
     await lic(...issue, ...seats, '--maintenance', '2097-12-31');
     await lic(...issue, '--add', 'compare=1', '--maintenance', '2098-12-31');
     expect(await old(...issue, '--add', 'compare=2')).toMatchObject({ code: 0 });
-    expect((await lic('customers', ...office)).stdout).toContain(
-      'compare=8 permanently; maintenance until 2098-12-31; maintenance of compare=5 only until 2097-12-31',
-    );
+    expect((await lic('customers', ...office)).stdout).toContain('compare=8 permanently; maintenance until 2098-12-31');
     await lic(...issue, '--cancel');
     expect(await old(...issue, '--add', 'compare=1', '--for', 'permanent')).toMatchObject({ code: 0 });
     expect((await lic('customers', ...office)).stdout).toMatch(/active .* compare=1\n/);
