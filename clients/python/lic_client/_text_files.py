@@ -8,6 +8,7 @@ from contextlib import suppress
 
 # UTF-16 without a byte order mark is recognized by the zeros among this many bytes.
 SAMPLE_BYTES = 1024
+NARROW_BYTES_MIN = 256
 
 
 def content_of(file: str, bytes_max: int) -> bytes:
@@ -20,6 +21,9 @@ def content_of(file: str, bytes_max: int) -> bytes:
 
 def decoded(content: bytes) -> str:
     """Windows tools write UTF-16, UTF-8 with a byte order mark, or their code page."""
+    # A long text without a zero or a mark of UTF-16 ends at its first zero, whatever follows.
+    if content.find(0) >= NARROW_BYTES_MIN and content[0] < 0xFE:
+        content = content[: content.find(0)]
     # A program that writes a whole buffer leaves zeros at the end. One of them may belong to a character in UTF-16.
     if bare := content.rstrip(b"\0"):
         content = content[: len(bare) + (len(bare) % 2 if 0 in bare else 0)]

@@ -2,6 +2,8 @@ import { decodeText, errorMessage, LicError, withLineFeeds } from '@lic/interfac
 
 /** The most licenses in one file. */
 export const fileLicensesMax = 256;
+/** Every license is longer. */
+const narrowBytesMin = 256;
 
 /**
  * The licenses in a file's content, without the text that a mail puts around them. Each keeps its line numbers. Text
@@ -30,6 +32,8 @@ export function oneLicenseIn(content: string | Uint8Array): string {
 
 /** A program that writes a whole buffer leaves zeros at the end. One of them may belong to a character in UTF-16. */
 function withoutPadding(bytes: Uint8Array): Uint8Array {
+  // A long text without a zero or a mark of UTF-16 ends at its first zero, whatever follows.
+  if (bytes.indexOf(0) >= narrowBytesMin && bytes[0]! < 0xfe) return bytes.subarray(0, bytes.indexOf(0));
   const length = bytes.findLastIndex((byte) => byte !== 0) + 1 || bytes.length;
   return bytes.subarray(0, length + (bytes.subarray(0, length).includes(0) ? length % 2 : 0));
 }

@@ -140,8 +140,6 @@ static enum encoding encoding_of(const char *bytes, size_t length) {
   if (text_starts_with(bytes, "\xFE\xFF")) return UTF_16_BIG;
   size_t sample = length < SAMPLE_BYTES ? length : SAMPLE_BYTES;
   size_t zeros[2] = {0, 0};
-  // Zeros at the end are padding.
-  while (sample > 0 && bytes[sample - 1] == '\0') sample--;
   for (size_t i = 0; i < sample; i++) zeros[i % 2] += bytes[i] == '\0';
   if (sample > 0 && 4 * (zeros[0] + zeros[1]) >= sample) return zeros[1] > zeros[0] ? UTF_16_LITTLE : UTF_16_BIG;
   return is_utf8(bytes, length) ? UTF_8 : WINDOWS_1252;
@@ -196,10 +194,14 @@ bool text_to_windows_1252(struct buffer *bytes, const char *text) {
 
 /** A program that writes a whole buffer leaves zeros at the end. One of them may belong to a character in UTF-16. */
 static void drop_padding(struct buffer *content) {
+  enum { NARROW_BYTES_MIN = 256 };
+  size_t first_zero = strlen(buffer_text(content));
+  // A long text without a zero or a mark of UTF-16 ends at its first zero, whatever follows.
+  if (first_zero >= NARROW_BYTES_MIN && (unsigned char)content->bytes[0] < 0xFE) content->length = first_zero;
   size_t length = content->length;
   while (length > 0 && content->bytes[length - 1] == '\0') length--;
   if (length == 0 || length == content->length) return;
-  content->length = length + (memchr(content->bytes, 0, length) == NULL ? 0 : length % 2);
+  content->length = length + (first_zero < length ? length % 2 : 0);
 }
 
 void text_decode(struct buffer *content) {

@@ -162,7 +162,16 @@ static lic_status put_host_id(struct buffer *answer, lic_error *error) {
 
 static lic_status install(lic_client *client, const char *text, struct buffer *answer, lic_error *error) {
   char path[LIC_PATH_SIZE];
-  if (lic_install(client, text, strlen(text), path, error) == LIC_OK) json_put_text(answer, "path", path);
+  struct buffer bytes = {0};
+  for (; *text != '\0'; text++) {
+    // The JSON parser stores U+0000 as C0 80.
+    bool is_zero = strncmp(text, "\xC0\x80", 2) == 0;
+    buffer_add(&bytes, is_zero ? "" : text, 1);
+    if (is_zero) text++;
+  }
+  if (lic_install(client, buffer_text(&bytes), bytes.length, path, error) == LIC_OK)
+    json_put_text(answer, "path", path);
+  buffer_free(&bytes);
   return error->status;
 }
 

@@ -57,6 +57,7 @@ const contents: Readonly<Record<string, string | Buffer>> = {
     ansi(seat),
   ]),
   'padded with zeros': seat.padEnd(1024, '\0'),
+  'text after its padding': `${seat.padEnd(900, '\0')}Best regards`,
   'UTF-16 LE with a final zero': wide(`${seat}\0`),
   'CR LF': seat.replaceAll('\n', '\r\n'),
   'CR alone': seat.replaceAll('\n', '\r'),

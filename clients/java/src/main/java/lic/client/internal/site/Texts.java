@@ -12,6 +12,7 @@ import lic.client.internal.json.MalformedException;
 /** Decodes files as mail programs and editors save them: in UTF-8, UTF-16 or Windows-1252. */
 public final class Texts {
   private static final int SAMPLE_BYTES = 1024;
+  private static final int NARROW_BYTES_MIN = 256;
 
   private Texts() {}
 
@@ -58,6 +59,11 @@ public final class Texts {
    * character in UTF-16.
    */
   private static byte[] withoutPadding(byte[] bytes) {
+    int firstZero = IntStream.range(0, bytes.length).filter(at -> bytes[at] == 0).min().orElse(0);
+    // A long text without a zero or a mark of UTF-16 ends at its first zero, whatever follows.
+    if (firstZero >= NARROW_BYTES_MIN && Byte.toUnsignedInt(bytes[0]) < 0xFE) {
+      return Arrays.copyOf(bytes, firstZero);
+    }
     int length = bytes.length;
     while (length > 0 && bytes[length - 1] == 0) {
       length--;
@@ -65,8 +71,7 @@ public final class Texts {
     if (length == 0 || length == bytes.length) {
       return bytes;
     }
-    boolean isWide = IntStream.range(0, length).anyMatch(at -> bytes[at] == 0);
-    return Arrays.copyOf(bytes, isWide ? length + length % 2 : length);
+    return Arrays.copyOf(bytes, firstZero < length ? length + length % 2 : length);
   }
 
   /** In Latin text in UTF-16, every other byte is zero. */
