@@ -99,7 +99,7 @@ export class Desk {
     const { drivers } = this.processes;
     try {
       this.machine.delaySyncs(0);
-      for (const driver of drivers) driver.signal('SIGCONT');
+      for (const driver of drivers) driver.resume();
       for (const disk of disks) await this.machine.setDisk(disk, 'ok');
       for (const [product, driver] of this.#products) if (drivers.includes(driver)) await product.close();
     } finally {

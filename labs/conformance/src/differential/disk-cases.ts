@@ -71,10 +71,10 @@ export const stoppedWriter = (vendor: string): Case => ({
     desk.machine.delaySyncs(7);
     const overtake = async (): Promise<void> => {
       await until('a written draft', () => readdirSync(directory).some((one) => statSync(`${directory}/${one}`).size));
-      driver.signal('SIGSTOP');
+      await driver.pause();
       desk.machine.delaySyncs(0);
       await second.checkout('cad', { count: 2 });
-      driver.signal('SIGCONT');
+      driver.resume();
     };
     await Promise.all([first.checkout('cad'), overtake()]);
     await expectError(first.checkout('cad'), 'NO_SEATS');

@@ -20,14 +20,14 @@ const problemOf = (work: Promise<unknown>): Promise<string | undefined> =>
     (error: unknown) => [errorMessage(error), ...processes.drivers.flatMap((one) => one.errorOutput || [])].join('\n'),
   );
 
-for (const id of ids) {
+for (const [at, id] of ids.entries()) {
   const played = caseOf(id);
   const trace = new Trace(timeoutMs, (line) => isVerbose && console.error(line));
   const desk = new Desk(played, { machine, processes, trace });
   await machine.reset(played.vendor);
   const problems = [await problemOf(played.play(desk)), await problemOf(desk.finish())];
   if (problems[1] !== undefined) await processes.killAll();
-  if (id === ids.at(-1)) problems.push(await problemOf(Promise.all(processes.drivers.map((one) => one.end()))));
+  if (at === ids.length - 1) problems.push(await problemOf(Promise.all(processes.drivers.map((one) => one.end()))));
   // Unlike the console, this ends the worker if the search was killed.
   process.stdout.write(`${JSON.stringify({ id, verdict: desk.verdict, problem: problems.find(Boolean) })}\n`);
 }

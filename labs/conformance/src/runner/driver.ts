@@ -1,5 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { until } from '@lic/support/waiting';
 import * as z from 'zod';
 import type { DriverCommand } from '../clients/client-under-test.ts';
 import {
@@ -69,8 +71,15 @@ export class Driver {
     return this.#errorOutput.trimEnd();
   }
 
-  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
-    this.#child.kill(signal);
+  /** Stops the process, on Linux. Its threads run on until one of them has got the signal, so this waits for all. */
+  async pause(): Promise<void> {
+    const threads = `/proc/${this.#child.pid}/task`;
+    const isStopped = (id: string): boolean => /^State:\s+T/m.test(readFileSync(`${threads}/${id}/status`, 'utf8'));
+    if (this.#child.kill('SIGSTOP')) await until('the driver stops', () => readdirSync(threads).every(isStopped));
+  }
+
+  resume(): void {
+    this.#child.kill('SIGCONT');
   }
 
   async kill(): Promise<void> {

@@ -15,7 +15,7 @@ let terminator: Promise<TlsTerminator> | undefined;
  */
 export class TlsFake extends FakeServer implements AsyncDisposable {
   readonly vendorKeys = [vendor.publicKey];
-  /** The open connections, oldest first. */
+  /** The open connections on which a client has spoken, oldest first. */
   readonly sockets = new Set<Socket>();
   /** How many pongs have arrived. */
   pongs = 0;
@@ -79,7 +79,8 @@ export class TlsFake extends FakeServer implements AsyncDisposable {
   #accept(plain: Socket, tls: TlsTerminator): void {
     const socket = tls.accept(plain);
     const name = `server ${plain.localPort}`;
-    this.sockets.add(socket);
+    // A write during a handshake that the client gives up would keep the socket open for good.
+    socket.once('data', () => this.sockets.add(socket));
     socket.on('close', () => {
       this.sockets.delete(socket);
       this.#trace.note(`${name}: a connection has ended`);

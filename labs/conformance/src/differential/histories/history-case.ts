@@ -76,7 +76,7 @@ class Performance {
       case 'pass':
         return machine.moveClock(value * minuteMs);
       case 'sleep':
-        for (const driver of processes.drivers) driver.signal('SIGSTOP');
+        for (const driver of processes.drivers) await driver.pause();
         return machine.moveClock(value * minuteMs, true);
       case 'clock':
         machine.moveClock((value - this.#wrongBy) * minuteMs);

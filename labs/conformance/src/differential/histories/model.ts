@@ -5,7 +5,7 @@ import { advanced } from './time-model.ts';
 
 /**
  * Says which outcome the model can't explain, if any. A program that is awake may renew its seats between any two steps,
- * and its monotonic clock may count a sleep or not, so the search tries each of these choices.
+ * its monotonic clock may count a sleep or not, and real seconds break ties. The search tries each of these choices.
  *
  * @param outcomes By the index of their step.
  */
@@ -24,16 +24,16 @@ export function unexplained(history: History, outcomes: ReadonlyMap<number, Outc
     if (isDeepStrictEqual(expected, outcomes.get(at))) {
       if ((step[0] === 'sleep' ? afterSleep(next, step[1]) : [next]).some((one) => explains(one, at + 1))) return true;
     } else if (at > furthest.at) furthest = { at, expected: JSON.stringify(expected) };
-    return afterRenewal(history, world).some((one) => explains(one, at));
+    return [...afterRenewal(history, world), { ...world, drift: -world.drift }].some((one) => explains(one, at));
   };
-  if ([0.1, -0.1].some((drift) => explains(newWorld(drift), 0))) return undefined;
+  if (explains(newWorld(), 0)) return undefined;
   const { at, expected } = furthest;
   return `Step ${at} gave ${JSON.stringify(outcomes.get(at))}, but the model expects ${expected}.`;
 }
 
-function newWorld(drift: number): World {
+function newWorld(): World {
   const lists = { programs: [], stoppedProcesses: [], renewedPrograms: [] };
-  return { wall: start, wrongBy: 0, drift, disks: { '/home': 'ok', '/var/lib': 'ok' }, stores: {}, ...lists };
+  return { wall: start, wrongBy: 0, drift: 0.1, disks: { '/home': 'ok', '/var/lib': 'ok' }, stores: {}, ...lists };
 }
 
 function woken(world: World, [kind, value]: Step): World {

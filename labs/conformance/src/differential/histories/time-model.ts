@@ -16,7 +16,7 @@ interface Known {
   readonly wall: number;
   readonly stored: Times | undefined;
   readonly own: Times | undefined;
-  /** The real seconds of a case, which decide whether a step of exactly half a jump returns from it. */
+  /** The real seconds of a case, which decide between two times of the same minute. */
   readonly drift: number;
 }
 
@@ -51,10 +51,10 @@ export function readTime(edition: Edition, known: Known): { now: number; isOver:
   return { now, isOver: false, times: { ...after, used: now, ...(edition.days !== undefined && { floor: now }) } };
 }
 
-function recordOf(edition: Edition, { wall, stored, own }: Known): Times {
+function recordOf(edition: Edition, { wall, stored, own, drift }: Known): Times {
   const first = Math.max(wall, 0);
   if (stored === undefined) return own ?? { firstUse: first, mark: first, floor: 0, used: 0, ended: 0, jump: 0 };
-  if (own?.firstUse === stored.firstUse && own.mark >= stored.mark)
+  if (own?.firstUse === stored.firstUse && own.mark + drift > stored.mark)
     return { ...own, ended: Math.max(own.ended, stored.ended) };
   return stored.mark < endOf(edition, stored.firstUse) ? { ...stored, used: stored.mark } : stored;
 }

@@ -23,7 +23,7 @@ export class Processes {
   /** The process with this number, awake. It is replaced if it has another login. */
   async get(number: number, login: Login): Promise<Driver> {
     const old = this.#running.get(number);
-    old?.driver.signal('SIGCONT');
+    old?.driver.resume();
     if (old?.driver.hasFailed === false && isDeepStrictEqual(old.login, login)) return old.driver;
     this.#running.delete(number);
     await old?.driver.end();
