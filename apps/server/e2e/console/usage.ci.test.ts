@@ -70,8 +70,11 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     const scarce = (await summary()).features?.filter(({ advice }) => advice?.action === 'buy') ?? [];
     expect(scarce.map((row) => row.feature)).toContain('merge');
     expect(await names('Use of all features')).toEqual(scarce.map((row) => row.feature));
-    const { change, recommended, due } = scarce.find((row) => row.feature === 'merge')!.advice!;
-    expect((await feature('merge')).replaceAll(/\s+/g, ' ')).toContain(`Buy ${change} ${recommended} due ${due}`);
+    const { change, recommended, range, due } = scarce.find((row) => row.feature === 'merge')!.advice!;
+    const estimate = range ? ` estimate: ${range.low} to ${range.high}` : '';
+    expect((await feature('merge')).replaceAll(/\s+/g, ' ')).toContain(
+      `Buy ${change} ${recommended}${estimate} due ${due}`,
+    );
     expect(await feature('merge')).toMatch(/Gain: \d+ people no longer short \(€/);
   });
 

@@ -4,13 +4,17 @@ const cents = z.int().describe('hundredths of the currency');
 
 const outcomeSchema = z.object({
   seats: z.int().describe('the seats that there would have been throughout the period, besides the overdraft'),
-  short: z.int().describe('requests that would have got no seat at once; asking again is no new request'),
+  short: z
+    .int()
+    .describe('requests that would have got no seat at once; asking again on the same host is no new request'),
   servedPercent: z.number().describe('the other requests, as a percentage of all'),
   people: z.int().describe('people who would have waited or been denied'),
   waits: z.int().describe('checkouts that would have waited'),
   waitedMs: z.number().describe('all waits together'),
   denied: z.int().describe('checkouts that would have been denied for lack of seats'),
 });
+
+const rangeSchema = z.object({ low: z.int(), high: z.int() });
 
 /** The count of a floating pool that meets a target, however short the period is. */
 export const sizingSchema = z.object({
@@ -21,6 +25,13 @@ export const sizingSchema = z.object({
   margin: z.int().describe('seats to add because demand varies from week to week'),
   present: outcomeSchema.describe('the period with the licensed count'),
   proposed: outcomeSchema.describe('the period with the count that is advised if the evidence suffices'),
+  range: rangeSchema
+    .extend({
+      estimated: z.int().describe('the part of `needed` that is above the peak'),
+      unclearRetries: z.int().describe('denials that count as retries, but may be separate jobs on one host; 0 if few'),
+    })
+    .optional()
+    .describe('around the proposed count, if much of the demand is estimated from denials and waits'),
 });
 
 /** What to do with a feature at its renewal. */
@@ -29,6 +40,9 @@ export const adviceSchema = z.object({
     .enum(['cancel', 'buy', 'reduce', 'keep', 'none'])
     .describe('`none`: the record allows no advice, or there is nothing to count'),
   recommended: z.int().nullable().describe('seats, tokens or units; null if there is no count to recommend'),
+  range: rangeSchema
+    .optional()
+    .describe('where the right count probably lies, if much of the demand is estimated from denials and waits'),
   change: z.int().describe('the recommended count minus the licensed count; 0 without a recommended count'),
   reason: z.string().describe('a stable code, such as `UNUSED` or `SHORT`'),
   text: z.string().describe('the reason, in a sentence or two'),

@@ -84,7 +84,7 @@ const featureUseSchema = z.object({
     .int()
     .optional()
     .describe(
-      'with `peopleShort`: the count that would have met the demand on 95 % of the UTC days with use; a denied user counts for an hour',
+      'with `peopleShort`: the count that would have met the demand on 95 % of the UTC days with use; a queued or denied request counts for a usual hold',
     ),
   pool: z
     .object({

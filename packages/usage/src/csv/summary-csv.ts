@@ -16,7 +16,7 @@ const use = 'peak peakAt fullMs seatMs denied';
 /** A column whose name ends in `Hours` shows the field that ends in `Ms`. */
 const tables: Readonly<Record<SummaryTable, Table>> = {
   features: {
-    columns: `feature version kind pool licensed peak peakAt level95 level99 busyHours fullHours seatHours units users grants owners idleOwners waits waitedHours deniedCapacity deniedPolicy deniedOther peopleShort action recommended change reason advice currency cost unusedCost changePerYear decision due expires evidenceDays lastUsedAt target servedPercent peopleHelped avoidedHours costPerPerson costPerHour`,
+    columns: `feature version kind pool licensed peak peakAt level95 level99 busyHours fullHours seatHours units users grants owners idleOwners waits waitedHours deniedCapacity deniedPolicy deniedOther peopleShort action recommended change reason advice currency cost unusedCost changePerYear decision due expires evidenceDays lastUsedAt target servedPercent peopleHelped avoidedHours costPerPerson costPerHour recommendedLow recommendedHigh`,
     rows: featureRows,
   },
   pools: { columns: `feature version seats ${use} fullHours seatHours`, rows: ({ pools }) => pools },
@@ -116,6 +116,8 @@ function featureRows({ features = [], costs }: Usage): Row[] {
       avoidedMs: advice?.gain?.waitedMs,
       costPerPerson: amountOf(advice?.gain?.centsPerPerson),
       costPerHour: amountOf(advice?.gain?.centsPerHour),
+      recommendedLow: advice?.range?.low,
+      recommendedHigh: advice?.range?.high,
     };
   });
 }

@@ -26,10 +26,10 @@ const full = () =>
     .hold([20, 40], 'ann', 'cad', two)
     .hold([30, 35], 'bob', 'cad', two);
 
-it('gives added seats to denied users for an hour, and once to a user who retries', async () => {
-  const story = full().deny(31, 'cy', 'cad').deny(31.5, 'cy', 'cad', { times: 5 }).deny(32, 'dan', 'cad');
+it('gives added seats to denied users for the two hours of the earlier hold, and once to a user who retries', async () => {
+  const story = full().deny(31, 'cy', 'cad').deny(31.5, 'cy', 'cad', { times: 5 }).deny(32.75, 'dan', 'cad');
   const { pool, outcomes } = await estimateOf(
-    story.deny(33.5, 'eve', 'cad').deny(34, 'x', 'cad', { code: 'EXCLUDED' }),
+    story.deny(34.75, 'eve', 'cad').deny(34, 'x', 'cad', { code: 'EXCLUDED' }),
     {},
   );
   expect(outcomes).toEqual(['1: 4, 8, 5', '2: 3, 8, 0', '3: 1, 1, 0', '4: 0, 0, 0', '7: 0, 0, 0']);

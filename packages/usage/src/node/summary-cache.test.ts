@@ -9,6 +9,7 @@ import type { SummaryQuery } from '../queries/usage-reader.ts';
 import { hourMs, licenseOf, msAt, Story, timeAt } from '../testing/records.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { directoryReader } from './directory-reader.ts';
+import { SummaryFile } from './summary-file.ts';
 
 const days = 14;
 const nowMs = msAt(24 * days);
@@ -163,6 +164,20 @@ describe('summaries of finished files', () => {
     expect(await readdir(pathOf('summaries'))).not.toContain(basename(files[0]!, '.jsonl'));
     expect(JSON.stringify(await summary())).not.toContain('gone');
     expect(await summary({ from: '2026-10-22' })).toEqual(before);
+  });
+
+  it('are made again after an upgrade from 0.4.0, but keep what was in force before the oldest file', async () => {
+    const { summary, files, summaryOf } = await recorded();
+    await rm(files[0]!);
+    const { users, groups, pools } = await summary();
+    const stored = SummaryFile.open(summaryOf(1))!;
+    const opening = JSON.parse(String(stored.bytes('opening')), (key, value) =>
+      ['holdTimes', 'unmet', 'endMs'].includes(key) ? undefined : value,
+    );
+    const facts = { ...stored.header, format: 7 };
+    await SummaryFile.make(summaryOf(1), { facts, sections: { opening }, mayWrite: true });
+    expect(SummaryFile.open(summaryOf(1))).toBeUndefined();
+    expect(await summary()).toMatchObject({ users, groups, pools });
   });
 
   it('take the license and the policy from the server, and grants from their ends, if the beginning is lost', async () => {

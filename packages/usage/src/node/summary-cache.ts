@@ -9,7 +9,7 @@ import { Totals } from '../tracking/totals.ts';
 import { type InForce, initialState, stateOf, type TrackerState } from '../tracking/tracker-state.ts';
 import { filesOf, type ReadOptions } from './record-files.ts';
 import { digestOfFile, digestOfState, Summary, summarize, visitLines } from './summary.ts';
-import { SummaryFile } from './summary-file.ts';
+import { SummaryFile, stateFormatMin } from './summary-file.ts';
 
 /** The directory of the summaries, within that of the record. */
 const cacheFolder = 'summaries';
@@ -129,7 +129,7 @@ export class SummaryCache {
    */
   async #firstOpening({ name, first, day }: Listed): Promise<TrackerState> {
     if (first === 1) return initialState;
-    const stored = SummaryFile.open(join(this.#folder, name));
+    const stored = SummaryFile.open(join(this.#folder, name), stateFormatMin);
     const kept = await (stored && new Summary(stored, async () => stored).state('opening').catch(() => undefined));
     // After a gap, the state is that of records that are long gone.
     const known = kept?.last === undefined || kept.last.n === first - 1 ? kept : undefined;

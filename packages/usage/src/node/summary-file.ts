@@ -5,13 +5,15 @@ import { crc32, gunzipSync, gzipSync } from 'node:zlib';
 import * as z from 'zod';
 
 /** Raise it with every change to what summaries hold or mean. Summaries of another format are made again. */
-const format = 7;
+const format = 8;
+/** The oldest format whose states a tracker can go on from. */
+export const stateFormatMin = 7;
 /** The start of a file: the length of the header, and its checksum. */
 const prefixBytes = 8;
 const headerBytesMax = 1_048_576;
 
 const headerSchema = z.object({
-  format: z.literal(format),
+  format: z.int().max(format),
   /** The size, times and inode of the record file. While they stay the same, the file is not read. */
   stamp: z.string(),
   /** SHA-256 over the lines of the record file, and so over the hashes of its records. */
@@ -62,14 +64,15 @@ export class SummaryFile {
     [this.#bodyAt, this.#body] = typeof body === 'number' ? [body, undefined] : [0, body];
   }
 
-  /** Undefined if the file is missing, damaged, or of another format. */
-  static open(path: string): SummaryFile | undefined {
+  /** Undefined if the file is missing, damaged, or of a format before `formatMin` or after this program's. */
+  static open(path: string, formatMin = format): SummaryFile | undefined {
     try {
       return withFile(path, (read) => {
         const prefix = read(0, prefixBytes);
         const text = read(prefixBytes, Math.min(prefix.readUInt32LE(0), headerBytesMax));
         if (crc32(text) !== prefix.readUInt32LE(4)) return undefined;
-        return new SummaryFile(path, headerSchema.parse(JSON.parse(text.toString())), prefixBytes + text.length);
+        const header = headerSchema.parse(JSON.parse(text.toString()));
+        return header.format < formatMin ? undefined : new SummaryFile(path, header, prefixBytes + text.length);
       });
     } catch {
       return undefined;

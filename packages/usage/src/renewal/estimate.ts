@@ -98,11 +98,11 @@ export class SeatEstimate {
   }
 
   #wished(request: Wish & { readonly version?: string }, atMs: number, add: (replay: SeatReplay, wish: Wish) => void) {
-    const { feature, version, user, count } = request;
+    const { feature, version, user, host, count } = request;
     const { pool, terms } = this.#gauges.wanted(feature, version, atMs);
     for (const replay of this.#replaysOf(pool.key)) {
       replay.setPool(atMs, { seats: pool.count.licensed });
-      add(replay, { feature, user, count: count * terms.price });
+      add(replay, { feature, user, host, count: count * terms.price });
     }
   }
 }
@@ -126,7 +126,7 @@ function assumptionsOf({ kind, licensed, counts, overdraft }: Counted): string[]
   const seats = `${unitOf(kind)}s`;
   return [
     `The same checkouts come at the same times, and all work ends when it did. With fewer ${seats}, a checkout waits for them; real waits would be longer, since delayed work ends later.`,
-    `A denied checkout has no recorded duration. It is assumed to last an hour, and a user who asks again wants the same ${seats}.`,
+    `A denied checkout has no recorded duration. It is assumed to last as long as others did, and a retry from its host wants the same ${seats}.`,
     `People who did not ask, because they knew that no ${seats} were free, are not in the record.`,
     ...(overdraft === undefined ? [] : [`The overdraft of ${overdraft} comes on top of every count.`]),
     ...(counts.length > 1

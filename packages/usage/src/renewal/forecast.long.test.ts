@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import { scarceCases, scarceScoreOf, scarceTrial } from '../testing/scarce-pools.ts';
 import { patterns, scoreOf, type Trial, trial } from '../testing/simulated-year.ts';
 
 const page = readFileSync(new URL('../../../../docs/reference/advice.md', import.meta.url), 'utf8');
@@ -25,5 +26,18 @@ it.each([99, 95])(
       expect.soft(page).toContain(rowOf(target, pattern, all.slice(-100)));
     }
     expect(page).toContain(rowOf(target, 'all', all));
+  },
+);
+
+it.each(scarceCases)(
+  'the advice for scarce pools does as well as documented: %s, %s',
+  { timeout: 900_000 },
+  async (workload, reaction) => {
+    const trials: Trial[] = [];
+    for (let seed = 0; seed < 20; seed++) {
+      trials.push(scarceTrial(workload, reaction, `held out ${seed}`, 99));
+      await setImmediate();
+    }
+    expect(page).toContain(`| ${[workload, reaction, ...scarceScoreOf(trials, 99)].join(' | ')} |`);
   },
 );

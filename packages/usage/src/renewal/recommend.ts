@@ -39,12 +39,12 @@ export interface Evidence {
 }
 
 /** An {@link Advice} without its place in the list and its price. */
-export interface Recommendation extends Pick<Advice, 'action' | 'recommended' | 'change' | 'text'> {
+export interface Recommendation extends Pick<Advice, 'action' | 'recommended' | 'range' | 'change' | 'text'> {
   readonly reason: keyof typeof adviceReasons;
 }
 
 /** `count` is null if there is none to recommend. */
-type Finding = readonly [reason: Recommendation['reason'], count: number | null, text: string];
+type Finding = readonly [reason: Recommendation['reason'], count: number | null, text: string, range?: Advice['range']];
 type Counted = FeatureUse & { readonly licensed: number };
 
 const dayMs = 86_400_000;
@@ -55,10 +55,10 @@ export const isUnused = ({ peak, grants, units }: FeatureUse): boolean => peak +
 export function recommend(use: FeatureUse, evidence: Evidence): Recommendation {
   const found = findingOf(use, evidence);
   const isTooShort = evidence.days < evidenceDaysMin && found[1] !== null && use.licensed !== 0;
-  const [reason, recommended, finding] = isTooShort ? tooShort(use, found, evidence) : found;
+  const [reason, recommended, finding, range] = isTooShort ? tooShort(use, found, evidence) : found;
   const change = recommended === null ? 0 : recommended - (use.licensed ?? 0);
   const text = use.inGrace === true ? `${finding} It has expired, and is in its grace period.` : finding;
-  return { action: actionOf(reason, recommended, change), recommended, change, reason, text };
+  return { action: actionOf(reason, recommended, change), recommended, ...(range && { range }), change, reason, text };
 }
 
 function actionOf(reason: Recommendation['reason'], recommended: number | null, change: number): Advice['action'] {
@@ -129,7 +129,10 @@ function floating(use: Counted, { isOnlyReserved }: Evidence): Finding {
       licensed,
       `${shortText(use)}, but it was never full: the policy reserves the free ${unitOf(kind)}s.`,
     ];
-  if (sizing !== undefined) return [reasonOf(use, sizing), sizing.proposed.seats, sizingText(use, sizing)];
+  if (sizing !== undefined) {
+    const range = sizing.range && { low: sizing.range.low, high: sizing.range.high };
+    return [reasonOf(use, sizing), sizing.proposed.seats, sizingText(use, sizing) + rangeText(use, sizing), range];
+  }
   // A summary of 0.3.0 or earlier has only peaks.
   const count = Math.max(peak, use.demand ?? 0);
   const reason = count < licensed ? 'SPARE' : count === licensed ? 'ENOUGH' : peopleShort > 0 ? 'SHORT' : 'ABOVE_COUNT';
@@ -147,7 +150,8 @@ function reasonOf({ licensed, overdraft = 0, peopleShort }: Counted, { needed, p
 function sizingText({ kind, licensed, overdraft, counts, peopleShort }: Counted, sizing: Sizing): string {
   const { target, requests, needed, growth, margin, present, proposed } = sizing;
   const having = `With ${countText(licensed, unitOf(kind))}${overdraft ? ` and the overdraft of ${overdraft}` : ''}`;
-  const served = `${percentText(present.servedPercent)} of ${countText(requests, 'request')}`;
+  const atMost = sizing.range?.unclearRetries ? 'at most ' : '';
+  const served = `${atMost}${percentText(present.servedPercent)} of ${countText(requests, 'request')}`;
   const isSolved = counts.length > 1 && peopleShort > 0 && present.servedPercent === 100;
   const earlier = isSolved ? ' People were short only with the earlier count.' : '';
   const now = requests === 0 ? 'There were no new requests.' : `${having}, ${served} are served at once.${earlier}`;
@@ -159,7 +163,18 @@ function sizingText({ kind, licensed, overdraft, counts, peopleShort }: Counted,
   const waiting = proposed.waitedMs === 0 ? '' : `, ${hoursText(proposed.waitedMs)} of waiting`;
   const short = `${peopleText(proposed.people)} short${waiting}`;
   const then = proposed.people === 0 ? 'nobody short' : `${percentText(proposed.servedPercent)}, ${short}`;
+  if (sizing.range !== undefined) return `${now} The target takes about ${needed}${plus}${less}.`;
   return `${now} The target takes ${needed}${plus}${less}. With ${proposed.seats}: ${then}.`;
+}
+
+/** Says which part of the advice is a guess. */
+function rangeText({ kind, peak, waited, denied }: Counted, { range }: Sizing): string {
+  if (range === undefined) return '';
+  const { low, high, unclearRetries } = range;
+  const sources = [denied.capacity.times > 0 && 'denials', waited.times > 0 && 'waits'].filter(Boolean).join(' and ');
+  const text = ` Demand above ${countText(peak, unitOf(kind))} is estimated from ${sources}, so the right count may be ${low} to ${high}.`;
+  if (unclearRetries === 0) return text;
+  return `${text} Repeated denials (${unclearRetries.toLocaleString('en-US')}) count as retries, but may be separate jobs on one host. Let jobs queue to tell them apart.`;
 }
 
 function named({ licensed, named: seats, peopleShort, peak }: Counted): Finding {

@@ -1,10 +1,11 @@
 import { isEnd, isStart, type SeatRecord } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
-import { wantedMs } from '../tracking/unmet-demand.ts';
+import { HoldTimes } from '../tracking/hold-times.ts';
 
 /** A request for seats of the pool that was not granted at once. `count` is in seats or tokens of the pool. */
 export interface Wish {
   readonly user: string;
+  readonly host: string;
   readonly feature: string;
   readonly count: number;
 }
@@ -28,7 +29,7 @@ export interface ReplayOptions {
   readonly overdraft?: number | undefined;
 }
 
-const keyOf = ({ user, feature }: Omit<Wish, 'count'>): string => `${feature} ${user}`;
+const keyOf = ({ user, host, feature }: Omit<Wish, 'count'>): string => `${feature} ${user} ${host}`;
 
 /**
  * Replays the records of one pool with another count. All recorded work ends when it really did.
@@ -43,8 +44,9 @@ export class SeatReplay {
   readonly #delayed = new Map<string, Waiting>();
   /** Real queue entries that wait in the replay too, by entry. */
   readonly #queue = new Map<string, Waiting>();
-  /** By queue entry; for denials by feature and user, since a user who asks again wants the same seat. */
+  /** By queue entry; for denials by feature, user and host, since a client that asks again wants the same seat. */
   readonly #guests = new Map<string, Guest>();
+  readonly #holdTimes = new HoldTimes();
   readonly #people = new Set<string>();
   readonly #totals = { waits: 0, waitedMs: 0, longestMs: 0 };
   /** The real count, the count in the replay, and the seats that were really in use. */
@@ -71,11 +73,13 @@ export class SeatReplay {
     if (record.kind === 'movedOut' && record.seats === 0) return;
     this.#advanceTo(atMs);
     const isShared = ('share' in record || 'fromBooking' in record) && record.inUse <= this.#inUse;
+    if ('since' in record) this.#holdTimes.add(Date.parse(record.since) || atMs, atMs);
     if (isEnd(record)) this.#undelay(record.grant, atMs);
     else if (isStart(record)) {
       const place = ('place' in record && record.place) || '';
       const { sinceMs = atMs } = this.#queue.get(place) ?? {};
-      const wish = { user: record.user, feature: record.feature, count: (record.takes ?? record).count, sinceMs };
+      const { user, host, feature } = record;
+      const wish = { user, host, feature, count: (record.takes ?? record).count, sinceMs };
       this.#queue.delete(place);
       this.#guests.delete(place);
       this.#guests.delete(keyOf(record));
@@ -100,7 +104,7 @@ export class SeatReplay {
     this.#advanceTo(atMs);
     const [entry, guest] = [this.#queue.get(place), this.#guests.get(place)];
     this.#queue.delete(place);
-    if (guest !== undefined) guest.untilMs = Math.max(atMs, guest.sinceMs + wantedMs);
+    if (guest !== undefined) guest.untilMs = Math.max(atMs, guest.sinceMs + this.#holdTimes.sampleMs(guest.sinceMs));
     if (entry !== undefined) this.#countWait(entry, atMs);
     this.#serve(atMs);
   }
@@ -109,7 +113,7 @@ export class SeatReplay {
   denied(wish: Wish, atMs: number): void {
     this.#advanceTo(atMs);
     if (this.#guests.has(keyOf(wish)) || this.#queue.size > 0 || !this.#fits(wish)) return;
-    this.#guests.set(keyOf(wish), { count: wish.count, sinceMs: atMs, untilMs: atMs + wantedMs });
+    this.#guests.set(keyOf(wish), { count: wish.count, sinceMs: atMs, untilMs: atMs + this.#holdTimes.sampleMs(atMs) });
   }
 
   /** Ends the waits that still last. */

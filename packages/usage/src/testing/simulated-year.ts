@@ -1,28 +1,19 @@
+import type { Advice } from '@lic/protocol/api';
 import { type SeededRandom, seededRandom } from '@lic/testkit';
-import { CapacityReport } from '../queries/capacity-report.ts';
-import type { UnchainedRecord } from '../records/mask.ts';
-import { advise } from '../renewal/advise.ts';
+import { cheapestCount, type Request, reportOn, serve } from './simulated-pool.ts';
 
 export const patterns = ['steady', 'growing', 'bursty', 'month-end'] as const;
 type Pattern = (typeof patterns)[number];
 
 const [hourMs, dayMs] = [3_600_000, 86_400_000];
 /** A Monday. */
-const startMs = Date.UTC(2027, 0, 4);
+export const startMs = Date.UTC(2027, 0, 4);
 const halfDays = 182;
 const middleMs = startMs + halfDays * dayMs;
 
-interface Request {
-  readonly atMs: number;
-  readonly holdMs: number;
-  readonly user: string;
-  /** Otherwise the user is denied, and does without. */
-  readonly waits: boolean;
-}
-
-const uniform = (random: SeededRandom, min: number, max: number): number => min + (max - min) * random.float();
-const exponential = (random: SeededRandom): number => -Math.log(1 - random.float());
-const logNormal = (random: SeededRandom, sigma: number): number =>
+export const uniform = (random: SeededRandom, min: number, max: number): number => min + (max - min) * random.float();
+export const exponential = (random: SeededRandom): number => -Math.log(1 - random.float());
+export const logNormal = (random: SeededRandom, sigma: number): number =>
   Math.exp(sigma * Math.sqrt(2 * exponential(random)) * Math.cos(2 * Math.PI * random.float()) - sigma ** 2 / 2);
 
 /** The demand of a day, relative to a usual one. `strength` is from 0 to 1. */
@@ -46,81 +37,17 @@ function requestsOf(pattern: Pattern, random: SeededRandom, loadMax: number): Re
         atMs: startMs + day * dayMs + ms,
         holdMs: Math.ceil(meanMs * logNormal(random, 0.7)),
         user: `user${random.between(1, Math.round(20 * load))}`,
+        host: 'desk',
         waits: random.chance(patience),
       });
   }
   return requests;
 }
 
-type Listener = (
-  kind: 'granted' | 'ended' | 'queued' | 'denied',
-  request: Request,
-  atMs: number,
-  inUse: number,
-) => void;
-
-/**
- * Serves requests from a pool, and returns the percentage that got a seat at once. It shares neither code nor assumptions
- * with the model: delayed work ends later, and denied work is lost.
- */
-function serve(requests: readonly Request[], seats: number, listen?: Listener): number {
-  /** The next to end is last. */
-  const held: { readonly request: Request; readonly endMs: number }[] = [];
-  const queue: Request[] = [];
-  const grant = (request: Request, atMs: number): void => {
-    const endMs = atMs + request.holdMs;
-    held.splice(held.findLastIndex((one) => one.endMs > endMs) + 1, 0, { request, endMs });
-    listen?.('granted', request, atMs, held.length);
-  };
-  let short = 0;
-  for (const request of requests) {
-    while (held.length > 0 && held.at(-1)!.endMs <= request.atMs) {
-      const ended = held.pop()!;
-      listen?.('ended', ended.request, ended.endMs, held.length);
-      if (queue.length > 0) grant(queue.shift()!, ended.endMs);
-    }
-    if (held.length < seats) grant(request, request.atMs);
-    else {
-      short++;
-      if (request.waits) queue.push(request);
-      listen?.(request.waits ? 'queued' : 'denied', request, request.atMs, held.length);
-    }
-  }
-  return 100 - (100 * short) / requests.length;
-}
-
-function cheapestCount(requests: readonly Request[], target: number): number {
-  let [low, high] = [1, 256];
-  while (low < high) {
-    const seats = Math.floor((low + high) / 2);
-    if (serve(requests, seats) >= target) high = seats;
-    else low = seats + 1;
-  }
-  return low;
-}
-
-function advisedCount(requests: readonly Request[], seats: number, target: number): number {
-  const report = new CapacityReport({ nowMs: 0, target });
-  let n = 0;
-  serve(requests, seats, (kind, request, atMs, inUse) => {
-    const [id, at, { user }] = [String(request.atMs), new Date(atMs).toISOString(), request];
-    const common = { n: ++n, at, feature: 'cad', version: '1', count: 1, user, host: 'desk' };
-    const record: UnchainedRecord =
-      kind === 'queued'
-        ? { kind, place: id, until: at, ...common }
-        : kind === 'denied'
-          ? { kind, code: 'NO_SEATS', ...common }
-          : kind === 'ended'
-            ? { kind, grant: id, seats, inUse, since: at, reason: 'checkedIn', ...common }
-            : { kind, grant: id, seats, inUse, ...common, ...(atMs > request.atMs && { place: id }) };
-    report.take(record);
-  });
-  return advise(report.end()).features?.[0]?.advice?.recommended ?? seats;
-}
-
-/** How the advice from the first half of a year did in the second half. */
+/** How the advice from one period did in the next. */
 export interface Trial {
   readonly advised: number;
+  readonly range: Advice['range'];
   /** The lowest count that met the target in hindsight. */
   readonly cheapest: number;
   readonly servedPercent: number;
@@ -136,8 +63,19 @@ export function trial(pattern: Pattern, seed: string, target: number, loadMax = 
   const year = requestsOf(pattern, random, loadMax);
   const [first, second] = [year.filter(({ atMs }) => atMs < middleMs), year.filter(({ atMs }) => atMs >= middleMs)];
   const licensed = Math.round(cheapestCount(first, target) * 0.7 * (2 / 0.7) ** random.float());
-  const advised = advisedCount(first, licensed, target);
-  return { advised, cheapest: cheapestCount(second, target), servedPercent: serve(second, advised) };
+  return judge([first, second], licensed, target);
+}
+
+/** Serves the first period with the licensed count, and the second with the count that its report advises. */
+export function judge([first, second]: readonly [Request[], Request[]], licensed: number, target: number): Trial {
+  const { advice } = reportOn(first, licensed, target);
+  const advised = advice?.recommended ?? licensed;
+  return {
+    advised,
+    range: advice?.range,
+    cheapest: cheapestCount(second, target),
+    servedPercent: serve(second, advised),
+  };
 }
 
 /** The share of the pools that met the target, and by what share their seats exceed the cheapest counts. */

@@ -6,7 +6,7 @@ import { seatsOf } from './holdings.ts';
 import { addTo, type Shortfall } from './needs.ts';
 import { addDenials, addHost } from './totals.ts';
 import type { Consumption, QueuedRecord, TrackerState } from './tracker-state.ts';
-import { type Unmet, UnmetDemand } from './unmet-demand.ts';
+import type { Unmet } from './unmet-demand.ts';
 
 type Kind<Name> = Extract<UnchainedRecord, { readonly kind: Name }>;
 type Denial = Pick<Kind<'denied'>, 'at' | 'code' | 'feature' | 'count' | 'user' | 'host'> & {
@@ -20,6 +20,8 @@ interface Waiting {
   /** The seats or tokens of the pool. */
   readonly seats: number;
   readonly shortfall: Shortfall;
+  /** When its assumed hold ends. */
+  readonly endMs: number;
 }
 
 /** How many uses of units are remembered, and for how long, in case they are given back. */
@@ -29,27 +31,25 @@ const remembered = { countMax: 256, ms: 86_400_000 } as const;
 export class DemandTracker {
   readonly #books: Books;
   readonly #queue = new Map<string, Waiting>();
-  readonly #unmet: UnmetDemand;
   readonly #consumed: Consumption[];
 
-  constructor(books: Books, { queue, unmet, consumed, last }: TrackerState) {
+  constructor(books: Books, { queue, consumed, last }: TrackerState) {
     this.#books = books;
     this.#consumed = [...consumed];
-    this.#unmet = new UnmetDemand(unmet);
     const atMs = last?.atMs ?? 0;
     for (const { record, row, ...asked } of queue)
-      this.#join({ record, ...asked, gauge: books.gauges.find(row) ?? this.#wanted(record, atMs) }, atMs);
+      this.#join({ record, endMs: atMs, ...asked, gauge: books.gauges.find(row) ?? this.#wanted(record, atMs) }, atMs);
   }
 
-  store(atMs: number): Pick<TrackerState, 'queue' | 'unmet' | 'consumed'> {
+  store(atMs: number): Pick<TrackerState, 'queue' | 'consumed'> {
     return {
-      queue: [...this.#queue.values()].map(({ record, gauge, seats, shortfall }) => ({
+      queue: [...this.#queue.values()].map(({ record, gauge, seats, shortfall, endMs }) => ({
         record,
         row: gauge.key,
         seats,
         shortfall,
+        endMs,
       })),
-      unmet: this.#unmet.store(atMs),
       consumed: this.#consumed.filter((one) => atMs - one.atMs <= remembered.ms),
     };
   }
@@ -57,26 +57,31 @@ export class DemandTracker {
   enqueue(record: QueuedRecord, atMs: number): void {
     const gauge = this.#wanted(record, atMs);
     this.#leave(record.place, atMs);
-    const seats = seatsAsked(record, gauge);
-    const earlier = this.#unmet.take(gauge.pool, record.user, atMs);
-    const shortfall = this.#shortfall(gauge.pool, seats, atMs);
-    if (earlier === undefined) addShortRequest(gauge.pool, { user: record.user, need: shortfall.need, seats, atMs });
-    this.#join({ record, gauge, seats, shortfall }, atMs);
+    const { pool } = gauge;
+    const { need, endMs } = pool.unmet.take(clientOf(record, pool), atMs) ?? addShortRequest(record, gauge, atMs);
+    // The count may have risen since the first attempt.
+    const lacking = Math.max(1, need - capacityOf(pool));
+    const shortfall = { need: capacityOf(pool) + lacking, lacking };
+    this.#join({ record, gauge, seats: seatsAsked(record, gauge), shortfall, endMs }, atMs);
     gauge.note(atMs);
-    gauge.pool.note(atMs, this.#unmet.seatsOf(gauge.pool, atMs));
+    pool.note(atMs, need);
   }
 
   /** Call it before the pool's level changes. */
   granted(record: Kind<'granted' | 'borrowed'>, atMs: number): void {
     const gauge = this.#books.gauges.of(record, atMs);
     const { pool } = gauge;
-    const earlier = this.#unmet.take(pool, record.user, atMs);
+    const takesNoSeat = ('share' in record || 'fromBooking' in record) && record.inUse <= pool.level;
     if (record.kind === 'granted' && record.place !== undefined) {
+      const hasWaitedHere = this.#queue.get(record.place)?.gauge.pool === pool;
+      if (hasWaitedHere && !takesNoSeat) pool.unmet.grantLate(record.grant, seatsOf(record), atMs);
       this.endWait(record.place, 'granted', atMs, record.at);
       return;
     }
-    const takesNoSeat = ('share' in record || 'fromBooking' in record) && record.inUse <= pool.level;
-    if (takesNoSeat || pool.totals === undefined) return;
+    if (takesNoSeat) return;
+    const earlier = pool.unmet.take(clientOf(record, pool), atMs);
+    if (earlier !== undefined) pool.unmet.grantLate(record.grant, seatsOf(record), atMs);
+    if (pool.totals === undefined) return;
     if (earlier === undefined) pool.totals.needs.addRequest(record.inUse, seatsOf(record), atMs);
     addTo(pool.totals.needs.waits, record.inUse, 1);
     const use = this.#books.useOf(gauge, record);
@@ -102,6 +107,10 @@ export class DemandTracker {
     const entry = this.#queue.get(place);
     const { user = '', host = '', version } = entry?.record ?? {};
     this.endWait(place, why, atMs, at);
+    if (entry !== undefined) {
+      const { record, gauge, shortfall, endMs } = entry;
+      gauge.pool.unmet.deny(clientOf(record, gauge.pool), { need: shortfall.need, endMs }, atMs);
+    }
     if (code !== undefined) this.deny({ at, code, feature, version, count, user, host }, atMs, entry);
   }
 
@@ -152,31 +161,16 @@ export class DemandTracker {
 
   /** Counts a denial for lack of seats, and returns its need. */
   #addUnmet(denial: Denial, gauge: Gauge, atMs: number, waited: Waiting | undefined): number {
-    const { user, times = 1 } = denial;
+    const { times = 1 } = denial;
     const { pool } = gauge;
     for (const one of new Set([gauge, pool])) {
       one.advanceTo(atMs);
       if (one.series !== undefined) one.series.at(atMs).denied += times;
     }
-    const seats = seatsAsked(denial, gauge);
-    const earlier = this.#unmet.take(pool, user, atMs);
-    const first = waited?.shortfall ?? earlier;
-    const { need } = first ?? this.#shortfall(pool, seats, atMs);
-    if (first === undefined) addShortRequest(pool, { user, need, seats, atMs });
+    const { need } = waited?.shortfall ?? deniedRequest(denial, gauge, atMs);
     if (pool.totals !== undefined) addTo(pool.totals.needs.denials, need, times);
-    this.#unmet.add({ pool: pool.key, user, seats, atMs, need });
-    pool.note(atMs, this.#unmet.seatsOf(pool, atMs));
+    pool.note(atMs, need);
     return need;
-  }
-
-  /** A request that gets no seat comes after those who hold seats, who wait, and who were just denied. */
-  #shortfall(pool: Gauge, seats: number, atMs: number): Shortfall {
-    const capacity = (pool.count.licensed ?? pool.level) + (pool.count.overdraft ?? 0);
-    const asked = pool.queuedSeats + Math.max(1, seats);
-    // If the free seats had been enough, they were reserved for others.
-    const taken = pool.level + asked > capacity ? pool.level : capacity;
-    const need = taken + asked + this.#unmet.seatsOf(pool, atMs);
-    return { need, lacking: need - capacity };
   }
 
   #wanted({ feature, version }: Pick<Denial, 'feature' | 'version'>, atMs: number): Gauge {
@@ -209,11 +203,44 @@ export class DemandTracker {
 
 const seatsAsked = ({ count = 1 }: { readonly count?: number }, { terms }: Gauge): number => count * terms.price;
 
-function addShortRequest({ totals, terms, shortages }: Gauge, { user, need, seats, atMs }: Omit<Unmet, 'pool'>): void {
+const capacityOf = ({ count, level }: Gauge): number => (count.licensed ?? level) + (count.overdraft ?? 0);
+
+/** The record names no process, so a user on a host stands for a client. A named seat serves all hosts of its user. */
+const clientOf = ({ user, host }: Pick<Denial, 'user' | 'host'>, { terms }: Gauge): string =>
+  terms.isNamed === true ? user : `${user}\n${host}`;
+
+/** The request behind a denial: the one that its client repeats, or else a new one. */
+function deniedRequest(denial: Denial, gauge: Gauge, atMs: number): Unmet {
+  const { user, times = 1 } = denial;
+  const { unmet, totals, parallelJobs } = gauge.pool;
+  const client = clientOf(denial, gauge.pool);
+  const earlier = unmet.take(client, atMs);
+  const request = earlier ?? addShortRequest(denial, gauge, atMs);
+  unmet.deny(client, request, atMs);
+  if (totals !== undefined && parallelJobs.has(user)) totals.needs.unclearRetries += earlier ? times : times - 1;
+  return request;
+}
+
+/** Counts a new request that gets no seat at once, and assumes a hold for it. */
+function addShortRequest(request: Pick<Denial, 'user' | 'count'>, gauge: Gauge, atMs: number): Unmet {
+  const { totals, terms, shortages, unmet } = gauge.pool;
+  const seats = seatsAsked(request, gauge);
+  const [need, endMs] = [needOf(gauge.pool, Math.max(1, seats), atMs), atMs + gauge.holdTimes.sampleMs(atMs)];
+  unmet.assume(seats, endMs);
   // No checkin frees a named seat or a unit.
-  if (totals === undefined || terms.isNamed === true || terms.kind === 'metered') return;
-  totals.needs.addRequest(need, seats, atMs);
-  shortages.add(user, atMs);
+  if (totals !== undefined && terms.isNamed !== true && terms.kind !== 'metered') {
+    totals.needs.addRequest(need, seats, atMs);
+    shortages.add(request.user, atMs);
+  }
+  return { need, endMs };
+}
+
+/** The seats that would be in use with a request, had all been served at once. The real count was too low in any case. */
+function needOf(pool: Gauge, seats: number, atMs: number): number {
+  const capacity = capacityOf(pool);
+  // If the free seats had been enough, they were reserved for others.
+  const taken = pool.level + pool.queuedSeats + seats > capacity ? pool.level : capacity;
+  return Math.max(capacity + 1, taken + seats + Math.max(0, pool.unmet.extraSeats(atMs)));
 }
 
 function changeQueue({ gauge, seats }: Waiting, change: number, atMs: number): void {

@@ -1,7 +1,10 @@
+import { HoldTimes } from './hold-times.ts';
+import { ParallelJobs } from './parallel-jobs.ts';
 import { type Reading, SeriesWriter } from './series.ts';
 import { Shortages } from './shortages.ts';
 import { type RowId, rowKey, type Terms } from './terms.ts';
 import type { RowTotals, Totals } from './totals.ts';
+import { UnmetDemand } from './unmet-demand.ts';
 
 /** The licensed count of a row at one time. */
 export interface Count {
@@ -25,6 +28,10 @@ export class Gauge implements Reading {
   /** The checkouts that wait, and the seats or tokens that they wait for. */
   queued = 0;
   queuedSeats = 0;
+  holdTimes = new HoldTimes();
+  /** Only those of a pool are used. */
+  unmet = new UnmetDemand();
+  readonly parallelJobs = new ParallelJobs();
   /** Since this tracker began to count. */
   readonly shortages = new Shortages();
   /** The users who own a named seat. */
@@ -83,9 +90,9 @@ export class Gauge implements Reading {
   }
 
   /** A state counts for peaks even if it lasts no time: somebody may have been denied because of it. */
-  note(atMs: number, unmetSeats = 0): void {
+  note(atMs: number, need = 0): void {
     this.totals?.notePeak(this.level, atMs);
-    this.totals?.noteDemand(Math.floor(atMs / dayMs), this.level + this.queuedSeats + unmetSeats);
+    this.totals?.noteDemand(Math.floor(atMs / dayMs), Math.max(this.level, need));
     if (this.level > 0 || this.queued > 0) this.series?.add(atMs, atMs, this);
   }
 

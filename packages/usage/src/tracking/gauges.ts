@@ -1,13 +1,18 @@
 import { compareVersions, periodEndMs, type SeatStep, type SeatTimeline, stepAt } from '@lic/core';
 import { entryOf, type SeatRecord } from '../records/seat-records.ts';
 import { type Count, Gauge } from './gauge.ts';
+import { HoldTimes, type StoredHoldTimes } from './hold-times.ts';
 import { isVersion, licensedRows, type RowId, rowKey, servingRows, type Terms, type Versioned } from './terms.ts';
 import type { Totals } from './totals.ts';
+import { type StoredUnmet, UnmetDemand } from './unmet-demand.ts';
 
 /** A {@link Gauge} between two files. */
 export interface StoredGauge
   extends Pick<Gauge, 'id' | 'terms' | 'count' | 'level' | 'knownMs' | 'changedMs' | 'usedMs'> {
   readonly owners: readonly string[];
+  /** The summaries of 0.4.0 lack both. */
+  readonly holdTimes?: StoredHoldTimes;
+  readonly unmet?: StoredUnmet;
   /** At the end of a report: the lower versions whose figures it has taken over. */
   readonly replaces?: readonly string[];
 }
@@ -28,8 +33,10 @@ export class Gauges {
   #followedMs = 0;
 
   constructor(stored: readonly StoredGauge[]) {
-    for (const { id, terms, owners, ...rest } of stored) {
+    for (const { id, terms, owners, holdTimes, unmet, ...rest } of stored) {
       const gauge = Object.assign(this.#gaugeOf(id, terms, 0), rest);
+      gauge.holdTimes = new HoldTimes(holdTimes);
+      gauge.unmet = new UnmetDemand(unmet);
       for (const owner of owners) gauge.owners.add(owner);
     }
   }
@@ -39,11 +46,12 @@ export class Gauges {
     return [...this.#byKey.values()];
   }
 
-  store(): readonly StoredGauge[] {
+  store(atMs: number): readonly StoredGauge[] {
     return this.all
       .filter(({ id }) => id.version !== '')
-      .map(({ id, terms, count, level, knownMs, changedMs, usedMs, owners }) => {
-        return { id, terms, count, level, knownMs, changedMs, usedMs, owners: [...owners] };
+      .map(({ id, terms, count, level, knownMs, changedMs, usedMs, owners, holdTimes, unmet }) => {
+        const demand = { holdTimes: holdTimes.store(), unmet: unmet.store(atMs) };
+        return { id, terms, count, level, knownMs, changedMs, usedMs, owners: [...owners], ...demand };
       });
   }
 

@@ -32,6 +32,7 @@ export const seatsOf = (record: SeatRecord): number => (record.takes ?? record).
 /** The lingering seats of a grant are held apart from the grant. */
 export const lingerId = (grant: string): string => `lingering ${grant}`;
 const idOf = ({ kind, grant }: HeldRecord): string => (kind === 'lingering' ? lingerId(grant) : grant);
+const isJob = ({ kind, share }: HeldRecord): boolean => kind === 'granted' && share === undefined;
 
 /**
  * Who holds the seats of all pools. Grants that share seats take as many as the largest of them, and split those in
@@ -52,6 +53,7 @@ export class Holdings {
     const { shareClockMs: clockMs, shortages } = gauge.pool;
     const holding = { record, gauge, use, seats: 0, level: 0, countedMs: atMs, clockMs, shortages: shortages.length };
     this.#byId.set(idOf(record), holding);
+    if (isJob(record)) gauge.pool.parallelJobs.count(record, 1);
     if (record.share === undefined)
       resize(holding, seatsOf(record), record.kind === 'lingering' ? 0 : record.count, atMs);
     else split(entryOf(this.#shares, record.share, () => new Set()).add(holding), atMs);
@@ -69,6 +71,7 @@ export class Holdings {
     const holding = this.#byId.get(id);
     if (holding === undefined) return undefined;
     this.#byId.delete(id);
+    if (isJob(holding.record)) holding.gauge.pool.parallelJobs.count(holding.record, -1);
     resize(holding, 0, 0, atMs);
     const { share } = holding.record;
     if (share === undefined) return holding;
@@ -77,6 +80,11 @@ export class Holdings {
     if (sharers.size === 0) this.#shares.delete(share);
     else split(sharers, atMs);
     return holding;
+  }
+
+  /** Whether a booking or other grants still have the seats of a grant that was removed. */
+  keepsSeatsOf(record: HeldRecord): boolean {
+    return 'fromBooking' in record || (record.share !== undefined && this.#shares.has(record.share));
   }
 
   /** Forgets holdings whose last records are missing. */

@@ -18,6 +18,7 @@ export function addTo(histogram: Histogram, seats: number, amount: number): void
 export interface StoredNeeds extends Record<'waits' | 'denials' | 'waitSlopes', readonly number[]> {
   readonly weeks: readonly (readonly [week: number, requests: readonly number[]])[];
   readonly seats: number;
+  readonly unclearRetries: number;
 }
 
 /**
@@ -25,10 +26,12 @@ export interface StoredNeeds extends Record<'waits' | 'denials' | 'waitSlopes', 
  * at once. All amounts are integers, so those of consecutive files add up exactly.
  */
 export class Needs {
-  /** The requests of each week. A denied user who asks again makes no new request. */
+  /** The requests of each week. A denied user who asks again on the same host makes no new request. */
   readonly weeks = new Map<number, Histogram>();
   /** The seats or tokens that these requests asked for. */
   seats = 0;
+  /** Denials that count as retries, although their user ran several jobs on one host. */
+  unclearRetries = 0;
   /** The checkouts that wait with a count below their need, and those that are denied. */
   readonly waits: Histogram = new Map();
   readonly denials: Histogram = new Map();
@@ -52,6 +55,7 @@ export class Needs {
     return {
       weeks: [...this.weeks].map(([week, requests]) => [week, flat(requests)]),
       seats: this.seats,
+      unclearRetries: this.unclearRetries,
       waits: flat(this.waits),
       denials: flat(this.denials),
       waitSlopes: flat(this.waitSlopes),
@@ -62,6 +66,7 @@ export class Needs {
     for (const [week, requests] of stored.weeks) addFlat(this.#week(week), requests);
     for (const name of ['waits', 'denials', 'waitSlopes'] as const) addFlat(this[name], stored[name]);
     this.seats += stored.seats;
+    this.unclearRetries += stored.unclearRetries;
   }
 
   #week(week: number): Histogram {

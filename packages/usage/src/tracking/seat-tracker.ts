@@ -4,6 +4,7 @@ import type { Gauge } from './gauge.ts';
 import { type HeldRecord, type Holding, Holdings, lingerId, seatsOf, settle } from './holdings.ts';
 import { addHost } from './totals.ts';
 import type { TrackerState } from './tracker-state.ts';
+import { UnmetDemand } from './unmet-demand.ts';
 
 type EndRecord = Extract<SeatRecord, { kind: 'ended' | 'borrowEnded' }>;
 
@@ -13,6 +14,8 @@ export class SeatTracker {
   readonly #holdings = new Holdings();
   /** The record of lingering seats follows that of their grant's end, and names only the pool. */
   #lastEnded: HeldRecord | undefined;
+  /** The hold of that grant, if it was added to the hold times of its row. */
+  #lastHold: { readonly gauge: Gauge; readonly sinceMs: number; readonly endMs: number } | undefined;
   gapMs: number | undefined;
 
   constructor(books: Books, { held, last, gapMs }: TrackerState) {
@@ -65,6 +68,7 @@ export class SeatTracker {
     this.gapMs = atMs;
     for (const gauge of this.#books.gauges.all) {
       gauge.advanceTo(atMs);
+      gauge.unmet = new UnmetDemand();
       if (gauge.terms.kind !== 'metered') Object.assign(gauge, { level: 0, knownMs: undefined });
     }
   }
@@ -96,6 +100,8 @@ export class SeatTracker {
         this.#move(record, atMs);
         return;
       case 'movedOut':
+        gauge.pool.unmet.endGrant(record.grant);
+        return;
       case 'ending':
     }
   }
@@ -115,6 +121,11 @@ export class SeatTracker {
     if (before?.grant !== record.grant) {
       this.#hold(record, pool, atMs);
       return;
+    }
+    if (before === this.#lastEnded && this.#lastHold !== undefined) {
+      const { gauge, sinceMs, endMs } = this.#lastHold;
+      gauge.holdTimes.extend(sinceMs, endMs, Date.parse(record.until) || endMs);
+      this.#lastHold = undefined;
     }
     const { feature, version, project, takes } = before;
     const served = takes && { feature, version, takes: { ...takes, count: record.count } };
@@ -140,6 +151,10 @@ export class SeatTracker {
     const kind = record.kind === 'ended' ? 'granted' : 'borrowed';
     this.#lastEnded = holding?.record ?? { ...record, kind, at: record.since, until: record.at };
     this.#count(this.#lastEnded, holding?.gauge ?? gauge, { atMs, end: record, isUnknown: holding === undefined });
+    gauge.pool.unmet.endGrant(record.grant);
+    const sinceMs = Date.parse(this.#lastEnded.at) || atMs;
+    this.#lastHold = this.#holdings.keepsSeatsOf(this.#lastEnded) ? undefined : { gauge, sinceMs, endMs: atMs };
+    if (this.#lastHold !== undefined) gauge.holdTimes.add(sinceMs, atMs);
   }
 
   #count(record: HeldRecord, gauge: Gauge, how: { atMs: number; end?: EndRecord; isUnknown?: boolean }): void {

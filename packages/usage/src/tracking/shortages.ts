@@ -48,7 +48,7 @@ export class Shortages {
 }
 
 /** A binary search. Returns the length if no item matches. */
-function firstWhere<Item>(items: readonly Item[], matches: (item: Item) => boolean): number {
+export function firstWhere<Item>(items: readonly Item[], matches: (item: Item) => boolean): number {
   let [low, high] = [0, items.length];
   while (low < high) {
     const middle = (low + high) >>> 1;

@@ -5,7 +5,6 @@ import { Gauges, type StoredGauge } from './gauges.ts';
 import { type HeldRecord, seatsOf } from './holdings.ts';
 import type { Shortfall } from './needs.ts';
 import type { Versioned } from './terms.ts';
-import type { Unmet } from './unmet-demand.ts';
 
 export type QueuedRecord = Extract<UnchainedRecord, { readonly kind: 'queued' }>;
 
@@ -35,12 +34,13 @@ export interface TrackerState {
     readonly row: string;
     readonly seats: number;
     readonly shortfall: Shortfall;
+    /** When its assumed hold ends. The summaries of 0.4.0 lack it. */
+    readonly endMs?: number;
   }[];
-  readonly unmet: readonly Unmet[];
   readonly consumed: readonly Consumption[];
 }
 
-export const initialState: TrackerState = { gauges: [], held: [], queue: [], unmet: [], consumed: [] };
+export const initialState: TrackerState = { gauges: [], held: [], queue: [], consumed: [] };
 
 /** What a server knows to be in force. It stands in for records that retention has deleted. */
 export interface InForce {
@@ -57,7 +57,7 @@ export interface InForce {
 export function stateOf({ licenses, policy, members, owners }: InForce, atMs: number): TrackerState {
   const gauges = new Gauges([]);
   for (const seat of owners) if (seat.sinceMs < atMs) gauges.pool(seat, atMs).owners.add(seat.user);
-  return { ...initialState, licenses, policy, members, gauges: gauges.store() };
+  return { ...initialState, licenses, policy, members, gauges: gauges.store(atMs) };
 }
 
 /** Records that lead to a state: the license, the policy, what is held, and the queue. */

@@ -103,7 +103,7 @@ export class Tracker {
       licenses: this.#licenses,
       policy: this.#policy,
       members: this.#books.members.store(),
-      gauges: gauges.store(),
+      gauges: gauges.store(atMs),
       held: this.#seats.held,
       ...this.#demand.store(atMs),
     };

@@ -1,62 +1,102 @@
 import { entryOf } from '../records/seat-records.ts';
-import type { Gauge } from './gauge.ts';
+import { assumedMsMax } from './hold-times.ts';
+import { firstWhere } from './shortages.ts';
 
-/** The record does not say how long a denied checkout would have lasted, so this is assumed. */
-export const wantedMs = 3_600_000;
+/** A client that asks again this soon after a denial repeats its request, however short the holds are. */
+const retryMs = 3_600_000;
 
-/** The seats or tokens of a pool that a denied user asked for last. */
+/** A request that got no seat at once. */
 export interface Unmet {
-  readonly pool: string;
-  readonly user: string;
-  readonly seats: number;
-  readonly atMs: number;
-  /** The need of the user's first request. */
+  /** The need of its first attempt. */
   readonly need: number;
+  /** When its work would have ended, had it been served at once. */
+  readonly endMs: number;
 }
 
-/** The seats that denied users still want. A user who asks again wants the same seats. */
+type Denied = Unmet & { readonly deniedMs: number };
+type Seats = readonly [seats: number, endMs: number];
+
+/** {@link UnmetDemand} as JSON. */
+export interface StoredUnmet {
+  readonly assumed: readonly Seats[];
+  readonly late: readonly (readonly [grant: string, seats: Seats])[];
+  readonly denied: readonly (readonly [client: string, requests: readonly Denied[]])[];
+}
+
+/**
+ * How the use of a pool would differ if it had served every request at once. A request that was queued or denied gets an
+ * assumed hold from its first attempt on. If it is granted later, that grant is left out, or else a backlog would count
+ * as demand.
+ */
 export class UnmetDemand {
-  /** Each pool's users, in the order of their latest denial. */
-  readonly #pools = new Map<string, { seats: number; readonly users: Map<string, Unmet> }>();
+  /** The next to end is last. */
+  readonly #assumed: Seats[] = [];
+  /** Oldest first. */
+  readonly #late = new Map<string, Seats>();
+  /** A client has several requests only if the queue has shown them to be distinct. */
+  readonly #denied: Map<string, Denied[]>;
+  #extraSeats = 0;
 
-  constructor(stored: readonly Unmet[]) {
-    for (const unmet of stored) this.add(unmet);
+  constructor({ assumed, late, denied }: StoredUnmet = { assumed: [], late: [], denied: [] }) {
+    for (const [seats, endMs] of assumed) this.assume(seats, endMs);
+    for (const [grant, [seats, endMs]] of late) this.grantLate(grant, seats, endMs - assumedMsMax);
+    this.#denied = new Map(denied.map(([client, requests]) => [client, [...requests]]));
   }
 
-  store(atMs: number): readonly Unmet[] {
-    return [...this.#pools.keys()]
-      .sort()
-      .flatMap((pool) => [...this.#pools.get(pool)!.users.values()].filter((unmet) => atMs - unmet.atMs < wantedMs));
+  store(atMs: number): StoredUnmet {
+    this.#expire(atMs);
+    const denied = [...this.#denied]
+      .map(([client, requests]) => [client, requests.filter((one) => isOpen(one, atMs))] as const)
+      .filter(([, requests]) => requests.length > 0);
+    return { assumed: this.#assumed, late: [...this.#late], denied };
   }
 
-  add(unmet: Unmet): void {
-    this.#end(unmet.pool, unmet.user);
-    const pool = entryOf(this.#pools, unmet.pool, () => ({ seats: 0, users: new Map() }));
-    pool.users.set(unmet.user, unmet);
-    pool.seats += unmet.seats;
+  /** The seats or tokens that would be in use besides the real ones. It is negative while a backlog is worked off. */
+  extraSeats(atMs: number): number {
+    this.#expire(atMs);
+    return this.#extraSeats;
   }
 
-  /** Ends what a user still wants, since the user asks again, and returns it. */
-  take({ key }: Gauge, user: string, atMs: number): Unmet | undefined {
-    const unmet = this.#end(key, user);
-    return unmet !== undefined && atMs - unmet.atMs < wantedMs ? unmet : undefined;
+  assume(seats: number, endMs: number): void {
+    const at = firstWhere(this.#assumed, (other) => other[1] < endMs);
+    this.#assumed.splice(at, 0, [seats, endMs]);
+    this.#extraSeats += seats;
   }
 
-  #end(key: string, user: string): Unmet | undefined {
-    const pool = this.#pools.get(key);
-    const unmet = pool?.users.get(user);
-    if (pool === undefined || unmet === undefined) return undefined;
-    pool.seats -= unmet.seats;
-    pool.users.delete(user);
-    return unmet;
+  /** The grant counts again once it has outlasted every assumed hold. */
+  grantLate(grant: string, seats: number, atMs: number): void {
+    this.endGrant(grant);
+    this.#late.set(grant, [seats, atMs + assumedMsMax]);
+    this.#extraSeats -= seats;
   }
 
-  seatsOf({ key }: Gauge, atMs: number): number {
-    const pool = this.#pools.get(key);
-    for (const unmet of pool?.users.values() ?? []) {
-      if (atMs - unmet.atMs < wantedMs) break;
-      this.#end(key, unmet.user);
+  endGrant(grant: string): void {
+    this.#extraSeats += this.#late.get(grant)?.[0] ?? 0;
+    this.#late.delete(grant);
+  }
+
+  /** Remembers a request that its client may repeat. */
+  deny(client: string, { need, endMs }: Unmet, atMs: number): void {
+    entryOf(this.#denied, client, () => []).push({ need, endMs, deniedMs: atMs });
+  }
+
+  /** Removes and returns the denied request that a client repeats, if there is one. */
+  take(client: string, atMs: number): Unmet | undefined {
+    const requests = this.#denied.size === 0 ? undefined : this.#denied.get(client);
+    if (requests === undefined) return undefined;
+    let request = requests.shift();
+    while (request !== undefined && !isOpen(request, atMs)) request = requests.shift();
+    if (requests.length === 0) this.#denied.delete(client);
+    return request;
+  }
+
+  #expire(atMs: number): void {
+    while (this.#assumed.length > 0 && this.#assumed.at(-1)![1] <= atMs) this.#extraSeats -= this.#assumed.pop()![0];
+    for (const [grant, [, endMs]] of this.#late) {
+      if (endMs > atMs) break;
+      this.endGrant(grant);
     }
-    return pool?.seats ?? 0;
   }
 }
+
+const isOpen = ({ endMs, deniedMs }: Denied, atMs: number): boolean => atMs < Math.max(endMs, deniedMs + retryMs);

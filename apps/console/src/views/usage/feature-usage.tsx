@@ -121,7 +121,8 @@ function AdviceBanner({ row, servedFeature, currency }: AdviceProps) {
   if (advice === undefined) return null;
   const { tone, text } = actionOf(advice, row.peopleShort);
   const { action, recommended } = advice;
-  const count = recommended === null || action === 'cancel' ? '' : countText(recommended, unitOf(row));
+  const about = advice.range && action === 'buy' ? 'about ' : '';
+  const count = recommended === null || action === 'cancel' ? '' : about + countText(recommended, unitOf(row));
   const money = yearlyText(advice.centsPerYear, currency);
   const evidence = evidenceText(row);
   const sentences = [

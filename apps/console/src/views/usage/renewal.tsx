@@ -110,6 +110,11 @@ function Recommendation({ row: { advice, peopleShort } }: { readonly row: Featur
     <>
       <Badge tone={tone}>{text}</Badge>{' '}
       <b class="recommended">{advice.recommended === null ? '' : numberText(advice.recommended)}</b>{' '}
+      {advice.range && (
+        <small class="below">
+          estimate: {numberText(advice.range.low)} to {numberText(advice.range.high)}
+        </small>
+      )}{' '}
       {advice.due && <small class="below">due {advice.due}</small>}
     </>
   );

@@ -18,7 +18,7 @@ export function showFeatures({ features = [], costs, target }: Usage, column: So
       return [
         ...figuresOf(use),
         ...priced,
-        String(use.advice?.recommended ?? '-'),
+        recommendedText(use.advice),
         adviceText(use.advice),
         plain(use.advice?.due ?? ''),
       ];
@@ -46,6 +46,11 @@ function figuresOf(use: FeatureUse): string[] {
     warningText(use.peopleShort),
     warningText(use.denied.policy.people),
   ];
+}
+
+function recommendedText(advice: Advice | undefined): string {
+  const { recommended, range } = advice ?? {};
+  return `${recommended ?? '-'}${range ? ` (${range.low} to ${range.high})` : ''}`;
 }
 
 function adviceText(advice: Advice | undefined): string {

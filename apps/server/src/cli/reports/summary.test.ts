@@ -36,6 +36,18 @@ it.each(['--verify', '--no-verify'])('advises for the chosen target with %s', as
   expect((await lic('report', example, flag, '--target', '97.5')).stdout).toContain('for a target of 97.5 %');
 });
 
+it('gives a range if most of the demand is estimated from denials', async () => {
+  const denial = { kind: 'denied', code: 'NO_SEATS', feature: 'compare', count: 1, user: 'batch' };
+  const denials = Array.from({ length: 10 }, (_, at) => ({ ...denial, host: `node${at}` }));
+  const monthLater = { kind: 'opened', at: '2027-01-18T12:00:00.000Z' };
+  await using directory = await continued(grant('ana', 1), grant('ben', 2), ...denials, monthLater);
+  const { features } = JSON.parse((await lic('report', directory.path, '--json')).stdout);
+  expect(features[0].advice).toMatchObject({ recommended: 16, range: { low: 7, high: 21 } });
+  const { stdout } = await lic('report', directory.path);
+  expect(stdout).toMatch(/ 16 \(7 to 21\) +buy 14 /);
+  expect(stdout).toContain('Demand above 2 seats is estimated from denials and waits');
+});
+
 it('uses the days and times of a zone', async () => {
   const day = ['--from', '2026-12-17', '--to', '2026-12-17', '--zone', 'Asia/Tokyo'];
   expect((await lic('report', example, ...day)).stdout).toContain(
