@@ -42,7 +42,7 @@ export class StoreChain {
     this.#places = places;
     this.#key = key;
     this.#logger = logger;
-    this.#memory = memories.get(places.scope) ?? new Map();
+    this.#memory = memories.get(places.scope) ?? new Map<string, StoredLicense>();
     memories.set(places.scope, this.#memory);
   }
 
