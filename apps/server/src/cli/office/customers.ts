@@ -1,5 +1,5 @@
 import { type Customer, type CustomerRecord, customersCsv, describeProducts, Office } from '@lic/vendor';
-import { plain, print, printError, printTable, writeOut } from '../../output/print.ts';
+import { plain, print, printError, printTable, visible, writeOut } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import type { OfficeOptions } from './office.ts';
 import { checkLicenseOutput, writeOutput } from './output-file.ts';
@@ -30,12 +30,19 @@ async function showAll(office: Office, { ending, csv, revoked, json, out }: Cust
   const isDate = typeof ending === 'string';
   const list = await office.customers(isDate ? { endingBy: ending } : { endingDays: ending });
   if (revoked === true) print(JSON.stringify(await office.revoked(), null, json === true ? 0 : 2));
-  else if (json === true) print(JSON.stringify({ customers: list }));
+  else if (json === true) printJson(list);
   else if (csv === true) writeOut(customersCsv(list));
   else if (list.length > 0) printList(list);
   else if (ending === undefined) print('No customers yet.');
   else print(`No license ends ${isDate ? `by ${ending}` : `within ${ending} days`}.`);
   return list;
+}
+
+/** Prints in pieces, because one string and its copies would take more memory than the list does. */
+function printJson(list: readonly Customer[]): void {
+  writeOut('{"customers":[');
+  for (const [at, one] of list.entries()) writeOut(`${at === 0 ? '' : ','}${visible(JSON.stringify(one))}`);
+  print(']}');
 }
 
 function printList(list: readonly Customer[]): void {
