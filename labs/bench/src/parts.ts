@@ -17,6 +17,7 @@ import { measureDisk } from './floor/disk-rate.ts';
 import { measureFirstCheckouts } from './jobs/first-checkouts.ts';
 import { measureShortJobs } from './jobs/short-jobs.ts';
 import { printLedgerCosts } from './ledger/report.ts';
+import { measureOffice } from './office/office-costs.ts';
 import { measureColdStarts } from './peak-load/cold-start.ts';
 import { measurePeakFailovers } from './peak-load/failover.ts';
 import type { ClientModules } from './peak-load/messages.ts';
@@ -105,4 +106,5 @@ export const parts: Readonly<Record<string, Part>> = {
   },
   ledger: ({ ledgerGrants }, report) => printLedgerCosts(ledgerGrants, (line) => report.note(line)),
   usage: ({ usage }, report) => measureUsageReports(usage, report),
+  office: ({ office }, report) => measureOffice(office, report),
 };

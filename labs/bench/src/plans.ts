@@ -1,5 +1,6 @@
 import type { ClientsPlan } from './clients/client-costs.ts';
 import type { WorkersPlan } from './clients/many-workers.ts';
+import type { OfficePlan } from './office/office-costs.ts';
 import { coldStartLoads, failoverLoads, type PeakLoad, parseLoads } from './peak-load/loads.ts';
 import type { NewVersionPlan } from './scale/new-version.ts';
 import type { SizingPlan } from './scale/unit-costs.ts';
@@ -26,6 +27,7 @@ export interface Plan {
   readonly workers: WorkersPlan;
   readonly ledgerGrants: readonly number[];
   readonly usage: UsagePlan;
+  readonly office: OfficePlan;
 }
 
 const full: Plan = {
@@ -45,6 +47,7 @@ const full: Plan = {
   workers: { rounds: 5, workers: 400, turns: 20 },
   ledgerGrants: [1_000, 100_000, 1_000_000],
   usage: { site: 'year', rounds: 5, coldViews: 1, seconds: 20 },
+  office: { customers: 50_000, rounds: 5 },
 };
 
 const quick: Plan = {
@@ -62,6 +65,7 @@ const quick: Plan = {
   clients: { rounds: 7, cpuMsMin: 200, heartbeats: 8 },
   ledgerGrants: [1_000, 100_000],
   usage: { ...full.usage, site: 'full', rounds: 3, seconds: 3 },
+  office: { customers: 5_000, rounds: 3 },
 };
 
 /** The run for docs/internals/benchmarks.md and docs/operations/sizing.md. */
@@ -92,6 +96,7 @@ const tiny: Plan = {
   workers: { rounds: 1, workers: 10, turns: 1 },
   ledgerGrants: [1_000],
   usage: { site: 'small', rounds: 1, coldViews: 1, seconds: 0.1 },
+  office: { customers: 100, rounds: 1 },
 };
 
 export const plans = { full, quick, docs, tiny } as const;

@@ -1,0 +1,31 @@
+import { createHash } from 'node:crypto';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+const sha256 = (text: string) => createHash('sha256').update(text);
+
+/** As docs/reference/vendor-office.md defines it. `lic customers` refuses a journal in any other place. */
+function journalPath(office: string, customer: string): string {
+  return join(office, 'journals', sha256(customer).digest('hex').slice(0, 2), `${customer}.jsonl`);
+}
+
+/**
+ * Copies a customer's journal under other names and server keys, because signing all orders would take hours. The
+ * copies get empty directories for their license files, which only their own orders would read.
+ */
+export function copyCustomer(office: string, customer: string, copies: number): void {
+  // These hashes would be wrong in a copy. Without them, each entry follows the one before.
+  const journal = readFileSync(journalPath(office, customer), 'utf8').replaceAll(/"follows":\[.*?],/g, '');
+  const keyEnds = [...new Set(journal.match(/"key":"[^"]+/g))].map((key) => key.slice(-20));
+  for (let number = 1; number <= copies; number++) {
+    const name = `customer-${number}`;
+    const copy = keyEnds.reduce(
+      (text, end) => text.replaceAll(end, sha256(`${name}${end}`).digest('base64url').slice(-end.length)),
+      journal.replaceAll(customer, name),
+    );
+    const path = journalPath(office, name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, copy);
+    mkdirSync(join(office, 'licenses', name));
+  }
+}
