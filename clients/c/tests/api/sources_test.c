@@ -112,7 +112,7 @@ void test_sources(void) {
   lic_client *client = open_with(NULL);
   installs_all_or_nothing(client, &license);
   installs_a_mail_in_utf16(client, license.bytes, path);
-  expect_path("a malformed setting:", path);
+  expect_path("./missing", path);
   a_seat_outlasts_its_file(client, path);
   lic_close(client);
 
