@@ -42,7 +42,7 @@ public final class Machine {
     String none =
         site.isWindows()
             ? "The Windows registry can't be read, so this machine has no host id. Allow reg.exe or"
-                  + " PowerShell"
+                + " PowerShell"
             : "This machine has no host id. Give it a machine id";
     return knownId()
         .map(id -> "This machine's host id is " + id + ".")
