@@ -143,6 +143,15 @@ describe('a wrong clock', () => {
     expect(await codeOf((await start(15)).checkout('merge'))).toBe('granted');
   });
 
+  test('is not remembered by a client that had no seat', async () => {
+    const { start, store } = await machineWith(paid);
+    await start(100);
+    const license = await start(400);
+    store.text = undefined;
+    license.runtime.stepWall(-390 * dayMs);
+    expect(await codeOf(license.checkout('compare'))).toBe('granted');
+  });
+
   test('does not undo daily use', async () => {
     const { start } = await machineWith({ expiresAt: '2028-12-31' });
     for (const day of [0, 1, 2, 3]) await start(day);

@@ -71,7 +71,7 @@ export class StoredLedger {
   readonly #stores: StoreChain;
   readonly #opener: Opener;
   #edition: Edition;
-  /** The last transaction that this process has written, and the monotonic clock at that moment. */
+  /** The last transaction in which this client used the license, and the monotonic clock at that moment. */
   #written: { readonly atMs: number; readonly record: TimeRecord; readonly monotonicMs: number } | undefined;
 
   /** `signed` must have been verified. */
@@ -111,7 +111,7 @@ export class StoredLedger {
       return { ...decision, ...(await changeOf(edition.signed, stored, { ...work, ...decision })), monotonicMs };
     }, work.signal);
     const { reply, reading, monotonicMs } = outcome;
-    if (outcome.next !== undefined) this.#written = { ...reading, monotonicMs };
+    if (!outcome.isOptional) this.#written = { ...reading, monotonicMs };
     if (reply?.kind !== 'denied') return outcome;
     const denial = await localDenial(reply.denial, { license: edition.signed, wallMs: runtime.now(), machine });
     return { ...outcome, reply: { ...reply, denial } };

@@ -161,7 +161,7 @@ public final class LocalSource implements SeatSource {
                 }
                 return transaction;
               });
-      if (done.isWritten()) {
+      if (done.isWritten() && !done.isIdle()) {
         apply(done, edition);
       }
       if (done.denial != null) {
