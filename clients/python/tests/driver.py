@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import sys
 import threading
 import traceback
@@ -167,8 +168,11 @@ class Driver:
         return report
 
     def _print(self, **fields: object) -> None:
+        line = f"{json.dumps(fields)}\n".encode()
+        # Python aborts at its exit if a daemon thread holds the lock of sys.stdout.
         with self._output:
-            print(json.dumps(fields), flush=True)
+            while line:
+                line = line[os.write(sys.stdout.fileno(), line) :]
 
 
 def _check_fields(command: Fields) -> None:

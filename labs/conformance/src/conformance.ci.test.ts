@@ -42,7 +42,8 @@ describe.for(clients)('the client for $name', (client) => {
 it('the differential test passes its fixed cases and its first seeds', { timeout: suiteMsMax }, async ({ skip }) => {
   const missing = missingForSearch(clients);
   skip(missing !== '', missing);
-  const ids = [...Object.keys(fixedCases), ...seedsFrom(0, 150)];
+  // In the last two, clients remembered an end that only a denial had recorded.
+  const ids = [...Object.keys(fixedCases), ...seedsFrom(0, 150), 318232783, 318232946];
   const findings = await search({ teams: clients.map((client) => [client]), ids, directory: directory.path });
   expect(findings.map(({ report }) => report)).toEqual([]);
 });
