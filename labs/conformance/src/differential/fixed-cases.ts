@@ -76,6 +76,16 @@ export const fixedCases: Cases = {
     'checkout, full /home, quit, run, run',
     'seat:1 seat:1 seat:1',
   ),
+  'another client of the process sees a checkin that the full disk has missed': history(
+    { count: 2 },
+    'checkout 0, checkout 0, full /home, checkin 0, run 2',
+    'seat:1 seat:2 seat:1',
+  ),
+  'another client of the process sees a checkout that the full disk has missed': history(
+    { count: 2 },
+    'checkout 0, full /home, checkout 0, ok /home, run 2',
+    'seat:1 seat:2 NO_SEATS',
+  ),
   "a checkin reaches the user's store if the machine's is full": history(
     permanent,
     'run, full /var/lib, run, run',

@@ -52,6 +52,16 @@ export const grantsIn = (reply: LedgerReply | undefined): readonly GrantView[] =
 const areSameSeats = (a: SeatsTaken, b: SeatsTaken): boolean =>
   a.feature === b.feature && a.version === b.version && a.count === b.count;
 
+/** The seats that are left when each of `taken` has removed an equal one. */
+function without(seats: readonly SeatsTaken[], taken: readonly SeatsTaken[]): readonly SeatsTaken[] {
+  const left = [...seats];
+  for (const seat of taken) {
+    const at = left.findIndex((one) => areSameSeats(one, seat));
+    if (at >= 0) left.splice(at, 1);
+  }
+  return left;
+}
+
 /** The release of seats that were granted earlier, which every maintenance period covers. */
 const releasedAt = '1970-01-01';
 
@@ -105,6 +115,9 @@ export class LedgerTransaction {
   /** Ends what has expired, frees the seats of processes that have ended, and finds the silent holders. */
   upkeep(): void {
     this.apply({ kind: 'tick' });
+    // A full disk may have missed a checkin. The holder's list counts, and its client takes those grants again.
+    for (const [id, { seats }] of this.#holders)
+      if (id !== this.#opener.id && without(this.#grants(id).map(poolOf), seats).length > 0) this.#endGrants(id);
     const silent: { readonly id: string; readonly seenMs: number }[] = [];
     for (const [id, { processId, seenMs }] of new Map<string, StoredSession | Holder>([
       ...this.#sessions,
@@ -167,16 +180,20 @@ export class LedgerTransaction {
   }
 
   #remove(id: string): void {
+    this.#endGrants(id);
+    this.#holders.delete(id);
+  }
+
+  #endGrants(id: string): void {
     const session = this.#sessions.get(id);
     const view = session && this.ledger.session(session.id);
     if (view) this.apply({ kind: 'reclaim', session: session.id, silentMs: view.holdMsMax });
-    this.#holders.delete(id);
   }
 
   /** A holder's seats that have no grant: those of other languages, and those that another edition has ended. */
   #seatsOutsideLedger(id: string, { seats }: Holder): readonly SeatsTaken[] {
     const granted = this.#grants(id).flatMap((grant) => (grant.ending === undefined ? [poolOf(grant)] : []));
-    return seats.filter((seat) => !granted.some((one) => areSameSeats(one, seat)));
+    return without(seats, granted);
   }
 
   /** Checks out the other holders' seats that the ledger lacks, so that it counts them. Returns the sessions' keys. */
