@@ -44,6 +44,7 @@ export interface World {
 
 /** How far a transaction gets in a store. */
 interface Access {
+  readonly path: string | number;
   readonly store: Store;
   readonly canLock: boolean;
   readonly canWrite: boolean;
@@ -57,8 +58,7 @@ function filesOf({ logins, mode }: History, { stores, disks }: World, process: n
   const isRoot = login.user === 'root';
   const access = (path: string, disk: DiskState, mayLock = true, mayReplace = true): Access => {
     const canLock = mayLock && disk !== 'read-only';
-    if (canLock) stores[path] ??= {};
-    return { store: stores[path] ?? {}, canLock, canWrite: canLock && mayReplace && disk === 'ok' };
+    return { path, store: stores[path] ?? {}, canLock, canWrite: canLock && mayReplace && disk === 'ok' };
   };
   const mayReplace = isRoot || mode !== '1777' || (stores['/var/lib']?.owner ?? login.user) === login.user;
   const shared =
@@ -73,14 +73,15 @@ function filesOf({ logins, mode }: History, { stores, disks }: World, process: n
 export function transact(history: History, world: World, program: Program, isCheckout: boolean): Outcome {
   const process = processOf(program.number);
   const memory = world.stores[process] ?? {};
-  world.stores[process] = memory;
-  const places = [...filesOf(history, world, process), { store: memory, canLock: true, canWrite: true }];
+  const places = [...filesOf(history, world, process), { path: process, store: memory, canLock: true, canWrite: true }];
   const other = places.find(({ store }) => store.record)?.store.record;
   const owner = history.logins[process]?.user;
   let isPastDamage = false;
-  for (const { store, canLock, canWrite } of places) {
+  for (const { path, store, canLock, canWrite } of places) {
     isPastDamage ||= canLock && store.isDamaged === true;
     if (!canLock || store.isDamaged) continue;
+    // A user's directory exists from the first transaction that gets this far.
+    world.stores[path] = store;
     const stored = completed(process, { own: store.record, other, memory: memory.record });
     const { outcome, record, seats } = decide(world, program, stored, isCheckout);
     if (outcome.code === 'CLOCK_SET_BACK') return outcome;
