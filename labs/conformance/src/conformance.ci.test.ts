@@ -42,8 +42,11 @@ describe.for(clients)('the client for $name', (client) => {
 it('the differential test passes its fixed cases and its first seeds', { timeout: suiteMsMax }, async ({ skip }) => {
   const missing = missingForSearch(clients);
   skip(missing !== '', missing);
-  // In the last two, clients remembered an end that only a denial had recorded.
-  const ids = [...Object.keys(fixedCases), ...seedsFrom(0, 150), 318232783, 318232946];
+  const seedsThatFoundBugs = [
+    318232946, // A client forgets an end that only a denial has recorded.
+    12670240, // A malformed setting does not stop a running client whose last file is removed.
+  ];
+  const ids = [...Object.keys(fixedCases), ...seedsFrom(0, 150), ...seedsThatFoundBugs];
   const findings = await search({ teams: clients.map((client) => [client]), ids, directory: directory.path });
   expect(findings.map(({ report }) => report)).toEqual([]);
 });

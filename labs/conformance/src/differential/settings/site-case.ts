@@ -54,7 +54,7 @@ class Visit {
     }
     await this.#writeFiles();
     for (const action of this.#site.actions) {
-      if (!this.#model.isStopped) await this.#act(action);
+      if (this.#product !== undefined || !this.#model.isStopped) await this.#act(action);
       else
         return void (await expectError(
           this.#open().then((one) => one.checkout('cad')),

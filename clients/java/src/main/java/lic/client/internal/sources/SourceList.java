@@ -37,6 +37,7 @@ final class SourceList {
   private final Map<String, ServerSource> servers = new ConcurrentHashMap<>();
   private List<Setting> settings = List.of();
   private Group trial;
+  private boolean hasStarted;
   private volatile boolean isClosed;
 
   SourceList(Options options, Clocks clocks, Threads threads) {
@@ -59,8 +60,9 @@ final class SourceList {
                 : List.of());
     // A user who is told to write or correct a setting need not restart the product.
     if (settings.isEmpty() || settings.get(0).error() != null) {
-      readSettings(installed.licenses.isEmpty());
+      readSettings(!hasStarted && installed.licenses.isEmpty());
     }
+    hasStarted = true;
     var groups = new ArrayList<>(List.of(installed));
     boolean areGeneral = true;
     for (Setting setting : settings) {
@@ -93,7 +95,7 @@ final class SourceList {
     return waits;
   }
 
-  private void readSettings(boolean areOnlySources) {
+  private void readSettings(boolean mayStopClient) {
     settings = options.servers() == null ? options.places().read() : List.of(options.servers());
     for (Setting one : settings) {
       options
@@ -106,7 +108,7 @@ final class SourceList {
               one.addresses(),
               "paths",
               one.paths());
-      if (areOnlySources
+      if (mayStopClient
           && one == settings.get(0)
           && one.error() != null
           && !one.origin().isGeneral()) {
