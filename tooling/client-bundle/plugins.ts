@@ -45,7 +45,9 @@ export const narrowIndex = (root: string): Plugin => ({
 export const fewChunks: Plugin = {
   name: 'few chunks',
   setup(build) {
-    build.onLoad({ filter: /node[\\/]sources[\\/](source-order|local-licenses|install)\.ts$/ }, ({ path }) => ({
+    const filter =
+      /node[\\/](sources[\\/](source-order|local-licenses|install)|activation[\\/](activations|post))\.ts$/;
+    build.onLoad({ filter }, ({ path }) => ({
       contents: `${readFileSync(path, 'utf8')}export {} from '../../node.ts';`,
       loader: 'ts',
     }));

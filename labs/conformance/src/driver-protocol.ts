@@ -34,6 +34,7 @@ export const commandSchema = z.discriminatedUnion('do', [
     licenseStore: z.string().optional(),
     retake: z.boolean().optional(),
     proxy: z.string().optional(),
+    activation: z.string().optional(),
     ...trust,
   }),
   command('checkout', {
@@ -44,6 +45,11 @@ export const commandSchema = z.discriminatedUnion('do', [
   }),
   command('features', { client: handle }),
   command('install', { client: handle, text: z.string() }),
+  command('activate', { client: handle, key: z.string() }),
+  command('activations', { client: handle }),
+  command('refresh', { client: handle }),
+  command('deactivate', { client: handle, licenseId: z.string().optional() }),
+  command('activationRequest', { client: handle, key: z.string() }),
   command('hostId', {}),
   command('cancel', { call: z.int() }),
   command('holds', { seat: handle }),
@@ -89,6 +95,18 @@ const seatSchema = z.object({
 /** What a driver reports of a seat. */
 export type SeatFacts = z.infer<typeof seatSchema>;
 
+const activationSchema = z.object({
+  licenseId: z.string(),
+  licensee: z.string(),
+  paidUntilMs: optional(z.number()),
+  fileEndsAtMs: optional(z.number()),
+  isRunningOut: z.boolean(),
+  problem: optional(z.string()),
+});
+
+/** What a driver reports of an activation. */
+export type ActivationFacts = z.infer<typeof activationSchema>;
+
 /** The answer to any command. */
 export const answerSchema = z.object({
   id: z.int(),
@@ -97,6 +115,8 @@ export const answerSchema = z.object({
   message: optional(z.string()),
   seats: optional(z.array(seatSchema)),
   features: optional(z.array(seatSchema.omit({ count: true }))),
+  activations: optional(z.array(activationSchema)),
+  text: optional(z.string()),
   hostId: optional(z.string()),
   path: optional(z.string()),
   holds: optional(z.boolean()),

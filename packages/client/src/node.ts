@@ -4,12 +4,16 @@
  *
  * @packageDocumentation
  */
+export { type ActivateLicenseOptions, activateLicense } from './node/activation/activate-license.ts';
+export type { Activation, ActivationCalls } from './node/activation/activation.ts';
+export { postToVendor } from './node/activation/post-to-vendor.ts';
+export { checkedVendorUrl, type VendorProxy, type VendorRequest } from './node/activation/vendor-request.ts';
 export { fileBorrowStore, fileLicenseStore } from './node/file-stores.ts';
 export { hostHere } from './node/host-facts.ts';
 export { parseServers } from './node/parse-servers.ts';
 export { type ServersFromOptions, serversFrom } from './node/servers-from.ts';
 export { type InstallLicenseOptions, installLicense } from './node/sources/install-license.ts';
-export { createClient, type NodeClient } from './node/sources/node-client.ts';
+export { type ActivatingClient, createClient, type NodeClient } from './node/sources/node-client.ts';
 export type { NodeClientOptions, SourceOptions } from './node/sources/node-options.ts';
 export { parseSetting, type Setting } from './node/sources/setting.ts';
 export { thisMachine } from './node/this-machine.ts';

@@ -207,6 +207,8 @@ export interface Transport {
    * latter.
    */
   readonly withTls?: Readonly<Record<string, string>>;
+  /** The transport's option `proxy`, through which a client also reaches its vendor. */
+  readonly proxy?: ((to: never) => Promise<unknown>) | undefined;
   /**
    * Opens a connection to `address`: `scheme://host:port`, or for a scheme without ports e.g. `unix:///run/lic.sock`.
    */

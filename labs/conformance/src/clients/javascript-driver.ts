@@ -1,13 +1,13 @@
 // The driver of `@lic/client`: a program, and the reference for the drivers of other languages.
 import { createInterface } from 'node:readline';
 import { type Grant, type LicensedFeature, type OpenBorrow, openBorrow } from '@lic/client';
-import { createClient, fileBorrowStore, hostHere, type NodeClient, thisMachine } from '@lic/client/node';
+import { type ActivatingClient, createClient, fileBorrowStore, hostHere, thisMachine } from '@lic/client/node';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { httpProxy, tls } from '@lic/transport-tcp';
 import * as z from 'zod';
 import { commandSchema, type Fields } from '../driver-protocol.ts';
 
-const clients = new Map<number, NodeClient>();
+const clients = new Map<number, ActivatingClient>();
 const grants = new Map<number, Grant>();
 const borrows = new Map<number, OpenBorrow>();
 const checkouts = new Map<number, AbortController>();
@@ -29,7 +29,7 @@ function trustOf({ vendorKeys, revokedLicenses, revokedServerKeys }: Fields<'ope
 function open(command: Fields<'open'>): void {
   const { vendor, servers, user, host, controlWaitMs, localLicenses, trial, licenseStore, retake } = command;
   const transports = [tls({ proxy: httpProxy(command.proxy) })];
-  const sources = { vendor, servers, localLicenses, trial, licenseStore };
+  const sources = { vendor, servers, localLicenses, trial, licenseStore, activation: command.activation };
   const defaults = thisMachine.identity();
   const identity = user || host ? { user: user ?? defaults.user, host: host ?? defaults.host } : undefined;
   const options = { ...sources, transports, identity, controlWaitMs, retake };
@@ -93,6 +93,15 @@ async function carryOut(id: number, fields: object): Promise<unknown> {
       return { features: (await find(clients, command.client).features()).map(factsOf) };
     case 'install':
       return { path: await find(clients, command.client).install(command.text) };
+    case 'activate':
+      return { activations: [await find(clients, command.client).activate(command.key)] };
+    case 'activations':
+    case 'refresh':
+      return { activations: await find(clients, command.client)[command.do]() };
+    case 'deactivate':
+      return find(clients, command.client).deactivate(command.licenseId);
+    case 'activationRequest':
+      return { text: await find(clients, command.client).activationRequest(command.key) };
     case 'hostId': {
       const { hostId, reason } = await hostHere();
       if (reason !== undefined) throw new LicError('HOST_ID_UNKNOWN', reason);

@@ -1,5 +1,5 @@
 import { sleep } from '@lic/support/waiting';
-import type { Answer, Command, DriverEvent, Fields, SeatFacts } from '../driver-protocol.ts';
+import type { ActivationFacts, Answer, Command, DriverEvent, Fields, SeatFacts } from '../driver-protocol.ts';
 import type { Call, Driver } from './driver.ts';
 import { expectEqual, expectThat, Refusal } from './expectations.ts';
 import type { Trace } from './trace.ts';
@@ -173,6 +173,28 @@ export class Product {
   /** Resolves to the path of the saved license. */
   async install(text: string): Promise<string> {
     return (await answerTo(this.#send({ do: 'install', client: this.#client, text }))).path ?? '';
+  }
+
+  async activate(key: string): Promise<ActivationFacts> {
+    const { activations = [] } = await answerTo(this.#send({ do: 'activate', client: this.#client, key }));
+    expectEqual('the number of "activations"', activations.length, 1);
+    return activations[0]!;
+  }
+
+  async activations(): Promise<readonly ActivationFacts[]> {
+    return (await answerTo(this.#send({ do: 'activations', client: this.#client }))).activations ?? [];
+  }
+
+  async refresh(): Promise<readonly ActivationFacts[]> {
+    return (await answerTo(this.#send({ do: 'refresh', client: this.#client }))).activations ?? [];
+  }
+
+  async deactivate(licenseId?: string): Promise<void> {
+    await answerTo(this.#send({ do: 'deactivate', client: this.#client, licenseId }));
+  }
+
+  async activationRequest(key: string): Promise<string> {
+    return (await answerTo(this.#send({ do: 'activationRequest', client: this.#client, key }))).text ?? '';
   }
 
   async presentBorrow(file: string): Promise<void> {

@@ -1,4 +1,4 @@
-import { constants, mkdir, open, stat } from 'node:fs/promises';
+import { chmod, constants, mkdir, open, stat } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { dirname } from 'node:path';
 import { errorCode } from '@lic/interfaces';
@@ -65,4 +65,16 @@ async function openToAll(path: string): Promise<void> {
   // Some file systems have no modes.
   await directory.chmod(0o777).catch(() => {});
   await directory.close();
+}
+
+/** Creates the machine's license directory, which every user must be able to enter, whatever the umask. */
+export async function makeMachineDirectory(directory: string): Promise<void> {
+  for (const path of [dirname(directory), directory]) {
+    try {
+      await mkdir(path, 0o755);
+      await chmod(path, 0o755);
+    } catch (error) {
+      if (errorCode(error) !== 'EEXIST') throw error;
+    }
+  }
 }

@@ -92,6 +92,7 @@ export function socketTransport(
     return {
       schemes: known,
       withTls: { [schemes.plain]: schemes.secure },
+      proxy: options.proxy,
       async dial(address, dialOptions = {}) {
         const parsed = parseAddress(address, known, 1);
         const ready = loaded ?? (await load());

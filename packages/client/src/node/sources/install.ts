@@ -1,9 +1,8 @@
-import { chmod, mkdir } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { endText, featureGraceEndMs, type License, licenseLimits, unpackFeatures } from '@lic/core';
-import { errorCode, errorMessage, isLicError, LicError, type Runtime } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError, type Runtime } from '@lic/interfaces';
 import { mustBe } from '../../options/arguments.ts';
-import { makeUserDirectory } from '../directories.ts';
+import { makeMachineDirectory, makeUserDirectory } from '../directories.ts';
 import { fileLicenseStore } from '../file-stores.ts';
 import { isVendorName, licenseDirectories } from '../setting-places.ts';
 import { checkLicenses, type LicenseChecks } from './check-licenses.ts';
@@ -92,16 +91,4 @@ async function hasLaterEdition(path: string, { issuedAt }: License, checks: Lice
   const [file] = await readLicenseFiles(path, 'file');
   const present = await checkLicenses(file?.content ?? '', { kind: 'file', path }, checks);
   return present.some(({ license }) => !isLicError(license) && Date.parse(license.issuedAt) > Date.parse(issuedAt));
-}
-
-/** Every user must be able to enter the new directories, whatever the umask. */
-async function makeMachineDirectory(directory: string): Promise<void> {
-  for (const path of [dirname(directory), directory]) {
-    try {
-      await mkdir(path, 0o755);
-      await chmod(path, 0o755);
-    } catch (error) {
-      if (errorCode(error) !== 'EEXIST') throw error;
-    }
-  }
 }

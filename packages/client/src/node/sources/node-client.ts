@@ -5,7 +5,7 @@ import type { ClientEvents, ProductClient } from '../../client-interface.ts';
 import { Emitter } from '../../emitter.ts';
 import { closedError } from '../../errors.ts';
 import { type Grant, HeldGrant } from '../../grant.ts';
-import { checkedSeveral, checkOperation } from '../../options/arguments.ts';
+import { checkedSeveral, checkOperation, invalid } from '../../options/arguments.ts';
 import { shownKey } from '../../options/booking-key.ts';
 import { checkedLogger } from '../../options/client-logger.ts';
 import type { CheckoutOptions, ClientOptions } from '../../options/options.ts';
@@ -13,13 +13,15 @@ import { checkedRevoked } from '../../options/revoked.ts';
 import { chooseTransports } from '../../options/transport-choice.ts';
 import { checkedKeys, checkedTrust } from '../../options/vendor-keys.ts';
 import { RetakenGrants } from '../../retaken-grants.ts';
+import type { ActivationCalls } from '../activation/activation.ts';
+import type { VendorProxy } from '../activation/vendor-request.ts';
 import { withDiagnosticLog } from './diagnostic-log.ts';
 import { findSettings } from './find-settings.ts';
 import { commonOptions, type NodeClientOptions } from './node-options.ts';
 import type { AllSources, SourceCalls } from './source.ts';
 import type { SourceListParts } from './source-list.ts';
 
-/** What `createClient` of `@lic/client/node` returns. */
+/** A client with all of the customer's sources. */
 export interface NodeClient extends ProductClient {
   /**
    * Verifies a license that the user was sent, and saves it in the vendor's license directory, where the next checkout
@@ -29,16 +31,20 @@ export interface NodeClient extends ProductClient {
   install(text: string | Uint8Array): Promise<string>;
 }
 
+/** What `createClient` of `@lic/client/node` returns. */
+export interface ActivatingClient extends NodeClient, ActivationCalls {}
+
 /**
  * Creates a client that takes its seats from the customer's license files and servers, or else from the product's
  * trial. Throws `INVALID_ARGUMENT`, `ADDRESS_INVALID` or `SERVERS_NOT_CONFIGURED`. A file that can't be used shows in
  * the errors of calls.
  */
-export function createClient(options: NodeClientOptions): NodeClient {
-  return new SourcesClient(options, commonOptions(options));
+export function createClient(options: NodeClientOptions): ActivatingClient {
+  const common = commonOptions(options);
+  return new SourcesClient(options.activation === undefined ? options : { ...options, localLicenses: true }, common);
 }
 
-class SourcesClient extends Emitter<ClientEvents> implements NodeClient {
+class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
   readonly #logger: Logger;
   readonly #parts: SourceListParts;
   readonly #retaken: RetakenGrants | undefined;
@@ -46,7 +52,7 @@ class SourcesClient extends Emitter<ClientEvents> implements NodeClient {
   #closed: Promise<void> | undefined;
 
   constructor(options: NodeClientOptions, common: ClientOptions) {
-    const { runtime = platformRuntime, vendor, localLicenses, licenseStore } = options;
+    const { runtime = platformRuntime, vendor, localLicenses, licenseStore, activation } = options;
     const logger = withDiagnosticLog(checkedLogger(common.logger), runtime);
     super(logger, clientEventNames);
     this.#logger = logger;
@@ -63,7 +69,8 @@ class SourcesClient extends Emitter<ClientEvents> implements NodeClient {
       this.#connect({ ...common, servers, serversOrigin, transports, booking, logger, retake: false });
     const product = { vendor, localLicenses, licenseStore, identity: common.identity, schemes: choice.schemes };
     this.#parts = { ...plan, ...trust, ...product, runtime, logger, connect };
-    this.#sources = openSources(this.#parts);
+    const proxy = options.proxy ?? (choice.transports.find((one) => one.proxy)?.proxy as VendorProxy | undefined);
+    this.#sources = activation === undefined ? openSources(this.#parts) : openActivated(this.#parts, activation, proxy);
     // Each call reports a failure.
     this.#sources.catch(() => {});
   }
@@ -95,6 +102,13 @@ class SourcesClient extends Emitter<ClientEvents> implements NodeClient {
   presentBorrow: ProductClient['presentBorrow'] = (store) => this.#atServers((client) => client.presentBorrow(store));
   status: ProductClient['status'] = (options) => this.#atServers((client) => client.status(options));
   admin: ProductClient['admin'] = (...args) => this.#atServers((client) => client.admin(...args));
+
+  activate: ActivationCalls['activate'] = async (key) => (await this.#activations()).activate(key);
+  activations: ActivationCalls['activations'] = async () => (await this.#activations()).activations();
+  refresh: ActivationCalls['refresh'] = async () => (await this.#activations()).refresh();
+  deactivate: ActivationCalls['deactivate'] = async (licenseId) => (await this.#activations()).deactivate(licenseId);
+  activationRequest: ActivationCalls['activationRequest'] = async (key) =>
+    (await this.#activations()).activationRequest(key);
 
   async install(text: string | Uint8Array): Promise<string> {
     await this.#openSources();
@@ -142,6 +156,12 @@ class SourcesClient extends Emitter<ClientEvents> implements NodeClient {
     return sources;
   }
 
+  async #activations(): Promise<ActivationCalls> {
+    const sources = await this.#openSources();
+    if ('atServers' in sources && sources.activations) return sources.activations;
+    throw invalid('activation', 'This product takes no license keys: it lacks the option "activation".');
+  }
+
   async #atServers<Result>(call: (client: ProductClient) => Promise<Result>): Promise<Result> {
     const sources = await this.#openSources();
     return 'atServers' in sources ? sources.atServers(call) : call(sources);
@@ -164,4 +184,12 @@ function openSources(parts: SourceListParts): Promise<ProductClient | AllSources
   if (only && !only.error && !parts.trial && only.paths.length + others.length + parts.directories.length === 0)
     return Promise.resolve(parts.connect(only));
   return import('./source-order.ts').then(({ SourceOrder }) => new SourceOrder(parts));
+}
+
+async function openActivated(parts: SourceListParts, url: string, proxy: VendorProxy | undefined): Promise<AllSources> {
+  const [{ SourceOrder }, { Activations }] = await Promise.all([
+    import('./source-order.ts'),
+    import('../activation/activations.ts'),
+  ]);
+  return new SourceOrder(parts, (rescan) => new Activations({ ...parts, url, proxy, rescan }));
 }

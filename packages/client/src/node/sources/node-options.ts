@@ -1,6 +1,8 @@
-import { checkClientSettings, checkOptions, mustBe } from '../../options/arguments.ts';
+import { checkClientSettings, checkOptions, invalid, mustBe } from '../../options/arguments.ts';
 import { namesOf, optionNames } from '../../options/option-names.ts';
 import type { ClientOptions, Identity, TrustOptions } from '../../options/options.ts';
+import { checkActivation } from '../activation/activation.ts';
+import type { VendorProxy } from '../activation/vendor-request.ts';
 import { thisMachine } from '../this-machine.ts';
 
 /** Where a product's seats may come from. */
@@ -15,6 +17,10 @@ export interface SourceOptions {
   readonly trial?: string;
   /** The path of the store for licenses without servers. Default: the one that all the vendor's products share. */
   readonly licenseStore?: string;
+  /** The URL of the vendor's service for license keys. It implies `localLicenses`. Without it, the vendor is never contacted. */
+  readonly activation?: string;
+  /** The proxy for that service, from `httpProxy(url)`. Default: the proxy of the transports. */
+  readonly proxy?: VendorProxy;
 }
 
 /** Options of `createClient` of `@lic/client/node`. */
@@ -31,12 +37,18 @@ const ownNames = namesOf<SourceOptions>({
   localLicenses: true,
   trial: true,
   licenseStore: true,
+  activation: true,
+  proxy: true,
 });
 
 /** Validates the options, and returns those that the clients of all settings' servers share. */
 export function commonOptions(options: NodeClientOptions): ClientOptions {
   checkOptions(options, 'createClient', new Set([...optionNames.createClient, ...ownNames]));
-  const { vendor: _, localLicenses, trial, licenseStore, identity = thisMachine.identity(), ...rest } = options;
+  const { vendor, activation, proxy, localLicenses, trial, licenseStore, ...rest } = options;
+  const { vendorKey, identity = thisMachine.identity() } = options;
+  if (activation !== undefined) checkActivation({ activation, vendor, vendorKey, proxy });
+  else if (proxy !== undefined)
+    throw invalid('proxy', '"proxy" serves only "activation". For servers, write tls({ proxy }).');
   if (localLicenses !== undefined && typeof localLicenses !== 'boolean')
     throw mustBe('localLicenses', 'true or false', localLicenses);
   if (trial !== undefined && (typeof trial !== 'string' || !trial.includes('{')))

@@ -14,6 +14,7 @@ export interface SourceListParts extends SourcePlan, LocalLicensesParts {
 /** Turns the license directories and settings into sources, and owns those. */
 export class SourceList {
   readonly #parts: SourceListParts;
+  readonly #activated: (() => Promise<readonly LicenseFile[]>) | undefined;
   /** The last content of each path that a setting names. */
   readonly #read = new Map<string, readonly LicenseFile[]>();
   /** The keys are sorted addresses. */
@@ -23,7 +24,9 @@ export class SourceList {
   #nextScan: Promise<readonly Source[]> | undefined;
   #isClosed = false;
 
-  constructor(parts: SourceListParts) {
+  /** `activated` reads the licenses of the activations, which stand in for the files at their paths. */
+  constructor(parts: SourceListParts, activated?: () => Promise<readonly LicenseFile[]>) {
+    this.#activated = activated;
     this.#parts = parts;
   }
 
@@ -63,7 +66,10 @@ export class SourceList {
       this.#readFiles({ addresses: [], paths: directories }, 'licenseDirectory'),
       ...settings.map((setting) => this.#readFiles(setting, 'fileOrDirectory')),
     ]);
-    const all = read.flatMap(({ files }) => files);
+    const activated = (await this.#activated?.()) ?? [];
+    read[0].files.unshift(...activated);
+    // Of the files with one path, the first has the rank and the last has the content.
+    const all = [...read.flatMap(({ files }) => files), ...activated];
     const opened = all.length === 0 ? undefined : await (await this.#localLicenses()).update(all);
     this.checkOpen();
     const sources = read.flatMap(({ setting, files }) =>

@@ -7,6 +7,7 @@ import type { LicensedFeature } from '../../licensed-features.ts';
 import { checkCall, checkedRequest, checkStore } from '../../options/arguments.ts';
 import type { CheckoutOptions } from '../../options/options.ts';
 import { waitForSeat } from '../../standalone/wait-for-seat.ts';
+import type { Activations } from '../activation/activations.ts';
 import { notConfigured, placesOf } from '../setting-places.ts';
 import type { AllSources, Source, SourceCalls } from './source.ts';
 import { combinedError, type Failures, isOutage, isUndecided, trialUse } from './source-failures.ts';
@@ -21,18 +22,21 @@ interface Round<Result> {
   /** Whether an error must not lead to the next source. */
   readonly isFinal?: (error: LicError, source: Source) => boolean;
   readonly needsServers?: boolean;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Tries a client's sources one after the other (docs/reference/local-licenses.md, The order). */
 export class SourceOrder implements AllSources {
+  readonly activations: Activations | undefined;
   readonly #parts: SourceListParts;
   readonly #list: SourceList;
   readonly #borrowed: BorrowedGrants;
 
-  constructor(parts: SourceListParts) {
+  constructor(parts: SourceListParts, openActivations?: (rescan: () => Promise<unknown>) => Activations) {
     const { runtime, logger, vendorKey, revoked, identity } = parts;
     this.#parts = parts;
-    this.#list = new SourceList(parts);
+    this.activations = openActivations?.(() => this.#list.scan());
+    this.#list = new SourceList(parts, this.activations?.files);
     this.#borrowed = new BorrowedGrants({ runtime, logger, vendorKey, revoked, host: identity.host });
   }
 
@@ -47,7 +51,7 @@ export class SourceOrder implements AllSources {
         const hasWaited = [...failures.values()].some(({ code }) => code === 'WAIT_OVER');
         return calls.checkout(feature, servers && !hasWaited ? how : { ...how, wait: 0 });
       };
-      return this.#first({ call }, failures);
+      return this.#first({ call, signal: how.signal }, failures);
     };
     const attempt = (): Promise<Grant> => {
       // While the checkout polls a local license, servers must not hold it up.
@@ -63,11 +67,12 @@ export class SourceOrder implements AllSources {
   };
 
   checkoutAll: SourceCalls['checkoutAll'] = (wanted, options) =>
-    this.#first({ call: (calls) => calls.checkoutAll(wanted, options) });
+    this.#first({ call: (calls) => calls.checkoutAll(wanted, options), signal: options?.signal });
 
   consume: SourceCalls['consume'] = (feature, options) =>
     this.#first({
       call: (calls) => calls.consume(feature, options),
+      signal: options?.signal,
       // The servers may have counted the units.
       isFinal: (error, { servers }) => servers?.wasReached === true && !isDenialError(error),
     });
@@ -82,6 +87,7 @@ export class SourceOrder implements AllSources {
   }
 
   async features(): Promise<readonly LicensedFeature[]> {
+    await this.activations?.schedule.beforeList();
     let all: readonly LicensedFeature[] = [];
     for await (const list of this.#results({ call: (calls) => calls.features() }, new Map())) {
       const listed = new Set(all.map(({ feature }) => feature));
@@ -91,11 +97,24 @@ export class SourceOrder implements AllSources {
   }
 
   async close(): Promise<void> {
+    this.activations?.close();
     await Promise.all([this.#list.close(), this.#borrowed.close()]);
   }
 
   async #first<Result>(round: Round<Result>, failures = new Map<Source, LicError>()): Promise<Result> {
-    return (await this.#results(round, failures).next()).value as Result;
+    const attempt = async () => (await this.#results(round, failures).next()).value as Result;
+    if (this.activations === undefined || round.needsServers) return attempt();
+    const { schedule } = this.activations;
+    const spent = await schedule.beforeCall(round.signal);
+    try {
+      return await attempt();
+    } catch (error) {
+      // Only the error of a call that has failed at every source lists them.
+      if (spent.length === 0 || !isLicError(error) || !('sources' in error.details)) throw error;
+      if (!(await schedule.revive(spent, round.signal))) throw schedule.explained(error, spent);
+      for (const source of failures.keys()) if (!source.servers) failures.delete(source);
+      return attempt();
+    }
   }
 
   /** Yields the result of each source that serves the call, and fills `failures`. Throws if there is no result. */

@@ -1,6 +1,7 @@
 import type { LicError } from '@lic/interfaces';
 import type { ProductClient } from '../../client-interface.ts';
 import type { SeatSource } from '../../grant.ts';
+import type { ActivationCalls } from '../activation/activation.ts';
 
 export type SourceCalls = Pick<ProductClient, 'checkout' | 'checkoutAll' | 'consume' | 'features' | 'close'>;
 
@@ -28,6 +29,8 @@ export interface Trial extends Source {
 
 /** All sources of a client together. */
 export interface AllSources extends SourceCalls {
+  /** The calls for license keys, if the product has the option `activation`. */
+  readonly activations: ActivationCalls | undefined;
   /** Makes a call at the first servers that are reachable and trusted. */
   atServers<Result>(call: (client: ProductClient) => Promise<Result>): Promise<Result>;
 }

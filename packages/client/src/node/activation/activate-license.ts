@@ -1,0 +1,43 @@
+import type { VendorKeys } from '@lic/core';
+import { silentLogger } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { checkOptions, mustBe } from '../../options/arguments.ts';
+import { namesOf } from '../../options/option-names.ts';
+import { licenseDirectories } from '../setting-places.ts';
+import { thisMachine } from '../this-machine.ts';
+import { type Activation, checkActivation } from './activation.ts';
+import type { VendorProxy } from './vendor-request.ts';
+
+/** Options of {@link activateLicense}. */
+export interface ActivateLicenseOptions {
+  /** The URL of the vendor's service. */
+  readonly activation: string;
+  /** The license key, as the user has typed it. */
+  readonly key: string;
+  readonly vendor: string;
+  readonly vendorKey: VendorKeys;
+  readonly proxy?: VendorProxy;
+  /** Whose license directory gets the license. Default: the user's, or the machine's if that can't be written. */
+  readonly scope?: 'user' | 'machine';
+}
+
+const names = namesOf<ActivateLicenseOptions>({
+  activation: true,
+  key: true,
+  vendor: true,
+  vendorKey: true,
+  proxy: true,
+  scope: true,
+});
+
+/** A client's `activate` for an installer, which has no client. */
+export async function activateLicense(options: ActivateLicenseOptions): Promise<Activation> {
+  checkOptions(options, 'activateLicense', names);
+  const { activation, key, vendor, vendorKey, proxy, scope } = options;
+  checkActivation({ activation, vendor, vendorKey, proxy });
+  if (![undefined, 'user', 'machine'].includes(scope)) throw mustBe('scope', "'user' or 'machine'", scope);
+  const product = { vendor, vendorKey, revoked: {}, localLicenses: true, url: activation, proxy };
+  const machine = { directories: licenseDirectories(vendor), scope, identity: thisMachine.identity() };
+  const { Activations } = await import('./activations.ts');
+  return new Activations({ ...product, ...machine, runtime, logger: silentLogger }).activate(key);
+}

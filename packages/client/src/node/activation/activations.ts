@@ -1,0 +1,168 @@
+import { setMaxListeners } from 'node:events';
+import { hostBindingOf, keyIdOf, readVendorKeys } from '@lic/core';
+import { errorCode, errorMessage, LicError, type Logger } from '@lic/interfaces';
+import { closedError } from '../../errors.ts';
+import { invalid, mustBe } from '../../options/arguments.ts';
+import type { Identity } from '../../options/options.ts';
+import { runSerially } from '../../run-serially.ts';
+import type { LicenseFile } from '../sources/license-files.ts';
+import { thisMachine } from '../this-machine.ts';
+import type { Activation, ActivationCalls } from './activation.ts';
+import { postToVendor } from './post-to-vendor.ts';
+import { fieldsIn } from './record.ts';
+import { type CheckedRecord, pathOf, RecordStore, type RecordStoreParts, type StoredRecord } from './record-store.ts';
+import { isDue, isUrgent, RefreshSchedule } from './refresh-schedule.ts';
+import { unavailable, type VendorProxy } from './vendor-request.ts';
+
+const keyBytesMax = 200;
+
+interface ActivationsParts extends RecordStoreParts {
+  readonly url: string;
+  readonly proxy: VendorProxy | undefined;
+  readonly identity: Identity;
+  readonly logger: Logger;
+  /** The only directory that `activate` tries. */
+  readonly scope?: 'user' | 'machine' | undefined;
+  /** Lets the seats that are held continue under the newest files. */
+  readonly rescan?: () => Promise<unknown>;
+}
+
+/** One client's exchanges with the vendor's service (docs/reference/activation.md). */
+export class Activations implements ActivationCalls {
+  readonly schedule: RefreshSchedule;
+  readonly #parts: ActivationsParts;
+  readonly #store: RecordStore;
+  readonly #vendorKeys: readonly string[];
+  readonly #problems = new Map<string, unknown>();
+  readonly #closing = new AbortController();
+
+  constructor(parts: ActivationsParts) {
+    this.#parts = parts;
+    this.#store = new RecordStore(parts);
+    this.#vendorKeys = readVendorKeys(parts.vendorKey).map(keyIdOf);
+    setMaxListeners(0, this.#closing.signal);
+    this.schedule = new RefreshSchedule({
+      ...parts,
+      store: this.#store,
+      problems: this.#problems,
+      closed: this.#closing.signal,
+      refresh: (record) => this.#refresh(record, false),
+    });
+  }
+
+  /** Reads the license of each activation. */
+  readonly files = async (): Promise<readonly LicenseFile[]> =>
+    (await this.#store.read()).map((record) => ({ path: pathOf(record, 'lic'), content: Buffer.from(record.license) }));
+
+  async activate(key: string): Promise<Activation> {
+    const { directories, scope, rescan } = this.#parts;
+    const record = await this.#accepted(await this.#post('/v1/activate', await this.#request(key)));
+    const scopes = { user: [this.#store.userDirectory], machine: directories.slice(-1) };
+    const failure = await runSerially(this, () => this.#store.save(record, scope ? scopes[scope] : directories));
+    this.#problems.delete(record.licenseId);
+    await rescan?.();
+    if (failure === undefined) return this.#shown(record);
+    throw new LicError('STORE_FAILED', `${failure} Check the disk and the permissions, and activate again.`);
+  }
+
+  async activations(): Promise<readonly Activation[]> {
+    return (await this.#store.read()).map((record) => this.#shown(record));
+  }
+
+  async refresh(): Promise<readonly Activation[]> {
+    await this.#forEach(undefined, (record) => this.#refresh(record, true));
+    return this.activations();
+  }
+
+  async deactivate(licenseId?: string): Promise<void> {
+    if (licenseId !== undefined && typeof licenseId !== 'string') throw mustBe('licenseId', 'a text', licenseId);
+    await this.#forEach(licenseId, async (record) => {
+      const { isReleased } = fieldsIn(await this.#post('/v1/deactivate', { token: record.token }));
+      if (isReleased !== true) throw unavailable(this.#parts.url, 'the answer does not confirm the release');
+      const causes = await runSerially(this, () => this.#store.remove(record));
+      if (causes.length > 0)
+        throw new LicError(
+          'STORE_FAILED',
+          `This machine's place is released, but files of license ${record.licenseId} remain (${causes.join('; ')}). Ask an administrator to remove them.`,
+        );
+    });
+  }
+
+  async activationRequest(key: string): Promise<string> {
+    return JSON.stringify(await this.#request(key));
+  }
+
+  /** Ends all requests at once. */
+  close(): void {
+    this.#closing.abort(closedError());
+  }
+
+  async #request(key: string): Promise<object> {
+    if (typeof key !== 'string') throw invalid('key', '"key" must be the text of a license key.');
+    if (key === '' || Buffer.byteLength(key) > keyBytesMax)
+      throw new LicError(
+        'LICENSE_KEY_INVALID',
+        'The license key is empty or too long. Type it as the vendor has sent it.',
+      );
+    const { vendor, identity } = this.#parts;
+    const facts = await thisMachine.hostFacts();
+    const machine = { hostId: hostBindingOf(facts), cardsVary: !facts.cards?.length, name: identity.host };
+    return { licActivation: 1, vendor, key, ...machine, vendorKeys: this.#vendorKeys };
+  }
+
+  /** Acts on one activation or on all, and then rejects with the first error. */
+  async #forEach(licenseId: string | undefined, act: (record: StoredRecord) => Promise<void>): Promise<void> {
+    const records = (await this.#store.read()).filter((one) => one.licenseId === (licenseId ?? one.licenseId));
+    if (records.length === 0)
+      throw new LicError(
+        'NOT_ACTIVATED',
+        `This machine has no activation${licenseId === undefined ? '' : ' with this license id'}.`,
+      );
+    for (const result of await Promise.allSettled(records.map(act)))
+      if (result.status === 'rejected') throw result.reason;
+  }
+
+  async #refresh({ licenseId, token, directory }: StoredRecord, keepAlive: boolean): Promise<void> {
+    const { logger, runtime, rescan } = this.#parts;
+    const store = this.#store;
+    const unlessRemoved = <Result>(act: () => Promise<Result>): Promise<Result | undefined> =>
+      runSerially(this, async () =>
+        (await store.read()).some((one) => one.licenseId === licenseId) ? act() : undefined,
+      );
+    try {
+      const answer = await this.#post('/v1/refresh', { token, vendorKeys: this.#vendorKeys }, keepAlive);
+      const record = await this.#accepted(answer, licenseId);
+      const reason = await unlessRemoved(() => store.save(record, [directory, store.userDirectory]));
+      if (reason !== undefined) logger.warn('a refreshed license is kept only in memory', { reason });
+      if (isDue(record, runtime.now())) await unlessRemoved(() => store.pause(licenseId));
+      await rescan?.();
+      this.#problems.delete(licenseId);
+    } catch (error) {
+      this.#closing.signal.throwIfAborted();
+      logger.warn('a license could not be refreshed', { licenseId, reason: errorMessage(error) });
+      await unlessRemoved(() => store.pause(licenseId));
+      this.#problems.set(licenseId, error);
+      throw error;
+    }
+  }
+
+  #post(path: string, body: object, keepAlive = true): Promise<string> {
+    const { url, proxy, runtime } = this.#parts;
+    return postToVendor({ url, path, body, proxy, runtime, keepAlive, signal: this.#closing.signal });
+  }
+
+  async #accepted(answer: string, licenseId?: string): Promise<CheckedRecord> {
+    const record = await this.#store.check(answer);
+    if (record?.error) throw record.error;
+    if (record?.isHere && record.licenseId === (licenseId ?? record.licenseId)) return record;
+    throw unavailable(this.#parts.url, "the answer is not this machine's license");
+  }
+
+  #shown(record: CheckedRecord): Activation {
+    const { licenseId, licensee, paidUntilMs, fileEndsAtMs } = record;
+    const isRunningOut =
+      isUrgent(record, this.#parts.runtime.now()) && (fileEndsAtMs ?? Infinity) < (paidUntilMs ?? Infinity);
+    const problem = this.#problems.has(licenseId) ? errorCode(this.#problems.get(licenseId)) : undefined;
+    return { licenseId, licensee, paidUntilMs, fileEndsAtMs, isRunningOut, problem };
+  }
+}

@@ -1,0 +1,118 @@
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { connect, isIP, type Socket } from 'node:net';
+import tls from 'node:tls';
+import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
+import { runtime as platformRuntime } from '@lic/runtime';
+import { answerBytesMax, fieldsIn } from './record.ts';
+import { checkedVendorUrl, isLoopback, unavailable, type VendorRequest } from './vendor-request.ts';
+
+export const requestMsMax = 30_000;
+
+const refusalCodes = [
+  'LICENSE_KEY_INVALID',
+  'LICENSE_KEY_UNKNOWN',
+  'LICENSE_KEY_WRONG_KIND',
+  'NO_PLACES',
+  'MACHINE_RELEASED',
+  'SALE_ENDED',
+  'NEEDS_CLERK',
+  'NO_COMMON_VENDOR_KEY',
+];
+
+type Exchange = VendorRequest & { readonly runtime: Runtime; readonly signal: AbortSignal };
+
+/** Implements `postToVendor` (docs/reference/activation.md, Requests). */
+export async function post(request: VendorRequest): Promise<string> {
+  const { signal, keepAlive, codes = [], runtime = platformRuntime } = request;
+  const url = checkedVendorUrl(request.url);
+  signal?.throwIfAborted();
+  const end = new AbortController();
+  const stop = (): void => end.abort();
+  const timer = runtime.setTimer(requestMsMax, stop, { keepAlive });
+  signal?.addEventListener('abort', stop);
+  const { status, text } = await exchange(new URL(url + request.path), { ...request, runtime, signal: end.signal })
+    .catch((error: unknown) => {
+      signal?.throwIfAborted();
+      if (end.signal.aborted) throw unavailable(url, `it has not answered within ${requestMsMax / 1000} s`);
+      // The error for a name with several addresses has no message.
+      throw unavailable(url, errorMessage(error).trim() || errorCode(error));
+    })
+    .finally(() => {
+      timer.cancel();
+      signal?.removeEventListener('abort', stop);
+      stop();
+    });
+  if (status === 200) return text;
+  throw refusalIn(text, [...refusalCodes, ...codes]) ?? unavailable(url, `the answer has the status ${status}`);
+}
+
+function refusalIn(text: string, codes: readonly string[]): LicError | undefined {
+  const { code = '', message, details } = Object(fieldsIn(text)['error']) as Partial<LicError>;
+  if (!codes.includes(code) || typeof message !== 'string') return undefined;
+  return new LicError(code, message, { details: { ...details } });
+}
+
+async function exchange(url: URL, options: Exchange): Promise<{ status: number | undefined; text: string }> {
+  const socket = await open(url, options);
+  const headers = { Host: url.host, 'Content-Type': 'application/json', 'User-Agent': 'lic' };
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    // A request with a socket of its own has no agent, which could follow a proxy variable.
+    httpRequest({ method: 'POST', path: url.pathname, headers, createConnection: () => socket }, resolve)
+      .on('error', reject)
+      .on('close', () => reject(new Error('the connection was closed without an answer')))
+      .end(JSON.stringify(options.body));
+  });
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of response as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > answerBytesMax) throw new Error(`the answer has more than ${answerBytesMax} bytes`);
+    chunks.push(chunk);
+  }
+  // An answer without a length ends with its socket.
+  options.signal.throwIfAborted();
+  return { status: response.statusCode, text: Buffer.concat(chunks).toString() };
+}
+
+/** Connects, and verifies the certificate. The signal closes the socket at any time. */
+async function open(url: URL, { proxy, runtime, signal, keepAlive }: Exchange): Promise<Socket> {
+  const secureContext = url.protocol === 'https:' ? await trustStore() : undefined;
+  const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
+  const port = Number(url.port || (secureContext ? 443 : 80));
+  const opened = async (socket: Socket, event?: string): Promise<Socket> => {
+    socket.on('error', () => {});
+    if (keepAlive === false) socket.unref();
+    if (signal.aborted) socket.destroy();
+    signal.throwIfAborted();
+    signal.addEventListener('abort', () => socket.destroy());
+    if (event !== undefined) await once(socket, event, { signal });
+    return socket;
+  };
+  const socket = await (proxy === undefined || isLoopback(url)
+    ? // By default Node gives an address up after 250 ms, which is less than a round trip to another continent.
+      opened(connect({ host, port, autoSelectFamilyAttemptTimeout: 2000 }), 'connect')
+    : opened((await proxy({ address: { scheme: 'https', host, port }, runtime, signal })) as Socket));
+  if (secureContext === undefined) return socket;
+  const servername = isIP(host) === 0 ? host : undefined;
+  return opened(tls.connect({ socket, host, servername, secureContext, rejectUnauthorized: true }), 'secureConnect');
+}
+
+let context: Promise<tls.SecureContext> | undefined;
+
+function trustStore(): Promise<tls.SecureContext> {
+  context ??= authorities().then((ca) => tls.createSecureContext({ ca: [...new Set(ca)] }));
+  return context;
+}
+
+/** Lists Node's authorities and the system's, where a company installs that of its inspecting proxy. */
+async function authorities(): Promise<readonly string[]> {
+  const { getCACertificates } = tls as { getCACertificates?: (kind: 'default' | 'system') => string[] };
+  if (getCACertificates) return [...getCACertificates('default'), ...getCACertificates('system')];
+  // Node has that function since 22.15. These are the files of Debian, Red Hat and SUSE.
+  const bundles = ['/etc/ssl/certs/ca-certificates.crt', '/etc/pki/tls/certs/ca-bundle.crt', '/etc/ssl/ca-bundle.pem'];
+  const { NODE_EXTRA_CA_CERTS = [], SSL_CERT_FILE = process.platform === 'linux' ? bundles : [] } = process.env;
+  const texts = [NODE_EXTRA_CA_CERTS, SSL_CERT_FILE].flat().map((path) => readFile(path, 'utf8').catch(() => []));
+  return [...tls.rootCertificates, ...(await Promise.all(texts)).flat()];
+}

@@ -1,0 +1,154 @@
+import { readdir, readFile, rm, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isHost } from '@lic/core';
+import { errorMessage, isLicError, type LicError, type Runtime } from '@lic/interfaces';
+import { makeMachineDirectory, makeUserDirectory } from '../directories.ts';
+import { SharedFile } from '../shared-file.ts';
+import { checkLicenses, type LicenseChecks } from '../sources/check-licenses.ts';
+import { directoryFilesMax } from '../sources/license-files.ts';
+import { thisMachine } from '../this-machine.ts';
+import { type ActivationRecord, answerBytesMax, parseRecord } from './record.ts';
+
+export interface RecordStoreParts extends LicenseChecks {
+  /** The user's license directory if there is one, and the machine's. */
+  readonly directories: readonly string[];
+  readonly runtime: Runtime;
+}
+
+/** A record, and what this product on this machine makes of it. */
+export interface CheckedRecord extends ActivationRecord {
+  /** The service's answer, unchanged. */
+  readonly text: string;
+  readonly isHere: boolean;
+  /** Why the license is not usable. */
+  readonly error: LicError | undefined;
+}
+
+export interface StoredRecord extends CheckedRecord {
+  readonly directory: string;
+}
+
+export const pathOf = ({ directory, licenseId, keyId }: StoredRecord, suffix: 'json' | 'lic'): string =>
+  join(directory, `activated-${licenseId}.${keyId}.${suffix}`);
+
+/** Keeps records and pauses in the license directories, or else in memory (docs/reference/activation.md, Records). */
+export class RecordStore {
+  readonly userDirectory: string | undefined;
+  readonly #parts: RecordStoreParts;
+  readonly #memory = new Map<string, StoredRecord>();
+  readonly #pausedAtMs = new Map<string, number>();
+  /** The results for the texts of the last reading. */
+  #checked = new Map<string, CheckedRecord | undefined>();
+
+  constructor(parts: RecordStoreParts) {
+    this.#parts = parts;
+    this.userDirectory = parts.directories.at(-2);
+  }
+
+  /** Returns undefined if the text is no record, or if its license is not the local one that it names. */
+  async check(text: string): Promise<CheckedRecord | undefined> {
+    const record = parseRecord(text);
+    if (record === undefined) return undefined;
+    const [first, second] = await checkLicenses(record.license, { kind: 'file' }, this.#parts);
+    if (first === undefined || second !== undefined) return undefined;
+    const { license } = first;
+    const isHere = isHost(record.hostId, await thisMachine.hostFacts());
+    if (isLicError(license)) return { ...record, text, isHere, error: license };
+    const fits =
+      license.id === record.licenseId && license.vendor === this.#parts.vendor && license.servers.length === 0;
+    return fits ? { ...record, text, isHere, error: undefined } : undefined;
+  }
+
+  /** Returns the record that counts for each activation of this machine, by license id. */
+  async read(): Promise<readonly StoredRecord[]> {
+    const best = new Map(this.#memory);
+    const checked = new Map<string, CheckedRecord | undefined>();
+    for (const directory of this.#parts.directories) {
+      const names = (await namesIn(directory)).filter((name) => /^activated-.*\.json$/.test(name));
+      for (const name of names.sort().slice(0, directoryFilesMax)) {
+        const text = await textOf(join(directory, name));
+        const record = this.#checked.get(text) ?? (await this.check(text));
+        checked.set(text, record);
+        if (record?.isHere && outranks(record, best.get(record.licenseId)))
+          best.set(record.licenseId, { ...record, directory });
+      }
+    }
+    this.#checked = checked;
+    return [...best.values()].sort((a, b) => (a.licenseId < b.licenseId ? -1 : 1));
+  }
+
+  /** Saves a record in the first directory that takes it. Otherwise it stays in memory, and the result says why. */
+  async save(record: CheckedRecord, directories: readonly (string | undefined)[]): Promise<string | undefined> {
+    const causes: string[] = [];
+    for (const directory of new Set(directories.filter((one) => one !== undefined))) {
+      const stored = { ...record, directory };
+      try {
+        await this.#write(pathOf(stored, 'json'), record.text, directory === this.userDirectory ? 0o600 : 0o644);
+        await this.#write(pathOf(stored, 'lic'), record.license, 0o644);
+        this.#memory.delete(record.licenseId);
+        return undefined;
+      } catch (error) {
+        causes.push(`in ${directory} (${errorMessage(error)})`);
+      }
+    }
+    this.#memory.set(record.licenseId, { ...record, directory: directories[0] ?? this.#parts.directories[0]! });
+    return `License ${record.licenseId} can't be saved ${causes.join(' or ') || 'for a user without a home directory'}.`;
+  }
+
+  /** Removes an activation's files for all vendor keys. Returns the errors of those that remain. */
+  async remove({ licenseId, keyId }: ActivationRecord): Promise<readonly string[]> {
+    this.#memory.delete(licenseId);
+    this.#pausedAtMs.delete(licenseId);
+    const prefix = `activated-${licenseId}.`;
+    const isOwn = (rest: string): boolean => rest.startsWith(keyId) || /^([^.]+\.(json|lic)|paused)$/.test(rest);
+    const causes: string[] = [];
+    for (const directory of this.#parts.directories)
+      for (const name of await namesIn(directory))
+        if (name.startsWith(prefix) && isOwn(name.slice(prefix.length)))
+          await rm(join(directory, name), { force: true }).catch((error: unknown) => causes.push(errorMessage(error)));
+    return causes;
+  }
+
+  async pause(licenseId: string): Promise<void> {
+    const [path, nowMs] = [this.#pausePath(licenseId), Math.floor(this.#parts.runtime.now())];
+    this.#pausedAtMs.set(licenseId, nowMs);
+    if (path !== undefined) await this.#write(path, String(nowMs), 0o644).catch(() => {});
+  }
+
+  /** Returns when this client, and when any process of this user, has last paused an activation. */
+  async pauseTimesMs(licenseId: string): Promise<readonly number[]> {
+    const path = this.#pausePath(licenseId);
+    const text = path === undefined ? '' : await textOf(path);
+    return [this.#pausedAtMs.get(licenseId) ?? [], /^\d+\s*$/.test(text) ? Number(text) : []].flat();
+  }
+
+  #pausePath(licenseId: string): string | undefined {
+    return this.userDirectory && join(this.userDirectory, `activated-${licenseId}.paused`);
+  }
+
+  #write(path: string, text: string, mode: number): Promise<void> {
+    const makeDirectory = (one: string) =>
+      one === this.userDirectory ? makeOwnDirectory(one) : makeMachineDirectory(one);
+    return new SharedFile(path, { mode, makeDirectory }, this.#parts.runtime).update(async () => text);
+  }
+}
+
+function outranks(record: CheckedRecord, other: CheckedRecord | undefined): boolean {
+  if (other === undefined) return true;
+  return !record.error === !other.error ? record.issuedAtMs > other.issuedAtMs : !record.error;
+}
+
+/** The directory's owner could not read a record that root has saved there under `sudo -E`. */
+async function makeOwnDirectory(path: string): Promise<void> {
+  await makeUserDirectory(path);
+  if (process.geteuid?.() === 0 && (await stat(path)).uid !== 0) throw new Error("it is another user's directory");
+}
+
+const namesIn = (directory: string): Promise<readonly string[]> => readdir(directory).catch(() => []);
+
+/** The text is empty for a file that is unreadable, too large, or not regular: a pipe would block. */
+function textOf(path: string): Promise<string> {
+  return stat(path)
+    .then((stats) => (stats.isFile() && stats.size <= answerBytesMax ? readFile(path, 'utf8') : ''))
+    .catch(() => '');
+}

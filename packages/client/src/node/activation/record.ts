@@ -1,0 +1,54 @@
+/** The service's answer to an activation or a refresh (docs/reference/activation.md, Records). */
+export interface ActivationRecord {
+  readonly license: string;
+  readonly licenseId: string;
+  readonly keyId: string;
+  readonly hostId: string;
+  readonly licensee: string;
+  readonly token: string;
+  readonly issuedAtMs: number;
+  readonly refreshAtMs: number;
+  readonly urgentAtMs: number;
+  readonly paidUntilMs?: number | undefined;
+  readonly fileEndsAtMs?: number | undefined;
+}
+
+/** The limit of an answer, and so of a record's file. */
+export const answerBytesMax = 4 * 1024 * 1024;
+export const tokenCharsMax = 1024;
+
+const isText = (value: unknown): value is string => typeof value === 'string';
+/** These fields become parts of a file's name. */
+const isName = (value: unknown): boolean => isText(value) && /^[\w.-]{1,128}$/.test(value);
+const isEnd = (value: unknown): boolean => value === undefined || Number.isSafeInteger(value);
+
+const fieldChecks: Record<keyof ActivationRecord, (value: unknown) => boolean> = {
+  license: isText,
+  licenseId: isName,
+  keyId: isName,
+  hostId: isText,
+  licensee: isText,
+  token: (value) => isText(value) && value !== '' && value.length <= tokenCharsMax,
+  issuedAtMs: Number.isSafeInteger,
+  refreshAtMs: Number.isSafeInteger,
+  urgentAtMs: Number.isSafeInteger,
+  paidUntilMs: isEnd,
+  fileEndsAtMs: isEnd,
+};
+
+/** Returns the fields of a JSON object, and none for any other text. */
+export function fieldsIn(text: string): Readonly<Record<string, unknown>> {
+  try {
+    return Object(JSON.parse(text)) as Record<string, unknown>;
+  } catch {
+    return {};
+  }
+}
+
+/** Returns the known fields of a record, or undefined if the text is no record. */
+export function parseRecord(text: string): ActivationRecord | undefined {
+  const fields = fieldsIn(text);
+  const known = Object.fromEntries(Object.keys(fieldChecks).map((name) => [name, fields[name] ?? undefined]));
+  const isValid = Object.entries(fieldChecks).every(([name, check]) => check(known[name]));
+  return isValid ? (known as unknown as ActivationRecord) : undefined;
+}

@@ -1,0 +1,47 @@
+import { LicError, type Runtime } from '@lic/interfaces';
+import { invalid } from '../../options/arguments.ts';
+
+/** The result of a transport's `httpProxy(url)`: it opens a socket that leads to an address. */
+export type VendorProxy = (to: {
+  readonly address: { readonly scheme: string; readonly host: string; readonly port: number };
+  readonly runtime: Runtime;
+  readonly signal: AbortSignal;
+}) => Promise<unknown>;
+
+/** A request to the vendor's service. */
+export interface VendorRequest {
+  /** The service's URL, which may have a path of its own. */
+  readonly url: string;
+  /** The route, such as `/v1/activate`. */
+  readonly path: string;
+  readonly body: object;
+  /** The proxy is not used for loopback. */
+  readonly proxy?: VendorProxy | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** The codes of refusals that the caller expects besides those of docs/reference/activation.md. */
+  readonly codes?: readonly string[] | undefined;
+  /** Whether the wait for the answer keeps the process alive. Default true. */
+  readonly keepAlive?: boolean | undefined;
+  readonly runtime?: Runtime | undefined;
+}
+
+export const isLoopback = ({ hostname }: URL): boolean => /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
+
+/** Returns the URL of a vendor's service without its trailing slashes. Throws `INVALID_ARGUMENT`. */
+export function checkedVendorUrl(text: string): string {
+  // `URL` would repair white space, backslashes and missing slashes, which the other languages refuse.
+  const isPlain = typeof text === 'string' && /^https?:\/\/[^\s\\?#@/]+(\/[^\s\\?#]*)?$/i.test(text);
+  const url = isPlain && URL.canParse(text) ? new URL(text) : undefined;
+  if (url && url.port !== '0' && (url.protocol === 'https:' || isLoopback(url))) return url.href.replace(/\/+$/, '');
+  throw invalid(
+    'activation',
+    "The URL of the vendor's service must begin with https://, and have no credentials, query or fragment. Only localhost, 127.0.0.0/8 and [::1] may use http://.",
+  );
+}
+
+export const unavailable = (url: string, cause: string): LicError =>
+  new LicError(
+    'ACTIVATION_UNAVAILABLE',
+    `The vendor's service at ${url} is not available: ${cause}. Check the network and the proxy, or try again later.`,
+    { retryable: true },
+  );
