@@ -26,6 +26,9 @@
 /** The size of the array for the path of an installed license. */
 #define LIC_PATH_SIZE 4096
 
+/** The size of the array for the text of lic_activation_request(). */
+#define LIC_ACTIVATION_REQUEST_SIZE 4096
+
 #if defined(_WIN32) && defined(LIC_BUILDING_DLL)
 #define LIC_API __declspec(dllexport)
 #elif defined(__GNUC__) && !defined(_WIN32)
@@ -86,6 +89,28 @@ typedef enum lic_state {
   LIC_ENDED = 2
 } lic_state;
 
+/** A request to the vendor's service. Only the library makes one, and it is valid until its function returns. */
+typedef struct lic_post {
+  size_t size;
+  const char *url;
+  /** The JSON to post, with `Content-Type: application/json`. It has a key or a token, so don't log it. */
+  const char *body;
+  /** `http://[user:password@]host:port`, with percent-encoded credentials. Empty: connect directly. */
+  const char *proxy;
+  /** The library cancels the request after this time. */
+  int32_t timeout_ms;
+} lic_post;
+
+/**
+ * Posts a request with the product's HTTP library, as examples/curl_post.c does. It verifies the server's certificate,
+ * reads no proxy variable, and follows no redirect. It passes the answer's body to lic_post_receive(), whatever the
+ * HTTP status is, and returns that status. Without a whole answer, it calls lic_post_fail() and returns 0.
+ *
+ * Each call runs in a new thread of the library, and several may run at once. It should return soon after
+ * lic_post_is_cancelled(). If it does not, it may outlast lic_close(), so the shared object that has it stays loaded.
+ */
+typedef int32_t lic_post_function(void *context, lic_post *post);
+
 /** The options of lic_open(). */
 typedef struct lic_options {
   size_t size;
@@ -131,6 +156,20 @@ typedef struct lic_options {
   const char *license_store;
   /** An HTTP proxy for all connections: `http://[user:password@]host:port`. */
   const char *proxy;
+  /**
+   * The URL of the vendor's service for license keys: `https`, or `http` on loopback. It implies `local_licenses`, and
+   * needs `vendor` and `post`. Without it, the client never contacts the vendor.
+   */
+  const char *activation;
+  /** Sends the requests to that service, since the library has no HTTP client. */
+  lic_post_function *post;
+  /** The first argument of `post`. It needs `free_post_context`, and must stay valid until that is called. */
+  void *post_context;
+  /**
+   * Called once, after the last call of `post`: in lic_close(), or else in the thread of a call that has outlasted it.
+   * It is not called if lic_open() fails.
+   */
+  void (*free_post_context)(void *context);
 } lic_options;
 
 /** What a checkout, a consumption or a borrow asks for. Each function ignores the members that it does not name. */
@@ -199,6 +238,24 @@ typedef struct lic_feature {
   int64_t expires_at_ms;
 } lic_feature;
 
+/** What a license key has given this machine. */
+typedef struct lic_activation {
+  size_t size;
+  const char *license_id;
+  const char *licensee;
+  /** The error code of this client's last refresh if that has failed; otherwise NULL. */
+  const char *problem;
+  /** The end of what was paid for, without grace; 0 if it is permanent. */
+  int64_t paid_until_ms;
+  /** When the license file stops working unless it is refreshed; 0 if never. */
+  int64_t file_ends_at_ms;
+  /** Nonzero if the file ends soon, and before the paid end: ask the user to go online. */
+  int32_t is_running_out;
+} lic_activation;
+
+/** Called in the calling thread, with an activation that is valid until it returns. */
+typedef void lic_activation_function(void *context, const lic_activation *activation);
+
 /** The version of the library, such as `1.2.3`. */
 LIC_API const char *lic_version(void);
 
@@ -211,7 +268,8 @@ LIC_API lic_status lic_open(const lic_options *options, lic_client **client, lic
 
 /**
  * Gives all seats back, ends the pending calls of other threads with `CLOSED`, and frees the client. It waits at most
- * 2 s for the servers and the disk. Seats end, but their handles stay valid until lic_checkin(). NULL is ignored.
+ * 2 s for the servers, the disk and a cancelled `post`. Seats end, but their handles stay valid until lic_checkin().
+ * NULL is ignored.
  *
  * @warning It then waits for a running `on_change`, so it deadlocks under a lock that `on_change` takes.
  */
@@ -361,6 +419,44 @@ LIC_API lic_status lic_list_features(lic_client *client, void (*on_feature)(void
  * used or has expired, none is saved. `path` is NULL, or an array of LIC_PATH_SIZE that gets the first license's path.
  */
 LIC_API lic_status lic_install(lic_client *client, const void *text, size_t length, char *path, lic_error *error);
+
+/**
+ * @name License keys
+ * These calls need the option `activation`. A refusal of the service, such as `NO_PLACES`, is LIC_DENIED, and any other
+ * answer or none is `ACTIVATION_UNAVAILABLE`. Each request takes at most 30 s. `canceller` may be NULL.
+ * @{
+ */
+/**
+ * Takes one of the key's places for this machine, and saves its license for the next checkout. The client then
+ * refreshes it by itself. Repeating the call takes no further place. `on_activation` may be NULL.
+ */
+LIC_API lic_status lic_activate(lic_client *client, const char *key, lic_canceller *canceller,
+                                lic_activation_function *on_activation, void *context, lic_error *error);
+/** Calls `on_activation` for each of this machine's activations, by license id. It needs no network. */
+LIC_API lic_status lic_list_activations(lic_client *client, lic_activation_function *on_activation, void *context,
+                                        lic_error *error);
+/** Fetches a new license for each activation, and then fails with the first error. A failure removes nothing. */
+LIC_API lic_status lic_refresh(lic_client *client, lic_canceller *canceller, lic_error *error);
+/** Releases this machine's place, and removes its files. NULL as the id means all. Seats that are held stay. */
+LIC_API lic_status lic_deactivate(lic_client *client, const char *license_id, lic_canceller *canceller,
+                                  lic_error *error);
+/** Writes the text that a user without a network exchanges on the service's page for a license for lic_install(). */
+LIC_API lic_status lic_activation_request(lic_client *client, const char *key, char text[LIC_ACTIVATION_REQUEST_SIZE],
+                                          lic_error *error);
+/** @} */
+
+/**
+ * @name For a lic_post_function
+ * Only one thread at a time may call the first two for a request.
+ * @{
+ */
+/** Adds bytes of the answer's body. Returns 0 if the function should give up, as after 4 MiB. */
+LIC_API int lic_post_receive(lic_post *post, const void *bytes, size_t length);
+/** Makes the request fail. The first cause, such as "connection refused", appears in the error's message. */
+LIC_API void lic_post_fail(lic_post *post, const char *cause);
+/** Nonzero once nobody waits for the answer. It takes no lock, so ask many times a second. */
+LIC_API int lic_post_is_cancelled(const lic_post *post);
+/** @} */
 
 /** Writes this machine's host id, which the vendor needs for a single seat, or fails with `HOST_ID_UNKNOWN`. */
 LIC_API lic_status lic_host_id(char id[LIC_HOST_ID_SIZE], lic_error *error);

@@ -58,6 +58,13 @@ struct Options {
   bool offline = false;
   bool local_licenses = false, retake = false;
   std::string trial{}, license_store{}, proxy{};
+  /** The URL of the vendor's service for license keys. It needs `post`. */
+  std::string activation{};
+  /**
+   * Does the work of a lic_post_function, and may throw. The client keeps a copy until its last call has returned. That
+   * may be after the client's destructor, so the function must own what it uses.
+   */
+  std::function<int32_t(lic_post *)> post{};
 };
 
 class Canceller;
@@ -96,6 +103,13 @@ struct Consumption {
 struct Feature {
   std::string feature, version, vendor_data, licensee, license_id, source, source_path;
   std::optional<Time> expires_at;
+};
+
+/** What a license key has given this machine, as in lic_activation. */
+struct Activation {
+  std::string license_id, licensee, problem;
+  std::optional<Time> paid_until, file_ends_at;
+  bool is_running_out;
 };
 
 namespace detail {
@@ -190,21 +204,52 @@ class Checkin {
   std::shared_ptr<Callbacks> callbacks_;
 };
 
-struct Listing {
-  static void add(void *context, const lic_feature *one) noexcept {
+inline Feature copy_of(const lic_feature &one) {
+  return {text(one.feature),    text(one.version), text(one.vendor_data), text(one.licensee),
+          text(one.license_id), text(one.source),  text(one.source_path), time(one.expires_at_ms)};
+}
+
+inline Activation copy_of(const lic_activation &one) {
+  return {text(one.license_id),    text(one.licensee),        text(one.problem),
+          time(one.paid_until_ms), time(one.file_ends_at_ms), one.is_running_out != 0};
+}
+
+/** Calls a function whose last parameters are a callback for entries, its context, and the error. */
+template <typename Native, typename Function, typename... Arguments>
+auto collect(Function function, Arguments... arguments) {
+  struct Listing {
+    std::vector<decltype(copy_of(Native{}))> entries;
+    bool lacks_memory = false;
+  } listing;
+  const auto add = [](void *context, const Native *one) noexcept {
     auto *self = static_cast<Listing *>(context);
     try {
-      self->features.push_back({text(one->feature), text(one->version), text(one->vendor_data), text(one->licensee),
-                                text(one->license_id), text(one->source), text(one->source_path),
-                                time(one->expires_at_ms)});
+      self->entries.push_back(copy_of(*one));
     } catch (...) {
       self->lacks_memory = true;
     }
+  };
+  call(function, arguments..., add, &listing);
+  if (listing.lacks_memory) {
+    throw std::bad_alloc();
   }
+  return std::move(listing.entries);
+}
 
-  std::vector<Feature> features;
-  bool lacks_memory = false;
-};
+using Post = decltype(Options::post);
+
+inline int32_t run_post(void *function, lic_post *post) noexcept {
+  try {
+    return (*static_cast<Post *>(function))(post);
+  } catch (const std::exception &error) {
+    lic_post_fail(post, error.what());
+  } catch (...) {
+    lic_post_fail(post, "the posting function has thrown an exception");
+  }
+  return 0;
+}
+
+inline void free_post(void *function) noexcept { delete static_cast<Post *>(function); }
 
 }  // namespace detail
 
@@ -315,8 +360,15 @@ class Client {
     native.trial = detail::or_default(options.trial);
     native.license_store = detail::or_default(options.license_store);
     native.proxy = detail::or_default(options.proxy);
+    native.activation = detail::or_default(options.activation);
+    auto post = options.post ? std::make_unique<detail::Post>(options.post) : nullptr;
+    native.post = post ? detail::run_post : nullptr;
+    native.post_context = post.get();
+    native.free_post_context = post ? detail::free_post : nullptr;
     lic_client *client = nullptr;
     detail::call(lic_open, &native, &client);
+    // The library owns it from here on.
+    native.post_context = post.release();
     client_.reset(client);
   }
 
@@ -362,12 +414,7 @@ class Client {
 
   /** The licensed features, for an About box. It takes no seat and starts no trial. */
   [[nodiscard]] std::vector<Feature> features() {
-    detail::Listing listing;
-    detail::call(lic_list_features, client_.get(), detail::Listing::add, &listing);
-    if (listing.lacks_memory) {
-      throw std::bad_alloc();
-    }
-    return std::move(listing.features);
+    return detail::collect<lic_feature>(lic_list_features, client_.get());
   }
 
   /** Verifies the licenses in a text or in the bytes of a file, and saves them. Returns the first one's path. */
@@ -375,6 +422,30 @@ class Client {
     std::vector<char> path(LIC_PATH_SIZE);
     detail::call(lic_install, client_.get(), text.data(), text.size(), path.data());
     return path.data();
+  }
+
+  /** Takes one of the key's places for this machine, and saves its license for the next checkout. */
+  Activation activate(const std::string &key, const Canceller *canceller = nullptr) {
+    return detail::collect<lic_activation>(lic_activate, client_.get(), key.c_str(), handle_of(canceller)).at(0);
+  }
+  /** This machine's activations. It needs no network. */
+  [[nodiscard]] std::vector<Activation> activations() {
+    return detail::collect<lic_activation>(lic_list_activations, client_.get());
+  }
+  /** Fetches a new license for each activation. The client also does that by itself. */
+  std::vector<Activation> refresh(const Canceller *canceller = nullptr) {
+    detail::call(lic_refresh, client_.get(), handle_of(canceller));
+    return activations();
+  }
+  /** Releases this machine's place, by default for every key, and removes its files. */
+  void deactivate(const std::optional<std::string> &license_id = {}, const Canceller *canceller = nullptr) {
+    detail::call(lic_deactivate, client_.get(), license_id ? license_id->c_str() : nullptr, handle_of(canceller));
+  }
+  /** The text that a user without a network exchanges on the service's page for a license for install(). */
+  [[nodiscard]] std::string activation_request(const std::string &key) {
+    std::vector<char> text(LIC_ACTIVATION_REQUEST_SIZE);
+    detail::call(lic_activation_request, client_.get(), key.c_str(), text.data());
+    return text.data();
   }
 
   /** Makes a canceller for calls of this client. */
@@ -396,6 +467,10 @@ class Client {
     return {seat, std::move(callbacks)};
   }
 
+  static lic_canceller *handle_of(const Canceller *canceller) {
+    return canceller == nullptr ? nullptr : canceller->canceller_.get();
+  }
+
   /** The result points into `request`. */
   static lic_request native_of(const Request &request, detail::Callbacks *callbacks) {
     lic_request native{};
@@ -409,7 +484,7 @@ class Client {
     native.fail_fast = request.fail_fast ? 1 : 0;
     native.display = detail::or_default(request.display);
     native.share_key = detail::or_default(request.share_key);
-    native.canceller = request.canceller == nullptr ? nullptr : request.canceller->canceller_.get();
+    native.canceller = handle_of(request.canceller);
     native.on_queued = callbacks != nullptr && request.on_queued ? detail::Callbacks::queued : nullptr;
     native.on_change = callbacks != nullptr && request.on_change ? detail::Callbacks::changed : nullptr;
     native.context = callbacks;

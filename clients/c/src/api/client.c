@@ -18,6 +18,8 @@ void client_release(lic_client *client) {
   if (atomic_add(&client->references, -1) > 1) return;
   triads_free(client->triads);
   disk_free(&client->disk);
+  poster_free(&client->poster);
+  activations_free(&client->activations);
   sources_free(&client->sources);
   site_free(&client->site);
   log_free(&client->log);
@@ -132,12 +134,15 @@ static bool check_sources(lic_client *client, lic_error *error) {
 static bool configure(lic_client *client, const lic_options *options, lic_error *error) {
   log_init(&client->log);
   sources_init(&client->sources, &client->trust, options->local_licenses != 0);
+  activations_init(&client->activations);
+  refresher_init(&client->refresher);
   client->retakes = options->retake != 0;
   client->timeout_ms = options->timeout_ms == 0 ? TIMEOUT_MS_DEFAULT : options->timeout_ms;
   return disk_init(&client->disk, options->license_store, error) && trust_init(&client->trust, options, error) &&
          arguments_read_identity(&client->identity, options, error) &&
          arguments_check_duration(options->timeout_ms, "timeout_ms", error) &&
-         proxy_parse(&client->proxy, options->proxy, error) && site_find(&client->site, options, error);
+         proxy_parse(&client->proxy, options->proxy, error) &&
+         poster_init(&client->poster, options, &client->proxy, error) && site_find(&client->site, options, error);
 }
 
 static bool start(lic_client *client, lic_error *error) {
@@ -153,6 +158,7 @@ static bool open_client(const lic_options *given, lic_client **result, lic_error
   if (result == NULL) return fail_argument(error, "client", "must not be NULL");
   *result = NULL;
   if (!arguments_read_options(&options, given, error)) return false;
+  if (options.activation != NULL) options.local_licenses = 1;
   lic_client *client = calloc(1, sizeof *client);
   if (client == NULL) return fail_without_memory(error);
   system_pin_library();
@@ -174,6 +180,7 @@ static bool open_client(const lic_options *given, lic_client **result, lic_error
     lic_close(client);
     return false;
   }
+  client->poster.free_context = options.free_post_context;
   *result = client;
   return true;
 }
@@ -198,6 +205,7 @@ static bool is_all_answered(const lic_client *client, const void *unused) {
   for (const struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
     if (calls_are_pending(&triad->engine.calls)) return false;
   }
+  if (client->poster.running_count > 0 || client->refresher.worker.is_working) return false;
   return disk_is_idle(client, unused) && log_writer_is_idle(client);
 }
 
@@ -221,6 +229,8 @@ void lic_close(lic_client *client) {
   if (end_session(client)) {
     thread_join(&client->thread);
     disk_stop(client);
+    worker_stop(&client->refresher.worker);
+    poster_stop(client);
     callbacks_stop(client);
     client_release(client);
   }

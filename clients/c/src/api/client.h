@@ -4,6 +4,9 @@
 
 #include <stdbool.h>
 
+#include "activation/activations.h"
+#include "activation/poster.h"
+#include "activation/refresher.h"
 #include "api/callbacks.h"
 #include "api/disk.h"
 #include "api/triad.h"
@@ -31,8 +34,9 @@ struct lic_client {
   struct site site;
   bool retakes;
 
-  /** They have a lock of their own. */
+  // These have locks of their own.
   struct sources sources;
+  struct activations activations;
 
   /** Held while a function borrows or returns, and taken before `monitor`. */
   struct monitor borrowing;
@@ -48,6 +52,8 @@ struct lic_client {
   struct waiter *waiters;
   struct callbacks callbacks;
   struct disk disk;
+  struct poster poster;
+  struct refresher refresher;
   struct log log;
   bool is_closed;
   bool is_stopping;

@@ -30,9 +30,13 @@ static bool ask_servers(void *context, struct attempt *attempt) {
 static bool consume_units(lic_client *client, void *argument, lic_error *error) {
   struct consume *consume = argument;
   struct order order = {.client = client, .ask = ask_servers, .context = consume, .needs_servers = true};
-  return arguments_read_request(&consume->request, consume->given, error) &&
-         arguments_read_feature(&consume->wanted, &consume->request, error) &&
-         arguments_check_consumption(consume->result, error) && order_run_once(order, error);
+  if (!arguments_read_request(&consume->request, consume->given, error) ||
+      !arguments_read_feature(&consume->wanted, &consume->request, error) ||
+      !arguments_check_consumption(consume->result, error)) {
+    return false;
+  }
+  refresher_await_urgent(client, consume->request.canceller);
+  return order_run_once(order, error);
 }
 
 lic_status lic_consume(lic_client *client, const lic_request *request, lic_consumption *consumption, lic_error *error) {

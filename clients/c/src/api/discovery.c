@@ -6,6 +6,7 @@
 #include "api/transaction.h"
 #include "base/failure.h"
 #include "local/license_files.h"
+#include "system/files.h"
 
 /** Settings with the same addresses share one attempt. */
 static void add_triad(lic_client *client, struct attempts *attempts, const struct address_list *addresses,
@@ -41,7 +42,20 @@ static void add_servers(lic_client *client, struct attempts *attempts, const str
   buffer_free(&origin);
 }
 
+/** A license that can't be used is left to its file if that exists, so that its error appears only once. */
+static void add_activations(lic_client *client, struct attempts *attempts) {
+  struct record *records = activations_read(client);
+  for (const struct record *record = records; record != NULL; record = record->next) {
+    const struct local_source *source = record->source;
+    if (!record->is_usable && (source->file != NULL || file_exists(source->path))) continue;
+    struct attempt *attempt = attempts_add(attempts, ATTEMPT_FILE, source->path, &source->failure);
+    if (attempt != NULL && record->is_usable) attempt->local = source;
+  }
+  records_free(records);
+}
+
 static void add_directories(lic_client *client, struct attempts *attempts) {
+  add_activations(client, attempts);
   for (size_t i = 0; i < DIRECTORY_COUNT; i++) {
     const struct buffer *directory = &client->site.directories[i];
     if (directory->length > 0) license_files_add_optional(attempts, &client->sources, directory->bytes);

@@ -61,6 +61,7 @@ void disk_work(lic_client *client) {
   monitor_unlock(&client->monitor);
   for (const struct borrow_mark *mark = marks; mark != NULL; mark = mark->next) save_mark(client, mark);
   borrow_marks_free(marks);
+  if (holder != NULL) activations_continue_seats(client);
   bool is_done = holder == NULL || transaction_renew(client, holder, &error);
   client_lock(client);
   if (!is_done) log_add(&client->log, "renewal failed: %s", error.message);

@@ -12,6 +12,7 @@ void client_step(lic_client *client) {
     // Sets the alarm, so that a step wakes the thread of the disk.
     clock_reached(&client->clock, holder->due_ms);
   }
+  clock_reached(&client->clock, client->refresher.due_ms);
   client_wake_waiters(client);
 }
 

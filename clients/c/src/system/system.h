@@ -109,6 +109,9 @@ void thread_restore_cancellation(int state);
 /** Keeps the shared object that contains this library loaded for good, since threads may outlast its unloading. */
 void system_pin_library(void);
 
+/** The same for the shared object that contains this address, if there is one. */
+void system_pin_library_at(const void *address);
+
 /** Tells a forked child from the process that has made the mark. */
 struct process_mark {
   /** A page that the kernel clears in a child, which saves a system call; NULL if the kernel can't. */

@@ -138,8 +138,12 @@ bool thread_is_current(const struct thread *thread) { return thread->id == GetCu
 
 void system_pin_library(void) {
   static const wchar_t inside[] = L"";
+  system_pin_library_at(inside);
+}
+
+void system_pin_library_at(const void *address) {
   HMODULE module = NULL;
-  GetModuleHandleExW(GET_MODULE_HANDLE_EX_FLAG_FROM_ADDRESS | GET_MODULE_HANDLE_EX_FLAG_PIN, inside, &module);
+  GetModuleHandleExW(GET_MODULE_HANDLE_EX_FLAG_FROM_ADDRESS | GET_MODULE_HANDLE_EX_FLAG_PIN, address, &module);
 }
 
 static SRWLOCK global_lock = SRWLOCK_INIT;

@@ -1,6 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../../examples/curl_post.h"
 #include "base/failure.h"
 #include "driver.h"
 #include "fields.h"
@@ -60,8 +61,12 @@ static lic_status open_client(const struct json *fields, lic_client **client, li
       .trial = optional(fields, "trial"),
       .license_store = optional(fields, "licenseStore"),
       .proxy = optional(fields, "proxy"),
+      .activation = optional(fields, "activation"),
       .offline = json_is(fields, "do", "openBorrow"),
   };
+#ifdef HAS_CURL
+  options.post = post_with_curl;
+#endif
   lic_status status = lic_open(&options, client, error);
   for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) free(lists[i]);
   return status;
@@ -175,6 +180,33 @@ static lic_status install(lic_client *client, const char *text, struct buffer *a
   return error->status;
 }
 
+static void put_activation(void *answer, const lic_activation *activation) {
+  json_open(answer, NULL, '{');
+  json_put_text(answer, "licenseId", activation->license_id);
+  json_put_text(answer, "licensee", activation->licensee);
+  json_put_optional_text(answer, "problem", activation->problem);
+  if (activation->paid_until_ms != 0) json_put_whole(answer, "paidUntilMs", activation->paid_until_ms);
+  if (activation->file_ends_at_ms != 0) json_put_whole(answer, "fileEndsAtMs", activation->file_ends_at_ms);
+  json_put_flag(answer, "isRunningOut", activation->is_running_out);
+  json_close(answer, '}');
+}
+
+static lic_status use_keys(lic_client *client, const struct json *fields, struct buffer *answer, lic_error *error) {
+  const char *key = optional(fields, "key");
+  if (json_is(fields, "do", "deactivate")) return lic_deactivate(client, optional(fields, "licenseId"), NULL, error);
+  if (json_is(fields, "do", "activationRequest")) {
+    char text[LIC_ACTIVATION_REQUEST_SIZE];
+    if (lic_activation_request(client, key, text, error) == LIC_OK) json_put_text(answer, "text", text);
+    return error->status;
+  }
+  if (json_is(fields, "do", "refresh") && lic_refresh(client, NULL, error)) return error->status;
+  json_open(answer, "activations", '[');
+  lic_status status = json_is(fields, "do", "activate") ? lic_activate(client, key, NULL, put_activation, answer, error)
+                                                        : lic_list_activations(client, put_activation, answer, error);
+  json_close(answer, ']');
+  return status;
+}
+
 static void replace_canceller(struct command *command, lic_canceller *canceller) {
   monitor_lock(&command->driver->monitor);
   lic_canceller_free(command->canceller);
@@ -240,10 +272,16 @@ static void use_seat(const struct command *command, struct buffer *answer) {
 static const char *known_fields(const struct json *fields) {
   static const char *const commands[][2] = {
       {"open",
-       "id do client servers user host controlWaitMs localLicenses trial licenseStore retake proxy" TRUST_FIELDS},
+       "id do client servers user host controlWaitMs localLicenses trial licenseStore retake proxy "
+       "activation" TRUST_FIELDS},
       {"checkout", "id do client requests waitMs orBorrowed"},
       {"features", "id do client"},
       {"install", "id do client text"},
+      {"activate", "id do client key"},
+      {"activations", "id do client"},
+      {"refresh", "id do client"},
+      {"deactivate", "id do client licenseId"},
+      {"activationRequest", "id do client key"},
       {"hostId", "id do"},
       {"present", "id do client file"},
       {"cancel", "id do call"},
@@ -284,6 +322,8 @@ lic_status driver_carry_out(struct command *command, struct buffer *answer, lic_
   if (json_is(fields, "do", "present")) return lic_present_borrow(client, request.borrow_file, error);
   if (json_is(fields, "do", "features")) return list_features(client, answer, error);
   if (json_is(fields, "do", "install")) return install(client, json_text(fields, "text"), answer, error);
+  if (text_is_among(json_text(fields, "do"), "activate activations refresh deactivate activationRequest"))
+    return use_keys(client, fields, answer, error);
   if (json_is(fields, "do", "hostId")) return put_host_id(answer, error);
   if (json_is(fields, "do", "open")) {
     if (open_client(fields, &client, error)) return error->status;

@@ -1,0 +1,48 @@
+// Runs the product's posting function. Each request has a thread of its own, so that the time limit, a canceller and
+// the closing hold whatever the function does.
+#ifndef LIC_ACTIVATION_POSTER_H
+#define LIC_ACTIVATION_POSTER_H
+
+#include "base/buffer.h"
+#include "logic/proxy.h"
+
+struct posting;
+
+struct poster {
+  // These never change once the client is open.
+  /** Without trailing slashes. Empty if the product has no activation. */
+  struct buffer url;
+  struct buffer proxy;
+  lic_post_function *post;
+  void *context;
+  void (*free_context)(void *context);
+
+  // Guarded by the client's lock.
+  struct posting *postings;
+  /** How many calls of `post` have not returned. */
+  size_t running_count;
+  /** The closing has passed, so the last call frees the context. */
+  bool is_stopped;
+};
+
+/** A request to the service. */
+struct exchange {
+  const char *path;
+  /** May be NULL. */
+  const lic_canceller *canceller;
+  struct buffer body;
+  /** The body of an answer with the status 200. The caller frees it. */
+  struct buffer answer;
+};
+
+/** Leaves `free_context` unset, since a failed lic_open() frees nothing. Call poster_free() in either case. */
+bool poster_init(struct poster *poster, const lic_options *options, const struct proxy *proxy, lic_error *error);
+void poster_free(struct poster *poster);
+
+/** Without the lock: posts and frees the body, and waits for the answer. */
+bool poster_exchange(lic_client *client, struct exchange *exchange, lic_error *error);
+
+/** For a client that is stopping. It does not wait for a running function. */
+void poster_stop(lic_client *client);
+
+#endif

@@ -1,0 +1,96 @@
+#include "activation/record.h"
+
+#include <string.h>
+
+#include "json/shape.h"
+#include "system/files.h"
+#include "system/machine.h"
+
+enum { TOKEN_CHARS_MAX = 1024 };
+
+static const struct field shape[] = {
+    {"license", FIELD_TEXT, FIELD_REQUIRED, NULL},        {"hostId", FIELD_TEXT, FIELD_REQUIRED, NULL},
+    {"licensee", FIELD_TEXT, FIELD_REQUIRED, NULL},       {"token", FIELD_TEXT, FIELD_REQUIRED, NULL},
+    {"issuedAtMs", FIELD_NUMBER, FIELD_REQUIRED, NULL},   {"refreshAtMs", FIELD_NUMBER, FIELD_REQUIRED, NULL},
+    {"urgentAtMs", FIELD_NUMBER, FIELD_REQUIRED, NULL},   {"paidUntilMs", FIELD_NUMBER, FIELD_OPTIONAL, NULL},
+    {"fileEndsAtMs", FIELD_NUMBER, FIELD_OPTIONAL, NULL}, {0},
+};
+
+static bool is_id(const char *text) { return text_is_name(text) && text_consists_of(text, LETTERS DIGITS "._-"); }
+
+struct record *record_parse(const struct buffer *text) {
+  struct record *record = calloc(1, sizeof *record);
+  if (record == NULL) return NULL;
+  struct json *fields = &record->fields;
+  json_parse(fields, buffer_text(text), text->length, JSON_MESSAGE);
+  record->id = json_text(fields, "licenseId");
+  const char *key_id = json_text(fields, "keyId");
+  if (!json_has_shape(fields, shape) || !is_id(record->id) || !is_id(key_id) ||
+      strlen(json_text(fields, "token")) > TOKEN_CHARS_MAX) {
+    records_free(record);
+    return NULL;
+  }
+  text_format(record->stem, sizeof record->stem, RECORD_PREFIX "%s.%s", record->id, key_id);
+  return record;
+}
+
+bool record_check(struct record *record, struct sources *sources, const struct site *site, size_t directory) {
+  struct buffer path = {0};
+  BUFFER_JOIN(&path, buffer_text(&site->directories[directory]), SLASH, record->stem, ".lic");
+  record->directory = directory;
+  record->source = path.has_failed ? NULL : sources_check(sources, path.bytes, json_text(&record->fields, "license"));
+  buffer_free(&path);
+  if (record->source == NULL) return false;
+  const struct json *file = record->source->file;
+  record->is_usable = json_is(file, "id", record->id) && json_is(file, "vendor", sources->trust->vendor) &&
+                      json_list(file, "servers")->count == 0 && record->source->license->files.count == 1;
+  return true;
+}
+
+bool record_is_of_this_machine(const struct record *record) {
+  const char *host_id = json_text(&record->fields, "hostId");
+  // The verdict on the license is remembered, which spares each checkout a look at the hardware.
+  if (json_is(record->source->file, "hostId", host_id)) return true;
+  struct host_facts facts = machine_facts();
+  bool matches = host_id_matches(host_id, &facts);
+  host_facts_free(&facts);
+  return matches;
+}
+
+enum record_stage record_stage(const struct record *record, int64_t wall_ms) {
+  if (!record->is_usable || wall_ms >= json_whole_or(&record->fields, "fileEndsAtMs", NEVER_MS)) return RECORD_SPENT;
+  if (wall_ms >= json_whole(&record->fields, "urgentAtMs")) return RECORD_URGENT;
+  return wall_ms >= json_whole(&record->fields, "refreshAtMs") ? RECORD_DUE : RECORD_FRESH;
+}
+
+static bool outranks(const struct record *one, const struct record *other) {
+  if (one->is_usable != other->is_usable) return one->is_usable;
+  return json_whole(&one->fields, "issuedAtMs") > json_whole(&other->fields, "issuedAtMs");
+}
+
+void records_add(struct record **first, struct record *record) {
+  struct record **at = first;
+  while (*at != NULL && strcmp((*at)->id, record->id) < 0) at = &(*at)->next;
+  struct record *rival = *at != NULL && text_equal((*at)->id, record->id) ? *at : NULL;
+  if (rival != NULL && !outranks(record, rival)) {
+    records_free(record);
+    return;
+  }
+  record->next = rival == NULL ? *at : rival->next;
+  *at = record;
+  if (rival != NULL) rival->next = NULL;
+  records_free(rival);
+}
+
+const struct record *records_find(const struct record *first, const char *id) {
+  while (first != NULL && !text_equal(first->id, id)) first = first->next;
+  return first;
+}
+
+void records_free(struct record *first) {
+  for (struct record *next = NULL; first != NULL; first = next) {
+    next = first->next;
+    json_free(&first->fields);
+    free(first);
+  }
+}

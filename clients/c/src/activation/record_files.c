@@ -1,0 +1,139 @@
+#include "activation/record_files.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "activation/service.h"
+#include "json/write.h"
+#include "system/files.h"
+
+enum { RECORDS_MAX = 256, PAUSE_BYTES_MAX = 64 };
+
+/** A path that can be returned by value. It is empty if its directory is unknown, or if it would be too long. */
+struct path {
+  char text[LIC_PATH_SIZE];
+};
+
+static struct path path_in(const struct site *site, size_t directory, const char *stem, const char *ending) {
+  struct path path = {""};
+  const char *parts[] = {buffer_text(&site->directories[directory]), SLASH, stem, ending};
+  for (size_t i = 0, length = 0; parts[0][0] != '\0' && i < sizeof parts / sizeof *parts; i++) {
+    if (length + strlen(parts[i]) >= sizeof path.text) return (struct path){""};
+    memcpy(path.text + length, parts[i], strlen(parts[i]) + 1);
+    length += strlen(parts[i]);
+  }
+  return path;
+}
+
+static int list_names(const struct site *site, size_t directory, struct buffer *names) {
+  return site->directories[directory].length == 0 ? 0 : file_list(site->directories[directory].bytes, names);
+}
+
+static bool has_stem(const char *name, const char *stem) {
+  return text_starts_with(name, stem) && strrchr(name, '.') == name + strlen(stem);
+}
+
+void record_files_read(struct record **first, struct sources *sources, const struct site *site, size_t directory) {
+  struct buffer names = {0};
+  list_names(site, directory, &names);
+  for (size_t at = 0, count = 0; at < names.length && count < RECORDS_MAX; at += strlen(names.bytes + at) + 1) {
+    const char *name = names.bytes + at;
+    if (!text_starts_with(name, RECORD_PREFIX) || !text_equal(strrchr(name, '.'), ".json")) continue;
+    count++;
+    struct buffer text = {0};
+    bool is_read = file_read(path_in(site, directory, name, "").text, RECORD_BYTES_MAX, &text) == 0;
+    struct record *record = is_read ? record_parse(&text) : NULL;
+    buffer_free(&text);
+    // A copy under another name would outlast its deactivation.
+    if (record != NULL && has_stem(name, record->stem) && record_check(record, sources, site, directory) &&
+        record_is_of_this_machine(record)) {
+      records_add(first, record);
+    } else {
+      records_free(record);
+    }
+  }
+  buffer_free(&names);
+}
+
+static int write_file(const struct site *site, size_t directory, const char *path, const struct buffer *content,
+                      bool is_private) {
+  char random[ID_SIZE];
+  crypto_random_id(random, sizeof random);
+  struct path draft = path_in(site, directory, ".activated.draft.", random);
+#ifndef _WIN32
+  // Under `sudo -E`, root's file would replace one that the user can read.
+  if (is_private && file_would_lock_out(draft.text)) return EPERM;
+  if (draft.text[0] == '\0') return ENAMETOOLONG;
+#endif
+  enum directory_use use = directory == OF_USER ? DIRECTORY_OF_USER : DIRECTORY_OF_MACHINE;
+  int cause = file_make_directory(site->directories[directory].bytes, use);
+  if (cause != 0) return cause;
+  return is_private ? file_replace(path, draft.text, content) : file_publish(path, draft.text, content);
+}
+
+static void add_cause(struct buffer *causes, const char *path, int cause) {
+  if (cause != 0) BUFFER_JOIN(causes, " ", path, ": ", system_describe(cause).text, ".");
+}
+
+bool record_files_save(const struct site *site, const struct record *record, const struct buffer *text,
+                       struct buffer *causes) {
+  size_t directory = record->directory;
+  if (site->directories[directory].length == 0) return false;
+  const struct buffer license = {.bytes = record->source->text, .length = strlen(record->source->text)};
+  struct path path = path_in(site, directory, record->stem, ".json");
+  int cause = write_file(site, directory, path.text, text, directory == OF_USER);
+  path = path_in(site, directory, record->stem, ".lic");
+  if (cause == 0) cause = write_file(site, directory, path.text, &license, false);
+  add_cause(causes, site->directories[directory].bytes, cause);
+  return cause == 0;
+}
+
+/** The file may be under another vendor key. Those of the id `a.b` don't belong to the id `a`. */
+static bool is_file_of(const char *name, const struct record *record) {
+  size_t length = strlen(RECORD_PREFIX) + strlen(record->id) + 1;
+  if (strncmp(name, record->stem, length) != 0) return false;
+  return text_is_among(has_stem(name, record->stem) ? strrchr(name, '.') : strchr(name + length, '.'), ".json .lic");
+}
+
+void record_files_remove(const struct site *site, const struct record *record, struct buffer *causes) {
+  for (size_t directory = 0; directory < DIRECTORY_COUNT; directory++) {
+    struct buffer names = {0};
+    int cause = list_names(site, directory, &names);
+    if (directory == record->directory && !file_is_missing(cause))
+      add_cause(causes, site->directories[directory].bytes, cause);
+    for (size_t at = 0; at < names.length; at += strlen(names.bytes + at) + 1) {
+      if (!is_file_of(names.bytes + at, record)) continue;
+      struct path path = path_in(site, directory, names.bytes + at, "");
+      add_cause(causes, path.text, file_remove(path.text));
+    }
+    buffer_free(&names);
+  }
+}
+
+static struct path pause_path(const struct site *site, const char *id) {
+  char stem[NAME_SIZE];
+  text_format(stem, sizeof stem, RECORD_PREFIX "%s", id);
+  return path_in(site, OF_USER, stem, ".paused");
+}
+
+int64_t record_files_read_pause(const struct site *site, const char *id) {
+  struct buffer text = {0};
+  bool is_number = file_read(pause_path(site, id).text, PAUSE_BYTES_MAX, &text) == 0 && text.length > 0 &&
+                   text_consists_of(text.bytes, DIGITS WHITE_SPACE);
+  int64_t wall_ms = is_number ? lesser(strtoll(text.bytes, NULL, 10), NEVER_MS) : LONG_AGO_MS;
+  buffer_free(&text);
+  return wall_ms;
+}
+
+void record_files_write_pause(const struct site *site, const char *id, int64_t wall_ms) {
+  struct path path = pause_path(site, id);
+  if (path.text[0] == '\0') return;
+  if (wall_ms == LONG_AGO_MS) {
+    file_remove(path.text);
+    return;
+  }
+  struct buffer text = {0};
+  json_put_whole(&text, NULL, wall_ms);
+  if (!text.has_failed) write_file(site, OF_USER, path.text, &text, false);
+  buffer_free(&text);
+}

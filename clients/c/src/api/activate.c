@@ -1,0 +1,158 @@
+// The calls for license keys (docs/reference/activation.md).
+#include <string.h>
+
+#include "activation/service.h"
+#include "api/client.h"
+#include "base/failure.h"
+#include "json/write.h"
+#include "system/machine.h"
+
+/** The arguments of any of the calls. */
+struct activation_call {
+  const char *key;
+  const char *license_id;
+  const lic_canceller *canceller;
+  lic_activation_function *on_activation;
+  void *context;
+  char *text;
+  /** What lic_refresh() and lic_deactivate() do with each activation. */
+  bool (*act)(lic_client *client, const struct record *record, const lic_canceller *canceller, lic_error *error);
+};
+
+static bool check_option(const lic_client *client, lic_error *error) {
+  return client->poster.post != NULL || fail_argument(error, "activation", "must be set in the options for this call");
+}
+
+static bool write_request(const lic_client *client, const char *key, struct buffer *body, lic_error *error) {
+  char host_id[LIC_HOST_ID_SIZE];
+  if (!check_option(client, error)) return false;
+  if (key == NULL) return fail_argument(error, "key", "must not be NULL");
+  if (key[0] == '\0' || strlen(key) > LICENSE_KEY_BYTES_MAX)
+    return fail(error, "LICENSE_KEY_INVALID", "The license key is %s.", key[0] == '\0' ? "empty" : "too long");
+  if (!machine_host_id(host_id, error)) return false;
+  struct host_facts facts = machine_facts();
+  json_open(body, NULL, '{');
+  json_put_whole(body, "licActivation", 1);
+  json_put_text(body, "vendor", client->trust.vendor);
+  json_put_text(body, "key", key);
+  json_put_text(body, "hostId", host_id);
+  json_put_flag(body, "cardsVary", facts.values[FACT_CARDS].length == 0);
+  json_put_text(body, "name", client->identity.host);
+  service_put_key_ids(body, client->trust.vendor_keys);
+  json_close(body, '}');
+  host_facts_free(&facts);
+  return true;
+}
+
+static void show(lic_client *client, const struct record *record, const struct activation_call *call) {
+  const struct json *fields = &record->fields;
+  lic_error problem;
+  bool ends_early = json_whole_or(fields, "fileEndsAtMs", NEVER_MS) < json_whole_or(fields, "paidUntilMs", NEVER_MS);
+  lic_activation activation = {
+      .size = sizeof activation,
+      .license_id = record->id,
+      .licensee = json_text(fields, "licensee"),
+      .problem = activations_problem(client, record->id, &problem) ? problem.code : NULL,
+      .paid_until_ms = json_whole(fields, "paidUntilMs"),
+      .file_ends_at_ms = json_whole(fields, "fileEndsAtMs"),
+      .is_running_out = ends_early && record_stage(record, system_now().wall_ms) >= RECORD_URGENT,
+  };
+  call->on_activation(call->context, &activation);
+}
+
+static bool activate(lic_client *client, void *argument, lic_error *error) {
+  const struct activation_call *call = argument;
+  struct exchange exchange = {.path = "/v1/activate", .canceller = call->canceller};
+  bool is_answered =
+      write_request(client, call->key, &exchange.body, error) && poster_exchange(client, &exchange, error);
+  struct record *record = is_answered ? activations_accept(client, &exchange.answer, NULL, error) : NULL;
+  buffer_free(&exchange.answer);
+  if (record == NULL) return false;
+  if (call->on_activation != NULL) show(client, record, call);
+  records_free(record);
+  return true;
+}
+
+lic_status lic_activate(lic_client *client, const char *key, lic_canceller *canceller,
+                        lic_activation_function *on_activation, void *context, lic_error *error) {
+  struct activation_call call = {
+      .key = key, .canceller = canceller, .on_activation = on_activation, .context = context};
+  return client_perform(client, activate, &call, error);
+}
+
+static bool list(lic_client *client, void *argument, lic_error *error) {
+  const struct activation_call *call = argument;
+  if (!check_option(client, error)) return false;
+  if (call->on_activation == NULL) return fail_argument(error, "on_activation", "must not be NULL");
+  struct record *records = activations_read(client);
+  for (const struct record *record = records; record != NULL; record = record->next) show(client, record, call);
+  records_free(records);
+  return true;
+}
+
+lic_status lic_list_activations(lic_client *client, lic_activation_function *on_activation, void *context,
+                                lic_error *error) {
+  struct activation_call call = {.on_activation = on_activation, .context = context};
+  return client_perform(client, list, &call, error);
+}
+
+/** Tries each activation, and then fails with the first error. */
+static bool act_on_each(lic_client *client, void *argument, lic_error *error) {
+  const struct activation_call *call = argument;
+  if (!check_option(client, error)) return false;
+  struct record *records = activations_read(client);
+  bool is_done = (call->license_id == NULL ? records : records_find(records, call->license_id)) != NULL ||
+                 fail(error, "NOT_ACTIVATED", "This machine has no activation%s.",
+                      call->license_id == NULL ? "" : " with that license id");
+  for (const struct record *record = records; record != NULL; record = record->next) {
+    lic_error later;
+    if (call->license_id != NULL && !text_equal(record->id, call->license_id)) continue;
+    if (!call->act(client, record, call->canceller, is_done ? error : &later)) is_done = false;
+  }
+  records_free(records);
+  return is_done;
+}
+
+lic_status lic_refresh(lic_client *client, lic_canceller *canceller, lic_error *error) {
+  struct activation_call call = {.canceller = canceller, .act = refresher_refresh};
+  return client_perform(client, act_on_each, &call, error);
+}
+
+static bool release(lic_client *client, const struct record *record, const lic_canceller *canceller, lic_error *error) {
+  struct exchange exchange = {.path = "/v1/deactivate", .canceller = canceller};
+  struct json answer;
+  json_open(&exchange.body, NULL, '{');
+  json_put_text(&exchange.body, "token", json_text(&record->fields, "token"));
+  json_close(&exchange.body, '}');
+  bool is_answered = poster_exchange(client, &exchange, error);
+  json_parse(&answer, buffer_text(&exchange.answer), exchange.answer.length, JSON_MESSAGE);
+  bool is_released = json_is_true(&answer, "isReleased");
+  json_free(&answer);
+  buffer_free(&exchange.answer);
+  if (!is_answered) return false;
+  if (!is_released) return service_fail(client->poster.url.bytes, "the answer does not confirm the release", error);
+  return activations_remove(client, record, error);
+}
+
+lic_status lic_deactivate(lic_client *client, const char *license_id, lic_canceller *canceller, lic_error *error) {
+  struct activation_call call = {.license_id = license_id, .canceller = canceller, .act = release};
+  return client_perform(client, act_on_each, &call, error);
+}
+
+static bool copy_request(lic_client *client, void *argument, lic_error *error) {
+  const struct activation_call *call = argument;
+  if (call->text == NULL) return fail_argument(error, "text", "must not be NULL");
+  struct buffer body = {0};
+  bool is_done =
+      write_request(client, call->key, &body, error) && (!body.has_failed || fail_without_memory(error)) &&
+      (body.length < LIC_ACTIVATION_REQUEST_SIZE || fail_argument(error, "vendor_keys", "has too many keys"));
+  if (is_done) text_copy(call->text, LIC_ACTIVATION_REQUEST_SIZE, body.bytes);
+  buffer_free(&body);
+  return is_done;
+}
+
+lic_status lic_activation_request(lic_client *client, const char *key, char text[LIC_ACTIVATION_REQUEST_SIZE],
+                                  lic_error *error) {
+  if (text != NULL) text[0] = '\0';
+  return client_perform(client, copy_request, &(struct activation_call){.key = key, .text = text}, error);
+}
