@@ -27,6 +27,9 @@ catalogs:
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
+    hono:
+      specifier: 4.13.28
+      version: 4.13.28
     node-forge:
       specifier: 1.4.3
       version: 1.4.3
@@ -369,6 +372,9 @@ importers:
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../../packages/vendor
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
@@ -653,7 +659,7 @@ importers:
         specifier: workspace:*
         version: link:../protocol
       hono:
-        specifier: 4.13.28
+        specifier: 'catalog:'
         version: 4.13.28
       zod:
         specifier: 'catalog:'
@@ -953,9 +959,15 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../interfaces
+      '@lic/overload':
+        specifier: workspace:*
+        version: link:../overload
       '@lic/runtime':
         specifier: workspace:*
         version: link:../runtime
+      hono:
+        specifier: 'catalog:'
+        version: 4.13.28
       zod:
         specifier: 'catalog:'
         version: 4.6.7

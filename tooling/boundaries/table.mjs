@@ -23,7 +23,7 @@ export const mayImport = {
   'packages/client': ['packages/interfaces', 'packages/protocol', 'packages/core', 'packages/runtime'],
   'packages/usage': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/flexnet': ['packages/interfaces', 'packages/protocol', 'packages/core'],
-  'packages/vendor': ['packages/interfaces', 'packages/core', 'packages/runtime'],
+  'packages/vendor': ['packages/interfaces', 'packages/overload', 'packages/core', 'packages/runtime'],
   'packages/server-app': [
     'packages/interfaces',
     'packages/overload',
@@ -64,6 +64,7 @@ export const mayImport = {
     'packages/protocol',
     'packages/testkit',
     'packages/transport-tcp',
+    'packages/vendor',
   ],
   'labs/fault-lab': [
     'apps/server',
@@ -136,9 +137,9 @@ export const importOrder = {
   ],
   'apps/server/src/daemon': [['alerts', 'logging', 'metrics']],
   'apps/server/src/jobs': ['seats', ['agent', 'run'], 'slurm'],
-  'apps/server/src/site': ['backup', 'setup', ['triad', 'vendors'], 'demo'],
+  'apps/server/src/site': ['backup', 'setup', ['triad', 'vendors'], ['demo', 'by-key']],
   'packages/flexnet/src': ['conversion', 'license', 'options', 'status'],
-  'packages/vendor/src': ['journal', 'input', 'issuing', 'customers', 'statements'],
+  'packages/vendor/src': ['journal', 'input', 'issuing', 'customers', 'statements', 'sales', 'servers', 'shop', 'service'],
   'packages/usage/src': [
     'records',
     'tracking',

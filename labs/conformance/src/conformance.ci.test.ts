@@ -3,6 +3,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { javascriptClient } from './clients/javascript.ts';
 import { registeredClients } from './clients/registration.ts';
+import { sharedRecordCases } from './differential/activation/directory-cases.ts';
 import { fixedCases } from './differential/fixed-cases.ts';
 import { missingForSearch, search } from './differential/search.ts';
 import { seedsFrom } from './differential/seeded-cases.ts';
@@ -48,6 +49,14 @@ it('the differential test passes its fixed cases and its first seeds', { timeout
   ];
   const ids = [...Object.keys(fixedCases), ...seedsFrom(0, 150), ...seedsThatFoundBugs];
   const findings = await search({ teams: clients.map((client) => [client]), ids, directory: directory.path });
+  expect(findings.map(({ report }) => report)).toEqual([]);
+});
+
+it("each client refreshes and releases another language's activation", { timeout: suiteMsMax }, async ({ skip }) => {
+  const missing = missingForSearch(clients);
+  skip(missing !== '', missing);
+  const teams = clients.map((client, at) => [client, clients.at(at - 1)!]);
+  const findings = await search({ teams, ids: Object.keys(sharedRecordCases), directory: directory.path });
   expect(findings.map(({ report }) => report)).toEqual([]);
 });
 

@@ -1,3 +1,6 @@
+import { directoryCases, sharedRecordCases } from './activation/directory-cases.ts';
+import { keyCases } from './activation/key-cases.ts';
+import { outageCases } from './activation/outage-cases.ts';
 import type { Case } from './desk.ts';
 import { refusedReturn, slowDisk, stoppedWriter } from './disk-cases.ts';
 import { days, type Edition, type History, type Step } from './histories/history.ts';
@@ -199,6 +202,10 @@ export const fixedCases: Cases = {
   "a container's user has / as its home": history(permanent, 'run', 'seat:1', {
     logins: [login('stranger', { HOME: '/' })],
   }),
+  ...keyCases,
+  ...outageCases,
+  ...sharedRecordCases,
+  ...directoryCases,
 };
 
 /** Each of these waits for half a minute. */

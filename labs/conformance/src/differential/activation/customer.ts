@@ -1,0 +1,109 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import type { ActivationFacts, SeatFacts } from '../../driver-protocol.ts';
+import { expectEqual, expectThat } from '../../runner/expectations.ts';
+import type { Product } from '../../runner/product.ts';
+import { dayMs } from '../../scenarios/terms.ts';
+import type { Case, Desk } from '../desk.ts';
+import { login } from '../machine/login.ts';
+import { VendorSite } from './vendor-site.ts';
+
+type Options = Parameters<Desk['open']>[0];
+
+/** The number of each process. */
+export const as = { ann: 0, annAgain: 1, bob: 2, sudo: 3 } as const;
+const logins = [login('ann'), login('ann'), login('bob'), login('root', { HOME: '/home/ann' })];
+
+/** A user who has bought a key, with the machine and the vendor's service. */
+export class Customer {
+  readonly desk: Desk;
+  readonly site: VendorSite;
+  readonly key: string;
+  readonly vendor: string;
+  readonly #clock: { aheadMs: number };
+
+  constructor(parts: Pick<Customer, 'desk' | 'site' | 'key' | 'vendor'>, clock: { aheadMs: number }) {
+    this.desk = parts.desk;
+    this.site = parts.site;
+    this.key = parts.key;
+    this.vendor = parts.vendor;
+    this.#clock = clock;
+  }
+
+  /** Lets days pass at the user's and at the vendor's. */
+  pass(days: number): void {
+    this.#clock.aheadMs += Math.round(days * dayMs);
+    this.desk.machine.moveClock(days * dayMs);
+  }
+
+  /** Continues on the machine with this number, which shares the homes. */
+  moveTo(machine: number): void {
+    this.desk.machine.write('/etc/machine-id', `${machine}d41402abc4b2a76b9719d911017c592\n`);
+  }
+
+  open(options: Options = {}, process: number = as.ann): Promise<Product> {
+    return this.desk.open({ localLicenses: undefined, activation: this.site.url, ...options }, process);
+  }
+
+  /** Runs a program that closes its client after `use`. */
+  async run<Result>(use: (product: Product) => Promise<Result>, options?: Options, process?: number): Promise<Result> {
+    const product = await this.open(options, process);
+    return use(product).finally(() => product.close());
+  }
+
+  activate(options?: Options, process?: number): Promise<ActivationFacts> {
+    return this.run((product) => product.activate(this.key), options, process);
+  }
+
+  checkout(options?: Options, process?: number): Promise<SeatFacts> {
+    return this.run(async (product) => (await product.checkout('cad')).facts, options, process);
+  }
+
+  directory(user = 'ann'): string {
+    return `/home/${user}/.config/${this.vendor}/licenses`;
+  }
+
+  /** Lists the paths of the activations' files with this suffix. */
+  files(suffix = '', directory = this.directory()): readonly string[] {
+    const names = existsSync(directory) ? readdirSync(directory) : [];
+    return names
+      .filter((name) => name.startsWith('activated-') && name.endsWith(suffix))
+      .map((name) => `${directory}/${name}`);
+  }
+
+  /** Reads the user's first record. */
+  record(): Readonly<Record<string, string>> {
+    return JSON.parse(readFileSync(this.files('.json')[0]!, 'utf8')) as Record<string, string>;
+  }
+
+  /** Throws unless the vendor has got so many requests for a refresh since the last call. */
+  expectRefreshes(count: number, when: string): void {
+    const refreshes = this.site.requests.splice(0).filter(({ path }) => path === '/v1/refresh');
+    expectEqual(`the number of refreshes ${when}`, refreshes.length, count);
+  }
+}
+
+/** Throws unless the message of an error contains a text. */
+export function expectMessage({ message }: Error, text: string): void {
+  expectThat(message.includes(text), `Expected the message to contain "${text}". ${message}`);
+}
+
+/** Turns stories into cases. Each begins with a sale on machine 1 at 06:00 UTC, far from the midnight at which files end. */
+export function activationCases(stories: Readonly<Record<string, (customer: Customer) => Promise<void>>>) {
+  const caseOf = (name: string, vendor: string): Case => ({
+    vendor,
+    logins,
+    input: name,
+    needsCurrentDriver: true,
+    async play(desk) {
+      const clock = { aheadMs: 1.25 * dayMs - (Date.now() % dayMs) };
+      desk.machine.moveClock(clock.aheadMs);
+      await using site = await VendorSite.open(vendor, () => Date.now() + clock.aheadMs);
+      const customer = new Customer({ desk, site, vendor, key: await site.sell() }, clock);
+      customer.moveTo(1);
+      await stories[name]!(customer);
+    },
+  });
+  return Object.fromEntries(
+    Object.keys(stories).map((name) => [`activation: ${name}`, (vendor: string) => caseOf(name, vendor)]),
+  );
+}

@@ -1,0 +1,143 @@
+// A service that is down, and networks that answer in its place.
+import { until } from '@lic/support/waiting';
+import { expectEqual, expectError, expectFields, expectThat } from '../../runner/expectations.ts';
+import { dayMs } from '../../scenarios/terms.ts';
+import { activationCases, as, expectMessage } from './customer.ts';
+import type { Fault } from './vendor-site.ts';
+
+const unavailable = 'ACTIVATION_UNAVAILABLE';
+const answerBytesMax = 4 * 1024 * 1024;
+/** A call that takes this long has waited for the request's own limit of 30 s. */
+const tooLongMs = 25_000;
+
+/** Answers in chunks. */
+const answer =
+  (status: number, body: string | object, headers = {}): Fault =>
+  (response) =>
+    response.writeHead(status, headers).end(typeof body === 'string' ? body : JSON.stringify(body));
+const down = answer(503, 'Service Unavailable');
+const hang: Fault = () => {};
+
+async function expectBounded(what: string, call: Promise<unknown>): Promise<void> {
+  const beganMs = performance.now();
+  await call;
+  expectThat(performance.now() - beganMs < tooLongMs, `${what} has waited until the request gave up.`);
+}
+
+export const outageCases = activationCases({
+  async 'a hanging service delays only one program an hour'(ann) {
+    await ann.activate();
+    ann.site.fault = hang;
+    ann.pass(2);
+    const product = await ann.open({}, as.annAgain);
+    await product.checkout('cad');
+    await until('the refresh in the background', () => ann.site.requests.length === 2);
+    const { driver } = await ann.desk.channel(as.annAgain);
+    await expectBounded('Closing', product.close());
+    await expectBounded('The exit', driver.end());
+    await ann.desk.processes.kill(as.annAgain);
+    expectEqual('the pauses after a checkout that need not wait', ann.files('.paused'), []);
+    ann.pass(23);
+    await expectBounded('The checkout', ann.checkout());
+    ann.expectRefreshes(2, 'of a due and of an urgent file');
+    ann.pass(0.5 / 24);
+    await ann.checkout();
+    ann.expectRefreshes(0, 'during the pause');
+    ann.site.fault = undefined;
+    ann.pass(0.6 / 24);
+    await ann.checkout();
+    ann.expectRefreshes(1, 'after the pause');
+  },
+
+  async 'an expired file is refreshed despite a pause'(ann) {
+    await ann.activate();
+    ann.site.fault = down;
+    ann.pass(35);
+    await ann.run(async (product) => {
+      for (const _ of [1, 2]) expectMessage(await expectError(product.checkout('cad'), 'EXPIRED'), '503');
+      expectFields('the activation', (await product.activations())[0]!, { problem: unavailable, isRunningOut: true });
+    });
+    ann.expectRefreshes(1, 'for two checkouts in a row');
+    ann.site.fault = undefined;
+    await ann.checkout();
+  },
+
+  async 'a wrong clock neither floods the service nor pauses for good'(ann) {
+    await ann.activate();
+    ann.desk.machine.moveClock(27 * dayMs);
+    for (const _ of [1, 2, 3]) await ann.checkout();
+    ann.expectRefreshes(1, 'under a clock that is ahead');
+    ann.desk.machine.moveClock(-27 * dayMs);
+    ann.pass(25);
+    await ann.checkout();
+    ann.expectRefreshes(1, 'with a pause in the future');
+  },
+
+  async 'wrong answers change nothing'(ann) {
+    const product = await ann.open();
+    const { licenseId } = await product.activate(ann.key);
+    const record = ann.record();
+    const changed = (fields: object): Fault => answer(200, { ...record, ...fields });
+    const signed = async (id: string, terms = {}) => changed({ license: await ann.desk.sign(id, {}, terms) });
+    const padded = (bytes: number) =>
+      answer(200, JSON.stringify(record) + ' '.repeat(bytes - Buffer.byteLength(JSON.stringify(record))));
+    const faults: readonly (readonly [string, Fault, code?: string])[] = [
+      ["a captive portal's page", answer(200, '<html>Sign in</html>')],
+      ['an empty answer', answer(200, '')],
+      ['null', answer(200, 'null')],
+      ['deep nesting', answer(200, '['.repeat(100_000))],
+      ['the redirect 302', answer(302, '', { location: `${ann.site.url}moved` })],
+      ['the redirect 307', answer(307, '', { location: `${ann.site.url}moved` })],
+      ['an unknown code', answer(409, { error: { code: 'NO_SEATS', message: 'No.' } })],
+      ['a record with the status 500', answer(500, record)],
+      [
+        'half an answer',
+        (response) => response.writeHead(200, { 'content-length': 99 }).write('{', () => response.destroy()),
+      ],
+      ['a huge answer', padded(answerBytesMax + 1)],
+      ['a path as the key id', changed({ keyId: '/../../x' })],
+      ['a long token', changed({ token: 'x'.repeat(1025) })],
+      ['a text as a time', changed({ refreshAtMs: 'soon' })],
+      ['a license with another id', await signed('OTHER')],
+      ["another vendor's license", await signed(licenseId, { vendor: 'globex' })],
+      ['a changed license', changed({ license: record['license']!.replace('"cad"', '"cam"') }), 'LICENSE_SIGNATURE'],
+      ["another machine's license", await signed(licenseId, { hostId: 'host:m0123456789abcdef' }), 'HOST_ID_MISMATCH'],
+    ];
+    for (const [what, fault, code = unavailable] of faults) {
+      ann.site.fault = fault;
+      for (const error of [
+        await expectError(product.refresh(), code, what),
+        await expectError(product.activate(ann.key), code, what),
+      ]) {
+        if (code === unavailable) expectMessage(error, ann.site.url.slice(0, -1));
+        for (const secret of [ann.key, record['token']!])
+          expectThat(!error.message.includes(secret), `The error for ${what} has a secret.`);
+      }
+      await expectError(product.deactivate(), unavailable, what);
+      expectEqual(`the record after ${what}`, [ann.record(), ann.files('.lic').length], [record, 1]);
+    }
+    expectThat(!ann.site.requests.some(({ path }) => path === '/moved'), 'The client has followed a redirect.');
+    await product.checkout('cad');
+    for (const fault of [padded(answerBytesMax), changed({ fromTheFuture: [{}] })]) {
+      ann.site.fault = fault;
+      expectFields('the activation', (await product.refresh())[0]!, { licenseId, problem: undefined });
+    }
+  },
+
+  async 'a late answer does not undo a deactivation'(ann) {
+    const product = await ann.open();
+    await product.activate(ann.key);
+    const late = answer(200, ann.record());
+    let send: (() => void) | undefined;
+    ann.site.fault = (response) => {
+      send = () => late(response);
+      ann.site.fault = undefined;
+    };
+    const refreshed = Promise.allSettled([product.refresh()]);
+    const sendLate = await until('the refresh', () => send);
+    await ann.run((one) => one.deactivate());
+    sendLate();
+    await refreshed;
+    expectEqual('the remains', [ann.files('.json'), ann.files('.lic'), await product.activations()], [[], [], []]);
+  },
+});
