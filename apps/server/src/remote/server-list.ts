@@ -147,7 +147,7 @@ export async function resolveAccess(options: ServerListOptions): Promise<Access>
 }
 
 /** `HTTPS_PROXY` is not read: it is meant for the internet, and license servers are usually not there. */
-function resolveProxy({ proxy }: ServerListOptions): TcpOptions['proxy'] {
+export function resolveProxy({ proxy }: ServerListOptions): TcpOptions['proxy'] {
   try {
     return httpProxy(proxy ?? process.env['LIC_PROXY']);
   } catch (error) {

@@ -33,6 +33,19 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
     .addOption(new Option('--user', 'install it only for this user').conflicts('machine'))
     .option('--json', 'one line of JSON')
     .action(runs(() => import('../licenses/install.ts'), 'install'));
+  addCommand(
+    'activate <url> <key>',
+    "get this machine's license for a license key from the vendor's service, and save it",
+  )
+    .option(
+      '--vendor-key <key>',
+      "accept only this public key of the vendor, or its file (default: the service's keys)",
+    )
+    .option('--proxy <url>', 'connect through this HTTP proxy: http://[user:password@]host:port (LIC_PROXY)')
+    .option('--machine', 'activate it for all users (the default for root)')
+    .addOption(new Option('--user', 'activate it only for this user').conflicts('machine'))
+    .option('--json', 'one line of JSON')
+    .action(runs(() => import('../licenses/activate.ts'), 'activate'));
 
   const imports = addCommand('import', 'convert files of another license server');
   imports

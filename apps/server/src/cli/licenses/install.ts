@@ -13,12 +13,17 @@ export interface InstallOptions {
   readonly json?: boolean;
 }
 
+/** Chooses whose license directory gets a license. Undefined leaves the choice to the client. */
+export function scopeOf({ user, machine }: InstallOptions): 'user' | 'machine' | undefined {
+  if (user === true) return 'user';
+  return machine === true || process.geteuid?.() === 0 ? 'machine' : undefined;
+}
+
 /** `lic install FILE`: puts a license where its vendor's products find it. */
 export async function install(file: string, options: InstallOptions): Promise<number> {
   const vendorKey = await resolveVendorKey(options);
   if (vendorKey === undefined) throw usageError('A license file needs --vendor-key or LIC_VENDOR_KEY.');
-  const isForMachine = options.machine === true || process.geteuid?.() === 0;
-  const scope = options.user === true ? 'user' : isForMachine ? 'machine' : undefined;
+  const scope = scopeOf(options);
   const path = await installLicense({ text: await readBytes(file, fileKinds.license), vendorKey, scope });
   print(options.json === true ? JSON.stringify({ file: path }) : `Installed ${plain(path)}`);
   return 0;
