@@ -46,7 +46,7 @@ export const fewChunks: Plugin = {
   name: 'few chunks',
   setup(build) {
     const filter =
-      /node[\\/](sources[\\/](source-order|local-licenses|install)|activation[\\/](activations|post))\.ts$/;
+      /node[\\/](sources[\\/](source-order|(local|check)-licenses|install)|activation[\\/](activations|post))\.ts$/;
     build.onLoad({ filter }, ({ path }) => ({
       contents: `${readFileSync(path, 'utf8')}export {} from '../../node.ts';`,
       loader: 'ts',

@@ -12,6 +12,7 @@ export { fileBorrowStore, fileLicenseStore } from './node/file-stores.ts';
 export { hostHere } from './node/host-facts.ts';
 export { parseServers } from './node/parse-servers.ts';
 export { type ServersFromOptions, serversFrom } from './node/servers-from.ts';
+export { serversVariable } from './node/setting-places.ts';
 export { type InstallLicenseOptions, installLicense } from './node/sources/install-license.ts';
 export { type ActivatingClient, createClient, type NodeClient } from './node/sources/node-client.ts';
 export type { NodeClientOptions, SourceOptions } from './node/sources/node-options.ts';

@@ -25,10 +25,14 @@ export interface Place {
 export const isVendorName = (vendor: unknown): vendor is string =>
   typeof vendor === 'string' && /^[a-z\d][\w.-]*$/i.test(vendor);
 
+/** The name of the environment variable with a vendor's servers, such as `ACME_LICENSE_SERVERS`. */
+export const serversVariable = (vendor: string): string =>
+  `${vendor.toUpperCase().replace(/\W/g, '_')}_LICENSE_SERVERS`;
+
 /** The places of a vendor's settings, in the order of their use. Throws `INVALID_ARGUMENT`. */
 export function placesOf(vendor: string, env: Environment = process.env): readonly Place[] {
   if (!isVendorName(vendor)) throw mustBe('vendor', "the vendor's name as in its licenses, such as 'acme'", vendor);
-  const variables = [`${vendor.toUpperCase().replace(/\W/g, '_')}_LICENSE_SERVERS`, 'LIC_SERVERS'];
+  const variables = [serversVariable(vendor), 'LIC_SERVERS'];
   return [
     ...variables.map((name, at) => ({ name, isGeneral: at > 0, read: () => env[name] ?? '' })),
     ...serverFiles(vendor, process.platform, env).map((name, at, { length }) => ({

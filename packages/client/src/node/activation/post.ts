@@ -8,7 +8,7 @@ import { runtime as platformRuntime } from '@lic/runtime';
 import { answerBytesMax, fieldsIn } from './record.ts';
 import { checkedVendorUrl, isLoopback, unavailable, type VendorRequest } from './vendor-request.ts';
 
-export const requestMsMax = 30_000;
+const requestMsMax = 30_000;
 
 const refusalCodes = [
   'LICENSE_KEY_INVALID',

@@ -4,7 +4,7 @@ import { isHost } from '@lic/core';
 import { errorMessage, isLicError, type LicError, type Runtime } from '@lic/interfaces';
 import { makeMachineDirectory, makeUserDirectory } from '../directories.ts';
 import { SharedFile } from '../shared-file.ts';
-import { checkLicenses, type LicenseChecks } from '../sources/check-licenses.ts';
+import type { LicenseChecks } from '../sources/check-licenses.ts';
 import { directoryFilesMax } from '../sources/license-files.ts';
 import { thisMachine } from '../this-machine.ts';
 import { type ActivationRecord, answerBytesMax, parseRecord } from './record.ts';
@@ -49,6 +49,8 @@ export class RecordStore {
   async check(text: string): Promise<CheckedRecord | undefined> {
     const record = parseRecord(text);
     if (record === undefined) return undefined;
+    // The checks contain the whole ledger, which a customer with only servers should not have to load.
+    const { checkLicenses } = await import('../sources/check-licenses.ts');
     const [first, second] = await checkLicenses(record.license, { kind: 'file' }, this.#parts);
     if (first === undefined || second !== undefined) return undefined;
     const { license } = first;

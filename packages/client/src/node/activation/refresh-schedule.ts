@@ -4,7 +4,7 @@ import type { CheckedRecord, RecordStore, StoredRecord } from './record-store.ts
 import { unavailable } from './vendor-request.ts';
 
 /** The times of docs/reference/activation.md, Refreshing. */
-export const refreshTiming = { checkMs: 600_000, waitMs: 5000, retryMs: 10_000, pauseMs: 3_600_000 } as const;
+const refreshTiming = { checkMs: 600_000, waitMs: 5000, retryMs: 10_000, pauseMs: 3_600_000 } as const;
 
 const isSpent = ({ error, fileEndsAtMs = Infinity }: CheckedRecord, nowMs: number): boolean =>
   error !== undefined || nowMs >= fileEndsAtMs;
