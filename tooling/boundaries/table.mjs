@@ -139,7 +139,17 @@ export const importOrder = {
   'apps/server/src/jobs': ['seats', ['agent', 'run'], 'slurm'],
   'apps/server/src/site': ['backup', 'setup', ['triad', 'vendors'], ['demo', 'by-key']],
   'packages/flexnet/src': ['conversion', 'license', 'options', 'status'],
-  'packages/vendor/src': ['journal', 'input', 'issuing', 'customers', 'statements', 'sales', 'servers', 'shop', 'service'],
+  'packages/vendor/src': [
+    'journal',
+    'input',
+    'issuing',
+    'customers',
+    'statements',
+    'sales',
+    'servers',
+    'shop',
+    'service',
+  ],
   'packages/usage/src': [
     'records',
     'tracking',

@@ -18,6 +18,9 @@ const layout = {
   'packaging/debian/lic.service': 'lib/systemd/system/lic.service',
   'packaging/debian/lic@.service': 'lib/systemd/system/lic@.service',
   'packaging/debian/lic-agent.service': 'lib/systemd/system/lic-agent.service',
+  'packaging/debian/lic-office.service': 'lib/systemd/system/lic-office.service',
+  'packaging/debian/lic-pull.service': 'lib/systemd/system/lic-pull.service',
+  'packaging/debian/lic-pull.timer': 'lib/systemd/system/lic-pull.timer',
   'apps/server/slurm': 'usr/share/lic/slurm',
   monitoring: 'usr/share/lic/monitoring',
 };
@@ -51,6 +54,12 @@ export const makeDeb = (destination, node, binary) =>
     return deb;
   });
 
+/** A unit that a timer starts must not be restarted, so it skips the first paragraph. @param {string} unit */
+const sharedSettings = (unit) => {
+  const settings = read('packaging/debian/hardening.conf');
+  return unit.includes('Type=oneshot') ? settings.slice(settings.indexOf('\n\n') + 2) : settings;
+};
+
 /**
  * Copies a file or directory. A systemd unit ends with its `[Service]` section, to which the shared restrictions are
  * appended.
@@ -59,7 +68,7 @@ export const makeDeb = (destination, node, binary) =>
  * @param {string} to
  */
 const install = (from, to) => {
-  if (from.endsWith('.service')) write(to, `${read(from)}\n${read('packaging/debian/hardening.conf')}`);
+  if (from.endsWith('.service')) write(to, `${read(from)}\n${sharedSettings(read(from))}`);
   else cpSync(join(root, from), to, { recursive: true });
 };
 

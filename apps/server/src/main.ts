@@ -52,7 +52,7 @@ export async function start(): Promise<void> {
     return;
   }
   // A server needs more threads, and sets their number itself.
-  if (args[0] !== 'serve') startLookupThreads();
+  if (args[0] !== 'serve' && args[0] !== 'setup') startLookupThreads();
   // A job validates only a few messages, so compiling their schemas costs more than it saves. This global configures
   // zod without loading it.
   if (args[0] === 'run') Object.assign(globalThis, { __zod_globalConfig: { jitless: true } });

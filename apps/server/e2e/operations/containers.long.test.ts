@@ -46,7 +46,7 @@ it('docs/operations/containers.md leads to a monitored triad of containers', { t
   skip(whyNoDebian !== undefined, whyNoDebian);
   await using image = await DebianSystem.make();
   await buildImage(image);
-  await using site = await Site.make(image.at('/'));
+  await using site = await Site.make({ image: image.at('/') });
   await site.boot();
   await provide(site);
 

@@ -2,7 +2,7 @@ import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RunningProcess } from '@lic/support/lic-process';
 import type { LabHost } from '@lic/support/network-lab';
-import { outputOf } from '@lic/support/shell';
+import { outputOf, sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { debianArchive } from '../installed/debian-system.ts';
@@ -16,6 +16,27 @@ export const machineArchive = (): Promise<string> =>
       --customize-hook='chroot "$1" apt-get install -y --download-only --no-install-recommends prometheus cron libatomic1'`,
   );
 
+/** How a {@link Machine} is made. */
+export interface MachineOptions {
+  /** A directory that it sees read-only at /image. */
+  readonly image?: string | undefined;
+  /** It gets a private view of this machine's Debian, since making a minimal one takes a minute. */
+  readonly isQuick?: boolean;
+}
+
+const skeleton = `chmod 755 . && mkdir -m 1777 tmp
+  mkdir -p dev etc home layers proc root run var/{cache/apt/archives,lib/apt/lists,lib/dpkg,log/apt}
+  cp -a /dev/{null,random,urandom} dev && find / -maxdepth 1 -lname 'usr/*' -exec cp -P {} . ';'`;
+
+/** Whatever the machine writes to these directories stays in its own memory. */
+const overlaysOn = (root: string): string[] => [
+  `cd ${root} && mount -t tmpfs none layers`,
+  ...['etc', 'usr', 'var/lib/dpkg'].flatMap((path, at) => [
+    `mkdir layers/${at} layers/${at}.work`,
+    `mount -t overlay -o lowerdir=${path}:/${path},upperdir=layers/${at},workdir=layers/${at}.work none ${path}`,
+  ]),
+];
+
 const home = '/home/licadmin';
 
 /** A Debian in a chroot with its own processes, host name and address. Disposing of it is the loss of the machine. */
@@ -28,14 +49,17 @@ export class Machine implements AsyncDisposable {
     this.#power = power;
   }
 
-  /** `hosts`: its /etc/hosts. `image`: a directory that it sees read-only at /image. */
-  static async boot(host: LabHost, hosts: string, image?: string): Promise<Machine> {
+  /** `hosts`: its /etc/hosts. */
+  static async boot(host: LabHost, hosts: string, { image, isQuick = false }: MachineOptions): Promise<Machine> {
     const root = await TemporaryDirectory.make();
-    await outputOf(['tar', '--numeric-owner', '-xf', await machineArchive()], root.path);
+    if (isQuick) await sh(skeleton, root.path);
+    else await outputOf(['tar', '--numeric-owner', '-xf', await machineArchive()], root.path);
     await cp(join(import.meta.dirname, 'stand-ins'), root.at('usr/local/bin'), { recursive: true });
     await writeFile(root.at('etc/hosts'), hosts);
+    await writeFile(root.at('etc/resolv.conf'), 'nameserver 127.0.0.1\n');
     const script = [
       `mount --bind ${root.path} ${root.path}`,
+      ...(isQuick ? overlaysOn(root.path) : []),
       `mount -t proc proc ${root.at('proc')}`,
       // journald does not start without it.
       `mount --mkdir -t cgroup2 -o ro none ${root.at('sys/fs/cgroup')}`,
@@ -57,9 +81,9 @@ export class Machine implements AsyncDisposable {
     return machine;
   }
 
-  /** Runs the block of the page that has this name. */
-  run(name: string): Promise<string> {
-    return this.sh(block(name));
+  /** Runs the block of the page that has this name. `key` takes the place of its license key. */
+  run(name: string, key = 'KEY'): Promise<string> {
+    return this.sh(block(name).replace(' KEY ', ` ${key} `));
   }
 
   /** Runs a script in the administrator's login shell, and resolves to its standard output. Rejects if one of its lines fails. */

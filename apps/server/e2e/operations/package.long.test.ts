@@ -82,8 +82,7 @@ describe.skipIf(whyNoDebian !== undefined)(
     });
 
     it('serves a second vendor beside the first', async () => {
-      const second = await site.onEach((server) => server.run('second-identity'));
-      await site.sign('globex', second, { license: 'globex.lic', key: 'globex.pub' });
+      await site.sign('globex', keys, { license: 'globex.lic', key: 'globex.pub' });
       // Only the last machine has a program at the first free port, and the others must avoid that port too.
       const [enter = '', ...args] = site.lab.host('lic3').enter;
       await using occupant = new RunningProcess(
@@ -159,7 +158,6 @@ describe.skipIf(whyNoDebian !== undefined)(
       const [first, second, third] = site.servers;
       await site.onEach((server) => server.sh('sudo systemctl stop lic'));
       for (const server of [first, second]) await server.run('empty');
-      await first.put('vendor.pub', await site.admin.get('vendor.pub'));
       await eventually('two servers form', () => first.run('form'));
       await third.run('empty');
       await eventually('three servers in sync', () =>

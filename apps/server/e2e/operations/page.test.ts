@@ -29,7 +29,7 @@ const quotes = [
 ];
 
 it('every block of commands in docs/operations has a name, by which a test runs it', () => {
-  expect(scripts.filter(({ name }) => !tests.includes(`.run('${name}')`))).toEqual([]);
+  expect(scripts.filter(({ name }) => !tests.includes(`.run('${name}'`))).toEqual([]);
   expect(new Set(scripts.map(({ name }) => name)).size).toBe(scripts.length);
 });
 

@@ -8,8 +8,10 @@ export const page = [...readdirSync(directory), '../reference/notices.md', '../.
   .map((name) => readFileSync(new URL(name, directory), 'utf8'))
   .join('\n');
 
-/** All code blocks of the page. Those in lists lose their indentation. */
-export const blocks = [...page.matchAll(/^( *)```(\w*) ?([\w-]*)\n(.*?)^ *```/gms)].map(
+const withLicenseFile = readFileSync(new URL('../reference/setup.md', directory), 'utf8');
+
+/** All code blocks of the page, and of the set-up with a license file. Those in lists lose their indentation. */
+export const blocks = [...(page + withLicenseFile).matchAll(/^( *)```(\w*) ?([\w-]*)\n(.*?)^ *```/gms)].map(
   ([, indent, language, name = '', text = '']) => ({
     language,
     name,

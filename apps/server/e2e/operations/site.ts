@@ -5,7 +5,7 @@ import { until } from '@lic/support/waiting';
 import { expect } from 'vitest';
 import { lic } from '../../src/testing/printed.ts';
 import { builtDeb } from '../installed/artifacts.ts';
-import { Machine } from './machine.ts';
+import { Machine, type MachineOptions } from './machine.ts';
 
 const names = ['lic1', 'lic2', 'lic3'] as const;
 type Three<Value> = [Value, Value, Value];
@@ -22,21 +22,21 @@ export const eventually = (what: string, probe: () => Promise<unknown>): Promise
 
 /** The four machines of docs/operations, the vendors, and the steps that are the same for the package and for containers. */
 export class Site implements AsyncDisposable {
-  readonly lab = new NetworkLab(['admin', ...names]);
+  readonly lab = new NetworkLab(['admin', ...names, 'acme', 'globex']);
   admin!: Machine;
   servers!: Three<Machine>;
   readonly #machines: Machine[] = [];
   readonly #vendors: TemporaryDirectory;
-  readonly #image: string | undefined;
+  readonly #options: MachineOptions;
 
-  private constructor(vendors: TemporaryDirectory, image: string | undefined) {
+  private constructor(vendors: TemporaryDirectory, options: MachineOptions) {
     this.#vendors = vendors;
-    this.#image = image;
+    this.#options = options;
   }
 
-  /** A site without machines. `image`: the root directory of the container image. */
-  static async make(image?: string): Promise<Site> {
-    return new Site(await TemporaryDirectory.make(), image);
+  /** A site without machines. */
+  static async make(options: MachineOptions = {}): Promise<Site> {
+    return new Site(await TemporaryDirectory.make(), options);
   }
 
   /** Boots four machines, and installs the package on the admin machine. */
@@ -54,7 +54,7 @@ export class Site implements AsyncDisposable {
 
   async #boot(name: string): Promise<Machine> {
     const hosts = ['admin', ...names].map((one) => `${this.lab.host(one).address} ${one}.example.com ${one}\n`);
-    const machine = await Machine.boot(this.lab.host(name), `127.0.0.1 localhost\n${hosts.join('')}`, this.#image);
+    const machine = await Machine.boot(this.lab.host(name), `127.0.0.1 localhost\n${hosts.join('')}`, this.#options);
     this.#machines.push(machine);
     await machine.put('lic_1_all.deb', await readFile(await builtDeb()));
     return machine;

@@ -57,7 +57,11 @@ export async function siteMembers(first: string, own: string): Promise<readonly 
   return [...members, ...(await othersOf(first))].slice(0, siteTriadsMax);
 }
 
-async function membersIn(path: string, { first, isOwn }: { first: string; isOwn: boolean }): Promise<SiteMember[]> {
+/** The triad of the configuration at `path`, if that belongs to the site. */
+export async function membersIn(
+  path: string,
+  { first, isOwn }: { first: string; isOwn: boolean },
+): Promise<SiteMember[]> {
   const unreadable = { vendor: basename(dirname(path)), vendorKeys: [], servers: [], isOwn };
   const text = await textOf(path);
   const config = memberConfigOf(text, path);

@@ -24,6 +24,7 @@ import { LiveSettings } from './live-settings.ts';
 import { logOptions } from './log-options.ts';
 import { droppedLineNotices } from './logging/server-log.ts';
 import { ServerMetrics } from './metrics/server-metrics.ts';
+import { PulledLicense } from './pulled-license.ts';
 import { UsageDisk } from './usage-disk.ts';
 
 /** Composes the server for a configuration. The plug-ins are chosen only here. */
@@ -58,6 +59,8 @@ export async function composeServer(
   const certificate = config.tls?.cert ?? certificatePath(data);
   const disk = new DiskSpace();
   await disk.watch(runtime, data);
+  const [files, pulled] = [licenseFiles(license), new PulledLicense()];
+  await pulled.watch(runtime, data, files.readLicense);
   // Without a clock, it never writes synchronously.
   const usageDisk = new UsageDisk(nodeFileSystem(), runtime);
   const logNotices = droppedLineNotices(droppedLogLines, runtime);
@@ -74,7 +77,7 @@ export async function composeServer(
     identity: await asConfigError('identity', identity, 'a key file made by lic identity', readIdentity(identity)),
     hostLocks: new SystemHostLocks(options.logger),
     vendorKey: vendorKeys,
-    ...licenseFiles(license),
+    ...files,
     usage: {
       fileSystem: usageDisk.fileSystem,
       reader: options.usageReader?.(usageDirectory(data)),
@@ -86,7 +89,13 @@ export async function composeServer(
     get origins() {
       return live.origins;
     },
-    notices: () => [...notices.list(), ...disk.notices(live.diskFreeMiB), ...usageDisk.notices(), ...logNotices()],
+    notices: () => [
+      ...notices.list(),
+      ...disk.notices(live.diskFreeMiB),
+      ...usageDisk.notices(),
+      ...logNotices(),
+      ...pulled.notices,
+    ],
     adviceFor: (notice) => adviceWithPaths(notice, { config: options.configPath, license, certificate }),
     diskFreeBytes: () => disk.freeBytes,
     probeDisk: () => probeDisk(data),

@@ -21,6 +21,15 @@ export async function actAsOwnerOf(path: string): Promise<Disposable> {
   };
 }
 
+/** Like {@link actAsOwnerOf}, but the process and its children can never become root again. */
+export async function becomeOwnerOf(path: string): Promise<void> {
+  const { uid, gid } = await stat(path);
+  if (process.geteuid?.() !== 0 || uid === 0) return;
+  process.setgroups?.([gid, ...groupsOf(uid)]);
+  process.setgid?.(gid);
+  process.setuid?.(uid);
+}
+
 /** The groups of an account, such as one that may read a certificate. None if it has no entry, as in a container. */
 function groupsOf(uid: number): readonly number[] {
   const { stdout, status } = spawnSync('id', ['-G', String(uid)], { encoding: 'utf8' });

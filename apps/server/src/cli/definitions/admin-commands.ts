@@ -28,7 +28,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     send({ verb: 'transfer', ...(to === undefined ? {} : { to }) }, options),
   );
 
-  const licenses = addCommand('license', 'add, list, save and remove the licenses in force');
+  const licenses = addCommand('license', 'add, pull, list, save and remove the licenses in force');
   const licenseCommand = <Usage extends string>(usage: Usage, description: string) =>
     withAdminOptions(licenses.command(usage).description(description));
   const withChangeOptions = optionSet((command) =>
@@ -41,6 +41,12 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   withChangeOptions(licenseCommand('add <file...>', 'add licenses to those in force, on all servers')).action(
     runs(loadChanges, 'addLicenseFiles'),
   );
+  licenses
+    .command('pull')
+    .description("on a server: fetch the vendors' latest files, and load those by which nobody loses anything")
+    .option('--dir <dir>', 'the directory that lic setup was given')
+    .option('--json', 'one line of JSON for each vendor')
+    .action(runs(() => import('../servers/license-pull.ts'), 'pullLicenses'));
   licenseCommand('list', 'list the licenses in force, and the seats of each feature over time').action(
     runs(loadInForce, 'listLicenses'),
   );

@@ -5,6 +5,21 @@ import { collect, ipAddress, port } from './options.ts';
 
 /** Declares the commands that set up and run servers. */
 export function addServerCommands({ addCommand, runs }: CommandLine): void {
+  addCommand(
+    'setup <url> <key>',
+    "register this machine with the vendor's license key, and configure and start its server",
+  )
+    .option(
+      '--servers <list>',
+      'host or host:port of each server by rank, comma-separated (default: only this machine)',
+    )
+    .option('--as <address>', 'the entry that is this machine (default: the one with an address of this machine)')
+    .option('--dir <dir>', 'keep all files in this directory, and serve in the foreground')
+    .option('--name <name>', "the name of a further vendor's directory and service (default: the vendor's)")
+    .option('--proxy <url>', 'the HTTP proxy on the way to the vendor, also for later pulls')
+    .option('--offline', "write the request for the vendor's page without trying to connect")
+    .option('--answer <file>', "finish with the file from the vendor's page")
+    .action(runs(() => import('../servers/setup.ts'), 'setup'));
   addCommand('init', 'check and write the configuration of a server; at a terminal, prompt for missing values')
     .option('-c, --config <file>', 'the configuration to write', 'lic.yaml')
     .option('--license <file>', 'the signed license, or a backup that contains it')

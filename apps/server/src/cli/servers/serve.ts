@@ -8,6 +8,7 @@ import { asConfigError } from '../../config/as-config-error.ts';
 import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
 import { firstConfigPath } from '../../config/site-members.ts';
 import { keepTicksFast } from '../../daemon/fast-ticks.ts';
+import { takeFirstStart } from '../../daemon/first-start.ts';
 import { LiveSettings } from '../../daemon/live-settings.ts';
 import { createPinoLogger, type LevelledLogger } from '../../daemon/logging/pino-logger.ts';
 import { openServerLog } from '../../daemon/logging/server-log.ts';
@@ -37,6 +38,11 @@ export interface ServeOptions {
 export async function serve(options: ServeOptions): Promise<number> {
   if (options.check === true) return (await import('./check.ts')).check(options);
   if (options.reread === true) return (await import('./reread.ts')).reread(options);
+  return becomeServer(options);
+}
+
+/** Makes this process the server of a configuration. The process exits when the server stops. */
+export async function becomeServer(options: ServeOptions, onListening?: () => void): Promise<number> {
   enlargeThreadPool();
   keepTicksFast();
   let hasEarlyHangUp = false;
@@ -52,11 +58,12 @@ export async function serve(options: ServeOptions): Promise<number> {
     exitNow(1);
   });
   if (config.allowShortLeases) logger.warn('leases under 10 s are honoured (allowShortLeases): for tests only');
+  const isNew = (await takeFirstStart(config.data, runtime.now())) || options.new === true;
   const compose = async () => {
     const live = await LiveSettings.read(config);
     rereads = new SharedWork(runtime, 0, () => reload(options.config, { config, live, logger }));
     const server = await composeServer(config, {
-      isNew: options.new === true,
+      isNew,
       logger,
       droppedLogLines: () => log.dropped,
       live,
@@ -88,6 +95,7 @@ export async function serve(options: ServeOptions): Promise<number> {
   if (options.json === true) {
     writeOnce(1, `${JSON.stringify({ ready: true, pid: process.pid, addresses: server.addresses })}\n`);
   }
+  onListening?.();
   const code = await runServer(server, { logger, stopped, timing: config.profile });
   // Clients that don't close their connections would keep the process alive.
   return await exitSoon(code, runtime);

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { portIn } from '../../config/address.ts';
@@ -7,7 +6,7 @@ import { firstConfigPath } from '../../config/site-members.ts';
 import { plain, print } from '../../output/print.ts';
 import { askForLicense, type GivenLicense } from '../../site/setup/draft-config.ts';
 import { Questions } from '../../site/setup/questions.ts';
-import { openingDelayNote, startCommand, unitOf } from '../../site/setup/start-command.ts';
+import { openingDelayNote, startCommand, startService } from '../../site/setup/start-command.ts';
 import { checkAndWrite } from '../../site/setup/write-server.ts';
 import { draftVendor, type VendorOptions } from '../../site/vendors/draft-vendor.ts';
 import { actAsOwnerOf } from '../../system/as-owner.ts';
@@ -50,13 +49,6 @@ async function configure(given: GivenLicense, options: SiteAddOptions) {
   const files = { ...draft, config: draft.path, licenseText: given.licenseText, mode };
   const written = await checkAndWrite(files, options);
   return written && { ...draft, ...written };
-}
-
-/** Whether the service has started; undefined if there is none that this user may start. */
-function startService(config: string): boolean | undefined {
-  const unit = unitOf(config);
-  if (unit === undefined || process.geteuid?.() !== 0) return undefined;
-  return spawnSync('systemctl', ['enable', '--now', unit], { stdio: ['ignore', 'ignore', 'inherit'] }).status === 0;
 }
 
 function stepsAfter(draft: Awaited<ReturnType<typeof draftVendor>>, vendor: string, next?: string): readonly string[] {

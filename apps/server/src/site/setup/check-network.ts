@@ -9,6 +9,7 @@ import type { ServerConfig } from '../../config/server-config.ts';
 import { connect } from '../../remote/requests.ts';
 import { transportsWith } from '../../remote/server-list.ts';
 import { type Finding, failed, passed, warning } from './finding.ts';
+import { localAddress } from './server-addresses.ts';
 
 const resolverFailed = "the DNS resolver has failed. Check this machine's name servers.";
 
@@ -74,7 +75,7 @@ async function acceptsConnections(port: number, host: string): Promise<boolean> 
 
 /** Also tries without TLS, since the configuration may be about to switch to it. */
 async function answersAt(bound: string, key: string): Promise<boolean> {
-  const local = bound.replace('//0.0.0.0:', '//127.0.0.1:').replace('//[::]:', '//[::1]:');
+  const local = localAddress(bound);
   const access = { insecure: true, transports: transportsWith() } as const;
   for (const address of new Set([local, local.replace(/^tls:/, 'tcp:').replace(/^wss:/, 'ws:')])) {
     const server = { address, name: '', rank: undefined, token: undefined };

@@ -43,17 +43,17 @@ export const licenseName = 'license.lic';
 const existingSchema = z.looseObject({ identity: z.string().optional(), data: z.string().optional() });
 
 /** Builds the texts of a server's configuration and license file. Other keys of an existing configuration are kept. */
-export async function draftConfig(options: DraftOptions, questions: Questions) {
+export async function draftConfig(options: DraftOptions, questions: Questions, given?: GivenLicense) {
   const path = resolve(options.config);
   const existing = await readExisting(options);
-  const asWritten = (given: string | undefined): string | undefined => {
-    if (given === undefined) return undefined;
-    const relativePath = relative(dirname(path), given);
-    return relativePath.startsWith('..') ? resolve(given) : relativePath || '.';
+  const asWritten = (typed: string | undefined): string | undefined => {
+    if (typed === undefined) return undefined;
+    const relativePath = relative(dirname(path), typed);
+    return relativePath.startsWith('..') ? resolve(typed) : relativePath || '.';
   };
   const identityPath = asWritten(options.identity) ?? existing.identity ?? 'identity.key';
   const identity = await identityAt(resolve(dirname(path), identityPath));
-  const { licenseText, vendorKey, license } = await askForLicense(options, questions);
+  const { licenseText, vendorKey, license } = given ?? (await askForLicense(options, questions));
   const own = checkServerIdentity(license, identity);
   const licensed = configuredServers({}, license);
   const servers = await questions.ask({

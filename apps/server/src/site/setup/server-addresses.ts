@@ -58,3 +58,8 @@ export function listenAddress(advertised: string, bind?: string): string {
   const bound = bind ?? (isLoopback(host) ? host : everywhere);
   return advertised.replace(/\/\/.*:/, `//${bracketed(bound)}:`);
 }
+
+/** The address at which this machine reaches an address that it has bound. */
+export function localAddress(bound: string): string {
+  return bound.replace('//0.0.0.0:', '//127.0.0.1:').replace('//[::]:', '//[::1]:');
+}

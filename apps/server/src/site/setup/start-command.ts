@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { debianService } from '../../config/debian-service.ts';
@@ -24,4 +25,11 @@ export function startCommand(configPath: string, hasUnits?: boolean): string {
   return unit === undefined
     ? `${typedCommand()} serve -c ${quoted(configPath)}`
     : `sudo systemctl enable --now ${unit}`;
+}
+
+/** Whether the service has started; undefined if there is none that this user may start. */
+export function startService(config: string): boolean | undefined {
+  const unit = unitOf(config);
+  if (unit === undefined || process.geteuid?.() !== 0) return undefined;
+  return spawnSync('systemctl', ['enable', '--now', unit], { stdio: ['ignore', 'ignore', 'inherit'] }).status === 0;
 }

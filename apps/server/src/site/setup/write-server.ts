@@ -24,10 +24,19 @@ export interface ServerFiles {
   readonly mode?: number;
 }
 
+interface WriteOptions {
+  readonly force?: boolean;
+  readonly json?: boolean;
+  /** What to do after a failed check. */
+  readonly advice?: string;
+}
+
+const forceAdvice = 'Correct the errors, or write the configuration despite them with --force.';
+
 /** Checks a new server's files and shows the findings. Writes the files, or else resolves to undefined. */
 export async function checkAndWrite(
   { config, yaml, licenseText, identityFrom, mode }: ServerFiles,
-  { force = false, json = false }: { readonly force?: boolean; readonly json?: boolean },
+  { force = false, json = false, advice = forceAdvice }: WriteOptions,
 ): Promise<{ readonly license: string; readonly findings: readonly Finding[] } | undefined> {
   const license = join(dirname(config), licenseName);
   if (!force && existsSync(license) && (await readLicenses([license])).trim() !== licenseText.trim())
@@ -38,7 +47,7 @@ export async function checkAndWrite(
   if (!json) printFindings(findings);
   if (hasErrors(findings) && !force) {
     if (json) print(JSON.stringify({ ok: false, findings }));
-    printError('\nNothing was written. Correct the errors, or write the configuration despite them with --force.');
+    printError(`\nNothing was written. ${advice}`);
     return undefined;
   }
   await write(license, licenseText);

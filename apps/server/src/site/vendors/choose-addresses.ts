@@ -6,7 +6,7 @@ import { usageError } from '../../system/usage-error.ts';
 import { type AddressedServer, addressServers } from '../setup/server-addresses.ts';
 
 /** The license's ports are tried first, then those this much higher, and so on. */
-const portStep = 100;
+export const portStep = 100;
 const attemptsMax = 200;
 
 /** What the choice of a new vendor's addresses depends on. */

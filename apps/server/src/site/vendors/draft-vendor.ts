@@ -35,7 +35,7 @@ export interface VendorOptions {
  */
 export async function draftVendor(first: string, { license, vendorKey }: GivenLicense, options: VendorOptions) {
   const site = await readServerConfig(first);
-  const directory = join(dirname(first), directoryName(options.name ?? license.vendor.replaceAll(/[^\w-]+/g, '-')));
+  const directory = directoryOf(first, license.vendor, options.name);
   const path = join(directory, vendorConfigName);
   const local = await siteMembers(first, first);
   if (existsSync(path) && options.force !== true)
@@ -73,9 +73,9 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
 /** The first vendor's server has directories of these names where those of a further vendor are. */
 const reservedNames: ReadonlySet<string> = new Set(['data', 'log', 'usage']);
 
-/** The name is also that of a systemd instance. */
-function directoryName(name: string): string {
-  if (/^\w[\w-]{0,63}$/.test(name) && !reservedNames.has(name)) return name;
+/** The directory of a further vendor. Its name is also that of a systemd instance. */
+export function directoryOf(first: string, vendor: string, name = vendor.replaceAll(/[^\w-]+/g, '-')): string {
+  if (/^\w[\w-]{0,63}$/.test(name) && !reservedNames.has(name)) return join(dirname(first), name);
   throw usageError(
     `${JSON.stringify(name)} can't name a directory and a service. Choose another with --name, of letters and digits.`,
   );
@@ -91,7 +91,7 @@ async function agreedAddresses(license: GivenLicense['license'], local: readonly
 }
 
 /** Binding does not show this: the other server may be stopped, and it has the same identity key. */
-function checkUnused(addresses: readonly string[], others: readonly SiteMember[]): void {
+export function checkUnused(addresses: readonly string[], others: readonly SiteMember[]): void {
   const endpoint = (address: string): string => `${hostIn(address)} ${portIn(address)}`;
   for (const { vendor, servers } of others) {
     const used = new Set(servers.flatMap((server) => server.addresses.map(endpoint)));

@@ -1,0 +1,132 @@
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { checkedVendorUrl } from '@lic/client/node';
+import { sha256Hex } from '@lic/core';
+import { isLicError, LicError } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { parseLicenseKey, type ServerBody } from '@lic/vendor';
+import { usageDirectory } from '../../config/data-paths.ts';
+import { declareFirstStart, takeFirstStart } from '../../daemon/first-start.ts';
+import { enlargeThreadPool } from '../../daemon/thread-pool.ts';
+import { fileKinds } from '../../files/file-kinds.ts';
+import { makeDirectory } from '../../files/make-directory.ts';
+import { readText } from '../../files/read-file.ts';
+import { replaceFile } from '../../files/replace-file.ts';
+import { plain, print, printError } from '../../output/print.ts';
+import { describeFailure } from '../../remote/requests.ts';
+import { configureServer } from '../../site/by-key/configure-server.ts';
+import { finishSetup } from '../../site/by-key/finish-setup.ts';
+import { firstConfigIn, localServers, type SetupRecord, writeRecord } from '../../site/by-key/local-site.ts';
+import { type Issued, obtainLicense, offlineRequest, type SetupTask } from '../../site/by-key/obtain-license.ts';
+import { OwnServer } from '../../site/by-key/own-server.ts';
+import { answerIn } from '../../site/by-key/vendor-calls.ts';
+import { startService, unitOf } from '../../site/setup/start-command.ts';
+import { actAsOwnerOf, becomeOwnerOf } from '../../system/as-owner.ts';
+import { usageError } from '../../system/usage-error.ts';
+
+/** Options of `lic setup`. */
+export interface SetupOptions extends Pick<SetupTask, 'servers' | 'as' | 'name' | 'proxy'> {
+  readonly dir?: string;
+  readonly offline?: boolean;
+  /** The file that the vendor's page has returned. */
+  readonly answer?: string;
+}
+
+interface Configured {
+  readonly server: OwnServer;
+  readonly record: SetupRecord;
+  /** No client can hold a seat. */
+  readonly isNew: boolean;
+}
+
+/** `lic setup URL KEY`: leads from a license key to a running server. Exit code 1 also means that a request was written. */
+export async function setup(url: string, typedKey: string, options: SetupOptions): Promise<number> {
+  enlargeThreadPool();
+  checkedVendorUrl(url);
+  const key = parseLicenseKey(typedKey);
+  const first = firstConfigIn(options.dir);
+  const isService = options.dir === undefined && unitOf(first) !== undefined && existsSync('/run/systemd/system');
+  if (isService && process.geteuid?.() !== 0)
+    throw usageError('Only root can set up the service. Use sudo, or serve in the foreground with --dir DIR.');
+  const answer = options.answer === undefined ? undefined : await readAnswer(options.answer);
+  await makeDirectory(dirname(first));
+  const task = { ...options, url, key, first, site: await localServers(first) };
+  const outcome = await asOwner(first, () => configure(task, answer));
+  if ('licSetup' in outcome) return writeRequest(outcome, url);
+
+  const { server, record } = outcome;
+  if ((await server.status()) === undefined) {
+    if (!isService) return serveInForeground(outcome);
+    await startAsService(outcome);
+  }
+  await asOwner(first, () => finishSetup(server, record));
+  return 0;
+}
+
+/** Root works as the owner of the file's directory, so that checks, files and the host id are those of that account. */
+async function asOwner<Result>(file: string, work: () => Promise<Result>): Promise<Result> {
+  using _account = await actAsOwnerOf(dirname(file));
+  return await work();
+}
+
+/** Returns the registration instead if there is no way to the vendor. */
+async function configure(
+  task: SetupTask & SetupOptions,
+  answer?: Issued,
+): Promise<Configured | ServerBody<'register'>> {
+  const keyHash = sha256Hex(task.key);
+  const remember = async (path: string, { customer, isFirst }: Pick<Issued, 'customer' | 'isFirst'>) => {
+    const server = await OwnServer.of(path);
+    const before = task.site.find((one) => one.path === path);
+    if (before !== undefined)
+      print(plain(`${path} exists, and stays as it is. lic license pull loads the vendor's latest file.`));
+    const isEmpty = !existsSync(usageDirectory(server.config.data));
+    const needsAdministrator = isEmpty || before?.record?.needsAdministrator === true;
+    const record = { url: task.url, proxy: task.proxy, customer, keyHash, needsAdministrator };
+    await writeRecord(path, record);
+    return { server, record, isNew: isFirst && isEmpty && before === undefined };
+  };
+  const known = task.site.find(({ record }) => record?.keyHash === keyHash);
+  if (known?.record !== undefined) return remember(known.path, { ...known.record, isFirst: false });
+  const issued = answer ?? (task.offline === true ? undefined : await obtainLicense(task).catch(reportOutage));
+  return issued === undefined ? offlineRequest(task) : remember(await configureServer(task, issued), issued);
+}
+
+function reportOutage(error: unknown): undefined {
+  if (!isLicError(error, 'ACTIVATION_UNAVAILABLE')) throw error;
+  printError(plain(describeFailure(error)));
+}
+
+async function readAnswer(path: string): Promise<Issued> {
+  const issued = answerIn('register', await readText(path, fileKinds.license))?.issued;
+  // A file can be used again at any time, so it never proves that no client holds a seat.
+  if (issued !== undefined) return { ...issued, isFirst: false };
+  throw usageError(`${path} is not the answer that the vendor's page gives once all servers have registered.`);
+}
+
+async function writeRequest(request: ServerBody<'register'>, url: string): Promise<number> {
+  const path = resolve(`lic-request-${request.rank}.json`);
+  await asOwner(path, () => replaceFile(path, `${JSON.stringify(request, null, 2)}\n`, 0o600));
+  print(plain(`Wrote ${path}, which contains your key. Enter the request of each server at ${url}`));
+  print('The last one returns lic-answer.json. Then repeat this command on each server with --answer lic-answer.json');
+  return 1;
+}
+
+async function startAsService({ server: { path, config }, isNew }: Configured): Promise<void> {
+  const withdraw = () => asOwner(path, () => takeFirstStart(config.data, runtime.now()));
+  await (isNew ? asOwner(path, () => declareFirstStart(config.data, runtime.now())) : withdraw());
+  if (startService(path) === true) return;
+  await withdraw();
+  throw new LicError('NO_SERVER', `The service ${unitOf(path)} did not start. Correct that, and repeat the command.`);
+}
+
+async function serveInForeground({ server, record, isNew }: Configured): Promise<number> {
+  const { becomeServer } = await import('./serve.ts');
+  await becomeOwnerOf(dirname(server.path));
+  const finish = (): void =>
+    void finishSetup(server, record).then(
+      () => print('This command is the server: Ctrl-C stops it, and the same command starts it again.'),
+      (error: unknown) => printError(plain(`The set-up is not complete: ${describeFailure(error)}`)),
+    );
+  return becomeServer({ config: server.path, new: isNew }, finish);
+}

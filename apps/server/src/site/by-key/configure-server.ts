@@ -1,0 +1,55 @@
+import { existsSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { type License, verifyLicenses } from '@lic/core';
+import { hostIn, portIn } from '../../config/address.ts';
+import { configuredServers } from '../../config/configured-servers.ts';
+import { replaceFile } from '../../files/replace-file.ts';
+import { usageError } from '../../system/usage-error.ts';
+import { draftConfig, type GivenLicense } from '../setup/draft-config.ts';
+import { Questions } from '../setup/questions.ts';
+import { checkAndWrite, type ServerFiles } from '../setup/write-server.ts';
+import { isTriadOf } from '../vendors/choose-addresses.ts';
+import { draftVendor } from '../vendors/draft-vendor.ts';
+import type { Issued, SetupTask } from './obtain-license.ts';
+import { addressed } from './own-place.ts';
+
+/** The vendor's public key, for the commands of administrators. */
+export const vendorKeyPath = (config: string): string => join(dirname(config), 'vendor.pub');
+
+/** Writes the server's files, unless this machine serves the vendor already. Returns the configuration's path. */
+export async function configureServer(task: SetupTask, { license: licenseText, vendorKey }: Issued): Promise<string> {
+  const { license } = await verifyLicenses(licenseText, vendorKey);
+  let path = task.site.find((server) => isTriadOf(license, server))?.path;
+  if (path === undefined) {
+    const files = await draft(task, { license, licenseText, vendorKey });
+    if ((await checkAndWrite(files, { advice: 'Correct the errors, and repeat the command.' })) === undefined)
+      throw usageError('The license is issued, but this server is not configured yet.');
+    path = files.config;
+  }
+  if (!existsSync(vendorKeyPath(path))) await replaceFile(vendorKeyPath(path), `${vendorKey}\n`);
+  return path;
+}
+
+async function draft({ first, site, name, servers: list }: SetupTask, given: GivenLicense): Promise<ServerFiles> {
+  const licensed = configuredServers({}, given.license);
+  if (list !== undefined) checkOrder(list, licensed);
+  if (site.length === 0) {
+    using questions = new Questions(process.stdin);
+    return { ...(await draftConfig({ config: first, servers: list, web: true }, questions, given)), config: first };
+  }
+  // A license from a clerk may have the first vendor's ports. Free ones are then chosen, as in `lic site add`.
+  const used = new Set(site.flatMap((one) => one.servers).flatMap(({ addresses }) => addresses.map(portIn)));
+  const isFree = licensed.every(({ address }) => !used.has(portIn(address)));
+  const servers = list ?? (isFree ? licensed.map(({ address }) => address).join() : undefined);
+  const drafted = await draftVendor(first, given, { name, servers });
+  return { ...drafted, config: drafted.path, licenseText: given.licenseText, mode: (await stat(first)).mode };
+}
+
+/** A list may give the servers other addresses than the license has, but not each other's. */
+function checkOrder(list: string, licensed: readonly License['servers'][number][]): void {
+  const hosts = licensed.map(({ address }) => hostIn(address));
+  const typed = addressed(list).map(({ address }) => hostIn(address));
+  if (typed.some((host, at) => host !== hosts[at] && hosts.includes(host)))
+    throw usageError(`The license has its servers in another order: ${hosts.join()}. Leave --servers out.`);
+}

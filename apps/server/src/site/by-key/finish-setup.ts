@@ -1,0 +1,93 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { serversVariable } from '@lic/client/node';
+import { adminKeyOf, adminNamePattern, endpointOf, parseLicense, splitLicenses } from '@lic/core';
+import { errorMessage, isLicError, LicError } from '@lic/interfaces';
+import type { StatusReport } from '@lic/protocol';
+import { runtime } from '@lic/runtime';
+import { portIn } from '../../config/address.ts';
+import { configuredServers } from '../../config/configured-servers.ts';
+import { startMsMax } from '../../daemon/first-start.ts';
+import { replaceFile } from '../../files/replace-file.ts';
+import { readLicenses } from '../../keys/license-input.ts';
+import { plain, print } from '../../output/print.ts';
+import { isOutcomeUnknown } from '../../remote/requests.ts';
+import { typedCommand } from '../../system/own-command.ts';
+import { userName } from '../../system/own-user.ts';
+import { quoted } from '../../system/shell-words.ts';
+import { openingDelayNote } from '../setup/start-command.ts';
+import { vendorKeyPath } from './configure-server.ts';
+import { type SetupRecord, writeRecord } from './local-site.ts';
+import type { OwnServer } from './own-server.ts';
+import { waitFor } from './wait-for.ts';
+
+const pollMs = 250;
+const secretBytes = 32;
+/** The refusals of a triad whose leader is just changing. */
+const passingCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
+
+/** Waits for the triad of a started server, creates the first administrator, and prints what users need. */
+export async function finishSetup(server: OwnServer, record: SetupRecord): Promise<void> {
+  const report = await formedTriad(server);
+  const license = parseLicense(splitLicenses(await readLicenses(server.config.license))[0]);
+  const servers = configuredServers(server.config, license);
+  const secret = join(dirname(server.path), 'admin.secret');
+  if (record.needsAdministrator) {
+    if (servers[0]?.key === server.identity.publicKey) await waitFor(pollMs, () => addAdministrator(server, secret));
+    await writeRecord(server.path, { ...record, needsAdministrator: false });
+  }
+  const list = servers.map(({ addresses }) => addresses[0]).join();
+  const ports = new Set(servers.flatMap(({ addresses }) => addresses.map(portIn)));
+  const hasSecret = existsSync(secret);
+  const lines = [
+    '',
+    `The license of ${license.licensee} is served, on the TCP ports ${[...ports].join(', ')}.`,
+    ...(report.open ? [] : [openingDelayNote]),
+    'Give your users:',
+    `  ${serversVariable(license.vendor)}=${list}`,
+    hasSecret
+      ? 'Open the console here, or wherever you copy these two files:'
+      : "Open the console with an administrator's secret. The first one is written on the first server:",
+    `  ${typedCommand()} console --servers ${quoted(list)} --vendor-key ${quoted(vendorKeyPath(server.path))} --token-file ${hasSecret ? quoted(secret) : 'admin.secret'}`,
+  ];
+  for (const line of lines) print(plain(line));
+}
+
+/** Waits for the other servers without a limit, since somebody may still be on the way to them. */
+function formedTriad(server: OwnServer): Promise<StatusReport> {
+  let answeredAtMs = runtime.monotonic();
+  return waitFor(pollMs, async () => {
+    const report = await server.status();
+    if (report === undefined) {
+      if (runtime.monotonic() - answeredAtMs < startMsMax) return 'Waiting for this server to start.';
+      throw new LicError('NO_SERVER', 'This server does not answer. Its log says why: journalctl -t lic');
+    }
+    answeredAtMs = runtime.monotonic();
+    if (report.quorum && report.licenseTime !== null) return report;
+    const missing = report.servers.filter(({ state }) => state === 'unreachable');
+    if (missing.length === 0) return 'Waiting for the servers to agree. If this lasts, lic status says why.';
+    const names = missing.map(({ addresses }) => endpointOf(addresses[0] ?? '')).join(', ');
+    return `Waiting for ${names} to answer. If this lasts, check the firewalls.`;
+  });
+}
+
+/** The secret is written first and reused, so that no interruption leaves an administrator whose secret is lost. */
+async function addAdministrator(server: OwnServer, path: string): Promise<object | string> {
+  try {
+    const { result } = await server.ask({ verb: 'admins' });
+    if (result.administrators.length > 0) return result;
+    if (!existsSync(path))
+      await replaceFile(path, `${Buffer.from(runtime.random(secretBytes)).toString('base64url')}\n`, 0o600);
+    const { publicKey: key } = await adminKeyOf((await readFile(path, 'utf8')).trim());
+    const user = process.env['SUDO_USER'] ?? userName();
+    const name = adminNamePattern.test(user) ? user : 'admin';
+    const added = await server.ask({ verb: 'adminAdd', name, key, role: 'admin' });
+    print(plain(`${name} is the first administrator. The secret is in ${path}`));
+    return added;
+  } catch (error) {
+    const isPassing = isLicError(error) && passingCodes.has(error.code);
+    if (isPassing || isOutcomeUnknown(error)) return `Still trying: ${errorMessage(error)}`;
+    throw error;
+  }
+}

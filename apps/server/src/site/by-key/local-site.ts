@@ -1,0 +1,65 @@
+import { existsSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { parseBySchema } from '@lic/core';
+import { errorMessage } from '@lic/interfaces';
+import type { SiteMember } from '@lic/protocol/api';
+import * as z from 'zod';
+import { debianFirstConfig } from '../../config/debian-service.ts';
+import { membersIn, siteFiles, vendorConfigName } from '../../config/site-members.ts';
+import { fileKinds } from '../../files/file-kinds.ts';
+import { readText } from '../../files/read-file.ts';
+import { replaceFile } from '../../files/replace-file.ts';
+import { usageError } from '../../system/usage-error.ts';
+
+const recordSchema = z.object({
+  url: z.string(),
+  proxy: z.string().optional(),
+  customer: z.string(),
+  /** Lets a repeated command find its server without the vendor. The key itself is not stored. */
+  keyHash: z.string(),
+  needsAdministrator: z.boolean(),
+});
+
+/** What `lic setup` remembers beside a server's configuration. */
+export type SetupRecord = z.infer<typeof recordSchema>;
+
+/** A server that is configured on this machine. */
+export interface LocalServer extends SiteMember {
+  /** The path of its configuration. */
+  readonly path: string;
+  readonly record: SetupRecord | undefined;
+}
+
+/** The absolute path of the first vendor's configuration, which need not exist yet. */
+export function firstConfigIn(dir: string | undefined): string {
+  if (dir === undefined && existsSync(debianFirstConfig)) return debianFirstConfig;
+  const directory = resolve(dir ?? 'lic-server');
+  // `lic init` writes this name by default.
+  return join(directory, existsSync(join(directory, 'lic.yaml')) ? 'lic.yaml' : vendorConfigName);
+}
+
+/** The servers of this machine, the first vendor's first. */
+export async function localServers(first: string): Promise<readonly LocalServer[]> {
+  const servers: LocalServer[] = [];
+  for (const { path } of await siteFiles(first))
+    for (const member of await membersIn(path, { first, isOwn: false }))
+      servers.push({ ...member, path, record: await readRecord(recordPath(path)) });
+  return servers;
+}
+
+const recordPath = (config: string): string => join(dirname(config), 'setup.json');
+
+async function readRecord(path: string): Promise<SetupRecord | undefined> {
+  if (!existsSync(path)) return undefined;
+  const text = await readText(path, fileKinds.configuration);
+  try {
+    return parseBySchema(recordSchema, JSON.parse(text));
+  } catch (error) {
+    throw usageError(`${path} is damaged. Delete it, and repeat lic setup: ${errorMessage(error)}`, 'CONFIG_INVALID');
+  }
+}
+
+/** Saves the record privately, since the proxy may have a password. */
+export function writeRecord(config: string, record: SetupRecord): Promise<void> {
+  return replaceFile(recordPath(config), `${JSON.stringify(record, null, 2)}\n`, 0o600);
+}

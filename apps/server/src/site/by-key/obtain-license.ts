@@ -1,0 +1,94 @@
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { endpointOf } from '@lic/core';
+import { isLicError } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { type ServerAnswer, type ServerBody, withProof } from '@lic/vendor';
+import { readServerConfig } from '../../config/server-config.ts';
+import { type IdentityFile, loadOrMakeIdentity, readIdentity } from '../../keys/key-files.ts';
+import { usageError } from '../../system/usage-error.ts';
+import { directoryOf } from '../vendors/draft-vendor.ts';
+import type { LocalServer } from './local-site.ts';
+import { checkedPlace, type Place } from './own-place.ts';
+import { callVendor, type VendorRoute } from './vendor-calls.ts';
+import { waitFor } from './wait-for.ts';
+
+const pollMs = 1_000;
+const runBytes = 16;
+
+/** A license with the vendor's public key. */
+export type Issued = NonNullable<ServerAnswer<'register'>['issued']>;
+
+/** A license key, and the machine that is set up with it. */
+export interface SetupTask extends VendorRoute {
+  readonly key: string;
+  /** The path of the first vendor's configuration. */
+  readonly first: string;
+  readonly site: readonly LocalServer[];
+  readonly servers?: string;
+  readonly as?: string;
+  /** The name of a further vendor's directory. */
+  readonly name?: string;
+}
+
+/**
+ * Registers this machine, and waits for the license. `isFirst` is true only if it was issued during this call.
+ *
+ * @throws `ACTIVATION_UNAVAILABLE` if the first request fails. Later outages are waited out.
+ */
+export async function obtainLicense(task: SetupTask): Promise<Issued> {
+  const askedAtMs = runtime.now();
+  const sale = await callVendor(task, 'sale', { key: task.key });
+  const clockOffsetMs = Math.max(askedAtMs - sale.nowMs, sale.nowMs - runtime.now());
+  const existing = task.site.find(({ vendor }) => vendor === sale.vendor);
+  const identity = await identityFor(task, sale.vendor);
+  let place: Place;
+  // Once the license is issued, only the identity key decides.
+  if (sale.isIssued) place = { servers: sale.servers.slice(0, 1), rank: 1 };
+  else if (existing !== undefined) place = placeIn(existing, identity);
+  else if (task.servers === undefined && sale.servers.length > 1)
+    throw usageError(
+      `Another machine has registered with --servers ${sale.servers.map(endpointOf).join()}. Add that, or for a single server name only this one.`,
+    );
+  else place = await checkedPlace({ ...task, others: task.site, clockOffsetMs });
+
+  const body = await registration(task.key, place, identity);
+  const issued = await waitFor(pollMs, async () => {
+    try {
+      const answer = await callVendor(task, 'register', body);
+      return answer.issued ?? answer.message;
+    } catch (error) {
+      if (isLicError(error, 'ACTIVATION_UNAVAILABLE')) return `Still trying: ${error.message}`;
+      throw error;
+    }
+  });
+  return { ...issued, isFirst: issued.isFirst && !sale.isIssued };
+}
+
+/** Makes the checks that need no vendor, and returns the registration for the vendor's page. */
+export async function offlineRequest(task: SetupTask): Promise<ServerBody<'register'>> {
+  return registration(task.key, await checkedPlace({ ...task, others: task.site }), await identityFor(task));
+}
+
+function registration(key: string, place: Place, identity: IdentityFile): Promise<ServerBody<'register'>> {
+  const run = Buffer.from(runtime.random(runBytes)).toString('base64url');
+  return withProof('register', { licSetup: 1, key, ...place, hostId: identity.hostId, run }, identity);
+}
+
+/** A further vendor gets the machine's key, unless its directory has one, as in `lic site add`. */
+async function identityFor({ first, site, name }: SetupTask, vendor?: string): Promise<IdentityFile> {
+  if (site.length === 0) return loadOrMakeIdentity(dirname(first));
+  const existing = site.find((server) => server.vendor === vendor);
+  if (existing === undefined && vendor !== undefined) {
+    const own = join(directoryOf(first, vendor, name), 'identity.key');
+    if (existsSync(own)) return readIdentity(own);
+  }
+  return readIdentity((await readServerConfig(existing?.path ?? first)).identity);
+}
+
+function placeIn({ servers }: LocalServer, { publicKey }: IdentityFile): Place {
+  return {
+    servers: servers.map(({ addresses }) => addresses[0] ?? ''),
+    rank: servers.findIndex(({ key }) => key === publicKey) + 1,
+  };
+}

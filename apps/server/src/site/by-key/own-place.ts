@@ -1,0 +1,94 @@
+import { lookup } from 'node:dns/promises';
+import { hostname, networkInterfaces } from 'node:os';
+import { endpointOf } from '@lic/core';
+import { LicError } from '@lic/interfaces';
+import type { SiteMember } from '@lic/protocol/api';
+import { hostIn, isLoopback, portIn } from '../../config/address.ts';
+import { usageError } from '../../system/usage-error.ts';
+import { checkListening, checkServers } from '../setup/check-network.ts';
+import { type Finding, failed, hasErrors, printFindings } from '../setup/finding.ts';
+import { addressServers, listenAddress } from '../setup/server-addresses.ts';
+import { portStep } from '../vendors/choose-addresses.ts';
+import { checkUnused } from '../vendors/draft-vendor.ts';
+
+const firstPort = 7411;
+/** Half of what servers tolerate between their clocks (guarantee T3 Clock alarm). */
+export const clockOffsetMsMax = 30_000;
+
+/** The addresses of a license's servers by rank, and which of them this machine is. */
+export interface Place {
+  readonly servers: string[];
+  readonly rank: number;
+}
+
+/** What decides the place of this machine. */
+export interface PlaceOptions {
+  readonly servers?: string | undefined;
+  readonly as?: string | undefined;
+  /** The servers of other vendors on this machine. */
+  readonly others: readonly SiteMember[];
+  /** How far this machine's clock is from the vendor's, at least. */
+  readonly clockOffsetMs?: number | undefined;
+}
+
+/** Finds this machine in the list, and checks names, ports and the clock. Prints what fails, and throws `USAGE`. */
+export async function checkedPlace(options: PlaceOptions): Promise<Place> {
+  const { servers: list = options.as ?? hostname(), others, clockOffsetMs = 0 } = options;
+  const servers = addressed(list, defaultPort(others));
+  const addresses = servers.map(({ address }) => address);
+  const clock = `This machine's clock is ${Math.round(clockOffsetMs / 1000)} s from the vendor's. Synchronize it with NTP.`;
+  assertPassed([
+    ...(await checkServers({ listen: [] }, { servers }, { key: undefined })),
+    ...(clockOffsetMs > clockOffsetMsMax ? [failed('clock', new LicError('CLOCKS_DISAGREE', clock))] : []),
+  ]);
+  const at = await ownIndex(addresses, options.as);
+  const own = servers[at]?.addresses ?? [];
+  checkUnused(own, others);
+  assertPassed(await checkListening(own.map((address) => listenAddress(address))));
+  return { servers: addresses, rank: at + 1 };
+}
+
+/** Parses a list of servers. */
+export function addressed(list: string, port = firstPort) {
+  const blanks = list.split(',').map((_, at) => ({ name: `server ${at + 1}`, address: `tls://host:${port}` }));
+  return addressServers(list, blanks, true).map((one, at) => ({
+    ...one,
+    rank: at + 1,
+    key: '',
+    address: one.addresses[0] ?? '',
+  }));
+}
+
+/** Only the configurations decide, and no probe, so that machines which choose at the same time agree. */
+function defaultPort(others: readonly SiteMember[]): number {
+  const used = new Set(others.flatMap(({ servers }) => servers).flatMap(({ addresses }) => addresses.map(portIn)));
+  let port = firstPort;
+  while (used.has(port) || used.has(port + 1)) port += portStep;
+  return port;
+}
+
+function assertPassed(findings: readonly Finding[]): void {
+  if (!hasErrors(findings)) return;
+  printFindings(findings);
+  throw usageError(
+    'Nothing was registered. Correct the errors, and repeat the command. --servers takes host:port too.',
+  );
+}
+
+async function ownIndex(addresses: readonly string[], as: string | undefined): Promise<number> {
+  const isNamed = (address: string): boolean =>
+    as !== undefined && endpointOf(addressed(as, portIn(address))[0]?.address ?? '') === endpointOf(address);
+  const matches = as === undefined ? await Promise.all(addresses.map(isLocal)) : addresses.map(isNamed);
+  const count = matches.filter(Boolean).length;
+  if (count === 1) return matches.indexOf(true);
+  const list = addresses.map(endpointOf).join(', ');
+  throw usageError(
+    `${as === undefined ? 'This machine' : `--as ${as}`} matches ${count === 0 ? 'none' : 'several'} of ${list}. Name its entry with --as ADDRESS.`,
+  );
+}
+
+async function isLocal(server: string): Promise<boolean> {
+  const own = Object.values(networkInterfaces()).flatMap((cards = []) => cards.map(({ address }) => address));
+  const found = await lookup(hostIn(server), { all: true });
+  return found.some(({ address }) => isLoopback(address) || own.includes(address));
+}

@@ -1,0 +1,54 @@
+import { readFile } from 'node:fs/promises';
+import type { AdminRequest, StatusReport } from '@lic/protocol';
+import type { VerbResult } from '@lic/protocol/api';
+import { adminTokenPath } from '../../config/admin-token.ts';
+import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
+import { type IdentityFile, readIdentity, readVendorKey } from '../../keys/key-files.ts';
+import { askAdmin, connect } from '../../remote/requests.ts';
+import { type KnownServer, transportsWith } from '../../remote/server-list.ts';
+import { localAddress } from '../setup/server-addresses.ts';
+
+/** The server of a configuration on this machine, which is asked with its own admin token. */
+export class OwnServer {
+  readonly path: string;
+  readonly config: ServerConfig;
+  readonly identity: IdentityFile;
+  readonly vendorKeys: readonly string[];
+
+  private constructor(path: string, config: ServerConfig, identity: IdentityFile, vendorKeys: readonly string[]) {
+    this.path = path;
+    this.config = config;
+    this.identity = identity;
+    this.vendorKeys = vendorKeys;
+  }
+
+  static async of(path: string): Promise<OwnServer> {
+    const config = await readServerConfig(path);
+    const vendorKeys = await Promise.all(config.vendorKey.map(readVendorKey));
+    return new OwnServer(path, config, await readIdentity(config.identity), vendorKeys);
+  }
+
+  /** Undefined if the server does not answer. */
+  async status(): Promise<StatusReport | undefined> {
+    try {
+      await using connection = await connect(await this.#known(), this.#access());
+      return connection.welcome.server.key === this.identity.publicKey ? await connection.status() : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  async ask<Request extends AdminRequest>(request: Request) {
+    const { message, result } = await askAdmin([await this.#known()], this.#access(), request);
+    return { message, result: result as VerbResult<Request['verb']> };
+  }
+
+  #access() {
+    return { vendorKey: this.vendorKeys, transports: transportsWith() };
+  }
+
+  async #known(): Promise<KnownServer> {
+    const token = await readFile(adminTokenPath(this.config.data), 'utf8').catch(() => undefined);
+    return { address: localAddress(this.config.listen[0] ?? ''), name: '', rank: undefined, token: token?.trim() };
+  }
+}
